@@ -13,8 +13,8 @@ import type { NodeKey } from '../account/sessions/tokens.ts'
 import type { OpenAccount } from '../base/accounts.ts'
 import type { CleanupStack } from './cleanup.ts'
 import type { LibraryFeature } from './library.ts'
+import { openLanAccess } from './network/lan-access.ts'
 import { type NodeUrls, reachableAddresses } from './network/reachable-addresses.ts'
-import { openTls } from './network/tls.ts'
 import { watchFormerDevices } from './storage/former-devices.ts'
 import type { StoreWith } from './storage/store.ts'
 import type { Sync } from './sync.ts'
@@ -78,7 +78,7 @@ export async function createDevices(
   })
   store.onClose(({ did }) => authorization.forget(did))
   const owner = store.first.device
-  const tls = await openTls(config, {
+  const lan = await openLanAccess(config, {
     keychain,
     owner,
     clock,
@@ -86,7 +86,7 @@ export async function createDevices(
     scheduler,
     name: config.deviceName,
   })
-  closing.push(() => tls?.close())
+  closing.push(() => lan.tls()?.close())
   const sessions = await createSessions({
     clock,
     random,
@@ -124,7 +124,7 @@ export async function createDevices(
     ...(store.cluster && { published: publishedTable(store) }),
     urls: () => (config.publicUrl === undefined ? [] : [config.publicUrl]),
   })
-  const reached = () => reachableAddresses(config, urls.local(), tls, urls.tunnel())
+  const reached = () => reachableAddresses({ ...config, host: lan.host() }, urls.local(), lan.tls(), urls.tunnel())
   const instance = nodeKey.did
   const handlers = {
     ...sessionHandlers({ sessions, instance, hostOf: accountOf }),
@@ -142,7 +142,7 @@ export async function createDevices(
     nodeKey,
     authorization,
     sessions,
-    tls,
+    lan,
     reached,
     recordOf: records.recordOf,
     handlers,

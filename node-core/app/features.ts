@@ -111,6 +111,18 @@ export const features = featureList<Core>()
     create: async (context, { delivery, peer, outbound }) =>
       (await import('./network/tunnel.ts')).createNodeTunnel(context, { delivery, host: peer.host, outbound }),
   })
+  .add('connection', {
+    async create(context, { peer: { host }, p2p, mail, tunnel, devices: { lan } }) {
+      const { createConnection } = await import('./network/connection.ts')
+      return createConnection(context, {
+        host,
+        network: p2p.handlers['network.status'],
+        mail: mail.handlers['mail.status'],
+        tunnel,
+        lan,
+      })
+    },
+  })
   .add('fediverse', {
     create: async (context, { delivery }) => (await import('../social/federation/index.ts')).createFediverse(context, delivery),
   })
@@ -183,6 +195,7 @@ export const features = featureList<Core>()
         circles,
         invites,
         p2p: { transfer },
+        tunnel,
         library,
         notes,
         timeline: { posts },
@@ -200,6 +213,7 @@ export const features = featureList<Core>()
         notifications,
         circles,
         transfer,
+        tunnel,
         posts,
         library: reads,
         invite: invites.handlers['delivery.invite'],

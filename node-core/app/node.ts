@@ -99,7 +99,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
     const nodeKey = await openNodeKey(store.keychain, first.device, random)
     const shared = await openSharedState(store, closing)
     const context = createFeatureContext(store, { blobs, host, instance: nodeKey, metrics: metrics.registry }, shared)
-    const urls: NodeUrls = { local: () => address, tunnel: () => services.tunnel.url() }
+    const urls: NodeUrls = { local: () => address, host: () => services.devices.lan.host(), tunnel: () => services.tunnel.url() }
     const proxies = createProxies(config)
     const outbound = createOutbound(config, proxies, urls.local, options.outbound)
     const core: Core = {
@@ -117,7 +117,8 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
     const { services, ...created } = await features.create(context, core)
     const handlers = withProtectiveMethods(api, created.handlers)
     const { devices, delivery, hosting, tokens } = services
-    const { sessions, tls } = devices
+    const { sessions } = devices
+    const tls = devices.lan.tls()
     const cluster = services.cluster.member
 
     const dispatch: Dispatch = trackCalls(

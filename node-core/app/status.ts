@@ -40,7 +40,6 @@ export function createStatus(
   { store, blobs, imports, sync, urls }: StatusDeps,
 ) {
   const { config, reader, writer, keysOf, clock, keyring, keychain, missing, accountDeps, started, integrity } = store
-  const isLoopback = config.host === 'localhost' || isLoopbackAddress(config.host)
   registerMetrics(metrics, store, imports, sync)
   return {
     handlers: statusHandlers({
@@ -62,6 +61,7 @@ export function createStatus(
       version: config.version,
       address: urls.local,
       get reach() {
+        const isLoopback = urls.host() === 'localhost' || isLoopbackAddress(urls.host())
         return isLoopback && config.names.length === 0 && !config.publicUrl && !urls.tunnel() ? 'machine' : 'network'
       },
       nodes: sync.following.list,

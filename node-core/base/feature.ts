@@ -17,6 +17,7 @@ import type { PresenceStore } from '../ports/presence.ts'
 import type { PubSub } from '../ports/pubsub.ts'
 import type { KeysOf } from '../ports/sealer.ts'
 import type { Reader } from '../ports/storage.ts'
+import type { Tls } from '../ports/tls.ts'
 import type { TunnelSource } from '../ports/tunnel.ts'
 import type { AccountHost, OpenAccount } from './accounts.ts'
 import type { Exporter } from './exporter.ts'
@@ -71,6 +72,8 @@ export interface Listeners {
   acceptPeer(socket: Duplex): void
   acceptTunnel(socket: Socket, source: TunnelSource): void
   acceptBrowser(stream: Duplex, peer: string): void
+  /** Moves the node's port to another address. Absent if it has no port. Error: `cannot-listen`. */
+  rebind?: ((host: string, tls: Tls | undefined) => Promise<void>) | undefined
 }
 
 export interface FeatureHooks {

@@ -27,10 +27,25 @@ export const tunnelChoice = z.strictObject({
 })
 export type TunnelChoice = z.output<typeof tunnelChoice>
 
+/** What the user has to do for a provider's program to connect. */
+export const tunnelSteps = ['start', 'turn-on', 'sign-in', 'approve', 'permit', 'allow'] as const
+export type TunnelStep = (typeof tunnelSteps)[number]
+
+const linkHistory = z.object({
+  /** The address that links used last. */
+  url: z.url(),
+  /** When it stopped being the node's address. */
+  endedAt: z.number().optional(),
+  /** When the address before it ended. Links that were sent earlier no longer open. */
+  lostAt: z.number().optional(),
+})
+export type LinkHistory = z.output<typeof linkHistory>
+
 export const tunnelSettings = tunnelChoice.extend({
   on: z.boolean().default(true),
   /** The last lasting address. It stays in use across restarts, so that contacts are not told of a move. */
   address: z.url().optional(),
+  links: linkHistory.optional(),
 })
 export type TunnelSettings = z.output<typeof tunnelSettings>
 

@@ -26,8 +26,9 @@ import { encryptedRoutes } from './encrypted/routes.ts'
 import type { After } from './events.ts'
 import { commonHeaders } from './headers.ts'
 import { createHosts, type Hosts, isEveryAddress, isLoopbackAddress, localHosts } from './hosts.ts'
-import { listening, newSecureServer, newServer, newSharedPort, refuseMalformed, type SharedPort } from './listeners/listener.ts'
+import { type Handler, listening, newServer, refuseMalformed } from './listeners/listener.ts'
 import { prepareLocal } from './listeners/local.ts'
+import { createMainPort, type MainPort } from './listeners/main-port.ts'
 import { newPeerServer } from './listeners/peer-server.ts'
 import { createTunnelListener, type TunnelListener } from './listeners/tunnel-listener.ts'
 import { createLive } from './live/live.ts'
@@ -37,7 +38,6 @@ import { addressList, clientViewOf } from './proxies.ts'
 import { addPublicRoutes } from './public.ts'
 import { rateLimits } from './rate-limit.ts'
 import { addRoutes } from './routes.ts'
-import { newSetupServer } from './setup-page.ts'
 import { unmatchedRouteHandler } from './unmatched-route.ts'
 
 export interface HttpConfig {
@@ -106,6 +106,8 @@ export interface Http extends AsyncDisposable {
   readonly metrics: Metrics
   /** Starts listening and returns the local URL, such as `http://127.0.0.1:4747`. Error: `cannot-listen`. */
   listen(): Promise<{ url: string; port: number }>
+  /** Moves the port to another address and certificate. Connections from this machine stay open. Error: `cannot-listen`. */
+  rebind(host: string, tls: Tls | undefined): Promise<void>
   /** Also listens on the local socket ({@link localAddress}). */
   listenLocal(address: string): Promise<void>
   /** Serves the sync routes on a libp2p stream. */
@@ -132,7 +134,8 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
   const localSockets = new WeakSet<Socket>()
   const isLocal = (request: { raw: IncomingMessage }) => localSockets.has(request.raw.socket)
   const trusted = addressList(config.trustedProxies ?? [])
-  const certified = () => needs.tls?.names ?? []
+  let { tls } = needs
+  const certified = () => tls?.names ?? []
   const currentUrl = needs.publicUrl ?? (() => config.publicUrl)
   let hosts: Hosts = createHosts(config.port, { ...config, certified, currentUrl })
   /** A local proxy makes every client appear to be loopback, so the Host and forwarding headers count too. */
@@ -166,7 +169,7 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
   })
   const upgrade = needs.router?.upgrades(live.upgrade, checkUpgrade) ?? live.upgrade
   let web: Server | undefined
-  let secure: SecureServer | undefined
+  let handle: Handler | undefined
   const app = fastify({
     bodyLimit,
     trustProxy: config.trustedProxies?.length ? trusted : false,
@@ -177,12 +180,7 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
       web = newServer(handler, stopping.signal)
       web.setTimeout(120_000)
       web.on('upgrade', upgrade)
-      if (needs.tls) {
-        secure = newSecureServer(handler, stopping.signal, needs.tls)
-        secure.setTimeout(120_000)
-        secure.on('upgrade', upgrade)
-        secure.on('clientError', refuseMalformed)
-      }
+      handle = handler
       return web
     },
     clientErrorHandler: refuseMalformed,
@@ -287,9 +285,17 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
   const tunnel = createTunnelListener(() => web, config.tunnelUrl, stopping.signal)
   const servers: (Server | SecureServer)[] = [tunnel.server]
   let peerServer: Server | undefined
-  const ports: SharedPort[] = []
+  let port: MainPort | undefined
+  async function rebind(host: string, next: Tls | undefined): Promise<void> {
+    if (!port) throw new VivimError('internal')
+    await port.bind(host, next)
+    tls = next
+    hosts = createHosts(port.number(), { ...config, host, certified, currentUrl })
+  }
   const close = async (grace = 2000) => {
     stopping.abort(new VivimError('unavailable'))
+    servers.push(...(port?.servers() ?? []))
+    const ports = port?.sharedPorts ?? []
     const closed = [...ports, ...servers].map((server) => new Promise((resolve) => server.close(resolve)))
     for (const server of servers) server.closeIdleConnections()
     const cancelTimer = realAfter(grace, () => {
@@ -302,41 +308,14 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
   return {
     metrics,
     async listen() {
-      if (!web) throw new VivimError('internal')
-      const plain = web
-      const setup = newSetupServer({ root: needs.tls?.root, secureUrl: (request) => secureUrl(request) })
-      /** With TLS on, only loopback clients (a secure context) and trusted proxies get the API over plain HTTP. */
-      const shared =
-        secure &&
-        newSharedPort((socket, encrypted) => {
-          if (encrypted && secure) return secure
-          const { remoteAddress, localAddress } = socket
-          const near = isLoopbackAddress(remoteAddress) && isLoopbackAddress(localAddress)
-          return near || trusted(remoteAddress) ? plain : setup
-        })
-      const listener = shared ?? plain
-      await listening(listener, logger, `${config.host}, port ${config.port}`, () =>
-        listener.listen({ host: config.host, port: config.port }),
-      )
-      servers.push(plain)
-      if (shared && secure) {
-        servers.push(secure, setup)
-        ports.push(shared)
-        // These servers never call listen(), so emit the event that starts connection tracking and header timeouts.
-        for (const server of [plain, secure, setup]) server.emit('listening')
-      }
-      const address = listener.address()
-      const port = typeof address === 'object' && address ? address.port : config.port
-      hosts = createHosts(port, { ...config, certified, currentUrl })
-      const secureUrl = ({ headers, socket }: IncomingMessage): string => {
-        const { localAddress: at = '' } = socket
-        const named = headers.host?.toLowerCase()
-        if (named !== undefined && hosts.knows(named)) return `https://${named}`
-        return `https://${at.includes(':') ? `[${at}]` : at}:${port}`
-      }
+      if (!web || !handle) throw new VivimError('internal')
+      const parts = { plain: web, handle, upgrade, trusted, logger, stopping: stopping.signal }
+      port = createMainPort({ ...parts, knows: (name) => hosts.knows(name) }, config.port)
+      await rebind(config.host, tls)
       const here = isEveryAddress(config.host) || isLoopbackAddress(config.host)
-      return { url: `${secure && !here ? 'https' : 'http'}://${hosts.own}`, port }
+      return { url: `${tls && !here ? 'https' : 'http'}://${hosts.own}`, port: port.number() }
     },
+    rebind,
     acceptTunnel: tunnel.accept,
     acceptPeer(socket) {
       if (stopping.signal.aborted) return void socket.destroy()

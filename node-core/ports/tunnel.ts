@@ -1,13 +1,18 @@
 /** Tunnel providers, and the local endpoint that they forward to. Implementations: `adapters/tunnel`, `network/tunnel`. */
 import type { Duplex } from 'node:stream'
-import type { TunnelSettings } from '../contract/tunnel.ts'
+import type { TunnelSettings, TunnelStep } from '../contract/tunnel.ts'
 
 /** A failure whose message tells the user what to do. */
 export class TunnelError extends Error {
   readonly code: 'program-missing' | 'connection' | 'certificate'
-  constructor(code: TunnelError['code'], message: string, options?: ErrorOptions) {
+  readonly step: TunnelStep | undefined
+  /** The page where the user takes `step`. */
+  readonly link: string | undefined
+  constructor(code: TunnelError['code'], message: string, options?: ErrorOptions & Partial<Pick<TunnelError, 'step' | 'link'>>) {
     super(message, options)
     this.code = code
+    this.step = options?.step
+    this.link = options?.link
   }
 }
 

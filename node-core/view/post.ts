@@ -5,6 +5,7 @@ import type { MessageId, UnitId } from '../contract/ids.ts'
 import type { PostContent, PostUnit } from '../contract/social/post.ts'
 import { Fold } from './fold.ts'
 import { useText } from './kit.ts'
+import { isLongTitle } from './long-title.ts'
 import { Markdown } from './markdown/markdown.ts'
 import { ToolRun } from './tools/call.ts'
 import { totalChanges } from './tools/changes.ts'
@@ -14,8 +15,6 @@ import { firstLine } from './tools/summary.ts'
 import type { Unit } from './unit.ts'
 import { UnitContent } from './unit-content.ts'
 
-/** Some services use a summary or the first prompt as the title. */
-const LONG_TITLE = 60
 /** A conversation with this many prompts gets an outline. */
 const OUTLINE_PROMPTS = 4
 
@@ -65,11 +64,10 @@ function turnsOf(units: readonly PostUnit[], prefix: string): Turn[] {
 export function Post({ content, file, expanded, limit, main, hashtags }: PostProps): ReactNode {
   const text = useText()
   const id = useId()
-  const { title, comment, warning, model, attachments, quote, units } = content
+  const { title, comment, warning, model, attachments, quote, units, stepsNotShared } = content
   const turns = useMemo(() => turnsOf(units.slice(0, limit), id), [units, limit, id])
   const heading =
-    title &&
-    h(main ? 'h1' : 'h2', { 'className': 'v-title', 'data-long': title.length > LONG_TITLE || undefined, 'dir': 'auto' }, title)
+    title && h(main ? 'h1' : 'h2', { 'className': 'v-title', 'data-long': isLongTitle(title) || undefined, 'dir': 'auto' }, title)
   const loose = [...attachments.keys()].filter((index) => !units.some(({ attachment }) => attachment === index))
   const body = (): ReactNode =>
     h(
@@ -81,6 +79,7 @@ export function Post({ content, file, expanded, limit, main, hashtags }: PostPro
       !main && heading,
       limit === undefined && h(Overview, { turns, id }),
       turns.map((turn) => h(TurnView, { key: turn.units[0].id, turn, model, file, main })),
+      stepsNotShared ? h('p', { className: 'v-not-shared' }, text('content.not-shared', { count: stepsNotShared })) : null,
       loose.map((index) => h(Fragment, { key: index }, file(index))),
     )
   if (!warning) return body()

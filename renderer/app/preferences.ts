@@ -8,6 +8,8 @@ const shape = z.object({
   language: z.enum(['system', ...languages, 'pseudo']).catch('system'),
   textSize: z.enum(['usual', 'large', 'larger']).catch('usual'),
   readingFont: z.enum(['sans', 'serif']).catch('sans'),
+  /** How much of an agent's work the last share included: no tool calls, the calls, or their output too. */
+  sharedSteps: z.enum(['none', 'calls', 'output']).catch('none'),
   /** Whether onboarding was completed or skipped. */
   welcomed: z.boolean().catch(false),
   /** Acknowledged devices, encoded by `known-devices.ts`. */

@@ -6,8 +6,8 @@ import { IconButton } from './button.tsx'
 
 const ContinueDialog = lazy(() => import('./continue-dialog.tsx'))
 
-/** `id` is a conversation, or a post that may be saved. */
-export function ContinueButton({ id, leaf }: { id: string; leaf?: MessageId | undefined }) {
+/** `id` is a conversation, or with `isPost` a post that may be saved. */
+export function ContinueButton({ id, leaf, isPost = false }: { id: string; leaf?: MessageId | undefined; isPost?: boolean }) {
   const label = useText()('agents.continue.action')
   const [open, setOpen] = useState(false)
   return (
@@ -17,7 +17,7 @@ export function ContinueButton({ id, leaf }: { id: string; leaf?: MessageId | un
       </IconButton>
       {open && (
         <Suspense>
-          <ContinueDialog id={id} leaf={leaf} close={() => setOpen(false)} />
+          <ContinueDialog id={id} leaf={leaf} isPost={isPost} close={() => setOpen(false)} />
         </Suspense>
       )}
     </>

@@ -6,22 +6,44 @@ import { useSnapshot, useWrite } from '../queries/api.ts'
 import { Button } from './button.tsx'
 import { CodeLine } from './command.tsx'
 import { CopyButton } from './copy-button.tsx'
+import { copyText } from './copy-text.ts'
 import { agentNames } from './format/agent-names.ts'
 import { ErrorNotice, Notice } from './notice.tsx'
 import dialog from './overlays/dialog.module.css'
+import { useToast } from './overlays/toasts.tsx'
 import { Actions, HelpText } from './parts.tsx'
 import { Modal, Pending } from './social/controls.tsx'
 
-export default function ContinueDialog({ id, leaf, close }: { id: string; leaf: MessageId | undefined; close: () => void }) {
+interface Props {
+  id: string
+  leaf: MessageId | undefined
+  isPost: boolean
+  close(): void
+}
+
+export default function ContinueDialog({ id, leaf, isPost, close }: Props) {
   const text = useText()
-  const prompt = useSnapshot('continuation', agents['continuations.prepare'], { id, leaf })
+  const toast = useToast()
+  // Preparing a post saves it, so that waits for the user's choice.
+  const loaded = useSnapshot('continuation', agents['continuations.prepare'], { id, leaf }, { enabled: !isPost })
+  const asked = useWrite(agents['continuations.prepare'], {
+    onSuccess: async ({ prompt }) => toast({ words: text((await copyText(prompt)) ? 'app.copied' : 'app.copy.refused') }),
+  })
+  const prompt = isPost ? asked : loaded
   const session = useWrite(agents['agents.continue'])
   // Hosted users and limited devices may not write to the node's computer.
   const canWrite = useAgentSetups().isSuccess
   return (
     <Modal title={text('agents.continue.title')} close={close}>
       <p>{text('agents.continue.lead')}</p>
-      {prompt.data ? (
+      {isPost && <HelpText>{text('agents.continue.saves')}</HelpText>}
+      {isPost && !asked.data && !asked.error ? (
+        <Actions>
+          <Button aria-busy={asked.isPending} onClick={() => asked.isPending || asked.mutate({ id, leaf })}>
+            {text('agents.continue.prompt')}
+          </Button>
+        </Actions>
+      ) : prompt.data ? (
         <>
           <Actions>
             <CopyButton content={prompt.data.prompt} what={text('agents.continue.prompt')} wide />
@@ -31,7 +53,7 @@ export default function ContinueDialog({ id, leaf, close }: { id: string; leaf: 
       ) : (
         <Pending error={prompt.error} />
       )}
-      {canWrite && prompt.data && (
+      {canWrite && (isPost || prompt.data) && (
         <>
           <p>{text('agents.continue.agents')}</p>
           <Actions>

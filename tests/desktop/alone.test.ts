@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { expect, it } from 'vitest'
 import { newPhrase } from '../../node-core/crypto/phrase.ts'
+import { sectionIds } from '../../renderer/screens/settings/sections.ts'
 import { launchApp } from '../electron/launch-app.ts'
 import type { LaunchedApp } from '../electron/launched.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
@@ -56,10 +57,8 @@ it('mentions no terminal command on any screen of the desktop app', async () => 
   }
   await to('/settings/status')
   await page.getByRole('link', { name: 'Advanced' }).waitFor()
-  const sections = await page
-    .locator('a[href^="/settings/"]')
-    .evaluateAll((links) => links.map((link) => link.getAttribute('href')))
-  for (const path of new Set([...sections.filter((path) => path !== null), '/help', '/restore', '/import', '/welcome'])) {
+  const sections = sectionIds.map((id) => `/settings/${id}`)
+  for (const path of new Set([...sections, '/help', '/restore', '/import', '/welcome'])) {
     await to(path)
     await look(path)
   }

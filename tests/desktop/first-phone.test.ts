@@ -33,10 +33,10 @@ it('pairs a phone with a fresh desktop installation by QR code, and then receive
 
   // No phone could open what it would read here.
   const dialog = page.getByRole('dialog')
-  await dialog.getByText('so a phone cannot connect yet').waitFor()
+  await dialog.getByText('Where will you use your phone?').waitFor()
   expect(await dialog.getByRole('img').count()).toBe(0)
   await app.drive.answerNextDialog({ response: 1, checkboxChecked: false })
-  await dialog.getByRole('checkbox', { name: 'Allow devices on my network to connect' }).click()
+  await dialog.getByRole('button', { name: 'At home' }).click()
 
   // The certificate comes first, and nobody has to look for that.
   const camera = await phone.open('about:blank')

@@ -50,17 +50,17 @@ it('accepts connections from the local network only while “Allow devices on my
   const node = await app.nodePid()
   await page.getByRole('button', { name: 'Pair a device' }).click()
   const dialog = page.getByRole('dialog')
-  await dialog.getByText('can be reached from this computer only', { exact: false }).waitFor()
+  await dialog.getByText('Where will you use your phone?', { exact: false }).waitFor()
   expect(await axeFindings(page)).toEqual([])
 
   await app.drive.answerNextDialog(refuse)
-  await dialog.getByRole('checkbox', { name }).click()
+  await dialog.getByRole('button', { name: 'At home' }).click()
   await expect.poll(questions).toBe(1)
-  await expect.poll(() => dialog.getByRole('checkbox', { name }).isEnabled()).toBe(true)
+  await expect.poll(() => dialog.getByRole('button', { name: 'At home' }).isEnabled()).toBe(true)
   expect([await app.nodePid(), await settings(), await rootBeyond(await port())]).toEqual([node, {}, undefined])
 
   await app.drive.answerNextDialog(agree)
-  await dialog.getByRole('checkbox', { name }).click()
+  await dialog.getByRole('button', { name: 'At home' }).click()
   await dialog
     .getByText(/^https:/)
     .first()

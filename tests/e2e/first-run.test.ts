@@ -85,7 +85,7 @@ it('shows a “New message” push notification without the message’s text whe
     registrationId = registrations.find(({ scopeURL }) => scopeURL.endsWith('/push/'))?.registrationId ?? registrationId
   })
   await devtools.send('ServiceWorker.enable')
-  await page.goto(`${ada.node.origin}/settings/privacy`)
+  await page.goto(`${ada.node.origin}/settings/notifications`)
   const [worker] = await Promise.all([
     context.waitForEvent('serviceworker'),
     page.waitForResponse((response) => response.request().method() === 'POST' && response.url().endsWith('/push')),

@@ -110,6 +110,18 @@ describe('a node in the local network', () => {
     await page.context().close()
   })
 
+  it('stops and allows access from the local network without a restart, and stores the choice', async () => {
+    const { call } = socketClient(socketOf(machine), undefined)
+    const before = await call('pairings.list', {})
+    const stored = async () => (await machine.done(['config', 'get', 'host'])).stdout.trim()
+    await call('connection.set-lan-access', { open: false })
+    expect([statusOf('GET', '/'), await stored()]).toEqual([0, '127.0.0.1'])
+    expect(await call('pairings.list', {})).toMatchObject({ addresses: [node.origin], certificate: null })
+    await call('connection.set-lan-access', { open: true })
+    expect([statusOf('GET', '/'), statusOf('GET', '/healthz'), await stored()]).toEqual([200, 404, '0.0.0.0'])
+    expect(await call('pairings.list', {})).toMatchObject({ addresses: before.addresses, certificate: before.certificate })
+  })
+
   it('pairs with a node on another machine only once the root certificate’s fingerprint is confirmed there', async () => {
     await using other = await newMachine({ place: (line) => network.at('phone', line) })
     const { fingerprint } = (await machine.done(['tls', 'status', '--json'])).json().certificate

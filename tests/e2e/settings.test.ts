@@ -93,6 +93,8 @@ describe('the settings screens', () => {
       .getByRole('link', { name: 'Profile and appearance' })
     await entry.focus()
     await page.keyboard.press('Enter')
+    await heading('Profile').waitFor()
+    await page.getByRole('link', { name: 'Appearance', exact: true }).press('Enter')
     await heading('Appearance').waitFor()
     await page.getByRole('radio', { name: 'Default' }).focus()
     await page.keyboard.press('ArrowDown')

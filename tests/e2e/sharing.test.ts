@@ -125,7 +125,9 @@ it('withholds a post until the user it mentions consents, and removes the post f
 it('shows a post shared by link to a visitor without an account, until the author revokes the share', async () => {
   await press(ada.page, 'New post')
   const dialog = await compose('Packing list', 'Anyone with the link')
+  await dialog.getByText('Links need a web address.').waitFor()
   await press(dialog, 'Share')
+  await dialog.getByText('Link for this computer only').click()
   const link = await dialog.getByRole('textbox', { name: 'Link' }).inputValue()
   await press(dialog, 'Done')
   const visitor = await browser.newPage()

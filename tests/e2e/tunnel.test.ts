@@ -26,7 +26,11 @@ it('the Network page warns that an unnamed Cloudflare tunnel’s address changes
   const page = await (await browser.newContext({ locale: 'en' })).newPage()
   await page.goto(node.link)
   await goTo(page, 'Network')
-  await page.locator('summary', { hasText: 'Details' }).click()
+  const openAdvanced = async () => {
+    await press(page, 'Get a web address')
+    await page.locator('summary', { hasText: 'Advanced: a relay' }).click()
+  }
+  await openAdvanced()
 
   await page.getByLabel('Relay address, from its operator').fill('relay.example.org')
   await press(page, 'Turn on tunnel')
@@ -42,17 +46,35 @@ it('the Network page warns that an unnamed Cloudflare tunnel’s address changes
   expect(await axeFindings(page)).toEqual([])
   await press(page, 'Turn on tunnel')
 
-  await page.getByText('The tunnel is on.').waitFor()
+  await page.getByText('Your web address is on, but VIVIM can’t check it from here.').waitFor()
   await page.getByText('Cloudflare can read and change the traffic.').waitFor()
   await page.getByRole('img', { name: ADDRESS }).waitFor()
   await page.getByText('Local only').waitFor({ state: 'detached' })
   expect(await axeFindings(page)).toEqual([])
-  await press(page, 'Turn off tunnel')
+  await press(page, 'Done')
+  await press(page, 'Turn off the web address')
+  await openAdvanced()
   expect(await page.getByLabel('Tunnel name').inputValue()).toBe('home')
 
+  await page.keyboard.press('Escape')
+  await page.locator('summary', { hasText: 'Details' }).click()
   await page.locator('summary', { hasText: /^Tor$/ }).click()
   await page.getByLabel('Use only Tor').check()
   await press(page, 'Save')
   await page.getByText('Restart VIVIM to apply this.').waitFor()
   expect((await machine.done(['config', 'get', 'torOnly'])).stdout.trim()).toBe('true')
+})
+
+it('“vivim tunnel up” waits through one lost connection, and reports a failure that repeats', async (test) => {
+  await requires(test, 'posix')
+  await using machine = await newMachine()
+  const program = join(machine.folder, 'cloudflared')
+  const failsOnce = '[ -e "$0.ran" ] || { touch "$0.ran"; exit 1; }\necho INF Registered tunnel connection\nexec sleep 600'
+  await writeFile(program, `#!/bin/sh\n${failsOnce}\n`, { mode: 0o755 })
+  machine.environment['PATH'] = `${machine.folder}:${machine.environment['PATH']}`
+  await machine.serve()
+  const up = async () => (await machine.vivim(['tunnel', 'up', 'cloudflared', 'home', '--url', ADDRESS, '--json'])).json()
+  expect(await up()).toMatchObject({ state: 'up', problem: null })
+  await writeFile(program, '#!/bin/sh\nexit 1\n')
+  expect(await up()).toMatchObject({ state: 'connecting', problem: { code: 'connection' } })
 })

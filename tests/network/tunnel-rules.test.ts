@@ -9,13 +9,14 @@ import { delimiter, join } from 'node:path'
 import { Duplex } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect as connectTls } from 'node:tls'
-import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest'
+import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
 import WebSocket from 'ws'
 import { splice } from '../../node-core/adapters/tunnel/splice.ts'
 import { callRpc, readFrame } from '../../node-core/network/p2p/index.ts'
 import { claimIngress, INGRESS_PROTOCOL, ingressHeader } from '../../node-core/network/relay/index.ts'
 import { barePeer } from '../kit/network/bare-peer.ts'
 import { eventually } from '../kit/network/peers.ts'
+import { browserSession } from '../kit/nodes/browser-session.ts'
 import { loopbackRelay, peerSettings } from '../kit/nodes/peer-nodes.ts'
 import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
 import { requires } from '../kit/requires.ts'
@@ -115,6 +116,48 @@ it('refuses to start a tunnel when the options are invalid or the caller is not 
   const { accessToken } = (await (await post('auth/link', { secret: link.split('=')[1] })).json()) as { accessToken: string }
   expect(await (await post('tunnel', { provider: 'tailscale' }, accessToken)).text()).toContain('Only the node’s operator')
   expect(await status(node)).toMatchObject({ state: 'off', choice: null })
+})
+
+it('reports whether a share’s link opens for others, and marks it once its temporary address is replaced', async () => {
+  await using node = await socialNode({ handle: 'alice', settings: { allowLoopbackPeers: false } })
+  const create = () => node.call('shares.create', { comment: 'Packing list', policy: { link: true } })
+  const first = await create()
+  const read = () => node.call('shares.get', { share: first.id })
+  expect(first).toMatchObject({ reachable: false, linkWarning: expect.stringContaining('no web address') })
+
+  await node.call('tunnel.up', { provider: 'cloudflared' })
+  await eventually(() => status(node)).toMatchObject({ state: 'up' })
+  const started = await programArgs()
+  await node.call('tunnel.up', { provider: 'cloudflared', federate: true })
+  expect([(await status(node)).state, await programArgs()]).toEqual(['up', started])
+  // Nothing answers at the imitation's address.
+  await node.call('tunnel.check', {})
+  expect(await read()).toMatchObject({ link: `${TEMPORARY}${first.link}`, reachable: false })
+  expect(await read()).not.toHaveProperty('linkLostAt')
+
+  await node.call('tunnel.down', {})
+  await node.stop()
+  await node.start()
+  const later = await create()
+  await node.call('tunnel.up', { provider: 'tailscale' })
+  await eventually(read).toMatchObject({ link: `https://laptop.tail0000.ts.net${first.link}`, linkLostAt: expect.any(Number) })
+  expect(await node.call('shares.get', { share: later.id })).not.toHaveProperty('linkLostAt')
+})
+
+it('keeps Tailscale’s sign-in link from a session that is not on the node’s own computer', async () => {
+  const script = join(bin, 'tailscale')
+  const original = await readFile(script)
+  onTestFinished(() => writeFile(script, original))
+  const link = 'https://login.tailscale.com/a/0123'
+  await writeFile(script, `#!/bin/sh\n[ "$1" = up ] && echo ${link} && exec sleep 600\necho Logged out. && exit 1\n`)
+  await using node = await socialNode()
+  const session = await browserSession(node)
+  await node.call('tunnel.up', { provider: 'tailscale' })
+  await eventually(async () => (await status(node)).problem?.step).toBe('sign-in')
+  await session('POST tunnel/sign-in', {})
+  await eventually(() => session('GET tunnel')).toMatchObject({ problem: { step: 'sign-in', link } })
+  const proxied = await session('GET tunnel', undefined, { 'x-forwarded-for': '192.0.2.1' })
+  expect([proxied.problem.step, JSON.stringify(proxied).includes(link)]).toEqual(['sign-in', false])
 })
 
 it('shows the reason in the tunnel status when the relay refuses the node or does not offer tunnels', async () => {

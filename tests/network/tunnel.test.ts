@@ -34,7 +34,12 @@ it('a node behind a relay tunnel is reachable over HTTPS by a browser that pairs
   })
 
   const up = await alice.machine.vivim(['tunnel', 'up', 'relay', '--relay', relay.address, '--json'])
-  expect(up.json()).toMatchObject({ state: 'up', reachability: 'reachable', federating: true, traits: { readers: 'nobody' } })
+  expect(up.json(), up.stdout).toMatchObject({
+    state: 'up',
+    reachability: 'reachable',
+    federating: true,
+    traits: { readers: 'nobody' },
+  })
   const { url }: { url: string } = up.json()
   expect(url).toMatch(/^https:\/\/[a-z2-7]{20}\.relay\.test$/)
   expect(await httpStatus(visitor, `${url}/metrics`)).toBe('403')

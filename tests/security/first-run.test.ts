@@ -1,5 +1,5 @@
 /** Who may see the recovery phrase and the node's folders. */
-import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises'
+import { mkdir, mkdtemp, readdir, rm, stat, truncate, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
@@ -21,7 +21,13 @@ afterAll(() => Promise.all([node.close(), rm(folder, { recursive: true })]))
 
 type Session = ReturnType<typeof callOver>
 async function expectRefused(session: Session, headers = {}) {
-  const calls = { 'phrase': {}, 'phrase/confirm': { phrase: 'x' }, 'folders': { path: folder }, 'backups': { path: folder } }
+  const calls = {
+    'phrase': {},
+    'phrase/confirm': { phrase: 'x' },
+    'folders': { path: folder },
+    'backups': { path: folder },
+    'backups/check': { path: folder, phrase: 'x' },
+  }
   for (const [route, body] of Object.entries(calls))
     expect(await session(`POST first-run/${route}`, body, headers), route).toMatchObject({ code: 'forbidden' })
 }
@@ -48,6 +54,15 @@ it.each([{ 'x-forwarded-for': '192.0.2.1' }, { forwarded: 'for=192.0.2.1' }, { h
     expect(await session('POST first-run/state', {}, headers)).toEqual({ state: 'elsewhere' })
     expect(await session('POST first-run/proof', { passphrase }, headers)).toMatchObject({ code: 'forbidden' })
     await expectRefused(session, headers)
+    const ownComputerOnly = {
+      'POST first-run/data-folder': {},
+      'POST first-run/passphrase': { current: passphrase, next: 'another passphrase' },
+      'POST connection/lan-access': { open: false },
+      'POST tunnel/sign-in': {},
+      'GET tunnel/programs': undefined,
+    }
+    for (const [route, body] of Object.entries(ownComputerOnly))
+      expect(await session(route, body, headers), route).toMatchObject({ code: 'forbidden' })
   },
 )
 
@@ -67,6 +82,21 @@ it('omits hidden folders from the backup folder picker, and refuses the node’s
   expect(await readdir(node.data)).not.toContain('VIVIM Backups')
   await session('POST first-run/backups', { path: folder })
   expect(await node.call('backups.schedule', {})).toMatchObject({ folder: join(folder, 'VIVIM Backups'), every: 24 })
+})
+
+it('verifies a backup and changes the passphrase for a browser on the node’s own computer', async () => {
+  const session = await browserSession(node, { proof: true })
+  const path = join(folder, 'one.backup')
+  await writeFile(path, (await node.client().download('backups.get', {})).bytes)
+  const { phrase } = await node.call('account.phrase', {})
+  expect(await session('POST first-run/backups/check', { path, phrase })).toEqual({ created: expect.any(Number) })
+  await truncate(path, (await stat(path)).size - 10)
+  expect(await session('POST first-run/backups/check', { path, phrase })).toMatchObject({ code: 'backup-damaged' })
+
+  const change = (current: string, next: string) => session('POST first-run/passphrase', { current, next })
+  expect(await change(passphrase, 'another passphrase')).toEqual({})
+  expect(await change(passphrase, 'a third passphrase')).toMatchObject({ code: 'keychain-wrong-passphrase' })
+  expect(await change('another passphrase', passphrase)).toEqual({})
 })
 
 it('refuses to show the recovery phrase again during setup once the user has confirmed the phrase', async () => {

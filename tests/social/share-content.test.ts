@@ -50,11 +50,53 @@ it('leaves rolled-back turns and text that a coding agent injected, such as AGEN
   expect(textOf(content)).toBe('Add a schedule\n\nAdd a schedule\n\nIt runs at dawn.\n\nPrint it\n\nWater daily')
 })
 
+it('shares an agent’s calls without their output, marks the one that failed, and counts the calls that are not shared', async () => {
+  await using node = await socialNode({ handle: 'bo' })
+  const call = (id: string, name: string, input: object) => ({
+    role: 'assistant',
+    parts: [{ type: 'tool-call', id, name, input }],
+  })
+  const result = (id: string, text: string, error = false) => ({
+    role: 'tool',
+    parts: [{ type: 'tool-result', id, text, error }],
+  })
+  const session = [
+    makeMessage('user', 'Add an example'),
+    call('1', 'Edit', { file_path: 'a.js', old_string: 'a', new_string: 'b' }),
+    result('1', 'payroll: no match', true),
+    call('2', 'Bash', { command: 'cat .env' }),
+    result('2', 'payroll'),
+    makeMessage('assistant', 'Done'),
+  ].map((message, index) => ({ ...message, id: `m${index}`, parent: index === 0 ? null : `m${index - 1}` }))
+  const counts = { conversations: 1, documents: 0, messages: session.length, notes: 0, blobs: 0 }
+  const archive = await zipOf({
+    'vivim-export.json': { format: 'vivim-export', version: 1, exported: 0, counts, incomplete: [] },
+    'conversations/a.json': { source: 'claude-code', key: 'a', title: 'Example', messages: session },
+  })
+  await node.client().upload('imports.upload', { name: 'export.zip' }, Readable.from([archive]))
+  await node.node.idle()
+  const items = (await node.call('conversations.list', {})).items.map(({ id }) => id)
+
+  expect(await node.call('shares.preview', { items })).toMatchObject({ steps: 2, content: { stepsNotShared: 2 } })
+  const { content } = await node.call('shares.preview', { items, include: ['tools'], toolOutput: false })
+  expect(content.units.flatMap(({ kind, error }) => (kind === 'prose' ? [] : { kind, error }))).toEqual([
+    { kind: 'tool-call', error: true },
+    { kind: 'tool-call' },
+  ])
+  expect([content.stepsNotShared, JSON.stringify(content).includes('payroll')]).toEqual([undefined, false])
+  expect(JSON.stringify(await node.call('shares.preview', { items, include: ['tools'] }))).toContain('payroll')
+})
+
 it('labels text that a coding agent injected as “system” or “tool”, not “user”, when a share opts to include it', async () => {
   const { content } = await ada.call('shares.preview', { items, include: ['tools', 'system'] })
   const spoken = (role: string) => content.units.flatMap((unit) => (unit.role === role ? unit.text.trim() : [])).join('|')
   expect([spoken('user'), spoken('tool')]).toEqual(['Add a schedule|Print it', 'rhubarb|leeks'])
   expect(spoken('system')).toMatch(/instructions for ~\n.*Payroll.*Be brief/s)
+})
+
+it('leaves shell output that a coding agent injected out of a share that includes tool calls without their output', async () => {
+  const { content } = await ada.call('shares.preview', { items, include: ['tools'], toolOutput: false })
+  expect(textOf(content)).not.toMatch(/rhubarb|leeks/)
 })
 
 it('includes a shell command that a coding agent injected in a share preview when the user selects that passage', async () => {

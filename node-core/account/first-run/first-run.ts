@@ -5,10 +5,11 @@
 import { mkdir, rmdir } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import type { ContextWith, Feature } from '../../base/feature.ts'
+import { elsewhere, ownSession } from '../../base/own-computer.ts'
 import type { firstRun } from '../../contract/api/first-run.ts'
 import type { Api } from '../../contract/api/index.ts'
 import { VivimError } from '../../contract/errors.ts'
-import { API_TOKEN_SESSION, type Call, Encoded, type Handlers, type SessionId } from '../../contract/method.ts'
+import { type Call, Encoded, type Handlers, type SessionId } from '../../contract/method.ts'
 import { passphraseBytes } from '../../crypto/passphrase.ts'
 import type { Keychain, MovableKeychain } from '../../ports/keychain.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
@@ -17,7 +18,7 @@ import { absolute, listFolders } from './folders.ts'
 type FirstRunCall = Call<(typeof firstRun)['first-run.state']>
 
 interface FirstRunDeps {
-  keychain: Keychain & Partial<Pick<MovableKeychain, 'checkPassphrase' | 'place'>>
+  keychain: Keychain & Partial<Pick<MovableKeychain, 'changePassphrase' | 'checkPassphrase' | 'place'>>
   /** When the session was opened with a link from the owner's own command line. */
   provenAt(session: SessionId): number | undefined
   handlers: Handlers<Pick<Api, 'account.phrase' | 'account.confirm-phrase' | 'backups.schedule' | 'backups.set-schedule'>>
@@ -36,12 +37,8 @@ export function createFirstRun(
   const passphraseAt = new Map<SessionId, number>()
   const isFresh = (time: number | undefined): boolean => time !== undefined && Math.abs(clock.now() - time) < PROOF_MS
 
-  const ownSession = ({ session, device, direct }: FirstRunCall): SessionId | undefined =>
-    direct && !device && !config.databaseUrl && !session?.startsWith(API_TOKEN_SESSION) ? session : undefined
-  const elsewhere = (): VivimError => new VivimError('forbidden', 'This works only in a browser on the computer that runs VIVIM.')
-
   function stateOf(call: FirstRunCall) {
-    const session = ownSession(call)
+    const session = ownSession(call, config)
     if (!session) return 'elsewhere'
     if (isFresh(provenAt(session)) || isFresh(passphraseAt.get(session))) return 'proven'
     return keychain.checkPassphrase && keychain.place !== 'os' ? 'needs-passphrase' : 'needs-link'
@@ -56,7 +53,7 @@ export function createFirstRun(
     handlers: {
       'first-run.state': async (_, call) => ({ state: stateOf(call) }),
       async 'first-run.prove'({ passphrase }, call) {
-        const session = ownSession(call)
+        const session = ownSession(call, config)
         if (!session) throw elsewhere()
         if (!keychain.checkPassphrase) throw new VivimError('keychain-unavailable', 'This node has no passphrase.')
         if (!mayTry(call.account)) throw new VivimError('too-many-requests')
@@ -76,6 +73,24 @@ export function createFirstRun(
       async 'first-run.folders'({ path }, call) {
         requireProof(call)
         return await listFolders(path)
+      },
+      async 'first-run.data-folder'(_, call) {
+        if (!ownSession(call, config)) throw elsewhere()
+        return { path: config.dataDirectory }
+      },
+      async 'first-run.change-passphrase'({ current, next }, call) {
+        if (!ownSession(call, config)) throw elsewhere()
+        // The desktop app keeps its own record of how the keys are unlocked.
+        if (config.deviceKind === 'desktop') throw new VivimError('forbidden', 'Change it in the desktop app.')
+        if (!keychain.changePassphrase) throw new VivimError('keychain-unavailable', 'This node has no passphrase.')
+        if (!mayTry(call.account)) throw new VivimError('too-many-requests')
+        await keychain.changePassphrase(passphraseBytes(current), passphraseBytes(next))
+        return {}
+      },
+      async 'first-run.check-backup'({ path, phrase }, call) {
+        requireProof(call)
+        const { verifyBackup } = await import('../backup/chain.ts')
+        return { created: (await verifyBackup(absolute(path), phrase, undefined, call.signal)).manifest.created }
       },
       async 'first-run.back-up'({ path }, call) {
         requireProof(call)

@@ -5,7 +5,8 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { testFolder } from '../../../tests/kit/cleanup.ts'
 import type { TunnelSettings } from '../../contract/tunnel.ts'
 import type { TunnelProvider } from '../../ports/tunnel.ts'
-import { cloudflaredProvider, tailscaleProvider } from './hosted.ts'
+import { cloudflaredProvider } from './hosted.ts'
+import { tailscaleProvider } from './tailscale.ts'
 
 const ADDRESS = 'https://four-random-test-words.trycloudflare.com'
 const NOT_FOUND = `echo 'ERR Register tunnel error from server side error="Unauthorized: Tunnel not found"'`
@@ -72,6 +73,18 @@ describe.skipIf(process.platform === 'win32')('hosted tunnel providers', () => {
 
   it('leave cloudflared running when Cloudflare answers “not found” for a tunnel that was just created', async () => {
     await expect(run(provider(), quick, cloudflared(NOT_FOUND, 'exit 1'), true)).rejects.toThrow(/cloudflared stopped/)
+  })
+
+  it.each([
+    ['Logged out.\nLog in at: https://login.tailscale.com/a/0123', 'sign-in'],
+    ['Tailscale is stopped.', 'turn-on'],
+    ['error: failed to connect to local tailscaled; it does not appear to be running', 'start'],
+    ['Machine is not yet approved by tailnet admin.', 'approve'],
+    ['sending serve config: Access denied: serve config denied\n\nUse sudo.', 'permit'],
+    ['something new', undefined],
+  ])('name the next step when tailscale exits with %j', async (output, step) => {
+    const failing = run(tailscaleProvider, { provider: 'tailscale' }, `echo '${output}' >&2\nexit 1`)
+    await expect(failing).rejects.toMatchObject({ code: 'connection', step })
   })
 
   it('set TAILSCALE_BE_CLI=1 so that the macOS Tailscale app runs as a command-line tool', async () => {

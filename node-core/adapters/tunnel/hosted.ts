@@ -1,4 +1,4 @@
-/** Cloudflare Tunnel and Tailscale Funnel. Both follow the vendors' documentation, and are untested against the real services. */
+/** Cloudflare Tunnel. It follows the vendor's documentation, and is untested against the real service. */
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { TunnelError, type TunnelProvider } from '../../ports/tunnel.ts'
@@ -48,24 +48,3 @@ export const cloudflaredProvider =
     const remedy = target ? `Create it again with “cloudflared tunnel create ${target}”.` : 'VIVIM is getting a new address.'
     throw new TunnelError('connection', `Cloudflare no longer knows this tunnel. ${remedy}`)
   }
-
-export const tailscaleProvider: TunnelProvider = ({ endpoint, signal, connected, warn }) =>
-  runProgram(
-    {
-      name: 'tailscale',
-      // In the foreground, the funnel ends with the process.
-      args: ['funnel', `http://127.0.0.1:${endpoint.port}`],
-      // Without this and outside a terminal, the macOS app opens its window instead.
-      env: { TAILSCALE_BE_CLI: '1' },
-      install: 'Get it from https://tailscale.com/download, and sign in.',
-      onLine(line) {
-        const [origin] = /^https:\/\/[a-z0-9.-]+\.ts\.net(:\d+)?(?=\/?$)/.exec(line.trim()) ?? []
-        const [consent] = /https:\/\/login\.tailscale\.com\/\S+/.exec(line) ?? []
-        if (origin) connected(new URL(origin).origin)
-        if (consent) warn(new TunnelError('connection', `Allow Funnel for this machine at ${consent}`))
-        return !origin
-      },
-      advice: () => 'Make sure that Tailscale is running and that you are signed in.',
-    },
-    signal,
-  )

@@ -13,6 +13,8 @@ export interface Program {
   readonly env?: Readonly<Record<string, string>>
   /** Completes “<name> is not installed. …”. */
   readonly install: string
+  /** The program is expected to end, so exit code 0 is a success. */
+  readonly finishes?: boolean
   /** Called for each line of output. Returns true if the line may explain a later exit. */
   onLine(line: string): boolean
   /** The remedy, which ends the message after an exit. */
@@ -62,7 +64,7 @@ export async function runProgram(program: Program, signal: AbortSignal): Promise
     lastLine = error.message
     return []
   })
-  if (signal.aborted) return
+  if (signal.aborted || (program.finishes && code === 0)) return
   const cause = lastLine || (killedBy ? `It got the signal ${killedBy}` : `Its exit code was ${code}`)
   throw new TunnelError('connection', `${name} stopped. ${cause.replace(/\.?$/, '.')} ${advice(lastLine)}`)
 }

@@ -47,5 +47,7 @@ const isReachable = (name: string, host: string): boolean =>
 export interface NodeUrls {
   /** Null before the node is listening. */
   local(): string | null
+  /** The address that the node listens on. */
+  host(): string
   tunnel(): string | undefined
 }

@@ -26,6 +26,15 @@ export interface NodeTunnel extends Tunnel {
 
 const order: OrderCertificate = async (request) => (await import('../../adapters/tunnel/acme.ts')).orderCertificate(request)
 
+async function programs() {
+  const { locateProgram } = await import('../../adapters/tunnel/locate.ts')
+  return {
+    system: process.platform === 'win32' ? 'windows' : process.platform === 'darwin' ? 'macos' : 'linux',
+    tailscale: locateProgram('tailscale') !== undefined,
+    cloudflared: locateProgram('cloudflared') !== undefined,
+  } as const
+}
+
 export function createNodeTunnel(
   context: ContextWith<'clock' | 'config' | 'failed' | 'instance' | 'random' | 'scheduler'>,
   { delivery, host, outbound }: NodeTunnelDeps,
@@ -39,7 +48,7 @@ export function createNodeTunnel(
     relay: async () => relay,
     ssh: async () => (await import('../../adapters/tunnel/ssh.ts')).sshProvider,
     cloudflared: async () => (await import('../../adapters/tunnel/hosted.ts')).cloudflaredProvider(directory),
-    tailscale: async () => (await import('../../adapters/tunnel/hosted.ts')).tailscaleProvider,
+    tailscale: async () => (await import('../../adapters/tunnel/tailscale.ts')).tailscaleProvider,
     tor: async () => (await import('../../adapters/tunnel/tor.ts')).torProvider(join(directory, 'tor'), outbound.proxies),
     i2p: async () => (await import('../../adapters/tunnel/i2p.ts')).i2pProvider(join(directory, 'i2p'), outbound.proxies),
   }
@@ -79,6 +88,8 @@ export function createNodeTunnel(
     host,
     probe,
     load: async (settings) => ({ provider: await providers[settings.provider](), endpoint: await endpointFor(settings) }),
+    programs,
+    signIn: async (attempt) => (await import('../../adapters/tunnel/tailscale.ts')).signInToTailscale(attempt),
     save: (settings) => changeSettings(config.dataDirectory, { tunnel: settings }),
   })
   return {

@@ -1,7 +1,7 @@
 /** Securing an account from a browser on the node's own computer: the recovery phrase, and a folder for backups. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
-import { nothing } from './fields.ts'
+import { nothing, time } from './fields.ts'
 
 /** The methods are POSTs even where they only read, because browsers then always send the Origin header. */
 const method = { kind: 'json', callers: 'session', capability: 'admin' } as const
@@ -57,6 +57,30 @@ export const firstRun = defineMethods({
       places: z.array(z.object({ name: z.string(), path })).describe('The home folder and other disks.'),
     }),
     errors: ['not-found'],
+  },
+  'first-run.data-folder': {
+    ...method,
+    http: 'POST /api/v1/first-run/data-folder',
+    summary: 'Returns the path of the data folder. Only on the node’s own computer.',
+    input: z.strictObject({}),
+    output: z.object({ path }),
+    errors: [],
+  },
+  'first-run.change-passphrase': {
+    ...method,
+    http: 'POST /api/v1/first-run/passphrase',
+    summary: 'Changes the key file’s passphrase. Only on the node’s own computer.',
+    input: z.strictObject({ current: z.string().min(1).max(1024), next: z.string().min(8).max(1024) }),
+    output: nothing,
+    errors: ['keychain-wrong-passphrase', 'keychain-unavailable'],
+  },
+  'first-run.check-backup': {
+    ...method,
+    http: 'POST /api/v1/first-run/backups/check',
+    summary: 'Verifies a backup file, or the latest backup in a folder, on the node’s computer. Needs a fresh proof.',
+    input: z.strictObject({ path, phrase }),
+    output: z.object({ created: time }),
+    errors: ['not-found', 'backup-damaged', 'phrase-invalid', 'phrase-mismatch'],
   },
   'first-run.back-up': {
     ...method,

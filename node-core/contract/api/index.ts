@@ -3,6 +3,7 @@
 import { accounts } from './account.ts'
 import { auth } from './auth.ts'
 import { backups } from './backups.ts'
+import { connection } from './connection.ts'
 import { devices } from './devices.ts'
 import { firstRun } from './first-run.ts'
 import { hosting } from './hosting.ts'
@@ -55,6 +56,7 @@ export const api = {
   ...network,
   ...mail,
   ...tunnel,
+  ...connection,
   ...conversations,
   ...snippets,
   ...notes,

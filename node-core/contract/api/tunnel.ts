@@ -1,7 +1,7 @@
 /** The tunnel, which gives a node behind NAT a public address. Hosted users may call none of these methods. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
-import { tunnelChoice, tunnelTraits } from '../tunnel.ts'
+import { tunnelChoice, tunnelSteps, tunnelTraits } from '../tunnel.ts'
 
 const tunnelStatus = z
   .object({
@@ -14,7 +14,13 @@ const tunnelStatus = z
       .enum(['unknown', 'reachable', 'unreachable', 'other-node'])
       .describe('The result of requesting the public address from this node.'),
     problem: z
-      .object({ code: z.enum(['program-missing', 'connection', 'certificate']), text: z.string().describe('In English.') })
+      .object({
+        code: z.enum(['program-missing', 'connection', 'certificate']),
+        text: z.string().describe('In English.'),
+        attempts: z.int().optional().describe('The attempts to connect that have failed in a row.'),
+        step: z.enum(tunnelSteps).optional().describe('What the user has to do in Tailscale.'),
+        link: z.string().optional().describe('The page for that step. Only for admins on the node’s own computer.'),
+      })
       .nullable()
       .describe('The latest failure. The tunnel keeps trying until it is turned off.'),
   })
@@ -42,6 +48,20 @@ export const tunnel = defineMethods({
     http: 'DELETE /api/v1/tunnel',
     summary: 'Closes the tunnel and its connections.',
     capability: 'admin',
+  },
+  'tunnel.programs': {
+    ...common,
+    http: 'GET /api/v1/tunnel/programs',
+    summary: 'Tells which tunnel programs are installed on the node’s computer. Only on that computer.',
+    capability: 'admin',
+    output: z.object({ system: z.enum(['windows', 'macos', 'linux']), tailscale: z.boolean(), cloudflared: z.boolean() }),
+  },
+  'tunnel.sign-in': {
+    ...common,
+    http: 'POST /api/v1/tunnel/sign-in',
+    summary: 'Turns Tailscale on. If it is signed out, the status gets a link to sign in. Only on the node’s own computer.',
+    capability: 'admin',
+    errors: ['conflict'],
   },
   'tunnel.check': {
     ...common,

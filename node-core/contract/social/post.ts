@@ -24,7 +24,7 @@ export const postUnit = z
     name: shortText.optional().describe('The name of the tool or artifact.'),
     title: shortText.optional(),
     call: z.string().max(64).optional().describe('Pairs a tool call with its result.'),
-    error: z.boolean().optional().describe('True if the tool reported an error.'),
+    error: z.boolean().optional().describe('True if the tool reported an error. On a call, if its result is not shared.'),
     step: z.boolean().optional().describe('True for a step of the sub-agent that the last tool call without `step` started.'),
     first: z.boolean().optional().describe('True at the first shared unit of a message.'),
     model: shortText.optional(),
@@ -52,6 +52,7 @@ export const postContent = z
     warning: shortText.optional().describe('A content warning. The rest starts collapsed.'),
     model: shortText.optional(),
     units: z.array(postUnit).max(postLimits.units),
+    stepsNotShared: count.optional().describe('The number of an agent’s tool calls that the author left out.'),
     attachments: z.array(postAttachment).max(postLimits.attachments),
     quote: z.object({ id: postId, author: actorId, text: shortText, url: webUrl.optional() }).optional(),
   })

@@ -6,7 +6,7 @@ import type { ShareSource } from '../api/social/shares.ts'
 type Unit = z.output<typeof unit>
 
 /** The choices that a unit needs. `head` is the first unit of its message. */
-export function requiredChoices({ role, kind, file }: Unit, head: Unit): NonNullable<ShareSource['include']> {
+function requiredChoices({ role, kind, file }: Unit, head: Unit): NonNullable<ShareSource['include']> {
   const choices: ShareSource['include'] = []
   if (role === 'system') choices.push('system')
   if (kind === 'reasoning') choices.push('reasoning')
@@ -18,4 +18,15 @@ export function requiredChoices({ role, kind, file }: Unit, head: Unit): NonNull
   else if (head.folded && role !== 'system' && role !== 'tool') choices.push(role === 'user' ? 'system' : 'tools')
   if (head.hidden) choices.push('hidden')
   return choices
+}
+
+/** Whether a unit that is not named individually is shared. Without `toolOutput`, a call is the only tool content that is. */
+export function isIncluded(
+  one: Unit,
+  head: Unit,
+  { include = [], toolOutput }: Pick<ShareSource, 'include' | 'toolOutput'>,
+): boolean {
+  const choices = requiredChoices(one, head)
+  if (toolOutput === false && choices.includes('tools') && one.kind !== 'tool-call') return false
+  return choices.every((choice) => include.includes(choice))
 }

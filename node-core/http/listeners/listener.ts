@@ -8,7 +8,7 @@ import { toProblem, VivimError } from '../../contract/errors.ts'
 import type { Tls, TlsPair } from '../../ports/tls.ts'
 import { errorLogFields, type Logger, toVivimError } from '../problems.ts'
 
-type Handler = (request: IncomingMessage, response: ServerResponse) => void
+export type Handler = (request: IncomingMessage, response: ServerResponse) => void
 
 /** Requests have no timeout because uploads can be slow. Headers and idle sockets do. */
 export function newServer(handler: Handler, stopping: AbortSignal): Server {

@@ -24,6 +24,7 @@ export interface Supervisor {
 }
 
 const MAX_RETRY_MS = 30_000
+const MAX_LOCAL_RETRY_MS = 5000
 const MAINTENANCE_MS = 60_000
 /** A restart changes a temporary address, so a short outage must not cause one. */
 const MAX_FAILED_CHECKS = 5
@@ -31,12 +32,20 @@ const MAX_FAILED_CHECKS = 5
 const pause = (milliseconds: number, signal: AbortSignal): Promise<void> =>
   delay(milliseconds, undefined, { signal, ref: false }).catch(() => {})
 
+export const problemOf = ({ code, message, step, link }: TunnelError): NonNullable<TunnelStatus['problem']> => ({
+  code,
+  text: message,
+  ...(step && { step }),
+  ...(link && { link }),
+})
+
 export function superviseTunnel(initial: TunnelSettings, deps: SupervisorDeps): Supervisor {
   const stopping = new AbortController()
   let settings = initial
   let serving: { url: string; signal: AbortSignal } | undefined
   let reachability: TunnelStatus['reachability'] = 'unknown'
   let problem: TunnelError | undefined
+  let failedAttempts = 0
 
   function report(error: unknown): void {
     if (!(error instanceof TunnelError)) deps.onError(error)
@@ -63,6 +72,7 @@ export function superviseTunnel(initial: TunnelSettings, deps: SupervisorDeps): 
       if (!usable) serving = undefined
       else if (!serving) {
         serving = { url, signal }
+        failedAttempts = 0
         if (!traitsOf(settings).temporary) settings = { ...settings, address: url }
         deps.onAddress(url)
       }
@@ -88,7 +98,10 @@ export function superviseTunnel(initial: TunnelSettings, deps: SupervisorDeps): 
         ended.abort()
       })
     }
-    await provider({ settings, endpoint, signal, connected, warn: report }).catch(report)
+    await provider({ settings, endpoint, signal, connected, warn: report }).catch((error: unknown) => {
+      failedAttempts++
+      report(error)
+    })
     ended.abort()
     serving = undefined
     reachability = 'unknown'
@@ -101,7 +114,9 @@ export function superviseTunnel(initial: TunnelSettings, deps: SupervisorDeps): 
         const started = deps.clock.now()
         await attempt(provider, endpoint)
         if (deps.clock.now() - started > MAX_RETRY_MS) failures = 0
-        await pause(backoff({ first: 1000, most: MAX_RETRY_MS }, failures + 1), stopping.signal)
+        // A user who is installing or starting the program should not wait long for the node to notice.
+        const most = problem?.step || problem?.code === 'program-missing' ? MAX_LOCAL_RETRY_MS : MAX_RETRY_MS
+        await pause(backoff({ first: 1000, most }, failures + 1), stopping.signal)
       }
     } finally {
       endpoint.close()
@@ -114,7 +129,7 @@ export function superviseTunnel(initial: TunnelSettings, deps: SupervisorDeps): 
     status: () => ({
       state: serving ? 'up' : 'connecting',
       reachability: serving ? reachability : 'unknown',
-      problem: problem ? { code: problem.code, text: problem.message } : null,
+      problem: problem ? { ...problemOf(problem), ...(failedAttempts > 0 && { attempts: failedAttempts }) } : null,
     }),
     stop() {
       stopping.abort()

@@ -4,6 +4,7 @@ import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
 import type { BlobTransfer } from '../../network/p2p/index.ts'
+import type { Tunnel } from '../../network/tunnel/index.ts'
 import type { Circles } from '../circles/index.ts'
 import type { Notifications } from '../notifications/index.ts'
 import type { People } from '../people/index.ts'
@@ -42,6 +43,7 @@ export interface SharingServices {
   reconcile: Reconcile
   circles: Circles
   transfer: BlobTransfer
+  tunnel: Pick<Tunnel, 'links'>
   library: LibraryReads
   posts: StoredPosts
   invite: Handlers<Api>['delivery.invite']

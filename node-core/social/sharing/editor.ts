@@ -69,13 +69,14 @@ export async function prepare(
   call: AccountCall,
   given: ShareSource,
   old?: Snapshot,
-): Promise<Composed & Pick<Snapshot, 'source' | 'selection'> & Pick<SharePreview, 'omitted' | 'parts'>> {
+): Promise<Composed & Pick<Snapshot, 'source' | 'selection'> & Pick<SharePreview, 'omitted' | 'parts' | 'steps'>> {
   const source = { ...old?.source, ...definedFields(given) }
   const credited = old || source.quote ? undefined : await creditedPost(deps, call, source.items?.[0])
   if (credited) source.quote = credited
   // The setting is copied, so that turning it off later reveals nothing in an edit.
   if (!old && source.items?.length && (await hidesPersonal(deps, call.account))) source.hidePersonal ??= true
-  const pinned = given.items || given.omit || given.leaf || given.include ? undefined : old?.selection
+  const selectsAgain = given.items || given.omit || given.leaf || given.include || given.toolOutput !== undefined
+  const pinned = selectsAgain ? undefined : old?.selection
   const selected = await selectUnits(deps.library, call, source)
   const units = selected.units.slice(0, pinned?.count)
   const hash = hashOf(units)
@@ -92,6 +93,7 @@ export async function prepare(
       units: withSteps ? units.flatMap((_, at) => [...(selected.shared[at] ?? []), ...(selected.steps[at] ?? [])]) : shared,
       title: title && ownTitle(title, [...units, ...selected.removed], shared),
       quote,
+      stepsNotShared: pinned ? old?.content.stepsNotShared : selected.agentCalls.notShared || undefined,
       words: await wordsOf(deps, call.account),
       known: await knownNames(deps, call.account),
       readBlob: (id) => readBlob(deps, call.account, id),
@@ -105,6 +107,7 @@ export async function prepare(
     source,
     selection: { count: units.length, hash, title, ...(withSteps && { steps }) },
     omitted: selected.omitted,
+    steps: selected.agentCalls.total || undefined,
     parts: { shared: count, total: Math.max(count, selected.total) },
   }
 }

@@ -20,6 +20,7 @@ import type { OpenPackage } from './packages.ts'
 import type { Publish } from './publisher.ts'
 import { decide, mapActions } from './rules.ts'
 import { consentHistories, type StoredShare, shares } from './store.ts'
+import { linkFacts, webAddressOf } from './web-address.ts'
 import { hidesPersonal, setHidesPersonal, setWords, wordsOf } from './words.ts'
 
 type ShareMethod = Extract<keyof typeof methods, `shares.${string}`>
@@ -29,7 +30,7 @@ export function shareHandlers(
   open: OpenPackage,
   publish: Publish,
 ): Pick<Handlers<typeof methods>, ShareMethod> {
-  const { delivery, people } = deps
+  const { people } = deps
 
   async function find(account: Did, id: string): Promise<Access> {
     const access = await loadAccess(deps, account, id)
@@ -45,15 +46,14 @@ export function shareHandlers(
     if (!snapshot) return null
     return (snapshot.truncated ? await open(account, { id, author: account }, snapshot.package) : snapshot).content
   }
-  const homeUrl = async (account: Did): Promise<string | undefined> =>
-    (await delivery.isHome(account)) ? delivery.publicUrl() : (await delivery.card(account)).urls[0]
 
   async function viewOf(access: Access): Promise<Share> {
     const { account, share, facts, rosters, answers, progress } = access
     const { id, created, policy, rule, snapshot } = share
     const state = stateOf(access)
     const sent = state !== 'draft' && state !== 'revoked'
-    const origin = sent && (policy.link || policy.public) ? await homeUrl(account) : undefined
+    const address = sent && (policy.link || policy.public) ? await webAddressOf(deps, account) : undefined
+    const origin = address?.origin
     return {
       id,
       created,
@@ -70,6 +70,7 @@ export function shareHandlers(
       people: await Promise.all([...new Set([...policy.people, ...policy.except])].map((who) => people.person(account, who))),
       link: sent && policy.link ? `${origin ?? ''}/s/${id}#${share.linkKey}` : null,
       url: origin && policy.public ? `${origin}/acu/${id}` : null,
+      ...(address && linkFacts(address, created)),
       stakeholders: await Promise.all(
         share.stakeholders.map(async (one, index) => ({
           person: await people.person(account, one.id),
@@ -95,7 +96,7 @@ export function shareHandlers(
   return {
     async 'shares.preview'({ share, ...given }, call) {
       const old = share ? await editable(call.account, share) : undefined
-      const { content, digest, redactions, uncertain, files, omitted, parts, source } = await previewOf(
+      const { content, digest, redactions, uncertain, files, omitted, parts, steps, source } = await previewOf(
         deps,
         open,
         call,
@@ -104,7 +105,7 @@ export function shareHandlers(
       )
       const stakeholders = await findStakeholders(deps, call.account, source, content, { lookUp: !old?.draft })
       const privateQuote = content.quote && (await privateQuoteOf(deps, call.account, content.quote.id))
-      return { content, digest, redactions, uncertain, files, omitted, parts, privateQuote, stakeholders }
+      return { content, digest, redactions, uncertain, files, omitted, parts, steps, privateQuote, stakeholders }
     },
     async 'shares.of-conversations'({ conversations }, { account }) {
       const wanted = new Set<string>(conversations)
@@ -113,6 +114,10 @@ export function shareHandlers(
         if (value.snapshot?.source.items?.some((item) => wanted.has(item.slice(0, 26))))
           items.push(await viewOf(await find(account, key)))
       return { items: items.filter(({ state }) => ['active', 'pending', 'scheduled'].includes(state)), next: null }
+    },
+    async 'shares.web-address'(_, { account }) {
+      const { state, origin } = await webAddressOf(deps, account)
+      return { state, url: (state !== 'none' && origin) || null }
     },
     'shares.get-words': (_, { account }) => alwaysRedacted(account),
     async 'shares.set-words'({ words, hidePersonal }, { account }) {
@@ -124,7 +129,8 @@ export function shareHandlers(
     'shares.create': ({ draft = false, ...change }, call) => save(call, { ...change, draft }),
     async 'shares.edit'({ share, ...change }, call) {
       const old = await editable(call.account, share)
-      const addsContent = change.items || change.leaf || change.include || change.attachments || change.pictures || old.draft
+      const addsContent =
+        change.items || change.leaf || change.include || change.toolOutput || change.attachments || change.pictures || old.draft
       return withAllowance(addsContent ? 'own' : 'protective', () => save(call, { ...change, draft: old.draft }, old))
     },
     'shares.confirm': async ({ share, ...change }, call) =>

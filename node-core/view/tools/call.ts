@@ -101,7 +101,7 @@ export function ToolCall({
   const text = useText()
   const look = lookOf(unit, text)
   const { kind } = stepOf(unit)
-  const failed = result?.error
+  const failed = (result ?? unit).error
   function output(): ReactNode {
     if (!result) return null
     if (kind === 'agent' && !failed) return h(Markdown, { text: result.text, id: result.id })

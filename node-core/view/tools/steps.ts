@@ -151,7 +151,7 @@ export function pairResults<T extends ToolUnit>(units: readonly T[]): Map<T, T> 
 export function changesIn(units: readonly ToolUnit[]): FileChange[] {
   const results = pairResults(units)
   return units.flatMap((unit) => {
-    const step = unit.kind === 'tool-call' && !results.get(unit)?.error ? stepOf(unit) : undefined
+    const step = unit.kind === 'tool-call' && !(results.get(unit) ?? unit).error ? stepOf(unit) : undefined
     return step?.kind === 'edit' ? step.changes : []
   })
 }
@@ -166,7 +166,7 @@ export function tallyOf(units: readonly ToolUnit[]): Tally {
   const results = pairResults(units)
   const steps = units
     .filter(({ kind }) => kind === 'tool-call')
-    .map((unit): Step => (results.get(unit)?.error && stepOf(unit).kind === 'edit' ? { kind: 'other' } : stepOf(unit)))
+    .map((unit): Step => ((results.get(unit) ?? unit).error && stepOf(unit).kind === 'edit' ? { kind: 'other' } : stepOf(unit)))
   const count = (kind: Step['kind']): number => steps.filter((step) => step.kind === kind).length
   const tests = steps.filter((step) => step.kind === 'shell' && testCommand.test(step.command)).length
   return {

@@ -1,49 +1,72 @@
-import { CircleAlert, CloudOff } from 'lucide-react'
+import { CircleAlert, CloudOff, Download, Globe, House, KeyRound, type LucideIcon, Monitor, WifiOff } from 'lucide-react'
 import { Link } from 'wouter'
-import { network } from '../../../node-core/contract/api/network.ts'
+import { connection } from '../../../node-core/contract/api/connection.ts'
 import type { CacheStats } from '../../offline/offline.ts'
+import { useRead } from '../../queries/api.ts'
 import { sampleName, useImports } from '../../queries/library/imports.ts'
-import { useRead } from '../../queries/social.ts'
 import { useStatus } from '../../queries/status.ts'
 import { useText } from '../language/language.tsx'
 import { useReachable } from '../live-context.tsx'
 import { useOfflineState } from '../offline-context.tsx'
 import css from './status-button.module.css'
 
-/** One-line node status that links to the details. */
+/** Each state has its own icon, because a phone shows no words. */
+const looks = {
+  'offline': [CloudOff, 'danger', '/settings/status'],
+  'trouble': [CircleAlert, 'warning', '/settings/status'],
+  'no-connection': [WifiOff, 'danger', '/settings/network'],
+  'relay-down': [CircleAlert, 'warning', '/settings/network'],
+  'address-down': [CircleAlert, 'warning', '/settings/network'],
+  'importing': [Download, 'busy', '/import'],
+  'network': [Globe, 'good', '/settings/network'],
+  'lan': [House, 'plain', '/settings/network'],
+  'local': [Monitor, 'plain', '/settings/network'],
+  'phrase': [KeyRound, 'warning', '/settings/keys'],
+} as const satisfies Record<string, readonly [icon: LucideIcon, tone: string, path: string]>
+
+/** The node's state in one line, and beside it the reminder of the recovery phrase. Each links to its details. */
 export function StatusButton() {
-  const text = useText()
   const reachable = useReachable()
   const { data: status } = useStatus()
-  const { data: peer } = useRead(network['network.status'], {})
-  // Relays come and go without a refresh event. This read updates the one above.
-  useRead(network['network.status'], {}, { watch: true, enabled: peer?.mode === 'internet' })
+  const { data: own } = useRead(connection['connection.get'], {})
+  // Connections come and go without a refresh event. This read updates the one above.
+  useRead(
+    connection['connection.get'],
+    {},
+    { watch: true, enabled: own !== undefined && (own.sending !== 'off' || own.reach !== 'none') },
+  )
   const { runs } = useImports()
   const { figures } = useOfflineState()
   if (figures && (figures.away || figures.waiting + figures.refused.length > 0)) return <OfflineStatus figures={figures} />
   // The recovery phrase reminder waits until the library has something to lose. The sample can be imported again.
   const sample = runs?.find(({ name, state }) => name === sampleName && (state === 'done' || state === 'importing'))
   const hasOwn = runs && sample?.state !== 'importing' && (status?.account.conversations ?? 0) > (sample?.conversations ?? 0)
-  const warned = status?.warnings.some(({ code }) => code !== 'phrase-unconfirmed')
-  const state = !reachable
-    ? 'offline'
-    : status && (warned || status.integrity.state === 'damaged')
-      ? 'trouble'
-      : status && status.imports.running + status.imports.waiting > 0
-        ? 'importing'
-        : hasOwn && status?.warnings.length
-          ? 'phrase'
-          : status?.reach === 'network' || peer?.reach === 'internet'
-            ? 'network'
-            : peer?.reach === 'lan'
-              ? 'lan'
-              : 'local'
-  const look = state === 'phrase' ? 'trouble' : state
+  const codes = status?.warnings.map(({ code }) => code) ?? []
+
+  function stateOf(): keyof typeof looks {
+    if (!reachable) return 'offline'
+    if (status?.integrity.state === 'damaged' || codes.some((code) => code !== 'phrase-unconfirmed')) return 'trouble'
+    if (own?.trouble) return own.trouble === 'relay-down' || own.trouble === 'address-down' ? own.trouble : 'no-connection'
+    if (status && status.imports.running + status.imports.waiting > 0) return 'importing'
+    if (!own) return status?.reach === 'network' ? 'network' : 'local'
+    return ({ internet: 'network', lan: 'lan', none: 'local' } as const)[own.reach]
+  }
   return (
-    <Link href={state === 'importing' ? '/import' : '/settings/status'} className={css.status} data-state={look}>
-      <StatusIcon state={look} />
-      <span className={css.words} role="status">
-        {text(`app.status.${state}`)}
+    <div className={css.states}>
+      {hasOwn && reachable && codes.includes('phrase-unconfirmed') && <State state="phrase" />}
+      <State state={stateOf()} />
+    </div>
+  )
+}
+
+function State({ state }: { state: keyof typeof looks }) {
+  const words = useText()(`app.status.${state}`)
+  const [Icon, tone, path] = looks[state]
+  return (
+    <Link href={path} className={css.status} data-tone={tone} data-reminder={state === 'phrase' || undefined} title={words}>
+      <Icon size={18} strokeWidth={1.75} aria-hidden />
+      <span className={css.words} role={state === 'phrase' ? undefined : 'status'}>
+        {words}
       </span>
     </Link>
   )
@@ -52,9 +75,10 @@ export function StatusButton() {
 /** Offline status, with the number of pending or rejected changes. */
 function OfflineStatus({ figures: { away, waiting, refused } }: { figures: CacheStats }) {
   const text = useText()
+  const Icon = away ? CloudOff : CircleAlert
   return (
-    <Link href="/settings/offline" className={css.status} data-state={away ? 'offline' : 'trouble'}>
-      {away ? <span className={css.dot} aria-hidden /> : <StatusIcon state="trouble" />}
+    <Link href="/settings/offline" className={css.status} data-tone={away ? 'danger' : 'warning'}>
+      <Icon size={18} strokeWidth={1.75} aria-hidden />
       {away && (
         <span className={css.short} aria-hidden>
           {text('app.status.held.short')}
@@ -69,16 +93,5 @@ function OfflineStatus({ figures: { away, waiting, refused } }: { figures: Cache
             : text('app.status.refused', { count: refused.length })}
       </span>
     </Link>
-  )
-}
-
-/** A status dot, plus an icon for narrow layouts so that problems are not shown by colour alone. */
-function StatusIcon({ state }: { state: string }) {
-  const Icon = state === 'trouble' ? CircleAlert : state === 'offline' ? CloudOff : undefined
-  return (
-    <>
-      <span className={css.dot} aria-hidden />
-      {Icon && <Icon className={css.sign} size={20} strokeWidth={1.75} aria-hidden />}
-    </>
   )
 }

@@ -8,6 +8,7 @@ import { type Action, type Pages, useAction } from '../../queries/social.ts'
 import { Button, type ButtonProps, IconButton } from '../button.tsx'
 import fields from '../forms/fields.module.css'
 import { handleSubmit } from '../forms/handle-submit.ts'
+import { useReturnFocus } from '../hooks/use-return-focus.ts'
 import { Loading } from '../loading.tsx'
 import { ErrorNotice } from '../notice.tsx'
 import { Confirm } from '../overlays/confirm.tsx'
@@ -72,6 +73,7 @@ interface ModalProps {
 /** Focus starts on the element with `data-autofocus`, if there is one. */
 export function Modal({ title, close, className = '', children }: ModalProps) {
   const text = useText()
+  useReturnFocus()
   return (
     // Key presses must not reach the shortcuts of the screen that opened the dialog.
     <Dialog

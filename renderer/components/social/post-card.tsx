@@ -134,7 +134,7 @@ function Actions({ post, onTag }: { post: FeedItem; onTag: Props['onTag'] }) {
           <Bookmark size={18} strokeWidth={1.75} aria-hidden />
         </Toggle>
       )}
-      {permissions.save && !own && post.content.units.length > 0 && <ContinueButton id={id} />}
+      {permissions.save && !own && post.content.units.length > 0 && <ContinueButton id={id} isPost />}
       <span className={css.end}>
         {onTag &&
           post.tags.slice(0, own ? 1 : 2).map((tag) => (

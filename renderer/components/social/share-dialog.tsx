@@ -4,8 +4,11 @@ import { Link } from 'wouter'
 import { type PolicyInput, type Share, type ShareSource, shares } from '../../../node-core/contract/api/social/shares.ts'
 import { consentRule } from '../../../node-core/contract/social/policy.ts'
 import { useText } from '../../app/language/language.tsx'
+import { usePreference } from '../../app/preferences-context.tsx'
 import { type Action, useProfile, useRead, useSnapshot } from '../../queries/social.ts'
+import { useWebAddress } from '../../queries/web-address.ts'
 import { Button } from '../button.tsx'
+import { useReturnFocus } from '../hooks/use-return-focus.ts'
 import { useThrottled } from '../hooks/use-throttled.ts'
 import { ErrorNotice, ErrorSubject } from '../notice.tsx'
 import dialog from '../overlays/dialog.module.css'
@@ -16,12 +19,13 @@ import own from './share.module.css'
 import { ShareChecks } from './share-checks.tsx'
 import { placeOf, type ShareDraft, useShareDraft } from './share-draft.ts'
 import { ShareAsFile } from './share-file.tsx'
-import { ShareLink } from './share-link.tsx'
+import { NeedsAddress, ShareLink } from './share-link.tsx'
 import { ShareParts } from './share-parts.tsx'
 import { Pictures } from './share-pictures.tsx'
 import { Audience, PeopleField, PolicyFields } from './share-policy.tsx'
 import { ContentOptions, Preview } from './share-preview.tsx'
 import { Recipients, stateOf } from './share-state.tsx'
+import { ShareSteps, withSteps } from './share-steps.tsx'
 import css from './social.module.css'
 import { NetworkOff } from './social-page.tsx'
 
@@ -36,6 +40,8 @@ export default function ShareDialog(props: Props) {
   const [place] = useState(() => placeOf(props.initial, props.share, props.circle))
   const { draft, hasDraft, save } = useShareDraft(place)
   const [sent, setSent] = useState<Share>()
+  // The editor and the result are two dialogs, and only this component outlives both.
+  useReturnFocus()
   if (sent) return <Sent sent={sent} close={props.close} />
   return (
     <ErrorSubject value="share">
@@ -54,7 +60,7 @@ interface EditorProps extends Props {
 function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }: EditorProps) {
   const text = useText()
   // An edit sends only its changes. Naming the conversation again would add the messages written since it was shared.
-  const [base] = useState<ShareSource>(share ? {} : { region: localRegion(), unchecked: [], ...initial })
+  const [base, setBase] = useState<ShareSource>(share ? {} : { region: localRegion(), unchecked: [], ...initial })
   const changes = useMemo(() => ({ ...base, ...draft.changes }), [base, draft.changes])
   const source = { ...initial, ...changes }
   const isEdit = share !== undefined && share.state !== 'draft'
@@ -73,6 +79,9 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
   const request = { ...previewed, share: share?.id }
   const preview = useSnapshot('share-preview', shares['shares.preview'], request, { enabled, keepPrevious: true })
   const shown = enabled ? preview.data : undefined
+  // Only a preview shows that this is an agent's session. The remembered choice applies from then on.
+  const [{ sharedSteps }] = usePreference()
+  if (!share && shown?.steps && !base.include && sharedSteps !== 'none') setBase({ ...base, ...withSteps(base, sharedSteps) })
   // Wait for consent if everyone involved can give it. A quoted author has already allowed quoting.
   const involved = shown?.stakeholders ?? []
   const canWait = involved.every(({ reachable }) => reachable) && involved.some(({ reason }) => reason !== 'quoted')
@@ -91,7 +100,9 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
   // A plain post is its own preview, unless something in it changes or needs attention.
   const needsPreview =
     shown && (hasItems || source.quote || shown.redactions.length > 0 || shown.uncertain.length > 0 || involved.length > 0)
-  const hint = !hasAudience ? 'places.share.choose' : policy.public ? 'social.share.public' : 'social.share.private'
+  const isOnWeb = useWebAddress(policy.public === true)?.state !== 'none'
+  const hint = hasAudience ? readersOf(policy, isOnWeb) : 'places.share.choose'
+  const asFile = hasItems && isWritten && <ShareAsFile source={{ ...source, stakeholders: undefined }} />
   return (
     <Modal
       title={text(hasItems || share ? 'social.share' : 'social.feed.new')}
@@ -101,7 +112,8 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
       <div className={own.columns}>
         <div className={css.stack}>
           <NeedsProfile>
-            <Audience policy={policy} change={setPolicy} />
+            <Audience policy={policy} change={setPolicy} focused={hasItems} />
+            {(policy.link || policy.public) && <NeedsAddress kind={policy.link ? 'link' : 'public'} asFile={asFile} />}
             {Boolean(policy.circles?.length || policy.people?.length) && <NetworkOff />}
           </NeedsProfile>
           <TextArea
@@ -113,6 +125,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
             onChange={({ target }) => change({ comment: target.value })}
           />
           {!hasItems && <Pictures pictures={source.pictures} change={(pictures) => change({ pictures })} />}
+          {shown?.steps && <ShareSteps count={shown.steps} source={source} change={change} />}
           {conversation ? (
             <ShareParts conversation={conversation} parts={shown?.parts} source={source} change={change} />
           ) : (
@@ -166,7 +179,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
             {text('places.share.discard')}
           </Button>
         )}
-        {hasItems && isWritten && <ShareAsFile source={{ ...source, stakeholders: undefined }} />}
+        {asFile}
         <ActionButton
           kind="primary"
           disabled={!hasProfile || !hasAudience || !isCurrent}
@@ -176,6 +189,11 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
       </div>
     </Modal>
   )
+}
+
+function readersOf(policy: PolicyInput, isOnWeb: boolean) {
+  if (policy.public) return isOnWeb ? 'social.share.public' : 'social.share.public.vivim'
+  return policy.link ? 'social.share.by-link' : 'social.share.private'
 }
 
 /** Follows the share's delivery while it is open. */

@@ -1,37 +1,77 @@
+/** A share's link, and what to do while it does not open for other people. */
+import type { ReactNode } from 'react'
+import { useIntl } from 'react-intl'
 import type { Share } from '../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useStatus } from '../../queries/status.ts'
+import { useWebAddress } from '../../queries/web-address.ts'
+import { useWebAddressDialog } from '../../screens/network/web-address/use-dialog.tsx'
 import { CopyButton } from '../copy-button.tsx'
-import { Field } from './controls.tsx'
+import { Notice } from '../notice.tsx'
+import { Field, Fold } from './controls.tsx'
 import { ShareAsFile } from './share-file.tsx'
 import css from './social.module.css'
+
+/** Says that a link or public page will not open, and offers a web address or `asFile`. Renders nothing while links work. */
+export function NeedsAddress({ kind, asFile }: { kind: 'link' | 'public'; asFile: ReactNode }) {
+  const text = useText()
+  const state = useWebAddress()?.state
+  const { button, dialog } = useWebAddressDialog('links')
+  return (
+    <>
+      {state && state !== 'ready' && (
+        <Notice kind="warning">
+          <p role="status">{text(state === 'down' ? 'address.down' : `address.needed.${kind}`)}</p>
+          <div className={css.row}>
+            {button(text(state === 'down' ? 'address.check' : 'address.get'))}
+            {asFile}
+          </div>
+        </Notice>
+      )}
+      {dialog}
+    </>
+  )
+}
 
 /** A share's secret link or public page, if it has one. */
 export function ShareLink({ share }: { share: Share }) {
   const text = useText()
-  const address = useStatus().data?.address ?? ''
+  const intl = useIntl()
+  const own = useStatus().data?.address ?? ''
+  const hasAddress = Boolean(useWebAddress(share.reachable !== undefined)?.url)
+  if (share.reachable === undefined || share.state === 'expired') return null
   const target = share.link ?? share.url
-  const asFile = <ShareAsFile share={share.id} />
-  if (!target)
-    return (
-      share.policy.public &&
-      share.state === 'active' && (
-        <div className={css.row}>
-          {asFile}
-          <span className={css.soft}>{text('file.instead')}</span>
-        </div>
-      )
-    )
-  const local = target.startsWith('/')
-  const link = local ? address + target : target
-  return (
+  const link = target?.startsWith('/') ? own + target : target
+  const field = link && (
     <>
       <Field label={text('social.audience.link')} readOnly value={link} onFocus={(event) => event.target.select()} />
-      <div className={css.row}>
+      <div>
         <CopyButton content={link} wide />
-        {(local || /^https?:\/\/(?:127\.|localhost\b|\[::1\])/.test(link)) && asFile}
-        {local && <span className={css.soft}>{text('social.share.local')}</span>}
       </div>
     </>
+  )
+  return (
+    <>
+      <NeedsAddress kind={share.link ? 'link' : 'public'} asFile={<ShareAsFile share={share.id} />} />
+      {share.reachable && share.linkLostAt && (
+        <Notice>
+          <p>{text('address.lost', { when: intl.formatDate(share.linkLostAt, { dateStyle: 'medium', timeStyle: 'short' }) })}</p>
+        </Notice>
+      )}
+      {share.reachable || hasAddress ? field : field && <Fold title={text('address.local')}>{field}</Fold>}
+    </>
+  )
+}
+
+/** In a list: marks a link that ended with an earlier address, and gives the new one. */
+export function LostLink({ share: { link, url, linkLostAt, reachable, state } }: { share: Share }) {
+  const text = useText()
+  const target = link ?? url
+  if (!linkLostAt || !reachable || !target || state !== 'active') return null
+  return (
+    <div className={`${css.row} ${css.aboveLink}`}>
+      <span className={css.soft}>{text('address.lost.short')}</span>
+      <CopyButton content={target} what={text('address.lost.copy')} wide />
+    </div>
   )
 }

@@ -4,7 +4,8 @@ import { useState } from 'react'
 import { conversations } from '../../../node-core/contract/api/library/conversations.ts'
 import type { SharePreview, ShareSource } from '../../../node-core/contract/api/social/shares.ts'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
-import { requiredChoices } from '../../../node-core/contract/social/share-choices.ts'
+import { isIncluded } from '../../../node-core/contract/social/share-choices.ts'
+import { summaryOf } from '../../../node-core/view/tools/summary.ts'
 import { type Text, useText } from '../../app/language/language.tsx'
 import type { Unit } from '../../queries/library/units.ts'
 import { usePages } from '../../queries/social.ts'
@@ -47,23 +48,28 @@ function wordsOf({ kind, title, name, text: markdown, code }: Unit, text: Text):
   return title || name || (kind === 'math' ? formula : (code?.slice(0, 200).trim() ?? plainText(markdown, formula)))
 }
 
+function leftOutWords(unit: Unit, text: Text): string {
+  if (unit.kind === 'tool-call') return [unit.name, summaryOf(unit.data ?? unit.text)].filter(Boolean).join(': ')
+  if (unit.kind === 'tool-result') return text('content.tool.result', { name: unit.name ?? '' })
+  return unit.kind === 'reasoning' ? text('content.reasoning') : wordsOf(unit, text)
+}
+
 /** The same label as in the preview and the post. */
 const speakerOf = ({ role, model }: Unit, text: Text): string =>
   role === 'tool' ? text('library.role.tool') : (role === 'assistant' && model) || text(`content.speaker.${role}`)
 
 function PartList({ conversation, source, change }: Props) {
   const text = useText()
-  const { leaf, include = [] } = source
+  const { leaf } = source
   const { items: units, error, more } = usePages(conversations['conversations.units'], { conversation, leaf, limit: 100 })
   if (!units) return <Pending error={error} />
   // The last message may continue on the next page. Ticking it would share paragraphs that are not listed.
   const complete = [...Map.groupBy(units, ({ message }) => message).values()].slice(0, more ? -1 : undefined)
   const messages = complete.flatMap((parts) => {
     const [head] = parts
-    const isOffered = (unit: Unit): boolean =>
-      Boolean(source.items?.includes(unit.id)) || requiredChoices(unit, head ?? unit).every((choice) => include.includes(choice))
+    const isOffered = (unit: Unit): boolean => Boolean(source.items?.includes(unit.id)) || isIncluded(unit, head ?? unit, source)
     const offered = parts.filter(isOffered)
-    return head && offered.length > 0 ? { head, parts: offered } : []
+    return head ? { head, parts: offered, leftOut: parts.filter((part) => !isOffered(part)) } : []
   })
   const all = messages.flatMap(({ parts }) => parts)
   return (
@@ -77,19 +83,21 @@ function PartList({ conversation, source, change }: Props) {
         </Button>
       </div>
       <div className={own.list}>
-        {messages.map(({ head, parts }) => {
+        {messages.map(({ head, parts, leftOut }) => {
           const ticked = parts.filter((part) => isTicked(source, part)).map(({ id }) => id)
           const set = (ids: typeof ticked): void => change(withTicks(source, all, head.message, ids))
           const isAll = ticked.length === parts.length
           const speaker = head.author ?? speakerOf(head, text)
           return (
             <fieldset key={head.message} className={css.group} aria-label={speaker}>
-              <Tick
-                speaker={speaker}
-                words={parts.length === 1 && parts[0] ? wordsOf(parts[0], text) : ''}
-                state={isAll || (ticked.length > 0 && 'mixed')}
-                toggle={() => set(isAll ? [] : parts.map(({ id }) => id))}
-              />
+              {parts.length > 0 && (
+                <Tick
+                  speaker={speaker}
+                  words={parts.length === 1 && parts[0] ? wordsOf(parts[0], text) : ''}
+                  state={isAll || (ticked.length > 0 && 'mixed')}
+                  toggle={() => set(isAll ? [] : parts.map(({ id }) => id))}
+                />
+              )}
               {parts.length > 1 &&
                 parts.map((part) => (
                   <Tick
@@ -99,6 +107,11 @@ function PartList({ conversation, source, change }: Props) {
                     toggle={() => set(toggled(ticked, part.id))}
                   />
                 ))}
+              {leftOut.map((part) => (
+                <p key={part.id} className={own.leftOut}>
+                  <b>{text('redaction.parts.left-out')}</b> <span dir="auto">{leftOutWords(part, text)}</span>
+                </p>
+              ))}
             </fieldset>
           )
         })}

@@ -41,8 +41,8 @@ function PersonChip({ id, checked, toggle }: { id: string; checked: boolean; tog
   return <Chip name={data?.name ?? '…'} icon={UserRound} checked={checked} toggle={toggle} />
 }
 
-/** Nothing is selected at first, so nothing is published by accident. */
-export function Audience({ policy, change }: PolicyProps) {
+/** Nothing is selected at first, so nothing is published by accident. `focused` starts the focus before the first chip, which may load later. */
+export function Audience({ policy, change, focused }: PolicyProps & { focused: boolean }) {
   const text = useText()
   const [searching, setSearching] = useState(false)
   const joined = useRead(circles['circles.list'], { limit: 200 }).data?.items.filter(
@@ -54,7 +54,7 @@ export function Audience({ policy, change }: PolicyProps) {
     .slice(0, FIRST_CONTACTS)
   const setPeople = (ids: string[]): void => change({ ...policy, public: false, people: ids })
   return (
-    <fieldset className={css.group}>
+    <fieldset className={`${css.group} ${css.focusable}`} tabIndex={-1} data-autofocus={focused || undefined}>
       <legend>{text('social.share.audience')}</legend>
       <div className={own.chips}>
         {joined?.map(({ id, name }) => (

@@ -1,14 +1,19 @@
 import { Check, CheckCheck, CircleAlert, Clock, type LucideIcon, Minus } from 'lucide-react'
+import { people } from '../../../node-core/contract/api/social/people.ts'
 import type { Share } from '../../../node-core/contract/api/social/shares.ts'
 import { type Text, useText } from '../../app/language/language.tsx'
+import { useRead } from '../../queries/api.ts'
+import { LastHeard } from './last-heard.tsx'
 import { PersonRow } from './person.tsx'
 import css from './social.module.css'
+import { WhyWaiting } from './why-waiting.tsx'
 
 /** A share's delivery state. Queued is not delivered. */
-export function stateOf({ state, delivery, policy }: Share, text: Text): readonly [words: string, icon: LucideIcon] {
+export function stateOf({ state, delivery, policy, reachable }: Share, text: Text): readonly [words: string, icon: LucideIcon] {
   if (state !== 'active') return [text(`social.state.${state}`), state === 'pending' || state === 'scheduled' ? Clock : Minus]
   if (!delivery?.total) {
-    if (policy.link) return [text('places.state.link'), Check]
+    if (policy.link) return reachable ? [text('places.state.link'), Check] : [text('places.state.link.closed'), CircleAlert]
+    if (policy.public && !reachable) return [text('places.state.public.vivim'), Check]
     return [text(policy.public ? 'places.state.public' : 'places.state.nobody'), policy.public ? Check : Minus]
   }
   const { delivered, total, outstanding } = delivery
@@ -55,6 +60,8 @@ function RecipientsNotTold({ people, total }: NonNullable<Share['notTold']>) {
   )
 }
 
+const HeardFrom = ({ id }: { id: string }) => <LastHeard time={useRead(people['people.get'], { person: id }).data?.lastHeard} />
+
 /** Lists the pending recipients first, then those that have received the share. */
 export function Recipients({ share: { state, delivery, notTold } }: { share: Share }) {
   const text = useText()
@@ -66,6 +73,7 @@ export function Recipients({ share: { state, delivery, notTold } }: { share: Sha
     <>
       {outstanding.map(({ person, state }) => (
         <PersonRow key={person.id} person={person}>
+          <HeardFrom id={person.id} />
           <span className={css.soft}>{text(`places.state.${state}`)}</span>
         </PersonRow>
       ))}
@@ -78,9 +86,8 @@ export function Recipients({ share: { state, delivery, notTold } }: { share: Sha
         </PersonRow>
       ))}
       {unlisted > 0 && <p className={css.soft}>{text('places.state.unlisted', { count: unlisted })}</p>}
-      {outstanding.length > 0 && (
-        <p className={css.soft}>{text(delivery.state === 'failed' ? 'places.state.failed.text' : 'places.state.later')}</p>
-      )}
+      {outstanding.length > 0 &&
+        (delivery.state === 'failed' ? <p className={css.soft}>{text('places.state.failed.text')}</p> : <WhyWaiting />)}
     </>
   )
 }

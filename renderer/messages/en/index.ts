@@ -1,4 +1,5 @@
 import content from '../../../node-core/view/messages/en.json' with { type: 'json' }
+import address from './address.json' with { type: 'json' }
 import agents from './agents.json' with { type: 'json' }
 import anonymous from './anonymous.json' with { type: 'json' }
 import app from './app.json' with { type: 'json' }
@@ -30,10 +31,12 @@ import search from './search.json' with { type: 'json' }
 import settings from './settings.json' with { type: 'json' }
 import social from './social.json' with { type: 'json' }
 import tokens from './tokens.json' with { type: 'json' }
+import trouble from './trouble.json' with { type: 'json' }
 import tunnel from './tunnel.json' with { type: 'json' }
 import welcome from './welcome.json' with { type: 'json' }
 
 export default {
+  ...address,
   ...agents,
   ...anonymous,
   ...app,
@@ -66,6 +69,7 @@ export default {
   ...settings,
   ...social,
   ...tokens,
+  ...trouble,
   ...tunnel,
   ...welcome,
 }

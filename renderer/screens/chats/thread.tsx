@@ -15,8 +15,10 @@ import { ErrorNotice } from '../../components/notice.tsx'
 import { CallButtons } from '../../components/realtime/call-buttons.tsx'
 import { PresenceDot } from '../../components/realtime/presence-dot.tsx'
 import { ActionButton, Pending } from '../../components/social/controls.tsx'
+import { LastHeard } from '../../components/social/last-heard.tsx'
 import social from '../../components/social/social.module.css'
 import { NetworkOff } from '../../components/social/social-page.tsx'
+import { OwnTrouble } from '../../components/social/why-waiting.tsx'
 import { useAction, usePages, useRead } from '../../queries/social.ts'
 import { ChatAvatar } from './avatar.tsx'
 import { Bubble } from './bubble.tsx'
@@ -92,6 +94,7 @@ export function Thread({ id }: { id: string }) {
               {peer ? shortHandle(peer.handle) : intl.formatList([text('chat.you'), ...chat.members.map(({ name }) => name)])}
             </bdi>
           </span>
+          <LastHeard time={chat.lastHeard} />
         </div>
         {peer && chat.state === 'active' && mayWrite && <CallButtons id={peer.id} />}
         <IconButton label={text('chat.details')} onClick={() => setDetails(true)}>
@@ -99,6 +102,7 @@ export function Thread({ id }: { id: string }) {
         </IconButton>
       </header>
       <NetworkOff />
+      <OwnTrouble />
       <div
         ref={scroller}
         className={css.scroller}

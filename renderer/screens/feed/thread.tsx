@@ -17,8 +17,10 @@ import { ReceivedPost } from '../../components/social/received-post.tsx'
 import { ReportForm } from '../../components/social/report-form.tsx'
 import css from '../../components/social/social.module.css'
 import { Back, SocialPage } from '../../components/social/social-page.tsx'
+import { OwnTrouble } from '../../components/social/why-waiting.tsx'
 import { useSavedDraft } from '../../queries/drafts.ts'
 import { useAction, useRead } from '../../queries/social.ts'
+import { Ticks } from '../chats/ticks.tsx'
 
 /** A long conversation starts folded, so that its replies are within reach. */
 const FIRST_UNITS = 12
@@ -62,6 +64,7 @@ function Thread({ post, replies }: { post: FeedItem; replies: Reply[] }) {
           <ReplyCard key={reply.id} reply={reply} post={post} current={reply.id === target} justSent={reply.id === sent} />
         ))}
       </div>
+      {replies.some(({ delivery }) => delivery?.state === 'waiting') && <OwnTrouble />}
       {post.permissions.comment || post.own ? (
         <div className={own.reply}>
           <ReplyForm id={post.id} focused={target === 'reply'} sent={setSent} />
@@ -90,6 +93,7 @@ function ReplyCard({ reply, post, current, justSent }: { reply: Reply; post: Fee
     <>
       {!verified && <span className={css.badge}>{text('social.unverified')}</span>}
       <TimeAgo time={published} />
+      {reply.delivery && reply.delivery.total > 0 && <Ticks delivery={reply.delivery} />}
     </>
   )
   return (

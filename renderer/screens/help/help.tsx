@@ -1,8 +1,6 @@
 import { type ReactNode, useEffect } from 'react'
 import { Link } from 'wouter'
-import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language/language.tsx'
-import { Command, PlainCommand, useAddressed } from '../../components/command.tsx'
 import { useMedia } from '../../components/hooks/use-media.ts'
 import { HelpText, Page, PageSection } from '../../components/parts.tsx'
 import { SectionList, Sections } from '../../components/sections.tsx'
@@ -12,8 +10,11 @@ import { Shortcuts } from './shortcuts.tsx'
 
 const topics = [
   'in',
+  'extension',
   'friends',
   'sharing',
+  'missing',
+  'phone',
   'circles',
   'messages',
   'calls',
@@ -23,7 +24,6 @@ const topics = [
   'where',
   'browser',
   'move',
-  'commands',
   'wrong',
 ] as const
 type Topic = (typeof topics)[number]
@@ -31,8 +31,6 @@ type Topic = (typeof topics)[number]
 /** The help screen. */
 export default function Help() {
   const text = useText()
-  const { commandLine } = useHost()
-  const shown = topics.filter((topic) => topic !== 'commands' || commandLine)
   const narrow = useMedia('(max-width: 44rem)')
   // This screen loads lazily, after the browser has tried to scroll to the fragment.
   useEffect(() => document.getElementById(location.hash.slice(1))?.scrollIntoView(), [])
@@ -40,6 +38,9 @@ export default function Help() {
     in: <ImportHelp />,
     friends: <Steps topic="friends" to="/people" name={text('social.nav.people')} />,
     sharing: <Steps topic="sharing" to="/shares" name={text('social.nav.shares')} />,
+    extension: <Steps topic="extension" to="/import/extension" name={text('extension.title')} />,
+    missing: <Steps topic="missing" to="/shares" name={text('social.nav.shares')} />,
+    phone: <Steps topic="phone" to="/settings/devices" name={text('settings.devices')} />,
     circles: <Steps topic="circles" to="/circles" name={text('social.nav.circles')} />,
     messages: <Steps topic="messages" to="/messages" name={text('chat.title')} />,
     calls: <Steps topic="calls" to="/settings/presence" name={text('realtime.settings')} />,
@@ -61,11 +62,9 @@ export default function Help() {
       <>
         <p>{text('help.browser.text')}</p>
         <Link href="/settings/sessions">{text('help.browser.link')}</Link>
-        <Command line="vivim link" hint={text('help.browser.command')} />
       </>
     ),
     move: <MigrationHelp />,
-    commands: <Commands />,
     wrong: (
       <>
         <p>{text('help.wrong.text')}</p>
@@ -76,7 +75,7 @@ export default function Help() {
   const list = (
     <SectionList
       name={text('help.topics')}
-      links={shown.map((topic) => ({ to: `#help-${topic}`, name: text(`help.${topic}`) }))}
+      links={topics.map((topic) => ({ to: `#help-${topic}`, name: text(`help.${topic}`) }))}
     />
   )
   return (
@@ -84,7 +83,7 @@ export default function Help() {
       {!narrow && list}
       <Page title={text('app.help')} lead={text('help.lead')}>
         {narrow && list}
-        {shown.map((topic) => (
+        {topics.map((topic) => (
           <div key={topic} id={`help-${topic}`} className={css.topic}>
             <PageSection title={text(`help.${topic}`)}>{answers[topic]}</PageSection>
           </div>
@@ -100,7 +99,7 @@ function Steps({
   to,
   name,
 }: {
-  topic: 'friends' | 'sharing' | 'circles' | 'messages' | 'calls'
+  topic: 'extension' | 'missing' | 'phone' | 'friends' | 'sharing' | 'circles' | 'messages' | 'calls'
   to: string
   name: string
 }) {
@@ -157,7 +156,6 @@ function SearchHelp() {
 
 function MigrationHelp() {
   const text = useText()
-  const { commandLine } = useHost()
   return (
     <>
       <ol className={css.steps}>
@@ -166,66 +164,10 @@ function MigrationHelp() {
         </li>
         <li>
           {text('help.move.backup')} <Link href="/settings/backup">{text('settings.backup')}</Link>
-          <Command line="vivim backup FILE" />
         </li>
-        {commandLine ? (
-          <>
-            <li>
-              {text('help.move.restore')}
-              <Command line="vivim restore FILE" />
-            </li>
-            <li>
-              {text('help.move.serve')}
-              <PlainCommand line="vivim serve" />
-            </li>
-          </>
-        ) : (
-          <li>{text('help.move.app')}</li>
-        )}
+        <li>{text('help.move.app')}</li>
       </ol>
       <HelpText>{text('help.move.old')}</HelpText>
-    </>
-  )
-}
-
-const lines = [
-  ['serve', 'vivim serve'],
-  ['link', 'vivim link'],
-  ['import', 'vivim import FILE …'],
-  ['search', 'vivim search WORDS …'],
-  ['show', 'vivim show ID'],
-  ['export', 'vivim export FILE'],
-  ['backup', 'vivim backup FILE'],
-  ['restore', 'vivim restore FILE'],
-  ['status', 'vivim status'],
-  ['doctor', 'vivim doctor'],
-  ['help', 'vivim --help'],
-] as const
-
-function Commands() {
-  const addressed = useAddressed()
-  const text = useText()
-  return (
-    <>
-      <table className={css.table}>
-        <thead>
-          <tr>
-            <th scope="col">{text('help.commands.type')}</th>
-            <th scope="col">{text('help.commands.does')}</th>
-          </tr>
-        </thead>
-        <tbody>
-          {lines.map(([name, line]) => (
-            <tr key={name}>
-              <th scope="row">
-                <code dir="ltr">{addressed(line)}</code>
-              </th>
-              <td>{text(`help.commands.${name}`)}</td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-      <HelpText>{text('settings.commands')}</HelpText>
     </>
   )
 }

@@ -1,4 +1,3 @@
-import { Download } from 'lucide-react'
 import { useCallback, useEffect, useMemo, useRef, useState } from 'react'
 import { Link } from 'wouter'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
@@ -114,8 +113,8 @@ export function ListPane(props: { open: ConversationId | undefined; beside: bool
         <div className={css.titles}>
           <Title className={css.name}>{text('app.library')}</Title>
           <span className={css.tools}>
-            <Link href="/import" className={buttons['icon']} aria-label={text('app.import')} title={text('app.import')}>
-              <Download size={18} strokeWidth={1.75} aria-hidden />
+            <Link href="/import" className={`${buttons['button']} ${buttons['quiet']}`}>
+              {text('app.import')}
             </Link>
             <Button kind="quiet" onClick={() => setSelection(selection ? undefined : new Set())}>
               {text(selection ? 'app.cancel' : 'library.bulk.select')}

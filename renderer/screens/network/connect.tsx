@@ -5,6 +5,7 @@ import type { Client } from '../../client.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { ActionButton, Checkbox, Fold } from '../../components/social/controls.tsx'
 import css from '../../components/social/social.module.css'
+import { useConnection } from '../../queries/connection.ts'
 import { useIsHostedUser } from '../../queries/hosting.ts'
 import { useAction, useRead } from '../../queries/social.ts'
 import { NetworkMode } from './network-mode.tsx'
@@ -28,6 +29,7 @@ export function ConnectConsent() {
 export function ConnectOverInternet() {
   const text = useText()
   const { data: status } = useNetworkStatus()
+  const trouble = useConnection()?.trouble
   if (useIsHostedUser() || !status || status.torOnly) return null
   const { mode, ipfs, reach, state } = status
   const isTrying = mode === 'internet' && ipfs && state !== 'failed'
@@ -42,7 +44,10 @@ export function ConnectOverInternet() {
   )
   return (
     <div className={css.stack}>
-      <p role="status">{text(isTrying && !isConnected ? 'friends.connect.trying' : `friends.reach.${reach}`)}</p>
+      <p role="status">
+        {(!trouble || trouble === 'address-down') &&
+          text(isTrying && !isConnected ? 'friends.connect.trying' : `friends.reach.${reach}`)}
+      </p>
       {!isTrying && !isConnected && offer}
       {/* A public address lets friends in, but does not reach those who have none. */}
       {isConnected && mode === 'off' && <Fold title={text('friends.connect.others')}>{offer}</Fold>}

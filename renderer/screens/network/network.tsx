@@ -12,12 +12,15 @@ import { Page, PageSection } from '../../components/parts.tsx'
 import { ActionButton, Checkbox, Field, Fold, Form, Pending, TextArea } from '../../components/social/controls.tsx'
 import { PersonRow } from '../../components/social/person.tsx'
 import css from '../../components/social/social.module.css'
+import { OwnTrouble } from '../../components/social/why-waiting.tsx'
+import { useConnection } from '../../queries/connection.ts'
 import { useRole } from '../../queries/hosting.ts'
 import { useRead } from '../../queries/social.ts'
 import { checked } from './checked.ts'
 import { ConnectOverInternet, NetworkChoices } from './connect.tsx'
 import { HelpOffers, HelpSwitch } from './help.tsx'
-import { PublicAddress, TorOnly, TunnelSection, useTunnel } from './tunnel.tsx'
+import { TorOnly } from './web-address/advanced.tsx'
+import { WebAddressSection } from './web-address/section.tsx'
 
 type Report = Output<(typeof delivery)['delivery.diagnose']>
 
@@ -28,13 +31,14 @@ export default function NetworkScreen() {
   const text = useText()
   const { data: status, error } = useRead(network['network.status'], {}, watched)
   const isOperator = useRole().data?.role === 'operator'
-  const tunnel = useTunnel(isOperator)
   return (
     <Page title={text('social.nav.network')}>
+      <OwnTrouble plain />
       {isOperator && <ConnectOverInternet />}
       <HelpOffers />
       {isOperator && status?.diagnosis.map((finding) => <Finding key={finding.code} finding={finding} />)}
       {isOperator && status && status.mode !== 'off' && status.mode !== 'lan' && <HelpSwitch status={status} />}
+      <WebAddressSection isOperator={isOperator} />
       <Deliveries />
       {!status && <Pending error={error} />}
       {status && (
@@ -45,8 +49,6 @@ export default function NetworkScreen() {
                 {finding} {remedy}
               </p>
             ))}
-          {tunnel && <TunnelSection status={tunnel} peer={status} />}
-          <OwnAddress tunnelUrl={tunnel?.url} />
           <Peers />
           {isOperator && <Advanced status={status} />}
         </Fold>
@@ -57,7 +59,9 @@ export default function NetworkScreen() {
 
 function Finding({ finding: { code, severity } }: { finding: NetworkFinding }) {
   const text = useText()
+  const trouble = useConnection()?.trouble
   // The state at the top of the page already says these.
+  if (code === 'relay-unreachable' && trouble && trouble !== 'address-down') return null
   if (code === 'off' || code === 'not-reachable' || code === 'lan-only' || code === 'no-peers') return null
   return (
     <Notice kind={severity === 'info' ? 'note' : 'warning'}>
@@ -90,17 +94,6 @@ function Peers() {
 function Contact({ id }: { id: string }) {
   const { data } = useRead(people['people.get'], { person: id })
   return data && <PersonRow person={data} />
-}
-
-function OwnAddress({ tunnelUrl }: { tunnelUrl: string | null | undefined }) {
-  const text = useText()
-  const publicUrl = useRead(delivery['delivery.status'], {}).data?.publicUrl
-  if (!publicUrl || publicUrl === tunnelUrl) return null
-  return (
-    <PageSection title={text('social.network.address')}>
-      <PublicAddress url={publicUrl} />
-    </PageSection>
-  )
 }
 
 function Deliveries() {

@@ -11,6 +11,7 @@ import { shortHandle } from '../../components/format/short-handle.ts'
 import { CallButtons } from '../../components/realtime/call-buttons.tsx'
 import { PresenceDot } from '../../components/realtime/presence-dot.tsx'
 import { ActionButton, Fold, Modal, Pending } from '../../components/social/controls.tsx'
+import { LastHeard } from '../../components/social/last-heard.tsx'
 import { MessageLink } from '../../components/social/message-link.tsx'
 import { Avatar } from '../../components/social/person.tsx'
 import { Posts } from '../../components/social/posts.tsx'
@@ -52,6 +53,7 @@ function Person({ id, own }: { id: string; own: Profile }) {
             </span>
             {person.follower === 'accepted' && <span className={css.badge}>{text('places.people.follows-you')}</span>}
             {!self && <PresenceDot id={id} label />}
+            {!self && <LastHeard time={person.lastHeard} />}
           </div>
         </div>
         <IconButton label={text('social.share.options')} aria-expanded={more} onClick={() => setMore(!more)}>

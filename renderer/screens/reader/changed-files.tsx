@@ -3,6 +3,7 @@ import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { conversations } from '../../../node-core/contract/api/library/conversations.ts'
 import type { ConversationId, MessageId } from '../../../node-core/contract/ids.ts'
+import { agentSources } from '../../../node-core/contract/library/agent-sources.ts'
 import { totalChanges } from '../../../node-core/view/tools/changes.ts'
 import { ChangedFiles as FileList } from '../../../node-core/view/tools/diff.ts'
 import { changesIn, isTool, type ToolUnit } from '../../../node-core/view/tools/steps.ts'
@@ -13,8 +14,6 @@ import { Loading } from '../../components/loading.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { useSummary } from '../../queries/library/conversations.ts'
 import css from './outline.module.css'
-
-const agents: readonly string[] = ['claude-code', 'codex', 'gemini-cli', 'qwen-code', 'opencode', 'cursor', 'vivim']
 
 /** The files that an agent changed. Listing them reads the whole session, so that waits until the list is opened. */
 export function ChangedFiles({ conversation, leaf }: { conversation: ConversationId; leaf: MessageId | undefined }) {
@@ -32,7 +31,7 @@ export function ChangedFiles({ conversation, leaf }: { conversation: Conversatio
       return totalChanges(changesIn(tools))
     },
   })
-  if (!agents.includes(source)) return null
+  if (!agentSources.includes(source)) return null
   return (
     <details className={`v-fold ${css.files}`} onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
       <summary className="v-line">{data ? text('content.changed', { count: data.length }) : text('file.changed')}</summary>

@@ -8,6 +8,8 @@ export interface Annotations {
   /** The user's edits of a unit. */
   editsOf(unit: Target): readonly Note[]
   tagsOn(target: Target): readonly string[]
+  /** Whether it has a note, an edit or a tag. */
+  has(target: Target): boolean
   /** Whether notes are still loading. */
   readonly pending: boolean
   /** Total number of notes in the conversation. */
@@ -32,6 +34,7 @@ export function useAnnotations(conversation: ConversationId): Annotations {
     return {
       notesOn: (target) => notesOn.get(target) ?? nothing,
       editsOf: (unit) => editsOf.get(unit) ?? nothing,
+      has: (target) => notesOn.has(target) || editsOf.has(target) || tagsOn.has(target),
       pending,
       tagsOn: (target) => tagsOn.get(target) ?? nothing,
       notes: notes?.filter(({ edits }) => !edits).length ?? 0,

@@ -13,6 +13,20 @@ const keywords = new Map<string, MessageId>(
 
 export const paletteCommands: readonly PaletteCommand[] = [
   ...commands.map((command) => ({ words: keywords.get(command.id) ?? command.name, ...command })),
+  {
+    id: 'extension',
+    name: 'extension.title',
+    words: 'commands.extension.words',
+    group: 'do',
+    act: ({ go }) => go('/import/extension'),
+  },
+  {
+    id: 'web-address',
+    name: 'address.get',
+    words: 'commands.web-address.words',
+    group: 'do',
+    act: ({ go }) => go('/settings/network'),
+  },
   ...(['feed', 'circles', 'people', 'shares', 'network', 'notifications'] as const).map(
     (id): PaletteCommand => ({
       id,

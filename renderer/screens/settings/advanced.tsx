@@ -7,6 +7,7 @@ import { CopyButton } from '../../components/copy-button.tsx'
 import { Fact, Facts, HelpText, Page, PageSection } from '../../components/parts.tsx'
 import { useStatus } from '../../queries/status.ts'
 import choice from './choice.module.css'
+import { Commands } from './commands.tsx'
 import { QuickCapture } from './desktop/quick-capture.tsx'
 import keys from './keys/keys.module.css'
 
@@ -54,12 +55,13 @@ export function AdvancedSection() {
       </PageSection>
       {commandLine && (
         <PageSection title={text('settings.advanced.commands')}>
-          <Command line="vivim status" hint={text('settings.advanced.data')} />
+          <Commands />
           <Command line="vivim config get" hint={text('settings.advanced.config')} />
-          <Command line="vivim doctor" hint={text('settings.status.closer.quick')} />
+          <Command line="vivim backup --verify FILE" hint={text('settings.backup.check.words')} />
+          <Command line="vivim account passphrase" hint={text('settings.keys.passphrase')} />
+          <Command line="vivim account recover" hint={text('settings.keys.recover')} />
           <Command line="vivim doctor --rebuild" hint={text('settings.advanced.rebuild')} />
           <Command line="vivim account quota 20GB" hint={text('settings.advanced.quota')} />
-          <Command line="vivim --help" hint={text('settings.advanced.help')} />
           <HelpText>{text('settings.commands')}</HelpText>
         </PageSection>
       )}

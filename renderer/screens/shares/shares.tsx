@@ -15,11 +15,13 @@ import { PersonRow } from '../../components/social/person.tsx'
 import { PersonPicker } from '../../components/social/person-picker.tsx'
 import { ReceivedPost } from '../../components/social/received-post.tsx'
 import { ShareButton } from '../../components/social/share-button.tsx'
-import { ShareLink } from '../../components/social/share-link.tsx'
+import { LostLink, ShareLink } from '../../components/social/share-link.tsx'
 import { NotTold, Recipients, ShareState } from '../../components/social/share-state.tsx'
 import css from '../../components/social/social.module.css'
 import { SocialPage } from '../../components/social/social-page.tsx'
+import { OwnTrouble } from '../../components/social/why-waiting.tsx'
 import { usePages, useRead } from '../../queries/social.ts'
+import { useWebAddress } from '../../queries/web-address.ts'
 
 export default function SharesScreen({ id }: { id: string | undefined }) {
   const text = useText()
@@ -32,6 +34,7 @@ export default function SharesScreen({ id }: { id: string | undefined }) {
         </SocialPage>
       ) : (
         <SocialPage title={title}>
+          <OwnTrouble />
           <ShareList />
         </SocialPage>
       )}
@@ -40,11 +43,14 @@ export default function SharesScreen({ id }: { id: string | undefined }) {
 }
 
 const MAX_NAME = 80
-const nameOf = ({ title, summary }: Share): string =>
-  title || (summary.length > MAX_NAME ? `${summary.slice(0, MAX_NAME)}…` : summary)
+function nameOf({ title, summary }: Share): string {
+  const name = title || summary
+  return name.length > MAX_NAME ? `${name.slice(0, MAX_NAME).toWellFormed()}…` : name
+}
 
 function ShareList() {
   const text = useText()
+  useWebAddress()
   const empty = (
     <Empty title={text('social.feed.empty')} actions={<Link href="/">{text('places.feed.share')}</Link>}>
       {text('social.shares.none')}
@@ -61,6 +67,7 @@ function ShareList() {
               </Link>
             </h2>
             <ShareFacts share={share} />
+            <LostLink share={share} />
           </div>
         </article>
       )}

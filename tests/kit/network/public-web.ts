@@ -29,7 +29,14 @@ export async function publicWeb(internet: Internet, domains: Record<string, Host
   await writeFile(path('resolv.conf'), `nameserver ${services.address}\n`)
   await run([
     ...['openssl', 'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-subj', '/CN=test'],
-    ...['-addext', 'subjectAltName=DNS:ca.test,DNS:social.test,DNS:proxy.test', '-keyout', key, '-out', cert],
+    ...[
+      '-addext',
+      'subjectAltName=DNS:ca.test,DNS:social.test,DNS:proxy.test,DNS:login.tailscale.com,DNS:*.tail0000.ts.net,DNS:*.trycloudflare.com',
+      '-keyout',
+      key,
+      '-out',
+      cert,
+    ],
   ])
   await writeFile(trusted, await readFile(cert))
 
@@ -57,7 +64,7 @@ export async function publicWeb(internet: Internet, domains: Record<string, Host
   await writeFile(path('root.pem'), await root())
   await appendFile(trusted, await readFile(path('root.pem')))
 
-  /** Ends TLS on port 443 for social.test or proxy.test, and forwards to a loopback port. */
+  /** Ends TLS on port 443 for a name of the test certificate, and forwards to a loopback port. */
   async function proxyOn(host: Host, port: number): Promise<void> {
     const file = path(`Caddyfile-${host.address}`)
     await writeFile(file, `{\nadmin off\nauto_https off\n}\n:443 {\ntls ${cert} ${key}\nreverse_proxy 127.0.0.1:${port}\n}\n`)
@@ -69,13 +76,15 @@ export async function publicWeb(internet: Internet, domains: Record<string, Host
     acmeDirectory: 'https://ca.test/dir',
     connected,
     proxyOn,
-    /** A browser that trusts pebble as real ones trust Let's Encrypt, and nothing of the node's. */
+    /** A browser that trusts pebble and the test servers, as real ones trust public authorities, and nothing of the node's. */
     async browserOn(host: Host): Promise<Browser> {
-      const store = path('browser/.pki/nssdb')
+      const home = path(`browser-${host.address}`)
+      const store = join(home, '.pki/nssdb')
       await mkdir(store, { recursive: true })
       await run(['certutil', '-d', `sql:${store}`, '-N', '--empty-password'])
       await run(['certutil', '-d', `sql:${store}`, '-A', '-t', 'C,,', '-n', 'pebble', '-i', path('root.pem')])
-      return await launchChromiumAt(path('browser'), connected(host).place)
+      await run(['certutil', '-d', `sql:${store}`, '-A', '-t', 'CP,,', '-n', 'servers', '-i', cert])
+      return await launchChromiumAt(home, connected(host).place)
     },
     /** Runs snac2 at https://social.test, with the user bob. */
     async snacOn(host: Host) {

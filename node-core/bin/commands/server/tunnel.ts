@@ -55,13 +55,22 @@ function describe(terminal: Terminal, status: TunnelStatus): void {
   if (state === 'connecting') terminal.say('The node keeps trying. “vivim tunnel down” stops that.')
 }
 
+/**
+ * One lost connection is no result: the peer may have just restarted for a new relay, and the node tries again within a second.
+ * Anything else needs the user, or is not retried soon.
+ */
+const hasFailed = ({ problem }: TunnelStatus): boolean =>
+  problem !== null && !(problem.code === 'connection' && !problem.step && problem.attempts === 1)
+
+/** Waits until the tunnel has failed, or is up and checked. It can drop again during the check. */
 async function waitUntilSettled(node: NodeClient, first: TunnelStatus, signal: AbortSignal): Promise<TunnelStatus> {
   let status = first
-  for (let waited = 0; status.state === 'connecting' && !status.problem && waited < WAIT_MS; waited += POLL_MS) {
+  for (let waited = 0; ; waited += POLL_MS) {
+    if (status.state === 'up') status = await node.call('tunnel.check', {}, signal)
+    if (status.state !== 'connecting' || hasFailed(status) || waited >= WAIT_MS) return status
     await pause(POLL_MS)
     status = await node.call('tunnel.status', {}, signal)
   }
-  return status
 }
 
 const up = command({
@@ -130,8 +139,7 @@ const up = command({
     }
     const started = await node.call('tunnel.up', choice, signal)
     if (started.state === 'connecting' && !terminal.json) terminal.say('Connecting …')
-    let status = await waitUntilSettled(node, started, signal)
-    if (status.state === 'up') status = await node.call('tunnel.check', {}, signal)
+    const status = await waitUntilSettled(node, started, signal)
     show(terminal, status)
     if (status.state === 'up' && !terminal.json)
       terminal.say('“vivim pair” shows a code that pairs a phone through this address.')

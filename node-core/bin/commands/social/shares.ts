@@ -85,7 +85,12 @@ function send(context: Context, values: ShareValues, source: ShareSource, share?
     const edited = await node.call('shares.edit', { share, ...input }, signal)
     return edited.state === 'draft' && namesAudience(values) ? node.call('shares.confirm', { share, digest }, signal) : edited
   }
-  return printResult(context, save, shareLines)
+  async function saveAndWarn(node: NodeClient): Promise<Share> {
+    const saved = await save(node)
+    if (saved.linkWarning && !terminal.json) terminal.say(`Warning: ${saved.linkWarning}`)
+    return saved
+  }
+  return printResult(context, saveAndWarn, shareLines)
 }
 
 async function lastSession({ connect, config, signal, terminal }: Context, words: readonly string[]): Promise<ConversationId> {
@@ -142,6 +147,8 @@ export const shareCommands: readonly Command[] = [
         (node, signal) => readPages(values, (page) => node.call('shares.list', page, signal)),
         pageLines('Nothing shared yet.', (share: Share) => [
           ...shareLines(share),
+          ...(share.reachable === false ? ['  Others cannot open it on the web.'] : []),
+          ...(share.linkLostAt ? [`  Links sent before ${formatDateTime(share.linkLostAt)} no longer open.`] : []),
           ...(share.delivery ? [`  ${describeDelivery(share.delivery)}`] : []),
           ...(share.notTold ? [`  ${describeNotTold(share.notTold)}`] : []),
         ]),

@@ -24,6 +24,7 @@ export const shareSource = z.object({
     .max(4)
     .optional()
     .describe('Content that is otherwise left out of conversations and messages.'),
+  toolOutput: z.boolean().optional().describe('False leaves out the results of the tool calls that `include` adds.'),
   attachments: z.boolean().optional().describe('False leaves out all files.'),
   alt: z
     .array(z.strictObject({ unit: unitId, text: z.string().max(1500) }))
@@ -123,6 +124,7 @@ const sharePreview = z
     parts: z
       .object({ shared: count, total: count })
       .describe('The units in the share, and those on the same branches of its conversations.'),
+    steps: count.optional().describe('For an agent’s session: the number of tool calls in the selection, shared or not.'),
     privateQuote: privateQuote.optional(),
     files: z.array(
       z.object({
@@ -158,6 +160,9 @@ const share = z
     people: z.array(person).describe('The people named in the policy.'),
     link: z.string().nullable().describe('The secret link. Relative to this node if it has no public URL.'),
     url: z.string().nullable().describe('The page of a public share.'),
+    reachable: z.boolean().optional().describe('For a link or a public share: whether the node has a working web address.'),
+    linkWarning: z.string().optional().describe('Why others cannot open the link or page, in English.'),
+    linkLostAt: time.optional().describe('Present if the node’s address has changed. Links sent before this time do not open.'),
     views: count.describe('Counted only while there is a view limit.'),
     delivery: shareDelivery.nullable().describe('Null unless the share is active and has recipients.'),
     notTold: z
@@ -269,6 +274,21 @@ export const shares = defineMethods({
     capability: 'read',
     input: z.strictObject({ conversations: z.array(conversationId).max(10_000) }),
     output: pageOf(share),
+    errors: [],
+  },
+  'shares.web-address': {
+    http: 'GET /api/v1/web-address',
+    summary: 'Tells whether other people can open this account’s links and public pages.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'read',
+    input: z.strictObject({}),
+    output: z.object({
+      state: z
+        .enum(['none', 'down', 'ready'])
+        .describe('`none`: no address, or only a loopback one. `down`: the tunnel is not working.'),
+      url: z.string().nullable(),
+    }),
     errors: [],
   },
   'shares.get-words': {

@@ -17,6 +17,7 @@ interface Material {
   units: readonly Unit[]
   title: string | undefined
   quote: PostContent['quote']
+  stepsNotShared?: number | undefined
   /** The account's always-redacted words. */
   words: readonly string[]
   known: KnownNames
@@ -132,18 +133,18 @@ export async function recompose(
   { quote, words, known }: Pick<Material, 'quote' | 'words' | 'known'>,
   source: ShareSource,
 ): Promise<Composed> {
-  const { title, units, attachments } = structuredClone(content)
+  const { title, units, attachments, stepsNotShared } = structuredClone(content)
   const attached = attachments.map((attachment, index) => {
     const bytes = Buffer.from(files[index] ?? [])
     const file = prepareFile(bytes, attachment.mime, '')
     return 'text' in file ? { attachment, report: { text: file.text }, bytes: undefined } : { attachment, report: {}, bytes }
   })
-  return await assemble({ units, files: [], attached }, { title, quote, words, known }, source)
+  return await assemble({ units, files: [], attached }, { title, quote, words, known, stepsNotShared }, source)
 }
 
 async function assemble(
   { units, files, attached }: Awaited<ReturnType<typeof collect>>,
-  material: Pick<Material, 'title' | 'quote' | 'words' | 'known'>,
+  material: Pick<Material, 'title' | 'quote' | 'words' | 'known' | 'stepsNotShared'>,
   source: ShareSource,
 ): Promise<Composed> {
   const draft: PostContent = {
@@ -151,6 +152,7 @@ async function assemble(
     comment: source.comment?.trim() || undefined,
     warning: source.warning?.trim() || undefined,
     units,
+    stepsNotShared: material.stepsNotShared,
     attachments: attached.map(({ attachment }) => attachment),
     quote: material.quote && { ...material.quote },
   }

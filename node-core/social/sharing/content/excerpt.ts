@@ -9,13 +9,17 @@ export const clip = (text: string, length: number): string =>
 /** The text that a quote shows. A content warning takes the place of the content. */
 export const quotedText = (content: PostContent): string => clip(content.warning ?? textOf(content), 500)
 
-function shortened({ title, comment, warning, model, quote, attachments }: PostContent, length: number): PostContent {
+function shortened(
+  { title, comment, warning, model, quote, attachments, stepsNotShared }: PostContent,
+  length: number,
+): PostContent {
   return {
     ...(title && { title: clip(title, length) }),
     ...(comment && { comment: clip(comment, length * 10) }),
     ...(warning && { warning: clip(warning, length) }),
     ...(model && { model: clip(model, length) }),
     ...(quote && { quote: { ...quote, text: clip(quote.text, length) } }),
+    ...(stepsNotShared && { stepsNotShared }),
     units: [],
     attachments: attachments.map((file) => ({
       ...file,

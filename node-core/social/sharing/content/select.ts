@@ -6,11 +6,12 @@ import type { unit } from '../../../contract/api/library/conversations.ts'
 import type { ShareSource } from '../../../contract/api/social/shares.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { ConversationId, Cursor, MessageId, UnitId } from '../../../contract/ids.ts'
+import { agentSources } from '../../../contract/library/agent-sources.ts'
 import { branchStarts, subagentSteps, type TreeNode } from '../../../contract/library/subagent-steps.ts'
 import { versionOf, withTrailingSpaceOf } from '../../../contract/library/unit-version.ts'
 import { type Call, decoded, type Encoded, type Handlers, type Output } from '../../../contract/method.ts'
 import { type PostUnit, postLimits } from '../../../contract/social/post.ts'
-import { requiredChoices } from '../../../contract/social/share-choices.ts'
+import { isIncluded } from '../../../contract/social/share-choices.ts'
 import { rolledBack, separate } from './own-words.ts'
 
 export type Unit = z.output<typeof unit> & Pick<PostUnit, 'step'>
@@ -46,11 +47,12 @@ async function stepsOf(
   library: LibraryReads,
   call: AccountCall,
   calls: readonly Unit[],
-  include: NonNullable<ShareSource['include']>,
+  choices: Pick<ShareSource, 'include' | 'toolOutput'>,
 ): Promise<Map<string, Unit[]>> {
   const steps = new Map<string, Unit[]>()
+  // A sub-agent's own words are the output of the call that started it.
   const isWanted = (one: Unit, head: Unit): boolean =>
-    !one.file && requiredChoices(one, head).every((choice) => include.includes(choice))
+    !one.file && isIncluded(one, head, choices) && (choices.toolOutput !== false || one.kind === 'tool-call')
   for (const [conversation, own] of Map.groupBy(calls, ({ id }) => conversationOf(id))) {
     const nodes: TreeNode[] = []
     for await (const node of pages((cursor) => library['conversations.tree']({ conversation, cursor, limit: 5000 }, call)))
@@ -60,11 +62,12 @@ async function stepsOf(
       pages((cursor) => library['conversations.units']({ conversation, leaf: start, start, cursor, limit: 200 }, call))
     for (const one of own) {
       const messages = await subagentSteps(one, starts.get(one.message) ?? [], branch)
+      const failed = new Set(messages.flat().flatMap((part) => (choices.toolOutput === false && part.error && part.call) || []))
       const units = messages.flatMap((parts) => parts.filter((part) => isWanted(part, parts[0] ?? part)))
       if (units.length > 0)
         steps.set(
           one.id,
-          units.map((part) => ({ ...part, model: undefined, step: true })),
+          units.map((part) => ({ ...part, model: undefined, step: true, ...(failed.has(part.call ?? '') && { error: true }) })),
         )
     }
   }
@@ -88,6 +91,8 @@ interface Selection {
   /** For each of `units`: the steps of the sub-agent that it started. */
   steps: Unit[][]
   omitted: number
+  /** The tool calls of agents' sessions in the selection, and how many of them are not shared. */
+  agentCalls: { total: number; notShared: number }
   /** The number of units on the branches that were selected from. */
   total: number
   title: string | undefined
@@ -97,13 +102,15 @@ interface Selection {
 export async function selectUnits(
   library: LibraryReads,
   call: AccountCall,
-  { items = [], omit, leaf, include = [] }: ShareSource,
+  { items = [], omit, leaf, include = [], toolOutput }: ShareSource,
 ): Promise<Selection> {
   const chosen = new Map<string, Unit>()
   const takenBack = new Set<string>()
   const leafIn = (conversation: ConversationId): MessageId | undefined => (leaf?.startsWith(conversation) ? leaf : undefined)
   const describe = async (conversation: ConversationId) => decoded(await library['conversations.get']({ conversation }, call))
   let omitted = 0
+  const agentCalls = new Set<string>()
+  const sources = new Map<ConversationId, string>()
   const add = (one: Unit, { model }: Unit): void => {
     chosen.set(one.id, { ...one, model })
     if (chosen.size > postLimits.units) throw new VivimError('too-large', `A share can hold ${postLimits.units} units.`)
@@ -117,15 +124,24 @@ export async function selectUnits(
       start: message,
       leaf: message ?? leafIn(conversation),
     }
-    if (!message && !include.includes('hidden') && (await describe(conversation)).source === 'codex')
+    const source = sources.get(conversation) ?? (await describe(conversation)).source
+    sources.set(conversation, source)
+    if (!message && !include.includes('hidden') && source === 'codex')
       for (const id of await rolledBack(pages((cursor) => library['conversations.messages']({ ...path, cursor }, call))))
         takenBack.add(id)
     let head: Unit | undefined
+    /** The ids of calls by their provider's id. A result without one belongs to the latest call. */
+    const callIds = new Map<string | undefined, string>()
     for await (const one of pages((cursor) => library['conversations.units']({ ...path, cursor }, call))) {
       if (message && one.message !== message) return
       if (head?.message !== one.message) head = one
-      if (requiredChoices(one, head).every((choice) => include.includes(choice))) add(one, head)
+      if (one.kind === 'tool-call') callIds.set(one.call, one.id).set(undefined, one.id)
+      if (one.kind === 'tool-call' && agentSources.includes(source) && !head.hidden) agentCalls.add(one.id)
+      if (isIncluded(one, head, { include, toolOutput })) add(one, head)
       else omitted++
+      // Without its result, an edit that failed would look like one that was made.
+      const failed = toolOutput === false && one.kind === 'tool-result' && one.error && chosen.get(callIds.get(one.call) ?? '')
+      if (failed) failed.error = true
     }
   }
 
@@ -158,14 +174,16 @@ export async function selectUnits(
   const units = all.filter((one) => !isRemoved(one))
   const named = new Set<string>(items)
   // Injected text can span units, so it is found before any is removed.
-  const replaced = separated(all, include)
+  // What a program added to a prompt as tool content is output too.
+  const injected = include.filter((kind) => kind !== 'tools' || toolOutput !== false)
+  const replaced = separated(all, injected)
   const shared = units.map((one) => {
     const own = takenBack.has(one.message) ? [] : (replaced.get(one) ?? [])
     // A unit that the user picked individually is shared, whoever wrote it.
     return own.length === 0 && named.has(one.id) ? [one] : own
   })
   const calls = shared.flat().filter(({ id, kind }) => kind === 'tool-call' && !named.has(id))
-  const found = await stepsOf(library, call, calls, include)
+  const found = await stepsOf(library, call, calls, { include, toolOutput })
   const room = { units: postLimits.units - shared.flat().length, text: MAX_TEXT_WITH_STEPS - lengthOf(shared.flat()) }
   const steps = units.map(({ id }) => {
     const own = [...separated(found.get(id)?.map(edited) ?? [], include).values()].flat()
@@ -182,5 +200,15 @@ export async function selectUnits(
     total += decoded(await library['conversations.units']({ conversation, leaf: leafIn(conversation), limit: 1 }, call)).total
   const title = conversations[0] && (await describe(conversations[0])).title
   omitted += shared.filter((own) => own.length === 0).length
-  return { units, removed: all.filter(isRemoved), shared, steps, omitted, total, title: title ?? undefined }
+  const sharedCalls = shared.flat().filter(({ id }) => agentCalls.has(id)).length
+  return {
+    units,
+    agentCalls: { total: agentCalls.size, notShared: agentCalls.size - sharedCalls },
+    removed: all.filter(isRemoved),
+    shared,
+    steps,
+    omitted,
+    total,
+    title: title ?? undefined,
+  }
 }

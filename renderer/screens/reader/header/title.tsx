@@ -1,4 +1,5 @@
 import { type Ref, useEffect, useRef, useState } from 'react'
+import { isLongTitle } from '../../../../node-core/view/long-title.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
 import { handleSubmit } from '../../../components/forms/handle-submit.ts'
@@ -39,7 +40,7 @@ export function Title(props: {
           }
         />
       ) : (
-        <h1 dir="auto" ref={ref} tabIndex={-1} onDoubleClick={() => edit(true)}>
+        <h1 dir="auto" data-long={isLongTitle(title ?? '') || undefined} ref={ref} tabIndex={-1} onDoubleClick={() => edit(true)}>
           {title}
         </h1>
       )}

@@ -158,3 +158,15 @@ describe('the row layout of a conversation transcript', () => {
     )
   })
 })
+
+it('shows a tool’s result inside its call, unless the result needs a row of its own', () => {
+  const list = ['prose', 'tool-call', 'tool-result', 'prose', 'tool-call', 'tool-result', 'tool-call', 'tool-result'] as const
+  const units = talk(...list.map((kind) => ({ folded: kind === 'tool-result' }))).map((unit, at) => ({
+    ...unit,
+    kind: list[at] ?? 'prose',
+  }))
+  const source = { total: units.length, at: (index: number) => units[index] }
+  const rows = rowsOf(source, { opened: new Set([messageId(4)]), showHidden: false, needsRow: (unit) => unit === units[7] })
+  expect(units.map((_, at) => rows.at(at).kind)).toEqual(['unit', 'unit', 'none', 'unit', 'unit', 'none', 'unit', 'unit'])
+  expect([1, 4, 6].map((at) => rows.at(at))).toMatchObject([{ result: units[2] }, { result: units[5] }, { result: undefined }])
+})

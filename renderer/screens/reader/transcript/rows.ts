@@ -1,6 +1,6 @@
 /** Maps each unit to a row: content, a collapsed group, nothing or a placeholder. */
 import type { MessageId } from '../../../../node-core/contract/ids.ts'
-import { isTool } from '../../../../node-core/view/tools/steps.ts'
+import { isTool, pairResults } from '../../../../node-core/view/tools/steps.ts'
 import type { Unit } from '../../../queries/library/units.ts'
 
 export interface RowSource {
@@ -11,6 +11,8 @@ export interface RowChoices {
   /** Messages whose fold is open. */
   readonly opened: ReadonlySet<MessageId>
   readonly showHidden: boolean
+  /** Whether a tool's result needs a row of its own. Otherwise it is shown inside its call. */
+  readonly needsRow?: (result: Unit) => boolean
 }
 /** A collapsible run of system prompts, tool calls and tool results. */
 export interface Fold {
@@ -43,6 +45,8 @@ export type Row =
       readonly fold: Fold | undefined
       /** Whether the unit is inside a fold. */
       readonly folded: boolean
+      /** For a tool call: its result, which then has no row. */
+      readonly result: Unit | undefined
       /** Units of the message that define links and footnotes. */
       readonly around: readonly Unit[] | undefined
       /** For a heading, the number of enclosing headings in its message. */
@@ -77,9 +81,11 @@ const depthOf = (unit: Unit | undefined): number =>
 const missing: Row = { kind: 'missing' }
 const none: Row = { kind: 'none' }
 
-export function rowsOf(source: RowSource, { opened, showHidden }: RowChoices): Rows {
+export function rowsOf(source: RowSource, { opened, showHidden, needsRow = () => true }: RowChoices): Rows {
   const folds = new Map<number, Fold>()
   const rows = new Map<number, Row>()
+  /** For each unit of a run that has been paired: a call's result, or a result's call. */
+  const partners = new Map<Unit, Unit | undefined>()
   const total = source.total ?? 0
   const hidden = (head: Unit | undefined) => head?.hidden === true && !showHidden
 
@@ -148,6 +154,25 @@ export function rowsOf(source: RowSource, { opened, showHidden }: RowChoices): R
     return fold
   }
 
+  function partnerOf(index: number, unit: Unit): Unit | undefined {
+    if (partners.has(unit) || !isTool(unit) || !joinsRun(index)) return partners.get(unit)
+    const [start, end] = rangeOf(index, joinsRun)
+    const places = new Map<Unit, number>()
+    for (let at = start; at < end; at++) {
+      const one = source.at(at)
+      if (one && !hidden(headAt(source, at))) places.set(one, at)
+    }
+    for (const one of places.keys()) partners.set(one, undefined)
+    for (const [call, result] of pairResults([...places.keys()])) {
+      const at = places.get(result) ?? 0
+      const fold = foldAt(at)
+      // A fold's line is drawn in its first row, and a branch switch in its unit's.
+      const holdsLine = fold?.start === at && joinsRun(at + 1) && foldAt(at + 1) === fold
+      if (!holdsLine && !result.siblings && !needsRow(result)) partners.set(call, result).set(result, call)
+    }
+    return partners.get(unit)
+  }
+
   function definitionsAround(index: number, unit: Unit): readonly Unit[] | undefined {
     const found: Unit[] = []
     for (let at = index - numberOf(unit); ; at++) {
@@ -178,7 +203,10 @@ export function rowsOf(source: RowSource, { opened, showHidden }: RowChoices): R
     const head = headAt(source, index) ?? unit
     if (hidden(head)) return none
     const fold = joinsRun(index) ? foldAt(index) : undefined
-    if (fold && !fold.open) return fold.start === index ? { kind: 'fold', fold } : none
+    if (fold && !fold.open && fold.start !== index) return none
+    const partner = partnerOf(index, unit)
+    if (partner && unit.kind === 'tool-result') return none
+    if (fold && !fold.open) return { kind: 'fold', fold }
     // A folded run names nobody, so the unit after it is compared with what precedes the run.
     const above = !fold && joinsRun(index - 1) ? foldAt(index - 1) : undefined
     const start = above?.run ? above.start : index
@@ -195,6 +223,7 @@ export function rowsOf(source: RowSource, { opened, showHidden }: RowChoices): R
       before: previousUnit?.time,
       fold: fold?.start === index ? fold : undefined,
       folded: fold !== undefined,
+      result: partner,
       under: headingsOver(index, unit),
       around: refers.test(unit.text) ? definitionsAround(index, unit) : undefined,
     }

@@ -6,6 +6,7 @@ import { useEntryState } from '../../../app/entry-state.ts'
 import { useHost } from '../../../app/host-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import type { Conversation } from '../../../queries/library/conversation.ts'
+import type { Unit } from '../../../queries/library/units.ts'
 import { useUnits } from '../../../queries/library/units.ts'
 import { RowActionsProvider } from '../actions.ts'
 import { Feed } from '../feed.tsx'
@@ -64,12 +65,19 @@ export function Transcript(props: {
 
   const [opened, setOpened] = useState(noMessages)
   const [showHidden, setShowHidden] = useEntryState(`hidden ${conversation.id}`, false)
-  const rows = useMemo(() => rowsOf(units, { opened, showHidden }), [units, opened, showHidden])
-  const reveal = useCallback((message: MessageId) => setOpened((before) => new Set(before).add(message)), [])
+  const annotations = useAnnotations(conversation.id)
+  // Messages that a link or the find bar has led to.
+  const [revealed, setRevealed] = useState(noMessages)
+  const rows = useMemo(() => {
+    const needsRow = ({ id, message }: Unit): boolean => revealed.has(message) || annotations.has(id) || annotations.has(message)
+    return rowsOf(units, { opened, showHidden, needsRow })
+  }, [units, opened, showHidden, revealed, annotations])
+  const reveal = useCallback((message: MessageId) => {
+    for (const set of [setOpened, setRevealed]) set((before) => new Set(before).add(message))
+  }, [])
   const jump = useJump({ path, total: known, virtual, scroller })
   const choosing = useSelection(path, (index) => rows.at(index).kind === 'unit')
   const speaker = useSpeaker(conversation)
-  const annotations = useAnnotations(conversation.id)
   const finding = useFindBar({ path, total, units, rows, showHidden, top: topNow, reveal, jump, virtual, scroller })
   const scrollTop = () => scroller.current?.scrollTo({ top: 0 })
   const shown = ({ unit, index }: SelectedUnit): SelectedUnit => ({

@@ -81,7 +81,7 @@ export const UnitRow = memo(function UnitRow(props: UnitRowProps) {
             unit={unit}
             edits={edits}
             editing={editor?.kind === 'edit' ? editor.note : undefined}
-            draw={(shown) => <UnitContent unit={shown} around={around} under={row.under} />}
+            draw={(shown) => <UnitContent unit={shown} around={around} under={row.under} result={row.result} />}
           />
         </div>
       </div>

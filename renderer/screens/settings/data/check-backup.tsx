@@ -1,11 +1,17 @@
 import { useState } from 'react'
 import { useIntl } from 'react-intl'
+import { backups } from '../../../../node-core/contract/api/backups.ts'
+import { firstRun } from '../../../../node-core/contract/api/first-run.ts'
 import { isVivimError } from '../../../../node-core/contract/errors.ts'
+import { useClient } from '../../../app/client-context.tsx'
 import { useHost } from '../../../app/host-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
 import { Actions } from '../../../components/parts.tsx'
+import { Field } from '../../../components/social/controls.tsx'
+import { useRead } from '../../../queries/api.ts'
 import { PhraseForm } from '../../locked/phrase-form.tsx'
+import { OwnerGate } from '../../welcome/owner-gate.tsx'
 import css from '../saving.module.css'
 
 /** Verifies a backup by reading all of it. Requires the recovery phrase. */
@@ -13,12 +19,20 @@ export function CheckBackup() {
   const text = useText()
   const intl = useIntl()
   const host = useHost()
+  const { call } = useClient()
+  // The desktop app asks for the file in a dialog of its own.
+  const isDesktop = host.offers('backups.check')
+  const [typedPath, setPath] = useState<string>()
   const [typing, setTyping] = useState(false)
   const [announcement, setAnnouncement] = useState('')
+  const schedule = useRead(backups['backups.schedule'], {}, { enabled: typing && !isDesktop }).data
+  const path = typedPath ?? schedule?.folder ?? ''
   const give = async (phrase: string) => {
     setAnnouncement(text('settings.backup.check.reading'))
     try {
-      const { created } = await host.call('backups.check', { phrase })
+      const { created } = await (isDesktop
+        ? host.call('backups.check', { phrase })
+        : call(firstRun['first-run.check-backup'], { path: path.trim(), phrase }))
       const when = intl.formatDate(created, { dateStyle: 'long', timeStyle: 'short' })
       setAnnouncement(text('settings.backup.check.good', { when }))
       setTyping(false)
@@ -31,7 +45,17 @@ export function CheckBackup() {
   return (
     <>
       <p>{text('settings.backup.check.app')}</p>
-      {typing ? (
+      {typing && !isDesktop ? (
+        <OwnerGate>
+          <Field
+            label={text('settings.backup.check.path')}
+            dir="ltr"
+            value={path}
+            onChange={({ target }) => setPath(target.value)}
+          />
+          <PhraseForm action={text('settings.backup.check.button')} give={give} close={() => setTyping(false)} />
+        </OwnerGate>
+      ) : typing ? (
         <PhraseForm action={text('restore.file')} give={give} close={() => setTyping(false)} />
       ) : (
         <Actions>

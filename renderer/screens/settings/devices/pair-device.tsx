@@ -1,6 +1,7 @@
 import { Dialog, DialogHeading } from '@ariakit/react'
 import { useEffect, useState } from 'react'
 import { canHaveFullAccess } from '../../../../node-core/contract/pairing.ts'
+import { useHost } from '../../../app/host-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
 import { Loading } from '../../../components/loading.tsx'
@@ -27,11 +28,12 @@ export function PairDevice(props: { pending: Pairing | undefined; paired: (devic
   }, [id, first])
 
   const network = useChangeNetwork()
+  const isDesktop = useHost().offers('network.set')
   const openNetwork = () =>
     network.mutate(true, {
       // The restart discarded the pairing, so create another.
-      onSuccess(done) {
-        if (!done) return
+      onSuccess(restarted) {
+        if (!restarted) return
         setSeen(false)
         setId(undefined)
       },
@@ -73,6 +75,7 @@ export function PairDevice(props: { pending: Pairing | undefined; paired: (devic
           certificate={data?.certificate ?? null}
           openNetwork={openNetwork}
           opening={network.isPending}
+          opened={network.isSuccess && (network.data || !isDesktop)}
         />
       ) : over ? (
         <p>{text('devices.add.over')}</p>

@@ -1,16 +1,20 @@
 import { useState } from 'react'
 import { useIntl } from 'react-intl'
+import { isLoopbackUrl } from '../../../../node-core/contract/loopback-url.ts'
 import { showCode } from '../../../../node-core/contract/pairing.ts'
 import { useNow } from '../../../app/clock.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import { useSession } from '../../../app/session/session-context.tsx'
+import { Button } from '../../../components/button.tsx'
 import { CopyButton } from '../../../components/copy-button.tsx'
+import { Notice } from '../../../components/notice.tsx'
+import { useConnection } from '../../../queries/connection.ts'
 import { type Pairing, useDevices } from '../../../queries/devices.ts'
+import { useWebAddressDialog } from '../../network/web-address/use-dialog.tsx'
 import { Choice } from '../choice.tsx'
-import { isLoopback } from './is-loopback.ts'
-import { Unreachable } from './lan-access.tsx'
 import css from './pair-device.module.css'
 import { QrCode } from './qr-code.tsx'
+import { TrustPictures } from './trust-pictures.tsx'
 
 /** The link as a QR code, and the code for those without a camera. */
 export function PairingOptions(props: {
@@ -21,22 +25,42 @@ export function PairingOptions(props: {
   certificate: { page: string; fingerprint: string } | null
   openNetwork: () => void
   opening: boolean
+  /** Whether LAN access has just been turned on. */
+  opened: boolean
 }) {
-  const { pairing, link, addresses, certificate, openNetwork, opening } = props
+  const { pairing, link, addresses, certificate, openNetwork, opening, opened } = props
+  const web = useWebAddressDialog('phone')
+  const trouble = useConnection()?.trouble
   const text = useText()
   const intl = useIntl()
   const inBrowser = useSession() !== undefined
-  const offered = [...new Set([...(inBrowser && !isLoopback(location.origin) ? [location.origin] : []), ...addresses])]
+  const offered = [...new Set([...(inBrowser && !isLoopbackUrl(location.origin) ? [location.origin] : []), ...addresses])]
   const [chosen, setChosen] = useState<string>()
   const address = chosen ?? offered[0] ?? location.origin
-  const closed = isLoopback(address)
+  const closed = isLoopbackUrl(address)
   // A phone cannot reach a loopback address.
   const scans = !closed
   const left = Math.max(0, Math.ceil((pairing.expiresAt - useNow(1000)) / 1000))
   const time = `${intl.formatNumber(Math.floor(left / 60))}:${intl.formatNumber(left % 60, { minimumIntegerDigits: 2 })}`
   return (
     <>
-      {closed && <Unreachable open={openNetwork} pending={opening} />}
+      {closed && (
+        <fieldset className={css.where}>
+          <legend>{text('devices.add.where')}</legend>
+          <Button disabled={opening} onClick={openNetwork}>
+            {text('devices.add.home')}
+          </Button>
+          <p className={css.soft}>{text(opened ? 'devices.add.no-network' : 'devices.add.home.more')}</p>
+          {web.button(text('devices.add.anywhere'))}
+          <p className={css.soft}>{text('devices.add.anywhere.more')}</p>
+        </fieldset>
+      )}
+      {isPublic(address) && trouble === 'address-down' && (
+        <Notice kind="warning">
+          <p>{text('address.down')}</p>
+          {web.button(text('address.check'))}
+        </Notice>
+      )}
       {certificate && !isPublic(address) && <Certificate {...certificate} />}
       <div className={css.ways}>
         {scans && (
@@ -72,6 +96,8 @@ export function PairingOptions(props: {
         />
       )}
       <p className={css.soft}>{text('devices.add.left', { time })}</p>
+      {scans && !offered.some(isPublic) && <div>{web.button(text('address.get'), 'quiet')}</div>}
+      {web.dialog}
     </>
   )
 }
@@ -99,6 +125,7 @@ function Certificate({ page, fingerprint }: { page: string; fingerprint: string 
           </bdi>
         </div>
       </div>
+      <TrustPictures />
     </details>
   )
 }

@@ -2,13 +2,13 @@ import type { ReactNode } from 'react'
 import { useIntl } from 'react-intl'
 import { useHost } from '../../../app/host-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
-import { Command } from '../../../components/command.tsx'
 import { CopyButton } from '../../../components/copy-button.tsx'
 import { Loading } from '../../../components/loading.tsx'
 import { ErrorNotice, Notice } from '../../../components/notice.tsx'
 import { Fact, Facts, HelpText, Page, PageSection } from '../../../components/parts.tsx'
 import { useAccount } from '../../../queries/account.ts'
 import { useStatus } from '../../../queries/status.ts'
+import { ChangePassphrase } from './change-passphrase.tsx'
 import { KeyStorage } from './key-storage.tsx'
 import { useKeychainName } from './keychain-name.ts'
 import css from './keys.module.css'
@@ -56,10 +56,7 @@ export function KeysSection() {
         place={text('settings.keys.data.place', { keychain })}
         lost={text('settings.keys.data.lost')}
       >
-        <Command line="vivim account recover" hint={text('settings.keys.recover')} />
-        {inFile && !host.offers('keys.about') && (
-          <Command line="vivim account passphrase" hint={text('settings.keys.passphrase')} />
-        )}
+        {inFile && !host.offers('keys.about') && <ChangePassphrase />}
       </Key>
       {host.offers('keys.about') && <KeyStorage />}
       {host.offers('locks.settings') && <Locks />}

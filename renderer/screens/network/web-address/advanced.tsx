@@ -1,45 +1,19 @@
-import { useQueryClient } from '@tanstack/react-query'
-import { useEffect, useState } from 'react'
-import { Link } from 'wouter'
-import { type NetworkStatus, network } from '../../../node-core/contract/api/network.ts'
-import { delivery } from '../../../node-core/contract/api/social/delivery.ts'
-import { type TunnelStatus, tunnel } from '../../../node-core/contract/api/tunnel.ts'
-import { peerAddress } from '../../../node-core/contract/multiaddr.ts'
-import { type TunnelChoice, traitsOf, tunnelChoice, tunnelProviders } from '../../../node-core/contract/tunnel.ts'
-import { useText } from '../../app/language/language.tsx'
-import { CopyButton } from '../../components/copy-button.tsx'
-import { Notice } from '../../components/notice.tsx'
-import { PageSection } from '../../components/parts.tsx'
-import { ActionButton, Checkbox, Field, Form, Select } from '../../components/social/controls.tsx'
-import css from '../../components/social/social.module.css'
-import { useRead } from '../../queries/social.ts'
-import { QrCode } from '../settings/devices/qr-code.tsx'
-import { checked } from './checked.ts'
+import { useState } from 'react'
+import { type NetworkStatus, network } from '../../../../node-core/contract/api/network.ts'
+import { delivery } from '../../../../node-core/contract/api/social/delivery.ts'
+import { tunnel } from '../../../../node-core/contract/api/tunnel.ts'
+import { peerAddress } from '../../../../node-core/contract/multiaddr.ts'
+import { type TunnelChoice, traitsOf, tunnelChoice, tunnelProviders } from '../../../../node-core/contract/tunnel.ts'
+import { useText } from '../../../app/language/language.tsx'
+import { Notice } from '../../../components/notice.tsx'
+import { Checkbox, Field, Form, Select } from '../../../components/social/controls.tsx'
+import css from '../../../components/social/social.module.css'
+import { useRead } from '../../../queries/social.ts'
+import { checked } from '../checked.ts'
 
 type Traits = ReturnType<typeof traitsOf>
 
-export function useTunnel(enabled: boolean): TunnelStatus | undefined {
-  const { data } = useRead(tunnel['tunnel.status'], {}, { enabled, watch: true })
-  const queries = useQueryClient()
-  const url = data?.url
-  // The header says whether the node is local only.
-  useEffect(() => {
-    if (url !== undefined) void queries.invalidateQueries({ queryKey: ['status'] })
-  }, [url, queries])
-  return data
-}
-
-/** Turns the public address on and off. */
-export function TunnelSection({ status, peer }: { status: TunnelStatus; peer: NetworkStatus }) {
-  const text = useText()
-  return (
-    <PageSection title={text('tunnel.title')}>
-      {status.traits ? <Running status={status} traits={status.traits} /> : <Setup last={status.choice} peer={peer} />}
-    </PageSection>
-  )
-}
-
-function Caveats({ traits }: { traits: Traits }) {
+export function Caveats({ traits }: { traits: Traits }) {
   const text = useText()
   return (
     <>
@@ -52,7 +26,8 @@ function Caveats({ traits }: { traits: Traits }) {
   )
 }
 
-function Setup({ last, peer }: { last: TunnelChoice | null; peer: NetworkStatus }) {
+/** Turns on any provider, with all of its options. */
+export function AdvancedSetup({ last, peer }: { last: TunnelChoice | null; peer: NetworkStatus }) {
   const text = useText()
   const offered = peer.torOnly ? (['tor'] as const) : tunnelProviders
   const [draft, setDraft] = useState<TunnelChoice>(last ?? { provider: 'relay' })
@@ -77,7 +52,6 @@ function Setup({ last, peer }: { last: TunnelChoice | null; peer: NetworkStatus 
         await call(tunnel['tunnel.up'], { ...choice, url: needsUrl ? url : undefined })
       }}
     >
-      <p className={css.soft}>{text('tunnel.lead')}</p>
       <Select
         label={text('tunnel.provider')}
         value={provider}
@@ -128,50 +102,6 @@ function Setup({ last, peer }: { last: TunnelChoice | null; peer: NetworkStatus 
       <Checkbox label={text('tunnel.federate')} checked={shares} onChange={() => change({ federate: !shares })} />
       {traits.certified && <p className={css.soft}>{text('tunnel.terms')}</p>}
     </Form>
-  )
-}
-
-function Running({
-  status: { state, url, reachability, problem, federating },
-  traits,
-}: {
-  status: TunnelStatus
-  traits: Traits
-}) {
-  const text = useText()
-  const isUp = state === 'up'
-  return (
-    <div className={css.stack}>
-      <p role="status">{text(isUp ? `tunnel.up.${reachability}` : 'tunnel.connecting')}</p>
-      {problem && (
-        <Notice kind="warning">
-          <p>{text(`tunnel.problem.${problem.code}`)}</p>
-          <p lang="en" dir="ltr">
-            {problem.text}
-          </p>
-        </Notice>
-      )}
-      {url && <PublicAddress url={url} />}
-      <Caveats traits={traits} />
-      {url && !federating && <p className={css.soft}>{text('tunnel.private')}</p>}
-      <div className={css.row}>
-        <ActionButton label={text('tunnel.off')} action={(call) => call(tunnel['tunnel.down'], {})} />
-        {isUp && <ActionButton label={text('tunnel.check')} action={(call) => call(tunnel['tunnel.check'], {})} />}
-        {isUp && <Link href="/settings/devices">{text('tunnel.pair')}</Link>}
-      </div>
-    </div>
-  )
-}
-
-export function PublicAddress({ url }: { url: string }) {
-  return (
-    <>
-      <div className={css.row}>
-        <code dir="ltr">{url}</code>
-        <CopyButton content={url} />
-      </div>
-      {url.startsWith('https:') && <QrCode content={url} label={url} />}
-    </>
   )
 }
 

@@ -1,0 +1,68 @@
+/** Tailscale Funnel. The messages matched here are those of Tailscale's command line. It is untested against the real service. */
+import type { TunnelStep } from '../../contract/tunnel.ts'
+import { type TunnelAttempt, TunnelError, type TunnelProvider } from '../../ports/tunnel.ts'
+import { type Program, runProgram } from './program.ts'
+
+const tailscale = {
+  name: 'tailscale',
+  // Without this and outside a terminal, the macOS app opens its window instead.
+  env: { TAILSCALE_BE_CLI: '1' },
+  install: 'Get it from https://tailscale.com/download, and sign in.',
+  advice: () => 'Make sure that Tailscale is running and that you are signed in.',
+} satisfies Partial<Program>
+
+const causes: readonly (readonly [output: RegExp, step: TunnelStep, text: string])[] = [
+  [/^Logged out\./, 'sign-in', 'Tailscale is signed out. Sign in with its app, or run “tailscale up”.'],
+  [/^Tailscale is stopped\./, 'turn-on', 'Tailscale is turned off. Turn it on in its app, or run “tailscale up”.'],
+  [/failed to connect to (local )?tailscale/i, 'start', 'Tailscale is not running. Start it.'],
+  [/not yet (approved|authorized)/, 'approve', 'The admin of your Tailscale network has to approve this machine.'],
+  [/Access denied/, 'permit', 'Your user may not control Tailscale. Run “sudo tailscale set --operator=$USER” once.'],
+]
+
+/** The app shows this as a link, so no other host is accepted. */
+const linkIn = (line: string): string | undefined => /https:\/\/login\.tailscale\.com\/\S{1,500}/.exec(line)?.[0]
+
+/** Runs a command. If it fails for a known cause, the error names the next step. */
+async function run(command: Pick<Program, 'args' | 'onLine' | 'finishes'>, signal: AbortSignal): Promise<void> {
+  let known: TunnelError | undefined
+  const onLine = (line: string): boolean => {
+    const [, step, text] = causes.find(([output]) => output.test(line.trim())) ?? []
+    if (text) known ??= new TunnelError('connection', text, { step })
+    return command.onLine(line)
+  }
+  await runProgram({ ...tailscale, ...command, onLine }, signal).catch((error: unknown) => {
+    throw known ?? error
+  })
+}
+
+export const tailscaleProvider: TunnelProvider = ({ endpoint, signal, connected, warn }) =>
+  run(
+    {
+      // In the foreground, the funnel ends with the process.
+      args: ['funnel', `http://127.0.0.1:${endpoint.port}`],
+      onLine(line) {
+        const [origin] = /^https:\/\/[a-z0-9.-]+\.ts\.net(:\d+)?(?=\/?$)/.exec(line.trim()) ?? []
+        const link = line.includes('Log in at') ? undefined : linkIn(line)
+        if (origin) connected(new URL(origin).origin)
+        if (link) warn(new TunnelError('connection', `Allow Funnel for this machine at ${link}`, { step: 'allow', link }))
+        return !origin
+      },
+    },
+    signal,
+  )
+
+/** Turns Tailscale on, and resolves once it is signed in. `tailscale up` without options changes none of the user's settings. */
+export const signInToTailscale = ({ signal, warn }: Pick<TunnelAttempt, 'signal' | 'warn'>): Promise<void> =>
+  run(
+    {
+      args: ['up'],
+      finishes: true,
+      onLine(line) {
+        const link = linkIn(line)
+        if (link?.includes('/a/'))
+          warn(new TunnelError('connection', `Sign in to Tailscale at ${link}`, { step: 'sign-in', link }))
+        return !link
+      },
+    },
+    signal,
+  )

@@ -1,0 +1,26 @@
+import { useQueryClient } from '@tanstack/react-query'
+import { useEffect } from 'react'
+import { shares } from '../../node-core/contract/api/social/shares.ts'
+import { type TunnelStatus, tunnel } from '../../node-core/contract/api/tunnel.ts'
+import { useRead } from './api.ts'
+
+/** Whether links open for other people. Shares are read again when that changes, because they contain the address. */
+export function useWebAddress(enabled = true) {
+  const { data } = useRead(shares['shares.web-address'], {}, { enabled, watch: true })
+  const queries = useQueryClient()
+  useEffect(() => {
+    if (data) void queries.invalidateQueries({ queryKey: ['social', 'shares'] })
+  }, [data, queries])
+  return data
+}
+
+export function useTunnel(enabled = true): TunnelStatus | undefined {
+  const { data } = useRead(tunnel['tunnel.status'], {}, { enabled, watch: true })
+  const queries = useQueryClient()
+  const url = data?.url
+  // The node's status says whether other machines can connect.
+  useEffect(() => {
+    if (url !== undefined) void queries.invalidateQueries({ queryKey: ['status'] })
+  }, [url, queries])
+  return data
+}

@@ -1,0 +1,110 @@
+/** “Get a web address”: chooses a program, follows its sign-in, and checks the result. */
+import { useEffect, useRef, useState } from 'react'
+import { type TunnelStatus, tunnel } from '../../../../node-core/contract/api/tunnel.ts'
+import { isVivimError } from '../../../../node-core/contract/errors.ts'
+import { useText } from '../../../app/language/language.tsx'
+import { Button } from '../../../components/button.tsx'
+import dialog from '../../../components/overlays/dialog.module.css'
+import { ActionButton, Fold, Modal, Pending } from '../../../components/social/controls.tsx'
+import css from '../../../components/social/social.module.css'
+import { useRead } from '../../../queries/api.ts'
+import { useTunnel } from '../../../queries/web-address.ts'
+import { Choice } from '../../settings/choice.tsx'
+import { useNetworkStatus } from '../connect.tsx'
+import { AdvancedSetup } from './advanced.tsx'
+import { Install, type Programs, programNames } from './install.tsx'
+import { TunnelState } from './state.tsx'
+import type { Purpose } from './use-dialog.tsx'
+
+interface Props {
+  purpose: Purpose
+  close(): void
+}
+
+export default function WebAddressDialog({ purpose, close }: Props) {
+  const text = useText()
+  // Only the owner on the node's own computer may read this.
+  const { data: programs, error } = useRead(tunnel['tunnel.programs'], {}, { watch: true })
+  const status = useTunnel(programs !== undefined)
+  const step = useRef<HTMLDivElement>(null)
+  const stage = `${status?.state} ${status?.problem?.step} ${status?.problem?.link} ${status?.federating}`
+  // biome-ignore lint/correctness/useExhaustiveDependencies: each stage removes the button that had the focus.
+  useEffect(() => step.current?.focus(), [stage])
+  return (
+    <Modal title={text('address.get')} close={close}>
+      <div ref={step} tabIndex={-1} data-autofocus className={`${css.stack} ${css.focusable}`}>
+        {isVivimError(error, 'forbidden') ? (
+          <p>{text('address.elsewhere')}</p>
+        ) : !programs || !status ? (
+          <Pending error={error} />
+        ) : status.state === 'off' ? (
+          <Choose purpose={purpose} programs={programs} status={status} />
+        ) : (
+          <Progress purpose={purpose} close={close} status={status} />
+        )}
+      </div>
+    </Modal>
+  )
+}
+
+function Choose({ purpose, programs, status }: Pick<Props, 'purpose'> & { programs: Programs; status: TunnelStatus }) {
+  const text = useText()
+  const { data: peer } = useNetworkStatus()
+  const [provider, setProvider] = useState<keyof typeof programNames>('tailscale')
+  const advanced = peer && <AdvancedSetup last={status.choice} peer={peer} />
+  if (peer?.torOnly) return advanced
+  return (
+    <>
+      <p>{text('address.about')}</p>
+      <Choice
+        quiet
+        name={text('address.kind')}
+        value={provider}
+        change={setProvider}
+        options={(['tailscale', 'cloudflared'] as const).map((value) => ({
+          value,
+          label: text(`address.${value}`),
+          more: text(`address.${value}.more`),
+        }))}
+      />
+      <div role="status" className={css.stack}>
+        {programs[provider] ? (
+          <p className={css.soft}>
+            {text('address.found', { program: programNames[provider] })} {text('tunnel.untested')}
+          </p>
+        ) : (
+          <Install program={provider} system={programs.system} />
+        )}
+      </div>
+      <div className={dialog.actions}>
+        <ActionButton
+          kind="primary"
+          disabled={!programs[provider]}
+          label={text('address.continue')}
+          action={(call) => call(tunnel['tunnel.up'], { provider, federate: purpose === 'links' || undefined })}
+        />
+      </div>
+      <Fold title={text('address.advanced')}>{advanced}</Fold>
+    </>
+  )
+}
+
+function Progress({ purpose, close, status }: Props & { status: TunnelStatus }) {
+  const text = useText()
+  const isDone = status.state === 'up' && (purpose === 'phone' || status.federating)
+  return (
+    <>
+      <TunnelState status={status} offersLinks={purpose === 'links'} />
+      <div className={dialog.actions}>
+        {status.reachability !== 'reachable' && (
+          <ActionButton label={text('address.another')} action={(call) => call(tunnel['tunnel.down'], {})} />
+        )}
+        {isDone && (
+          <Button kind="primary" onClick={close}>
+            {text('app.done')}
+          </Button>
+        )}
+      </div>
+    </>
+  )
+}

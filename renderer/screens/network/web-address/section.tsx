@@ -1,0 +1,38 @@
+import { Link } from 'wouter'
+import { tunnel } from '../../../../node-core/contract/api/tunnel.ts'
+import { useText } from '../../../app/language/language.tsx'
+import { PageSection } from '../../../components/parts.tsx'
+import { ActionButton } from '../../../components/social/controls.tsx'
+import css from '../../../components/social/social.module.css'
+import { useTunnel, useWebAddress } from '../../../queries/web-address.ts'
+import { PublicAddress, TunnelState } from './state.tsx'
+import { useWebAddressDialog } from './use-dialog.tsx'
+
+/** The web address in Settings. */
+export function WebAddressSection({ isOperator }: { isOperator: boolean }) {
+  const text = useText()
+  const status = useTunnel(isOperator)
+  const address = useWebAddress()
+  const { button, dialog } = useWebAddressDialog('links')
+  const isOn = status !== undefined && status.state !== 'off'
+  return (
+    <PageSection title={text('address.title')}>
+      {address?.url && address.url !== status?.url && <PublicAddress url={address.url} withCode={false} />}
+      {address?.state === 'none' && !isOn && <p>{text('address.none')}</p>}
+      {status && !isOn && <div>{button(text('address.get'))}</div>}
+      {isOn && !dialog && (
+        <>
+          <TunnelState status={status} offersLinks />
+          <div className={css.row}>
+            {status.state === 'up' && (
+              <ActionButton label={text('tunnel.check')} action={(call) => call(tunnel['tunnel.check'], {})} />
+            )}
+            <ActionButton label={text('tunnel.off')} action={(call) => call(tunnel['tunnel.down'], {})} />
+            {status.state === 'up' && <Link href="/settings/devices">{text('tunnel.pair')}</Link>}
+          </div>
+        </>
+      )}
+      {dialog}
+    </PageSection>
+  )
+}

@@ -1,0 +1,27 @@
+import { lazy, Suspense, useState } from 'react'
+import { Button, type ButtonProps } from '../../../components/button.tsx'
+
+const WebAddressDialog = lazy(() => import('./dialog.tsx'))
+
+/** What the address is for. A temporary one that only a phone needs is kept out of the user's profile and links. */
+export type Purpose = 'links' | 'phone'
+
+/**
+ * Opens the “Get a web address” dialog over the current screen. Render `dialog` outside anything that disappears once the address
+ * works, so that the user sees the result.
+ */
+export function useWebAddressDialog(purpose: Purpose) {
+  const [isOpen, setOpen] = useState(false)
+  return {
+    button: (label: string, kind: ButtonProps['kind'] = 'plain') => (
+      <Button kind={kind} onClick={() => setOpen(true)}>
+        {label}
+      </Button>
+    ),
+    dialog: isOpen && (
+      <Suspense>
+        <WebAddressDialog purpose={purpose} close={() => setOpen(false)} />
+      </Suspense>
+    ),
+  }
+}

@@ -1,2 +1,0 @@
-/** Whether a URL has a loopback host. */
-export const isLoopback = (address: string): boolean => /^https?:\/\/(localhost|127\.\d+\.\d+\.\d+|\[::1\])(:|\/|$)/.test(address)
