@@ -1,43 +1,78 @@
 /**
- * Runs an agent program against a mock model on loopback, and writes the model's requests to a file.
- * Usage: node mock-model.child.ts LOG ANSWER PROGRAM ARGUMENT…. An ANSWER of `call:NAME` first calls the tool of that name.
+ * Runs an agent program against a mock model on loopback, and writes the model's requests to a file. It speaks OpenAI's Responses
+ * and Chat Completions APIs, Anthropic's Messages API and Google's `generateContent`.
+ * Usage: node mock-model.child.ts LOG ANSWER PROGRAM ARGUMENT…. An ANSWER of `call:NAME` first calls the tool of that name. Its
+ * second line is then the tool's arguments, and its third the answer.
  */
 import { spawn } from 'node:child_process'
+import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { json } from 'node:stream/consumers'
 
-const [log = '', answer = '', program = '', ...args] = process.argv.slice(2)
+const [log = '', script = '', program = '', ...args] = process.argv.slice(2)
+const [name, input = '{}', answer = 'Done.'] = script.startsWith('call:') ? script.slice(5).split('\n') : [undefined, '', script]
 const requests: unknown[] = []
 let called = false
 
-const responses = () => [
-  { type: 'response.created', response: { id: 'r1' } },
+type Events = (id: string, calls: boolean) => Record<string, unknown>[]
+
+const responses: Events = (id, calls) => [
+  { type: 'response.created', response: { id } },
   {
     type: 'response.output_item.done',
-    item: { type: 'message', role: 'assistant', content: [{ type: 'output_text', text: answer }] },
+    item: calls
+      ? { type: 'function_call', call_id: id, name, arguments: input }
+      : { type: 'message', role: 'assistant', content: [{ type: 'output_text', text: answer }] },
   },
-  { type: 'response.completed', response: { id: 'r1' } },
+  { type: 'response.completed', response: { id } },
 ]
-function completions(body: string) {
-  const name = answer.replace(/^call:/, '')
-  const calls = !called && name !== answer && body.includes(`"name":"${name}"`)
-  called ||= calls
-  const tool = { index: 0, id: 'call1', type: 'function', function: { name, arguments: '{}' } }
+const completions: Events = (id, calls) => {
+  const tool = { index: 0, id, type: 'function', function: { name, arguments: input } }
   const delta = calls ? { role: 'assistant', tool_calls: [tool] } : { role: 'assistant', content: answer }
   return [
     { choices: [{ index: 0, delta }] },
     { choices: [{ index: 0, delta: {}, finish_reason: calls ? 'tool_calls' : 'stop' }] },
   ]
 }
+const messages: Events = (id, calls) => {
+  const usage = { input_tokens: 1, output_tokens: 1 }
+  const block = calls ? { type: 'tool_use', id: `toolu_${id}`, name, input: {} } : { type: 'text', text: '' }
+  const delta = calls ? { type: 'input_json_delta', partial_json: input } : { type: 'text_delta', text: answer }
+  return [
+    { type: 'message_start', message: { id, type: 'message', role: 'assistant', model: 'mock', content: [], usage } },
+    { type: 'content_block_start', index: 0, content_block: block },
+    { type: 'content_block_delta', index: 0, delta },
+    { type: 'content_block_stop', index: 0 },
+    { type: 'message_delta', delta: { stop_reason: calls ? 'tool_use' : 'end_turn' }, usage },
+    { type: 'message_stop' },
+  ]
+}
+const generated: Events = (_, calls) => {
+  const parts = [calls ? { functionCall: { name, args: JSON.parse(input) } } : { text: answer }]
+  return [{ candidates: [{ content: { role: 'model', parts }, finishReason: 'STOP' }], usageMetadata: { promptTokenCount: 1 } }]
+}
+const apis: [RegExp, Events][] = [
+  [/\/responses$/, responses],
+  [/\/completions$/, completions],
+  [/\/messages$/, messages],
+  [/generateContent$/i, generated],
+]
 
 const server = createServer(async (request, response) => {
-  if (request.method !== 'POST') return void response.writeHead(404).end()
+  const path = request.url?.split('?')[0] ?? ''
+  const api = apis.find(([pattern]) => pattern.test(path))?.[1]
+  if (request.method !== 'POST' || !api) return void response.writeHead(404).end()
   requests.push(await json(request))
-  const events = request.url?.endsWith('/responses') ? responses() : completions(JSON.stringify(requests.at(-1)))
+  const calls = !called && name !== undefined && JSON.stringify(requests.at(-1)).includes(`"name":"${name}"`)
+  called ||= calls
+  const events = api(randomUUID(), calls)
+  if (path.endsWith(':generateContent'))
+    return void response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(events[0]))
   response.writeHead(200, { 'content-type': 'text/event-stream' })
-  response.end(events.map((event) => `data: ${JSON.stringify(event)}\n\n`).join(''))
+  const label = (event: Record<string, unknown>): string => (api === messages ? `event: ${event['type']}\n` : '')
+  response.end(events.map((event) => `${label(event)}data: ${JSON.stringify(event)}\n\n`).join(''))
 })
 await once(server.listen(8099, '127.0.0.1'), 'listening')
 const [code] = await once(spawn(program, args, { stdio: ['ignore', 'inherit', 'inherit'], timeout: 200_000 }), 'exit')
