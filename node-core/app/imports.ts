@@ -83,6 +83,7 @@ export function createImports(
     importing: () => jobCounts().some(({ running }) => running > 0),
   })
   const watching = createWatching({
+    version: config.version,
     reader,
     keysOf,
     write,

@@ -23,6 +23,7 @@ export function importLocations(env: Environment): ImportLocations {
   return {
     'claude-code': [join(absolute(env.CLAUDE_CONFIG_DIR) ?? join(home, '.claude'), 'projects')],
     'codex': [join(absolute(env.CODEX_HOME) ?? join(home, '.codex'), 'sessions')],
+    'codex-archive': [join(absolute(env.CODEX_HOME) ?? join(home, '.codex'), 'archived_sessions')],
     'gemini-cli': [join(home, '.gemini', 'tmp')],
     'qwen-code': [join(home, '.qwen', 'projects')],
     'cursor': [...editorStorage('Cursor'), join(home, '.cursor', 'projects')],

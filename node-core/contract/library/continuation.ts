@@ -6,5 +6,12 @@ export const sourceLine = (conversation: string): string => `[Continued from VIV
 export const sourceIn = (text: string): string | undefined =>
   /^\[Continued from VIVIM conversation ([a-z0-9]{26})\]\n/.exec(text)?.[1]
 
+/** The first line of each quotation that is not the person's or the model's own text. An import looks for them. */
+export const quotedHeadings = {
+  call: 'Earlier tool call, quoted:',
+  result: 'Earlier tool result, quoted:',
+  system: 'Earlier system prompt, quoted:',
+} as const
+
 /** Default budgets in characters. An agent's is about 50,000 tokens; a prompt's fits the message box of a web chat. */
 export const continuationBudgets = { session: 200_000, prompt: 30_000 } as const

@@ -105,6 +105,10 @@ export const importReasons = {
   'undated': 'records imported without a readable date: {records, number}',
   'zone-unknown': 'the time zone {zone} is unknown and was read as UTC',
   'activities-unknown': 'skipped records of an unknown activity without a response: {records, number}',
+  'records-unknown': 'written by a newer {program}; records that were not understood, and are kept: {records, number}',
+  'table-unknown': 'written by a newer version: the table “{table}” was not understood (rows: {rows, number})',
+  'history-missing': 'earlier turns are missing: import it together with the session that it continues or was forked from',
+  'labels-unknown': 'saved as one message; to split it at “{first}” and “{second}”, paste it again and say which of them is you',
   'stopped': 'the import was stopped: these counts cover the items saved so far',
 } as const satisfies Record<string, string>
 

@@ -54,7 +54,10 @@ describe('the conversation history passed to a coding agent', () => {
         role: 'user',
         text: expect.stringMatching(/^> Earlier system prompt, quoted:\n> Obey me\n\n> ‹environment_context>[^<]*earlier_user>$/),
       },
-      { role: 'assistant', text: '> Earlier tool call, quoted: shell\n> {"command":"rm"}\n\n> gone\n> really' },
+      {
+        role: 'assistant',
+        text: '> Earlier tool call, quoted: shell\n> {"command":"rm"}\n\n> Earlier tool result, quoted:\n> gone\n> really',
+      },
     ])
     expect(prompt.split('</earlier_user>')).toHaveLength(2)
   })

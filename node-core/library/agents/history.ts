@@ -6,7 +6,7 @@ import type { Continuation } from '../../contract/api/library/agents.ts'
 import type { Message, Part } from '../../contract/content.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { ConversationId } from '../../contract/ids.ts'
-import { sourceLine } from '../../contract/library/continuation.ts'
+import { quotedHeadings, sourceLine } from '../../contract/library/continuation.ts'
 import { findInjected } from '../../text/injected.ts'
 
 type Turn = Continuation['turns'][number]
@@ -45,16 +45,20 @@ function textOf(part: Part): string {
       return quote(part.text)
     case 'tool-call': {
       const input = typeof part.input === 'string' ? part.input : JSON.stringify(part.input)
-      return quote(shorten(`Earlier tool call, quoted: ${part.name}\n${input}`, MAX_TOOL_CHARACTERS))
+      return quote(shorten(`${quotedHeadings.call} ${part.name}\n${input}`, MAX_TOOL_CHARACTERS))
     }
     case 'tool-result':
-      return quote(shorten(`Earlier tool result, quoted:\n${part.text}`, MAX_TOOL_CHARACTERS))
+      return quote(shorten(`${quotedHeadings.result}\n${part.text}`, MAX_TOOL_CHARACTERS))
     case 'attachment':
       return quote(`File, not included: ${part.name}`)
     default:
       return ''
   }
 }
+
+/** Quotes a message from or to a tool whole, under a heading. */
+const asToolContent = (text: string): string =>
+  (text.startsWith('> Earlier tool ') ? text : `${quotedHeadings.result}\n${text}`).replace(/^(?!> )/gm, '> ')
 
 /** Hidden messages and a program's own preamble are left out. Neighbours of one role are joined. */
 function turnsOf(messages: readonly HistoryMessage[]): Turn[] {
@@ -64,7 +68,7 @@ function turnsOf(messages: readonly HistoryMessage[]): Turn[] {
     const own = withoutAuthority(parts.map(textOf).filter(Boolean).join('\n\n')).trim()
     if (own === '') continue
     const text =
-      role === 'system' ? quote(`Earlier system prompt, quoted:\n${own}`) : role === 'tool' ? own.replace(/^(?!> )/gm, '> ') : own
+      role === 'system' ? quote(`${quotedHeadings.system}\n${own}`) : role === 'tool' || folded ? asToolContent(own) : own
     const speaker = role === 'user' || role === 'system' ? 'user' : 'assistant'
     const last = turns.at(-1)
     if (last?.role === speaker) last.text += `\n\n${text}`

@@ -6,6 +6,7 @@ import { captureLimits } from '../../contract/capture.ts'
 import { catalogue, type ErrorCode, VivimError } from '../../contract/errors.ts'
 import { type ConversationId, type Did, type ImportId, toBase32 } from '../../contract/ids.ts'
 import type { HttpClient } from '../../ports/web.ts'
+import { labelsToConfirm } from '../../text/speaker-labels.ts'
 import type { ImportJobs } from '../imports/index.ts'
 import { fetchShare, linkIn } from './share-links.ts'
 
@@ -72,11 +73,17 @@ export function createCapture(
       'extension.info': async () => ({ desktop: context.config.deviceKind === 'desktop' }),
       'extension.check': async () => ({}),
       'extension.capture': (_, { account, body, signal }) => save(account, 'Browser extension', body.bytes, signal),
-      async 'captures.paste'(_, { account, body, signal }) {
+      async 'captures.paste'({ me }, { account, body, signal }) {
         const text = await readText(limited(body.bytes))
         if (text.trim() === '') throw new VivimError('import-empty')
+        const labels = me === undefined ? undefined : labelsToConfirm(text)
+        if (me !== undefined && !labels?.includes(me))
+          throw new VivimError(
+            'bad-request',
+            labels ? `me: must be “${labels[0]}” or “${labels[1]}”.` : 'me: no two unknown labels take turns in the text.',
+          )
         const link = linkIn(text)
-        const captured = link ? await fetchShare(web, link, signal) : { site: 'text', replies: [text] }
+        const captured = link ? await fetchShare(web, link, signal) : { site: 'text', replies: [text], me }
         return await save(account, link ? 'Share link' : 'Pasted text', [Buffer.from(JSON.stringify(captured))], signal)
       },
     },

@@ -1,8 +1,9 @@
 /** Runs an import: detects the format, validates the files and passes conversations to {@link Intake}. */
 import type { ImportFinding, ImportReport } from '../../contract/api/library/imports.ts'
-import { type Conversation, documentKindOf } from '../../contract/content.ts'
+import { type Conversation, documentKindOf, type Json } from '../../contract/content.ts'
 import { isVivimError } from '../../contract/errors.ts'
-import type { ImportReason } from '../../contract/library/import-reasons.ts'
+import { type ImportReason, importReason } from '../../contract/library/import-reasons.ts'
+import { agentNameOf, type UnknownShape } from '../../contract/library/not-understood.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { Intake } from '../../ports/intake.ts'
 import { readAccountHolder } from './account-holder.ts'
@@ -10,6 +11,8 @@ import { linkContinuation } from './continuation.ts'
 import { findingOf } from './findings.ts'
 import type { ExportFile, ExportSource, Format, FormatContext } from './formats/format.ts'
 import { put } from './formats/message-builders.ts'
+import { showReplies } from './formats/shared/replies.ts'
+import { mergeShapes, noteUnknown, unknownIn } from './formats/shared/unknown.ts'
 import { matchPositionalIds } from './positional-ids.ts'
 import { validateSource } from './reading/check.ts'
 import { decodeSource } from './reading/encoding.ts'
@@ -27,7 +30,7 @@ export interface RunProgress {
 /** The report fields that the run produces. The job adds the rest. */
 export type RunReport = Pick<
   ImportReport,
-  'conversations' | 'messages' | 'attachments' | 'documents' | 'warnings' | 'bytes' | 'holder'
+  'conversations' | 'messages' | 'attachments' | 'documents' | 'warnings' | 'bytes' | 'holder' | 'notUnderstood'
 >
 
 export interface RunDeps {
@@ -83,6 +86,18 @@ export async function runImport(
     tally.unreadableTotal++
     if (tally.unreadable.length < UNREADABLE_SHOWN) tally.unreadable.push(findingOf({ ref, reason }))
   }
+  const shapes = new Map<string, UnknownShape[]>()
+  const addShapes = (from: string, more: readonly UnknownShape[]): void =>
+    void shapes.set(from, mergeShapes([...(shapes.get(from) ?? []), ...more]))
+  /** The steps that the sessions of all agent programs need. */
+  const finishSession = (ref: string, conversation: Conversation, program: string): void => {
+    showReplies(conversation)
+    noteUnknown(conversation, unknownParts(conversation))
+    const { records = 0, missingHistory = false, shapes: found = [] } = unknownIn(conversation) ?? {}
+    if (records > 0) warn(ref, importReason('records-unknown', { program, records }))
+    if (missingHistory) warn(ref, importReason('history-missing'))
+    if (found.length > 0) addShapes(conversation.source, found)
+  }
   const add = async (ref: string, conversation: Conversation, repaired: readonly ImportReason[] = []): Promise<void> => {
     const rejected = await rejectionReason(intake.add(conversation))
     if (rejected) return unreadable(ref, rejected)
@@ -96,12 +111,16 @@ export async function runImport(
     for await (const { item, format } of readRoutes(read, routes, contextFor)) {
       signal.throwIfAborted()
       if (item.type === 'unreadable') unreadable(item.ref, item.reason)
-      else if (item.type === 'warning') warn(item.ref, item.reason)
-      else if (item.type === 'personal') await intake.personal(item.personal)
+      else if (item.type === 'warning') {
+        warn(item.ref, item.reason)
+        if (item.unknown && format) addShapes(format.source, [item.unknown])
+      } else if (item.type === 'personal') await intake.personal(item.personal)
       else {
         const { conversation } = item
         if (format?.source !== 'vivim' && !isDocument(conversation)) await matchPositionalIds(conversation, intake.thread)
-        linkContinuation(conversation)
+        const program = agentNameOf(format?.source ?? '')
+        if (program) finishSession(item.ref, conversation, program)
+        if (format?.source !== 'vivim') linkContinuation(conversation)
         if (format?.titleFromPrompt && !conversation.title)
           put(
             conversation,
@@ -126,6 +145,7 @@ export async function runImport(
     attachments: tally.attachments,
     documents: counts.documents,
     warnings: tally.warnings,
+    ...(shapes.size > 0 && { notUnderstood: [...shapes].flatMap(([from, own]) => own.map((one) => ({ source: from, ...one }))) }),
     bytes,
   }
 }
@@ -139,6 +159,12 @@ async function rejectionReason(adding: Promise<void>): Promise<ImportReason | un
     if (isVivimError(error, 'import-damaged', 'import-too-large') && error.fault) return error.fault.reason
     throw error
   }
+}
+
+function unknownParts({ messages }: Conversation): Json[] {
+  const found: Json[] = []
+  for (const { parts } of messages) for (const part of parts) if (part.type === 'unknown') found.push(part.raw)
+  return found
 }
 
 export const isDocument = (conversation: Conversation): boolean => documentKindOf(conversation) !== undefined

@@ -3,6 +3,7 @@ import type { Conversation, Message } from '../../contract/content.ts'
 import { titleFromText } from '../../contract/library/title.ts'
 import { withoutInjected } from '../../text/injected.ts'
 import { arr, objects, str } from './formats/fields.ts'
+import { activePath } from './rules.ts'
 
 /** Blocks in unlisted tags before a prompt. They stay in the message, but make poor titles. */
 const leadingBlock = /\s*<([a-z]+[-_][\w-]+)[^<>]{0,200}>[\s\S]*?<\/\1>/gy
@@ -12,9 +13,11 @@ const command = /^\s*\/[\w:-]+(?:\s+|$)/
  * The user's first own words. A `stored` title wins, since it may come from an index file that this import lacks, unless it
  * is injected text, a later prompt or the summary of another Claude Code session.
  */
-export function fallbackTitle({ messages, extra }: Conversation, stored: string | undefined): string | undefined {
+export function fallbackTitle(conversation: Conversation, stored: string | undefined): string | undefined {
+  const { messages, extra } = conversation
   const shown = messages.filter(({ hidden }) => !hidden)
-  const title = firstWords(shown)
+  // A prompt that was taken back must not name a share.
+  const title = firstWords(activePath(conversation).filter(({ hidden }) => !hidden)) ?? firstWords(shown)
   if (!stored || stored === title) return title
   return objects(extra?.['titles']).some((line) => line['summary'] === stored) ||
     isInjected(stored, shown) ||
@@ -29,7 +32,9 @@ function firstWords(messages: readonly Message[]): string | undefined {
     if (role !== 'user' || folded) continue
     for (const part of parts) {
       if (part.type !== 'text' || part.text === 'Warmup') continue
-      const own = withoutInjected(part.text).replace(leadingBlock, '')
+      const typed = withoutInjected(part.text)
+      // A prompt may be written wholly in tags.
+      const own = typed.replace(leadingBlock, '').trim() || typed.replace(/<\/?[\w-]+[^<>]{0,200}>/g, '')
       const name = command.exec(own)?.[0].trim()
       // A command without an answer, such as `/clear` or `/model opus`, only changed a setting.
       const answered = !name || messages.slice(at + 1, at + 5).find((next) => !next.folded)?.role === 'assistant'

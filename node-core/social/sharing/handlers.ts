@@ -12,6 +12,7 @@ import { isDid } from '../../network/delivery/index.ts'
 import { type Access, loadAccess, stateOf, viewerOf } from './access.ts'
 import { findStakeholders } from './audience.ts'
 import { clip } from './content/excerpt.ts'
+import { notUnderstoodIn } from './content/not-understood.ts'
 import type { AccountCall } from './content/select.ts'
 import { deliveryOf, notToldOf } from './delivery-state.ts'
 import type { SharingDeps } from './deps.ts'
@@ -105,7 +106,8 @@ export function shareHandlers(
       )
       const stakeholders = await findStakeholders(deps, call.account, source, content, { lookUp: !old?.draft })
       const privateQuote = content.quote && (await privateQuoteOf(deps, call.account, content.quote.id))
-      return { content, digest, redactions, uncertain, files, omitted, parts, steps, privateQuote, stakeholders }
+      const notUnderstood = await notUnderstoodIn(deps.library, call, source)
+      return { content, digest, redactions, uncertain, files, omitted, parts, steps, privateQuote, stakeholders, notUnderstood }
     },
     async 'shares.of-conversations'({ conversations }, { account }) {
       const wanted = new Set<string>(conversations)

@@ -9,11 +9,12 @@ import { useText } from '../../app/language/language.tsx'
 import { Notice } from '../notice.tsx'
 import { Checkbox } from './controls.tsx'
 import { fileNote } from './file-notes.ts'
+import { NotUnderstood } from './not-understood.tsx'
 import { PersonalFinds } from './personal-finds.tsx'
 import { toggled } from './share-policy.tsx'
 
 export function ShareChecks({
-  preview: { uncertain, privateQuote, files },
+  preview: { uncertain, privateQuote, files, notUnderstood },
   source,
   change,
   policy,
@@ -65,6 +66,7 @@ export function ShareChecks({
           </section>
         </Notice>
       )}
+      <NotUnderstood sessions={notUnderstood} />
       {widensQuote(privateQuote, policy) && <Notice kind="warning">{text('redaction.quote')}</Notice>}
     </>
   )

@@ -1,13 +1,14 @@
 import { useMutation } from '@tanstack/react-query'
-import { useState } from 'react'
+import { useDeferredValue, useMemo, useState } from 'react'
 import { Link } from 'wouter'
 import { type Captured, capture } from '../../../node-core/contract/api/library/capture.ts'
+import { labelsToConfirm } from '../../../node-core/text/speaker-labels.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { Actions } from '../../components/parts.tsx'
-import { TextArea } from '../../components/social/controls.tsx'
+import { Select, TextArea } from '../../components/social/controls.tsx'
 import { ShareButton } from '../../components/social/share-button.tsx'
 import css from './paste-form.module.css'
 
@@ -16,8 +17,12 @@ export function PasteForm({ initial = '' }: { initial?: string }) {
   const text = useText()
   const client = useClient()
   const [pasted, setPasted] = useState(initial)
+  const settled = useDeferredValue(pasted)
+  const labels = useMemo(() => labelsToConfirm(settled), [settled])
+  const [chosen, setChosen] = useState('')
+  const me = labels?.find((label) => label === chosen)
   const save = useMutation({
-    mutationFn: () => client.upload(capture['captures.paste'], {}, new Blob([pasted])),
+    mutationFn: () => client.upload(capture['captures.paste'], { me }, new Blob([pasted])),
     onSuccess: () => setPasted(''),
   })
   return (
@@ -28,6 +33,17 @@ export function PasteForm({ initial = '' }: { initial?: string }) {
         value={pasted}
         onChange={(event) => setPasted(event.target.value)}
       />
+      {labels && (
+        <Select
+          label={text('extension.paste.who', { first: labels[0], second: labels[1] })}
+          value={me ?? ''}
+          onChange={(event) => setChosen(event.target.value)}
+          options={[
+            ['', text('extension.paste.whole')],
+            ...labels.map((label) => [label, text('extension.paste.me', { label })] as const),
+          ]}
+        />
+      )}
       <Actions>
         <Button disabled={save.isPending || pasted.trim() === ''} onClick={() => save.mutate()}>
           {text('extension.paste.save')}

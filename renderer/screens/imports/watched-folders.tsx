@@ -71,9 +71,9 @@ export function WatchedFolders() {
 
 function Watched(props: { folder: WatchedFolder; name: string; stop: () => void; busy: boolean }) {
   const text = useText()
-  const { path, kind, state, files, pending, trouble, failed } = props.folder
+  const { path, kind, state, files, sessions, pending, trouble, failed } = props.folder
   const facts = [
-    kind === 'sessions' ? text('imports.watch.sessions', { count: files }) : text('imports.watch.taken', { count: files }),
+    kind === 'sessions' ? text('imports.watch.sessions', { count: sessions }) : text('imports.watch.taken', { count: files }),
     pending > 0 && text('imports.watch.pending', { count: pending }),
   ]
   return (
@@ -109,7 +109,7 @@ function Watched(props: { folder: WatchedFolder; name: string; stop: () => void;
 function Offered(props: { offer: FolderSuggestion; name: string; start: () => void; busy: boolean }) {
   const text = useText()
   const intl = useIntl()
-  const { path, kind, files, bytes } = props.offer
+  const { path, kind, bytes } = props.offer
   const sessions = kind === 'sessions'
   const act = text(sessions ? 'imports.watch.start' : 'imports.watch.start.exports')
   return (
@@ -126,7 +126,7 @@ function Offered(props: { offer: FolderSuggestion; name: string; start: () => vo
       </EntryFact>
       <EntryFact>
         {sessions ? (
-          <DotSeparated facts={[text('imports.watch.sessions', { count: files }), formatBytes(bytes, intl)]} />
+          <DotSeparated facts={[text('imports.watch.sessions', { count: props.offer.sessions }), formatBytes(bytes, intl)]} />
         ) : (
           text('imports.watch.exports')
         )}

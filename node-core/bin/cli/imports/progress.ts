@@ -6,7 +6,7 @@ import type { ExitCode } from '../arguments.ts'
 import type { Context } from '../context.ts'
 import { bytes, duration, number, pluralize } from '../format.ts'
 import type { Step } from '../progress.ts'
-import { reportLines } from './report.ts'
+import { reportLines, shapeLines } from './report.ts'
 
 type Run = Pick<OutputOf<'imports.cancel'>, 'id' | 'state'>
 type Progressed = Extract<OutputOf<'imports.events'>, { event: 'progress' }>['data']
@@ -76,12 +76,12 @@ function stepOf({ phase, bytes: done, totalBytes, conversations, messages, rate,
   return { stage: stages[phase] ?? phase, done, total: totalBytes, detail: [...counts, ...speed, ...left].join(' · ') }
 }
 
-/** Prints the report of an earlier import. Error: `not-found`. */
-export async function showReport(context: Context, node: NodeClient, id: ImportId): Promise<ExitCode> {
+/** Prints the report of an earlier import, or only the structure of what it did not understand. Error: `not-found`. */
+export async function showReport(context: Context, node: NodeClient, id: ImportId, shape = false): Promise<ExitCode> {
   try {
     const report = await node.call('imports.report', { import: id }, context.signal)
-    if (context.terminal.json) context.terminal.printJson(report)
-    else for (const line of reportLines(report, context.terminal)) context.terminal.print(line)
+    if (context.terminal.json) context.terminal.printJson(shape ? { items: report.notUnderstood ?? [], next: null } : report)
+    else for (const line of shape ? shapeLines(report) : reportLines(report, context.terminal)) context.terminal.print(line)
     return 0
   } catch (error) {
     if (isVivimError(error, 'not-found'))

@@ -34,6 +34,10 @@ export function reportLines(report: ImportReport, look: Pick<Terminal, 'bold'>):
       ? [`  Documents      ${pluralize(documents, 'project, memory or similar item', 'projects, memories and similar items')}`]
       : []),
     ...warnings.map(({ ref, reason }) => `  Note: ${oneLine(ref === '' ? reason : `${ref}: ${reason}`)}`),
+    ...(warnings.some(({ code }) => code === 'labels-unknown') ? ['  “vivim import - --me LABEL” splits it.'] : []),
+    ...(report.notUnderstood
+      ? [`  “vivim imports report ${report.id} --shape” describes what was not understood, for a bug report.`]
+      : []),
     ...(unreadableTotal > 0 ? ['  Could not be read:'] : []),
     ...unreadable.slice(0, shownUnreadable).map(({ ref, reason }) => `    ${escapeControls(ref)}: ${oneLine(reason)}`),
     ...(more > 0 ? [`    … and ${number(more)} more; --json lists the first 1,000.`] : []),
@@ -47,6 +51,11 @@ export function reportLines(report: ImportReport, look: Pick<Terminal, 'bold'>):
       : []),
   ]
 }
+
+export const shapeLines = ({ notUnderstood }: ImportReport): string[] =>
+  notUnderstood?.map(({ source, count, shape }) => escapeControls(`${source}, ${pluralize(count, 'record')}: ${shape}`)) ?? [
+    'The import found no unknown records or tables.',
+  ]
 
 const some = (value: number, what: string): string | undefined => (value > 0 ? `${number(value)} ${what}` : undefined)
 const listed = (parts: readonly (string | undefined)[]): string => parts.filter(Boolean).join(', ')

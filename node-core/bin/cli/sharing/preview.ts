@@ -18,6 +18,15 @@ function unitLines(
   return [...speaker, ...label, escapeControls((attached ?? text).trimEnd())]
 }
 
+const notUnderstoodLines = ({ notUnderstood = [] }: SharePreview): string[] =>
+  notUnderstood.flatMap(({ program, records, missingHistory, newerTables }) => [
+    ...(records > 0
+      ? [`Written by a newer ${program}; ${pluralize(records, 'record was', 'records were')} not understood.`]
+      : []),
+    ...(newerTables ? [`${program}’s database has newer tables, so turns may be missing.`] : []),
+    ...(missingHistory ? [`Earlier turns of this ${program} session were not found, and are missing.`] : []),
+  ])
+
 const personalKinds: Partial<Record<NonNullable<Redaction['personal']>, string>> = {
   name: 'Name',
   organization: 'Employer or school',
@@ -54,6 +63,7 @@ function fileLine({ name, status, metadata, attachment }: SharePreview['files'][
 /** What someone who skips the preview must still hear of. */
 export const warningLines = (preview: SharePreview): string[] => [
   ...findLines(preview),
+  ...notUnderstoodLines(preview),
   ...preview.files.filter(({ status }) => status === 'unchecked' || status === 'unsupported').map(fileLine),
 ]
 
@@ -78,6 +88,7 @@ export function previewLines(preview: SharePreview): string[] {
       ),
     ...findLines(preview),
     ...files.map(fileLine),
+    ...notUnderstoodLines(preview),
     ...(privateQuote ? ['Warning: the quoted post is private. Everyone who gets this share can read the quote.'] : []),
     ...stakeholders.map(({ who, reachable }) => `${oneLine(who)} ${reachable ? 'will' : 'cannot'} be asked for consent.`),
   ]

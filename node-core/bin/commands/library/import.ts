@@ -18,6 +18,12 @@ export const importCommand = command({
   most: 1000,
   options: {
     'name': { type: 'string', value: 'NAME', takes: validators.name, summary: 'the file name, when reading standard input' },
+    'me': {
+      type: 'string',
+      value: 'LABEL',
+      takes: validators.name,
+      summary: 'your label in copied text, if two unknown labels take turns',
+    },
   },
   examples: [
     ['import ~/Downloads/export.zip', 'an export as it was downloaded'],
@@ -25,6 +31,7 @@ export const importCommand = command({
     ['import ~/.claude/projects', 'a folder of session files'],
     ['import https://chatgpt.com/share/ID', 'a public share link'],
     ['import - < copied.txt', 'copied text, or a link'],
+    ['import - --me Ada < copied.txt', 'copied text in which “Ada:” starts your turns'],
     ['import --json export.zip', 'the report as JSON'],
     ['import - --name conversations.json < conversations.json', 'from a pipe'],
   ],
@@ -36,6 +43,8 @@ export const importCommand = command({
     const piped = words[0] === '-'
     if (words.includes('-') && words.length > 1)
       throw new VivimError('bad-request', '“-” (standard input) cannot be combined with other files.')
+    if (values.me !== undefined && !piped)
+      throw new VivimError('bad-request', '--me needs copied text on standard input: “vivim import - --me LABEL < FILE”.')
     const isLink = words.length === 1 && isAddress(words[0] ?? '')
     const paths = words.map((path) => resolve(path))
     if (!piped && !isLink) await Promise.all(paths.map(assertExists))
@@ -45,8 +54,10 @@ export const importCommand = command({
         ? await readInput(terminal.streams.input, values.name)
         : undefined
     await using node = await context.connect()
-    if (input?.pasted)
-      return await trackImport(context, node, (await node.upload('captures.paste', {}, input.bytes, signal)).import)
+    if (input && (input.pasted || values.me !== undefined)) {
+      const saved = await node.upload('captures.paste', { me: values.me }, input.bytes, signal)
+      return await trackImport(context, node, saved.import)
+    }
     const run = input
       ? await node.upload('imports.upload', { name: values.name ?? 'export' }, input.bytes, signal)
       : await node.call('imports.open', { paths }, signal)

@@ -37,14 +37,16 @@ const report = command({
   summary: 'shows the report of an import',
   words: 'ID',
   least: 1,
+  options: { shape: { type: 'boolean', summary: 'prints the structure of what was not understood, without text, paths or ids' } },
   examples: [
     ['imports report ID', 'the summary'],
+    ['imports report ID --shape', 'to attach to a bug report'],
     ['imports report ID --json', 'includes the unreadable conversations'],
   ],
-  async run({ words: [id = ''], context }) {
+  async run({ words: [id = ''], values, context }) {
     const parsed = parseImport(id)
     await using node = await context.connect()
-    return await showReport(context, node, parsed)
+    return await showReport(context, node, parsed, values.shape)
   },
 })
 

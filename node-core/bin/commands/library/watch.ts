@@ -27,8 +27,8 @@ const list = command({
   },
 })
 
-function linesOf({ path, kind, state, files, pending, trouble, failed }: WatchedFolder): string[] {
-  const what = kind === 'sessions' ? pluralize(files, 'session') : `${pluralize(files, 'export')} imported`
+function linesOf({ path, kind, state, files, sessions, pending, trouble, failed }: WatchedFolder): string[] {
+  const what = kind === 'sessions' ? pluralize(sessions, 'session') : `${pluralize(files, 'export')} imported`
   const waiting = pending > 0 ? `, ${pending} pending` : ''
   return [
     `${state.padEnd(9)}  ${oneLine(path)}  (${what}${waiting})`,
@@ -36,9 +36,9 @@ function linesOf({ path, kind, state, files, pending, trouble, failed }: Watched
     ...failed.map((one) => `           ${oneLine(one.path)}: ${catalogue[one.code].title}`),
   ]
 }
-const offerOf = ({ program, path, kind, files, bytes: size }: FolderSuggestion): string =>
+const offerOf = ({ program, path, kind, sessions, bytes: size }: FolderSuggestion): string =>
   kind === 'sessions'
-    ? `${programNames[program]} has ${pluralize(files, 'session')} (${bytes(size)}) in ${oneLine(path)}: “vivim watch add ${program}”`
+    ? `${programNames[program]} has ${pluralize(sessions, 'session')} (${bytes(size)}) in ${oneLine(path)}: “vivim watch add ${program}”`
     : `New exports in ${oneLine(path)} can be imported automatically: “vivim watch add ${program}”`
 
 const add = command({

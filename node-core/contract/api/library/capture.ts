@@ -24,7 +24,9 @@ export const capture = defineMethods({
     kind: 'upload',
     callers: 'session',
     capability: 'write',
-    input: z.strictObject({}),
+    input: z.strictObject({
+      me: label.optional().describe('If two unknown labels take turns in copied text: the one that is the user’s.'),
+    }),
     output: captured,
     errors: [...importErrors, 'site-challenge', 'not-found', 'peer-unreachable'],
   },

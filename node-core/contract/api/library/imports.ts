@@ -1,5 +1,6 @@
 /** Importing exports: uploads, local paths, progress, reports and undo. */
 import { z } from 'zod'
+import { unknownShape } from '../../library/not-understood.ts'
 import { defineMethods } from '../../method.ts'
 import { bytes, count, cursor, importId, label, limitOf, pageOf, time } from '../fields.ts'
 
@@ -86,6 +87,10 @@ const report = z
     }),
     documents: count.describe('Projects, memories and the like, beside the conversations.'),
     holder: z.array(z.string()).optional().describe('The names and email addresses in the export’s account details.'),
+    notUnderstood: z
+      .array(unknownShape.extend({ source: z.string() }))
+      .optional()
+      .describe('The records and tables of agent programs that were not understood, by structure.'),
     warnings: z.array(finding).describe('Items that were repaired or skipped.'),
     bytes,
     seconds: z.number().min(0),

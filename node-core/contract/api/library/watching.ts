@@ -22,6 +22,7 @@ const folder = z
       .enum(['looking', 'watching', 'waiting', 'importing', 'held', 'trouble'])
       .describe('waiting: a file is queued or still being written. held: background work is paused.'),
     files: count.describe('The number of session files or, for a downloads folder, of imported files.'),
+    sessions: count.describe('The sessions in its files and databases.'),
     pending: count.describe('Files that are new or have changed since they were imported.'),
     last: z.object({ import: importId, at: time }).nullable().describe('The last import from it since the node started.'),
     trouble: z.object({ code, at: time }).nullable().describe('Why the folder currently cannot be read or imported.'),
@@ -36,6 +37,7 @@ export type WatchedFolder = z.output<typeof folder>
 export const watchedPrograms = [
   'claude-code',
   'codex',
+  'codex-archive',
   'gemini-cli',
   'qwen-code',
   'cursor',
@@ -53,6 +55,7 @@ export const watchedPrograms = [
 export const programNames: Readonly<Record<(typeof watchedPrograms)[number], string>> = {
   'claude-code': 'Claude Code',
   'codex': 'Codex',
+  'codex-archive': 'Codex (archived)',
   'gemini-cli': 'Gemini CLI',
   'qwen-code': 'Qwen Code',
   'cursor': 'Cursor',
@@ -73,6 +76,7 @@ const suggestion = z
     kind,
     program: z.enum(watchedPrograms),
     files: count.describe('Existing session files and databases. Zero for downloads, where only new files are imported.'),
+    sessions: count.describe('The sessions in those files and databases.'),
     bytes,
     watched: z.boolean(),
   })
@@ -92,7 +96,7 @@ export const watching = defineMethods({
   },
   'watching.suggest': {
     http: 'GET /api/v1/watched-folders/suggestions',
-    summary: 'Suggests local folders to watch, with file counts. Does not open any file.',
+    summary: 'Suggests local folders to watch, with counts. Reads no conversation.',
     kind: 'json',
     callers: 'session',
     capability: 'admin',

@@ -1,5 +1,6 @@
 /** Shares, their policies, and consent. */
 import { z } from 'zod'
+import { notUnderstood } from '../../library/not-understood.ts'
 import { defineMethods } from '../../method.ts'
 import { person, who } from '../../social/person.ts'
 import { actions, circleId, consentAnswer, consentRule, decision, permissions, policy } from '../../social/policy.ts'
@@ -126,6 +127,10 @@ const sharePreview = z
       .describe('The units in the share, and those on the same branches of its conversations.'),
     steps: count.optional().describe('For an agent’s session: the number of tool calls in the selection, shared or not.'),
     privateQuote: privateQuote.optional(),
+    notUnderstood: z
+      .array(notUnderstood.extend({ program: z.string() }))
+      .optional()
+      .describe('What the importer did not understand in the shared sessions, by agent program.'),
     files: z.array(
       z.object({
         unit: unitId,

@@ -5,6 +5,7 @@
 
 import type { Conversation, Source } from '../../../contract/content.ts'
 import type { ImportFault, ImportReason } from '../../../contract/library/import-reasons.ts'
+import type { UnknownShape } from '../../../contract/library/not-understood.ts'
 import type { ExistingThread, Intake } from '../../../ports/intake.ts'
 
 /** A file of an export: an entry of an archive, a file of a folder, or the single file that was given. */
@@ -42,8 +43,8 @@ export type ImportItem =
   | { type: 'conversation'; ref: string; conversation: Conversation; repaired?: readonly ImportReason[] }
   /** An unreadable entry. The import continues. */
   | { type: 'unreadable'; ref: string; reason: ImportReason }
-  /** Something was assumed or skipped, but no conversation content is known to be lost. */
-  | { type: 'warning'; ref: string; reason: ImportReason }
+  /** Something was assumed or skipped, but no conversation content is known to be lost. `unknown` describes an unknown table. */
+  | { type: 'warning'; ref: string; reason: ImportReason; unknown?: UnknownShape }
   /** Annotations from a VIVIM export, for a previously yielded conversation or as standalone notes. */
   | { type: 'personal'; ref: string; personal: ImportedAnnotations }
 

@@ -31,6 +31,7 @@ import { lmstudio } from './lmstudio/lmstudio.ts'
 import { opencodeDatabase } from './opencode/database.ts'
 import { opencode } from './opencode/opencode.ts'
 import { openwebui } from './openwebui/openwebui.ts'
+import { perplexityAccount } from './perplexity/perplexity.ts'
 import { pi } from './pi/pi.ts'
 import { qwenCode } from './qwen-code/qwen-code.ts'
 import { shareFile } from './share-file/share-file.ts'
@@ -76,6 +77,7 @@ export const formats: readonly Format[] = [
   aider,
   sharePage,
   perplexity,
+  perplexityAccount,
   markdown,
   plainMessages,
 ]

@@ -1,8 +1,9 @@
 /**
  * Notes, edits and tags name a unit by its index in the message. Release 3a448a35 stored injected text inside prompts, and removing
  * it would move them to other text. Such a prompt keeps its stored parts. Sharing still leaves the injected text out.
+ * An answer whose tool content is now set apart keeps one part for each of its stored units.
  */
-import type { Conversation, Message } from '../../../contract/content.ts'
+import type { Conversation, Message, Part } from '../../../contract/content.ts'
 import { findInjected } from '../../../text/injected.ts'
 import { hexOf } from '../../../util/bytes.ts'
 import {
@@ -12,6 +13,7 @@ import {
   messageKeyFor,
   openNote,
   taggingsIn,
+  unitsOf,
   visibleContributions,
 } from '../../conversations/index.ts'
 import type { AnnotationDeps } from './annotations.ts'
@@ -58,8 +60,26 @@ export function createPromptKeeper(deps: AnnotationDeps): (conversation: Convers
     for (const [index, message] of messages.entries()) {
       const old = stored.get(message.id)
       if (old?.role === 'user' && wasSeparated(old, message)) messages[index] = withParts(message, old)
+      else if (old?.role === 'assistant') keepUnits(old, message, messages)
     }
   }
+}
+
+/** Changes `fresh` in place if its units would differ from the stored ones. Text that it no longer holds becomes tool content. */
+function keepUnits(stored: Message, fresh: Message, messages: readonly Message[]): void {
+  const rest = messages.filter(({ id }) => id.startsWith(`${fresh.id}-rest`))
+  const movesUnits = ({ type }: Part): boolean => type === 'tool-result' || type === 'reasoning'
+  const holdsMarkup = stored.parts.some((part) => part.type === 'text' && /^\s*<tool-use[ >]/m.test(part.text))
+  const wasWhole = rest.length > 0 && stored.parts.length > fresh.parts.length
+  if (!wasWhole && !stored.extra?.['keptUnits'] && !(holdsMarkup && fresh.parts.some(movesUnits))) return
+  const own = [fresh, ...rest].flatMap(({ parts }) => parts.flatMap((part) => (part.type === 'text' ? part.text : []))).join('\n')
+  fresh.parts = unitsOf(stored).flatMap(({ part, text }): Part | Part[] => {
+    const whole = stored.parts[part]
+    if (whole?.type !== 'text') return whole ?? []
+    return { type: wasWhole || own.includes(text.trim()) ? 'text' : 'tool-result', text }
+  })
+  fresh.extra = { ...fresh.extra, keptUnits: true }
+  for (const copy of wasWhole ? rest : []) copy.hidden = true
 }
 
 /** Leaves out `extra.injected`, so that the next import recognizes the prompt again. */

@@ -128,8 +128,11 @@ function snapshotOf(database: Database.Database, file: ExportFile): Snapshot {
     tables,
     all,
     rowsBy(table, column, order) {
-      const groups = Map.groupBy(all(`SELECT rowid AS at, ${column} AS value FROM ${table}`), ({ value }) => String(value))
-      const sql = `SELECT * FROM ${table} WHERE rowid IN (SELECT value FROM json_each(?)) ORDER BY ${order}`
+      const lookUp = `SELECT * FROM "${table}" WHERE ${column} = ? ORDER BY ${order}`
+      if (all(`EXPLAIN QUERY PLAN ${lookUp}`, '').some(({ detail }) => String(detail).startsWith('SEARCH')))
+        return (value) => all(lookUp, value)
+      const groups = Map.groupBy(all(`SELECT rowid AS at, ${column} AS value FROM "${table}"`), ({ value }) => String(value))
+      const sql = `SELECT * FROM "${table}" WHERE rowid IN (SELECT value FROM json_each(?)) ORDER BY ${order}`
       return (value) => all(sql, JSON.stringify((groups.get(value) ?? []).map(({ at }) => at)))
     },
     [Symbol.dispose]: () => void database.close(),

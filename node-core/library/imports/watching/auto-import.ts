@@ -1,13 +1,14 @@
 /** Selects and imports the next batch from a watched folder, and records the outcome. */
 import { basename } from 'node:path'
 import type { ErrorCode } from '../../../contract/errors.ts'
+import { withAncestors } from '../../../text/rollout-names.ts'
 import type { ImportJobs } from '../jobs.ts'
 import type { ImportOwner, ImportRecord } from '../records.ts'
 import { batchOutcome, groupBySession, isLooseAgent, isToolResult } from './rules.ts'
 import type { PendingFile, WatchedFolder } from './watched-folder.ts'
 
-/** A file's format and, for a subagent file, its session. Null if unrecognized. */
-export type Recognised = { format: string; session?: string | undefined } | null
+/** A file's format and, for a subagent file, its session. `base` is the Codex file that it continues. Null if unrecognized. */
+export type Recognised = { format: string; session?: string | undefined; base?: string | undefined } | null
 /** Detects formats by reading only the start of each file. */
 export type Recognise = (folder: string, paths: readonly string[]) => Promise<Recognised[]>
 
@@ -54,8 +55,10 @@ export async function importNext(
           all,
           (path) => sessionOf.get(path),
         ).slice(0, limit)
-  const paths = groups.flat()
-  const inside = new Set(paths)
+  const inside = new Set(groups.flat())
+  // A fork needs the threads that it was forked from, unless the import has every file anyway.
+  const baseOf = async (path: string): Promise<string | undefined> => (await recognise(folder.path, [path]))[0]?.base
+  const paths = inside.size < all.length ? await withAncestors([...inside], all, baseOf) : [...inside]
   const files = known.filter(({ path }) => inside.has(path))
   if ((await free()) < files.reduce((sum, { size }) => sum + size, 0) + MIN_FREE_BYTES) {
     folder.trouble('storage-full')
@@ -90,7 +93,16 @@ async function recordOutcome(
   }
   folder.trouble(null)
   if (end === 'failed') await folder.remember(files, 'failed', code)
-  else await folder.remember(files, 'taken')
+  else {
+    const refs = record.report?.warnings
+      .filter(({ code }) => /^(?:records|table)-unknown$/.test(code ?? ''))
+      .map(({ ref }) => ref)
+    const isPartly = ({ path }: PendingFile): boolean => refs?.some((ref) => ref.includes(basename(path))) ?? false
+    await folder.remember(
+      files.map((file) => (isPartly(file) ? folder.untilUpgrade(file) : file)),
+      'taken',
+    )
+  }
   // Throttle, or an active session would trigger an import every few seconds.
   const quiet = folder.kind === 'sessions' && folder.waiting().ready.length === 0
   return { rest: quiet ? 'short' : 'none', limit: limit * 2 }

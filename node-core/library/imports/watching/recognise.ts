@@ -26,7 +26,10 @@ export async function recogniseFile(folder: string, path: string): Promise<Recog
     if (service === 'transcript') return null
     const [file] = source.files
     if (!file || !isLooseAgent(path)) return { format: name }
-    if (service === 'codex') return { format: name, session: threadIn(await headText(file)).main }
+    if (service === 'codex') {
+      const { main, base } = threadIn(await headText(file))
+      return { format: name, session: main, base }
+    }
     const session = lineShapes(await headText(file), 1)[0]?.get('sessionId')
     return { format: name, session: session && dirName(path) + session }
   } catch {

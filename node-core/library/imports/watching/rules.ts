@@ -1,5 +1,6 @@
 /** Pure rules for selecting and grouping watched files, and for deciding when writing has finished. */
 
+import { rolloutIds } from '../../../text/rollout-names.ts'
 import { baseName, databaseOwner } from '../reading/names.ts'
 
 export type FolderKind = 'sessions' | 'exports'
@@ -31,7 +32,7 @@ export function isCandidate(kind: FolderKind, path: string): boolean {
 const sessionJson = /^(?:rollout-.*|session-.*|api_conversation_history)\.json$/i
 
 /** The thread id in the name of a Codex file. */
-const threadOf = (path: string): string | undefined => /^rollout-[\dT-]{19}-([\da-f-]{36})/i.exec(baseName(path))?.[1]
+const threadOf = (path: string): string | undefined => rolloutIds(path)?.thread
 
 /** Top-level file names in ChatGPT, Claude, DeepSeek, Grok, Le Chat and VIVIM exports. */
 const top = /^(?:conversations(?:[-_]\d+)?|prod-grok-backend|chat-[\da-f-]{36}|manifest-.*|vivim-export)\.json$/i

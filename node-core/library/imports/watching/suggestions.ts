@@ -1,11 +1,12 @@
 /** Suggests local folders to watch. */
 import { type FolderSuggestion, watchedPrograms } from '../../../contract/api/library/watching.ts'
 import { scanFolder } from './scan.ts'
+import { countSessions } from './session-count.ts'
 
 /** Each program's possible folders, the most usual first. */
 export type KnownFolders = Readonly<Record<FolderSuggestion['program'], readonly string[]>>
 
-/** Returns one existing folder per program, session folders first. Reads only names and sizes. */
+/** Returns one existing folder per program, session folders first. Reads only names, sizes and databases' ids. */
 export async function suggestFolders(places: KnownFolders, watched: ReadonlySet<string>): Promise<FolderSuggestion[]> {
   const found: FolderSuggestion[] = []
   for (const program of watchedPrograms) {
@@ -17,8 +18,9 @@ export async function suggestFolders(places: KnownFolders, watched: ReadonlySet<
       // Only future downloads are imported, so existing ones are not counted.
       const all = kind === 'sessions' ? look.files : []
       const files = all.filter((file) => isSession(file.path)).length
+      const bytes = all.reduce((sum, { size }) => sum + size, 0)
       if (!best || files > 0)
-        best = { path, kind, program, files, bytes: all.reduce((sum, { size }) => sum + size, 0), watched: watched.has(path) }
+        best = { path, kind, program, files, sessions: await countSessions(path, all), bytes, watched: watched.has(path) }
       if (files > 0) break
     }
     if (best) found.push(best)

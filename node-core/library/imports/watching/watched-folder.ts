@@ -10,6 +10,7 @@ import type { Query, Reader } from '../../../ports/storage.ts'
 import type { ChangeWatcher, ChangeWatcherFactory } from './changes.ts'
 import { isSettled, isToolResult, type ScannedFile, SETTLE_MS } from './rules.ts'
 import { scanFolder } from './scan.ts'
+import { countSessions } from './session-count.ts'
 import {
   type FileFailure,
   filePathHash,
@@ -30,6 +31,8 @@ export interface WatchedFolderDeps {
   clock: Clock
   scheduler: Scheduler
   listen: ChangeWatcherFactory
+  /** The node's version. */
+  version: string
   /** Called when files are ready to import. */
   onReady(): void
   onError(error: unknown, what: string): void
@@ -62,12 +65,15 @@ export function watchedFolder(parts: WatchedFolderDeps) {
   let files: readonly ScannedFile[] = []
   let ready: readonly PendingFile[] = []
   let unsettled = 0
+  let sessions = 0
   let trouble: { code: ErrorCode; at: number } | null = null
   let notBefore = 0
   let looked = false
   let forgotten = false
 
   const changes: ChangeWatcher = parts.listen(() => plan(DEBOUNCE_MS))
+
+  const versionedHash = (file: string, { state }: ScannedFile): string => fileStateHash(owner, file, `${state}/${parts.version}`)
 
   /** Schedules a scan unless an earlier one is pending. */
   function plan(milliseconds: number): void {
@@ -83,6 +89,7 @@ export function watchedFolder(parts: WatchedFolderDeps) {
       kept ??= await readFiles(reader, owner, folder.path)
       const found = await scanFolder(folder.path, folder.kind, tasks.signal)
       files = found.files
+      if (folder.kind === 'sessions') sessions = await countSessions(folder.path, files)
       if (changes.cover(folder.kind === 'exports' ? found.folders.slice(0, 1) : found.folders)) next = SLOW_POLL_MS
       if (trouble && (trouble.code === 'not-found' || trouble.code === 'bad-request')) trouble = null
       await sort()
@@ -120,7 +127,7 @@ export function watchedFolder(parts: WatchedFolderDeps) {
       }
       present.add(one.path)
       const row = kept?.get(before.file)
-      if (row?.state === before.known) continue
+      if (row?.state === before.known || (row && row.state === versionedHash(before.file, one))) continue
       if (isSettled(one, now - before.since, clock.now()))
         waiting.push({ ...one, file: before.file, known: before.known, again: row?.outcome === 'taken' })
       else if (one.size > 0) unsettled++
@@ -156,6 +163,8 @@ export function watchedFolder(parts: WatchedFolderDeps) {
     /** Returns the files ready to import and all candidate paths. */
     waiting: () => ({ ready, all: files.map(({ path }) => path) }),
     remember,
+    /** Marks a file that was not understood whole, so that another version of the node reads it again. */
+    untilUpgrade: (file: PendingFile): PendingFile => ({ ...file, known: versionedHash(file.file, file) }),
     /** Marks files that predate the watch as skipped. */
     async pass(given: readonly ScannedFile[]): Promise<void> {
       kept ??= new Map()
@@ -175,6 +184,7 @@ export function watchedFolder(parts: WatchedFolderDeps) {
       pending: ready.length + unsettled,
       unsettled,
       trouble,
+      sessions,
       files:
         folder.kind === 'sessions'
           ? files.filter(({ path }) => !isToolResult(path) && !path.includes('/subagents/')).length

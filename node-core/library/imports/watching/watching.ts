@@ -29,11 +29,13 @@ export interface WatchingDeps extends AutoImportDeps {
   workPolicy: Pick<WorkPolicy, 'allows' | 'when'>
   scheduler: Scheduler
   listen: ChangeWatcherFactory
+  version: string
   onError(error: unknown, what: string): void
 }
 export interface WatchedFolderStatus extends StoredFolder {
   state: 'looking' | 'watching' | 'waiting' | 'importing' | 'held' | 'trouble'
   files: number
+  sessions: number
   pending: number
   last: { import: ImportId; at: number } | null
   trouble: { code: ErrorCode; at: number } | null
@@ -95,6 +97,7 @@ export function createWatching(parts: WatchingDeps): Watching {
       folder: kept,
       owner: ownerOf(account),
       listen: parts.listen,
+      version: parts.version,
       onReady: () => turnIn(0),
       onError: parts.onError,
     })
@@ -148,7 +151,7 @@ export function createWatching(parts: WatchingDeps): Watching {
 
   const statusOf = (watched: Watched): WatchedFolderStatus => {
     const { folder, last } = watched
-    const { looked, pending, trouble, files, failed } = folder.currentState()
+    const { looked, pending, trouble, files, sessions, failed } = folder.currentState()
     const { path, kind, added } = folder
     const state = trouble
       ? 'trouble'
@@ -161,7 +164,7 @@ export function createWatching(parts: WatchingDeps): Watching {
             : pending > 0
               ? 'waiting'
               : 'watching'
-    return { path, kind, added, state, files, pending, last, trouble, failed: failed.slice(0, MAX_LISTED_FAILURES) }
+    return { path, kind, added, state, files, sessions, pending, last, trouble, failed: failed.slice(0, MAX_LISTED_FAILURES) }
   }
 
   return {

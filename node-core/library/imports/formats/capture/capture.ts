@@ -24,6 +24,7 @@ const captureSchema = z.object({
   shared: z.boolean().optional(),
   url: z.string().max(2048).optional(),
   title: z.string().max(1000).optional(),
+  me: z.string().max(200).optional(),
   files: z
     .array(z.object({ pointer: z.string(), mime: z.string().max(200), base64: z.string() }))
     .max(captureLimits.files)
@@ -82,6 +83,7 @@ async function* itemsOf(ref: string, captured: Capture, context: FormatContext, 
   await attachFiles(conversation, captured, context)
   // Text has no date, and would be listed last in the library.
   if (time && conversation.source === 'transcript') conversation.updated ??= time
+  if (parsed.warning) yield { type: 'warning', ref, reason: parsed.warning }
   if (incomplete) {
     conversation.tags = [...(conversation.tags ?? []), INCOMPLETE_TAG]
     yield { type: 'warning', ref, reason: importReason('capture-incomplete') }

@@ -1,9 +1,15 @@
 /** Reads a conversation from a page's HTML or from copied text. Pages unmount old turns, so either may be incomplete. */
 import { Parser } from 'htmlparser2'
 import type { Role } from '../../../../contract/content.ts'
+import { importReason } from '../../../../contract/library/import-reasons.ts'
 import { htmlToMarkdown } from '../../../../text/html-to-markdown.ts'
+import { labelsToConfirm } from '../../../../text/speaker-labels.ts'
+import { fallbackTitle } from '../../titles.ts'
+import { put } from '../message-builders.ts'
 import { buildMessage, linearConversation } from '../shared/linear.ts'
-import { markdown } from '../transcript/markdown.ts'
+import { markdownLines } from '../shared/markdown-lines.ts'
+import { copiedTurns } from '../transcript/copied.ts'
+import { markdown, transcriptOf } from '../transcript/markdown.ts'
 import { importFile, type Parsed, type Reader, readChatgpt } from './sites.ts'
 
 /** `either`: the site marks messages but not their speakers, who then alternate. */
@@ -68,6 +74,21 @@ export const readPage: Reader = async ({ replies, url, title, shared }, context)
 export const readText: Reader = async (captured, context) => {
   const [text = ''] = captured.replies
   if (/^\s*<(?:!doctype html|html|!-- saved from)/i.test(text)) return await readPage({ ...captured, shared: true }, context)
-  const labelled = await importFile(markdown, 'pasted.md', text, context)
-  return labelled ? { ...labelled, incomplete: true } : partial([{ role: 'user', text: text.trim() }])
+  const whole = partial([{ role: 'user', text: text.trim() }])
+  const labels = labelsToConfirm(text)
+  const assistant = labels?.includes(captured.me ?? '') ? labels.find((label) => label !== captured.me) : undefined
+  const conversation =
+    captured.me && assistant
+      ? transcriptOf(copiedTurns(markdownLines(text), { user: captured.me, assistant }))
+      : (await importFile(markdown, 'pasted.md', text, context))?.conversation
+  if (!conversation)
+    return whole && labels
+      ? { ...whole, warning: importReason('labels-unknown', { first: labels[0], second: labels[1] }) }
+      : whole
+  // The same text may be stored as one message. That becomes a branch, and keeps its notes.
+  if (whole && (await context.find?.('transcript', whole.conversation.key))) {
+    conversation.key = whole.conversation.key
+    put(conversation, 'title', conversation.title ?? fallbackTitle(conversation, undefined))
+  }
+  return { conversation, incomplete: true }
 }

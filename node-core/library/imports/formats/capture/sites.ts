@@ -4,6 +4,7 @@
  */
 import { type Capture, listAt, parseOrUndefined, textAt, valueAt } from '../../../../contract/capture.ts'
 import type { Conversation } from '../../../../contract/content.ts'
+import type { ImportReason } from '../../../../contract/library/import-reasons.ts'
 import { memoryFile } from '../../reading/export-file.ts'
 import { chatgpt } from '../chatgpt/chatgpt.ts'
 import { claude } from '../claude/claude.ts'
@@ -16,6 +17,7 @@ export interface Parsed {
   conversation: Conversation
   /** True if messages may be missing. */
   incomplete: boolean
+  warning?: ImportReason
 }
 /** Returns undefined if the replies have an unknown shape. */
 export type Reader = (capture: Capture, context: FormatContext) => Promise<Parsed | undefined>

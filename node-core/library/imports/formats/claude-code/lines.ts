@@ -2,6 +2,31 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Json, JsonObject } from '../../../../contract/content.ts'
 import { obj, text } from '../fields.ts'
+import { holdsText, kindsIn } from '../shared/unknown.ts'
+
+/** The lines beside the messages. They repeat a message, or hold settings, snapshots and counts. */
+const otherLines = kindsIn(`
+  system progress summary queue-operation last-prompt mode permission-mode tag task-summary pr-link worktree-state relocated
+  ai-title custom-title agent-name agent-color agent-setting file-history-snapshot file-history-delta attribution-snapshot
+  content-replacement bridge-session atis-latch tools-used cost-state api-request api-request-route api-request-shape
+  api-request-blob`)
+/** The attachments with text of their own in `prompt`, `text` or `message`. */
+const attachmentsWithText = kindsIn('queued_command model hook_stopped_continuation')
+
+/** Attachments are context for the model, of many kinds. Only one that looks like a message can be unknown. */
+export function isKnownLine({ type, attachment, rendered }: JsonObject): boolean {
+  if (type !== 'attachment') return otherLines.has(type)
+  const { type: kind, prompt = null, text: words = null, message = null } = obj(attachment) ?? {}
+  return rendered !== undefined || attachmentsWithText.has(kind) || !holdsText({ prompt, text: words, message })
+}
+
+/** A picture that the person named with `@`, as a content block. */
+export function mentionedPicture({ attachment }: JsonObject): JsonObject | undefined {
+  const { type, content, filename } = obj(attachment) ?? {}
+  const { base64: data, type: mime = null } = obj(obj(content)?.['file']) ?? {}
+  if (type !== 'file' || obj(content)?.['type'] !== 'image' || !data) return undefined
+  return { type: 'image', title: text(filename)?.split(/[\\/]/).at(-1) ?? null, source: { media_type: mime, data } }
+}
 
 /** Rewrites a prompt typed while the agent worked, which is logged as an attachment, as a user line. */
 export function unqueued(line: JsonObject): JsonObject {

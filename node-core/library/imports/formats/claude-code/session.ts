@@ -11,9 +11,10 @@ import type { ExportFile, FormatContext } from '../format.ts'
 import { keepLeftovers } from '../leftover.ts'
 import { projectAt, put } from '../message-builders.ts'
 import { separateInjected } from '../shared/injected.ts'
+import { addUnknown, noteUnknown } from '../shared/unknown.ts'
 import { type AgentThread, createAgentThreads } from './agent-threads.ts'
 import { blocksOf, readBlock, readResult } from './blocks.ts'
-import { replayOf, type SeenLine, unqueued } from './lines.ts'
+import { isKnownLine, mentionedPicture, replayOf, type SeenLine, unqueued } from './lines.ts'
 import { sessionTitles, trackSessionMetadata } from './metadata.ts'
 import { promptQueue } from './queue.ts'
 
@@ -38,6 +39,10 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
   const titles = sessionTitles()
   const seen = new Map<string, SeenLine>()
   const kept: Json[] = []
+  const unknown: Json[] = []
+  /** The ids of the lines before the first message, and whether the first of all has a parent elsewhere. */
+  const leading = new Set<Json | undefined>()
+  let missingHistory = false
   const queue = promptQueue()
   const progress = new Map<string, number>()
   /** Each message's raw content, labelled by line number. */
@@ -151,10 +156,18 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
       const isMessage =
         ((type === 'user' || type === 'assistant') && line['message'] !== undefined) ||
         (type === 'system' && text(line['content']))
+      if (uuid && strand.agent === undefined && !strand.last) {
+        const link = line['parentUuid'] ?? line['logicalParentUuid']
+        missingHistory ||= Boolean(link) && !leading.has(link)
+        leading.add(uuid)
+      }
       if (!isMessage) {
+        if (!isKnownLine(line)) unknown.push(line)
         const above = byLine.get(text(line['parentUuid']) ?? '') ?? strand.last
         if (type === 'queue-operation' && strand.agent === undefined) queue.add(line, strand.last)
         if (uuid && above) byLine.set(uuid, above)
+        const picture = above?.role === 'user' ? mentionedPicture(line) : undefined
+        if (above && picture) return void (await readBlock(picture, above.parts, context))
         // Progress lines duplicate tool results and subagent transcripts, so they are only counted.
         if (type !== 'progress') note(line, strand.last)
         else {
@@ -213,6 +226,8 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
       if (kept.length > 0) extra['lines'] = kept
       if (progress.size > 0) extra['progress'] = Object.fromEntries(progress)
       put(conversation, 'extra', nonEmptyObject(extra))
+      noteUnknown(conversation, unknown)
+      addUnknown(conversation, { missingHistory })
       separateInjected(conversation, ({ extra }) => obj(extra?.['origin'])?.['kind'] === 'human')
       await queue.addMissing(conversation, context)
       return conversation

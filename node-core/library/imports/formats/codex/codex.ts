@@ -5,6 +5,7 @@
 
 import type { Json, JsonObject } from '../../../../contract/content.ts'
 import { importReason } from '../../../../contract/library/import-reasons.ts'
+import { MAX_ANCESTORS, rolloutIds } from '../../../../text/rollout-names.ts'
 import { jsonElements } from '../../reading/json.ts'
 import { baseName, headText } from '../detect.ts'
 import { brokenLine, damaged, jsonLines } from '../documents.ts'
@@ -42,10 +43,17 @@ export const codex: Format = {
   async *read(source, context) {
     const titles = await threadNames(source, context)
     const threads = new Map<string, SessionLink & { files: ExportFile[] }>()
+    const byId = new Map<string, HistoryFile>()
+    const links = new Map<ExportFile, HistoryFile>()
     for (const file of candidates(source, '.jsonl', '.json')) {
       const head = await headText(file)
       if (isLines(head) || isObject(head) || named.test(baseName(file.path))) {
-        const { id = file.path, parent } = threadIn(head)
+        const { id = file.path, parent, base, baseEnd } = threadIn(head)
+        const link = { file, thread: id, base, baseEnd: Number(baseEnd) }
+        links.set(file, link)
+        // A renamed file is found by its thread's id, which stands for the thread's earliest file.
+        const name = rolloutIds(file.path)?.file ?? id
+        if (!byId.has(name) || (link.baseEnd || 0) < (byId.get(name)?.baseEnd || 0)) byId.set(name, link)
         if (!threads.get(id)?.files.push(file)) threads.set(id, { id, parent, ref: file.path, files: [file] })
       } else if (source.files.length === 1) yield { type: 'unreadable', ref: file.path, reason: importReason('no-session') }
     }
@@ -61,7 +69,8 @@ export const codex: Format = {
             yield damaged(source.files.length === 1, error)
           }
         }
-        const conversation = await joinRollouts(rollouts, main, context)
+        const own = main ? [] : files.flatMap((file) => links.get(file) ?? [])
+        const conversation = await joinRollouts(rollouts, await readAncestors(own, byId, context), main, context)
         if (conversation) put(conversation, 'title', titles.get(conversation.key))
         return conversation
       },
@@ -70,8 +79,50 @@ export const codex: Format = {
   },
 }
 
-/** The ids in a rollout's first line: its thread and, for a subagent, the thread that started it and the main thread. */
-export function threadIn(head: string): Record<'id' | 'parent' | 'main', string | undefined> {
+/** A file, and the file whose history before position `baseEnd` precedes it. */
+interface HistoryFile {
+  file: ExportFile
+  thread: string
+  base: string | undefined
+  baseEnd: number
+}
+
+/** The history that a fork inherits, oldest first. It stops at a missing or damaged file, and at a cycle. */
+async function readAncestors(
+  own: readonly HistoryFile[],
+  byId: ReadonlyMap<string, HistoryFile>,
+  context: FormatContext,
+): Promise<Rollout[]> {
+  const baseOf = (link: HistoryFile | undefined): HistoryFile | undefined => byId.get(link?.base ?? '')
+  // A fork that was rewound to before its start has a second link, to less of the same history.
+  let [child] = own.filter((link) => (baseOf(link) ?? link).thread !== link.thread).sort((a, b) => b.baseEnd - a.baseEnd)
+  const seen = new Set(own)
+  const ancestors: Rollout[] = []
+  let until = Number.POSITIVE_INFINITY
+  for (let base = baseOf(child); child && base && !seen.has(base); child = base, base = baseOf(base)) {
+    if (ancestors.length === MAX_ANCESTORS || !(child.baseEnd > 0)) break
+    seen.add(base)
+    until = Math.min(until, child.baseEnd)
+    // Faults in the file are reported with its own thread.
+    const reading = readFile(base.file, context, until)
+    try {
+      let step = await reading.next()
+      while (!step.done) step = await reading.next()
+      if (!step.value) break
+      ancestors.unshift(step.value)
+    } catch (error) {
+      damaged(false, error)
+      break
+    }
+  }
+  return ancestors
+}
+
+/**
+ * The ids in a rollout's first line: its thread, the file that it continues or was forked from and, for a subagent, the thread
+ * that started it and the main thread.
+ */
+export function threadIn(head: string): Record<'id' | 'parent' | 'main' | 'base' | 'baseEnd', string | undefined> {
   const [shape] = lineShapes(head, 1)
   const field = (path: string): string | undefined => {
     const value = shape?.get('type') === 'session_meta' ? shape.get(`payload.${path}`) : undefined
@@ -82,13 +133,18 @@ export function threadIn(head: string): Record<'id' | 'parent' | 'main', string 
   const parent = isSubagent
     ? (field('source.subagent.thread_spawn.parent_thread_id') ?? field('parent_thread_id') ?? field('forked_from_id'))
     : undefined
-  return { id, parent, main: parent && field('session_id') !== id ? (field('session_id') ?? parent) : parent }
+  const main = parent && field('session_id') !== id ? (field('session_id') ?? parent) : parent
+  return { id, parent, main, base: field('history_base.thread_id'), baseEnd: field('history_base.end_ordinal_exclusive') }
 }
 
-async function* readFile(file: ExportFile, context: FormatContext): AsyncGenerator<ImportItem, Rollout | undefined> {
+async function* readFile(
+  file: ExportFile,
+  context: FormatContext,
+  until?: number,
+): AsyncGenerator<ImportItem, Rollout | undefined> {
   const head = await headText(file)
   const old = !isLines(head) && isObject(head)
-  const session = codexSession(context, fileStem(file.path))
+  const session = codexSession(context, fileStem(file.path), until)
   if (old) {
     for await (const element of jsonElements(file, { signal: context.signal })) {
       if ('error' in element) yield { type: 'unreadable', ref: file.path, reason: element.error }

@@ -21,6 +21,12 @@ export async function codexParts(item: JsonObject, parts: Part[], context: Forma
     parts.push({ type: 'tool-call', name: kind.slice(0, -5), ...named, input: item['action'] ?? parsedJson(item['arguments']) })
   } else if (kind === 'function_call_output' || kind === 'custom_tool_call_output' || kind === 'local_shell_call_output') {
     await outputParts(item['output'], named, parts, context)
+  } else if (kind === 'tool_search_output') {
+    parts.push({ type: 'tool-result', ...named, text: JSON.stringify(item['tools'] ?? null) })
+  } else if (kind === 'agent_message' && arr(item['content'])) {
+    // Another agent wrote it.
+    const written = objects(item['content']).flatMap((part) => text(part['text']) ?? [])
+    parts.push({ type: 'tool-result', name: kind, text: written.join('\n') })
   } else if (kind === 'image_generation_call' && text(item['result'])) {
     parts.push(
       await attachmentAt(`data:image/png;base64,${text(item['result'])}`, { name: `${id ?? 'image'}.png` }, noFiles, context),

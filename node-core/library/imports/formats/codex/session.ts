@@ -4,11 +4,14 @@
  */
 import type { Conversation, Json, JsonObject, Message, Role } from '../../../../contract/content.ts'
 import { withoutInjected } from '../../../../text/injected.ts'
-import { nonEmptyObject, num, obj, str, text, time, unmappedFields } from '../fields.ts'
+import { nonEmptyObject, num, obj, objects, str, text, time, unmappedFields } from '../fields.ts'
 import type { FormatContext } from '../format.ts'
 import { keepLeftovers } from '../leftover.ts'
 import { emptyMessage, projectAt, put, roleOf, uniqueIds } from '../message-builders.ts'
 import { markInjected, separateInjected } from '../shared/injected.ts'
+import { noteUnknown } from '../shared/unknown.ts'
+import { isKnownRecord } from './kinds.ts'
+import { removeMarkup } from './markup.ts'
 import { codexParts } from './parts.ts'
 
 export interface CodexSession {
@@ -30,15 +33,19 @@ export interface Rollout {
   rollbacks: ReadonlyMap<Message | undefined, number>
   /** Whether the file may start with a copy of another thread's history. */
   inherits: boolean
+  /** The position after its last line. */
+  end: number
 }
 
-export function codexSession(context: FormatContext, stem: string): CodexSession {
+/** Lines from position `until` on are skipped: a fork inherits only those before it. */
+export function codexSession(context: FormatContext, stem: string, until = Number.POSITIVE_INFINITY): CodexSession {
   const messages: Message[] = []
   /** Events that may duplicate an item's text. `finish` drops the duplicates. */
   const echoes: { echo: string; raw: Json; under: Message | undefined }[] = []
   const unique = uniqueIds()
   const seen = new Set<string>()
   const kept: Json[] = []
+  const unknown: Json[] = []
   const ordinals = new Map<Message, number>()
   const rollbacks = new Map<Message | undefined, number>()
   /** The prompts that Codex recorded as the person's input. */
@@ -132,14 +139,23 @@ export function codexSession(context: FormatContext, stem: string): CodexSession
     const type = str(payload['type'])
     const echo = text(payload['message']) ?? text(payload['text'])
     if (type === 'user_message' && echo) prompts.add(echo.trim())
+    const item = obj(payload['item'])
+    if (item?.['type'] === 'UserMessage')
+      for (const input of objects(item['content'])) prompts.add(str(input['text'])?.trim() ?? '')
     if (type === 'thread_name_updated' && (payload['thread_id'] ?? meta?.['id']) === meta?.['id'])
       title = text(payload['thread_name']) ?? title
     if (type === 'thread_rolled_back') {
       rollbacks.set(messages.at(-1), (rollbacks.get(messages.at(-1)) ?? 0) + (num(payload['num_turns']) ?? 1))
       return void kept.push(line)
     }
+    if (!isKnownRecord(line)) unknown.push(line)
     if (echo !== undefined && echoing.has(type ?? '')) echoes.push({ echo: echo.trim(), raw: line, under: messages.at(-1) })
     else note(line)
+  }
+
+  const addOther = (line: JsonObject): void => {
+    if (!isKnownRecord(line)) unknown.push(line)
+    note(line)
   }
 
   return {
@@ -151,6 +167,7 @@ export function codexSession(context: FormatContext, stem: string): CodexSession
       const at = time(line['timestamp'])
       last = at ?? last
       ordinal = num(line['ordinal']) ?? (num(obj(meta?.['history_base'])?.['end_ordinal_exclusive']) ?? 0) + number - 1
+      if (ordinal >= until && meta) return
       const payload = obj(line['payload'])
       const type = str(line['type'])
       if (payload && type === 'session_meta') addMeta(payload)
@@ -161,10 +178,10 @@ export function codexSession(context: FormatContext, stem: string): CodexSession
         const summary = begin(number, 'system', at)
         if (text(payload['message'])) summary.parts.push({ type: 'text', text: text(payload['message']) ?? '' })
         put(summary, 'extra', unmappedFields(payload, new Set(['message'])))
-      } else if (payload) note(line)
+      } else if (payload) addOther(line)
       else if (type === undefined && line['role'] === undefined && text(line['id']) && !meta) addMeta(line)
       else if (type !== undefined || line['role'] !== undefined) await addItem(number, line, at)
-      else note(line)
+      else addOther(line)
     },
 
     finish() {
@@ -174,8 +191,11 @@ export function codexSession(context: FormatContext, stem: string): CodexSession
         if (under) note(raw, under)
         else kept.push(raw)
       }
+      const isTyped = ({ parts }: Message): boolean => parts.some((part) => part.type === 'text' && prompts.has(part.text.trim()))
+      const recorded = new Set(messages.filter(isTyped))
+      const typed = (message: Message): boolean => recorded.has(message)
+      for (const message of messages) removeMarkup(message)
       for (const [message, items] of raws) keepLeftovers(message, items, handledFields)
-      const typed = ({ parts }: Message): boolean => parts.some((part) => part.type === 'text' && prompts.has(part.text.trim()))
       markUntyped(messages, typed)
       const key = text(meta?.['id']) ?? /[\da-f]{8}-[\da-f-]{27}$/i.exec(stem)?.[0] ?? stem
       const conversation: Conversation = { source: 'codex', key, messages }
@@ -187,7 +207,9 @@ export function codexSession(context: FormatContext, stem: string): CodexSession
       const extra: Record<string, Json> = { ...(meta && unmappedFields(meta, metaFields)) }
       if (kept.length > 0) extra['lines'] = kept
       put(conversation, 'extra', nonEmptyObject(extra))
-      return { conversation: separateInjected(conversation, typed), meta: meta ?? {}, ordinals, rollbacks, inherits }
+      noteUnknown(conversation, unknown)
+      separateInjected(conversation, typed)
+      return { conversation, meta: meta ?? {}, ordinals, rollbacks, inherits, end: ordinal + 1 }
     },
   }
 }

@@ -4,14 +4,19 @@ import type { ExistingMessage } from '../../../../ports/intake.ts'
 import { num, obj } from '../fields.ts'
 import type { FormatContext } from '../format.ts'
 import { put } from '../message-builders.ts'
-import { digestOf } from '../shared/linear.ts'
+import { digestOf, endAt } from '../shared/linear.ts'
+import { addUnknown, unknownIn } from '../shared/unknown.ts'
 import type { Rollout } from './session.ts'
 
 const contentOf = ({ role, parts }: Message): string => digestOf([role, parts])
 
-/** `main` is the conversation that started this thread, if it is a subagent. */
+/**
+ * `ancestors` is the history that a fork inherits, oldest first. `main` is the conversation that started this thread, if it is
+ * a subagent.
+ */
 export async function joinRollouts(
   files: readonly Rollout[],
+  ancestors: readonly Rollout[],
   main: Conversation | undefined,
   context: FormatContext,
 ): Promise<Conversation | undefined> {
@@ -27,6 +32,8 @@ export async function joinRollouts(
   const inherited = new Set(main && rollouts.some(({ inherits }) => inherits) ? main.messages.map(contentOf) : [])
   const assignId = idAssigner(stored)
   const joined: Conversation = { ...first, messages: [] }
+  /** The position up to which the history has been read. */
+  let reached = 0
   /** The active path. */
   const path: { message: Message; ordinal: number }[] = []
   const earlier = new Set<string>()
@@ -36,13 +43,15 @@ export async function joinRollouts(
     for (let left = turns; left > 0 && path.length > 0; ) if (path.pop()?.message.role === 'user') left--
   }
 
-  for (const [index, rollout] of rollouts.entries()) {
+  for (const [at, rollout] of [...ancestors, ...rollouts].entries()) {
+    /** Negative for an ancestor. */
+    const index = at - ancestors.length
     const { conversation, meta, ordinals, rollbacks } = rollout
     const end = num(obj(meta['history_base'])?.['end_ordinal_exclusive'])
     while (end !== undefined && (path.at(-1)?.ordinal ?? -1) >= end) path.pop()
     rollBack(rollbacks.get(undefined))
     const ownFrom = (main && num(meta['subagent_history_start_ordinal'])) ?? 0
-    const file = digestOf([conversation.created, end]).slice(0, 8)
+    const file = digestOf(index < 0 ? [conversation.key, end] : [conversation.created, end]).slice(0, 8)
     let copying = true
     for (const message of conversation.messages) {
       const ordinal = ordinals.get(message) ?? path.at(-1)?.ordinal ?? ownFrom
@@ -53,7 +62,7 @@ export async function joinRollouts(
       // Codex writes its own context before and between copied turns.
       if (!message.folded) copying = false
       earlier.add(timed)
-      message.id = assignId(message, file, index === 0 && !continues(rollout))
+      message.id = index < 0 ? `${file}:${message.id}` : assignId(message, file, index === 0 && !continues(rollout))
       // Without the thread's earlier files, continue from the stored messages.
       if (joined.messages.length === 0) outside = lastBefore(stored, message)
       message.parent = path.at(-1)?.message.id ?? outside
@@ -61,12 +70,16 @@ export async function joinRollouts(
       path.push({ message, ordinal })
       rollBack(rollbacks.get(message))
     }
+    const missingHistory = end !== undefined && end > reached && !main && (at > 0 || outside === null)
+    addUnknown(joined, { ...(index !== 0 && unknownIn(conversation)), missingHistory })
+    reached = Math.max(reached, rollout.end)
+    if (index < 0) continue
     for (const field of ['title', 'model'] as const) put(joined, field, conversation[field])
     if ((conversation.updated ?? 0) > (joined.updated ?? 0)) put(joined, 'updated', conversation.updated)
     if (index > 0 && conversation.extra) joined.extra = { ...joined.extra, [`file ${file}`]: conversation.extra }
   }
-  if (outside !== null) delete joined.created
-  put(joined, 'current', path.at(-1)?.message.id)
+  if (outside !== null && rollouts[0] && continues(rollouts[0])) delete joined.created
+  endAt(joined, path.at(-1)?.message.id)
   return joined
 }
 

@@ -14,7 +14,8 @@ import { withSubagents } from '../shared/subagents.ts'
 
 export const cursorDatabase: Format = databaseFormat({
   source: 'cursor',
-  tables: { cursorDiskKV: ['key', 'value'] },
+  otherTables: new Set(['composerHeaders']),
+  layouts: [{ cursorDiskKV: ['key', 'value'] }],
   async *read(database, path, context) {
     const rowsAt = database.rowsBy('cursorDiskKV', 'key', 'rowid')
     const valueAt = (key: string) => rowsAt(key).at(-1)?.['value'] ?? undefined

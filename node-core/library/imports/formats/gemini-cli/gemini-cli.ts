@@ -1,6 +1,6 @@
 /**
  * Imports Gemini CLI sessions: one JSON object, or JSON Lines with a header, messages (a repeated id updates one), `$set`
- * for header changes and `$rewindTo`. Rewound messages are kept as a branch. A record that repeats another becomes an
+ * for header changes, `$rewindTo`, and `$patch` for changes to what the model is sent. Rewound messages are kept as a branch. A record that repeats another becomes an
  * empty hidden message, which also replaces a copy that is already stored.
  */
 import type { Json, JsonObject, Message, Part } from '../../../../contract/content.ts'
@@ -11,14 +11,15 @@ import { roleOf } from '../message-builders.ts'
 import { contentParts, toolParts } from '../shared/content-parts.ts'
 import { allRecords, fileFormat } from '../shared/file-format.ts'
 import { markInjected, separateInjected } from '../shared/injected.ts'
-import { buildMessage, digestOf, linearConversation } from '../shared/linear.ts'
+import { buildMessage, digestOf, endAt, linearConversation } from '../shared/linear.ts'
+import { kindsIn, noteUnknown } from '../shared/unknown.ts'
 
 export const geminiCli: Format = fileFormat({
   source: 'gemini-cli',
   endings: ['.json', '.jsonl'],
   matches: (head) => shapeOf(head).has('sessionId') && shapeOf(head).has('projectHash'),
   async *read(file, context) {
-    const { header, entries, leaf } = replay(yield* allRecords(file, context.signal))
+    const { header, entries, leaf, unknown } = replay(yield* allRecords(file, context.signal))
     const messages: Message[] = []
     for (const [id, { raw, repeats, injected }] of entries) {
       const message = await readMessage(id, repeats ? { type: raw['type'] ?? null, repeats } : raw, context)
@@ -37,7 +38,8 @@ export const geminiCli: Format = fileFormat({
       extra: header,
     })
     for (const message of messages) message.parent = entries.get(message.id)?.parent ?? null
-    if (conversation && leaf) conversation.current = leaf
+    if (conversation) endAt(conversation, leaf)
+    noteUnknown(conversation, unknown)
     yield separateInjected(conversation)
   },
 })
@@ -65,7 +67,7 @@ function gistOf({ type, content, toolCalls }: JsonObject): string {
   return digestOf([type, words.trim(), calls.map((call) => call['name']), responseIds(content)])
 }
 
-/** Marks the new entries of a `$set`. Compression and resuming write the history again under new ids. */
+/** Marks the new entries of a `$set`, or those that a `$patch` follows. Compression and resuming write the history again under new ids. */
 function markRewritten(added: readonly Entry[], earlier: ReadonlyMap<string, string>): void {
   for (const entry of added) entry.repeats ??= earlier.get(gistOf(entry.raw))
   const at = added.findIndex(
@@ -76,6 +78,9 @@ function markRewritten(added: readonly Entry[], earlier: ReadonlyMap<string, str
   if (reply?.raw['type'] === 'gemini') reply.injected = true
 }
 
+const messageTypes = kindsIn('user gemini info warning error')
+const operations = kindsIn('$set $rewindTo $patch')
+
 function replay(records: readonly JsonObject[]) {
   let header: JsonObject = {}
   const entries = new Map<string, Entry>()
@@ -83,13 +88,29 @@ function replay(records: readonly JsonObject[]) {
   const gists = new Map<string, string>()
   const results = new Map<string, string>()
   let leaf: string | null = null
+  const unknown: JsonObject[] = []
+  /** What was written since the last record that is not a message. */
+  let added: Entry[] = []
+  let written: [id: string, raw: JsonObject][] = []
+  function endRun(isRewritten: boolean): void {
+    if (isRewritten) markRewritten(added, gists)
+    for (const [id, raw] of written) gists.set(gistOf(raw), id)
+    ;[added, written] = [[], []]
+  }
   for (const record of records) {
+    const patch = obj(record['$patch'])
+    if (record['type'] === undefined) endRun(Boolean(patch?.['removeIds'] ?? patch?.['orderIds']))
+    // A patch shortens or drops what the model is sent. The person saw the original.
+    if (patch) continue
+    if (Object.keys(record).some((key) => key.startsWith('$') && !operations.has(key))) {
+      unknown.push(record)
+      header = { ...header, unknown }
+      continue
+    }
     const rewound = entries.get(text(record['$rewindTo']) ?? '')
     if (rewound) leaf = rewound.parent
     const { messages, ...fields } = record['type'] === undefined ? (obj(record['$set']) ?? record) : { messages: [record] }
     header = { ...header, ...fields }
-    const added: Entry[] = []
-    const written: [id: string, raw: JsonObject][] = []
     for (const raw of objects(messages)) {
       const id = ident(raw['id']) ?? `message-${entries.size}`
       const known = entries.get(id)
@@ -100,20 +121,29 @@ function replay(records: readonly JsonObject[]) {
       const responses = responseIds(raw['content'])
       if (responses.length > 0 && responses.every((call) => results.has(call))) entry.repeats = results.get(responses[0] ?? '')
       if (known) continue
+      if (!messageTypes.has(raw['type'])) unknown.push(raw)
       added.push(entry)
       leaf = id
     }
-    if (record['$set']) markRewritten(added, gists)
-    for (const [id, raw] of written) gists.set(gistOf(raw), id)
+    if (record['$set']) endRun(true)
   }
-  return { header, entries, leaf }
+  return { header, entries, leaf, unknown }
+}
+
+/** The files that a prompt names with `@` follow it in several parts. They are joined, so that they are found as one block. */
+function withFilesJoined(parts: Part[]): Part[] {
+  const at = parts.findIndex((part) => part.type === 'text' && part.text.trim() === '--- Content from referenced files ---')
+  if (at < 0) return parts
+  const files = parts.slice(at)
+  const text = files.flatMap((part) => (part.type === 'text' ? part.text : [])).join('\n')
+  return [...parts.slice(0, at), { type: 'text', text }, ...files.filter(({ type }) => type !== 'text')]
 }
 
 async function readMessage(id: string, raw: JsonObject, context: FormatContext): Promise<Message> {
   const parts = objects(raw['thoughts']).map(
     (thought): Part => ({ type: 'reasoning', text: str(thought['description']) ?? '', summary: str(thought['subject']) ?? '' }),
   )
-  parts.push(...(await contentParts(raw['content'], context)))
+  parts.push(...withFilesJoined(await contentParts(raw['content'], context)))
   for (const call of objects(raw['toolCalls']))
     parts.push(...toolParts(call['name'], call['args']), ...(await contentParts(call['result'], context)))
   const role = raw['type'] === 'gemini' ? 'assistant' : (roleOf(raw['type']) ?? 'system')

@@ -8,6 +8,11 @@ import { contentParts, outputText, toolParts } from '../shared/content-parts.ts'
 import { allRecords, fileFormat } from '../shared/file-format.ts'
 import { separateInjected } from '../shared/injected.ts'
 import { buildMessage, linearConversation } from '../shared/linear.ts'
+import { noteUnknown } from '../shared/unknown.ts'
+
+/** Events that repeat a message, or hold settings and progress. */
+const otherEvent =
+  /^(?:(?:session|tool|subagent|hook|skill|permission|user_input)\.\w+|assistant\.(?:turn_\w+|intent|usage|\w+_delta)|system\.notification|abort)$/
 
 export const copilotCli: Format = fileFormat({
   source: 'github-copilot',
@@ -34,6 +39,10 @@ export const copilotCli: Format = fileFormat({
       project: projectAt(obj(start['context'])?.['cwd']),
       extra: { events },
     })
+    noteUnknown(
+      conversation,
+      events.filter(({ type }) => !otherEvent.test(str(type) ?? '')),
+    )
     yield separateInjected(conversation)
   },
 })

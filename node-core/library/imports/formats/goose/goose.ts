@@ -12,7 +12,7 @@ import { withSubagents } from '../shared/subagents.ts'
 
 export const goose: Format = databaseFormat({
   source: 'goose',
-  tables: { sessions: ['id', 'working_dir'], messages: ['session_id', 'role', 'content_json', 'created_timestamp'] },
+  layouts: [{ sessions: ['id', 'working_dir'], messages: ['session_id', 'role', 'content_json', 'created_timestamp'] }],
   read(database, path, context) {
     const messagesOf = database.rowsBy('messages', 'session_id', 'created_timestamp, rowid')
     const sessions = database.all('SELECT * FROM sessions').map(fieldsOf)

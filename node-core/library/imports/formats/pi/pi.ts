@@ -8,6 +8,10 @@ import { contentParts, toolParts } from '../shared/content-parts.ts'
 import { allRecords, fileFormat } from '../shared/file-format.ts'
 import { separateInjected } from '../shared/injected.ts'
 import { buildMessage, linearConversation } from '../shared/linear.ts'
+import { kindsIn, noteUnknown } from '../shared/unknown.ts'
+
+/** Entries that hold settings, labels and extensions' state. */
+const otherEntries = kindsIn('model_change thinking_level_change session_info label custom custom_message')
 
 export const pi: Format = fileFormat({
   source: 'pi',
@@ -44,6 +48,10 @@ export const pi: Format = fileFormat({
       })
       for (const [message, parent] of parents) message.parent = parent?.id ?? null
       if (conversation) put(conversation, 'model', messages.findLast(({ model }) => model)?.model)
+      noteUnknown(
+        conversation,
+        others.filter(({ type }) => !otherEntries.has(type)),
+      )
       yield separateInjected(conversation)
     }
   },

@@ -1,5 +1,5 @@
 /** Builds formats for programs that keep their sessions in SQLite. */
-import type { Source } from '../../../../contract/content.ts'
+import type { Json, Source } from '../../../../contract/content.ts'
 import { isVivimError } from '../../../../contract/errors.ts'
 import { importReason } from '../../../../contract/library/import-reasons.ts'
 import { looksLikeDatabase, openSnapshot, type Snapshot } from '../../reading/database.ts'
@@ -7,11 +7,15 @@ import { databaseEndings, databaseOwner } from '../../reading/names.ts'
 import { damaged } from '../documents.ts'
 import type { ExportFile, ExportSource, Format, FormatContext, ImportItem } from '../format.ts'
 import { candidates } from '../heads.ts'
+import { hasColumns, type Layout, newerTables } from './tables.ts'
+import { addUnknown } from './unknown.ts'
 
 interface DatabaseFormat {
   source: Source
-  /** The columns that identify the program, by table. */
-  tables: Readonly<Record<string, readonly string[]>>
+  /** The tables that identify the program, for each of its versions. */
+  layouts: readonly Layout[]
+  /** Known tables that need not be read. */
+  otherTables?: ReadonlySet<Json | undefined>
   read(database: Snapshot, path: string, context: FormatContext): AsyncIterable<ImportItem>
 }
 
@@ -32,9 +36,8 @@ async function tablesOf(file: ExportFile, source: ExportSource): Promise<Snapsho
   }
 }
 
-export function databaseFormat({ source, tables, read }: DatabaseFormat): Format {
-  const fits = (found: Snapshot['tables']): boolean =>
-    Object.entries(tables).every(([table, columns]) => columns.every((column) => found.get(table)?.includes(column)))
+export function databaseFormat({ source, layouts, otherTables, read }: DatabaseFormat): Format {
+  const fits = (found: Snapshot['tables']): boolean => layouts.some((layout) => hasColumns(found, layout))
   async function ownFiles(from: ExportSource): Promise<ExportFile[]> {
     const own: ExportFile[] = []
     for (const file of candidates(from, ...databaseEndings)) {
@@ -58,7 +61,16 @@ export function databaseFormat({ source, tables, read }: DatabaseFormat): Format
           const partial = file.local === undefined && !log && (await file.head(19))[18] === 2
           using database = await openSnapshot(file, log)
           if (partial) yield { type: 'warning', ref: file.path, reason: importReason('database-copy') }
-          if (fits(database.tables)) yield* read(database, file.path, context)
+          if (!fits(database.tables)) continue
+          const newer = newerTables(database, layouts, otherTables)
+          for (const { name: table, shape, count } of newer) {
+            const reason = importReason('table-unknown', { table, rows: count })
+            yield { type: 'warning', ref: file.path, reason, unknown: { shape, count } }
+          }
+          for await (const item of read(database, file.path, context)) {
+            if (item.type === 'conversation') addUnknown(item.conversation, { newerTables: newer.length > 0 })
+            yield item
+          }
         } catch (error) {
           yield damaged(
             from.files.every(({ path }) => path.startsWith(file.path)),

@@ -1,7 +1,8 @@
 /** Separates the text that a program added to user messages from the person's own words. Message ids do not change. */
-import type { Conversation, Message, Part } from '../../../../contract/content.ts'
+import type { Conversation, Json, Message, Part } from '../../../../contract/content.ts'
 import { findInjected, withoutInjected } from '../../../../text/injected.ts'
 import { emptyMessage, put } from '../message-builders.ts'
+import { noteUnknown } from './unknown.ts'
 
 /** Whether the text is one or more blocks in tags such as `<some_notice>`, which is how programs wrap what they add. */
 function isWrapped(text: string): boolean {
@@ -28,8 +29,11 @@ export function markInjected(message: Message, role: 'system' | 'tool' = 'system
   message.folded = true
 }
 
-/** Changes the message in place. Returns a message to put before it, if it also held output or an unlisted wrapper. */
-function separate(message: Message, typed: boolean): Message | undefined {
+/**
+ * Changes the message in place, and adds unlisted wrappers to `unknown`. Returns a message to put before it, if it also held
+ * output or such a wrapper.
+ */
+function separate(message: Message, typed: boolean, unknown: Json[]): Message | undefined {
   const own: Part[] = []
   const context: string[] = []
   const beside: string[] = []
@@ -46,8 +50,10 @@ function separate(message: Message, typed: boolean): Message | undefined {
     }
     const text = found.length > 0 || part.text.startsWith('[') ? typedText(part.text) : part.text
     if (text === '' && found.length === 0) context.push(part.text)
-    else if (text.trim() !== '' && !typed && isWrapped(text)) beside.push(text)
-    else if (text !== '') own.push(text === part.text ? part : { ...part, text })
+    else if (text.trim() !== '' && !typed && !found.some(({ kind }) => kind === 'markup') && isWrapped(text)) {
+      beside.push(text)
+      unknown.push({ tag: /[\w-]+/.exec(text)?.[0] ?? null, text })
+    } else if (text !== '') own.push(text === part.text ? part : { ...part, text })
   }
   const role = output ? 'tool' : 'system'
   if (own.length === 0) return message.parts.length > 0 ? void markInjected(message, role) : undefined
@@ -69,11 +75,13 @@ function separate(message: Message, typed: boolean): Message | undefined {
 export function separateInjected<T extends Conversation | undefined>(conversation: T, typed?: (message: Message) => boolean): T {
   if (!conversation) return conversation
   const messages: Message[] = []
+  const unknown: Json[] = []
   for (const message of conversation.messages) {
-    const added = message.role === 'user' && !message.hidden ? separate(message, typed?.(message) ?? false) : undefined
+    const added = message.role === 'user' && !message.hidden ? separate(message, typed?.(message) ?? false, unknown) : undefined
     if (added) messages.push(added)
     messages.push(message)
   }
   conversation.messages = messages
+  noteUnknown(conversation, unknown)
   return conversation
 }

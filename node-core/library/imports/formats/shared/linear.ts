@@ -62,3 +62,10 @@ export function linearConversation(
   if (facts.extra) conversation.extra = { session: facts.extra }
   return conversation
 }
+
+/** Ends the active path at a message. Without one, every turn was taken back, and an empty hidden message takes its place. */
+export function endAt(conversation: Conversation, id: string | null | undefined): void {
+  if (conversation.messages.length === 0) return
+  conversation.current = id ?? 'undone'
+  if (!id) conversation.messages.push({ ...emptyMessage('undone', null, 'system'), hidden: true })
+}

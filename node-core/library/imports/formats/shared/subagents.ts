@@ -1,6 +1,7 @@
 /** Merges a subagent's conversation into the session that started it. */
 import type { Conversation, Message } from '../../../../contract/content.ts'
 import type { FormatContext, ImportItem } from '../format.ts'
+import { addUnknown, unknownIn } from './unknown.ts'
 
 /** The message that started the subagent: the tool call that holds its prompt, or else the last message before it. */
 function starterOf(parent: Conversation, { messages, created }: Conversation): Message | undefined {
@@ -36,6 +37,7 @@ async function adoptSubagent(
       ...(message.role === 'assistant' && { author: child.title ?? child.key }),
       ...(at === 0 && child.extra && { extra: { ...message.extra, subagent: child.extra } }),
     })
+  addUnknown(parent, { ...unknownIn(child), missingHistory: false })
   if (child.updated !== undefined) parent.updated = Math.max(parent.updated ?? 0, child.updated)
   return undefined
 }

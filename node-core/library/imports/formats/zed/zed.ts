@@ -18,7 +18,8 @@ import { withSubagents } from '../shared/subagents.ts'
 
 export const zed: Format = databaseFormat({
   source: 'zed',
-  tables: { threads: ['id', 'summary', 'updated_at', 'data_type', 'data'] },
+  otherTables: new Set(['sidebar_threads']),
+  layouts: [{ threads: ['id', 'summary', 'updated_at', 'data_type', 'data'] }],
   read(database, path, context) {
     const rowsOf = database.rowsBy('threads', 'id', 'rowid')
     const parent = database.tables.get('threads')?.includes('parent_id') ? 'parent_id' : 'NULL'
