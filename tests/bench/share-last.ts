@@ -1,5 +1,5 @@
-/** `vivim share --last --preview` with many sessions on disk, beside ten. The folder's session is the oldest: the worst case. */
-import { utimes } from 'node:fs/promises'
+/** `vivim share --last --preview` with many sessions on disk, beside ten. The folder's session is the oldest, and a fork: the worst case. */
+import { readFile, utimes, writeFile } from 'node:fs/promises'
 import { systemRandom } from '../../node-core/adapters/clock.ts'
 import { readConfig } from '../../node-core/config/config.ts'
 import type { ConversationId } from '../../node-core/contract/ids.ts'
@@ -21,14 +21,20 @@ await using cleanup = new AsyncDisposableStack()
 async function withSessions(count: number) {
   const machine = cleanup.use(await newMachine())
   const host = readConfig({ data: machine.data }, machine.environment)
+  let parent = ''
   for (let n = 0; n < count; n++) {
     const now = 1.7e12 + n * 3_600_000
-    const { path } = await writeSession('codex', history, {
+    const { id, path } = await writeSession('codex', history, {
       host,
-      folder: n === 0 ? machine.folder : `/projects/${n % 50}`,
+      folder: n === 1 ? machine.folder : `/projects/${n % 50}`,
       now,
       random: systemRandom,
     })
+    if (n === 0) parent = id
+    // The parent has a header, and two lines for each turn.
+    const base = JSON.stringify({ thread_id: parent, end_ordinal_exclusive: 1 + 2 * history.turns.length })
+    const fork = `"forked_from_id":"${parent}","history_base":${base},"cwd"`
+    if (n === 1) await writeFile(path, (await readFile(path, 'utf8')).replace('"cwd"', fork))
     await utimes(path, now / 1000, now / 1000)
   }
   await machine.serve()

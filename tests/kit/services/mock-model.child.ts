@@ -26,7 +26,7 @@ const responses: Events = (id, calls) => [
       ? { type: 'function_call', call_id: id, name, arguments: input }
       : { type: 'message', role: 'assistant', content: [{ type: 'output_text', text: answer }] },
   },
-  { type: 'response.completed', response: { id } },
+  { type: 'response.completed', response: { id, usage: { input_tokens: 9, output_tokens: 1, total_tokens: 10 } } },
 ]
 const completions: Events = (id, calls) => {
   const tool = { index: 0, id, type: 'function', function: { name, arguments: input } }

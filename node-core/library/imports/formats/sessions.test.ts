@@ -5,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { sourceOf } from '../../../../tests/kit/exports/exports.ts'
 import { importInto, jsonLines, shownTurns } from '../../../../tests/kit/store/importing.ts'
 import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
+import type { Conversation } from '../../../contract/content.ts'
 import { continuationOf } from '../../agents/history.ts'
 import { createIntake } from '../intake/intake.ts'
 import { memoryFile } from '../reading/export-file.ts'
@@ -23,13 +24,12 @@ const run = (files: Record<string, unknown>) => importInto(store, sourceOf(files
 const listed = async () => (await store.call('conversations.list', {})).items
 const codes = ({ warnings }: { warnings: { code?: string | undefined }[] }) => warnings.map(({ code }) => code)
 /** The text that a share holds by default. */
-const said = (conversation: any) =>
-  shownTurns({
-    ...conversation,
-    messages: conversation.messages.map((one: any) => ({ ...one, parts: one.parts.filter(({ type }: any) => type === 'text') })),
-  }).filter((turn) => !turn.endsWith(': '))
+function said(conversation: Conversation | undefined) {
+  const messages = conversation?.messages.map((one) => ({ ...one, parts: one.parts.filter(({ type }) => type === 'text') })) ?? []
+  return shownTurns(conversation && { ...conversation, messages }).filter((turn) => !turn.endsWith(': '))
+}
 const saidIn = async (files: Record<string, unknown>) => said((await run(files)).conversations[0])
-async function storeAsIs(conversation: any) {
+async function storeAsIs(conversation: Conversation) {
   const intake = createIntake(store.intakeParts(store.random(16)))
   await intake.add(conversation)
   await intake.flush()
@@ -272,7 +272,7 @@ describe('a SpecStory file that an earlier release read', () => {
       .join('\n')
       .split('\0')
     const turns = rest.map((text, at) => ({ role: at % 2 ? ('assistant' as const) : ('user' as const), lines: [text] }))
-    await storeAsIs(transcriptOf({ before: [preamble], turns }))
+    await storeAsIs(transcriptOf({ before: [preamble], turns }) ?? expect.unreachable())
     return (await listed())[0]?.id ?? ''
   }
 

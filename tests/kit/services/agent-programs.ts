@@ -1,0 +1,94 @@
+/** Real agent programs, each with an empty environment and a throwaway home, in a network namespace that has only the mock model. */
+import { execFile } from 'node:child_process'
+import { mkdir, readFile, writeFile } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { promisify } from 'node:util'
+import type { TestContext } from 'vitest'
+import { newMachine } from '../nodes/machine.ts'
+import { type ProcessNode, userOn } from '../nodes/process-node.ts'
+import { findProgram } from '../programs.ts'
+import { leaveOut, requires } from '../requires.ts'
+import { soak } from '../soak.ts'
+
+/** Each program's executable, and the arguments that make it answer one prompt and exit. */
+const commands = {
+  'codex': ['codex', 'exec', '--skip-git-repo-check'],
+  'opencode': ['opencode', 'run', '--model', 'mock/mock'],
+  'claude-code': ['claude', '--print'],
+  'gemini-cli': ['gemini'],
+} as const
+export type Program = keyof typeof commands
+
+const origin = 'http://127.0.0.1:8099'
+const settings = {
+  '.codex/config.toml': `model = "mock"
+model_provider = "mock"
+check_for_update_on_startup = false
+
+[analytics]
+enabled = false
+
+[model_providers.mock]
+name = "Mock"
+base_url = "${origin}/v1"
+wire_api = "responses"
+`,
+  '.config/opencode/opencode.json': JSON.stringify({
+    model: 'mock/mock',
+    share: 'disabled',
+    provider: { mock: { npm: '@ai-sdk/openai-compatible', options: { baseURL: `${origin}/v1` }, models: { mock: {} } } },
+  }),
+  '.gemini/settings.json': JSON.stringify({
+    model: { name: 'gemini-2.5-flash' },
+    security: { auth: { selectedType: 'gemini-api-key' }, folderTrust: { enabled: false } },
+    privacy: { usageStatisticsEnabled: false },
+    general: { enableAutoUpdate: false, enableAutoUpdateNotification: false },
+  }),
+}
+const variables = [
+  `PATH=${dirname(process.execPath)}:/usr/bin:/bin`,
+  'OPENCODE_DISABLE_MODELS_FETCH=1',
+  'OPENCODE_DISABLE_AUTOUPDATE=1',
+  'CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC=1',
+  `ANTHROPIC_BASE_URL=${origin}`,
+  'ANTHROPIC_API_KEY=made-up',
+  `GOOGLE_GEMINI_BASE_URL=${origin}`,
+  'GEMINI_API_KEY=made-up',
+]
+
+export async function requiresPrograms(context: TestContext, ...programs: Program[]): Promise<void> {
+  if (!soak) leaveOut(context, 'runs in the soak suite')
+  for (const program of programs) if (!findProgram(commands[program][0])) leaveOut(context, `${program} is not installed`)
+  await requires(context, 'network')
+}
+
+/** A user whose home has the programs' settings. */
+export async function agentUser(handle: string): Promise<ProcessNode> {
+  const node = await userOn(await newMachine(), handle)
+  for (const [name, content] of Object.entries(settings)) {
+    const path = join(node.machine.folder, 'home', name)
+    await mkdir(dirname(path), { recursive: true })
+    await writeFile(path, content)
+  }
+  return node
+}
+
+type Place = Pick<ProcessNode, 'machine'> & { cwd?: string }
+
+/** Runs a program in the machine's folder or in `cwd`, and returns the requests that the model got. `answer` is the mock model's script. */
+export async function runAgent(
+  { machine: { folder }, cwd = folder }: Place,
+  program: Program,
+  answer: string,
+  ...args: string[]
+) {
+  const log = join(folder, 'requests.json')
+  const own = [`HOME=${join(folder, 'home')}`, `TMPDIR=${join(folder, 'tmp')}`]
+  const model = [process.execPath, join(import.meta.dirname, 'mock-model.child.ts'), log, answer]
+  const isolated = ['--net', 'sh', '-c', 'ip link set lo up && exec env -i "$@"', 'sh', ...variables, ...own]
+  await promisify(execFile)('unshare', [...isolated, ...model, findProgram(commands[program][0]) ?? '', ...args], { cwd })
+  return JSON.parse(await readFile(log, 'utf8'))
+}
+
+export const ask = (node: Place, program: Program, answer: string, ...args: string[]) =>
+  runAgent(node, program, answer, ...commands[program].slice(1), ...args)
