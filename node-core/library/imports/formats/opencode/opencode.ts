@@ -73,7 +73,7 @@ async function readMessages(
   let kept: number | undefined
   for (const raw of raws) {
     if (undone && (obj(raw['info']) ?? raw)['id'] === undone) kept = messages.length
-    const message = raw['info'] ? await readMessage(raw, context) : await readTypedMessage(raw, context)
+    const message = raw['info'] || raw['parts'] ? await readMessage(raw, context) : await readTypedMessage(raw, context)
     if (message) messages.push(message)
   }
   const title = text(info['title'])
