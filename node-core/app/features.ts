@@ -198,6 +198,7 @@ export const features = featureList<Core>()
         tunnel,
         library,
         notes,
+        imports: { jobs },
         timeline: { posts },
       },
     ) {
@@ -216,6 +217,7 @@ export const features = featureList<Core>()
         tunnel,
         posts,
         library: reads,
+        findSession: (await import('../library/agents/session-source.ts')).createSessionFinder(context, jobs),
         invite: invites.handlers['delivery.invite'],
       })
     },
@@ -252,7 +254,7 @@ export const features = featureList<Core>()
       const { createSocialSearch } = await import('../social/search/social-search.ts')
       const { contactSearchSource } = await import('../social/people/search.ts')
       const sources = [contactSearchSource(people), messages.searchSource, ...feed.searchSources]
-      return createSocialSearch(context, { sources, searchLibrary: library.handlers['search.find'] })
+      return createSocialSearch(context, { sources, library: library.handlers })
     },
   })
   .add('presence', {

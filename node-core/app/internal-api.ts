@@ -2,7 +2,7 @@
 import type { Did } from '../contract/ids.ts'
 import { Encoded } from '../contract/method.ts'
 import type { Dispatch } from '../dispatch/dispatch.ts'
-import type { ApiCall } from '../library/assistant/tools.ts'
+import type { ApiCall } from '../library/assistant/tool-definitions.ts'
 
 export const internalApi =
   (dispatch: Dispatch, account: Did): ApiCall =>

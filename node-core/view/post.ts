@@ -1,16 +1,18 @@
 /** A post's content, the same in the preview, the feed, the link page, the public page and a shared file. */
+
 import { FilePen, List } from 'lucide-react'
-import { Fragment, createElement as h, type ReactNode, useId, useMemo } from 'react'
+import { Fragment, createElement as h, type ReactNode, use, useId, useMemo } from 'react'
 import type { MessageId, UnitId } from '../contract/ids.ts'
 import type { PostContent, PostUnit } from '../contract/social/post.ts'
+import { totalChanges } from '../text/tools/changes.ts'
+import { changesIn, isTool, pairResults } from '../text/tools/steps.ts'
+import { AnnotationsContext } from './annotations.ts'
 import { Fold } from './fold.ts'
 import { useText } from './kit.ts'
 import { isLongTitle } from './long-title.ts'
 import { Markdown } from './markdown/markdown.ts'
 import { ToolRun } from './tools/call.ts'
-import { totalChanges } from './tools/changes.ts'
 import { ChangedFiles, Counts } from './tools/diff.ts'
-import { changesIn, isTool, pairResults } from './tools/steps.ts'
 import { firstLine } from './tools/summary.ts'
 import type { Unit } from './unit.ts'
 import { UnitContent } from './unit-content.ts'
@@ -18,7 +20,7 @@ import { UnitContent } from './unit-content.ts'
 /** A conversation with this many prompts gets an outline. */
 const OUTLINE_PROMPTS = 4
 
-type SharedUnit = Unit & Pick<PostUnit, 'attachment'> & { steps?: Unit[] }
+type SharedUnit = Unit & Pick<PostUnit, 'attachment'> & { steps?: SharedUnit[]; index?: number }
 /** Consecutive units of one speaker. Tool results belong to the assistant's turn. */
 interface Turn {
   readonly role: Exclude<PostUnit['role'], 'tool'>
@@ -44,7 +46,7 @@ function turnsOf(units: readonly PostUnit[], prefix: string): Turn[] {
   let message = ''
   for (const [index, shared] of units.entries()) {
     if (shared.first) message = `${prefix}${index}`
-    const unit = { ...shared, id: `${prefix}-${index}` as UnitId, message: message as MessageId, part: 0 }
+    const unit = { ...shared, index, id: `${prefix}-${index}` as UnitId, message: message as MessageId, part: 0 }
     const role = unit.role === 'tool' || isTool(unit) ? 'assistant' : unit.role
     const last = turns.at(-1)
     const caller = shared.step ? last?.units.at(-1) : undefined
@@ -151,29 +153,38 @@ function groupsOf(units: readonly SharedUnit[]): SharedUnit[][] {
 }
 
 /** A sub-agent's last words are usually repeated as the result of its call. */
-function withoutReport(steps: readonly Unit[], report = ''): Unit[] {
+function withoutReport(steps: readonly SharedUnit[], report = ''): SharedUnit[] {
   return steps.slice(0, steps.findLastIndex((unit) => isTool(unit) || !report.includes(unit.text.trim())) + 1)
 }
 
 /** One speaker's units, with results inside their calls and runs of calls folded. */
 export function UnitList({ units, file }: { units: readonly SharedUnit[] } & Pick<PostProps, 'file'>): ReactNode {
+  const annotations = use(AnnotationsContext)
   const results = pairResults(units)
   const paired = new Set(results.values())
   const definitions = Map.groupBy(
     units.filter((unit) => !isTool(unit) && unit.text.includes(']:')),
     ({ message }) => message,
   )
-  const show = (unit: SharedUnit): ReactNode => {
+  const content = (unit: SharedUnit): ReactNode => {
     if (unit.kind === 'attachment') return h(Fragment, { key: unit.id }, file(unit.attachment ?? -1))
-    if (paired.has(unit)) return null
     const result = results.get(unit)
     const steps = unit.steps && h(UnitList, { units: withoutReport(unit.steps, result?.text), file })
     return h(UnitContent, { key: unit.id, unit, result, steps, around: definitions.get(unit.message) })
   }
+  const show = (unit: SharedUnit): ReactNode => {
+    if (paired.has(unit)) return null
+    if (!annotations) return content(unit)
+    const indexes = [unit, results.get(unit)].flatMap((one) => one?.index ?? [])
+    // What comes before a turn's first unit is shown before its speaker.
+    const before = annotations.before(unit === units[0] ? indexes.slice(1) : indexes)
+    return h(Fragment, { key: unit.id }, before, annotations.around(indexes, content(unit)))
+  }
   return groupsOf(units).flatMap((group): ReactNode[] => {
     const id = group[0]?.id ?? ''
     if (group.filter(({ kind }) => kind === 'tool-call').length < 2) return group.map(show)
-    return [h(ToolRun, { key: id, id, units: group, inside: () => group.map(show) })]
+    const startsOpen = group.some(({ index }) => index !== undefined && annotations?.has(index))
+    return [h(ToolRun, { key: id, id, units: group, startsOpen, inside: () => group.map(show) })]
   })
 }
 
@@ -185,10 +196,11 @@ function TurnView({
 }: { turn: Turn; model: string | undefined } & Pick<PostProps, 'file' | 'main'>): ReactNode {
   const text = useText()
   const speaker = (role === 'assistant' && (units[0].model ?? model)) || text(`content.speaker.${role}`)
-  return h(
+  const turn = h(
     'div',
     { id: units[0].id, className: role === 'user' ? 'v-turn v-prompt' : 'v-turn' },
     h(main ? 'h2' : 'p', { className: 'v-speaker' }, speaker),
     h(UnitList, { units, file }),
   )
+  return h(Fragment, null, use(AnnotationsContext)?.before([units[0].index ?? -1]), turn)
 }

@@ -17,7 +17,7 @@ const socialTopics: Readonly<Record<RefreshTopic, readonly string[]>> = {
   people: ['people', 'profile', 'requests', 'reports', 'feed', 'notifications', 'chats', 'circles'],
   feed: ['feed', 'retention'],
   circles: ['circles'],
-  shares: ['shares', 'feed'],
+  shares: ['shares', 'followed-shares', 'feed'],
   consent: ['consents', 'shares'],
   messages: ['chats', 'safety-numbers'],
   network: ['network', 'delivery', 'shares'],

@@ -37,7 +37,9 @@ async function writeSample(folder: string): Promise<string> {
 }
 
 async function startNode(data: string, cleanup: AsyncDisposableStack) {
-  const config = readConfig({ data, port: '0', allowLoopbackPeers: true, version: findVersion(import.meta.dirname) })
+  // The demo follows an opencode session, and must not look for it among the user's own.
+  const env = { ...process.env, XDG_DATA_HOME: data }
+  const config = readConfig({ data, port: '0', allowLoopbackPeers: true, version: findVersion(import.meta.dirname) }, env)
   const logger = { info() {}, error: (facts: object, message: string) => say(`${message} ${JSON.stringify(facts)}`) }
   const page = join(import.meta.dirname, '../../out/renderer')
   const node = cleanup.use(await createNode(config, { keychain: new MemoryKeychain(), logger, page }))

@@ -1,9 +1,11 @@
 /** Fills the demo's accounts through the API, as their users would in a week. The accounts and their posts are fictional. */
+
 import { createReadStream } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import type { InputOf, NodeClient } from '../../node-core/bin/client/client.ts'
 import { did } from '../../node-core/contract/api/fields.ts'
+import { seedFollowedSession } from './followed-session.ts'
 
 const PATIENCE_MS = 60_000
 /** Enough of a session description to ring. Nobody answers. */
@@ -155,4 +157,8 @@ export async function seedDemo({ nodes, sample, hoursAgo }: Demo): Promise<void>
   const chat = await bob.call('chats.create', { name: 'Flights', members: [await idOf(alice), await idOf(emi)] })
   await bob.call('chats.send', { chat: chat.id, text: 'The Friday morning flight still has seats. Shall I book three?' })
   await at(0)
+  const app = await circleOf(bob, [alice], 'Side project', 'A small app that splits costs.')
+  await alice.call('circles.accept', { circle: app })
+  await delivered()
+  await seedFollowedSession(bob, alice, app, delivered)
 }

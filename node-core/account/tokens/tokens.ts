@@ -139,7 +139,7 @@ export function createTokens(
       },
       async 'tokens.create'(input, { account: did, capabilities }) {
         const addOnly = input.scopes.includes('add')
-        if (addOnly && input.scopes.length + input.tags.length + input.projects.length > 1)
+        if (addOnly && input.scopes.length + input.tags.length + input.projects.length + (input.circles?.length ?? 0) > 1)
           throw new VivimError('bad-request', 'The “add” scope cannot be combined with other scopes or limits.')
         if (input.expires !== null && input.expires <= clock.now())
           throw new VivimError('bad-request', 'expires: must be in the future.')

@@ -37,6 +37,7 @@ import { people } from './social/people.ts'
 import { presence } from './social/presence.ts'
 import { push } from './social/push.ts'
 import { reconcile } from './social/reconcile.ts'
+import { shareUpdates } from './social/share-updates.ts'
 import { shares } from './social/shares.ts'
 import { store } from './store.ts'
 import { sync } from './sync.ts'
@@ -87,6 +88,7 @@ export const api = {
   ...chats,
   ...anonymousPosts,
   ...shares,
+  ...shareUpdates,
   ...tokens,
   ...assistant,
   ...capture,

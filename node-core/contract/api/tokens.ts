@@ -1,12 +1,22 @@
 /** API tokens, and access by AI assistants. */
+
 import { z } from 'zod'
 import { entityPattern } from '../ids.ts'
 import { defineMethods } from '../method.ts'
+import { circleId } from '../social/policy.ts'
 import { cursor, label, limitOf, nothing, pageOf, time } from './fields.ts'
 
 /** There is no admin scope: a token must not create credentials that outlive it. */
 export const tokenScopes = ['read', 'write', 'share'] as const
-export const assistantToolNames = ['search', 'read_conversation', 'save_snippet', 'draft_share'] as const
+export const assistantToolNames = [
+  'search',
+  'read_conversation',
+  'save_snippet',
+  'draft_share',
+  'search_shared',
+  'read_post',
+  'list_replies',
+] as const
 
 const tokenId = z.string().regex(entityPattern)
 const access = z.object({
@@ -23,6 +33,11 @@ const access = z.object({
     .max(20)
     .default([])
     .describe('Only conversations in one of these projects. Restricts the token to MCP.'),
+  circles: z
+    .array(circleId)
+    .max(20)
+    .optional()
+    .describe('Also what was shared with these circles, and the replies to your shares. Restricts the token to MCP.'),
 })
 export type Access = z.output<typeof access>
 
@@ -36,7 +51,7 @@ const activity = z.object({
   time,
   client: z.string(),
   tool: z.enum(assistantToolNames),
-  subject: z.string().describe('The search query, or the id of the conversation or draft.'),
+  subject: z.string().describe('The search query, or the id of the conversation, post or draft.'),
   error: z.string().nullable(),
 })
 export type AssistantActivity = z.output<typeof activity>

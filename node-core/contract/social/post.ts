@@ -59,6 +59,10 @@ export const postContent = z
   .meta({ id: 'PostContent' })
 export type PostContent = z.output<typeof postContent>
 
+/** The length of a post's whole conversation. */
+export const postExtent = z.object({ units: count, turns: count })
+export type PostExtent = z.output<typeof postExtent>
+
 export const post = z.object({
   id: postId,
   key: postKey,
@@ -71,6 +75,7 @@ export const post = z.object({
   permissions,
   content: postContent,
   truncated: z.boolean().optional().describe('True if `content` is an excerpt. `posts.open` returns all of it.'),
+  extent: postExtent.optional().describe('The length of the whole conversation, if the author’s node gave it.'),
   limited: z.boolean().optional().describe('True if views are limited: `content` is empty and `posts.open` uses up a view.'),
   unlisted: z.boolean().optional().describe('True for a public Fediverse post that its author keeps off public timelines.'),
   mentions: z.array(actorId).max(50).optional(),

@@ -11,7 +11,7 @@ import { VivimError } from '../errors.ts'
 import { type PostContent, postContent, postLimits } from './post.ts'
 
 export const NONCE_BYTES = 12
-const BOX_OVERHEAD = NONCE_BYTES + 16
+export const BOX_OVERHEAD = NONCE_BYTES + 16
 const WRAPPED_KEY_BYTES = 32 + BOX_OVERHEAD
 const MIN_PACKAGE_BYTES = 4096
 
@@ -21,6 +21,8 @@ export const manifest = z.object({
   published: z.int().min(0).max(8.64e15),
 })
 export type SharePackage = z.output<typeof manifest> & { files: Uint8Array[] }
+
+export const packagePurpose = (id: string): string => `share-package/${id}`
 
 /** A key, or its base64url form. */
 type Key = Uint8Array | string
@@ -109,12 +111,12 @@ export async function sealPackage(
     plain.set(part, at)
     at += part.length
   }
-  return sealBox(key, `share-package/${id}`, plain, nonce, encrypt)
+  return sealBox(key, packagePurpose(id), plain, nonce, encrypt)
 }
 
 /** Error: `package-invalid`. */
 export async function openPackage(id: string, key: Key, bytes: Uint8Array): Promise<SharePackage> {
-  const plain = await openBox(key, `share-package/${id}`, bytes)
+  const plain = await openBox(key, packagePurpose(id), bytes)
   let at = 0
   const take = (length: number): Uint8Array => {
     at += length

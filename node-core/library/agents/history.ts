@@ -20,7 +20,7 @@ const shorten = (text: string, limit: number): string =>
 const quote = (text: string): string => text.trimEnd().replace(/^/gm, '> ')
 
 /** Programs give their own tags, such as `<system-reminder>`, more authority than a user's words. */
-function withoutAuthority(text: string): string {
+export function withoutAuthority(text: string): string {
   let [plain, at] = ['', 0]
   for (const { start, end } of findInjected(text)) {
     plain += `${text.slice(at, start)}${quote(text.slice(start, end).replaceAll('<', '‹'))}\n\n`

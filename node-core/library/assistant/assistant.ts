@@ -6,8 +6,8 @@ import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { Access, AssistantActivity, assistant } from '../../contract/api/tokens.ts'
 import { toProblem, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
-import { type ToolName, type ToolResult, toolDefinitions } from './tool-definitions.ts'
-import { type ApiCall, createTools } from './tools.ts'
+import { type ApiCall, refusalOf, type ToolName, type ToolResult, toolDefinitions } from './tool-definitions.ts'
+import { createTools } from './tools.ts'
 
 interface AssistantDeps {
   tokens: Pick<Tokens, 'verify'>
@@ -38,16 +38,16 @@ export function createAssistant(
       return activity.put(account, id, entry)
     }
     try {
-      const { scope, input: schema } = toolDefinitions[tool]
-      if (!access.scopes.includes(scope)) throw new VivimError('forbidden', `This tool needs the “${scope}” scope.`)
-      const parsed = schema.safeParse(input)
+      const refusal = refusalOf(tool, access.scopes, !!access.circles?.length)
+      if (refusal) throw new VivimError('forbidden', refusal)
+      const parsed = toolDefinitions[tool].input.safeParse(input)
       if (!parsed.success) throw new VivimError('bad-request', 'The input does not match the tool’s schema.')
       // The cast is safe: the schema and the tool were looked up by the same name.
       const result = await createTools(apiOf(account), access)[tool](parsed.data as never)
-      await log(input.query ?? result.conversation ?? result.draft, null)
+      await log(input.query ?? result.conversation ?? result.draft ?? input.post, null)
       return result
     } catch (error) {
-      await log(input.query ?? input.conversation, toProblem(error).code)
+      await log(input.query ?? input.conversation ?? input.post, toProblem(error).code)
       throw error
     }
   }
@@ -81,7 +81,9 @@ export function createAssistant(
           import('./mcp-server.ts'),
           import('@modelcontextprotocol/sdk/server/webStandardStreamableHttp.js'),
         ])
-        const server = createMcpServer(context.config.version, token.scopes, (tool, input) => run(account, token, tool, input))
+        const server = createMcpServer(context.config.version, token.scopes, !!token.circles?.length, (tool, input) =>
+          run(account, token, tool, input),
+        )
         const transport = new Transport({ enableJsonResponse: true })
         await server.connect(transport)
         try {

@@ -156,9 +156,14 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
         await refreshThread(account, post)
         return { post: await itemOf(account, post.id), replies: await views.replies(account, post.id) }
       },
-      'feed.reply': async ({ id, text }, { account }) => await views.reply(account, await replies.write(account, id, text)),
+      'feed.reply': async ({ id, text, quote, unit }, { account }) =>
+        await views.reply(account, await replies.write(account, id, text, quote === undefined ? undefined : { quote, unit })),
       async 'feed.delete-reply'({ id }, { account }) {
         await replies.remove(account, id)
+        return {}
+      },
+      async 'feed.mark-read'({ id, extent }, { account }) {
+        await posts.markRead(account, id, extent)
         return {}
       },
       'feed.like': toggle('like', true),

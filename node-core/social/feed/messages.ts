@@ -1,9 +1,11 @@
 /** The messages that carry replies, likes and reshares. They go to the post's author, who applies the policy. */
+
 import { z } from 'zod'
 import { count, time } from '../../contract/api/fields.ts'
 import { actorId } from '../../contract/social/person.ts'
 import { postId, postKey } from '../../contract/social/post.ts'
 import { defineMessage, defineRequest } from '../../network/delivery/index.ts'
+import { MAX_PASSAGE_LENGTH } from '../../text/passages.ts'
 
 export const MAX_THREAD_REPLIES = 1000
 
@@ -11,6 +13,16 @@ export const signedBytes = z.custom<Uint8Array>((value) => value instanceof Uint
 /** A post or a reply. `url` is the object id of one that a Fediverse account wrote. */
 export const postRef = z.object({ id: postId, author: actorId, url: postKey.optional() })
 export type PostRef = z.output<typeof postRef>
+
+/** A passage of a post: its place in a unit's quotable text, that text's length, and a hash of the passage. */
+const anchor = z.object({
+  unit: count,
+  start: count,
+  length: count.max(MAX_PASSAGE_LENGTH),
+  size: count,
+  hash: z.string().max(16),
+})
+export type Anchor = z.output<typeof anchor>
 
 /** A reply's id is `postIdOf(sender, key)`. Sending the same key again edits it. */
 export const replyBody = z.object({
@@ -25,6 +37,7 @@ export const replyBody = z.object({
   public: z.boolean(),
   /** Public, but kept off public timelines. */
   unlisted: z.boolean().optional(),
+  passage: anchor.optional(),
 })
 export type ReplyBody = z.output<typeof replyBody>
 

@@ -5,7 +5,7 @@ import { createCache } from '../../base/cache/index.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Action } from '../../contract/social/policy.ts'
-import { type StoredPost, storedPost } from '../../contract/social/post.ts'
+import { type PostExtent, type StoredPost, storedPost } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { unreachable } from '../people/index.ts'
@@ -72,11 +72,16 @@ export function createPosts(deps: FeedDeps) {
         return false
       }
       // A date in the future must not pin a post to the top of the feed.
-      await timeline.put(account, { at: Math.min(post.published, clock.now()), ...before, post }, before)
+      const hasGrown = before?.post.extent !== undefined && (post.extent?.units ?? 0) > before.post.extent.units
+      const read = before?.read ?? (hasGrown && post.author !== account ? before.post.extent : undefined)
+      await timeline.put(account, { at: Math.min(post.published, clock.now()), ...before, post, ...(read && { read }) }, before)
       if (!before || before.post.revision === post.revision)
         for (const listener of listeners) await listener.added(account, post.id)
-      if (before && summaryOf(before.post) !== summaryOf(post)) await notifications.retractAll(account, post.id)
-      if (kind) await notifications.notify(account, { kind, from: post.author, subject: post.id, text: summaryOf(post) })
+      // More turns are no news, and leave the notices about the post as they are.
+      const isExtension = hasGrown && summaryOf(post).startsWith(summaryOf(before.post).replace(/…$/, ''))
+      if (before && !isExtension && summaryOf(before.post) !== summaryOf(post)) await notifications.retractAll(account, post.id)
+      if (kind && !isExtension)
+        await notifications.notify(account, { kind, from: post.author, subject: post.id, text: summaryOf(post) })
       notifications.refresh(account, 'feed')
       return post.audience !== 'public' && belongsInLog(account, post)
     })
@@ -117,6 +122,16 @@ export function createPosts(deps: FeedDeps) {
 
   return {
     find: timeline.findEntry,
+    markRead: (account: Did, id: string, extent: PostExtent | undefined): Promise<void> =>
+      withPost(account, id, async () => {
+        const before = await timeline.findEntry(account, id)
+        if (!before) throw new VivimError('not-found')
+        const { read, ...entry } = before
+        if (!read || (extent && extent.units <= read.units)) return
+        const isAll = !extent || extent.units >= (entry.post.extent?.units ?? 0)
+        await timeline.put(account, isAll ? entry : { ...entry, read: extent }, before)
+        notifications.refresh(account, 'feed')
+      }),
     put,
     remove,
     listeners,

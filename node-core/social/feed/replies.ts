@@ -12,6 +12,7 @@ import { postIdOf } from '../sharing/index.ts'
 import type { FeedDeps } from './deps.ts'
 import { createMemberReplies } from './member-replies.ts'
 import { type ReplyBody, replyDeleteMessage, replyMessage, replyStatement } from './messages.ts'
+import { anchorOf } from './passages.ts'
 import type { Posts } from './posts.ts'
 import { isReply, loggedResponses, type StoredReply } from './responses.ts'
 import { refOf } from './rules.ts'
@@ -40,7 +41,12 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
     return ids.filter((id) => id !== undefined)
   }
 
-  async function write(account: Did, target: string, text: string): Promise<StoredReply> {
+  async function write(
+    account: Did,
+    target: string,
+    text: string,
+    quoted?: Parameters<typeof anchorOf>[4],
+  ): Promise<StoredReply> {
     await people.requireProfile(account)
     const found = await responses.get(account, target)
     const parent = isReply(found) ? found : undefined
@@ -48,8 +54,9 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
     const isPublic = post.audience === 'public' && (parent?.body.public ?? true)
     // Fediverse servers expect a reply to keep the warning of what it answers.
     const warning = isDid((parent ?? post).author) ? undefined : (parent?.body ?? post.content).warning
+    const key = toBase32(random(16))
     const body: ReplyBody = {
-      key: toBase32(random(16)),
+      key,
       post: refOf(post),
       ...(parent && { parent: refOf({ ...parent, key: parent.body.key }) }),
       text: text.toWellFormed(),
@@ -59,6 +66,7 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
       public: isPublic,
       ...(isPublic && (post.unlisted || parent?.body.unlisted) && { unlisted: true }),
       ...(warning && { warning }),
+      ...(quoted && { passage: await anchorOf(deps, account, post, key, quoted) }),
     }
     const proof = await delivery.sign(account, replyStatement, body, body.published)
     const reply = { ...replyOf(account, body.published, replyStatement.schema.parse(body)), proof }

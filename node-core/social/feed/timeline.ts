@@ -7,7 +7,7 @@ import { defineCollection, type Entry, type RecordBatch } from '../../base/recor
 import { time } from '../../contract/api/fields.ts'
 import { type Retention, retention } from '../../contract/api/social/feed.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
-import { type StoredPost, storedPost } from '../../contract/social/post.ts'
+import { postExtent, type StoredPost, storedPost } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import type { People } from '../people/index.ts'
 import { createDecrypted } from './decrypted.ts'
@@ -20,6 +20,8 @@ const entry = z.object({
   at: time,
   /** People who reshared the post to this account. */
   via: z.array(z.string()).optional(),
+  /** How far the post was read, while it has new turns. */
+  read: postExtent.optional(),
 })
 export type TimelineEntry = z.output<typeof entry>
 

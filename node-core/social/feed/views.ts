@@ -1,4 +1,5 @@
 /** Builds feed pages and threads for the API. Each step reads for all posts at once, so a page takes a fixed number of queries. */
+
 import type { FeedItem, Reply } from '../../contract/api/social/feed.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
@@ -8,6 +9,7 @@ import { foldTag } from '../../contract/social/post-text.ts'
 import { deliveryStateOf, type Relation } from '../people/index.ts'
 import { quotedText } from '../sharing/index.ts'
 import type { FeedDeps } from './deps.ts'
+import { createPassages } from './passages.ts'
 import type { StoredReply } from './responses.ts'
 import { isExpired, tagsOf } from './rules.ts'
 import { createStats } from './stats.ts'
@@ -42,6 +44,13 @@ function isListed(account: Did, entry: TimelineEntry, byPerson: boolean, relatio
   return subscribed || resharerOf(entry, relationOf) !== undefined
 }
 
+/** More of the last answer counts as one turn. */
+function unreadOf({ post: { extent }, read }: TimelineEntry): FeedItem['unread'] {
+  return read && extent && extent.units > read.units
+    ? { turns: Math.max(1, extent.turns - read.turns), unit: read.units }
+    : undefined
+}
+
 /** A quote is only the quoter's claim. If the quoted post is stored here, its own author and text are shown instead. */
 function quoteOf(
   account: Did,
@@ -59,6 +68,7 @@ export function createViews(deps: FeedDeps) {
   const { clock, accountOf } = deps.context
   const { library, people, timeline, responses } = deps
   const statsOf = createStats(deps)
+  const passagesOf = createPassages(deps)
 
   async function items(account: Did, entries: readonly TimelineEntry[]): Promise<FeedItem[]> {
     const ids = entries.map(({ post }) => post.id)
@@ -88,6 +98,7 @@ export function createViews(deps: FeedDeps) {
         own: post.author === account,
         text: textOf(post.content),
         tags: tagsOf(entry.post),
+        unread: unreadOf(entry),
         resharedBy: resharer ? personOf(resharer) : null,
         quoteAuthor: quote ? personOf(quote.author) : null,
         ...(quote && { quoteVerified: verified }),
@@ -145,15 +156,23 @@ export function createViews(deps: FeedDeps) {
     const relationOf = await people.relations(account, authorsOf(stored))
     const shown = stored.filter(({ author }) => !relationOf(author).hidden)
     const personOf = await people.persons(account, authorsOf(shown))
-    return await Promise.all(shown.map((reply) => replyOf(account, reply, personOf(reply.author))))
+    const passages = await passagesOf(account, post, shown)
+    return await Promise.all(
+      shown.map(async (reply) => ({
+        ...(await replyOf(account, reply, personOf(reply.author))),
+        passage: passages.get(reply.id),
+      })),
+    )
   }
 
   return {
     list,
     replies,
     item: async (account: Did, entry: TimelineEntry): Promise<FeedItem> => (await items(account, [entry]))[0] ?? missing(),
-    reply: async (account: Did, reply: StoredReply): Promise<Reply> =>
-      replyOf(account, reply, await people.person(account, reply.author)),
+    reply: async (account: Did, reply: StoredReply): Promise<Reply> => ({
+      ...(await replyOf(account, reply, await people.person(account, reply.author))),
+      passage: (await passagesOf(account, reply.post.id, [reply])).get(reply.id),
+    }),
   }
 }
 

@@ -2,6 +2,7 @@
 
 export { checkAttachment, prepareAttachment, prepareFile, stripEmbeddedImages } from './attachments.ts'
 export { isJson } from './is-json.ts'
+export { fullLists } from './limits.ts'
 export { mentionAddress } from './mentions.ts'
 export type { KnownNames } from './people/persons.ts'
 export type { Field } from './redact.ts'

@@ -5,6 +5,7 @@ import { countUpTo, type Range } from './detect/decode.ts'
 import { type DetectOptions, detect } from './detect/detect.ts'
 import { disjoint, type Span } from './detect/spans.ts'
 import { isJson } from './is-json.ts'
+import { listedFinds } from './limits.ts'
 import type { Voice } from './people/context.ts'
 
 export interface Field {
@@ -27,9 +28,7 @@ export interface Redacted extends Pick<SharePreview, 'redactions' | 'uncertain'>
 }
 type Replacement = Range & { text: string }
 
-/** Further finds are treated as their list's default says, without being listed. */
-const limits = { redactions: 1000, secrets: 100, personal: 400 }
-type List = keyof typeof limits
+type List = keyof typeof listedFinds
 const MAX_FORMS = 10
 
 const listOf = ({ kind, isListed }: Span): List => (kind === 'uncertain' ? 'secrets' : isListed ? 'personal' : 'redactions')
@@ -154,7 +153,7 @@ export async function redact(fields: readonly Field[], options: RedactOptions): 
     const thing = (grouped.has(span.kind) && span.identity) || original
     const key = `${span.kind} ${thing}`
     let entry = lists[list].get(key)
-    if (!entry && lists[list].size < limits[list]) {
+    if (!entry && lists[list].size < listedFinds[list]) {
       const id = scopedId('redaction', span.kind, thing).slice(0, 12)
       const isAccepted = list !== 'redactions' && !!options.accept?.includes(id)
       const isApplied = isAccepted || (byDefault[list] && !options.keep?.includes(id))

@@ -2,11 +2,12 @@
 import type { search } from '../../contract/api/library/search.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Input, Output } from '../../contract/method.ts'
-import { matchesText, parseQuery, snippet } from '../../library/search/index.ts'
+import { type Clause, matchesText, parseQuery, snippet } from '../../library/search/index.ts'
+import { findWork, splitWorkQuery, wordsOf } from '../../text/tools/work.ts'
 import type { Indexer } from './indexer.ts'
+import { type Ranking, rankingsFor } from './rank.ts'
 import type { SearchSource } from './source.ts'
 import type { Indexed } from './store.ts'
-import { scorerOf } from './terms.ts'
 
 type Find = (typeof search)['search.find']
 export type Hit = Output<Find>['items'][number]
@@ -22,50 +23,84 @@ const PLACE_ID_LENGTH = 100
 
 const compare = (a: Place, b: Place): number => b[0] - a[0] || b[1] - a[1] || (a[2] < b[2] ? -1 : a[2] > b[2] ? 1 : 0)
 
+interface Candidate {
+  document: Indexed
+  group: Map<string, Indexed>
+}
+
+/** The documents within the input's dates and circles. */
+async function candidatesOf(account: Did, groups: Map<string, Indexed>[], input: Input<Find>): Promise<Candidate[]> {
+  const { from = 0, to = Infinity, circle, reusable = false } = input
+  const allowed = new Map<SearchSource, Set<string>>()
+  const candidates: Candidate[] = []
+  for (const group of groups)
+    for (const document of group.values()) {
+      const { source } = document.part
+      if (circle && !allowed.has(source)) allowed.set(source, new Set(await source.inCircles?.(account, circle, reusable)))
+      if (document.time >= from && document.time < to && (allowed.get(source)?.has(document.id) ?? true))
+        candidates.push({ document, group })
+    }
+  return candidates
+}
+
+/** With `input.nearest`, gives the documents that have some of the words if none has all. */
 export async function findSocial(
   indexer: Indexer,
   account: Did,
   kinds: readonly SearchSource['kind'][],
-  { q, prefix, from = 0, to = Infinity, order, limit }: Input<Find>,
+  input: Input<Find>,
   after: Place | undefined,
 ) {
-  const query = parseQuery(q, { lastIsPrefix: prefix, forms: true })
-  const scoreOf = scorerOf(query)
+  const { conditions, rest } = splitWorkQuery(input.q)
   const { groups, indexing } = await indexer.documents(account, kinds)
-  const candidates: { document: Indexed; group: Map<string, Indexed>; score: number; place: Place }[] = []
-  for (const group of groups)
-    for (const document of group.values()) {
-      const { time, id, terms, part } = document
-      const matched = time >= from && time < to ? scoreOf(terms) : 0
-      if (matched === 0) continue
-      const score = matched + (part.source.kind === 'person' ? PERSON_BONUS : 0)
-      candidates.push({ document, group, score, place: [order === 'newest' ? 0 : score, time, id.slice(-PLACE_ID_LENGTH)] })
-    }
-  const remaining = candidates
-    .filter(({ place }) => !after || compare(after, place) < 0)
-    .sort((a, b) => compare(a.place, b.place))
+  const candidates = await candidatesOf(account, groups, input)
+  const typed = parseQuery([...conditions.map(wordsOf), rest].join(' '), { lastIsPrefix: input.prefix, forms: true })
+  const rankings = await rankingsFor(
+    typed,
+    candidates.map(({ document }) => document.terms),
+  )
 
-  const hits: { hit: Hit; place: Place }[] = []
-  let rejected = 0
-  let last = after
-  for (const { document, group, score, place } of remaining) {
-    if (hits.length === limit || rejected === MAX_REJECTED) break
-    last = place
-    const { part, id, time } = document
-    const text = await part.text(account, document)
-    if (text === undefined && group.get(id) === document) group.delete(id)
-    const matches =
-      text !== undefined &&
-      query.required.every((clause) => matchesText(text, clause)) &&
-      !query.excluded.some((clause) => matchesText(text, clause))
-    const social = matches && (await part.source.view(account, id))
-    if (!social) {
-      rejected++
-      continue
-    }
-    const { text: excerpt, marks } = snippet(text, query)
-    const hit = { conversation: null, kind: part.source.kind, social, role: null, time: time || null, score }
-    hits.push({ hit: { ...hit, snippet: { text: excerpt, marks } }, place })
+  /** The text for the snippet, if the document satisfies the conditions. */
+  async function workIn({ part, id }: Indexed): Promise<string | undefined> {
+    const units = (await part.source.units?.(account, id)) ?? []
+    const found = conditions.map((condition) => findWork(units, condition))
+    return found.includes(undefined) ? undefined : found[0]?.text
   }
-  return { hits, last, more: hits.length + rejected < remaining.length, total: candidates.length - rejected, indexing }
+
+  async function pageOf({ query, scoreOf }: Ranking, nearest: boolean) {
+    const scored = candidates.flatMap((candidate) => {
+      const { time, id, terms, part } = candidate.document
+      const matched = scoreOf(terms)
+      const score = matched + (part.source.kind === 'person' ? PERSON_BONUS : 0)
+      const place: Place = [input.order === 'newest' ? 0 : score, time, id.slice(-PLACE_ID_LENGTH)]
+      return matched > 0 ? { ...candidate, score, place } : []
+    })
+    const remaining = scored.filter(({ place }) => !after || compare(after, place) < 0).sort((a, b) => compare(a.place, b.place))
+    const hits: { hit: Hit; place: Place }[] = []
+    let rejected = 0
+    let last = after
+    for (const { document, group, score, place } of remaining) {
+      if (hits.length === input.limit || rejected === MAX_REJECTED) break
+      last = place
+      const { part, id, time } = document
+      const text = await part.text(account, document)
+      if (text === undefined && group.get(id) === document) group.delete(id)
+      const has = (clause: Clause): boolean => matchesText(text ?? '', clause)
+      const matches = (nearest ? query.required.some(has) : query.required.every(has)) && !query.excluded.some(has)
+      const shown = matches && conditions.length > 0 ? await workIn(document) : text
+      const social = matches && shown && (await part.source.view(account, id))
+      if (!social) {
+        rejected++
+        continue
+      }
+      const { text: excerpt, marks } = snippet(shown, query)
+      const hit = { conversation: null, kind: part.source.kind, social, role: null, time: time || null, score }
+      hits.push({ hit: { ...hit, snippet: { text: excerpt, marks } }, place })
+    }
+    return { hits, last, more: hits.length + rejected < remaining.length, total: scored.length - rejected, indexing, nearest }
+  }
+
+  const exact = await pageOf(rankings.all, false)
+  const loose = input.nearest && exact.total === 0 && conditions.length === 0 ? await rankings.nearest() : undefined
+  return loose ? await pageOf(loose, true) : exact
 }

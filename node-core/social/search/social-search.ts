@@ -1,4 +1,5 @@
 /** Extends `search.find` beyond the library, and merges the two kinds of result. */
+
 import { z } from 'zod'
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { SearchScope, search } from '../../contract/api/library/search.ts'
@@ -7,6 +8,7 @@ import type { Cursor } from '../../contract/ids.ts'
 import { Encoded, type Handler, type Input } from '../../contract/method.ts'
 import { findSocial, type Hit } from './find.ts'
 import { createIndexer } from './indexer.ts'
+import { type LibraryReads, withWorkConditions } from './library-work.ts'
 import type { SearchSource } from './source.ts'
 
 type Find = (typeof search)['search.find']
@@ -19,7 +21,7 @@ const kindsOf: Record<Exclude<SearchScope, 'library'>, readonly SearchSource['ki
   social: everything,
   all: everything,
 }
-const commonFields = new Set(['q', 'in', 'prefix', 'nearest', 'from', 'to', 'order', 'cursor', 'limit'])
+const commonFields = new Set(['q', 'in', 'prefix', 'nearest', 'from', 'to', 'order', 'cursor', 'limit', 'circle', 'reusable'])
 const hasLibraryFilter = (input: Input<Find>): boolean =>
   /(^|\s)tag:\S/i.test(input.q) || Object.entries(input).some(([field, value]) => value !== undefined && !commonFields.has(field))
 
@@ -54,16 +56,21 @@ function merge(library: readonly Hit[], social: readonly Hit[], { order, limit }
 
 export function createSocialSearch(
   context: ContextWith<'accounts' | 'onCommit' | 'scheduler' | 'storage'>,
-  { sources, searchLibrary }: { sources: readonly SearchSource[]; searchLibrary: Handler<Find> },
+  { sources, library: reads }: { sources: readonly SearchSource[]; library: LibraryReads },
 ): Feature<typeof search> {
   const indexer = createIndexer(context, sources)
+  const searchLibrary = withWorkConditions(reads)
 
   const find: Handler<Find> = async (given, call) => {
-    const { in: scope = 'library', ...input } = given
+    const { in: scope = given.circle ? 'posts' : 'library', ...input } = given
+    if ((input.circle && scope !== 'posts') || (input.reusable && !input.circle))
+      throw new VivimError('bad-request', 'Only posts can be searched by circle, and `reusable` needs a circle.')
     if (scope === 'library' || (scope === 'all' && hasLibraryFilter(input))) return await searchLibrary(input, call)
     if (hasLibraryFilter(input)) throw new VivimError('bad-request', 'Only dates can filter posts, messages and people.')
     const start = parseCursor(input.cursor)
-    const social = await findSocial(indexer, call.account, kindsOf[scope], input, start.social)
+    // Beside the library, posts with only some of the words would crowd out its exact hits.
+    const nearest = input.nearest && scope !== 'all'
+    const social = await findSocial(indexer, call.account, kindsOf[scope], { ...input, nearest }, start.social)
     async function libraryPage(limit: number) {
       if (scope !== 'all' || start.library === null) return { items: [], next: null, total: start.libraryTotal ?? 0 }
       const cursor = start.library as Cursor | undefined
@@ -97,6 +104,7 @@ export function createSocialSearch(
       next: more ? (Buffer.from(JSON.stringify(next)).toString('base64url') as Cursor) : null,
       total: library.total + social.total,
       ...('nearest' in library && { nearest: library.nearest }),
+      ...(social.nearest && social.total > 0 && { nearest: true as const }),
       ...(social.indexing && { indexing: true as const }),
     }
   }

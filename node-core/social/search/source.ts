@@ -3,6 +3,7 @@
 import type { Collection, Entry } from '../../base/records/index.ts'
 import type { SocialHit } from '../../contract/api/library/search.ts'
 import type { Did } from '../../contract/ids.ts'
+import type { PostUnit } from '../../contract/social/post.ts'
 
 export interface SearchDocument {
   id: string
@@ -21,4 +22,8 @@ export interface SearchSource<T = unknown> {
   document(account: Did, entry: Entry<T>): SearchDocument | undefined | Promise<SearchDocument | undefined>
   /** Undefined if the user must not see the document now, for example because it has expired or its author is blocked. */
   view(account: Did, id: string): Promise<SocialHit | undefined>
+  /** The document's conversation, for `file:` and `commit:`. */
+  units?(account: Did, id: string): Promise<readonly PostUnit[]>
+  /** The ids of all documents in these circles. With `reusable`, only where the post may be saved. */
+  inCircles?(account: Did, circles: readonly string[], reusable: boolean): Promise<string[]>
 }

@@ -13,10 +13,19 @@ export function termsOf(text: string): string {
   return ` ${[...terms].join(' ')} `
 }
 
+/** The words of `documents`, each given as its terms, that begin with `start`. */
+export function termsStartingWith(documents: readonly string[], start: string): Set<string> {
+  const found = new Set<string>()
+  for (const terms of documents)
+    for (let at = terms.indexOf(` ${start}`); at >= 0; at = terms.indexOf(` ${start}`, at + 1))
+      found.add(terms.slice(at + 1, terms.indexOf(' ', at + 1)))
+  return found
+}
+
 const EXACT = 1
 const LOOSE = 0.5
 
-function clauseScorer(clause: Clause): (terms: string) => number {
+export function clauseScorer(clause: Clause): (terms: string) => number {
   const parts = clause.kind === 'word' ? [clause] : clause.parts
   const needles = parts.map(({ term, prefix }) => (prefix ? ` ${term}` : ` ${term} `))
   const whole = parts.map(({ term }) => ` ${term} `)

@@ -121,7 +121,7 @@ export function postOf(
     ...(snapshot.time > published && { updated: snapshot.time }),
     ...(policy.expires !== null && { expires: policy.expires }),
     ...(policy.maxViews === null || forAuthor
-      ? { content, truncated, mentions, package: snapshot.package }
+      ? { content, truncated, mentions, package: snapshot.package, ...(snapshot.extent?.units && { extent: snapshot.extent }) }
       : { limited: true, content: { units: [], attachments: [], ...(content.warning && { warning: content.warning }) } }),
   }
 }

@@ -2,6 +2,7 @@ import type { ContextWith } from '../../base/feature.ts'
 import type { Api } from '../../contract/api/index.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
+import type { FindSession } from '../../library/agents/index.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
 import type { BlobTransfer } from '../../network/p2p/index.ts'
 import type { Tunnel } from '../../network/tunnel/index.ts'
@@ -13,6 +14,7 @@ import type { LibraryReads } from './content/select.ts'
 import type { Announcer } from './events.ts'
 import type { Readers } from './readers.ts'
 import type { StoredPosts } from './types.ts'
+import type { Additions } from './updates/additions.ts'
 
 export interface SharingServices {
   delivery: Pick<
@@ -45,6 +47,7 @@ export interface SharingServices {
   transfer: BlobTransfer
   tunnel: Pick<Tunnel, 'links'>
   library: LibraryReads
+  findSession: FindSession
   posts: StoredPosts
   invite: Handlers<Api>['delivery.invite']
 }
@@ -52,8 +55,19 @@ export interface SharingServices {
 /** Shared by the modules of this feature. */
 export interface SharingDeps extends SharingServices {
   context: ContextWith<
-    'accounts' | 'blobs' | 'clock' | 'config' | 'failed' | 'onCommit' | 'random' | 'records' | 'scheduler' | 'storage'
+    | 'accounts'
+    | 'blobs'
+    | 'clock'
+    | 'config'
+    | 'failed'
+    | 'instance'
+    | 'onCommit'
+    | 'random'
+    | 'records'
+    | 'scheduler'
+    | 'storage'
   >
   announce: Announcer
   readers: Readers
+  additions: Additions
 }

@@ -104,6 +104,11 @@ export function createDownloads(deps: SharingDeps, open: OpenPackage, signal: Ab
   return {
     task,
     keep,
+    /** Builds and keeps the post's package from its additions, without the network. False if that is not possible. */
+    async rebuild(account: Did, post: StoredPost): Promise<boolean> {
+      const bytes = post.package && (await deps.additions.rebuild(account, post.id, post.package))
+      return !!bytes && (await attempt(account, post, bytes))
+    },
     updateKept,
     keepPackage: (account: Did, post: StoredPost): void => tasks.run(`keep ${account} ${post.id}`, () => keep(account, post)),
     releasePackage: (account: Did, id: string): Promise<void> =>

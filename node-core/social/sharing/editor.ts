@@ -1,4 +1,5 @@
 /** Creates and changes the account's shares. What is sent, and when, is up to the publisher. */
+
 import { isDeepStrictEqual } from 'node:util'
 import type { RecordBatch } from '../../base/records/index.ts'
 import type { PolicyInput, SharePreview, ShareSource } from '../../contract/api/social/shares.ts'
@@ -6,6 +7,7 @@ import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { ConsentRule, Policy } from '../../contract/social/policy.ts'
 import type { PostContent } from '../../contract/social/post.ts'
+import { extentOf } from '../../contract/social/turns.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import type { Query } from '../../ports/storage.ts'
@@ -162,28 +164,46 @@ export async function previewOf(
 }
 
 /** `queries` must be committed with the snapshot. */
+interface TakenSnapshot {
+  snapshot: Snapshot
+  queries?: Query[]
+}
+
 async function takeSnapshot(
   deps: SharingDeps,
   open: OpenPackage,
   call: AccountCall,
   share: StoredShare,
   given: ShareSource,
-): Promise<{ snapshot: Snapshot; queries?: Query[] }> {
-  const { id, created, snapshot: old } = share
-  if (old && Object.keys(definedFields(given)).length === 0) return { snapshot: old }
-  const { content, bodies, digest, source, selection } = await prepareEdit(deps, open, call, given, share)
+): Promise<TakenSnapshot> {
+  if (share.snapshot && Object.keys(definedFields(given)).length === 0) return { snapshot: share.snapshot }
+  return snapshotOf(deps, call.account, share, await prepareEdit(deps, open, call, given, share))
+}
+
+/** Stores prepared content as a package. See `excerptOf` for `unitBytes`. */
+export async function snapshotOf(
+  deps: SharingDeps,
+  account: Did,
+  { id, created, snapshot: old }: StoredShare,
+  { content, bodies, digest, source, selection, redactions, uncertain }: Awaited<ReturnType<typeof prepare>>,
+  unitBytes?: number,
+): Promise<TakenSnapshot> {
   if (content.units.length + content.attachments.length === 0 && !content.comment)
     throw new VivimError('bad-request', 'There is nothing to share.')
   if (old?.digest === digest) return { snapshot: { ...old, source, selection } }
-  const profile = await deps.people.profileOf(call.account)
+  const profile = await deps.people.profileOf(account)
   const author = profile && { name: profile.name, handle: profile.handle }
   const contents = { content, files: bodies, author, published: created }
-  const excerpt = excerptOf(content)
+  const excerpt = excerptOf(content, unitBytes)
   const { ref, queries } = needsPackage(excerpt)
-    ? { ref: await storePackage(deps, call.account, id, contents), queries: [] }
-    : await smallPackage(deps, call.account, id, contents)
+    ? { ref: await storePackage(deps, account, id, contents), queries: [] }
+    : await smallPackage(deps, account, id, contents)
   const time = Math.max(deps.context.clock.now(), (old?.time ?? 0) + 1)
-  return { snapshot: { time, source, selection, digest, ...excerpt, package: ref }, queries }
+  const finds = [...redactions, ...uncertain].map((find) => find.id)
+  return {
+    snapshot: { time, source, selection, digest, ...excerpt, package: ref, extent: extentOf(content.units), finds },
+    queries,
+  }
 }
 
 async function partiesOf(
@@ -234,13 +254,17 @@ async function checkSendable(deps: SharingDeps, account: Did, policy: Policy): P
     throw new VivimError('bad-request', 'The expiry time is in the past.')
 }
 
-/** Creates a share, or changes `existing`. `published` is set if that left nothing for the publisher to do. */
+/**
+ * Creates a share, or changes `existing`. `taken` is its new content, if the caller has stored that already. `published` is
+ * set if nothing is left for the publisher to do.
+ */
 export async function saveShare(
   deps: SharingDeps,
   open: OpenPackage,
   call: AccountCall,
   change: ShareChange,
   existing?: StoredShare,
+  taken?: TakenSnapshot,
 ): Promise<{ id: string; published?: Access | undefined }> {
   const { account } = call
   const { policy: givenPolicy, rule: givenRule, digest, draft, ...source } = change
@@ -252,7 +276,7 @@ export async function saveShare(
   const policy = await resolvePolicy(deps, account, old.policy, givenPolicy)
   if (old.draft && !draft) await checkSendable(deps, account, policy)
   const epochs = await circleEpochs(deps, account, policy, old.draft ? {} : old.epochs)
-  const { snapshot, queries = [] } = await takeSnapshot(deps, open, call, old, source)
+  const { snapshot, queries = [] } = taken ?? (await takeSnapshot(deps, open, call, old, source))
   if (digest && digest !== snapshot.digest)
     throw new VivimError('conflict', 'The content differs from the preview. Preview it again.')
   const rule = givenRule ?? (source.stakeholders?.length && !old.snapshot?.source.stakeholders?.length ? 'unanimous' : old.rule)

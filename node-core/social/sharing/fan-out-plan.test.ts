@@ -36,7 +36,20 @@ function forEveryPlan(check: (plan: Plan, situation: Situation, copies: Map<stri
         })
         const formerCircles = new Map(Object.entries(circles).map(([id, { members }]) => [id, new Set(members)]))
         const revision = 10 * (index + 1)
-        const situation = { edition, isPublic, isRevoked: false, scopes, before, revision, sent, audience, formerCircles }
+        const situation = {
+          edition,
+          isPublic,
+          isRevoked: false,
+          scopes,
+          before,
+          revision,
+          sent,
+          audience,
+          formerCircles,
+          isExtension: index % 2 === 1 && !!edition && !!before.edition && edition !== before.edition,
+          needWholePost: new Set<string>(),
+          postponesWholePost: false,
+        }
         const plan = planFanOut(situation)
         if (!plan) continue
         for (const id of plan.deletions.flatMap(({ to }) => to)) copies.delete(id)
@@ -85,3 +98,36 @@ it('cancels the queued messages of everyone who loses the share, and ends every 
     const ended = claims.flatMap(({ scope, state }) => (state === 'live' ? [] : scope))
     expect(ended).toEqual(Object.keys(before.scopes ?? {}).filter((scope) => !(scope in scopes)))
   }))
+
+it('sends an extension as an addition, keeps queued messages, and lets those who need the whole post wait', () => {
+  const [current = '', released = '', joining = ''] = people
+  const roster = { id: 'x', epoch: 'key', version: 1 }
+  const audience = [current, released, joining].map((id) => ({ id, roster, permissions: mapActions(() => true) }))
+  const situation: Situation = {
+    edition: 'two',
+    isPublic: false,
+    isRevoked: false,
+    scopes: { x: 1 },
+    revision: 2,
+    audience,
+    formerCircles: new Map(),
+    before: { edition: 'one', isPublic: false, revision: 1, scopes: { x: 1 } },
+    sent: new Map(audience.slice(0, 2).map((one) => [one.id, rightsOf(one)])),
+    isExtension: true,
+    needWholePost: new Set([released]),
+    postponesWholePost: true,
+  }
+  const plan = planFanOut(situation)
+  expect(plan).toMatchObject({
+    cancel: [],
+    posts: [
+      { to: [current], hasBase: true },
+      { to: [joining], hasBase: false },
+    ],
+  })
+  const later = { before: { ...situation.before, edition: 'two' }, sent: plan?.sent ?? new Map(), isExtension: false }
+  expect(planFanOut({ ...situation, ...later })).toBeUndefined()
+  expect(planFanOut({ ...situation, ...later, postponesWholePost: false })?.posts).toMatchObject([
+    { to: [released], hasBase: false },
+  ])
+})

@@ -25,6 +25,11 @@ export interface Situation extends Target {
   /** See `sentTo`. */
   sent: ReadonlyMap<string, string>
   audience: readonly Recipient[]
+  /** Whether the edition only adds turns to the one that was sent. */
+  isExtension: boolean
+  /** The earlier recipients who cannot use an addition, and whether they must wait for this edition. */
+  needWholePost: ReadonlySet<string>
+  postponesWholePost: boolean
   /** The members of each circle in `before.scopes` that is no longer in `scopes`. */
   formerCircles: ReadonlyMap<string, { has(id: string): boolean }>
 }
@@ -39,6 +44,8 @@ interface PlannedMessage {
 export interface PlannedPost extends PlannedMessage, Omit<Recipient, 'id'> {
   /** Whether the recipients were sent the public post before. */
   isUpdate: boolean
+  /** Whether they were sent the edition that this one extends, so that they need only what is new. */
+  hasBase: boolean
 }
 
 export interface Plan {
@@ -99,8 +106,11 @@ function planDeletions(situation: Situation, dropped: readonly string[]): Planne
 function planPosts(situation: Situation, due: readonly Recipient[], version: number): PlannedPost[] {
   const { isPublic, scopes, sent, before, revision } = situation
   const scopeOf = ({ roster }: Recipient): string => (isPublic ? 'public' : roster && roster.id in scopes ? roster.id : 'direct')
+  const hasBase = ({ id }: Recipient): boolean => situation.isExtension && !!sent.get(id) && !situation.needWholePost.has(id)
   // A direct claim names its recipient, and recipients must not learn of each other, so each gets a message of their own.
-  const groups = Map.groupBy(due, (one) => (scopeOf(one) === 'direct' ? one.id : `${rightsOf(one)} ${sent.has(one.id)}`))
+  const groups = Map.groupBy(due, (one) =>
+    scopeOf(one) === 'direct' ? one.id : `${rightsOf(one)} ${sent.has(one.id)} ${hasBase(one)}`,
+  )
   return [...groups.values()].flatMap((group) => {
     const [first] = group
     if (!first) return []
@@ -119,6 +129,7 @@ function planPosts(situation: Situation, due: readonly Recipient[], version: num
       roster,
       permissions,
       isUpdate,
+      hasBase: hasBase(first),
     }))
   })
 }
@@ -130,8 +141,11 @@ export function planFanOut(situation: Situation): Plan | undefined {
   const staying = new Set(audience.map(({ id }) => id))
   const dropped = [...situation.sent.keys()].filter((id) => !staying.has(id))
   const sent = new Map([...situation.sent].flatMap(([id, rights]) => (staying.has(id) ? [[id, isNew ? '' : rights]] : [])))
+  const isPostponed = ({ id }: Recipient): boolean => situation.postponesWholePost && situation.needWholePost.has(id)
   // A circle without a current key waits: its member list may lack a removal.
-  const due = audience.filter((one) => sent.get(one.id) !== rightsOf(one) && (!one.roster || one.roster.epoch))
+  const due = audience.filter(
+    (one) => sent.get(one.id) !== rightsOf(one) && (!one.roster || one.roster.epoch) && !isPostponed(one),
+  )
   if (!isNew && dropped.length + due.length === 0) return undefined
 
   for (const one of due) sent.set(one.id, rightsOf(one))
@@ -141,7 +155,8 @@ export function planFanOut(situation: Situation): Plan | undefined {
     isNewEdition: isNew,
     version,
     // Fediverse servers ignore an update to a post that they never got, so a public post's first message stays queued.
-    cancel: isNew && !(situation.isPublic && before.isPublic) ? 'all' : dropped,
+    // So do the messages that an extension builds on.
+    cancel: isNew && !situation.isExtension && !(situation.isPublic && before.isPublic) ? 'all' : dropped,
     claims: [...endedClaims(situation), ...live],
     deletions: planDeletions(situation, dropped),
     posts: planPosts(situation, due, version),

@@ -16,6 +16,10 @@ const INLINE_PACKAGE_BYTES = 128 * 1024
 const INLINE_BYTES_PER_SHARE = 2 * 1024 * 1024
 const MAX_TRACKED_MESSAGES = 2000
 const MAX_TRACKED_DELETIONS = 100
+/** Those who cannot use additions get a growing post at most this often. */
+const WHOLE_POST_INTERVAL = 10 * 60_000
+
+export const wholePostDue = ({ wholePost }: Progress): number => (wholePost?.sent ?? 0) + WHOLE_POST_INTERVAL
 
 async function situationOf(deps: SharingDeps, batch: RecordBatch, access: Access, revision: number): Promise<Situation> {
   const { account, share, progress: before } = access
@@ -34,7 +38,14 @@ async function situationOf(deps: SharingDeps, batch: RecordBatch, access: Access
     const roster = scope === 'public' || scope in target.scopes ? undefined : await deps.circles.roster(account, scope)
     if (roster) formerCircles.set(scope, roster.members)
   }
-  return { ...target, before, revision, sent, formerCircles, audience: isLive ? await audienceOf(deps, access, sent.keys()) : [] }
+  const audience = isLive ? await audienceOf(deps, access, sent.keys()) : []
+  const base = isLive ? share.snapshot?.extends?.base : undefined
+  const isExtension = base !== undefined && editionOf(share, base) === before.edition
+  const needWholePost = base ? await deps.additions.needWholePost(account, [...sent.keys()]) : new Set<string>()
+  // Anything but more turns, such as a redaction or a stricter policy, goes to everyone at once.
+  const mayWait = isExtension || (before.wholePost?.isDue && !isNewEdition(before, target))
+  const postponesWholePost = !!mayWait && access.facts.now < wholePostDue(before)
+  return { ...target, before, revision, sent, formerCircles, audience, isExtension, needWholePost, postponesWholePost }
 }
 
 /** Signs claims and keeps them for reconciliation. A direct claim is kept once for each of its recipients. */
@@ -81,6 +92,9 @@ export async function fanOut(deps: SharingDeps, batch: RecordBatch, access: Acce
     circles: edition ? share.policy.circles : [],
     messages: cancel === 'all' ? [] : [...before.messages],
   }
+  if (situation.needWholePost.size === 0) delete progress.wholePost
+  else if (situation.postponesWholePost) progress.wholePost = { sent: before.wholePost?.sent ?? 0, isDue: true }
+  else progress.wholePost = { sent: access.facts.now, isDue: false }
   const next = { ...access, progress }
   const prove = createProver(deps, batch, next)
   await prove(plan.claims)

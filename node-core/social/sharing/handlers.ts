@@ -1,4 +1,5 @@
 /** Handlers for the account's own shares. */
+
 import { Readable } from 'node:stream'
 import { withAllowance } from '../../base/allowance.ts'
 import { readImage } from '../../base/files/index.ts'
@@ -20,7 +21,7 @@ import { previewOf, privateQuoteOf, revokeShare, type ShareChange, saveShare } f
 import type { OpenPackage } from './packages.ts'
 import type { Publish } from './publisher.ts'
 import { decide, mapActions } from './rules.ts'
-import { consentHistories, type StoredShare, shares } from './store.ts'
+import { consentHistories, conversationOf, type StoredShare, shares } from './store.ts'
 import { linkFacts, webAddressOf } from './web-address.ts'
 import { hidesPersonal, setHidesPersonal, setWords, wordsOf } from './words.ts'
 
@@ -30,7 +31,7 @@ export function shareHandlers(
   deps: SharingDeps,
   open: OpenPackage,
   publish: Publish,
-): Pick<Handlers<typeof methods>, ShareMethod> {
+): { handlers: Pick<Handlers<typeof methods>, ShareMethod>; view(account: Did, id: string): Promise<Share> } {
   const { people } = deps
 
   async function find(account: Did, id: string): Promise<Access> {
@@ -67,6 +68,8 @@ export function shareHandlers(
       title: snapshot?.content.title ?? share.revokedTitle ?? null,
       summary: snapshot ? clip(textOf({ ...snapshot.content, title: undefined }), 200) : '',
       updated: snapshot && snapshot.time > (progress.published ?? Infinity) ? snapshot.time : null,
+      conversation: snapshot && conversationOf(snapshot),
+      turns: snapshot?.extent?.turns,
       circles: rosters.map((roster) => ({ id: roster.id, name: roster.name })),
       people: await Promise.all([...new Set([...policy.people, ...policy.except])].map((who) => people.person(account, who))),
       link: sent && policy.link ? `${origin ?? ''}/s/${id}#${share.linkKey}` : null,
@@ -94,7 +97,7 @@ export function shareHandlers(
     return viewOf(await find(call.account, id))
   }
 
-  return {
+  const handlers: Pick<Handlers<typeof methods>, ShareMethod> = {
     async 'shares.preview'({ share, ...given }, call) {
       const old = share ? await editable(call.account, share) : undefined
       const { content, digest, redactions, uncertain, files, omitted, parts, steps, source } = await previewOf(
@@ -178,4 +181,5 @@ export function shareHandlers(
       return { decisions, content: decisions.view.allowed ? await contentOf(access) : null }
     },
   }
+  return { handlers, view: async (account, id) => viewOf(await find(account, id)) }
 }

@@ -40,10 +40,16 @@ export type PostProof = z.output<typeof postProof>
 export const MAX_PROOFS = 16
 const proofs = z.array(postProof).max(MAX_PROOFS).optional()
 
+export const MAX_ADDITION_BYTES = 128 * 1024
+/** Rebuilds the post's package from the one that the recipient was sent before. Earlier releases ignore it. */
+const addition = bytes.refine(({ length }) => length <= MAX_ADDITION_BYTES).optional()
+/** Earlier releases refuse this request, which tells the author to send them updates less often. */
+export const postAdditionsKnown = defineRequest('post.knows-additions', z.object({}), z.boolean())
+
 /** A public post, or any post of a Fediverse account. */
 export const postPublish = defineMessage('post.publish', wirePost.extend({ proofs }), { stream: byKey, tracked: true })
 /** A new revision for someone who was sent the post before. */
-export const postUpdate = defineMessage('post.update', wirePost.extend({ proofs }), { stream: byKey, tracked: true })
+export const postUpdate = defineMessage('post.update', wirePost.extend({ proofs, addition }), { stream: byKey, tracked: true })
 export const postDelete = defineMessage('post.delete', z.object({ key: postKey, revision: count, proofs }), {
   allowance: 'protective',
   stream: byKey,
@@ -52,13 +58,13 @@ export const postDelete = defineMessage('post.delete', z.object({ key: postKey, 
 })
 
 /** A post for named people. Delivery's HPKE protects it and its package key. A small package travels along as `inline`. */
-export const postDirect = defineMessage('post.direct', z.object({ post: wirePost, inline: bytes.optional(), proofs }), {
+export const postDirect = defineMessage('post.direct', z.object({ post: wirePost, inline: bytes.optional(), addition, proofs }), {
   tracked: true,
 })
 /** A post for a circle. `sealed` is the post and its package key, encrypted under the epoch key. */
 export const postGroup = defineMessage(
   'post.group',
-  z.object({ circle: circleId, epoch: circleId, epochNumber: count, sealed: bytes, inline: bytes.optional(), proofs }),
+  z.object({ circle: circleId, epoch: circleId, epochNumber: count, sealed: bytes, inline: bytes.optional(), addition, proofs }),
   { tracked: true },
 )
 export const groupPurpose = (circle: string, author: string): string => `circle-post/${circle}/${author}`

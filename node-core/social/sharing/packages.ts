@@ -25,7 +25,11 @@ export const needsPackage = ({ truncated, content }: Pick<StoredPost, 'truncated
 export const newKey = ({ context: { random } }: SharingDeps): string => Buffer.from(random(32)).toString('base64url')
 
 /** Error: `too-large` for a blob that no share could hold. */
-export async function readBlob({ context: { blobs } }: SharingDeps, account: Did, id: BlobId): Promise<Buffer | undefined> {
+export async function readBlob(
+  { context: { blobs } }: Pick<SharingDeps, 'context'>,
+  account: Did,
+  id: BlobId,
+): Promise<Buffer | undefined> {
   const size = await blobs.size(account, id)
   if (size === undefined) return undefined
   if (size > postLimits.packageBytes) throw new VivimError('too-large', 'A share can hold 32 MiB. Leave out the attachments.')
@@ -126,7 +130,8 @@ export function createPackageReader(deps: SharingDeps, signal: AbortSignal): Ope
       // The sender chose the blob id. Not fetching would reveal that this account holds that file.
       if (!isVivimError(error, 'package-invalid', 'too-large')) throw error
     }
-    const bytes = inline ?? (await downloadFromAnyone(account, author, id, ref))
+    const bytes =
+      inline ?? (await deps.additions.rebuild(account, id, ref)) ?? (await downloadFromAnyone(account, author, id, ref))
     const opened = await openPackage(id, ref.key, bytes)
     const stored = await deps.context.blobs.put(account, Readable.from([bytes]))
     if (stored.id !== ref.blob || stored.size !== ref.size) throw new VivimError('package-invalid')

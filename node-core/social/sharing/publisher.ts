@@ -10,7 +10,7 @@ import type { StoredPost } from '../../contract/social/post.ts'
 import { createLocks } from '../../util/lock.ts'
 import { type Access, accessOf, loadAccess, postOf, reviewersOf, stateOf, termsOf } from './access.ts'
 import type { SharingDeps } from './deps.ts'
-import { fanOut } from './fan-out.ts'
+import { fanOut, wholePostDue } from './fan-out.ts'
 import { consentAsk, consentCancel } from './messages.ts'
 import { dueShares, type Progress, progresses, type StoredShare, seenBlocks, seenEpochs } from './store.ts'
 
@@ -84,8 +84,9 @@ async function advance(deps: SharingDeps, batch: RecordBatch, found: Access): Pr
 }
 
 /** The time of the share's next scheduled change of state. */
-function nextChange({ share: { snapshot, policy }, facts }: Access): number {
-  return snapshot ? Math.min(...[policy.starts ?? 0, policy.expires ?? 0].filter((time) => time > facts.now)) : Infinity
+function nextChange({ share: { snapshot, policy }, facts, progress }: Access): number {
+  const times = [policy.starts ?? 0, policy.expires ?? 0, progress.wholePost?.isDue ? wholePostDue(progress) : 0]
+  return snapshot ? Math.min(...times.filter((time) => time > facts.now)) : Infinity
 }
 
 /**

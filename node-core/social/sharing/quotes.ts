@@ -30,6 +30,7 @@ async function removeQuote(deps: SharingDeps, open: OpenPackage, account: Did, s
     ...old,
     ...excerptOf(content),
     source,
+    extends: undefined,
     time: Math.max(context.clock.now(), old.time + 1),
     digest: digestOf(JSON.stringify(content), whole.files),
     package: await storePackage(deps, account, id, { ...whole, content }),

@@ -35,8 +35,14 @@ export function receivedPost(from: string, { url, ...wire }: z.output<typeof wir
   return isDid(from) ? { ...post, content: withoutFileUrls(post.content) } : { ...post, ...(url && { url }) }
 }
 
+/** A message may carry the post's package, or an addition that rebuilds it. */
+interface Carried {
+  inline?: Uint8Array | undefined
+  addition?: Uint8Array | undefined
+}
+
 export interface Receiver {
-  store(account: Did, post: StoredPost, proofs?: readonly PostProof[], inline?: Uint8Array): Promise<void>
+  store(account: Did, post: StoredPost, proofs?: readonly PostProof[], content?: Carried): Promise<void>
   withdraw(account: Did, author: string, key: string, revision: number, proofs?: readonly PostProof[]): Promise<void>
 }
 
@@ -67,7 +73,7 @@ export function receivePosts(deps: SharingDeps, downloads: Downloads): Receiver 
     return items
   }
 
-  const store: Receiver['store'] = async (account, post, proofs = [], inline) => {
+  const store: Receiver['store'] = async (account, post, proofs = [], { inline, addition } = {}) => {
     // Only this node can return a direct copy to a restored author, who could otherwise never revoke it.
     const direct = proofs.filter(({ claim }) => claim.scope === 'direct')
     for (const item of await itemsOf(account, post.author, post.key, direct, post.circle !== undefined))
@@ -75,9 +81,14 @@ export function receivePosts(deps: SharingDeps, downloads: Downloads): Receiver 
     await deps.announce.post(account, post)
     if (!isDid(post.author)) return
     // The feed may hold the post for approval, or have a newer revision.
-    const isStored = (await deps.posts.find(account, post.id))?.revision === post.revision
+    const stored = await deps.posts.find(account, post.id)
+    const isStored = stored?.revision === post.revision
+    if (stored && addition && post.package) await deps.additions.receive(account, post.id, post.package, addition)
     for (const item of await itemsOf(account, post.author, post.key, proofs, isStored)) reconcile.note(account, item)
+    if (stored && !isStored && addition) await downloads.keep(account, stored)
     if (!isStored) return
+    // The next addition needs this package, and this one needs the package that is kept until now.
+    if (addition && (await downloads.rebuild(account, post))) return
     if (post.audience !== 'public') await downloads.updateKept(account, post.id)
     await downloads.keep(account, post, inline)
   }
@@ -89,16 +100,20 @@ export function receivePosts(deps: SharingDeps, downloads: Downloads): Receiver 
       for (const item of items) await reconcile.noteAhead(account, item)
       await deps.announce.withdrawal(account, { id, author, revision })
       for (const item of items) reconcile.note(account, item)
-      if (isDid(author)) await downloads.updateKept(account, id)
+      if (!isDid(author)) return
+      await downloads.updateKept(account, id)
+      await deps.additions.forget(account, id)
     })
 
-  for (const kind of [postPublish, postUpdate])
-    delivery.on(kind, ({ account, from, body: { proofs, ...post } }) => store(account, receivedPost(from, post), proofs))
+  delivery.on(postPublish, ({ account, from, body: { proofs, ...post } }) => store(account, receivedPost(from, post), proofs))
+  delivery.on(postUpdate, ({ account, from, body: { proofs, addition, ...post } }) =>
+    store(account, receivedPost(from, post), proofs, { addition }),
+  )
   delivery.on(postDirect, ({ account, from, body }) =>
-    store(account, { ...receivedPost(from, body.post), audience: 'direct' }, body.proofs, body.inline),
+    store(account, { ...receivedPost(from, body.post), audience: 'direct' }, body.proofs, body),
   )
 
-  delivery.on(postGroup, async ({ account, from, body: { circle, epoch, epochNumber, sealed, inline, proofs } }) => {
+  delivery.on(postGroup, async ({ account, from, body: { circle, epoch, epochNumber, sealed, proofs, ...carried } }) => {
     // A restored node may have joined after its backup.
     const joining = (await circles.isJoining(account, circle)) || reconcile.isHeld(account, circle)
     const roster = await circles.roster(account, circle)
@@ -113,7 +128,7 @@ export function receivePosts(deps: SharingDeps, downloads: Downloads): Receiver 
     }
     if (!mayShareTo(roster, from)) throw new VivimError('not-found')
     const post = receivedPost(from, parseJson(wirePost, await openBox(key, groupPurpose(circle, from), sealed)))
-    await store(account, { ...post, audience: 'circle', circle: { id: circle, name: roster.name } }, proofs, inline)
+    await store(account, { ...post, audience: 'circle', circle: { id: circle, name: roster.name } }, proofs, carried)
   })
 
   delivery.on(postDelete, ({ account, from, body }) => withdraw(account, from, body.key, body.revision, body.proofs))

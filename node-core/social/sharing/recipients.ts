@@ -28,8 +28,8 @@ export const rightsOf = ({ roster, permissions }: Recipient): string =>
 export const sentTo = async (records: RecordReader, share: string): Promise<Map<string, string>> =>
   new Map((await records.all(sentPages, share)).flatMap(({ value }) => value.recipients))
 
-export const editionOf = ({ snapshot, policy }: StoredShare): string =>
-  scopedId('edition', snapshot?.package.blob ?? '', JSON.stringify(canonicalPolicy(policy)))
+export const editionOf = ({ snapshot, policy }: StoredShare, blob = snapshot?.package.blob ?? ''): string =>
+  scopedId('edition', blob, JSON.stringify(canonicalPolicy(policy)))
 
 export async function saveSent(batch: RecordBatch, share: string, sent: ReadonlyMap<string, string>): Promise<void> {
   for (const { key } of await batch.all(sentPages, share)) batch.delete(sentPages, key)

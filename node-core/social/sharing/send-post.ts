@@ -23,21 +23,27 @@ export async function sendPost(
   batch: RecordBatch,
   access: Access,
   snapshot: Snapshot,
-  { roster, permissions, to, isUpdate, proofs, inlineBytes }: Sending,
+  { roster, permissions, to, isUpdate, hasBase, proofs, inlineBytes }: Sending,
 ): Promise<string> {
   const { delivery } = deps
   const { account } = access
   const post = wirePost.parse(postOf(access, snapshot, permissions))
   const stream = access.share.id
+  const added = hasBase && post.package ? snapshot.extends?.addition : undefined
+  const addition = added && (await readBlob(deps, account, added))
+  const carriesAddition = addition && addition.length <= inlineBytes
   // Followers fetch a large public package only when they open it.
   const isWanted = needsPackage(post) && (post.audience !== 'public' || snapshot.package.size <= MAX_MAILED_FILE_BYTES)
-  const answers = isWanted && post.package ? piecesOf(stream, post.package) : []
+  const answers = isWanted && !carriesAddition && post.package ? piecesOf(stream, post.package) : []
+  if (post.audience === 'public' && carriesAddition)
+    return delivery.send(batch, account, postUpdate, { ...post, proofs, addition }, to)
   if (post.audience === 'public')
     return delivery.send(batch, account, isUpdate ? postUpdate : postPublish, { ...post, proofs }, to, { answers })
-  const fits = post.package && needsPackage(post) && post.package.size <= inlineBytes
+  const fits = !carriesAddition && post.package && needsPackage(post) && post.package.size <= inlineBytes
   const inline = fits ? await readBlob(deps, account, snapshot.package.blob) : undefined
+  const carried = carriesAddition ? { addition } : inline && { inline }
   const options = { stream, answers: inline ? [] : answers }
-  if (!roster) return delivery.send(batch, account, postDirect, { post, proofs, ...(inline && { inline }) }, to, options)
+  if (!roster) return delivery.send(batch, account, postDirect, { post, proofs, ...carried }, to, options)
   const { id: circle, epoch, version: epochNumber } = roster
   const key = epoch && (await deps.circles.epochKey(account, circle, epoch))
   if (!epoch || !key) throw new VivimError('unavailable', 'The circle’s key has not synced yet.')
@@ -47,12 +53,5 @@ export async function sendPost(
     Buffer.from(JSON.stringify(post)),
     deps.context.random(NONCE_BYTES),
   )
-  return delivery.send(
-    batch,
-    account,
-    postGroup,
-    { circle, epoch, epochNumber, sealed, proofs, ...(inline && { inline }) },
-    to,
-    options,
-  )
+  return delivery.send(batch, account, postGroup, { circle, epoch, epochNumber, sealed, proofs, ...carried }, to, options)
 }

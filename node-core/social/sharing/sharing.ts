@@ -2,6 +2,7 @@
 
 import type { Feature } from '../../base/feature.ts'
 import { createHomeTask } from '../../base/home-task.ts'
+import type { shareUpdates } from '../../contract/api/social/share-updates.ts'
 import type { shares as methods } from '../../contract/api/social/shares.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { isDid, requestOrAsk } from '../../network/delivery/index.ts'
@@ -14,7 +15,7 @@ import { signEarlierShares } from './earlier-shares.ts'
 import { createPostEvents } from './events.ts'
 import { shareHandlers } from './handlers.ts'
 import { postFetch } from './messages.ts'
-import { createPackageReader, fileOf } from './packages.ts'
+import { createPackageReader, fileOf, readBlob } from './packages.ts'
 import { fellowReaders, reconcilePosts } from './passing-on.ts'
 import { createPublisher, markDue } from './publisher.ts'
 import { withQuoteRemoval } from './quotes.ts'
@@ -27,16 +28,24 @@ import { decide } from './rules.ts'
 import { answerRequests, linkRoutes } from './serve.ts'
 import { consentRequests, progresses } from './store.ts'
 import type { Sharing } from './types.ts'
+import { createAdditions } from './updates/additions.ts'
+import { createUpdates } from './updates/handlers.ts'
 import { visiblePost } from './visible.ts'
 
-export function createSharing(context: SharingDeps['context'], services: SharingServices): Sharing & Feature<typeof methods> {
+export function createSharing(
+  context: SharingDeps['context'],
+  services: SharingServices,
+): Sharing & Feature<typeof methods & typeof shareUpdates> {
   const { delivery, circles, people } = services
   const { announce, ...events } = createPostEvents()
-  const base: SharingDeps = { context, ...services, announce, readers: createReaders(context) }
+  const additions = createAdditions({ context, delivery }, (account, blob) => readBlob({ context }, account, blob))
+  const base: SharingDeps = { context, ...services, announce, additions, readers: createReaders(context) }
   const stopping = new AbortController()
   const openPackage = createPackageReader(base, stopping.signal)
   const deps: SharingDeps = { ...base, announce: withQuoteRemoval(base, openPackage) }
   const publish = createPublisher(deps)
+  const own = shareHandlers(deps, openPackage, publish)
+  const updates = createUpdates(deps, openPackage, publish, own.view)
   const requests = createOffers(context, people, consentRequests)
   const reader = createPostReader(deps, openPackage, requests)
   const task = createHomeTask(context, {
@@ -61,12 +70,12 @@ export function createSharing(context: SharingDeps['context'], services: Sharing
 
   return {
     // Tasks stop in reverse order, so waits are aborted first.
-    tasks: [task, downloads.task, signEarlierShares(deps), { stop: () => stopping.abort() }],
+    tasks: [task, downloads.task, signEarlierShares(deps), ...updates.tasks, { stop: () => stopping.abort() }],
     ...events,
     ...reader,
     keepPackage: downloads.keepPackage,
     releasePackage: downloads.releasePackage,
-    handlers: { ...shareHandlers(deps, openPackage, publish), ...consentHandlers(deps, requests), ...reader.handlers },
+    handlers: { ...own.handlers, ...updates.handlers, ...consentHandlers(deps, requests), ...reader.handlers },
     routes: linkRoutes(deps),
     async authorize(account, id, actor, action) {
       const access = await loadAccess(deps, account, id)

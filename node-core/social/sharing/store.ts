@@ -2,13 +2,15 @@
  * The records of sharing. Any device writes `shares`, the user's intent. Only the home node writes what follows from it, so
  * its bookkeeping never conflicts with an edit on another device.
  */
+
 import { z } from 'zod'
 import { defineCollection } from '../../base/records/index.ts'
 import { blobId, count, did, time } from '../../contract/api/fields.ts'
 import { shareSource, stakeholderReason } from '../../contract/api/social/shares.ts'
+import type { ConversationId } from '../../contract/ids.ts'
 import { actorId } from '../../contract/social/person.ts'
 import { circleId, consentAnswer, consentRule, policy } from '../../contract/social/policy.ts'
-import { packageRef, postContent, postId, symmetricKey } from '../../contract/social/post.ts'
+import { packageRef, postContent, postExtent, postId, symmetricKey } from '../../contract/social/post.ts'
 import { bytes, consentAskBody } from './messages.ts'
 import { mergePolicies, mergeRules } from './rules.ts'
 
@@ -23,8 +25,19 @@ const snapshot = z.object({
   content: postContent,
   truncated: z.boolean(),
   package: packageRef,
+  extent: postExtent.optional(),
+  /** The ids of the redactions and uncertain finds in this content, so that an update can tell which are new. */
+  finds: z.array(z.string()).optional(),
+  /** Present if the content only adds to that of the package `base`. `addition` rebuilds this package from that one. */
+  extends: z.object({ base: blobId, addition: blobId.optional() }).optional(),
 })
 export type Snapshot = z.output<typeof snapshot>
+
+/** The conversation, if the share is of one whole conversation, with or without omissions. */
+export function conversationOf({ source: { items = [] } }: Snapshot): ConversationId | undefined {
+  const whole = items.find((item) => !item.includes('-'))
+  return whole && items.every((item) => item.startsWith(whole)) ? (whole as ConversationId) : undefined
+}
 
 const storedShare = z.object({
   id: postId,
@@ -78,8 +91,10 @@ export const shares = defineCollection<StoredShare>({
   schema: storedShare,
   sort: ({ created }) => created,
   group: ({ draft, snapshot }) => (draft ? 'draft' : snapshot?.content.quote && quoteGroup(snapshot.content.quote.id)),
-  blobs: (share) =>
-    share.snapshot ? [share.snapshot.package.blob, ...(share.snapshot.source.pictures ?? []).map(({ blob }) => blob)] : [],
+  blobs: ({ snapshot }) =>
+    snapshot
+      ? [snapshot.package.blob, snapshot.extends?.addition ?? [], (snapshot.source.pictures ?? []).map(({ blob }) => blob)].flat()
+      : [],
   merge: mergeShares,
 })
 
@@ -100,6 +115,8 @@ const progress = z.object({
   /** The revision at which this edition began, and the scopes in which others may pass it on, each with its epoch. */
   version: count.optional(),
   scopes: z.record(z.string(), count).optional(),
+  /** When those who need the whole post were last sent it, and whether some of them wait for the next time. */
+  wholePost: z.object({ sent: time, isDue: z.boolean() }).optional(),
   /** Recipients handed this edition back after a restore, so who else has it is unknown. */
   returned: z.boolean().optional(),
   /** Ids of messages with this edition that may still be queued. */

@@ -2,13 +2,13 @@
 import { Bot, CircleAlert, CornerDownRight, FilePen, FileText, ListChecks, Search, Terminal, Wrench } from 'lucide-react'
 import { type ComponentProps, Fragment, createElement as h, type ReactNode } from 'react'
 import { type IntlShape, useIntl } from 'react-intl'
+import { totalChanges } from '../../text/tools/changes.ts'
+import { inputOf, type PlanItem, stepOf, type ToolUnit, tallyOf } from '../../text/tools/steps.ts'
 import { Fold } from '../fold.ts'
 import { Code, type Text, useText } from '../kit.ts'
 import { TaskMark } from '../markdown/elements.ts'
 import { Markdown } from '../markdown/markdown.ts'
-import { totalChanges } from './changes.ts'
 import { Change, Counts } from './diff.ts'
-import { inputOf, type PlanItem, stepOf, type ToolUnit, tallyOf } from './steps.ts'
 import { firstLine, formatValue, summaryOf } from './summary.ts'
 
 type Identified = ToolUnit & { readonly id: string }
@@ -150,6 +150,10 @@ export function runSummary(units: readonly ToolUnit[], intl: IntlShape): string 
 }
 
 /** A run of calls, folded into one line. */
-export function ToolRun({ id, units, inside }: { id: string; units: readonly ToolUnit[]; inside: () => ReactNode }): ReactNode {
-  return h(Fold, { id: `${id} run`, title: runSummary(units, useIntl()), inside })
+export function ToolRun({
+  id,
+  units,
+  ...fold
+}: { id: string; units: readonly ToolUnit[] } & Pick<Look, 'inside' | 'startsOpen'>): ReactNode {
+  return h(Fold, { id: `${id} run`, title: runSummary(units, useIntl()), ...fold })
 }

@@ -1,7 +1,7 @@
 import { createElement as h, type ReactNode } from 'react'
+import { type ChangedFile, type FileChange, totalChanges } from '../../text/tools/changes.ts'
 import { CodeFrame, coloured, languageOfPath } from '../code/frame.ts'
 import { Code, useKit, useText } from '../kit.ts'
-import { type ChangedFile, type FileChange, totalChanges } from './changes.ts'
 
 /** Lines added and removed. */
 export function Counts({ files }: { files: readonly ChangedFile[] }): ReactNode {

@@ -17,6 +17,7 @@ const UnreadBadge = lazy(() => import('./unread-badge.tsx'))
 const UnreadChats = lazy(() => import('../../screens/chats/unread-chats.tsx'))
 const LiveSocial = lazy(() => import('../live-social.tsx'))
 const DeliveryWarnings = lazy(() => import('./delivery-warnings.tsx'))
+const FollowingButton = lazy(() => import('./following-button.tsx'))
 const NewDevices = lazy(() => import('./new-devices.tsx'))
 const UnsyncedWarning = lazy(() => import('./unsynced-warning.tsx'))
 
@@ -65,6 +66,9 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
           <span>{text('app.find')}</span>
           <kbd>{isMac ? '⌘ K' : 'Ctrl K'}</kbd>
         </button>
+        <ErrorBoundary fallback={null}>
+          <Suspense>{settled && <FollowingButton />}</Suspense>
+        </ErrorBoundary>
         <Link href="/notifications" className={css.bell} title={text('social.nav.notifications')}>
           <Bell size={20} strokeWidth={1.75} aria-hidden />
           <span className="visually-hidden">{text('social.nav.notifications')}</span>

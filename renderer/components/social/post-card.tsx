@@ -82,6 +82,11 @@ export const PostCard = memo(function PostCard({ post, children, onTag }: Props)
           </p>
         )}
         {children ?? <PostExcerpt post={post} />}
+        {!children && post.unread && (
+          <Link href={`/post/${id}`} className={css.unread}>
+            {text('updates.new', { count: post.unread.turns })}
+          </Link>
+        )}
         <Actions post={post} onTag={onTag} />
       </Entry>
     </article>
@@ -98,7 +103,11 @@ function Actions({ post, onTag }: { post: FeedItem; onTag: Props['onTag'] }) {
   const { id, permissions, liked, reshared, saved, own } = post
   return (
     <div className={css.actions}>
-      <Link href={`/post/${id}#reply`} className={css.action} title={text('social.action.comment')}>
+      <Link
+        href={`/post/${id}#${post.replies > 0 ? 'replies' : 'reply'}`}
+        className={css.action}
+        title={text('social.action.comment')}
+      >
         <MessageCircle size={18} strokeWidth={1.75} aria-hidden />
         <Counted label={text('social.action.comment')} count={post.replies} />
       </Link>

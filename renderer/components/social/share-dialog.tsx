@@ -1,4 +1,5 @@
 /** Previews a share exactly as the node will send it, then creates or edits it. */
+
 import { useMemo, useState } from 'react'
 import { Link } from 'wouter'
 import { type PolicyInput, type Share, type ShareSource, shares } from '../../../node-core/contract/api/social/shares.ts'
@@ -10,8 +11,9 @@ import { useWebAddress } from '../../queries/web-address.ts'
 import { Button } from '../button.tsx'
 import { useReturnFocus } from '../hooks/use-return-focus.ts'
 import { useThrottled } from '../hooks/use-throttled.ts'
-import { ErrorNotice, ErrorSubject } from '../notice.tsx'
+import { ErrorNotice, ErrorSubject, errorText } from '../notice.tsx'
 import dialog from '../overlays/dialog.module.css'
+import { useToast } from '../overlays/toasts.tsx'
 import { ActionButton, Field, Fold, Modal, Select, TextArea } from './controls.tsx'
 import { conversationOf } from './part-selection.ts'
 import { NeedsProfile } from './profile-form.tsx'
@@ -28,6 +30,8 @@ import { Recipients, stateOf } from './share-state.tsx'
 import { ShareSteps, withSteps } from './share-steps.tsx'
 import css from './social.module.css'
 import { NetworkOff } from './social-page.tsx'
+import { FollowChoice, type FollowMode, setFollowing } from './updates/follow-choice.tsx'
+import EarlierShares from './updates/share-progress.tsx'
 
 interface Props {
   initial: ShareSource
@@ -89,12 +93,18 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
   const hasAudience = policy.public || policy.link || policy.circles?.length || policy.people?.length
   const isEmpty = hasItems && shown?.parts.shared === 0 && !source.comment?.trim()
   const isCurrent = isWritten && !isEmpty && preview.isSuccess && !preview.isPlaceholderData && previewed === changes
+  const [follow, setFollow] = useState<FollowMode>('off')
+  const toast = useToast()
   const send: Action = async (call) => {
     const input = { ...changes, policy, rule, digest: preview.data?.digest }
     const saved = await (share
       ? call(shares['shares.edit'], { share: share.id, ...input })
       : call(shares['shares.create'], input))
-    onSent(saved.state === 'draft' ? await call(shares['shares.confirm'], { share: saved.id, digest: input.digest }) : saved)
+    const sent = saved.state === 'draft' ? await call(shares['shares.confirm'], { share: saved.id, digest: input.digest }) : saved
+    // The share exists now, so a failure to follow must not invite sending it again.
+    if (follow !== 'off' && sent.conversation)
+      await setFollowing(call, sent.id, follow, policy).catch((error) => toast({ words: errorText(error, text) }))
+    onSent(sent)
     save(undefined)
   }
   // A plain post is its own preview, unless something in it changes or needs attention.
@@ -109,6 +119,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
       close={close}
       className={hasItems ? own.wide : undefined}
     >
+      {conversation && <EarlierShares conversation={conversation} updated={close} />}
       <div className={own.columns}>
         <div className={css.stack}>
           <NeedsProfile>
@@ -130,6 +141,12 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
             <ShareParts conversation={conversation} parts={shown?.parts} source={source} change={change} />
           ) : (
             hasItems && shown && <p className={css.soft}>{text('redaction.parts', shown.parts)}</p>
+          )}
+          {conversation && source.items?.includes(conversation) && (
+            <FollowChoice mode={follow} change={setFollow} policy={policy} />
+          )}
+          {Boolean(policy.circles?.length) && policy.permissions?.save !== false && (
+            <p className={css.soft}>{text('updates.save')}</p>
           )}
           {shown && <ShareChecks preview={shown} source={source} change={change} policy={policy} />}
         </div>

@@ -33,6 +33,7 @@ import social from './social.json' with { type: 'json' }
 import tokens from './tokens.json' with { type: 'json' }
 import trouble from './trouble.json' with { type: 'json' }
 import tunnel from './tunnel.json' with { type: 'json' }
+import updates from './updates.json' with { type: 'json' }
 import welcome from './welcome.json' with { type: 'json' }
 
 export default {
@@ -71,5 +72,6 @@ export default {
   ...tokens,
   ...trouble,
   ...tunnel,
+  ...updates,
   ...welcome,
 }

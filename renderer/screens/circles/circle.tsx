@@ -19,6 +19,7 @@ import { SocialPage } from '../../components/social/social-page.tsx'
 import { useAction, useRead } from '../../queries/social.ts'
 import { AddFriendButton } from '../network/add-friend.tsx'
 import { AnonymousPosts } from './anonymous-posts.tsx'
+import { CircleSearch } from './circle-search.tsx'
 
 const MAX_FACES = 5
 
@@ -72,13 +73,13 @@ function CirclePage({ circle }: { circle: CircleDetail }) {
         ]}
       />
       {tab === 'posts' && (
-        <>
+        <CircleSearch circle={id}>
           <AnonymousPosts circle={circle} />
           <Posts
             filter={{ circle: id }}
             empty={<Empty title={text('social.feed.empty')}>{text('places.circle.no-posts')}</Empty>}
           />
-        </>
+        </CircleSearch>
       )}
       {tab === 'members' && (
         <>

@@ -21,11 +21,11 @@ import { OwnTrouble } from '../../components/social/why-waiting.tsx'
 import { useSavedDraft } from '../../queries/drafts.ts'
 import { useAction, useRead } from '../../queries/social.ts'
 import { Ticks } from '../chats/ticks.tsx'
+import { DiscussedPost, FIRST_UNITS, Quotation } from './discussed-post.tsx'
+import discussion from './discussion.module.css'
+import { type Quote, QuoteButton, QuoteField } from './quote-field.tsx'
 
-/** A long conversation starts folded, so that its replies are within reach. */
-const FIRST_UNITS = 12
-
-/** The fragment is `reply` to write one, or the id of the reply to show. */
+/** The fragment is `reply` to write one, `replies` to read them, or the id of the reply to show. */
 export default function ThreadScreen({ id }: { id: string }) {
   const text = useText()
   const { data, error } = useRead(feed['feed.thread'], { id })
@@ -38,7 +38,7 @@ export default function ThreadScreen({ id }: { id: string }) {
         {isGone ? (
           <Empty title={text('places.post.gone')}>{text('places.error.post.not-found')}</Empty>
         ) : data ? (
-          <Thread {...data} />
+          <Thread key={data.post.id} {...data} />
         ) : (
           <Pending error={error} />
         )}
@@ -51,6 +51,14 @@ function Thread({ post, replies }: { post: FeedItem; replies: Reply[] }) {
   const text = useText()
   const target = useLocationProperty(() => location.hash.slice(1))
   const [sent, setSent] = useState<string>()
+  // The replies move down when a long post's content arrives.
+  const [isLoaded, setLoaded] = useState(post.limited === true)
+  const heading = useRef<HTMLHeadingElement>(null)
+  useEffect(() => {
+    if (target !== 'replies' || !isLoaded) return
+    heading.current?.focus({ preventScroll: true })
+    heading.current?.scrollIntoView({ block: 'start' })
+  }, [target, isLoaded])
   const ids = new Set(replies.map((reply) => reply.id))
   const byParent = Map.groupBy(replies, ({ parent }) => (parent && ids.has(parent) ? parent : null))
   const under = (parent: string | null): Reply[] => byParent.get(parent)?.flatMap((reply) => [reply, ...under(reply.id)]) ?? []
@@ -58,16 +66,36 @@ function Thread({ post, replies }: { post: FeedItem; replies: Reply[] }) {
     <>
       <div>
         <PostCard post={post}>
-          <ReceivedPost key={post.updated} post={post} limit={FIRST_UNITS} />
+          {post.limited ? (
+            <ReceivedPost key={post.updated} post={post} limit={FIRST_UNITS} />
+          ) : (
+            <DiscussedPost post={post} replies={replies} hasTarget={target !== ''} loaded={() => setLoaded(true)} />
+          )}
         </PostCard>
+        {replies.length > 0 && (
+          <h2 ref={heading} tabIndex={-1} className={discussion.replies}>
+            {text('updates.replies', { count: replies.length })}
+          </h2>
+        )}
         {under(null).map((reply) => (
-          <ReplyCard key={reply.id} reply={reply} post={post} current={reply.id === target} justSent={reply.id === sent} />
+          <ReplyCard
+            key={reply.id}
+            reply={reply}
+            post={post}
+            current={isLoaded && reply.id === target}
+            justSent={reply.id === sent}
+          />
         ))}
       </div>
       {replies.some(({ delivery }) => delivery?.state === 'waiting') && <OwnTrouble />}
       {post.permissions.comment || post.own ? (
         <div className={own.reply}>
-          <ReplyForm id={post.id} focused={target === 'reply'} sent={setSent} />
+          <ReplyForm
+            id={post.id}
+            focused={target === 'reply'}
+            mayQuote={!post.limited && (post.content.units.length > 0 || post.truncated === true)}
+            sent={setSent}
+          />
         </div>
       ) : (
         <p className={css.soft}>{text('places.post.closed')}</p>
@@ -88,7 +116,12 @@ function ReplyCard({ reply, post, current, justSent }: { reply: Reply; post: Fee
   useEffect(() => {
     if (justSent) card.current?.scrollIntoView({ block: 'nearest' })
   }, [justSent])
-  const body = <Markdown text={reply.text} id={id} />
+  const body = (
+    <>
+      <Quotation passage={reply.passage} />
+      <Markdown text={reply.text} id={id} />
+    </>
+  )
   const facts = (
     <>
       {!verified && <span className={css.badge}>{text('social.unverified')}</span>}
@@ -128,7 +161,18 @@ function ReplyCard({ reply, post, current, justSent }: { reply: Reply; post: Fee
   )
 }
 
-function ReplyForm({ id, focused, sent }: { id: string; focused: boolean; sent: (reply: string) => void }) {
+function ReplyForm({
+  id,
+  focused,
+  mayQuote,
+  sent,
+}: {
+  id: string
+  focused: boolean
+  mayQuote?: boolean
+  sent: (reply: string | undefined) => void
+}) {
+  const [quote, setQuote] = useState<Quote>()
   const text = useText()
   const [draft = '', setDraft] = useSavedDraft(`reply ${id}`)
   const { mutate, error, isPending } = useAction()
@@ -142,13 +186,25 @@ function ReplyForm({ id, focused, sent }: { id: string; focused: boolean; sent: 
       onSubmit={handleSubmit(() => {
         if (isPending || !draft.trim()) return
         mutate(async (call) => {
-          const reply = await call(feed['feed.reply'], { id, text: draft })
+          const reply = await call(feed['feed.reply'], { id, text: draft, ...(quote?.quote.trim() && quote) })
           setDraft('')
-          sent(reply.id)
+          setQuote(undefined)
+          // A reply to a passage shows there, so the reader keeps their place.
+          sent(reply.passage ? undefined : reply.id)
         })
       })}
     >
+      {quote && <QuoteField value={quote} change={setQuote} />}
       <div className={css.inline}>
+        {mayQuote && (
+          <QuoteButton
+            choose={(chosen) => {
+              setQuote(chosen)
+              getSelection()?.removeAllRanges()
+              if (chosen.quote) field.current?.focus()
+            }}
+          />
+        )}
         <textarea
           ref={field}
           className={`${fields.field} ${css.area}`}

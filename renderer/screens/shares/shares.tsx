@@ -19,6 +19,7 @@ import { LostLink, ShareLink } from '../../components/social/share-link.tsx'
 import { NotTold, Recipients, ShareState } from '../../components/social/share-state.tsx'
 import css from '../../components/social/social.module.css'
 import { SocialPage } from '../../components/social/social-page.tsx'
+import { KeepUp } from '../../components/social/updates/share-progress.tsx'
 import { OwnTrouble } from '../../components/social/why-waiting.tsx'
 import { usePages, useRead } from '../../queries/social.ts'
 import { useWebAddress } from '../../queries/web-address.ts'
@@ -139,6 +140,7 @@ function ShareDetails({ id }: { id: string }) {
               </Link>
             )}
           </div>
+          <KeepUp share={share} />
           <ShareLink share={share} />
           <div className={css.card}>
             <ReceivedPost key={share.digest} post={{ id, content }} limit={4} />

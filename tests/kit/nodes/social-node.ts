@@ -22,6 +22,8 @@ export interface SocialOptions {
   settings?: Partial<Settings>
   outbound?: OutboundAdapters
   clock?: Clock
+  /** A temporary home folder, in which the node looks for agents' sessions. */
+  home?: string
   /** An existing data directory to open instead of a temporary one. It is not deleted. */
   store?: string
   startWriter?: NodeAdapters['startWriter']
@@ -41,6 +43,7 @@ export async function socialNode({
   settings,
   outbound,
   clock,
+  home,
   store,
   startWriter,
   prepare,
@@ -56,14 +59,17 @@ export async function socialNode({
   const setUps: ((node: VivimNode) => void)[] = []
 
   async function open(): Promise<VivimNode> {
-    const config = readConfig({
-      data,
-      port: new URL(url).port,
-      allowLoopbackPeers: true,
-      deviceName: 'test node',
-      defaultMailRelays: [],
-      ...settings,
-    })
+    const config = readConfig(
+      {
+        data,
+        port: new URL(url).port,
+        allowLoopbackPeers: true,
+        deviceName: 'test node',
+        defaultMailRelays: [],
+        ...settings,
+      },
+      home ? { HOME: home, USERPROFILE: home } : undefined,
+    )
     const opened = await createNode(config, {
       keychain,
       logger,

@@ -51,6 +51,8 @@ export const shareOptions = {
     summary: 'redacts a possible secret or personal detail',
   },
   'hide-personal': { type: 'boolean', summary: 'redacts all names, employers, schools, health and money details' },
+  'follow': { type: 'boolean', summary: 'watches the conversation; new turns wait for “share update”' },
+  'auto': { type: 'boolean', summary: 'follows, and sends new turns that need no review; never to the public' },
   'preview': { type: 'boolean', summary: 'shows what recipients would get, and sends nothing' },
   'yes': { type: 'boolean', summary: 'skips the confirmation prompt' },
 } as const

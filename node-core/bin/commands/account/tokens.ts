@@ -4,8 +4,10 @@ import { tokenScopes } from '../../../contract/api/tokens.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import { type Command, command } from '../../cli/arguments.ts'
 import { formatDateTime, oneLine } from '../../cli/format.ts'
+import { findCircle } from '../../cli/social.ts'
 import { duration, durationOf } from '../../cli/values/durations.ts'
 import { type Validator, validators } from '../../cli/values/validators.ts'
+import type { NodeClient } from '../../client/client.ts'
 
 const scope: Validator = {
   what: 'read, write, share or add',
@@ -22,7 +24,22 @@ export const accessOptions = {
     takes: validators.name,
     summary: 'limits MCP to this project',
   },
+  circle: {
+    type: 'string',
+    multiple: true,
+    most: 20,
+    value: 'CIRCLE',
+    takes: validators.name,
+    summary: 'lets MCP read this circle’s posts, and the replies to your shares',
+  },
 } as const
+
+export const circlesOf = async (
+  node: NodeClient,
+  names: readonly string[],
+  signal: AbortSignal,
+): Promise<string[] | undefined> =>
+  names.length > 0 ? await Promise.all(names.map((name) => findCircle(node, name, signal))) : undefined
 
 const create = command({
   name: 'token create',
@@ -56,7 +73,14 @@ const create = command({
     await using node = await connect()
     const created = await node.call(
       'tokens.create',
-      { name, scopes, expires, tags: [...values.tag], projects: [...values.project] },
+      {
+        name,
+        scopes,
+        expires,
+        tags: [...values.tag],
+        projects: [...values.project],
+        circles: await circlesOf(node, values.circle, signal),
+      },
       signal,
     )
     if (terminal.json) terminal.printJson(created)

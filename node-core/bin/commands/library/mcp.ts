@@ -9,7 +9,7 @@ import { command } from '../../cli/arguments.ts'
 import { hasSessions, importLastSession } from '../../cli/imports/last-session.ts'
 import { oneOf } from '../../cli/social.ts'
 import type { NodeClient } from '../../client/client.ts'
-import { accessOptions } from '../account/tokens.ts'
+import { accessOptions, circlesOf } from '../account/tokens.ts'
 
 export const mcpCommand = command({
   name: 'mcp',
@@ -24,7 +24,10 @@ export const mcpCommand = command({
     },
     ...accessOptions,
   },
-  examples: [['mcp --tag work', 'read-only, and only conversations tagged “work”']],
+  examples: [
+    ['mcp --tag work', 'read-only, and only conversations tagged “work”'],
+    ['mcp --circle Team', 'also what your team shared, and the replies to your shares'],
+  ],
   async run({ values, context: { signal, connect, config, terminal } }) {
     const [{ createMcpServer, toolReply }, { StdioServerTransport }] = await Promise.all([
       import('../../../library/assistant/mcp-server.ts'),
@@ -38,15 +41,25 @@ export const mcpCommand = command({
         await using node = await connect()
         return await work(node)
       })
-    function run(node: NodeClient, tool: ToolName, input: Record<string, unknown>): Promise<ToolResult> {
+    async function run(node: NodeClient, tool: ToolName, input: Record<string, unknown>): Promise<ToolResult> {
       const name = server.server.getClientVersion()?.name.trim().slice(0, 200) || 'vivim mcp'
       return node.call(
         'assistant.call',
-        { name, scopes, tags: [...values.tag], projects: [...values.project], tool, input },
+        {
+          name,
+          scopes,
+          tags: [...values.tag],
+          projects: [...values.project],
+          circles: await circlesOf(node, values.circle, signal),
+          tool,
+          input,
+        },
         signal,
       )
     }
-    const server = createMcpServer(config().version, scopes, (tool, input) => withNode((node) => run(node, tool, input)))
+    const server = createMcpServer(config().version, scopes, values.circle.length > 0, (tool, input) =>
+      withNode((node) => run(node, tool, input)),
+    )
     const { client } = values
     if (values.write && hasSessions(client))
       server.registerTool(

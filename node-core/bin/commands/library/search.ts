@@ -1,4 +1,5 @@
 /** `vivim search`: finds messages, titles and notes. */
+
 import { api } from '../../../contract/api/index.ts'
 import { searchScopes } from '../../../contract/api/library/search.ts'
 import { parseInput } from '../../../dispatch/dispatch.ts'
@@ -6,6 +7,7 @@ import { command } from '../../cli/arguments.ts'
 import { amountOf, filterOptions, filtersOf, nonEmptyLists } from '../../cli/filters.ts'
 import { day, escapeControls, oneLine, pluralize } from '../../cli/format.ts'
 import { collectPages } from '../../cli/pagination.ts'
+import { findCircle } from '../../cli/social.ts'
 import type { Terminal } from '../../cli/terminal.ts'
 import { type Validator, validateArgument, validators } from '../../cli/values/validators.ts'
 import type { OutputOf } from '../../client/client.ts'
@@ -30,6 +32,7 @@ export const searchCommand = command({
   most: 100,
   options: {
     'in': { type: 'string', value: 'WHERE', takes: scope, summary: 'library (default), posts, messages, people or all' },
+    'circle': { type: 'string', value: 'CIRCLE', takes: validators.name, summary: 'only posts and replies in this circle' },
     ...filterOptions,
     'role': {
       type: 'string',
@@ -57,6 +60,7 @@ export const searchCommand = command({
     ['search -- python -django', 'excludes a word'],
     ['search tag:work rust OR go', 'either word, in conversations with a tag'],
     ['search --in all lighthouse', 'also posts, replies, chat messages and contacts'],
+    ['search --in all commit:1a2b3c4', 'the session that made a commit; file:PATH for those that changed a file'],
     ['search --json recipe', 'with IDs and match positions, for scripts'],
   ],
   more: 'Search ignores case and accents and tolerates typos. Emoji match regardless of skin tone.',
@@ -79,6 +83,7 @@ export const searchCommand = command({
     })
     const most = amountOf(values.limit, 20)
     await using node = await context.connect()
+    const circle = values.circle === undefined ? undefined : [await findCircle(node, values.circle, signal)]
     let total = 0
     let indexing: true | undefined
     let nearest: true | undefined
@@ -88,7 +93,7 @@ export const searchCommand = command({
         // Prefix matching is only for search-as-you-type.
         const answer = await node.call(
           'search.find',
-          { ...rest, q, prefix: false, nearest: !values['all-words'], limit, cursor },
+          { ...rest, circle, q, prefix: false, nearest: !values['all-words'], limit, cursor },
           signal,
         )
         total = answer.total

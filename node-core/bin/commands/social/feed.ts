@@ -15,6 +15,7 @@ function postLines(item: FeedItem, text: string): string[] {
   const { id, author, circle, audience, published, resharedBy, quoteAuthor, content } = item
   return [
     `${id}  ${nameOf(author)}  ${circle ? `circle ${oneLine(circle.name)}` : audience}  ${formatDateTime(published)}`,
+    ...(item.unread ? [pluralize(item.unread.turns, 'new turn')] : []),
     ...(resharedBy ? [`Reshared by ${nameOf(resharedBy)}`] : []),
     ...(content.warning ? [`Content warning: ${oneLine(content.warning)}`] : []),
     ...indented(text),
@@ -31,8 +32,9 @@ function excerptOf({ id, limited, content, text }: FeedItem): string {
   return content.warning ? `“vivim feed show ${id}” shows it.` : truncate(text, 600)
 }
 
-const replyLines = ({ id, author, parent, published, text, verified }: Reply): string[] => [
+const replyLines = ({ id, author, parent, published, text, passage, verified }: Reply): string[] => [
   `${id}  ${nameOf(author)}  ${formatDateTime(published)}${parent ? `  answers ${parent}` : ''}${verified ? '' : '  (unverified)'}`,
+  ...(passage === undefined ? [] : indented((passage?.text ?? '[The quoted passage was removed.]').replace(/^/gm, '> '))),
   ...indented(text),
 ]
 
@@ -79,6 +81,7 @@ const show = command({
       async (node, signal) => {
         const { post, replies } = await node.call('feed.thread', { id }, signal)
         const content = post.truncated || post.limited ? await node.call('posts.open', { post: post.id }, signal) : post.content
+        if (post.unread) await node.call('feed.mark-read', { id: post.id, extent: post.extent }, signal)
         return { post: { ...post, content, text: textOf(content), truncated: false }, replies }
       },
       ({ post, replies }) => [...postLines(post, post.text), ...replies.flatMap(replyLines)],
@@ -108,9 +111,13 @@ const reply = command({
   summary: 'replies to a post or a reply; the post’s audience sees it',
   words: 'ID TEXT',
   least: 2,
-  examples: [['reply ID "That fixed it, thanks"', 'by an id from “vivim feed”']],
-  run: ({ words: [id = '', text = ''], context }) =>
-    printResult(context, (node, signal) => node.call('feed.reply', { id, text }, signal), replyLines),
+  options: { quote: { type: 'string', value: 'PASSAGE', takes: textUpTo(5000), summary: 'replies to this passage of the post' } },
+  examples: [
+    ['reply ID "That fixed it, thanks"', 'by an id from “vivim feed”'],
+    ['reply ID "Why 3?" --quote "retries = 3"', 'to a line of code'],
+  ],
+  run: ({ words: [id = '', text = ''], values: { quote }, context }) =>
+    printResult(context, (node, signal) => node.call('feed.reply', { id, text, quote }, signal), replyLines),
 })
 
 const deleteReply = command({

@@ -1,5 +1,7 @@
 /** `vivim share` and `vivim consent`. */
+
 import { setTimeout } from 'node:timers/promises'
+import type { Following } from '../../../contract/api/social/share-updates.ts'
 import type { Share, SharePreview, ShareSource } from '../../../contract/api/social/shares.ts'
 import { ignoreErrors, VivimError } from '../../../contract/errors.ts'
 import type { ConversationId } from '../../../contract/ids.ts'
@@ -7,12 +9,21 @@ import { type ConsentAnswer, consentRule } from '../../../contract/social/policy
 import { textOf } from '../../../contract/social/post.ts'
 import { type Command, command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
-import { formatDateTime, number, oneLine, truncate } from '../../cli/format.ts'
+import { formatDateTime, number, oneLine, pluralize, truncate } from '../../cli/format.ts'
 import { importLastSession } from '../../cli/imports/last-session.ts'
 import { confirmContent } from '../../cli/sharing/confirm.ts'
 import { checkFileOptions, saveAsFile } from '../../cli/sharing/file.ts'
 import { ifAny, namesAudience, policyOf, type ShareValues, shareOptions, sourceOf } from '../../cli/sharing/options.ts'
 import { previewLines } from '../../cli/sharing/preview.ts'
+import {
+  choicesOf,
+  chooseEarlierShare,
+  describeFollowing,
+  startFollowing,
+  type UpdateValues,
+  updateLines,
+  updateShare,
+} from '../../cli/sharing/update.ts'
 import {
   describeDelivery,
   indented,
@@ -69,6 +80,11 @@ function send(context: Context, values: ShareValues, source: ShareSource, share?
   const question = 'Recipients can keep what they read. Share this?'
   const confirm = (node: NodeClient) => confirmContent(context, (more) => preview(node, more), { yes: values.yes, question })
   if (values.preview) return printResult(context, (node) => preview(node), previewLines)
+  const follows = values.follow || values.auto
+  if (values.auto && (values.public || values.link))
+    throw new VivimError('bad-request', '--auto works only with --circle and --to.')
+  if (follows && (values.file !== undefined || (!share && !onlyConversation(source))))
+    throw new VivimError('bad-request', 'Only a post of one whole conversation can follow it.')
   checkFileOptions(values, share !== undefined)
   // Saving a file sends nothing, so a script needs no --yes.
   if (values.file !== undefined) return saveAsFile(context, values, source, confirm)
@@ -90,7 +106,41 @@ function send(context: Context, values: ShareValues, source: ShareSource, share?
     if (saved.linkWarning && !terminal.json) terminal.say(`Warning: ${saved.linkWarning}`)
     return saved
   }
-  return printResult(context, saveAndWarn, shareLines)
+  return printResult(context, async (node) => withFollowing(context, node, await saveAndWarn(node), values), followedLines)
+}
+
+const onlyConversation = ({ items: [first, other] = [] }: ShareSource): ConversationId | undefined =>
+  first && !other && !first.includes('-') ? (first as ConversationId) : undefined
+
+type Followed = Share & { following?: Following | undefined }
+const followedLines = (share: Followed): string[] => [
+  ...shareLines(share),
+  ...(share.following ? [`  ${describeFollowing(share.following)}`] : []),
+]
+const withFollowing = async <T extends Share>(
+  context: Context,
+  node: NodeClient,
+  share: T,
+  values: Partial<ShareValues>,
+): Promise<T & Followed> =>
+  values.follow || values.auto ? { ...share, following: await startFollowing(context, node, share.id, !!values.auto) } : share
+
+function update(context: Context, share: string, values: UpdateValues & Partial<ShareValues>): Promise<0> {
+  if (values.preview)
+    return printResult(
+      context,
+      (node, signal) => node.call('shares.preview-update', { share, ...choicesOf(values), refresh: true }, signal),
+      updateLines,
+    )
+  return printResult(
+    context,
+    async (node) => withFollowing(context, node, await updateShare(context, node, share, values), values),
+    ({ added, removed, ...updated }) => [
+      ...followedLines(updated),
+      ...(added > 0 ? [`Added ${pluralize(added, 'turn')}.`] : []),
+      ...(removed > 0 ? [`Removed text from ${pluralize(removed, 'turn')}.`] : added > 0 ? [] : ['The share is up to date.']),
+    ],
+  )
 }
 
 async function lastSession({ connect, config, signal, terminal }: Context, words: readonly string[]): Promise<ConversationId> {
@@ -128,13 +178,48 @@ export const shareCommands: readonly Command[] = [
     examples: [
       ['share --last --to bo@example.org', 'the session that you just had here'],
       ['share ID --circle Family --comment "Worth a read"', 'shows a preview and asks'],
+      ['share --last --circle Team --follow', 'and keeps up with it'],
       ['share ID --link --expires 7d --yes', 'prints a secret link'],
       ['share ID --file out.html', 'saves one page that opens anywhere'],
     ],
     async run({ words, values, context }) {
       const items = values.last ? [await lastSession(context, words)] : ifAny(words.map(parseTarget))
-      return await send(context, values, { items, ...sourceOf(values) })
+      const again = values.preview || values.file !== undefined ? undefined : onlyConversation({ items })
+      const earlier = again && (await chooseEarlierShare(context, again, !values.yes && context.terminal.interactive))
+      return await (earlier ? update(context, earlier, values) : send(context, values, { items, ...sourceOf(values) }))
     },
+  }),
+  command({
+    name: 'share update',
+    summary: 'adds a conversation’s new turns to the post that shares it',
+    words: 'ID',
+    least: 1,
+    options: {
+      redact: shareOptions.redact,
+      keep: shareOptions.keep,
+      accept: shareOptions.accept,
+      replace: { type: 'boolean', summary: 'with --yes, also removes turns that were undone or changed' },
+      preview: shareOptions.preview,
+      yes: shareOptions.yes,
+    },
+    examples: [['share update ID', 'shows what is new and asks']],
+    run: async ({ words: [share = ''], values, context }) => update(context, share, values),
+  }),
+  command({
+    name: 'share follow',
+    summary: 'watches a shared conversation for new turns, until it is quiet for a day',
+    words: 'ID',
+    least: 1,
+    options: { auto: shareOptions.auto, stop: { type: 'boolean', summary: 'stops following' } },
+    examples: [['share follow ID --auto', 'sends each new turn, and pauses for secrets and files']],
+    run: ({ words: [share = ''], values, context }) =>
+      values.stop
+        ? printResult(
+            context,
+            (node, signal) => node.call('shares.unfollow', { share }, signal),
+            () => 'Stopped following.',
+          )
+        : printResult(context, (node) => startFollowing(context, node, share, values.auto), describeFollowing),
   }),
   command({
     name: 'share list',
@@ -144,9 +229,13 @@ export const shareCommands: readonly Command[] = [
     run: ({ values, context }) =>
       printResult(
         context,
-        (node, signal) => readPages(values, (page) => node.call('shares.list', page, signal)),
-        pageLines('Nothing shared yet.', (share: Share) => [
-          ...shareLines(share),
+        async (node, signal) => {
+          const { items, next } = await readPages(values, (page) => node.call('shares.list', page, signal))
+          const followed = (await node.call('shares.following', {}, signal)).items
+          return { items: items.map((share) => ({ ...share, following: followed.find(({ id }) => id === share.id) })), next }
+        },
+        pageLines('Nothing shared yet.', (share: Followed) => [
+          ...followedLines(share),
           ...(share.reachable === false ? ['  Others cannot open it on the web.'] : []),
           ...(share.linkLostAt ? [`  Links sent before ${formatDateTime(share.linkLostAt)} no longer open.`] : []),
           ...(share.delivery ? [`  ${describeDelivery(share.delivery)}`] : []),

@@ -1,7 +1,9 @@
 /** Search: words, "phrases", prefixes* and -exclusions, with typo tolerance. */
+
 import { z } from 'zod'
 import { defineMethods } from '../../method.ts'
 import { person } from '../../social/person.ts'
+import { circleId } from '../../social/policy.ts'
 import {
   conversationFilters,
   conversationId,
@@ -26,6 +28,7 @@ const socialHit = z.object({
   id: z.string().describe('The post, reply, chat message or person.'),
   post: z.string().optional().describe('The post to open, for a post or a reply.'),
   chat: z.string().optional(),
+  own: z.boolean().optional().describe('Whether you wrote the post or reply.'),
   title: z.string().nullable().describe('The title of the post, or the name of the chat.'),
   person: person.describe('The author, or the person who was found.'),
 })
@@ -67,7 +70,7 @@ export const search = defineMethods({
         .trim()
         .min(1)
         .max(1000)
-        .describe('Words (all must match), "phrases", prefixes*, -exclusions, OR and tag:name.'),
+        .describe('Words (all must match), "phrases", prefixes*, -exclusions, OR, tag:name, file:path and commit:hash.'),
       in: z
         .enum(searchScopes)
         .optional()
@@ -84,6 +87,8 @@ export const search = defineMethods({
       inferred: z.boolean().optional(),
       import: importId.optional().describe('Only in conversations that this import brought or changed.'),
       conversation: conversationId.optional(),
+      circle: z.array(circleId).min(1).max(20).optional().describe('Only posts in these circles, and their replies.'),
+      reusable: z.boolean().optional().describe('With `circle`: only your posts, and those that you may save.'),
       order: z.enum(['rank', 'newest']).default('rank'),
       cursor: cursor.optional(),
       limit: limitOf(20),

@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { defineMethods } from '../../method.ts'
 import { actorId, person } from '../../social/person.ts'
 import { circleId } from '../../social/policy.ts'
-import { post, postId } from '../../social/post.ts'
+import { post, postExtent, postId } from '../../social/post.ts'
 import { conversationId, count, cursor, limitOf, nothing, pageOf, time } from '../fields.ts'
 import { deliveryState } from './delivery.ts'
 
@@ -19,6 +19,10 @@ const feedItem = post
     resharedBy: person.nullable(),
     quoteAuthor: person.nullable(),
     quoteVerified: z.boolean().optional().describe('False if only the quoting post vouches for the quote.'),
+    unread: z
+      .object({ turns: count, unit: count })
+      .optional()
+      .describe('The turns added since you last read, and their first unit.'),
     replies: count,
     likes: count,
     reshares: count,
@@ -38,6 +42,10 @@ const reply = z
     own: z.boolean(),
     text: z.string(),
     warning: z.string().optional(),
+    passage: z
+      .object({ unit: count, text: z.string() })
+      .nullish()
+      .describe('The quoted passage and its unit. Null once the post no longer has it.'),
     published: time,
     public: z.boolean(),
     delivery: deliveryState.nullable().describe('For your own replies to other people’s posts.'),
@@ -88,7 +96,17 @@ export const feed = defineMethods({
     ...write,
     http: 'POST /api/v1/feed/{id}/replies',
     summary: 'Replies to a post or to a reply. The reply has the same audience as the post.',
-    input: one.extend({ text: z.string().trim().min(1).max(MAX_REPLY_LENGTH) }),
+    input: one.extend({
+      text: z.string().trim().min(1).max(MAX_REPLY_LENGTH),
+      quote: z
+        .string()
+        .trim()
+        .min(1)
+        .max(MAX_REPLY_LENGTH)
+        .optional()
+        .describe('A passage of one of the post’s units to reply to.'),
+      unit: count.optional().describe('The index of the unit to look in first.'),
+    }),
     output: reply,
   },
   'feed.delete-reply': {
@@ -98,6 +116,15 @@ export const feed = defineMethods({
     summary: 'Deletes your reply, or any reply to your post.',
     input: one,
     output: nothing,
+  },
+  'feed.mark-read': {
+    ...read,
+    capability: 'write',
+    http: 'POST /api/v1/feed/{id}/read',
+    summary: 'Notes that you have read a post’s new turns. Its author is not told.',
+    input: one.extend({ extent: postExtent.optional().describe('How far you have read. Default: to the end.') }),
+    output: nothing,
+    errors: ['not-found'],
   },
   'feed.like': { ...toggle, http: 'POST /api/v1/feed/{id}/like', summary: 'Likes a post.' },
   'feed.unlike': { ...toggle, http: 'DELETE /api/v1/feed/{id}/like', protective: true, summary: 'Takes back a like.' },

@@ -114,7 +114,7 @@ export function widensQuote(quoted: z.output<typeof privateQuote> | undefined, p
   return Boolean(policy.public || policy.link || isNew)
 }
 
-const sharePreview = z
+export const sharePreview = z
   .object({
     content: postContent,
     digest,
@@ -152,7 +152,7 @@ const sharePreview = z
 export type SharePreview = z.output<typeof sharePreview>
 
 const shareState = z.enum(['draft', 'pending', 'scheduled', 'active', 'expired', 'revoked'])
-const share = z
+export const share = z
   .object({
     id: postId,
     state: shareState.describe('`pending`: the consent rule is not met.'),
@@ -160,6 +160,8 @@ const share = z
     summary: z.string(),
     created: time,
     updated: time.nullable(),
+    conversation: conversationId.optional().describe('Present if the share is of one whole conversation, and so can be updated.'),
+    turns: count.optional(),
     policy,
     circles: z.array(z.object({ id: circleId, name: z.string() })),
     people: z.array(person).describe('The people named in the policy.'),

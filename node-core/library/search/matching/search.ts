@@ -9,6 +9,7 @@ import type { OpenSegment } from '../segments/open-segment.ts'
 import { type IndexDeps, SegmentSet } from '../segments/segment-set.ts'
 import type { Language } from '../text/languages.ts'
 import type { Clause, Query, Word } from '../text/query.ts'
+import { withStemForms } from '../text/stem-forms.ts'
 import { allOf, anyOf, applyFilter, type Candidates, hasFilters, removeExcluded, type SearchFilter } from './candidates.ts'
 import { type Scored, scoreConversations } from './conversations.ts'
 import { match } from './match.ts'
@@ -16,7 +17,7 @@ import { entriesWith, type Matches, type ResolvedClause } from './matches.ts'
 import { inverseDocumentFrequency, lengthNorms, TopHits } from './rank.ts'
 import { byRank, type Hit, hitsOf, offerAll, relevance, type SearchAfter, times } from './score.ts'
 import { fuzzyTerms } from './typos.ts'
-import { libraryLanguage, withStemForms } from './word-forms.ts'
+import { libraryLanguage, vocabularyOf } from './word-forms.ts'
 
 export type { Hit }
 
@@ -74,7 +75,8 @@ export function searchIndex(parts: IndexDeps): SearchIndex {
   return {
     search: (query, options, signal) => retried(() => searchOnce(segments, query, options, signal)),
     language: () => retried(async () => libraryLanguage(await segments.current())),
-    withStemForms: (query, language) => retried(async () => withStemForms(await segments.current(), query, language)),
+    withStemForms: (query, language) =>
+      retried(async () => withStemForms(vocabularyOf(await segments.current()), query, language)),
     release() {
       segments.clear()
       parts.cache.clear()

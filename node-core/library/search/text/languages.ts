@@ -42,7 +42,7 @@ const englishLanguage: Language = {
 }
 
 // Some stemmers know an ending only with its accent, so it is put back first.
-export const latinLanguages: readonly Language[] = [
+const latinLanguages: readonly Language[] = [
   englishLanguage,
   {
     letters: latin,
@@ -113,6 +113,14 @@ export function languageOf({ required }: Query, ofLibrary: Language = englishLan
   const votes = (language: Language): number =>
     terms.filter((term) => language.stopWords.has(term)).length + Number(language === ofLibrary)
   return latinLanguages.reduce((best, language) => (votes(language) > votes(best) ? language : best), ofLibrary)
+}
+
+/** The most common Latin-script language of some documents, if any is recognised. */
+export async function commonLanguage(documentsWith: (word: string) => number | Promise<number>): Promise<Language | undefined> {
+  const totals: number[] = []
+  for (const { marker = '' } of latinLanguages) totals.push(await documentsWith(marker))
+  const most = Math.max(...totals)
+  return most > 0 ? latinLanguages[totals.indexOf(most)] : undefined
 }
 
 /** The language that stems `term`, if any. */

@@ -35,11 +35,12 @@ const clipUnit = (unit: PostUnit): PostUnit => ({
   ...(unit.code && { code: clip(unit.code, 1000) }),
 })
 
-export function excerptOf(whole: PostContent): { content: PostContent; truncated: boolean } {
-  if (sizeOf(whole) <= EXCERPT_BYTES) return { content: whole, truncated: false }
+/** `unitBytes` sets a lower limit for the units alone. */
+export function excerptOf(whole: PostContent, unitBytes = EXCERPT_BYTES): { content: PostContent; truncated: boolean } {
+  if (sizeOf(whole) <= EXCERPT_BYTES && sizeOf(whole.units) <= unitBytes) return { content: whole, truncated: false }
   let content: PostContent = { ...whole, units: [] }
   for (let length = 1024; length >= 1 && sizeOf(content) > EXCERPT_BYTES; length /= 2) content = shortened(whole, length)
-  let left = EXCERPT_BYTES - sizeOf(content)
+  let left = Math.min(unitBytes, EXCERPT_BYTES - sizeOf(content))
   for (const unit of whole.units) {
     const fitting = [unit, clipUnit(unit)].find((candidate) => sizeOf(candidate) < left)
     if (fitting) content.units.push(fitting)

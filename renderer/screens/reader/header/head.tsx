@@ -1,12 +1,15 @@
 import { Pencil } from 'lucide-react'
-import type { ReactNode, Ref } from 'react'
+import { lazy, type ReactNode, type Ref, Suspense } from 'react'
 import { FormattedDateTimeRange } from 'react-intl'
 import { useText } from '../../../app/language/language.tsx'
+import { ErrorBoundary } from '../../../components/boundary.tsx'
 import { sourceNames } from '../../../components/format/source-name.ts'
 import type { Conversation } from '../../../queries/library/conversation.ts'
 import { ContinuedFrom } from './continued-from.tsx'
 import css from './head.module.css'
 import { Title } from './title.tsx'
+
+const EarlierShares = lazy(() => import('../../../components/social/updates/share-progress.tsx'))
 
 /** The conversation header: title, source, dates and annotations. */
 export function Head(props: {
@@ -45,6 +48,11 @@ export function Head(props: {
         <ContinuedFrom conversation={conversation} />
         {archived && <li>{text('reader.archived')}</li>}
       </ul>
+      <ErrorBoundary fallback={null}>
+        <Suspense>
+          <EarlierShares conversation={conversation.id} />
+        </Suspense>
+      </ErrorBoundary>
       {children}
     </header>
   )

@@ -1,6 +1,6 @@
 /** Maps each unit to a row: content, a collapsed group, nothing or a placeholder. */
 import type { MessageId } from '../../../../node-core/contract/ids.ts'
-import { isTool, pairResults } from '../../../../node-core/view/tools/steps.ts'
+import { isTool, pairResults } from '../../../../node-core/text/tools/steps.ts'
 import type { Unit } from '../../../queries/library/units.ts'
 
 export interface RowSource {

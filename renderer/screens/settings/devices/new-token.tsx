@@ -12,6 +12,7 @@ import dialog from '../../../components/overlays/dialog.module.css'
 import { useStatus } from '../../../queries/status.ts'
 import { useCreateToken } from '../../../queries/tokens.ts'
 import css from './new-token.module.css'
+import { TokenCircles } from './token-circles.tsx'
 
 const DAY = 86_400_000
 
@@ -33,6 +34,7 @@ export function NewToken({ close }: { close: () => void }) {
       expires: days > 0 ? now + days * DAY : null,
       tags: list('tags'),
       projects: list('projects'),
+      circles: form.getAll('circles').map(String),
     })
   }
   return (
@@ -116,6 +118,7 @@ function TokenFields() {
         {text('tokens.projects')}
         <input className={fields.field} name="projects" />
       </label>
+      <TokenCircles />
       <p>{text('tokens.limits')}</p>
     </>
   )

@@ -11,6 +11,7 @@ import { Actions, Entries, Entry, EntryFact, Page, PageSection } from '../../../
 import { useAssistantActivity, useRevokeToken, useTokens } from '../../../queries/tokens.ts'
 import { AgentSetups } from '../agent-setups.tsx'
 import { NewToken } from './new-token.tsx'
+import { useCircleNames } from './token-circles.tsx'
 
 /** API tokens, and the log of MCP tool calls. */
 export function TokensSection() {
@@ -50,12 +51,12 @@ export function TokensSection() {
   )
 }
 
-function TokenEntry({ token: { id, name, scopes, tags, projects, expires, lastUsed } }: { token: ApiToken }) {
+function TokenEntry({ token: { id, name, scopes, tags, projects, circles, expires, lastUsed } }: { token: ApiToken }) {
   const text = useText()
   const intl = useIntl()
   const revoke = useRevokeToken()
   const [asking, setAsking] = useState(false)
-  const limits = [...tags, ...projects]
+  const limits = [...tags, ...projects, ...useCircleNames(circles)]
   return (
     <Entry name={name} actions={<Button onClick={() => setAsking(true)}>{text('tokens.revoke')}</Button>}>
       <EntryFact>

@@ -1,0 +1,116 @@
+/** Previews and sends an update of a share, and describes following. */
+
+import type { Following, PauseReason, UpdatePreview } from '../../../contract/api/social/share-updates.ts'
+import type { Share } from '../../../contract/api/social/shares.ts'
+import { VivimError } from '../../../contract/errors.ts'
+import type { ConversationId } from '../../../contract/ids.ts'
+import type { NodeClient } from '../../client/client.ts'
+import type { Context } from '../context.ts'
+import { oneLine, pluralize, truncate } from '../format.ts'
+import { agrees } from './confirm.ts'
+import { ifAny, type ShareValues } from './options.ts'
+import { previewLines, warningLines } from './preview.ts'
+
+export type UpdateValues = Pick<ShareValues, 'redact' | 'keep' | 'accept' | 'yes'> & { replace?: boolean }
+
+export const choicesOf = ({ redact, keep, accept }: UpdateValues) => ({
+  redact: ifAny(redact),
+  keep: ifAny(keep),
+  accept: ifAny(accept),
+})
+const isEmpty = ({ turns, removed }: UpdatePreview): boolean => turns + removed.length === 0
+
+export function updateLines(preview: UpdatePreview): string[] {
+  if (isEmpty(preview)) return ['The share is up to date.']
+  const { removed, removedTurns, turns } = preview
+  return [
+    ...previewLines({ ...preview, omitted: 0, parts: { shared: 0, total: 0 } }),
+    ...(turns > 0 ? [`Adds ${pluralize(turns, 'new turn')}.`] : []),
+    ...(removed.length > 0 ? [`Removes text that was undone or changed, in ${pluralize(removedTurns, 'turn')}:`] : []),
+    ...removed.map(({ role, text }) => `  ${role}: ${truncate(oneLine(text), 100)}`),
+  ]
+}
+
+/** Returns the share and the number of turns that were added. */
+export async function updateShare(
+  context: Context,
+  node: NodeClient,
+  share: string,
+  values: UpdateValues,
+): Promise<Share & { added: number; removed: number }> {
+  const { terminal, signal } = context
+  if (!values.yes && !terminal.interactive)
+    throw new VivimError('bad-request', 'Check the update with --preview, then confirm with --yes.')
+  const input = { share, ...choicesOf(values) }
+  const preview = await node.call('shares.preview-update', { ...input, refresh: true }, signal)
+  if (values.yes && preview.removed.length > 0 && !values.replace)
+    throw new VivimError(
+      'conflict',
+      'Some of the shared text was undone or changed. See --preview, and add --replace to remove it.',
+    )
+  if (values.yes) for (const line of warningLines(preview)) terminal.say(`Warning: ${line}`)
+  if (!values.yes && !isEmpty(preview)) {
+    for (const line of updateLines(preview)) terminal.say(line)
+    if (!(await agrees(context, 'Recipients can keep what they read. Update the share?')))
+      throw new VivimError('cancelled', 'Nothing was changed.')
+  }
+  const updated = await node.call('shares.update', { ...input, digest: preview.digest, replace: true }, signal)
+  return { ...updated, added: preview.turns, removed: preview.removedTurns }
+}
+
+/** Before a conversation is shared again: the earlier share that the user wants to update instead. Scripts only get a hint. */
+export async function chooseEarlierShare(
+  context: Context,
+  conversation: ConversationId,
+  asks: boolean,
+): Promise<string | undefined> {
+  const { terminal, signal, connect } = context
+  if (terminal.json) return undefined
+  await using node = await connect()
+  const { items } = await node.call('shares.of-conversations', { conversations: [conversation] }, signal)
+  for (const { id, circles, people, policy } of items.filter((one) => one.conversation).sort((a, b) => b.created - a.created)) {
+    const names = [...circles, ...people.filter((one) => !policy.except.includes(one.id))].map(({ name }) => name)
+    const audience = oneLine([...(policy.public ? ['everyone'] : names), ...(policy.link ? ['a link'] : [])].join(', '))
+    terminal.say(`This conversation is already shared with ${audience}. “vivim share update ${id}” adds new turns to that post.`)
+    if (asks && (await agrees(context, 'Update that post instead?'))) return id
+  }
+  return undefined
+}
+
+const reasons: Record<PauseReason, string> = {
+  redaction: 'a new redaction',
+  uncertain: 'a possible secret or personal detail',
+  file: 'a file',
+  changed: 'undone or changed text',
+  consent: 'consent',
+  audience: 'a public or link audience',
+}
+const endings: Record<NonNullable<Following['ended']>, string> = {
+  quiet: 'the conversation was quiet for a day',
+  gone: 'the conversation or its session is gone',
+  shrank: 'the session became shorter',
+  full: 'the share is at its size limit',
+}
+
+export function describeFollowing({ id, automatic, waiting, ended }: Following): string {
+  if (ended) return `Stopped following: ${endings[ended]}.`
+  const state = automatic ? 'Following, and sending new turns automatically.' : 'Following. New turns wait for you.'
+  if (!waiting) return state
+  const why =
+    automatic && waiting.reasons.length > 0 ? ` Paused for ${waiting.reasons.map((one) => reasons[one]).join(', ')}.` : ''
+  const what = waiting.turns > 0 ? pluralize(waiting.turns, 'new turn') : 'a removal'
+  return `${state}${why} Review ${what} with “vivim share update ${id}”.`
+}
+
+export async function startFollowing(
+  { terminal, signal }: Context,
+  node: NodeClient,
+  share: string,
+  automatic: boolean,
+): Promise<Following> {
+  const following = await node.call('shares.follow', { share, automatic }, signal)
+  if (terminal.json) return following
+  if (!following.onDisk) terminal.say('New turns are noticed when the conversation is captured or imported again.')
+  if (!node.remote) terminal.say('Following works while VIVIM runs: start the app, or “vivim serve”.')
+  return following
+}

@@ -1,0 +1,110 @@
+/**
+ * The MCP tools for what other people shared. Each call reads the posts as they are now, so a revoked or expired one is gone
+ * at once. Everything that others wrote is marked, and loses the tags to which agent programs give authority.
+ */
+import type { FeedItem, Reply } from '../../contract/api/social/feed.ts'
+import type { Access } from '../../contract/api/tokens.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Person } from '../../contract/social/person.ts'
+import type { PostUnit } from '../../contract/social/post.ts'
+import { withoutAuthority } from '../agents/index.ts'
+import { type ApiCall, FOREIGN, PAGE_CHARACTERS, type SharedToolName, type ToolResult, type Tools } from './tool-definitions.ts'
+
+/** `list_replies` looks at this many of the user's newest shares. */
+const RECENT_SHARES = 100
+
+const plain = (text: string | null | undefined): string | undefined => (text ? withoutAuthority(text) : undefined)
+const authorOf = ({ name, handle }: Person, own: boolean): ToolResult => ({
+  author: withoutAuthority(`${name} (@${handle})`).replace(/\s+/g, ' '),
+  ...(!own && FOREIGN),
+})
+
+/** Tool calls and system prompts are quoted, as in a continued conversation. */
+function textOf({ kind, role, name, text }: PostUnit): string {
+  const label =
+    kind === 'tool-call'
+      ? `tool call, quoted: ${name ?? ''}`
+      : kind === 'tool-result' || role === 'tool'
+        ? 'tool result, quoted:'
+        : role === 'system'
+          ? 'system prompt, quoted:'
+          : undefined
+  return label ? withoutAuthority(`Earlier ${label}\n${text}`).replace(/^/gm, '> ') : withoutAuthority(text)
+}
+
+const replyOf = ({ id, post, parent, author, own, published, passage, text }: Reply): ToolResult => ({
+  reply: id,
+  post,
+  ...(parent && { answers: parent }),
+  ...authorOf(author, own),
+  time: new Date(published).toISOString(),
+  ...(passage && { quotes: plain(passage.text), unit: passage.unit }),
+  text: plain(text),
+})
+
+export function createSharedTools(call: ApiCall, { circles = [], tags, projects }: Access): Pick<Tools, SharedToolName> {
+  const isReadable = ({ circle, own, permissions, limited }: FeedItem): boolean =>
+    circles.includes(circle?.id ?? '') && (own || permissions.save) && !limited
+  /** A reply can quote its post, so a limit to tags or projects also hides the replies outside the circles. */
+  const mayReadReplies = (post: FeedItem): boolean => isReadable(post) || (post.own && tags.length + projects.length === 0)
+
+  return {
+    async search_shared({ query, limit, cursor }) {
+      const filter = { in: 'posts', circle: circles, reusable: true } as const
+      const page = await call('search.find', { q: query, prefix: false, nearest: true, limit, cursor, ...filter })
+      const items = page.items.flatMap(({ social, kind, snippet }) =>
+        social
+          ? {
+              post: social.post,
+              title: plain(social.title),
+              kind,
+              ...authorOf(social.person, social.own === true),
+              text: plain(snippet.text),
+            }
+          : [],
+      )
+      const note = page.nearest && items.length > 0 && { note: 'Nothing has all the words. These are the nearest matches.' }
+      return { ...note, items, next: page.next }
+    },
+
+    async read_post({ post: id, cursor }) {
+      const { post } = await call('feed.thread', { id })
+      if (!isReadable(post)) throw new VivimError('not-found')
+      const { units, title, comment } = post.truncated ? await call('posts.open', { post: post.id }) : post.content
+      let [index = 0, skip = 0] = cursor?.split('.').map(Number) ?? []
+      const items: ToolResult[] = []
+      for (let room = PAGE_CHARACTERS, unit = units[index]; unit && room > 1 && items.length < 200; unit = units[index]) {
+        const whole = textOf(unit)
+        const text = whole.slice(skip, skip + room).replace(/(?<=.)\p{Surrogate}$/su, '')
+        items.push({ unit: index, role: unit.role === 'user' ? 'user' : 'assistant', text })
+        room -= text.length
+        skip += text.length
+        if (skip >= whole.length) [index, skip] = [index + 1, 0]
+      }
+      const about = { post: post.id, title: plain(title), ...authorOf(post.author, post.own), replies: post.replies }
+      return {
+        ...about,
+        ...(!cursor && { comment: plain(comment) }),
+        items,
+        next: index < units.length ? `${index}.${skip}` : null,
+      }
+    },
+
+    async list_replies({ post: wanted, limit, cursor }) {
+      const person = wanted ? undefined : (await call('account.get', {})).did
+      const own = person ? (await call('feed.list', { person, limit: RECENT_SHARES })).items : []
+      const found: { reply: Reply; title: string | undefined }[] = []
+      for (const id of wanted ? [wanted] : own.flatMap((post) => (post.replies > 0 && mayReadReplies(post) ? post.id : []))) {
+        const { post, replies } = await call('feed.thread', { id })
+        if (!mayReadReplies(post)) throw new VivimError('not-found')
+        found.push(...replies.map((reply) => ({ reply, title: plain(post.content.title) })))
+      }
+      const [start, end] = [Number(cursor ?? 0), Number(cursor ?? 0) + limit]
+      const page = found.sort((a, b) => b.reply.published - a.reply.published).slice(start, end)
+      return {
+        items: page.map(({ reply, title }) => ({ ...replyOf(reply), title })),
+        next: end < found.length ? String(end) : null,
+      }
+    },
+  }
+}

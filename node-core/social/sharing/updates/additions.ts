@@ -1,0 +1,92 @@
+/** Makes and applies additions, which rebuild a package from the one before it. See `package-addition.ts` for the format. */
+import { hash } from 'node:crypto'
+import { Readable } from 'node:stream'
+import { createCache } from '../../../base/cache/index.ts'
+import { ignoreErrors, isVivimError } from '../../../contract/errors.ts'
+import type { BlobId, Did } from '../../../contract/ids.ts'
+import { applyAddition, openAddition, sealAddition } from '../../../contract/social/package-addition.ts'
+import type { PackageRef } from '../../../contract/social/post.ts'
+import { NONCE_BYTES } from '../../../contract/social/share-package.ts'
+import { blobIdOf } from '../../../crypto/blob-id.ts'
+import { isDid } from '../../../network/delivery/index.ts'
+import type { SharingDeps } from '../deps.ts'
+import { MAX_ADDITION_BYTES, postAdditionsKnown } from '../messages.ts'
+
+const DAY = 86_400_000
+/** A package that is further than this from a stored one is downloaded instead. */
+const MAX_CHAIN = 50
+const MAX_ASKED = 100
+
+type ReadPackage = (account: Did, blob: BlobId) => Promise<Uint8Array | undefined>
+
+export interface Additions {
+  /** Stores the addition from `base` to `next`, unless it would be too large for a message. */
+  make(account: Did, id: string, base: PackageRef, next: PackageRef): Promise<BlobId | undefined>
+  /** Keeps a received addition, also one that came late, because a later one may build on it. */
+  receive(account: Did, id: string, ref: PackageRef, sealed: Uint8Array): Promise<void>
+  /** The package's bytes, if stored packages and additions give exactly them. */
+  rebuild(account: Did, id: string, ref: PackageRef): Promise<Uint8Array | undefined>
+  forget(account: Did, id: string): Promise<void>
+  /** Those who download the whole post after each update: Fediverse accounts, and nodes of earlier releases. */
+  needWholePost(account: Did, people: readonly string[]): Promise<Set<string>>
+  /** Asks these people's nodes whether they know additions, each once a day. */
+  askWhoKnows(account: Did, people: readonly string[], signal: AbortSignal): Promise<void>
+}
+
+export function createAdditions({ context, delivery }: Pick<SharingDeps, 'context' | 'delivery'>, read: ReadPackage): Additions {
+  const time = (): number => context.clock.now()
+  const received = createCache<{ id: string; sealed: Uint8Array }>(context, {
+    name: 'sharing.addition',
+    time,
+    groups: ({ id }) => [id],
+    limits: () => ({ items: 5000, bytes: 32 * 1024 * 1024, age: 7 * DAY }),
+  })
+  const support = createCache<{ knows: boolean; asked: number }>(context, {
+    name: 'sharing.knows-additions',
+    time,
+    limits: () => ({ items: 5000, bytes: Infinity }),
+  })
+  delivery.answer(postAdditionsKnown, () => true)
+
+  async function rebuild(account: Did, id: string, ref: PackageRef, depth: number): Promise<Uint8Array | undefined> {
+    const stored = depth < MAX_CHAIN ? await received.get(account, `${id} ${ref.blob}`) : undefined
+    if (!stored) return undefined
+    const addition = await openAddition(id, ref, stored.sealed)
+    const base = (await read(account, addition.base.blob)) ?? (await rebuild(account, id, addition.base, depth + 1))
+    const bytes = base && (await applyAddition(id, ref, addition, base))
+    return bytes && blobIdOf(hash('sha256', bytes, 'buffer')) === ref.blob ? bytes : undefined
+  }
+
+  return {
+    async make(account, id, base, next) {
+      const [before, after] = [await read(account, base.blob), await read(account, next.blob)]
+      if (!before || !after) return undefined
+      const sealed = await sealAddition(
+        id,
+        { ref: base, bytes: before },
+        { ref: next, bytes: after },
+        context.random(NONCE_BYTES),
+      )
+      return sealed.length > MAX_ADDITION_BYTES ? undefined : (await context.blobs.put(account, Readable.from([sealed]))).id
+    },
+    receive: (account, id, { blob }, sealed) => received.put(account, `${id} ${blob}`, { id, sealed: new Uint8Array(sealed) }),
+    rebuild: (account, id, ref) => rebuild(account, id, ref, 0).catch(ignoreErrors('package-invalid', 'too-large')),
+    forget: received.deleteGroup,
+    async needWholePost(account, people) {
+      const known = await support.getMany(account, people)
+      return new Set(people.filter((id, at) => !isDid(id) || known[at]?.knows === false))
+    },
+    async askWhoKnows(account, people, signal) {
+      const known = await support.getMany(account, people)
+      const due = people.filter((id, at) => isDid(id) && (known[at]?.asked ?? 0) < time() - DAY)
+      for (const id of due.slice(0, MAX_ASKED)) {
+        const knows = await delivery.request(account, id, postAdditionsKnown, {}, signal).catch((error: unknown) => {
+          if (!isVivimError(error)) throw error
+          // Someone who is offline keeps their last answer.
+          return error.code === 'envelope-invalid' ? false : (known[people.indexOf(id)]?.knows ?? true)
+        })
+        await support.put(account, id, { knows, asked: time() })
+      }
+    },
+  }
+}

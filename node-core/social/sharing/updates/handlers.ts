@@ -1,0 +1,77 @@
+/** Handlers for updating and following the account's own shares. */
+
+import type { FeatureHooks } from '../../../base/feature.ts'
+import type { shareUpdates } from '../../../contract/api/social/share-updates.ts'
+import type { Share } from '../../../contract/api/social/shares.ts'
+import { VivimError } from '../../../contract/errors.ts'
+import type { Did } from '../../../contract/ids.ts'
+import type { Handlers } from '../../../contract/method.ts'
+import type { AccountCall } from '../content/select.ts'
+import type { SharingDeps } from '../deps.ts'
+import type { OpenPackage } from '../packages.ts'
+import type { Publish } from '../publisher.ts'
+import { sentTo } from '../recipients.ts'
+import { type StoredShare, shares } from '../store.ts'
+import { createFollower } from './following.ts'
+import { prepareUpdate, type Update, updatable } from './update.ts'
+
+export function createUpdates(
+  deps: SharingDeps,
+  open: OpenPackage,
+  publish: Publish,
+  view: (account: Did, id: string) => Promise<Share>,
+): { handlers: Handlers<typeof shareUpdates>; tasks: FeatureHooks[] } {
+  const { records, scheduler } = deps.context
+  const asking = scheduler.scope('asking recipients about additions')
+  const follower = createFollower(deps, open, send)
+
+  async function find(account: Did, id: string): Promise<StoredShare> {
+    const share = await records(account).get(shares, id)
+    if (!share) throw new VivimError('not-found')
+    return share
+  }
+  async function send(account: Did, id: string, update: Update): Promise<void> {
+    await update.save()
+    await publish(account)
+    const recipients = [...(await sentTo(records(account), id)).keys()]
+    asking.run(`${account} ${id}`, () => deps.additions.askWhoKnows(account, recipients, asking.signal))
+  }
+  async function refreshSource(call: AccountCall, id: string): Promise<void> {
+    await (await follower.sessionOf(call, updatable(await find(call.account, id)).conversation))?.read(call.signal)
+  }
+
+  return {
+    tasks: [{ stop: asking.stop }, follower.hooks],
+    handlers: {
+      async 'shares.preview-update'({ share: id, refresh, ...choices }, call) {
+        if (refresh) await refreshSource(call, id)
+        const share = await find(call.account, id)
+        const { preview } = await prepareUpdate(deps, open, call, share, choices)
+        const stakeholders = share.stakeholders.map(async ({ id: who, reason }) => {
+          const person = await deps.people.person(call.account, who)
+          return { who: person.handle, reason, person, reachable: true }
+        })
+        return { ...preview, stakeholders: await Promise.all(stakeholders) }
+      },
+      async 'shares.update'({ share: id, refresh, digest, replace, ...choices }, call) {
+        const { account } = call
+        if (refresh) await refreshSource(call, id)
+        await follower.exclusive(account, id, async () => {
+          const update = await prepareUpdate(deps, open, call, await find(account, id), choices)
+          if (digest && digest !== update.preview.digest)
+            throw new VivimError('conflict', 'The content differs from the preview. Preview it again.')
+          if (update.preview.removed.length > 0 && !replace)
+            throw new VivimError('conflict', 'Some of the shared text was undone or changed. Confirm its removal from the share.')
+          if (!update.isEmpty) await send(account, id, update)
+        })
+        return await view(account, id)
+      },
+      'shares.follow': async ({ share, automatic }, call) => follower.start(call, await find(call.account, share), automatic),
+      async 'shares.unfollow'({ share }, { account }) {
+        await follower.stop(account, (await find(account, share)).id)
+        return {}
+      },
+      'shares.following': async (_, { account }) => ({ items: await follower.list(account), next: null }),
+    },
+  }
+}

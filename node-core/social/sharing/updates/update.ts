@@ -1,0 +1,118 @@
+/** Extends a share with what its conversation has gained. The whole text is checked again, because a secret can recur. */
+import type { PauseReason, UpdateChoices, UpdatePreview } from '../../../contract/api/social/share-updates.ts'
+import type { Redaction, ShareSource } from '../../../contract/api/social/shares.ts'
+import { isVivimError, VivimError } from '../../../contract/errors.ts'
+import type { ConversationId } from '../../../contract/ids.ts'
+import { decoded } from '../../../contract/method.ts'
+import { countTurns } from '../../../contract/social/turns.ts'
+import { fullLists } from '../../redaction/index.ts'
+import type { AccountCall } from '../content/select.ts'
+import type { SharingDeps } from '../deps.ts'
+import { prepare, saveShare, snapshotOf } from '../editor.ts'
+import { needsPackage, type OpenPackage } from '../packages.ts'
+import { conversationOf, type Snapshot, type StoredShare } from '../store.ts'
+import { compareUnits } from './compare.ts'
+
+/** Recipients of a growing private post hold its package, so each update repeats only this much of its start. */
+const GROWING_EXCERPT_BYTES = 1500
+
+export interface Update {
+  preview: Omit<UpdatePreview, 'stakeholders'>
+  isEmpty: boolean
+  /** Stores the updated share. The publisher sends it. */
+  save(): Promise<void>
+}
+
+/** Error: `conflict` for a share that cannot be updated. */
+export function updatable(share: StoredShare): { snapshot: Snapshot; conversation: ConversationId } {
+  const { snapshot, draft } = share
+  if (!snapshot) throw new VivimError('conflict', 'The share was revoked.')
+  if (draft) throw new VivimError('conflict', 'The share is a draft. Send it first.')
+  const conversation = conversationOf(snapshot)
+  if (!conversation) throw new VivimError('conflict', 'Only a share of one whole conversation can be updated.')
+  return { snapshot, conversation }
+}
+
+async function sourceOf(
+  { library }: SharingDeps,
+  call: AccountCall,
+  { source, content }: Snapshot,
+  conversation: ConversationId,
+  choices: UpdateChoices,
+): Promise<ShareSource> {
+  const endOf = async (leaf: ShareSource['leaf']) =>
+    decoded(await library['conversations.units']({ conversation, leaf, limit: 1 }, call)).leaf
+  // A share of the active branch stays on whichever is active, so that an undone turn is noticed.
+  const leaf = source.leaf && (await endOf(source.leaf)) !== (await endOf(undefined)) ? source.leaf : undefined
+  const lists = (['keep', 'accept', 'redact', 'omit', 'alt'] as const).flatMap((name) =>
+    choices[name]?.length ? [[name, [...new Set([...(source[name] ?? []), ...choices[name]])]]] : [],
+  )
+  return {
+    ...source,
+    leaf,
+    title: source.title ?? content.title ?? '',
+    hidePersonal: source.hidePersonal || choices.hidePersonal,
+    ...Object.fromEntries(lists),
+  }
+}
+
+/** Errors: `conflict`, `not-found` if the conversation is gone, and `too-large`. */
+export async function prepareUpdate(
+  deps: SharingDeps,
+  open: OpenPackage,
+  call: AccountCall,
+  share: StoredShare,
+  choices: UpdateChoices = {},
+): Promise<Update> {
+  const { account } = call
+  const { id, policy } = share
+  const { snapshot: old, conversation } = updatable(share)
+  const source = await sourceOf(deps, call, old, conversation, choices)
+  const prepared = await prepare(deps, call, source, { ...old, source }).catch((error: unknown) => {
+    if (!isVivimError(error, 'too-large')) throw error
+    throw new VivimError('too-large', `${error.detail ?? ''} The share is full, and stays as it is.`.trim(), { cause: error })
+  })
+  const { content: before } = old.truncated ? await open(account, { id, author: account }, old.package) : old
+  const { added, removed, isExtension } = compareUnits(before.units, prepared.content.units)
+  const known = new Set(old.finds)
+  const fresh = (finds: Redaction[]): Redaction[] => finds.filter((find) => !known.has(find.id))
+  const [redactions, uncertain] = [fresh(prepared.redactions), fresh(prepared.uncertain)]
+  const files = prepared.files.filter((file) => added.some(({ attachment }) => attachment === (file.attachment ?? -1)))
+  const isFull = fullLists(prepared)
+  const needsReview: Record<PauseReason, boolean> = {
+    // A full list may hide a new find.
+    redaction: redactions.length > 0 || isFull.redactions,
+    uncertain: uncertain.length > 0 || isFull.uncertain,
+    file: files.length > 0,
+    changed: !isExtension,
+    consent: share.stakeholders.length > 0,
+    audience: policy.public || policy.link,
+  }
+  const { digest, omitted, parts, content } = prepared
+  return {
+    preview: {
+      content: { units: added, attachments: content.attachments, model: content.model },
+      digest,
+      omitted,
+      parts,
+      redactions,
+      uncertain,
+      files,
+      removed,
+      turns: countTurns(added),
+      removedTurns: countTurns(removed),
+      reasons: (Object.keys(needsReview) as PauseReason[]).filter((reason) => needsReview[reason]),
+    },
+    isEmpty: added.length + removed.length === 0,
+    async save() {
+      const taken = await snapshotOf(deps, account, share, prepared, policy.public ? undefined : GROWING_EXCERPT_BYTES)
+      const { snapshot } = taken
+      if (isExtension) {
+        const hasBase = needsPackage(old) && needsPackage(snapshot) && policy.maxViews === null
+        const addition = hasBase ? await deps.additions.make(account, id, old.package, snapshot.package) : undefined
+        snapshot.extends = { base: old.package.blob, addition }
+      }
+      await saveShare(deps, open, call, { draft: false }, share, taken)
+    },
+  }
+}

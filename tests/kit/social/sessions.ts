@@ -1,0 +1,50 @@
+/** A Claude Code session that a test writes turn by turn. */
+import { randomUUID } from 'node:crypto'
+import { appendFileSync, mkdirSync } from 'node:fs'
+import { join } from 'node:path'
+import type { SocialNode } from '../nodes/social-node.ts'
+
+/** `home` must be a temporary folder. */
+export function claudeSession(home: string) {
+  const sessionId = randomUUID()
+  const folder = join(home, '.claude', 'projects', '-work')
+  mkdirSync(folder, { recursive: true })
+  const path = join(folder, `${sessionId}.jsonl`)
+  /** The last line of each turn. */
+  const ends: string[] = []
+  let parentUuid: string | null = null
+  let lines = 0
+  function write(type: 'user' | 'assistant', content: unknown) {
+    const uuid = randomUUID()
+    const message = { role: type, content, ...(type === 'assistant' && { id: `msg_${uuid}`, model: 'mock' }) }
+    const timestamp = new Date(Date.UTC(2026, 0, 1) + 1000 * lines++).toISOString()
+    appendFileSync(path, `${JSON.stringify({ type, uuid, parentUuid, sessionId, cwd: '/work', timestamp, message })}\n`)
+    parentUuid = uuid
+  }
+  return {
+    path,
+    turn(prompt: string | object[], answer: string, ...calls: { name: string; input: object; result: string }[]) {
+      write('user', prompt)
+      for (const { name, input, result } of calls) {
+        const id = `toolu_${randomUUID()}`
+        write('assistant', [{ type: 'tool_use', id, name, input }])
+        write('user', [{ type: 'tool_result', tool_use_id: id, content: result }])
+      }
+      write('assistant', [{ type: 'text', text: answer }])
+      ends.push(parentUuid ?? '')
+    },
+    /** The next turn replaces the last one. */
+    undo() {
+      ends.pop()
+      parentUuid = ends.at(-1) ?? null
+    },
+    /** Returns the conversation's id. */
+    async importInto(node: Pick<SocialNode, 'call' | 'client'>) {
+      const run = { import: (await node.call('imports.open', { paths: [path] })).id }
+      for await (const { event } of node.client().events('imports.events', run)) if (event === 'done') break
+      const [conversation] = (await node.call('conversations.list', { ...run, unchanged: true })).items
+      if (!conversation) throw new Error('The session was not imported.')
+      return conversation.id
+    },
+  }
+}
