@@ -107,8 +107,8 @@ export async function runSelfTest(
   /** A run that the user ends early has not passed. */
   let exitCode = 1
   function exit(): void {
-    // Windows keeps the profile's open files until the process has ended.
-    attempt(() => rmSync(folder, { recursive: true, force: true }))
+    // Closing still writes to the profile. Windows may keep its open files.
+    process.once('exit', () => attempt(() => rmSync(folder, { recursive: true, force: true, maxRetries: 3 })))
     app.exit(exitCode)
   }
   await check('window', ['node'], async (signal) => {

@@ -33,5 +33,6 @@ it('tests the node, opens a window and speaks MCP, without creating the user’s
   for (const part of ['large share', 'window', 'MCP']) expect(stdout).toMatch(new RegExp(`^ok +${part} `, 'm'))
   expect(await readFile(report, 'utf8')).toBe(stdout)
   const files = await readdir(machine.folder, { recursive: true })
-  expect(files.filter((name) => /vivim/i.test(name))).toEqual([])
+  // The stand-in starts its own browser before the app can move the profile.
+  expect(files.filter((name) => /vivim/i.test(name) && !/vivim-node($|.stand-in-browser)/.test(name))).toEqual([])
 })

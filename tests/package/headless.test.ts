@@ -117,7 +117,7 @@ it('the headless npm package depends only on native modules, and contains no sou
         ),
     ),
   ).toEqual([])
-  expect(files.filter((path) => /\.(map|ts|node)$|test/.test(path))).toEqual([])
+  expect(files.filter((path) => /\.(map|ts|node)$|(?<!self-)test/.test(path))).toEqual([])
 })
 
 it('the headless package’s deploy folder contains exactly the deployment files that the package’s README names', () => {
