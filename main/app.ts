@@ -28,6 +28,7 @@ import { withCancellation } from './node/cancellation.ts'
 import { createCrashReports } from './node/crash-reports.ts'
 import { forkNode } from './node/fork.ts'
 import { type ScheduleTimeout, superviseNode } from './node/node-process.ts'
+import { notifyOfNewVersion } from './notifications/new-version.ts'
 import { createNotifications } from './notifications/notifications.ts'
 import { createNoticeSettings } from './notifications/settings.ts'
 import { notifyOnNodeStop } from './notifications/stops.ts'
@@ -208,6 +209,7 @@ export function createApp(
     openFolder: (path) => void shell.openPath(path),
   })
 
+  const announce = notifyOfNewVersion({ words, quiet: () => notices.current.quiet, show: () => windows.show('/settings/status') })
   const updates = createAppUpdates({
     file: kept('updates.json'),
     restart: kept(restartFile),
@@ -219,6 +221,7 @@ export function createApp(
     later,
     now,
     tell: (state) => {
+      announce(state)
       for (const window of windows.all()) windows.tell(window, { type: 'updates', state })
     },
   })

@@ -59,7 +59,7 @@ it.for(soak ? (['symmetric', 'cone'] as const) : (['symmetric'] as const))(
     await using internet = newInternet()
     await using network = await publicNetwork(internet)
     await using cleanup = new AsyncDisposableStack()
-    async function firstRun(host: Host, name: string): Promise<Page> {
+    async function enterName(host: Host, name: string): Promise<Page> {
       const machine = cleanup.use(await newMachine({ place: host.place }))
       await changeSettings(machine.data, network.settings)
       const [node, browser] = await Promise.all([machine.serve(), launchChromiumAt(machine.folder, host.place)])
@@ -69,6 +69,9 @@ it.for(soak ? (['symmetric', 'cone'] as const) : (['symmetric'] as const))(
       await page.goto(node.link)
       await page.getByLabel('Display name').fill(name)
       expect(host.sockets()).toEqual([])
+      return page
+    }
+    async function connect(page: Page): Promise<Page> {
       await press(page, 'Connect over the internet')
       await page.getByText('Friends can reach you over the internet.').waitFor()
       await page.getByRole('banner').getByText('Reachable').waitFor()
@@ -80,7 +83,10 @@ it.for(soak ? (['symmetric', 'cone'] as const) : (['symmetric'] as const))(
       await press(page, 'Add a friend')
       return page
     }
-    const [ada, bo] = await Promise.all([firstRun(internet.home(nat).host(), 'Ada'), firstRun(internet.home(nat).host(), 'Bo')])
+    const [ada, bo] = await Promise.all([
+      enterName(internet.home(nat).host(), 'Ada').then(connect),
+      enterName(internet.home(nat).host(), 'Bo'),
+    ])
 
     await press(ada, 'Create an invite')
     await press(ada, 'Copy invite')
@@ -88,11 +94,13 @@ it.for(soak ? (['symmetric', 'cone'] as const) : (['symmetric'] as const))(
     const message = await ada.evaluate(() => navigator.clipboard.readText())
     expect(message).toMatch(/^Ada invites you to VIVIM.* vivim:\/\/invite\/[\w-]{1,235}$/)
     expect(await axeFindings(ada)).toEqual([])
-    await bo.getByRole('textbox', { name: 'Got an invite?' }).fill(message)
+    // Accepting is what connects Bo over the internet.
+    await press(bo, 'I have an invite')
+    await bo.getByLabel('Paste the invite').fill(message)
     await press(bo, 'Accept invite')
-    await bo.getByText('You are connected with Ada.').waitFor()
+    await bo.getByRole('heading', { name: 'Ada', exact: true }).waitFor()
     await ada.getByText('You are connected with Bo.').waitFor()
-    for (const page of [ada, bo]) await page.getByRole('dialog').press('Escape')
+    await ada.getByRole('dialog').press('Escape')
 
     const { VIVIM_TEST_IMPORT: file, VIVIM_TEST_IMPORT_TITLE: title = 'Why is my sourdough flat' } = process.env
     await importAndShare(ada, 'first.jsonl', file ? await readFile(file) : session('one', title), title)

@@ -59,7 +59,7 @@ it('includes the author’s invite link and network addresses in a share’s HTM
   const html = await save({ withName: true })
   const signature = Buffer.from(/data-signature="([^"]+)/.exec(html)?.[1] ?? '', 'base64').toString('latin1')
   expect(html + manifestOf(html) + signature).not.toMatch(/127\.0\.0\.1|<a /)
-  expect(await save({ withInvite: true })).toMatch(/<a href="[^"]+"[^>]*>Add \w+ as a friend/)
+  expect(await save({ withInvite: true })).toMatch(/<a href="[^"]+"[^>]*>Follow \w+ in VIVIM/)
 })
 
 it('rejects a share’s HTML file when its visible text, embedded data or signature was altered', async () => {
