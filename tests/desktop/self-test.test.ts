@@ -33,6 +33,7 @@ it('tests the node, opens a window and speaks MCP, without creating the user’s
   for (const part of ['large share', 'window', 'MCP']) expect(stdout).toMatch(new RegExp(`^ok +${part} `, 'm'))
   expect(await readFile(report, 'utf8')).toBe(stdout)
   const files = await readdir(machine.folder, { recursive: true })
-  // The stand-in starts its own browser before the app can move the profile.
-  expect(files.filter((name) => /vivim/i.test(name) && !/vivim-node($|.stand-in-browser)/.test(name))).toEqual([])
+  // The stand-in's own browser may start before the app has moved the profile, and still writes while it is killed.
+  const ofBrowser = /stand-in-browser|vivim-(node|self-test-\w+)$/
+  expect(files.filter((name) => /vivim/i.test(name) && !ofBrowser.test(name))).toEqual([])
 })
