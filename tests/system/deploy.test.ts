@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { describe, expect, it } from 'vitest'
 import { settingFromText, settings, validateSetting, variableOf } from '../../node-core/config/config.ts'
+import { newServer } from '../../node-core/http/listeners/listener.ts'
 import { createService, freePort, inheritedEnvironment, programPath } from '../../resources/cluster/service.ts'
 import { testFolder } from '../kit/cleanup.ts'
 import { requiresPrograms } from '../kit/requires.ts'
@@ -77,6 +78,11 @@ describe('the Docker Compose deployment', () => {
     const { stderr } = await run('haproxy', ['-c', '-f', join(deploy, 'haproxy.cfg')], env)
     expect(stderr).not.toMatch(/WARNING|ALERT/)
   })
+})
+
+it('HAProxy keeps an idle connection open for longer than a node announces to its clients', async () => {
+  const [, seconds] = /timeout http-keep-alive (\d+)s/.exec(await readFile(join(deploy, 'haproxy.cfg'), 'utf8')) ?? []
+  expect(Number(seconds) * 1000).toBeGreaterThan(newServer(() => {}, new AbortController().signal).keepAliveTimeout)
 })
 
 it('Kubernetes accepts the shipped deployment manifests under the “restricted” pod security standard', {
