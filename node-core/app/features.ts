@@ -262,13 +262,23 @@ export const features = featureList<Core>()
     create: async (context, { delivery, people, circles }) =>
       (await import('../social/presence/presence.ts')).createPresence(context, { delivery, people, circles }),
   })
+  .add('meeting', {
+    async create(context, { delivery, people, circles, messages: { hasChatWith }, mail, peer: { host } }) {
+      const { createMeeting } = await import('../network/mail/meeting.ts')
+      const { findIceServers } = await import('../network/turn/index.ts')
+      const { isAcquaintance } = await import('../social/calls/acquaintance.ts')
+      const iceServers = (account: Did) => findIceServers(context, host, account, mail.iceServers)
+      const mayMeet = async (account: Did, who: Did) =>
+        mail.isReady(account) && (await isAcquaintance({ people, circles, hasChatWith }, account, who))
+      return { iceServers, ...createMeeting(context, { delivery, host, iceServers, mayMeet }) }
+    },
+  })
   .add('calls', {
     hosted: ['calls'],
-    async create(context, { delivery, people, circles, notifications, presence, messages: { hasChatWith, logCall }, peer }) {
+    async create(context, { delivery, people, circles, notifications, presence, messages, meeting: { iceServers, meet } }) {
       const { createCalls } = await import('../social/calls/calls.ts')
-      const { findIceServers } = await import('../network/turn/index.ts')
-      const iceServers = (account: Did) => findIceServers(context, peer.host, account)
-      return createCalls(context, { delivery, people, circles, notifications, presence, hasChatWith, logCall, iceServers })
+      const { hasChatWith, logCall } = messages
+      return createCalls(context, { delivery, people, circles, notifications, presence, hasChatWith, logCall, iceServers, meet })
     },
   })
   .add('push', {

@@ -90,6 +90,21 @@ export interface Gossip {
   subscribers(topic: string): string[]
 }
 
+export interface IceServer {
+  readonly urls: readonly string[]
+  readonly username?: string | undefined
+  readonly credential?: string | undefined
+}
+/** Connects to a peer by WebRTC, while the caller carries the offer and the answer. An attempt ends after a minute. */
+export interface SignalledWebRtc {
+  offer(
+    peer: string,
+    servers: readonly IceServer[],
+  ): Promise<{ sdp: string; accept(answer: string): void; connected: Promise<boolean> }>
+  /** Returns the answer. Error: `peer-unreachable` for an unusable offer. */
+  answer(peer: string, servers: readonly IceServer[], offer: string): Promise<string>
+}
+
 export interface Peer {
   readonly id: string
   /** Aborted when the peer stops. */
@@ -98,6 +113,8 @@ export interface Peer {
   readonly missingTransports: readonly string[]
   readonly dht: Dht
   readonly gossip: Gossip
+  /** Absent if this system or the peer's settings allow no WebRTC. */
+  readonly webRtc: SignalledWebRtc | undefined
   /** Each ends in the peer id. */
   addresses(): string[]
   /** The public addresses that need no relay. An IPv6 address counts once a connection has come in over IPv6. */

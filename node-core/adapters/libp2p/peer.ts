@@ -31,7 +31,7 @@ export async function startPeer(options: PeerOptions): Promise<Peer> {
   const policy = createAddressPolicy(options)
   let mapped: string[] = []
   const { stack, missing, hasWebRtc } = await createStack(options, policy, () => mapped)
-  const { transports } = stack.services.internals
+  const { transports, upgrader } = stack.services.internals
   const stopping = new AbortController()
   const stopped = stopping.signal
   setMaxListeners(0, stopped)
@@ -42,6 +42,10 @@ export async function startPeer(options: PeerOptions): Promise<Peer> {
     checkMs: options.checkConnectionsMs,
     stopped,
   })
+  const log = stack.logger.forComponent('vivim:webrtc')
+  const webRtc = hasWebRtc
+    ? (await import('./signalled-webrtc.ts')).createSignalledWebRtc({ upgrader, log, mayDial: policy.mayDial, stopped })
+    : undefined
   const relayListeners = new Map<string, Listener | undefined>()
 
   // mDNS only reports peers, so they are dialled here.
@@ -159,6 +163,7 @@ export async function startPeer(options: PeerOptions): Promise<Peer> {
     stopped,
     missingTransports: missing,
     dht: createDht(stack.services.dht, options.records, connections.nodes),
+    webRtc,
     gossip: createGossip(stack.services.pubsub),
     addresses,
     publicAddresses: () => addresses().filter((one) => isOnInternet(one) && isVerified(one) && !one.includes('/p2p-circuit')),
@@ -169,7 +174,7 @@ export async function startPeer(options: PeerOptions): Promise<Peer> {
       stack
         .getPeers()
         .flatMap((id) => dialer.best(`${id}`) ?? [])
-        .map((one) => describe(one, policy)),
+        .map((one) => describe(one, policy, webRtc?.isRelayed(`${one.remoteAddr}`))),
     isConnected: (id) => dialer.best(id) !== undefined,
     connect: async (target, signal) => void (await connect(target, signal)),
     async open(target, protocol, signal = stopped) {
@@ -215,13 +220,17 @@ const TRANSPORTS = [
   [/\/wss?(\/|$)/, 'websocket'],
 ] as const
 
-function describe({ remotePeer, remoteAddr, direct, timeline, rtt }: Connection, policy: AddressPolicy): PeerConnection {
+function describe(
+  { remotePeer, remoteAddr, direct, timeline, rtt }: Connection,
+  policy: AddressPolicy,
+  viaTurn?: boolean,
+): PeerConnection {
   const address = `${remoteAddr}`
   const isLan = policy.isLocal(address) && !address.includes('/p2p-circuit')
   return {
     id: `${remotePeer}`,
     address,
-    path: !direct ? 'relay' : isLan ? 'lan' : 'direct',
+    path: !direct || viaTurn ? 'relay' : isLan ? 'lan' : 'direct',
     transport: direct ? (TRANSPORTS.find(([pattern]) => pattern.test(address))?.[1] ?? 'tcp') : 'circuit',
     since: timeline.open,
     latency: rtt ?? null,

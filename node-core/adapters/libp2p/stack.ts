@@ -6,7 +6,7 @@ import { generateKeyPairFromSeed } from '@libp2p/crypto/keys'
 import { dcutr } from '@libp2p/dcutr'
 import type { GossipSub } from '@libp2p/gossipsub'
 import { identify, identifyPush } from '@libp2p/identify'
-import { type Connection, FaultTolerance, type Libp2p, type Listener, type PeerDiscovery } from '@libp2p/interface'
+import { type Connection, FaultTolerance, type Libp2p, type Listener, type PeerDiscovery, type Upgrader } from '@libp2p/interface'
 import type { KadDHT } from '@libp2p/kad-dht'
 import { mdns } from '@libp2p/mdns'
 import { noise, pureJsCrypto } from '@libp2p/noise'
@@ -42,7 +42,7 @@ export type Stack = Libp2p<{
   webRtcLifetime?: { release(peer: string): Promise<void> }
   mdns?: PeerDiscovery
   relay?: CircuitRelayService
-  internals: { transports: TransportManager }
+  internals: { transports: TransportManager; upgrader: Upgrader }
 }>
 
 /** Loads QUIC and WebRTC. The peer works without them, because their native modules may not load on every system. */
@@ -152,7 +152,10 @@ export async function createStack(
       denyInboundRelayReservation: async (peer) => !(await relayFor?.(`${peer}`)),
     },
     services: {
-      internals: ({ transportManager }: { transportManager: TransportManager }) => ({ transports: transportManager }),
+      internals: ({ transportManager, upgrader }: { transportManager: TransportManager; upgrader: Upgrader }) => ({
+        transports: transportManager,
+        upgrader,
+      }),
       ...services,
       identify: identify(),
       identifyPush: identifyPush(),

@@ -112,7 +112,7 @@ export async function createDelivery(
   async function heardFrom(account: Did, who: ActorId, mailed?: number): Promise<void> {
     const isNews = lastHeard.note(account, who, mailed)
     if (isNews || isDid(who)) await outbox.queue.retryRecipient(account, who, mailed === undefined)
-    if (isDid(who)) for (const listener of contactListeners) listener(account, who)
+    if (isDid(who)) for (const listener of contactListeners) listener(account, who, mailed)
   }
   function reached(account: Did, who: ActorId): void {
     if (lastHeard.note(account, who)) tasks.run(`reached ${account} ${who}`, () => outbox.queue.revive(account, who))

@@ -180,6 +180,8 @@ export interface Messaging {
   unpark(account: Did, reason: string): void
   /** Handlers of a kind run in order of registration and must be idempotent. A 4xx error that is not retryable is final. */
   on<Body>(kind: MessageKind<Body>, handler: (message: Incoming<Body>) => void | Promise<void>): void
+  /** Leaves a message in a mailbox now, without queueing it or asking for a receipt. Error: `peer-unreachable`. */
+  sendOnce<Body>(account: Did, to: ActorId, kind: MessageKind<Body>, body: Body): Promise<void>
   /** Never call it inside `records.update`. Errors: the handler's code, `peer-unreachable`, `network-off`, `profile-needed`. */
   request<Body, Reply>(
     account: Did,
@@ -261,8 +263,8 @@ export interface Network {
   receiveParcel(account: Did, parcel: Uint8Array): Promise<void>
   /** Notes the time on another node's clock. */
   noteTime(source: string, time: number): void
-  /** Calls `listener` when a message arrives from someone, or a connection to a contact's node opens. */
-  onContact(listener: (account: Did, who: Did) => void): void
+  /** Calls `listener` when a message arrives from someone, or a connection to a contact's node opens. `mailedAt`: when mail was sent. */
+  onContact(listener: (account: Did, who: Did, mailedAt?: number) => void): void
   /** Filters, validates and handles a message that the bridge has verified. False for a known id, unless `again` is set. */
   accept<Body>(kind: MessageKind<Body>, message: Incoming<Body>, options?: { again: boolean }): Promise<boolean>
 }

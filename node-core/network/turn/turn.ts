@@ -1,9 +1,9 @@
-/** No third-party server is used unless the operator configures one. */
 import { createHmac, hash } from 'node:crypto'
 import { z } from 'zod'
 import type { ContextWith } from '../../base/feature.ts'
 import type { IceServer } from '../../contract/api/social/calls.ts'
 import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
 import { targetOf } from '../../contract/multiaddr.ts'
 import type { Peer } from '../../ports/p2p.ts'
 import { activeRelays, callRpc, defineRpc, type PeerHost, serveRpc, stunServersOf, within } from '../p2p/index.ts'
@@ -44,8 +44,13 @@ async function serversOfRelay(peer: Peer, address: string): Promise<IceServer[]>
   return [{ urls: [`stun:${server}`] }, ...(turn ? [turn] : [])]
 }
 
-/** The configured servers, or else those of the node's relays. */
-export async function findIceServers({ config, clock }: TurnContext, host: PeerHost, account: string): Promise<IceServer[]> {
+/** The configured servers, or else those of the node's relays, and of the account's mail relays if those have no TURN. */
+export async function findIceServers(
+  { config, clock }: TurnContext,
+  host: PeerHost,
+  account: Did,
+  ofMailRelays: (account: Did) => Promise<IceServer[]>,
+): Promise<IceServer[]> {
   const settings = host.settings()
   const stun = stunServersOf(settings).map((server) => ({ urls: [`stun:${server}`] }))
   if (config.turnServers.length > 0 && config.turnSecret)
@@ -53,5 +58,7 @@ export async function findIceServers({ config, clock }: TurnContext, host: PeerH
   const relays = activeRelays(settings)
   const peer = relays.length > 0 ? await host.settled() : undefined
   const offered = peer ? (await Promise.all(relays.map((address) => serversOfRelay(peer, address)))).flat() : []
+  if (!offered.some(({ username }) => username))
+    return [...(await ofMailRelays(account)), ...stun, ...(stun.length === 0 ? offered : [])]
   return [...stun, ...offered.filter(({ username }) => username !== undefined || stun.length === 0)]
 }

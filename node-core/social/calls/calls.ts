@@ -10,10 +10,9 @@ import { type Did, toBase32 } from '../../contract/ids.ts'
 import { type Delivery, isDid } from '../../network/delivery/index.ts'
 import { queueEvents } from '../../util/async-queue.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
-import type { Circles } from '../circles/index.ts'
 import type { Notifications } from '../notifications/index.ts'
-import type { People } from '../people/index.ts'
 import type { PresenceService } from '../presence/index.ts'
+import { type AcquaintanceDeps, isAcquaintance } from './acquaintance.ts'
 import { signFingerprints, verifyFingerprints } from './fingerprints.ts'
 import { answerRequest, endRequest, iceRequest, offerRequest } from './messages.ts'
 import { type Call, createCallStore } from './store.ts'
@@ -29,17 +28,15 @@ const settings = defineCollection({
   merge: (a, b) => ({ enabled: a.enabled && b.enabled, relayOnly: a.relayOnly || b.relayOnly }),
 })
 
-interface CallsDeps {
+interface CallsDeps extends AcquaintanceDeps {
   delivery: Pick<Delivery, 'answer' | 'isHome' | 'request' | 'sign' | 'verify'>
-  people: People
-  circles: Circles
   notifications: Notifications
   presence: PresenceService
-  /** True for a direct chat that the account started or accepted. */
-  hasChatWith(account: Did, peer: Did): Promise<boolean>
   /** Adds the call to the chat's history, or updates it there. */
   logCall(account: Did, call: { id: string; peer: Did }, state: NonNullable<ChatMessage['call']>): void
   iceServers(account: Did): Promise<IceServer[]>
+  /** Tries for a while to connect to the other node, if only mail can bring that about. */
+  meet(account: Did, peer: Did): Promise<void>
 }
 
 /** Blocks, strangers and disabled calls get the same answer. */
@@ -51,7 +48,7 @@ export function createCalls(
   deps: CallsDeps,
 ): Feature<typeof calls> {
   const { clock, random, records } = context
-  const { delivery, people, circles, notifications } = deps
+  const { delivery, people, notifications } = deps
   /** WebRTC would reveal the user's IP address. */
   const allowed = !context.config.torOnly
   const store = createCallStore(context)
@@ -65,8 +62,7 @@ export function createCalls(
   }
   async function mayRing(account: Did, from: Did): Promise<boolean> {
     if (!allowed || from === account || !(await settingsOf(account)).enabled) return false
-    if ((await people.isTrusted(account, from)) || (await deps.hasChatWith(account, from))) return true
-    return (await circles.rosters(account)).some(({ members }) => members.has(from))
+    return await isAcquaintance(deps, account, from)
   }
   /** With `from`, a call with someone else does not exist. */
   async function requireCall(account: Did, id: string, from?: string): Promise<Call> {
@@ -155,6 +151,9 @@ export function createCalls(
         const call = { id, peer, kind, outgoing: true }
         if (!(await store.advance(account, call, 'ringing'))) throw new VivimError('already-there')
         log(account, call)
+        await deps.meet(account, peer)
+        // The caller may have hung up meanwhile.
+        if ((await store.get(account, id))?.stage !== 'ringing') return { id }
         await orFail(account, call, delivery.request(account, peer, offerRequest, { id, kind, file, sdp, proof }, timeout()))
         return { id }
       },

@@ -34,7 +34,7 @@ const encoded = <Body>({ type, schema }: RequestKind<Body, unknown>, body: Body)
 export function createRequests(
   { clock, random }: ContextWith<'clock' | 'random'>,
   { identities, answers, sender, tasks }: RequestsDeps,
-): Pick<Delivery, 'request' | 'requestEach' | 'requestLater'> {
+): Pick<Delivery, 'request' | 'requestEach' | 'requestLater' | 'sendOnce'> {
   const taskOf = (account: Did, to: ActorId, requests: readonly EncodedRequest[]): string =>
     `ask ${account} ${to} ${listName(requests)}`
 
@@ -79,17 +79,22 @@ export function createRequests(
     }
   }
 
+  const sendOnce: Delivery['sendOnce'] = async (account, to, { type, schema }, value) => {
+    const payload = { id: toBase32(random(16)), type, time: clock.now(), body: encodeBody(schema, value, MAX_REQUEST_BYTES) }
+    await sender.transmit(account, to, payload, tasks.signal, { mailbox: 'only' })
+  }
+
   async function ask(account: Did, to: ActorId, all: readonly EncodedRequest[]): Promise<void> {
     const { count = 0, again = 0 } = (await answers.lastAsked(account, to, all)) ?? {}
     const requests = await answers.missing(account, to, all)
     if (requests.length === 0 || again > clock.now()) return
-    const body = encodeBody(askMessage.schema, { requests }, MAX_REQUEST_BYTES)
-    await sender.transmit(account, to, { id: toBase32(random(16)), type: askMessage.type, time: clock.now(), body }, tasks.signal)
+    await sendOnce(account, to, askMessage, { requests })
     await answers.noteAsked(account, to, all, { count: count + 1, again: clock.now() + backoff(ASK_AGAIN, count + 1) })
   }
 
   return {
     requestEach,
+    sendOnce,
     async request(account, to, kind, body, signal = tasks.signal) {
       if (kind.storable) for await (const reply of requestEach(account, to, kind, [body], signal)) return reply
       await identities.required(account)

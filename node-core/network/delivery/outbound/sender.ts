@@ -31,7 +31,7 @@ interface SenderDeps {
   reached(account: Did, who: ActorId): void
 }
 interface Route {
-  mailbox: boolean
+  mailbox: boolean | 'only'
   ahead?: Ahead | undefined
 }
 interface Sent {
@@ -64,7 +64,7 @@ export function createSender({ clock }: ContextWith<'clock'>, deps: SenderDeps):
   async function viaTransports(account: Did, to: Card, payload: Payload, signal: AbortSignal, route: Route): Promise<Sent> {
     await gate.checkHost(to)
     const usable = deps.transports
-      .filter((transport) => (route.mailbox || !transport.mailbox) && transport.reaches(to))
+      .filter((transport) => (transport.mailbox ? route.mailbox : route.mailbox !== 'only') && transport.reaches(to))
       .sort((a, b) => Number(a.mailbox ?? false) - Number(b.mailbox ?? false))
     if (usable.length === 0) throw new VivimError('peer-unreachable', 'The account has no address that this node can use.')
     const envelope = await sealEnvelope(await identities.signer(account), to, payload, clock.now())
