@@ -123,6 +123,13 @@ export const features = featureList<Core>()
       })
     },
   })
+  .add('networkCheck', {
+    async create(context, { delivery, mail, peer: { host } }) {
+      const { createNetworkCheck } = await import('../network/check/check.ts')
+      const { stunAnswers } = await import('../adapters/stun.ts')
+      return createNetworkCheck(context, { delivery, host, mail, stunAnswers })
+    },
+  })
   .add('fediverse', {
     create: async (context, { delivery }) => (await import('../social/federation/index.ts')).createFediverse(context, delivery),
   })
@@ -163,9 +170,10 @@ export const features = featureList<Core>()
   })
   .add('invites', {
     hosted: ['invites', 'delivery.invite'],
-    create: async (context, { delivery, people, circles, hosting, peer }) =>
+    create: async (context, { delivery, mail, people, circles, hosting, peer }) =>
       (await import('./network/invites.ts')).createInvitesFeature(context, {
         delivery,
+        mail,
         people,
         circles,
         hosting,

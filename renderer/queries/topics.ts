@@ -20,7 +20,7 @@ const socialTopics: Readonly<Record<RefreshTopic, readonly string[]>> = {
   shares: ['shares', 'followed-shares', 'feed'],
   consent: ['consents', 'shares'],
   messages: ['chats', 'safety-numbers'],
-  network: ['network', 'delivery', 'shares'],
+  network: ['network', 'mail', 'delivery', 'shares'],
 }
 const listed = new Set(Object.values(socialTopics).flat())
 const nodeResources = new Set([

@@ -143,6 +143,7 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'network.status': 'read',
   'network.peers': 'read',
   'network.configure': 'admin',
+  'network.check': 'admin',
   'mail.status': 'read',
   'mail.configure': 'admin',
   'tunnel.status': 'read',

@@ -25,6 +25,7 @@ import { watchCommands } from './library/watch.ts'
 import { backupCommands } from './server/backup.ts'
 import { configCommands } from './server/config.ts'
 import { doctorCommand } from './server/doctor.ts'
+import { doctorNetworkCommand } from './server/doctor-network.ts'
 import { hostingCommands } from './server/hosting.ts'
 import { peersCommand } from './server/peers.ts'
 import { restoreCommand } from './server/restore.ts'
@@ -67,7 +68,7 @@ export const topics: readonly Topic[] = [
       exportCommand,
     ],
   },
-  { title: 'Backup and repair', commands: [...backupCommands, restoreCommand, statusCommand, doctorCommand, selfTestCommand] },
+  { title: 'Backup and repair', commands: [...backupCommands, restoreCommand, statusCommand, doctorCommand, doctorNetworkCommand, selfTestCommand] },
   {
     title: 'Your account and devices',
     commands: [

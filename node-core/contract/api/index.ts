@@ -19,6 +19,7 @@ import { watching } from './library/watching.ts'
 import { live } from './live.ts'
 import { mail } from './mail.ts'
 import { network } from './network.ts'
+import { networkCheck } from './network-check.ts'
 import { nodes } from './nodes.ts'
 import { pairings } from './pairings.ts'
 import { records } from './records.ts'
@@ -55,6 +56,7 @@ export const api = {
   ...pairings,
   ...nodes,
   ...network,
+  ...networkCheck,
   ...mail,
   ...tunnel,
   ...connection,

@@ -119,6 +119,7 @@ export function createDiscovery({ clock, config }: ContextWith<'clock' | 'config
     const known = await contacts.get(account, who)
     const isCurrent =
       known?.instance === short.instance &&
+      (short.mail?.addresses ?? []).every((address) => known.mail?.addresses.includes(address)) &&
       short.urls.every((url) => known.urls.includes(url)) &&
       short.peers.every((address) => known.peers.includes(address) || known.relays.includes(address.replace('/p2p-circuit', '')))
     if (isCurrent || (await refresh(account, who, short.urls, signal, short)) || known) return who

@@ -4,6 +4,7 @@ import { promisify } from 'node:util'
 import { deflateRaw, inflateRaw } from 'node:zlib'
 import { decode, encode } from '@ipld/dag-cbor'
 import { z } from 'zod'
+import type { IceServer } from '../../contract/api/social/calls.ts'
 
 /** The items of one mail together. The largest envelope fits. */
 export const MAX_CONTENT_BYTES = (1 << 20) + 4096
@@ -118,11 +119,6 @@ export function bouncedIn(mail: Buffer): { address: string; status: string }[] {
   })
 }
 
-export interface IceServer {
-  urls: string[]
-  username?: string
-  credential?: string
-}
 export const TURN_ENTRY = '/shared/vendor/deltachat/turn'
 
 /** Reads a relay's `HOST:PORT:EXPIRY:PASSWORD`. The expiry, in seconds, is also the user name. */

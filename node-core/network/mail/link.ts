@@ -2,10 +2,11 @@
 import type { ContextWith } from '../../base/feature.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
 import type { MailRelay } from '../../contract/api/mail.ts'
+import type { IceServer } from '../../contract/api/social/calls.ts'
 import { backoff } from '../../contract/backoff.ts'
 import { operatorPage } from '../../contract/mail.ts'
 import { failureOf, type MailFailure, type MailInbox, type MailNetwork, type MailSubmission } from '../../ports/mail.ts'
-import { type IceServer, MAX_MAIL_BYTES, parseTurn, TURN_ENTRY, withSender } from './format.ts'
+import { MAX_MAIL_BYTES, parseTurn, TURN_ENTRY, withSender } from './format.ts'
 import { createHealth, HOUR, type Mailbox, MINUTE, type Notebook } from './state.ts'
 
 const RECONNECT_DELAYS = { first: 1000, most: 10 * MINUTE }

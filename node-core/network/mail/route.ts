@@ -2,6 +2,7 @@
 import { setTimeout } from 'node:timers/promises'
 import type { ContextWith } from '../../base/feature.ts'
 import type { MailProblem, MailRelay, MailStatus } from '../../contract/api/mail.ts'
+import type { IceServer } from '../../contract/api/social/calls.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { operatorPage } from '../../contract/mail.ts'
@@ -9,7 +10,7 @@ import { failureOf, MailError, type MailNetwork } from '../../ports/mail.ts'
 import { hexOf } from '../../util/bytes.ts'
 import type { Delivery } from '../delivery/index.ts'
 import { createCollector } from './collector.ts'
-import type { bouncedIn, IceServer, Item } from './format.ts'
+import type { bouncedIn, Item } from './format.ts'
 import { createLink, type Link } from './link.ts'
 import { type Candidates, createProvision } from './provision.ts'
 import { openSpool } from './spool.ts'
@@ -47,6 +48,7 @@ export async function openRoute(context: RouteContext, { account, network, deliv
   const probes = new Map<string, () => void>()
   /** A relay that swallows mail is thereby not used again for the next day's resend. */
   const prefersLast = (context.random(1)[0] ?? 0) < 128
+  /** Only the first sign-ups, and those that the user asked for, show as `connecting`. */
   let isProvisioning = true
   let wasReady = false
 
@@ -109,8 +111,11 @@ export async function openRoute(context: RouteContext, { account, network, deliv
   })
   function review(): void {
     work.run('provision', async () => {
-      if (await delivery.isHome(account)) await provision()
-      isProvisioning = false
+      try {
+        if (await delivery.isHome(account)) await provision()
+      } finally {
+        isProvisioning = false
+      }
     })
   }
 
@@ -176,7 +181,7 @@ export async function openRoute(context: RouteContext, { account, network, deliv
     },
     iceServers: async (): Promise<IceServer[]> => (await Promise.all(active().map((link) => link.iceServers()))).flat(),
     status: (): Pick<MailStatus, 'state' | 'relays' | 'waiting' | 'today' | 'bounces'> => ({
-      state: isReady() ? 'ready' : isProvisioning || active().some((link) => link.isConnecting()) ? 'connecting' : 'failed',
+      state: isReady() && !isProvisioning ? 'ready' : isProvisioning || active().some((link) => link.isConnecting()) ? 'connecting' : 'failed',
       relays: [...[...links.values()].map((link) => link.status()), ...failedSignUps()],
       waiting: spool.waiting(),
       today: uploader.today(),

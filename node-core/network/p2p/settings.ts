@@ -58,7 +58,7 @@ export const stunServersOf = (settings: PeerSettings): readonly string[] =>
 export const isHelping = (settings: PeerSettings): boolean =>
   settings.helpFriends && usesInternet(settings) && !settings.roles.includes('relay')
 
-const ipfsBootstrapOf = (settings: PeerSettings): readonly string[] =>
+export const ipfsBootstrapOf = (settings: PeerSettings): readonly string[] =>
   !usesIpfs(settings) ? [] : settings.ipfsBootstrap.length > 0 ? settings.ipfsBootstrap : IPFS_BOOTSTRAP
 
 /** A node's ports derive from its key, so invite links outlive restarts and nodes on one machine rarely collide. */

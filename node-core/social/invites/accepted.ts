@@ -11,13 +11,23 @@ import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import { findInvite } from '../../contract/social/invite-text.ts'
 import { readShortInvite } from '../../network/delivery/index.ts'
+import { createLocks } from '../../util/lock.ts'
 import { unreachable } from '../people/index.ts'
-import { type InvitesDeps, KEEP_MS } from './deps.ts'
-import { redeemRequest } from './messages.ts'
+import type { InviteMail } from './by-mail.ts'
+import { DAY, type InvitesDeps, KEEP_MS } from './deps.ts'
+import { type Redeemed, redeemRequest } from './messages.ts'
 
 const MAX_ACCEPTED = 200
 const ANSWER_WAIT_MS = 20_000
 const ATTEMPT_TIMEOUT_MS = 60_000
+/** A direct connection gets this head start on mail. */
+const MAIL_AFTER_MS = 2000
+/** How long the user waits for a reply by mail, in case the inviter is online. */
+const MAIL_ANSWER_WAIT_MS = 3000
+/** The request is mailed again after a day, or sooner if the inviter has evidently answered it. */
+const MAIL_AGAIN_MS = { usual: DAY, answered: 600_000 }
+/** An inviter sends these before the reply in any case. */
+const PRECEDES_REPLY = /^(people|circles|delivery|invites)\./
 const RETRY_DELAYS = { first: 2000, most: 60_000 }
 
 const schema = z.object({
@@ -29,6 +39,8 @@ const schema = z.object({
   error: z.enum(inviteFailures).nullable(),
   /** The link was for anyone, so the inviter does not follow back by itself. */
   oneWay: z.boolean().optional(),
+  /** When a mail relay last took the request. */
+  mailed: time.optional(),
 })
 type Accepted = z.infer<typeof schema>
 /** Keyed by the inviter's DID. */
@@ -40,12 +52,17 @@ function read(text: string) {
   return { link: found.link, short: readShortInvite(found) }
 }
 
+/** An invite that seems to have expired may have been used in time, with the reply still in the mailbox. */
+const awaitsReply = ({ link, error }: Accepted): boolean => link !== null || error === 'invite-expired'
+
 export function acceptInvites(
   context: ContextWith<'accounts' | 'after' | 'clock' | 'onCommit' | 'records' | 'scheduler'>,
-  { delivery, people, acceptCircle }: InvitesDeps,
+  { delivery, people, mail, acceptCircle }: InvitesDeps,
+  inviteMail: InviteMail,
 ) {
   const { records, clock } = context
   const tasks = context.scheduler.scope('connecting with a friend')
+  const locked = createLocks()
   const attempts = new Map<string, { failures: number; next: number; running?: Promise<void> | undefined }>()
 
   /** Errors: those of the network. */
@@ -54,16 +71,18 @@ export function acceptInvites(
     if (once && once.expires <= clock.now()) return { error: 'invite-expired' }
     const signal = AbortSignal.any([tasks.signal, AbortSignal.timeout(ATTEMPT_TIMEOUT_MS)])
     await delivery.resolve(account, link, signal)
-    if (!once) {
-      await people.follow(account, await people.resolve(account, inviter))
-      return {}
-    }
+    if (!once) return await connect(account, inviter, undefined)
     const body = { secret: once.secret, profile: await people.introduction(account) }
-    const reply = await delivery.request(account, inviter, redeemRequest, body, signal)
+    return await connect(account, inviter, await delivery.request(account, inviter, redeemRequest, body, signal))
+  }
+
+  /** `reply` is undefined for a link that anyone may use. */
+  async function connect(account: Did, inviter: Did, reply: Redeemed | undefined): Promise<Partial<Accepted>> {
+    if (!reply) return await people.follow(account, await people.resolve(account, inviter)).then(() => ({}))
     if ('error' in reply) return reply
     await people.remember(account, inviter, reply.profile)
     await people.befriend(account, inviter)
-    return { circle: reply.circle }
+    return { circle: reply.circle, error: null }
   }
 
   /** Applies `changes` unless the entry was dismissed or replaced meanwhile. */
@@ -73,15 +92,49 @@ export function acceptInvites(
       if (current?.created === before.created) batch.put(accepted, inviter, { ...current, ...changes })
     })
 
+  /** Mails the request, unless that was done less than `gap` ago. */
+  const requestByMail = (account: Did, inviter: Did, gap: number): Promise<void> =>
+    locked(`${account} ${inviter}`, async () => {
+      const entry = await records(account).get(accepted, inviter)
+      const short = entry?.link ? read(entry.link).short : undefined
+      if (!entry || !short?.mail || !mail.isReady(account) || Math.abs(clock.now() - (entry.mailed ?? 0)) < gap) return
+      await inviteMail.request(account, short, entry.created)
+      await change(account, inviter, entry, { mailed: clock.now() })
+    }).catch(unreachable)
+
+  inviteMail.onReply(async (account, inviter, created, reply) => {
+    const entry = await records(account).get(accepted, inviter)
+    if (entry?.created !== created || !awaitsReply(entry)) return
+    await change(account, inviter, entry, { ...(await connect(account, inviter, reply)), link: null })
+    attempts.delete(`${account} ${entry.link}`)
+  })
+
+  // If the reply was lost or overtaken, the inviter's posts would be dropped as a stranger's. So they wait.
+  delivery.extend({
+    async filter({ account, peer, direction, type }) {
+      const entry = direction === 'in' && !PRECEDES_REPLY.test(type) ? await records(account).get(accepted, peer) : undefined
+      if (!entry?.link || entry.mailed === undefined || !read(entry.link).short?.once) return true
+      tasks.run(`mail again ${account} ${peer}`, () => requestByMail(account, peer as Did, MAIL_AGAIN_MS.answered))
+      throw new VivimError('unavailable')
+    },
+  })
+
   function attempt(account: Did, inviter: Did, entry: Accepted): Promise<void> {
     const key = `${account} ${entry.link}`
     const state = attempts.get(key) ?? { failures: 0, next: 0 }
     attempts.set(key, state)
     async function run(): Promise<void> {
+      const byMail = (): Promise<void> => requestByMail(account, inviter, MAIL_AGAIN_MS.usual)
+      tasks.later(`mail ${account} ${inviter}`, MAIL_AFTER_MS, byMail)
       const outcome = await contact(account, inviter, entry.link ?? '').catch(unreachable)
-      if (outcome) await change(account, inviter, entry, { ...outcome, link: null })
-      if (outcome) attempts.delete(key)
-      else state.failures++
+      tasks.cancel(`mail ${account} ${inviter}`)
+      if (!outcome) {
+        state.failures++
+        return await byMail()
+      }
+      // A reply by mail may have come meanwhile.
+      if ((await records(account).get(accepted, inviter))?.link) await change(account, inviter, entry, { ...outcome, link: null })
+      attempts.delete(key)
     }
     state.running ??= run().finally(() => {
       state.running = undefined
@@ -109,13 +162,14 @@ export function acceptInvites(
     return next
   }
 
-  async function view(account: Did, id: Did, { link, error, oneWay }: Accepted): Promise<FriendConnection> {
-    const pending = attempts.get(`${account} ${link}`)?.failures ? 'waiting' : 'looking'
+  async function view(account: Did, id: Did, { link, error, oneWay, mailed }: Accepted): Promise<FriendConnection> {
+    const pending = mailed || attempts.get(`${account} ${link}`)?.failures ? 'waiting' : 'looking'
     return {
       id,
       person: await people.person(account, id),
       state: link ? pending : error ? 'failed' : 'connected',
       error,
+      mailed: mailed !== undefined,
       oneWay: oneWay === true && !(await people.isFollower(account, id)),
     }
   }
@@ -140,7 +194,7 @@ export function acceptInvites(
       return old
     })
     const timeout = Promise.withResolvers<void>()
-    const cancel = context.after(ANSWER_WAIT_MS, timeout.resolve)
+    const cancel = context.after(short?.mail && mail.isReady(account) ? MAIL_AFTER_MS + MAIL_ANSWER_WAIT_MS : ANSWER_WAIT_MS, timeout.resolve)
     await Promise.race([attempt(account, inviter, entry), timeout.promise]).finally(cancel)
     const after = (await records(account).get(accepted, inviter)) ?? entry
     if (!after.error) return await view(account, inviter, after)

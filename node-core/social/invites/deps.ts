@@ -1,11 +1,13 @@
 import type { Did } from '../../contract/ids.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
+import type { Mail } from '../../network/mail/index.ts'
 import type { PeerHost } from '../../network/p2p/index.ts'
 import type { Circles } from '../circles/index.ts'
 import type { People } from '../people/index.ts'
 
 export interface InvitesDeps {
-  delivery: Pick<Delivery, 'answer' | 'card' | 'isHome' | 'longInvite' | 'mode' | 'publicUrl' | 'request' | 'resolve'>
+  delivery: Pick<Delivery, 'answer' | 'card' | 'contact' | 'extend' | 'isHome' | 'longInvite' | 'mode' | 'publicUrl' | 'request' | 'resolve' | 'sign' | 'verify'>
+  mail: Pick<Mail, 'introduce' | 'isReady' | 'onIntroduction'>
   people: People
   circles: Pick<Circles, 'inviteAs' | 'roster'>
   /** Error: `not-found` until the circle's invitation has arrived. */

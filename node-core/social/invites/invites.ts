@@ -4,6 +4,7 @@ import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { inviteLinks } from '../../contract/api/social/delivery.ts'
 import type { invites } from '../../contract/api/social/invites.ts'
 import { acceptInvites } from './accepted.ts'
+import { createInviteMail } from './by-mail.ts'
 import type { InvitesDeps } from './deps.ts'
 import { issueInvites } from './issued.ts'
 
@@ -11,6 +12,7 @@ export function createInvites(
   context: ContextWith<'accounts' | 'after' | 'clock' | 'config' | 'onCommit' | 'random' | 'records' | 'scheduler'>,
   deps: InvitesDeps,
 ): Feature<typeof invites & typeof inviteLinks> {
-  const { handlers, tasks } = acceptInvites(context, deps)
-  return { tasks, handlers: { ...handlers, ...issueInvites(context, deps) } }
+  const issued = issueInvites(context, deps)
+  const { handlers, tasks } = acceptInvites(context, deps, createInviteMail(context, deps, issued.redeem))
+  return { tasks, handlers: { ...handlers, ...issued.handlers } }
 }

@@ -13,7 +13,7 @@ import { siteInviteLink } from '../../contract/site.ts'
 import { SECRET_BYTES, type ShortInvite, shortLink } from '../../network/delivery/index.ts'
 import { reachOf } from '../../network/p2p/index.ts'
 import { DAY, type InvitesDeps, KEEP_MS } from './deps.ts'
-import { redeemRequest } from './messages.ts'
+import { type Redeem, redeemRequest } from './messages.ts'
 
 const MAX_INVITES = 500
 const schema = z.object({
@@ -36,7 +36,7 @@ const idOf = (secret: Uint8Array): string => hash('sha256', secret).slice(0, 24)
 
 export function issueInvites(
   { records, clock, random, config: { siteUrl } }: ContextWith<'clock' | 'config' | 'random' | 'records'>,
-  { delivery, people, circles, host }: InvitesDeps,
+  { delivery, people, circles, host, mail }: InvitesDeps,
 ) {
   const stateOf = ({ usedBy, revoked, expires }: Issued): FriendInvite['state'] =>
     usedBy ? 'used' : revoked ? 'revoked' : expires <= clock.now() ? 'expired' : 'open'
@@ -50,16 +50,17 @@ export function issueInvites(
   })
 
   async function linkFor(account: Did, once?: ShortInvite['once']) {
-    const { instance, urls, peers, relays } = await delivery.card(account)
+    const { instance, urls, peers, relays, mail: mailboxes } = await delivery.card(account)
     const profile = await people.profileOf(account)
     const circuits = relays.filter((relay) => !relay.endsWith(host.id)).map((relay) => `${relay}/p2p-circuit`)
     // The project's site is preferred to the node's own page, because it also opens while the node is offline.
     const origin = siteUrl ? undefined : urls.find((url) => url.startsWith('https:'))
     const page = origin && profile && `${origin}/invite/${profile.handle}`
     // Another device knows only the home node's lasting addresses.
-    const lasting = urls.length + relays.length > 0 ? 'internet' : 'none'
-    const reach = (await delivery.isHome(account)) ? reachOf(host, delivery.publicUrl()) : lasting
-    const link = shortLink({ account, instance, urls, peers: [...circuits, ...peers], handle: profile?.handle, once }, page)
+    const lasting = urls.length + relays.length > 0 || mailboxes ? 'internet' : 'none'
+    const here = mail.isReady(account) ? 'internet' : reachOf(host, delivery.publicUrl())
+    const reach = (await delivery.isHome(account)) ? here : lasting
+    const link = shortLink({ account, instance, urls, peers: [...circuits, ...peers], handle: profile?.handle, mail: mailboxes, once }, page)
     return {
       link: siteUrl ? siteInviteLink(siteUrl, link, profile ?? { handle: '' }) : link,
       reach,
@@ -67,7 +68,7 @@ export function issueInvites(
     }
   }
 
-  delivery.answer(redeemRequest, async ({ account, from, body }) => {
+  const redeem: Redeem = async (account, from, body) => {
     const id = idOf(body.secret)
     const invite = await records(account).update(async (batch) => {
       const found = await batch.get(issued, id)
@@ -92,9 +93,10 @@ export function issueInvites(
       await records(account).update((batch) => batch.put(issued, id, { ...invite, circle, welcomed: true }))
     }
     return { profile: await people.introduction(account), circle }
-  })
+  }
+  delivery.answer(redeemRequest, ({ account, from, body }) => redeem(account, from as Did, body))
 
-  return {
+  const handlers = {
     async 'delivery.invite'(_, { account }) {
       const link = await delivery.longInvite(account, (await people.profileOf(account))?.handle)
       const { link: shortLink, ...rest } = await linkFor(account)
@@ -133,4 +135,5 @@ export function issueInvites(
       return await view(account, id, revoked)
     },
   } satisfies Partial<Handlers<typeof invites & typeof inviteLinks>>
+  return { handlers, redeem }
 }

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { inviteFailures } from '../../contract/api/social/invites.ts'
+import type { Did } from '../../contract/ids.ts'
 import { defineRequest } from '../../network/delivery/index.ts'
 import { remoteProfile } from '../people/index.ts'
 
@@ -12,3 +13,5 @@ export const redeemRequest = defineRequest(
     z.object({ profile: remoteProfile, circle: z.string().max(64).nullable() }),
   ]),
 )
+export type Redeemed = z.output<typeof redeemRequest.reply>
+export type Redeem = (account: Did, from: Did, body: z.output<typeof redeemRequest.schema>) => Promise<Redeemed>

@@ -18,6 +18,7 @@ import hosting from './hosting.json' with { type: 'json' }
 import imports from './imports.json' with { type: 'json' }
 import library from './library.json' with { type: 'json' }
 import locked from './locked.json' with { type: 'json' }
+import mail from './mail.json' with { type: 'json' }
 import nodes from './nodes.json' with { type: 'json' }
 import notes from './notes.json' with { type: 'json' }
 import places from './places.json' with { type: 'json' }
@@ -58,6 +59,7 @@ export default {
   ...imports,
   ...library,
   ...locked,
+  ...mail,
   ...nodes,
   ...notes,
   ...push,

@@ -8,6 +8,7 @@ import { NetworkOff, SocialPage } from '../../components/social/social-page.tsx'
 import { AddFriendButton } from '../network/add-friend.tsx'
 import { ConnectOverInternet } from '../network/connect.tsx'
 import { HelpOffers } from '../network/help.tsx'
+import { MailQuestion } from '../network/mail-consent.tsx'
 
 export default function FeedScreen() {
   const text = useText()
@@ -34,6 +35,7 @@ export default function FeedScreen() {
       <NetworkOff>
         <ConnectOverInternet />
       </NetworkOff>
+      <MailQuestion />
       <HelpOffers />
       <Posts filter={{}} empty={empty} />
     </SocialPage>

@@ -1,4 +1,5 @@
 import { useEffect, useRef } from 'react'
+import { mail } from '../../../node-core/contract/api/mail.ts'
 import { network, overInternet } from '../../../node-core/contract/api/network.ts'
 import { useText } from '../../app/language/language.tsx'
 import type { Client } from '../../client.ts'
@@ -8,6 +9,7 @@ import css from '../../components/social/social.module.css'
 import { useConnection } from '../../queries/connection.ts'
 import { useIsHostedUser } from '../../queries/hosting.ts'
 import { useAction, useRead } from '../../queries/social.ts'
+import { MailConsent } from './mail-consent.tsx'
 import { NetworkMode } from './network-mode.tsx'
 
 export const useNetworkStatus = () => useRead(network['network.status'], {}, { watch: true })
@@ -16,13 +18,20 @@ const parts = ['portMapping', 'ipfs', 'publicStun'] as const
 
 /** Call it only where {@link ConnectConsent} is shown. */
 export async function connectOverInternet(call: Client['call']): Promise<void> {
+  if (!(await call(mail['mail.status'], {})).chosen) await call(mail['mail.configure'], { enabled: true })
   await call(network['network.configure'], overInternet)
 }
 
 /** What the user agrees to by connecting over the internet. */
 export function ConnectConsent() {
   const text = useText()
-  return <p className={css.soft}>{text('friends.connect.privacy')}</p>
+  const { data: mailboxes } = useRead(mail['mail.status'], {})
+  return (
+    <>
+      <p className={css.soft}>{text('friends.connect.privacy')}</p>
+      {mailboxes && (mailboxes.enabled || !mailboxes.chosen) && <MailConsent status={mailboxes} mayRefuse />}
+    </>
+  )
 }
 
 /** The one recommended way to become reachable, then who can reach the user. */
@@ -30,9 +39,10 @@ export function ConnectOverInternet() {
   const text = useText()
   const { data: status } = useNetworkStatus()
   const trouble = useConnection()?.trouble
+  const { data: mailboxes } = useRead(mail['mail.status'], {})
   if (useIsHostedUser() || !status || status.torOnly) return null
   const { mode, ipfs, reach, state } = status
-  const isTrying = mode === 'internet' && ipfs && state !== 'failed'
+  const isTrying = mode === 'internet' && (ipfs || mailboxes?.enabled === true) && state !== 'failed'
   const isConnected = reach === 'internet'
   const offer = (
     <>

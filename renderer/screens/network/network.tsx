@@ -19,6 +19,8 @@ import { useRead } from '../../queries/social.ts'
 import { checked } from './checked.ts'
 import { ConnectOverInternet, NetworkChoices } from './connect.tsx'
 import { HelpOffers, HelpSwitch } from './help.tsx'
+import { Mailboxes } from './mailboxes.tsx'
+import { CheckRoutes } from './route-check.tsx'
 import { TorOnly } from './web-address/advanced.tsx'
 import { WebAddressSection } from './web-address/section.tsx'
 
@@ -38,6 +40,8 @@ export default function NetworkScreen() {
       <HelpOffers />
       {isOperator && status?.diagnosis.map((finding) => <Finding key={finding.code} finding={finding} />)}
       {isOperator && status && status.mode !== 'off' && status.mode !== 'lan' && <HelpSwitch status={status} />}
+      {isOperator && <Mailboxes />}
+      {isOperator && <CheckRoutes />}
       <WebAddressSection isOperator={isOperator} />
       <Deliveries />
       {!status && <Pending error={error} />}

@@ -10,6 +10,7 @@ import { ActionButton, Fold, Form, Pending, Select } from '../../components/soci
 import css from '../../components/social/social.module.css'
 import { useItems, useProfile, useRead } from '../../queries/social.ts'
 import { QrCode } from '../settings/devices/qr-code.tsx'
+import { useMailStatus } from './mail-consent.tsx'
 import own from './send-invite.module.css'
 
 /** Makes a one-time invite, and shows when it is used. */
@@ -21,6 +22,7 @@ export function SendInvite({ circle, reach }: { circle: string | undefined; reac
   const { data: all = [] } = useItems(invites['invites.list'], { watch: true })
   // On another device, the invite leads to the home node, whatever this one's network is.
   const isHome = useRead(delivery['delivery.status'], {}).data?.home.here !== false
+  const hasMailbox = useMailStatus()?.state === 'ready'
   const [made, setMade] = useState<{ id: string; link: string; reachable: boolean }>()
   const current = all.find(({ id }) => id === made?.id)
   const open = all.filter(({ state }) => state === 'open')
@@ -31,7 +33,7 @@ export function SendInvite({ circle, reach }: { circle: string | undefined; reac
     <div className={css.card}>
       {made && (current?.state ?? 'open') === 'open' && (made.reachable || reach !== 'internet') ? (
         <>
-          <p>{text('friends.invite.send')}</p>
+          <p>{text(hasMailbox ? 'friends.invite.send.mail' : 'friends.invite.send')}</p>
           {!made.reachable && <p>{text('friends.invite.nearby')}</p>}
           <InviteLink
             link={made.link}

@@ -14,6 +14,7 @@ import { AddFriendButton } from '../network/add-friend.tsx'
 import { ConnectOverInternet } from '../network/connect.tsx'
 import { WaitingInvites } from '../network/connections.tsx'
 import { HelpOffers } from '../network/help.tsx'
+import { MailQuestion } from '../network/mail-consent.tsx'
 import { FollowButton } from './follow-button.tsx'
 import { ProfilePage } from './profile.tsx'
 
@@ -51,6 +52,7 @@ function Overview() {
         <ConnectOverInternet />
       </NetworkOff>
       <WaitingInvites />
+      <MailQuestion />
       <HelpOffers />
       <PersonPicker anyone label={text('places.people.find')} pick={({ id }) => navigate(profilePath(id))} />
       <Tabs

@@ -1,7 +1,7 @@
 /** `vivim peers`: the state of the peer-to-peer network. */
 import { command } from '../../cli/arguments.ts'
 import { oneLine } from '../../cli/format.ts'
-import { reachTexts } from '../social/invites.ts'
+import { reachTexts } from '../social/connect.ts'
 
 export const peersCommand = command({
   name: 'peers',

@@ -1,48 +1,15 @@
 /** `vivim connect`, `invite` and `follow`: from a fresh install to a connected friend. */
 import { did } from '../../../contract/api/fields.ts'
-import { type NetworkStatus, overInternet } from '../../../contract/api/network.ts'
 import type { FriendInvite } from '../../../contract/api/social/invites.ts'
 import { findInvite } from '../../../contract/social/invite-text.ts'
 import { command } from '../../cli/arguments.ts'
 import { formatDateTime } from '../../cli/format.ts'
 import { findCircle, nameOf, oneOf, pageLines, printResult, textUpTo } from '../../cli/social.ts'
+import { connectCommand, reachTexts } from './connect.ts'
 import { personLine } from './people.ts'
 
-export const reachTexts: Record<NetworkStatus['reach'], string> = {
-  none: 'Nobody can reach you yet. Run “vivim connect” while “vivim serve” is running.',
-  lan: 'Only people on your local network can reach you so far. “vivim connect” connects over the internet.',
-  internet: 'Friends can reach you over the internet.',
-}
 const aDid = { what: 'a DID from “vivim connect help”', accepts: (text: string) => did.safeParse(text).success }
 const onOff = (summary: string) => ({ type: 'string', value: 'on|off', takes: oneOf(['on', 'off']), summary }) as const
-
-const connect = command({
-  name: 'connect',
-  summary: 'connects over the internet, with no server of your own',
-  options: {
-    'no-ipfs': { type: 'boolean', summary: 'does not use the public IPFS network' },
-    'no-stun': { type: 'boolean', summary: 'does not use public STUN servers' },
-    'no-port-mapping': { type: 'boolean', summary: 'does not ask the router to open ports' },
-  },
-  examples: [['connect', 'then run “vivim invite --once”']],
-  more:
-    'Public computers help you and your friends find each other: they see your IP address, and when and with whom you connect. ' +
-    'They cannot read what you share.',
-  run: ({ values, context }) =>
-    printResult(
-      context,
-      (node, signal) => {
-        const parts = { ipfs: !values['no-ipfs'], publicStun: !values['no-stun'], portMapping: !values['no-port-mapping'] }
-        return node.call('network.configure', { ...overInternet, ...parts }, signal)
-      },
-      ({ state, reach }) =>
-        reach === 'internet'
-          ? reachTexts.internet
-          : state === 'off'
-            ? 'Saved. “vivim serve” starts the node.'
-            : 'Connecting. “vivim peers” shows when friends can reach you.',
-    ),
-})
 
 const help = command({
   name: 'connect help',
@@ -143,7 +110,7 @@ const follow = command({
         const found = findInvite(who)
         if (!found) return await node.call('people.follow', { who }, signal)
         const { id, state, oneWay } = await node.call('invites.accept', { text: found.link }, signal)
-        if (state !== 'connected') context.terminal.say('Waiting for your friend to come online. The node keeps trying.')
+        if (state !== 'connected') context.terminal.say(mailed ? 'Your request is on its way. You will be connected after your friend has been online.' : 'Waiting for your friend to come online. The node keeps trying.')
         if (oneWay) context.terminal.say('This link works one way. To be friends, ask them to follow you back.')
         return await node.call('people.get', { person: id }, signal)
       },
@@ -151,4 +118,4 @@ const follow = command({
     ),
 })
 
-export const inviteCommands = [connect, help, invite, list, revoke, follow]
+export const inviteCommands = [connectCommand, help, invite, list, revoke, follow]

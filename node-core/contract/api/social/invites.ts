@@ -27,6 +27,7 @@ const connection = z
     state: z.enum(['looking', 'waiting', 'connected', 'failed']).describe('waiting: the inviter is offline, and is tried again.'),
     error: z.enum(inviteFailures).nullable(),
     oneWay: z.boolean().optional().describe('True if the link was for anyone, and the inviter does not follow you.'),
+    mailed: z.boolean().describe('Whether a mail relay has taken the request, so that the two need not be online together.'),
   })
   .meta({ id: 'FriendConnection' })
 export type FriendConnection = z.output<typeof connection>

@@ -7,10 +7,14 @@ import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { findInvite } from '../../../contract/social/invite-text.ts'
 import { didOf, publicKeyOf } from '../../../crypto/ed25519.ts'
-import { cardInInvite, INVITE_PREFIX } from './card.ts'
+import type { Mailboxes } from '../types.ts'
+import { cardInInvite, INVITE_PREFIX, mailboxesSchema } from './card.ts'
 import { fromText, MINUTE, sha256, toText } from './encoding.ts'
 
 export const MAX_LINK_LENGTH = 250
+const MAX_LENGTH_WITH_MAIL = 320
+/** Starts the entry with the mail key and the addresses. */
+const MAIL_MARK = '+'
 export const SECRET_BYTES = 12
 const CHECKSUM_BYTES = 3
 /** No DEFLATE stream starts with these bytes, so a long link is never mistaken for a short one. */
@@ -31,6 +35,8 @@ export interface ShortInvite {
   readonly urls: readonly string[]
   /** Written as an origin that starts with @, which readers without this field ignore. Left out if it does not fit. */
   readonly handle?: string | undefined
+  /** Written as an origin too, and before everything else. A second address is left out if it does not fit. */
+  readonly mail?: Mailboxes | undefined
   /** `expires` is a whole minute. */
   readonly once?: { readonly secret: Uint8Array; readonly expires: number } | undefined
 }
@@ -48,8 +54,17 @@ function packAddress(address: string): Buffer | undefined {
   return Buffer.from([form + 4 * idKind, ...body, ...id.subarray(-32)])
 }
 
+function packMail({ key, addresses }: Mailboxes): Buffer {
+  const body = Buffer.concat([Buffer.from(MAIL_MARK), key, Buffer.from(addresses.join())])
+  return Buffer.concat([Buffer.of(ORIGIN, body.length), body])
+}
+function unpackMail(text: string): Mailboxes | undefined {
+  const key = new Uint8Array(Buffer.from(text.slice(1, 33), 'latin1'))
+  return mailboxesSchema.safeParse({ key, addresses: text.slice(33).split(',') }).data
+}
+
 /** `page` is the URL of the inviter's invite page. It is used if the link still fits. */
-export function shortLink({ account, instance, peers, urls, handle, once }: ShortInvite, page?: string): string {
+export function shortLink({ account, instance, peers, urls, handle, mail, once }: ShortInvite, page?: string): string {
   const expiry = Buffer.alloc(once ? 4 : 0)
   if (once) expiry.writeUInt32BE(once.expires / MINUTE)
   const head = [
@@ -61,7 +76,9 @@ export function shortLink({ account, instance, peers, urls, handle, once }: Shor
   ]
   let bytes = Buffer.concat(head)
   const fits = (prefix: string, more = 0): boolean =>
-    prefix.length + Math.ceil(((bytes.length + more + CHECKSUM_BYTES) * 4) / 3) <= MAX_LINK_LENGTH
+    prefix.length + Math.ceil(((bytes.length + more + CHECKSUM_BYTES) * 4) / 3) <= (mail ? MAX_LENGTH_WITH_MAIL : MAX_LINK_LENGTH)
+  const choices = mail ? [2, 1].map((count) => packMail({ ...mail, addresses: mail.addresses.slice(0, count) })) : []
+  bytes = Buffer.concat([bytes, choices.find(({ length }) => fits(INVITE_PREFIX, length)) ?? Buffer.of()])
   const prefix = page && fits(`${page}#`) ? `${page}#` : INVITE_PREFIX
   const addresses = [...urls.filter((url) => !prefix.startsWith(`${url}/`)), ...peers]
   if (handle) addresses.splice(ADDRESSES_BEFORE_HANDLE, 0, `@${handle}`)
@@ -103,7 +120,9 @@ export function readShortInvite({ payload, origin }: { payload: string; origin: 
     else peers.push(prefix ? `${socket}/p2p/${base58.encode(Buffer.concat([prefix, take(32)]))}/p2p-circuit` : socket)
   }
   const origins = urls.filter((url) => /^https?:/.test(url) && URL.parse(url)?.origin === url)
-  return { account, instance, peers, once, urls: origins, handle: urls.find((text) => text.startsWith('@'))?.slice(1) }
+  const mail = unpackMail(urls.find((text) => text.startsWith(MAIL_MARK)) ?? '')
+  const handle = urls.find((text) => text.startsWith('@'))?.slice(1)
+  return { account, instance, peers, once, urls: origins, handle, ...(mail && { mail }) }
 }
 
 /** Whom the short or long link in `text` names. Anyone can write a link, so the handle is only a hint. */

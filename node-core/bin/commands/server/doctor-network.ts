@@ -1,0 +1,25 @@
+/** `vivim doctor network`: tests each route to other people. */
+import { command } from '../../cli/arguments.ts'
+import { oneLine } from '../../cli/format.ts'
+
+export const doctorNetworkCommand = command({
+  name: 'doctor network',
+  summary: 'tests each route to your friends, and mails yourself',
+  examples: [['doctor network', 'while “vivim serve” is running']],
+  more: 'Contacts only the servers that you have chosen. Exit code 1: no route works.',
+  async run({ context: { terminal, signal, connect } }) {
+    await using node = await connect()
+    if (!node.remote) {
+      terminal.say('The node is not running. Start it with “vivim serve”, then try again.')
+      return 1
+    }
+    const result = await node.call('network.check', {}, signal)
+    const marks = { ok: 'ok', off: '--', failed: terminal.bold('!!') }
+    if (terminal.json) terminal.printJson(result)
+    else {
+      for (const { status, text, remedy } of result.checks) terminal.print(`${marks[status]}  ${oneLine(text)}${remedy ? ` → ${remedy}` : ''}`)
+      terminal.print(result.ok ? 'At least one route to your friends works.' : 'No route works, so only your local network can reach you.')
+    }
+    return result.ok ? 0 : 1
+  },
+})

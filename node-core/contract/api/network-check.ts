@@ -1,0 +1,36 @@
+/** A live test of each route to other people. */
+import { z } from 'zod'
+import { defineMethods } from '../method.ts'
+import { mailProblem } from './mail.ts'
+
+const routeCheck = z
+  .object({
+    route: z.enum(['mail', 'ipfs', 'relay', 'stun', 'web']),
+    target: z.string().nullable().describe('The server that was tried.'),
+    status: z.enum(['ok', 'failed', 'off']),
+    problem: z
+      .enum([...mailProblem.options, 'lost', 'daily-limit', 'unused', 'refused', 'other-node'])
+      .nullable()
+      .describe('lost: a relay took the test mail, but it did not come back.'),
+    milliseconds: z.int().nonnegative().nullable(),
+    text: z.string().describe('In English.'),
+    remedy: z.string().nullable().describe('In English.'),
+  })
+  .meta({ id: 'RouteCheck' })
+export type RouteCheck = z.output<typeof routeCheck>
+
+export const networkCheck = defineMethods({
+  'network.check': {
+    http: 'POST /api/v1/network/check',
+    summary: 'Tries each route that is turned on, and sends a mail to oneself through each relay. Takes up to a minute.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'admin',
+    input: z.strictObject({}),
+    output: z.object({
+      ok: z.boolean().describe('Whether some route to friends works. STUN alone is none.'),
+      checks: z.array(routeCheck),
+    }),
+    errors: [],
+  },
+})

@@ -1,0 +1,51 @@
+/** Tests each route on request, and says what works and what to do. */
+import { useState } from 'react'
+import { networkCheck, type RouteCheck } from '../../../node-core/contract/api/network-check.ts'
+import type { Output } from '../../../node-core/contract/method.ts'
+import { type Text, useText } from '../../app/language/language.tsx'
+import { Notice } from '../../components/notice.tsx'
+import { ActionButton } from '../../components/social/controls.tsx'
+import css from '../../components/social/social.module.css'
+
+function resultOf({ route, status, problem }: RouteCheck, text: Text): string {
+  if (status === 'off') return text('mail.check.off')
+  if (status === 'ok') return text(route === 'mail' ? 'mail.check.came-back' : 'mail.check.works')
+  if (route !== 'mail') return text(`mail.check.failed.${route}`)
+  if (problem === 'unused') return text('mail.state.unused')
+  return text(`mail.problem.${problem === null || problem === 'refused' || problem === 'other-node' ? 'unreachable' : problem}`)
+}
+
+export function CheckRoutes() {
+  const text = useText()
+  const [report, setReport] = useState<Output<(typeof networkCheck)['network.check']> | 'running'>()
+  return (
+    <div className={css.stack}>
+      <div>
+        <ActionButton
+          label={text('mail.check')}
+          action={async (call) => {
+            setReport('running')
+            setReport(await call(networkCheck['network.check'], {}).finally(() => setReport(undefined)))
+          }}
+        />
+      </div>
+      <div role="status" className={css.stack}>
+        {report === 'running' && <p className={css.soft}>{text('mail.check.running')}</p>}
+        {typeof report === 'object' && (
+          <Notice kind={report.ok ? 'note' : 'warning'}>
+            <p>{text(report.ok ? 'mail.check.ok' : 'mail.check.none')}</p>
+          </Notice>
+        )}
+        {typeof report === 'object' &&
+          report.checks.map((check) => (
+            <p key={`${check.route} ${check.target}`} className={check.status === 'off' ? css.soft : undefined}>
+              <strong>{text(`mail.check.route.${check.route}`)}</strong>{' '}
+              {check.target && <bdi className={css.soft}>{check.target.replace(/\/p2p\/.*/, '')}</bdi>}
+              <br />
+              {resultOf(check, text)}
+            </p>
+          ))}
+      </div>
+    </div>
+  )
+}
