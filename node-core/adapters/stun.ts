@@ -17,7 +17,8 @@ export function stunAnswers(server: string): Promise<boolean> {
   let attempts = 0
   function ask(): void {
     if (++attempts > ATTEMPTS) resolve(false)
-    else socket.send(request, Number(url?.port) || 3478, url?.hostname.replace(/^\[|\]$/g, ''), (error) => error && resolve(false))
+    else
+      socket.send(request, Number(url?.port) || 3478, url?.hostname.replace(/^\[|\]$/g, ''), (error) => error && resolve(false))
   }
   socket.on('error', () => resolve(false))
   socket.on('message', (reply) => {

@@ -68,7 +68,10 @@ export const topics: readonly Topic[] = [
       exportCommand,
     ],
   },
-  { title: 'Backup and repair', commands: [...backupCommands, restoreCommand, statusCommand, doctorCommand, doctorNetworkCommand, selfTestCommand] },
+  {
+    title: 'Backup and repair',
+    commands: [...backupCommands, restoreCommand, statusCommand, doctorCommand, doctorNetworkCommand, selfTestCommand],
+  },
   {
     title: 'Your account and devices',
     commands: [

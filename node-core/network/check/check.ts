@@ -36,7 +36,13 @@ const mailAdvice: Partial<Record<Problem, Advice>> = {
 }
 
 const blank = { target: null, problem: null, milliseconds: null, remedy: null }
-const off = (route: Route, text: string, remedy: string | null = null): RouteCheck => ({ ...blank, route, status: 'off', text, remedy })
+const off = (route: Route, text: string, remedy: string | null = null): RouteCheck => ({
+  ...blank,
+  route,
+  status: 'off',
+  text,
+  remedy,
+})
 const works = (route: Route, target: string | null, text: string): RouteCheck => ({ ...blank, route, target, status: 'ok', text })
 const fails = (route: Route, target: string | null, problem: Problem, [text, remedy]: Advice): RouteCheck => ({
   ...blank,
@@ -58,7 +64,12 @@ export function createNetworkCheck(
       return [off('mail', 'Mailboxes are off, so you and a friend must be online together.', 'vivim connect')]
     const probes = await mail.check(account)
     if (probes.length === 0)
-      return [fails('mail', null, 'unused', ['This account has no mailbox here.', 'Create a profile, and check on the node that sends for it.'])]
+      return [
+        fails('mail', null, 'unused', [
+          'This account has no mailbox here.',
+          'Create a profile, and check on the node that sends for it.',
+        ]),
+      ]
     return probes.map((probe) => {
       if ('milliseconds' in probe) {
         const text = `A mail to yourself through ${probe.host} came back in ${(probe.milliseconds / 1000).toFixed(1)} s.`
@@ -77,7 +88,10 @@ export function createNetworkCheck(
     const answered = (await Promise.allSettled(dials)).filter(({ status }) => status === 'fulfilled').length
     return answered > 0
       ? works('ipfs', null, `${answered} of ${addresses.length} IPFS bootstrap peers answer.`)
-      : fails('ipfs', null, 'unreachable', ['No IPFS bootstrap peer answers.', 'If mail works, you don’t need IPFS: vivim connect --no-ipfs'])
+      : fails('ipfs', null, 'unreachable', [
+          'No IPFS bootstrap peer answers.',
+          'If mail works, you don’t need IPFS: vivim connect --no-ipfs',
+        ])
   }
 
   async function checkRelay(address: string): Promise<RouteCheck> {
@@ -89,21 +103,28 @@ export function createNetworkCheck(
     } catch (error) {
       return isVivimError(error, 'forbidden')
         ? fails('relay', address, 'refused', [`The relay ${address} refuses this node.`, 'Send your peer id to its operator.'])
-        : fails('relay', address, 'unreachable', [`The relay ${address} does not answer.`, 'Check its address and your connection.'])
+        : fails('relay', address, 'unreachable', [
+            `The relay ${address} does not answer.`,
+            'Check its address and your connection.',
+          ])
     }
   }
 
   const checkStun = async (server: string): Promise<RouteCheck> =>
     (await stunAnswers(server))
       ? works('stun', server, `The STUN server ${server} answers.`)
-      : fails('stun', server, 'unreachable', [`The STUN server ${server} does not answer.`, 'Allow outgoing UDP, for calls and direct connections.'])
+      : fails('stun', server, 'unreachable', [
+          `The STUN server ${server} does not answer.`,
+          'Allow outgoing UDP, for calls and direct connections.',
+        ])
 
   async function checkWeb(signal: AbortSignal): Promise<RouteCheck> {
     const url = delivery.publicUrl()
     if (!url) return off('web', 'This node has no web address.')
     const remedy = 'Check the proxy or tunnel, and try from outside: some routers lack NAT loopback.'
     const response = await delivery.http.request(`${url}/.well-known/vivim`, { limit: 16 * 1024, signal }).catch(() => undefined)
-    if (response?.status !== 200) return fails('web', url, 'unreachable', [`No node answers at ${url} when asked from here.`, remedy])
+    if (response?.status !== 200)
+      return fails('web', url, 'unreachable', [`No node answers at ${url} when asked from here.`, remedy])
     return attempt(() => JSON.parse(Buffer.from(response.body).toString()).instance) === instance.did
       ? works('web', url, `This node answers at ${url}.`)
       : fails('web', url, 'other-node', [`A different server answers at ${url}.`, remedy])

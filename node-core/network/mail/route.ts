@@ -181,7 +181,12 @@ export async function openRoute(context: RouteContext, { account, network, deliv
     },
     iceServers: async (): Promise<IceServer[]> => (await Promise.all(active().map((link) => link.iceServers()))).flat(),
     status: (): Pick<MailStatus, 'state' | 'relays' | 'waiting' | 'today' | 'bounces'> => ({
-      state: isReady() && !isProvisioning ? 'ready' : isProvisioning || active().some((link) => link.isConnecting()) ? 'connecting' : 'failed',
+      state:
+        isReady() && !isProvisioning
+          ? 'ready'
+          : isProvisioning || active().some((link) => link.isConnecting())
+            ? 'connecting'
+            : 'failed',
       relays: [...[...links.values()].map((link) => link.status()), ...failedSignUps()],
       waiting: spool.waiting(),
       today: uploader.today(),

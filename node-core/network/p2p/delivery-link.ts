@@ -1,4 +1,5 @@
 /** Plugs the peer into delivery: envelopes over streams, addresses on contact cards, and cards in the DHT. */
+import { setTimeout } from 'node:timers/promises'
 import { LRUCache } from 'lru-cache'
 import type { ContextWith } from '../../base/feature.ts'
 import { did } from '../../contract/api/fields.ts'
@@ -7,7 +8,7 @@ import type { Did } from '../../contract/ids.ts'
 import { targetOf } from '../../contract/multiaddr.ts'
 import { instanceOfPeer, peerIdOf } from '../../crypto/peer-id.ts'
 import type { Clock } from '../../ports/clock.ts'
-import type { PeerTarget, RecordRules } from '../../ports/p2p.ts'
+import type { Peer, PeerTarget, RecordRules } from '../../ports/p2p.ts'
 import { type Contact, compareCards, type Delivery, verifyCard } from '../delivery/index.ts'
 import type { PeerHost } from './host.ts'
 import { reachabilityOf } from './reach.ts'
@@ -22,6 +23,8 @@ const getCard = defineRpc('card', did, bytes.nullable(), 36 << 10)
 const DHT_TIMEOUT_MS = 10_000
 /** How long after a failed dial messages go straight to the mailbox, so that a backlog does not pay for one dial each. */
 const OFFLINE_MS = 3000
+/** A dial to a closed laptop takes up to half a minute to fail, so a message that can go by mail waits less, and seldom. */
+const BEFORE_MAIL = { waitMs: 1500, againMs: 60_000 }
 const REPUBLISH_MS = 3_600_000
 const RECONNECT_MS = 300_000
 const NEW_CONTACT_MS = 15_000
@@ -82,6 +85,14 @@ export function linkDelivery(
     cards.set(card.account, card)
     onCard()
   })
+  const slow = new LRUCache<string, true>({ max: 1024, ttl: BEFORE_MAIL.againMs })
+  /** The dial continues after the wait. Once it connects, messages take the direct path again. */
+  async function connectsSoon(peer: Peer, target: PeerTarget): Promise<boolean> {
+    if (!peer.isConnected(target.id) && !slow.has(target.id))
+      await Promise.race([peer.connect(target).catch(() => {}), setTimeout(BEFORE_MAIL.waitMs, undefined, { ref: false })])
+    if (!peer.isConnected(target.id) && !slow.has(target.id)) slow.set(target.id, true)
+    return peer.isConnected(target.id)
+  }
   delivery.addTransport({
     name: 'libp2p',
     async addresses() {
@@ -89,9 +100,10 @@ export function linkDelivery(
       return { peers: shortAddresses(host), relays: activeRelays(host.settings()) }
     },
     reaches: (to) => host.state() !== 'off' && (to.peers.length > 0 || to.relays.length > 0 || to.urls.length === 0),
-    async send(to, envelope, signal) {
+    async send(to, envelope, signal, { hasMailbox }) {
       const peer = await host.peer()
       const target = targetOfContact(to)
+      if (hasMailbox && to.mail && !(await connectsSoon(peer, target))) throw new VivimError('peer-unreachable')
       if (offline.has(target.id) && !peer.isConnected(target.id)) throw new VivimError('peer-unreachable')
       try {
         return (await callRpc(peer, target, deliver, envelope, signal)) ?? undefined

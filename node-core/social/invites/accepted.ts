@@ -194,7 +194,10 @@ export function acceptInvites(
       return old
     })
     const timeout = Promise.withResolvers<void>()
-    const cancel = context.after(short?.mail && mail.isReady(account) ? MAIL_AFTER_MS + MAIL_ANSWER_WAIT_MS : ANSWER_WAIT_MS, timeout.resolve)
+    const cancel = context.after(
+      short?.mail && mail.isReady(account) ? MAIL_AFTER_MS + MAIL_ANSWER_WAIT_MS : ANSWER_WAIT_MS,
+      timeout.resolve,
+    )
     await Promise.race([attempt(account, inviter, entry), timeout.promise]).finally(cancel)
     const after = (await records(account).get(accepted, inviter)) ?? entry
     if (!after.error) return await view(account, inviter, after)

@@ -17,8 +17,14 @@ const MAX_STATEMENT_BYTES = 64 * 1024
 const REPLIES = { invited: 5, others: 30 }
 
 /** Without `redeem`, for a link that anyone may use, it only asks for the card. The reply repeats `accepted`. */
-const mailedRequest = defineMessage('invites.mailed-request', z.object({ to: did, accepted: time, redeem: redeemRequest.schema.optional() }))
-const mailedReply = defineMessage('invites.mailed-reply', z.object({ to: did, accepted: time, redeemed: redeemRequest.reply.optional() }))
+const mailedRequest = defineMessage(
+  'invites.mailed-request',
+  z.object({ to: did, accepted: time, redeem: redeemRequest.schema.optional() }),
+)
+const mailedReply = defineMessage(
+  'invites.mailed-reply',
+  z.object({ to: did, accepted: time, redeemed: redeemRequest.reply.optional() }),
+)
 
 export interface InviteMail {
   /** `accepted` is when the user accepted the invite. Error: `peer-unreachable`. */
@@ -26,12 +32,20 @@ export interface InviteMail {
   onReply(handler: (account: Did, inviter: Did, accepted: number, redeemed: Redeemed | undefined) => Promise<void>): void
 }
 
-export function createInviteMail({ clock }: ContextWith<'clock'>, { delivery, mail, people }: InvitesDeps, redeem: Redeem): InviteMail {
+export function createInviteMail(
+  { clock }: ContextWith<'clock'>,
+  { delivery, mail, people }: InvitesDeps,
+  redeem: Redeem,
+): InviteMail {
   const replyHandlers: Parameters<InviteMail['onReply']>[0][] = []
   const mayAnswerInvited = createRateLimiter(clock, REPLIES.invited)
   const mayAnswerOthers = createRateLimiter(clock, REPLIES.others)
 
-  async function answer(account: Did, from: Did, { accepted, redeem: body }: z.output<typeof mailedRequest.schema>): Promise<void> {
+  async function answer(
+    account: Did,
+    from: Did,
+    { accepted, redeem: body }: z.output<typeof mailedRequest.schema>,
+  ): Promise<void> {
     const to = (await delivery.contact(account, from))?.mail
     if (!to || from === account || (await people.isBlocked(account, from))) return
     const redeemed = body && (await redeem(account, from, body))
@@ -52,7 +66,7 @@ export function createInviteMail({ clock }: ContextWith<'clock'>, { delivery, ma
     onReply: (handler) => void replyHandlers.push(handler),
     async request(account, { account: to, once, mail: addresses }, accepted) {
       if (!addresses) return
-      const body = once && { secret: once.secret, profile: await people.introduction(account) }
+      const body = once && { secret: new Uint8Array(once.secret), profile: await people.introduction(account) }
       await mail.introduce(account, addresses, await delivery.sign(account, mailedRequest, { to, accepted, redeem: body }))
     },
   }

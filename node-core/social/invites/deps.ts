@@ -6,7 +6,21 @@ import type { Circles } from '../circles/index.ts'
 import type { People } from '../people/index.ts'
 
 export interface InvitesDeps {
-  delivery: Pick<Delivery, 'answer' | 'card' | 'contact' | 'extend' | 'isHome' | 'longInvite' | 'mode' | 'publicUrl' | 'request' | 'resolve' | 'sign' | 'verify'>
+  delivery: Pick<
+    Delivery,
+    | 'answer'
+    | 'card'
+    | 'contact'
+    | 'extend'
+    | 'isHome'
+    | 'longInvite'
+    | 'mode'
+    | 'publicUrl'
+    | 'request'
+    | 'resolve'
+    | 'sign'
+    | 'verify'
+  >
   mail: Pick<Mail, 'introduce' | 'isReady' | 'onIntroduction'>
   people: People
   circles: Pick<Circles, 'inviteAs' | 'roster'>

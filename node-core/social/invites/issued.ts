@@ -60,7 +60,10 @@ export function issueInvites(
     const lasting = urls.length + relays.length > 0 || mailboxes ? 'internet' : 'none'
     const here = mail.isReady(account) ? 'internet' : reachOf(host, delivery.publicUrl())
     const reach = (await delivery.isHome(account)) ? here : lasting
-    const link = shortLink({ account, instance, urls, peers: [...circuits, ...peers], handle: profile?.handle, mail: mailboxes, once }, page)
+    const link = shortLink(
+      { account, instance, urls, peers: [...circuits, ...peers], handle: profile?.handle, mail: mailboxes, once },
+      page,
+    )
     return {
       link: siteUrl ? siteInviteLink(siteUrl, link, profile ?? { handle: '' }) : link,
       reach,

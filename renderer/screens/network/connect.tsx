@@ -29,7 +29,7 @@ export function ConnectConsent() {
   return (
     <>
       <p className={css.soft}>{text('friends.connect.privacy')}</p>
-      {mailboxes && (mailboxes.enabled || !mailboxes.chosen) && <MailConsent status={mailboxes} mayRefuse />}
+      {(!mailboxes?.chosen || mailboxes.enabled) && <MailConsent candidates={mailboxes?.candidates ?? []} mayRefuse />}
     </>
   )
 }

@@ -39,7 +39,7 @@ export function WaitingInvites() {
 
 export function ConnectionProgress({ connection, onLeave }: { connection: FriendConnection; onLeave?: () => void }) {
   const text = useText()
-  const { id, person, state, error, oneWay } = connection
+  const { id, person, state, error, oneWay, mailed } = connection
   return (
     <div className={css.row}>
       {state === 'failed' ? (
@@ -47,7 +47,12 @@ export function ConnectionProgress({ connection, onLeave }: { connection: Friend
           <bdi>{person.name}</bdi>: {text(`error.${error ?? 'internal'}`)}
         </p>
       ) : (
-        <p>{text(`friends.progress.${state === 'connected' && oneWay ? 'one-way' : state}`, { name: person.name })}</p>
+        <p>
+          {text(
+            `friends.progress.${state === 'connected' && oneWay ? 'one-way' : state === 'waiting' && mailed ? 'mailed' : state}`,
+            { name: person.name },
+          )}
+        </p>
       )}
       {state === 'connected' && (
         <Link href={profilePath(id)} onClick={() => onLeave?.()}>

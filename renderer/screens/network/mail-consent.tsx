@@ -16,7 +16,7 @@ export const OperatorLink = ({ host, page }: MailStatus['candidates'][number]) =
 )
 
 /** `mayRefuse` adds a button for a page that has no other way to say no. */
-export function MailConsent({ status: { candidates }, mayRefuse }: { status: MailStatus; mayRefuse?: boolean }) {
+export function MailConsent({ candidates, mayRefuse }: Pick<MailStatus, 'candidates'> & { mayRefuse?: boolean }) {
   const text = useText()
   return (
     <>
@@ -50,9 +50,13 @@ export function MailQuestion() {
   return (
     <section className={css.card} aria-label={text('mail.title')}>
       <p>{text('mail.question')}</p>
-      <MailConsent status={status} />
+      <MailConsent candidates={status.candidates} />
       <div className={css.row}>
-        <ActionButton kind="primary" label={text('mail.turn-on')} action={(call) => call(mail['mail.configure'], { enabled: true })} />
+        <ActionButton
+          kind="primary"
+          label={text('mail.turn-on')}
+          action={(call) => call(mail['mail.configure'], { enabled: true })}
+        />
         <ActionButton label={text('friends.offer.decline')} action={(call) => call(mail['mail.configure'], { enabled: false })} />
       </div>
     </section>

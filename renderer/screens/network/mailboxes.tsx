@@ -36,10 +36,14 @@ export function Mailboxes() {
       {status.bounces.map(({ address, person }) => (
         <Bounce key={address} id={person} host={address.replace(/.*@/, '')} />
       ))}
-      {!enabled && <MailConsent status={status} />}
+      {!enabled && <MailConsent candidates={status.candidates} />}
       {!enabled && (
         <div>
-          <ActionButton kind="primary" label={text('mail.turn-on')} action={(call) => call(mail['mail.configure'], { enabled: true })} />
+          <ActionButton
+            kind="primary"
+            label={text('mail.turn-on')}
+            action={(call) => call(mail['mail.configure'], { enabled: true })}
+          />
         </div>
       )}
       <Choices status={status} />
@@ -54,7 +58,15 @@ function Relay({ relay }: { relay: MailRelay }) {
     <div className={css.row}>
       <OperatorLink {...relay} />
       <span className={problem && !retired ? undefined : css.soft}>
-        {text(retired ? 'mail.relay.retired' : problem ? `mail.problem.${problem}` : state === 'connected' ? 'mail.relay.connected' : 'mail.state.connecting')}
+        {text(
+          retired
+            ? 'mail.relay.retired'
+            : problem
+              ? `mail.problem.${problem}`
+              : state === 'connected'
+                ? 'mail.relay.connected'
+                : 'mail.state.connecting',
+        )}
       </span>
     </div>
   )
@@ -68,12 +80,24 @@ function Bounce({ id, host }: { id: string; host: string }) {
 
 function Choices({ status: { enabled, named, candidates, today } }: { status: MailStatus }) {
   const text = useText()
-  const hostsIn = (lines: string): string[] => (lines.toLowerCase().match(/[^\s,]+/g) ?? []).map((host) => checked(mailRelay, host))
+  const hostsIn = (lines: string): string[] =>
+    (lines.toLowerCase().match(/[^\s,]+/g) ?? []).map((host) => checked(mailRelay, host))
   return (
     <Fold title={text('mail.choices')}>
-      {enabled && <p className={css.soft}>{text('mail.today', { used: megabytes(today.bytes), limit: megabytes(today.limit) })}</p>}
-      <Form keep submit={text('social.save')} action={(call, field) => call(mail['mail.configure'], { relays: hostsIn(field('relays')) })}>
-        <TextArea label={text('mail.choices.relays')} name="relays" dir="ltr" defaultValue={named ? candidates.map(({ host }) => host).join('\n') : ''} />
+      {enabled && (
+        <p className={css.soft}>{text('mail.today', { used: megabytes(today.bytes), limit: megabytes(today.limit) })}</p>
+      )}
+      <Form
+        keep
+        submit={text('social.save')}
+        action={(call, field) => call(mail['mail.configure'], { relays: hostsIn(field('relays')) })}
+      >
+        <TextArea
+          label={text('mail.choices.relays')}
+          name="relays"
+          dir="ltr"
+          defaultValue={named ? candidates.map(({ host }) => host).join('\n') : ''}
+        />
       </Form>
       {enabled && (
         <div>

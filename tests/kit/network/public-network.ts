@@ -28,18 +28,18 @@ export async function publicNetwork(internet: Internet, relays = 1) {
   }
 }
 
-/** A PNG of noise, 600 pixels square and just over 1 MB. */
-export function noisePicture(): Buffer {
+/** A PNG of noise, 600 pixels wide. 600 rows take just over 1 MB. */
+export function noisePicture(height = 600): Buffer {
   function chunk(type: string, data: Buffer): Buffer {
     const bytes = Buffer.concat([Buffer.alloc(4), Buffer.from(type), data, Buffer.alloc(4)])
     bytes.writeUInt32BE(data.length)
     bytes.writeUInt32BE(crc32(bytes.subarray(4, -4)), bytes.length - 4)
     return bytes
   }
-  const rows = Array.from({ length: 600 }, () => Buffer.concat([Buffer.of(0), randomBytes(1800)]))
+  const rows = Array.from({ length: height }, () => Buffer.concat([Buffer.of(0), randomBytes(1800)]))
   return Buffer.concat([
     Buffer.from('89504e470d0a1a0a', 'hex'),
-    chunk('IHDR', Buffer.from('00000258000002580802000000', 'hex')),
+    chunk('IHDR', Buffer.from(`00000258${height.toString(16).padStart(8, '0')}0802000000`, 'hex')),
     chunk('IDAT', deflateSync(Buffer.concat(rows))),
     chunk('IEND', Buffer.alloc(0)),
   ])

@@ -17,8 +17,11 @@ export const doctorNetworkCommand = command({
     const marks = { ok: 'ok', off: '--', failed: terminal.bold('!!') }
     if (terminal.json) terminal.printJson(result)
     else {
-      for (const { status, text, remedy } of result.checks) terminal.print(`${marks[status]}  ${oneLine(text)}${remedy ? ` → ${remedy}` : ''}`)
-      terminal.print(result.ok ? 'At least one route to your friends works.' : 'No route works, so only your local network can reach you.')
+      for (const { status, text, remedy } of result.checks)
+        terminal.print(`${marks[status]}  ${oneLine(text)}${remedy ? ` → ${remedy}` : ''}`)
+      terminal.print(
+        result.ok ? 'At least one route to your friends works.' : 'No route works, so only your local network can reach you.',
+      )
     }
     return result.ok ? 0 : 1
   },

@@ -13,8 +13,12 @@ export const reachTexts: Record<NetworkStatus['reach'], string> = {
   lan: 'Only people on your local network can reach you so far. “vivim connect” connects over the internet.',
   internet: 'Friends can reach you over the internet.',
 }
-const aRelay = { what: 'a host name, like chat.example.org', accepts: (text: string) => mailRelay.safeParse(text.toLowerCase()).success }
-const RELAYS_SEE = 'A mail relay sees your IP address, which mailboxes write to each other, when, and how much. It gets no name and no content.'
+const aRelay = {
+  what: 'a host name, like chat.example.org',
+  accepts: (text: string) => mailRelay.safeParse(text.toLowerCase()).success,
+}
+const RELAYS_SEE =
+  'A mail relay sees your IP address, which mailboxes write to each other, when, and how much. It gets no name and no content.'
 const SIGN_UP_WAIT_MS = 20_000
 
 async function afterSignUp(node: NodeClient, signal: AbortSignal): Promise<MailStatus> {
@@ -28,7 +32,8 @@ function mailLines({ state, relays, candidates }: MailStatus): string[] {
   if (state === 'off') return ['Mailboxes are off, so you and a friend must be online together. --mail-relay HOST turns them on.']
   if (state === 'failed') return ['No mail relay could be used yet. “vivim doctor network” says why.']
   const mailboxes = relays.filter(({ address, retired }) => address && !retired)
-  const heading = mailboxes.length > 0 ? 'Your mailboxes are on:' : 'Once the node runs and has a profile, it signs up on up to two of:'
+  const heading =
+    mailboxes.length > 0 ? 'Your mailboxes are on:' : 'Once the node runs and has a profile, it signs up on up to two of:'
   return [RELAYS_SEE, heading, ...(mailboxes.length > 0 ? mailboxes : candidates).map(({ host, page }) => `  ${host}  ${page}`)]
 }
 

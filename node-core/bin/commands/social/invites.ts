@@ -109,8 +109,13 @@ const follow = command({
       async (node, signal) => {
         const found = findInvite(who)
         if (!found) return await node.call('people.follow', { who }, signal)
-        const { id, state, oneWay } = await node.call('invites.accept', { text: found.link }, signal)
-        if (state !== 'connected') context.terminal.say(mailed ? 'Your request is on its way. You will be connected after your friend has been online.' : 'Waiting for your friend to come online. The node keeps trying.')
+        const { id, state, oneWay, mailed } = await node.call('invites.accept', { text: found.link }, signal)
+        if (state !== 'connected')
+          context.terminal.say(
+            mailed
+              ? 'Your request is on its way. You will be connected after your friend has been online.'
+              : 'Waiting for your friend to come online. The node keeps trying.',
+          )
         if (oneWay) context.terminal.say('This link works one way. To be friends, ask them to follow you back.')
         return await node.call('people.get', { person: id }, signal)
       },
