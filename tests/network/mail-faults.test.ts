@@ -105,6 +105,8 @@ it('stops at the day’s limit, says so, and sends the rest the next day', async
   const texts = [1, 2].map(() => randomBytes(80_000).toString('base64'))
   for (const text of texts) await ada.send(text, bo.did)
   await soon(async () => (await mailOf(ada)).today).toMatchObject({ mails: 1, limitReached: true })
+  await soon(ada.status).toMatchObject({ pending: 1, onItsWay: 0 })
+  await soon(() => relay.stored()).toBe(0)
   await ada.stop()
   await ada.start()
   expect((await mailOf(ada)).today).toMatchObject({ mails: 1 })

@@ -1,6 +1,8 @@
 /** A node of the last release and a current node, as two processes, on each transport. */
 import { randomBytes } from 'node:crypto'
 import { expect, it } from 'vitest'
+import { connectedToMail, mailMachine } from '../kit/mail/nodes.ts'
+import { mailRelay } from '../kit/mail/relay.ts'
 import { LOOPBACK } from '../kit/network/bare-peer.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { type ProcessNode, userOn } from '../kit/nodes/process-node.ts'
@@ -101,3 +103,17 @@ it.for(Object.entries(transports))(
       await expect.poll(() => node.call('delivery.status', {})).toMatchObject({ pending: 0, failed: 0 })
   },
 )
+
+it('the release accepts an invite and a card that carry mail addresses', async (context) => {
+  for (const requirement of ['release', 'mail'] as const) await requires(context, requirement)
+  await using relay = await mailRelay()
+  await using current = await userOn(await mailMachine([relay]), 'current', undefined, { mail: true })
+  await using released = await userOn(await releasedMachine(), 'released')
+  await connectedToMail(current, 1)
+  const { link } = await current.call('invites.create', {})
+  expect(Buffer.from(link.slice('vivim://invite/'.length), 'base64url').toString()).toContain(`@[${relay.ip}]`)
+  expect(await released.call('invites.accept', { text: link })).toMatchObject({ state: 'connected' })
+  const { id } = await current.call('shares.create', { comment: 'Hello', policy: { people: [released.did] } })
+  await expect.poll(() => feedOf(released)).toContain(id)
+  expect(relay.submitted).toEqual([])
+})

@@ -125,7 +125,10 @@ export function acceptInvites(
     attempts.set(key, state)
     async function run(): Promise<void> {
       const byMail = (): Promise<void> => requestByMail(account, inviter, MAIL_AGAIN_MS.usual)
-      tasks.later(`mail ${account} ${inviter}`, MAIL_AFTER_MS, byMail)
+      // A new user's mailbox may be ready only a few seconds later.
+      const byMailSoon = (): void =>
+        tasks.later(`mail ${account} ${inviter}`, MAIL_AFTER_MS, () => byMail().then(() => state.running && byMailSoon()))
+      byMailSoon()
       const outcome = await contact(account, inviter, entry.link ?? '').catch(unreachable)
       tasks.cancel(`mail ${account} ${inviter}`)
       if (!outcome) {
@@ -195,7 +198,7 @@ export function acceptInvites(
     })
     const timeout = Promise.withResolvers<void>()
     const cancel = context.after(
-      short?.mail && mail.isReady(account) ? MAIL_AFTER_MS + MAIL_ANSWER_WAIT_MS : ANSWER_WAIT_MS,
+      short?.mail && mail.status(account).enabled ? MAIL_AFTER_MS + MAIL_ANSWER_WAIT_MS : ANSWER_WAIT_MS,
       timeout.resolve,
     )
     await Promise.race([attempt(account, inviter, entry), timeout.promise]).finally(cancel)

@@ -21,7 +21,7 @@ export interface InvitesDeps {
     | 'sign'
     | 'verify'
   >
-  mail: Pick<Mail, 'introduce' | 'isReady' | 'onIntroduction'>
+  mail: Pick<Mail, 'introduce' | 'isReady' | 'onIntroduction' | 'status'>
   people: People
   circles: Pick<Circles, 'inviteAs' | 'roster'>
   /** Error: `not-found` until the circle's invitation has arrived. */

@@ -1,4 +1,5 @@
 /** Nodes whose only route to each other is mail. */
+import { setTimeout } from 'node:timers/promises'
 import { expect } from 'vitest'
 import { type Dialer, directDialer } from '../../../node-core/adapters/web/connections.ts'
 import type { NodeClient } from '../../../node-core/bin/client/client.ts'
@@ -11,6 +12,13 @@ import { mailAuthority, type TestRelay } from './relay.ts'
 type Caller = Pick<NodeClient, 'call'>
 export const soon = <T>(read: () => T) => expect.poll(read, { timeout: 60_000, interval: 100 })
 
+/** Like `soon`, also for benchmarks. `describe` explains a timeout. */
+export async function until(isDone: () => Promise<boolean>, timeout = 60_000, describe?: () => Promise<unknown>): Promise<void> {
+  for (const deadline = performance.now() + timeout; !(await isDone()); await setTimeout(100))
+    if (performance.now() > deadline) throw new Error(`Still waiting: ${JSON.stringify((await describe?.()) ?? String(isDone))}`)
+}
+const stateOf = (node: Caller) => () => Promise.all([node.call('mail.status', {}), node.call('delivery.status', {})])
+
 /** Nodes listen on 127.0.0.1 and relays never do, so this cuts every direct path. */
 export const relaysOnly: Dialer = (target, signal) =>
   target.addresses.every((address) => isLoopbackHost(address) && address !== '127.0.0.1')
@@ -21,7 +29,7 @@ export const relaysOnly: Dialer = (target, signal) =>
 export async function connectedToMail(node: Caller, count: number): Promise<void> {
   const connected = async () =>
     (await node.call('mail.status', {})).relays.filter((one) => one.state === 'connected' && !one.retired)
-  await soon(connected).toHaveLength(count)
+  await until(async () => (await connected()).length === count, undefined, stateOf(node))
 }
 
 /** A `socialNode` that has signed up on the first `mailboxes` of `relays` that take it. */
@@ -60,7 +68,7 @@ export async function exchanged(node: Caller & Partial<Pick<SocialNode, 'node'>>
     return pending === 0 && mail.waiting === 0 && mail.state === 'ready' && stored.every((count) => !count)
   }
   // Handling a mail can queue a message, so two rounds must find nothing.
-  await soon(async () => (await isQuiet()) && (await isQuiet())).toBe(true)
+  await until(async () => (await isQuiet()) && (await isQuiet()), 120_000, stateOf(node))
 }
 
 /** Starts a stopped node, lets it exchange its mail before and after `work`, and stops it again. */

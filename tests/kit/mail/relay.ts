@@ -2,7 +2,7 @@
  * A chatmail relay made of Debian's Postfix and Dovecot. It runs on its own loopback address, or on a host of a test internet.
  * Its accounts and its filter are in the test's process, so a test can watch and disturb them. Needs `requires(context, 'mail')`.
  */
-import { execFile } from 'node:child_process'
+import { execFile, spawn } from 'node:child_process'
 import { createHmac, randomBytes, randomInt } from 'node:crypto'
 import { once } from 'node:events'
 import { rmSync } from 'node:fs'
@@ -209,7 +209,12 @@ export async function mailRelay({ host, domain: name, maxMailBytes = 31_457_280,
       await rm(file, { force: true })
     }
   }
+  // The servers would outlive a test process that is killed. Its death closes this shell's input.
+  const script =
+    'read -r _; for pid in $(cat "$0/dovecot/master.pid" "$0/queue/pid/master.pid"); do kill -9 "-$pid"; done; rm -rf "$0"'
+  const watchdog = spawn('sh', ['-c', script, folder], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] })
   async function dispose(): Promise<void> {
+    watchdog.kill()
     coturn?.kill()
     await stop().finally(() => {
       for (const server of servers) server.close()

@@ -79,3 +79,19 @@ it('throws “invite-incomplete” for a truncated invite link, and “invite-da
       expect(() => read(altered)).toThrow(expect.objectContaining({ code: 'invite-damaged' }))
     }),
   ))
+
+it('adds the mail key and addresses within 320 characters, and keeps the first address if both are very long', () => {
+  const address = fc.domain({ size: 'small' }).map((host) => `abcdefghi@${host.slice(-40).replace(/^[.-]+/, '')}`)
+  const mails = fc.record({ key: bytes(32), addresses: fc.array(address, { minLength: 1, maxLength: 2 }) })
+  fc.assert(
+    fc.property(invites, mails, (invite, mail) => {
+      const link = shortLink({ ...invite, mail }, invite.urls.map((url) => `${url}/invite/ada`)[0])
+      expect(link.length).toBeLessThanOrEqual(320)
+      expect(read(link)).toMatchObject({ account: invite.account, once: invite.once, mail })
+    }),
+  )
+  const [invite] = fc.sample(invites, 1)
+  const addresses = ['a', 'b'].map((letter) => `abcdefghi@${letter.repeat(60)}.org`)
+  const link = invite && shortLink({ ...invite, mail: { key: new Uint8Array(32), addresses } })
+  expect(read(link ?? '')?.mail?.addresses).toEqual(addresses.slice(0, 1))
+})

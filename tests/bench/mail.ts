@@ -1,0 +1,159 @@
+/**
+ * The mail route through two relays of Postfix and Dovecot: a message against a bare trip from SMTP to IMAP, the upload for a
+ * 5 MB share to a circle of `--size` members, the mails of a burst and of an idle pair, and memory. Needs root.
+ */
+import { randomBytes } from 'node:crypto'
+import { Readable } from 'node:stream'
+import { setTimeout } from 'node:timers/promises'
+import { createMailNetwork } from '../../node-core/adapters/mail/mail-network.ts'
+import { createRouter } from '../../node-core/adapters/web/guarded.ts'
+import { addressOn } from '../../node-core/contract/mail.ts'
+import { x25519Of } from '../../node-core/crypto/x25519.ts'
+import { composeMail, MAX_MAIL_BYTES, withSender } from '../../node-core/network/mail/format.ts'
+import { connectedToMail, exchanged, mailMachine, mailNode, until } from '../kit/mail/nodes.ts'
+import { mailAuthority, mailRelay, type TestRelay } from '../kit/mail/relay.ts'
+import { noisePicture } from '../kit/network/public-network.ts'
+import { userOn } from '../kit/nodes/process-node.ts'
+import { withMessaging } from '../kit/social/messaging.ts'
+import { stranger } from '../kit/social/strangers.ts'
+import { median, printFigures, rounded, say, timed } from './kit/figures.ts'
+import { circleWith } from './kit/large-circle.ts'
+import { readOptions } from './kit/options.ts'
+import { memoryOf } from './kit/served.ts'
+
+const targets = { latency: 2, upload: 2, burstMails: 10, megabytes: 45 }
+const IDLE_MS = 10_000
+/** Longer than the pause between two mails, and than a relay's rate needs. */
+const BETWEEN_TRIPS_MS = 1200
+const { size, rounds, has } = readOptions({ size: 50, seed: 1, rounds: 9 }, ['no-memory'])
+
+await using first = await mailRelay()
+await using second = await mailRelay()
+const relays = [first, second]
+const submitted = () => relays.flatMap((relay) => relay.submitted)
+const newKey = (): Uint8Array => new Uint8Array(x25519Of(randomBytes(32)).publicKey)
+const loginOn = ({ name }: TestRelay) => ({
+  host: name,
+  address: addressOn(name, randomBytes(5).toString('hex').slice(1)),
+  password: 'benchmark',
+})
+
+/** Both trips use open connections, and end when the recipient has the content. */
+async function messages() {
+  await using ada = withMessaging(await mailNode('ada', [first]))
+  await using bo = withMessaging(await mailNode('bo', [second]))
+  await ada.resolve(await bo.invite())
+  const stop = new AbortController()
+  const route = createRouter({ names: { addressesOf: async () => [] }, loopback: true })
+  const network = createMailNetwork({ route, authorities: (await mailAuthority()).pem })
+  const [from, to] = [loginOn(first), loginOn(second)]
+  let arrived = (): void => {}
+  const inbox = await network.openInbox(to, { maxMailBytes: MAX_MAIL_BYTES, onMail: () => arrived(), onClose() {} }, stop.signal)
+  const submission = await network.openSubmission(from, stop.signal)
+  const mail = withSender(from.address, composeMail(await network.encrypt(randomBytes(2500), [newKey()]), Date.now()))
+  async function bare(uid: number): Promise<void> {
+    await Promise.all([new Promise<void>((resolve) => (arrived = resolve)), submission.send([to.address], mail)])
+    await inbox.download(uid)
+  }
+  async function ours(count: number): Promise<void> {
+    await ada.send('Hello', bo.did)
+    while (bo.received.length < count) await setTimeout(2)
+  }
+  const trips = { ours: [] as number[], bare: [] as number[] }
+  for (let round = 1; round <= rounds + 1; round++) {
+    for (const [name, trip] of [
+      ['ours', ours],
+      ['bare', bare],
+    ] as const) {
+      const { milliseconds } = await timed(() => trip(round))
+      if (round > 1) trips[name].push(rounded(milliseconds))
+      await setTimeout(BETWEEN_TRIPS_MS)
+    }
+  }
+  stop.abort()
+
+  const adas = (await ada.delivery.card(ada.did)).mail?.addresses ?? []
+  const fromAda = (): number => submitted().filter((one) => adas.includes(one.from)).length
+  const before = fromAda()
+  for (let index = 0; index < 100; index++) await ada.send(`Message ${index}`, bo.did)
+  await until(async () => bo.received.length === rounds + 101)
+  const burstMails = fromAda() - before
+  for (const node of [bo, ada]) await exchanged(node, relays)
+  const settled = submitted().length
+  await setTimeout(IDLE_MS)
+  return { trips, burstMails, idleMails: submitted().length - settled }
+}
+
+/** Bytes uploaded for each byte of the picture, over both relays together. */
+async function upload(): Promise<number> {
+  await using owner = await mailNode('owner', relays)
+  const members = Array.from({ length: size }, () => {
+    const addresses = relays.map((relay) => {
+      const { address, password } = loginOn(relay)
+      relay.accounts.set(address, password)
+      return address
+    })
+    return owner.delivery.learn(owner.did, stranger({ mail: { key: newKey(), addresses } }).card.bytes)
+  })
+  const circle = await circleWith(owner, 'Large', await Promise.all(members))
+  const picture = noisePicture(2800)
+  const { blob } = await owner.client().upload('shares.add-picture', {}, Readable.from([picture]))
+  const before = new Set(submitted())
+  await owner.call('shares.create', { pictures: [{ blob }], policy: { circles: [circle] } })
+  await until(async () => (await owner.call('delivery.status', {})).onItsWay >= size, 300_000)
+  await exchanged(owner, relays)
+  return submitted().reduce((sum, mail) => sum + (before.has(mail) ? 0 : mail.text.length), 0) / picture.length
+}
+
+/** An author's memory when idle, and at its peak with a share of 29 MB: sent by mail, or else fetched directly by the friend. */
+async function memory(byMail: boolean): Promise<{ idle: number; peak: number }> {
+  async function person(handle: string) {
+    const machine = await mailMachine(relays)
+    machine.environment['MALLOC_ARENA_MAX'] = '2'
+    const node = await userOn(machine, handle, undefined, { mail: byMail })
+    if (byMail) await connectedToMail(node, 2)
+    return node
+  }
+  await using author = await person('author')
+  await using friend = await person('friend')
+  await friend.call('invites.accept', { text: (await author.call('invites.create', {})).link })
+  await author.call('network.check', {})
+  await setTimeout(IDLE_MS)
+  const idle = memoryOf(author.pid()).resident
+  if (byMail) await friend.stop()
+  const pictures = []
+  for (let index = 0; index < 4; index++) pictures.push(await author.upload('shares.add-picture', {}, noisePicture(4000)))
+  const { id } = await author.call('shares.create', { pictures, policy: { people: [friend.did] } })
+  await until(
+    async () => (await author.call('shares.get', { share: id })).delivery?.state === (byMail ? 'on-its-way' : 'delivered'),
+    300_000,
+  )
+  if (!byMail) await friend.download('posts.file', { post: id, index: 3 })
+  return { idle: idle / 1e6, peak: memoryOf(author.pid()).most / 1e6 }
+}
+
+say('Messages…')
+const { trips, burstMails, idleMails } = await messages()
+say('A share to a circle…')
+const uploadRatio = rounded(await upload())
+say('Memory…')
+const [without, withMail] = has('no-memory') ? [] : [await memory(false), await memory(true)]
+const added = without && withMail && { idle: rounded(withMail.idle - without.idle), peak: rounded(withMail.peak - without.peak) }
+const [ours, limit] = [median(trips.ours), median(trips.bare)]
+printFigures({
+  name: 'mail',
+  size,
+  unit: 'ms',
+  ours,
+  limit,
+  target:
+    `≤ ${targets.latency} × a bare trip; a share uploads ≤ ${targets.upload} × its size; ` +
+    `100 messages in ≤ ${targets.burstMails} mails; none when idle; ≤ ${targets.megabytes} MB more memory`,
+  ok:
+    ours <= targets.latency * limit &&
+    uploadRatio <= targets.upload &&
+    burstMails <= targets.burstMails &&
+    idleMails === 0 &&
+    (!added || Math.max(added.idle, added.peak) <= targets.megabytes),
+  details: { trips, uploadRatio, burstMails, idleMails, addedMegabytes: added, without, withMail },
+})
