@@ -123,9 +123,10 @@ it('uploads a file once for all recipients, and names none of them in the mail',
   await using ada = await mailNode('ada', relays)
   await using bo = await mailNode('bo', [relays[0]])
   await using cy = await mailNode('cy', [relays[1]])
+  const { id: circle } = await ada.call('circles.create', { name: 'Family' })
   for (const friend of [bo, cy]) {
-    await friend.call('invites.accept', { text: (await ada.call('invites.create', {})).link })
-    await soon(() => connection(friend)).toMatchObject({ state: 'connected' })
+    await friend.call('invites.accept', { text: (await ada.call('invites.create', { circle })).link })
+    await soon(async () => (await friend.call('circles.list', {})).items).toMatchObject([{ state: 'active' }])
   }
   const friends = [...(await addressesOf(bo)), ...(await addressesOf(cy))]
   for (const node of [bo, cy, ada]) await exchanged(node, relays)
@@ -133,7 +134,7 @@ it('uploads a file once for all recipients, and names none of them in the mail',
   const before = new Set(sentFrom(adas))
   const picture = noisePicture()
   const { blob } = await ada.client().upload('shares.add-picture', {}, Readable.from([picture]))
-  const { id: post } = await ada.call('shares.create', { pictures: [{ blob }], policy: { people: [bo.did, cy.did] } })
+  const { id: post } = await ada.call('shares.create', { pictures: [{ blob }], policy: { circles: [circle] } })
   for (const node of [ada, bo, cy]) await exchanged(node, relays)
   for (const friend of [bo, cy])
     expect((await buffer((await friend.client().download('posts.file', { post, index: 0 })).bytes)).equals(picture)).toBe(true)
