@@ -77,6 +77,10 @@ export const importScenes: readonly Scene[] = [
     await page.getByRole('textbox', { name: 'Write or paste something' }).fill('Rye needs **more** water than wheat.\n\n- 80 %')
     await page.getByRole('textbox', { name: /^Tags/ }).fill('bread')
   }),
+  acted('import-paste-labels', 'one', '/import/paste', async (page) => {
+    await page.getByRole('textbox').fill('Ada: Why rye?\nRobo: It keeps.\nAda: How long?\nRobo: A week.')
+    await page.getByRole('combobox', { name: /Which one is you/ }).selectOption('Ada')
+  }),
   screen('import-past', 'full', '/import'),
   acted('import-undo', 'sample', '/import', async (page) => {
     await page.getByRole('link', { name: /VIVIM sample/ }).click()

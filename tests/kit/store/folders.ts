@@ -12,6 +12,8 @@ import type { FakeClock } from '../clock.ts'
 import type { TestStore } from './store.ts'
 
 export interface FolderKitOptions {
+  /** The node's version. */
+  version?: string
   free?(): Promise<number>
   /** Called before an import of these paths. If it returns true, the import fails with an unsafe file name. */
   start?(paths: readonly string[]): boolean
@@ -62,6 +64,7 @@ export function folderKit(store: TestStore, jobs: ImportJobs, clock: FakeClock, 
       const { running, waiting } = jobs.counts(store.account)
       return running + waiting > 0
     },
+    version: options.version ?? '1',
     clock,
     workPolicy,
     scheduler: createScheduler({

@@ -191,6 +191,28 @@ it('shares nothing that `vivim continue` quoted, in a session or as one prompt',
   expect((await saidIn(codex(message('user', history.prompt)))).join()).not.toContain('dues')
 })
 
+it('shows a notebook edit of VS Code as an edit', async () => {
+  const response = [{ kind: 'notebookEditGroup', uri: { path: '/a.ipynb' }, edits: [] }]
+  const { conversations } = await run({ 'a.json': { responderUsername: 'Copilot', requests: [{ message: { text: 'Fix' }, response }] } })
+  expect(conversations[0]?.messages[1]?.parts).toMatchObject([{ type: 'tool-call', name: 'edit' }])
+})
+
+it('keeps a note on its paragraph when the person’s answer is moved out of a stored message', async () => {
+  const file = join(folder, 'vscode-question.json')
+  await using other = await testStore({ seed: 2 })
+  const [fresh = expect.unreachable()] = (await importInto(other, file)).conversations
+  const [prompt, answer = expect.unreachable()] = fresh.messages
+  const parts = [{ type: 'unknown', kind: 'questionCarousel', raw: {} }, ...(fresh.messages.at(-1)?.parts ?? [])]
+  await storeAsIs({ ...fresh, current: answer.id, messages: [prompt, { ...answer, parts }] } as Conversation)
+  const conversation = (await listed())[0]?.id ?? ''
+  const units = async () => (await store.call('conversations.units', { conversation })).items
+  const { id = '', text } = (await units()).at(-1) ?? {}
+  await store.call('notes.create', { target: id, text: 'Check this' })
+  for (let round = 0; round < 2; round++) await importInto(store, file)
+  expect(await store.call('units.get', { unit: id })).toMatchObject({ text })
+  expect(JSON.stringify(await units())).toContain('name them after rivers')
+})
+
 describe('opencode’s database', () => {
   function changed(file: string, sql: string) {
     const database = new Database(readFileSync(join(folder, file)))

@@ -70,7 +70,8 @@ function keepUnits(stored: Message, fresh: Message, messages: readonly Message[]
   const rest = messages.filter(({ id }) => id.startsWith(`${fresh.id}-rest`))
   const movesUnits = ({ type }: Part): boolean => type === 'tool-result' || type === 'reasoning'
   const holdsMarkup = stored.parts.some((part) => part.type === 'text' && /^\s*<tool-use[ >]/m.test(part.text))
-  const wasWhole = rest.length > 0 && stored.parts.length > fresh.parts.length
+  const texts = ({ parts }: Message): number => parts.filter(({ type }) => type === 'text').length
+  const wasWhole = rest.length > 0 && texts(stored) > texts(fresh)
   if (!wasWhole && !stored.extra?.['keptUnits'] && !(holdsMarkup && fresh.parts.some(movesUnits))) return
   const own = [fresh, ...rest].flatMap(({ parts }) => parts.flatMap((part) => (part.type === 'text' ? part.text : []))).join('\n')
   fresh.parts = unitsOf(stored).flatMap(({ part, text }): Part | Part[] => {

@@ -26,11 +26,14 @@ export function holdsText(value: Json, field = '', depth = 0): boolean {
 /** A name that a programmer chose. Paths, ids and sentences have other characters, or more digits. */
 const identifier = /^[$_]?[a-z][a-zA-Z_]{0,39}\d?$/
 const kindName = /^[a-zA-Z][a-zA-Z_.-]{0,39}\d?$/
-const kindField = /^(?:type|subtype|kind|role|table|tag)$/
+const kindField = /^(?:type|subtype|kind|role)$/
+/** The fields in which importers name an unknown table or tag. */
+const ownField = /^(?:table|tag)$/
 
 /** Field names and value types. The only values shown are the kinds of the record and of its direct parts. */
 export function structureOf(value: Json, field = '', depth = 0): string {
-  if (typeof value === 'string') return depth <= 3 && kindField.test(field) && kindName.test(value) ? `"${value}"` : 'string'
+  const namesKind = (depth <= 3 && kindField.test(field)) || (depth === 1 && ownField.test(field))
+  if (typeof value === 'string') return namesKind && kindName.test(value) ? `"${value}"` : 'string'
   if (typeof value !== 'object' || value === null) return value === null ? 'null' : typeof value
   if (depth >= MAX_DEPTH) return '…'
   const variants = (values: readonly Json[]): string =>
