@@ -1,12 +1,12 @@
 /** Finds the session on disk that a conversation was imported from, so that it can be read again as it grows. */
 import { existsSync } from 'node:fs'
 import { readdir, stat } from 'node:fs/promises'
-import { basename, dirname, join } from 'node:path'
-import type Database from 'better-sqlite3'
+import { basename, join, sep } from 'node:path'
 import type { ContextWith } from '../../base/feature.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { ImportJobs } from '../imports/index.ts'
+import { rolloutIds } from '../../text/rollout-names.ts'
+import { type ImportJobs, loadOpencodeReader } from '../imports/index.ts'
 
 export interface SessionState {
   /** Bytes of a file, or messages in a database. */
@@ -22,63 +22,33 @@ export interface SessionSource {
 /** `key` is the program's own id of the session. Undefined if this computer does not have it. */
 export type FindSession = (account: Did, conversation: { source: string; key: string }) => Promise<SessionSource | undefined>
 
-interface Row {
-  id: string
-  data: string
+/** How often the folder is searched for a session's new files. */
+const RELIST_MS = 30_000
+
+interface SessionFiles {
+  folder: string
+  /** Relative to `folder`, with slashes. */
+  paths: string[]
 }
 
-async function inDatabase<T>(path: string, work: (database: Database.Database) => T): Promise<T> {
-  const database = new (await import('better-sqlite3')).default(path, { readonly: true })
-  try {
-    return work(database)
-  } finally {
-    database.close()
-  }
-}
-
-const opencodeState = (database: Database.Database, id: string): SessionState | undefined =>
-  database
-    .prepare<[string], SessionState>(
-      `SELECT count(m.id) AS size, max(s.time_updated, coalesce(max(m.time_updated), 0)) AS changed
-       FROM session s LEFT JOIN message m ON m.session_id = s.id WHERE s.id = ? GROUP BY s.id`,
-    )
-    .get(id)
-
-/** One session in the shape of `opencode export`. */
-function opencodeExport(database: Database.Database, id: string): string {
-  const session = database
-    .prepare<[string], Record<string, unknown>>('SELECT id, title, directory, time_created AS created FROM session WHERE id = ?')
-    .get(id)
-  const withId = (row: Row) => ({ ...JSON.parse(row.data), id: row.id })
-  const parts = database.prepare<[string], Row>('SELECT id, data FROM part WHERE message_id = ? ORDER BY id')
-  const messages = database
-    .prepare<[string], Row>('SELECT id, data FROM message WHERE session_id = ? ORDER BY time_created, id')
-    .all(id)
-    .map((row) => ({ info: withId(row), parts: parts.all(row.id).map(withId) }))
-  // An answer that is still being written waits, because half a secret would not be detected.
-  const last = messages.at(-1)?.info
-  if (last?.role === 'assistant' && !last.time?.completed) messages.pop()
-  const { created, ...info } = session ?? {}
-  return JSON.stringify({ info: { ...info, time: { created, updated: opencodeState(database, id)?.changed } }, messages })
-}
-
-async function findFile(folder: string, matches: (name: string) => boolean): Promise<string | undefined> {
-  const found = (await readdir(folder, { recursive: true }).catch(() => [])).find((path) => matches(basename(path)))
-  return found && join(folder, found)
+async function findFiles(folder: string, matches: (name: string) => boolean): Promise<SessionFiles> {
+  const all = await readdir(folder, { recursive: true }).catch(() => [])
+  return { folder, paths: all.filter((path) => matches(basename(path))).map((path) => path.replaceAll(sep, '/')) }
 }
 
 export function createSessionFinder(
-  context: ContextWith<'accountOf' | 'config' | 'reader'>,
+  context: ContextWith<'accountOf' | 'clock' | 'config' | 'reader'>,
   jobs: Pick<ImportJobs, 'changed' | 'get' | 'openPaths' | 'receive'>,
 ): FindSession {
   const { agentFolders: folders, databaseUrl } = context.config
 
-  function fileOf(source: string, key: string): Promise<string | undefined> | undefined {
+  function filesOf(source: string, key: string): Promise<SessionFiles> | undefined {
     const [id = ''] = key.split('/')
-    if (source === 'codex') return findFile(join(folders.codex, 'sessions'), (name) => name.endsWith(`-${id}.jsonl`))
-    if (source === 'claude-code') return findFile(join(folders.claudeCode, 'projects'), (name) => name === `${id}.jsonl`)
+    if (source === 'codex')
+      return findFiles(join(folders.codex, 'sessions'), (name) => name.endsWith('.jsonl') && rolloutIds(name)?.thread === id)
+    if (source === 'claude-code') return findFiles(join(folders.claudeCode, 'projects'), (name) => name === `${id}.jsonl`)
     if (source !== 'gemini-cli') return undefined
-    return findFile(join(folders.gemini, 'tmp'), (name) => /^session-.*-(\w{8})\.jsonl?$/.exec(name)?.[1] === id.slice(0, 8))
+    return findFiles(join(folders.gemini, 'tmp'), (name) => /^session-.*-(\w{8})\.jsonl?$/.exec(name)?.[1] === id.slice(0, 8))
   }
 
   return async (account, { source, key }) => {
@@ -93,23 +63,36 @@ export function createSessionFinder(
     }
     if (source === 'opencode') {
       const path = join(folders.opencodeData, 'opencode.db')
-      const state = async () =>
-        existsSync(path) ? await inDatabase(path, (database) => opencodeState(database, key)) : undefined
+      const { exportedSession, sessionState } = await loadOpencodeReader()
+      const state = async () => (existsSync(path) ? await sessionState(path, key) : undefined)
       async function* exported(): AsyncIterable<Uint8Array> {
-        yield Buffer.from(await inDatabase(path, (database) => database.transaction(opencodeExport)(database, key)))
+        yield Buffer.from(await exportedSession(path, key, { finishedOnly: true }))
       }
       const read = async (signal: AbortSignal) => finished(await jobs.receive(owner, 'opencode session.json', exported()), signal)
       return (await state()) && { state, read }
     }
-    const path = await fileOf(source, key)
-    if (!path) return undefined
+    const first = await filesOf(source, key)
+    if (!first?.paths.length) return undefined
+    let { paths } = first
+    let listed = context.clock.monotonic()
+    async function list(): Promise<void> {
+      paths = (await filesOf(source, key))?.paths ?? paths
+      listed = context.clock.monotonic()
+    }
     return {
       async state() {
-        const found = await stat(path).catch(() => undefined)
-        return found && { size: found.size, changed: found.mtimeMs }
+        // Codex starts another file when a turn is taken back.
+        if (source === 'codex' && context.clock.monotonic() - listed > RELIST_MS) await list()
+        const found = await Promise.all(paths.map((path) => stat(join(first.folder, path)).catch(() => undefined)))
+        const files = found.filter((file) => file !== undefined)
+        if (files.length === 0) return undefined
+        return { size: files.reduce((sum, { size }) => sum + size, 0), changed: Math.max(...files.map(({ mtimeMs }) => mtimeMs)) }
       },
-      read: async (signal) =>
-        finished(await jobs.openPaths(owner, basename(path), [basename(path)], { within: dirname(path), watched: true }), signal),
+      async read(signal) {
+        if (source === 'codex') await list()
+        const name = basename(paths[0] ?? '')
+        await finished(await jobs.openPaths(owner, name, paths, { within: first.folder, watched: true }), signal)
+      },
     }
   }
 }

@@ -7,6 +7,7 @@ import { importInto, jsonLines, shownTurns } from '../../../../tests/kit/store/i
 import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
 import type { Conversation } from '../../../contract/content.ts'
 import { continuationOf } from '../../agents/history.ts'
+import { loadOpencodeReader } from '../index.ts'
 import { createIntake } from '../intake/intake.ts'
 import { memoryFile } from '../reading/export-file.ts'
 import { markdownLines } from './shared/markdown-lines.ts'
@@ -193,7 +194,9 @@ it('shares nothing that `vivim continue` quoted, in a session or as one prompt',
 
 it('shows a notebook edit of VS Code as an edit', async () => {
   const response = [{ kind: 'notebookEditGroup', uri: { path: '/a.ipynb' }, edits: [] }]
-  const { conversations } = await run({ 'a.json': { responderUsername: 'Copilot', requests: [{ message: { text: 'Fix' }, response }] } })
+  const { conversations } = await run({
+    'a.json': { responderUsername: 'Copilot', requests: [{ message: { text: 'Fix' }, response }] },
+  })
   expect(conversations[0]?.messages[1]?.parts).toMatchObject([{ type: 'tool-call', name: 'edit' }])
 })
 
@@ -240,6 +243,15 @@ describe('opencode’s database', () => {
     )
     expect(said(conversations[0]).at(-1)).toBe('user: Back again')
     expect(conversations[0]?.messages).toHaveLength(5)
+  })
+
+  it('gives a followed session without its undone turns or an unfinished answer', async () => {
+    const { exportedSession, sessionState } = await loadOpencodeReader()
+    const follow = async (file: string) =>
+      saidIn({ 'a.json': await exportedSession(join(folder, file), 'ses_1', { finishedOnly: true }) })
+    expect(await follow('opencode-undo.db')).toHaveLength(2)
+    expect(await follow('opencode-2.db')).toHaveLength(3)
+    expect(await sessionState(join(folder, 'opencode-2.db'), 'ses_1')).toEqual({ size: 4, changed: 1793782890000 })
   })
 
   it('names a newer table, keeps its rows, and never reads credentials', async () => {

@@ -3,7 +3,7 @@ import { VivimError } from '../../../../contract/errors.ts'
 import { openSnapshot, type Snapshot } from '../../reading/database.ts'
 import { plainFile } from '../../reading/export-file.ts'
 import { fileAccess } from '../../reading/local.ts'
-import { num } from '../fields.ts'
+import { num, obj, objects } from '../fields.ts'
 import { hasColumns, newerTables } from '../shared/tables.ts'
 import { opencodeLayouts, otherOpencodeTables, sessionReader, sessionRows } from './tables.ts'
 
@@ -32,12 +32,34 @@ export const newestSession = (path: string, folder: string): Promise<{ id: strin
     return row && { id: String(row['id']), updated: num(row['time_updated']) ?? 0 }
   })
 
-/** One session as JSON that the `opencode` format reads. Errors: `import-damaged`, `database-locked`. */
-export const exportedSession = (path: string, id: string): Promise<string> =>
+function stateOf(database: Snapshot, id: string): { size: number; changed: number } | undefined {
+  const [row] = sessionRows(database, ['id', id])
+  if (!row) return undefined
+  const state = { size: 0, changed: num(row['time_updated']) ?? 0 }
+  for (const table of ['message', 'session_message'].filter((name) => database.tables.get(name)?.includes('time_updated'))) {
+    const [found] = database.all(`SELECT count(*) AS size, max(time_updated) AS changed FROM ${table} WHERE session_id = ?`, id)
+    state.size += Number(found?.['size'])
+    state.changed = Math.max(state.changed, Number(found?.['changed']))
+  }
+  return state
+}
+
+/** A session's number of messages and the time of its last change. Undefined if it is gone. */
+export const sessionState = (path: string, id: string): Promise<ReturnType<typeof stateOf>> =>
+  reading(path, (database) => stateOf(database, id))
+
+/**
+ * One session as JSON that the `opencode` format reads. `finishedOnly` leaves out an answer that is still being written, because
+ * half a secret would not be detected. Errors: `import-damaged`, `database-locked`.
+ */
+export const exportedSession = (path: string, id: string, { finishedOnly = false } = {}): Promise<string> =>
   reading(path, (database) => {
     const [row] = sessionRows(database, ['id', id])
     if (!row) throw damaged(path, `the session ${id} is gone`)
     const { session, broken } = sessionReader(database)(row)
     if (broken.length > 0) throw damaged(path, `the row ${broken[0]} is not valid JSON`)
-    return JSON.stringify(session)
+    const messages = objects(session['messages'])
+    const { role, type, time } = obj(messages.at(-1)?.['info']) ?? messages.at(-1) ?? {}
+    if (finishedOnly && (role ?? type) === 'assistant' && !obj(time)?.['completed']) messages.pop()
+    return JSON.stringify({ ...session, messages })
   })
