@@ -24,6 +24,7 @@ const settings = {
   '.codex/config.toml': `model = "mock"
 model_provider = "mock"
 check_for_update_on_startup = false
+mcp_optional_startup_grace_ms = 0
 
 [analytics]
 enabled = false

@@ -117,6 +117,11 @@ describe('a program’s markup', () => {
     expect(await saidIn(codex(message('user', prompt)))).toEqual([`user: ${shown ?? prompt}`])
   })
 
+  it('includes the summary that Codex logs as an answer when it compacts', async () => {
+    const summary = { ...message('assistant', 'dues'), metadata: { compaction_output: true } }
+    expect(await saidIn(codex(...turn('one'), summary, ...turn('two')))).toEqual(turns('one', 'two'))
+  })
+
   it('includes the files that Gemini CLI adds to a prompt, and the summary that a patch follows', async () => {
     const record = (id: string, type: string, ...texts: string[]) => ({ id, type, content: texts.map((text) => ({ text })) })
     const session = jsonLines(

@@ -171,6 +171,9 @@ export function codexSession(context: FormatContext, stem: string, until = Numbe
       const payload = obj(line['payload'])
       const type = str(line['type'])
       if (payload && type === 'session_meta') addMeta(payload)
+      else if (payload?.['role'] === 'assistant' && obj(line['metadata'])?.['compaction_output'] === true)
+        // The summary for a compaction is logged like an answer, but the person never sees it.
+        await addMessage(number, { ...payload, role: 'system' }, at)
       else if (payload && type === 'response_item') await addItem(number, payload, at)
       else if (payload && type === 'turn_context') addTurn(payload)
       else if (payload && type === 'event_msg') addEvent(line, payload)
