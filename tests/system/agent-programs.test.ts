@@ -64,13 +64,21 @@ it.for(Object.keys(scripts) as Program[])(
     const said = textsOf(content).map((text) => text.replace(' @frame.png', ''))
     expect(said.filter((text) => text !== '/compact')).toEqual(['Q1', 'A1', 'Q2', 'A2', 'Q3', 'A3', 'Q4', 'A4'])
     expect(content.title).toMatch(/^[QA]1/)
-    expect(content.attachments).toMatchObject([{ kind: 'image' }])
+    // Gemini CLI did not attach the picture.
+    if (program !== 'gemini-cli') expect(content.attachments).toMatchObject([{ kind: 'image' }])
     expect(notUnderstood).toBeUndefined()
     expect(textsOf((await preview(ada, '--include', 'tools')).content).join()).toContain('behind on dues')
 
     await ada.machine.done(['setup', program, '--yes'])
-    const requests = await ask(ada, program, 'A5', ...(program === 'gemini-cli' ? ['-p'] : []), 'Q5')
-    expect(JSON.stringify(requests.map(({ tools }: { tools: unknown }) => tools))).toContain('draft_session_share')
+    const requests = await ask(
+      ada,
+      program,
+      'A5',
+      ...(program === 'gemini-cli' ? ['--allowed-mcp-server-names', 'vivim', '-p'] : []),
+      'Q5',
+    )
+    // Claude Code names MCP tools in a message, and loads them on demand.
+    expect(JSON.stringify(requests)).toMatch(/(?:"name":"|vivim_+)draft_session_share/)
   },
 )
 

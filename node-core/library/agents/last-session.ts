@@ -19,8 +19,9 @@ const MAX_PROJECT_NAME = 200
 const projectName = (folder: string): string => folder.replace(/[^a-zA-Z0-9]/g, '-')
 
 /** The folder in which Claude Code looks for the sessions of `folder`. */
-export function claudeProjectOf({ agentFolders }: AgentHost, folder: string): string {
-  const path = folder.normalize('NFC')
+export function claudeProjectOf({ agentFolders, platform }: AgentHost, folder: string): string {
+  // On Linux, Claude Code takes the path as it is. macOS may report it decomposed.
+  const path = platform === 'darwin' ? folder.normalize('NFC') : folder
   const name = projectName(path)
   let sum = 0
   for (let at = 0; at < path.length; at++) sum = (Math.imul(sum, 31) + path.charCodeAt(at)) | 0
