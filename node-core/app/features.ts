@@ -334,8 +334,8 @@ export const features = featureList<Core>()
         hints: notifications.handlers['notifications.stream'],
         quietMs: notifications.quietMs,
         methods: () => dispatch().methods,
-        callAs({ account, session, device, capabilities }, name, input, signal) {
-          const rights = session && { kind: 'session' as const, account, session, capabilities, ...(device && { device }) }
+        callAs({ account, session, device, direct, capabilities }, name, input, signal) {
+          const rights = session && { kind: 'session' as const, account, session, capabilities, ...(device && { device }), ...(direct && { direct }) }
           return dispatch().call(name, input, rights ?? { kind: 'local', account }, { signal })
         },
       }),

@@ -1,4 +1,4 @@
-import { CircleAlert, CloudOff, Download, Globe, House, KeyRound, type LucideIcon, Monitor, WifiOff } from 'lucide-react'
+import { CircleAlert, CloudOff, Download, Globe, House, KeyRound, type LucideIcon, Link2Off, Monitor, Unplug, WifiOff } from 'lucide-react'
 import { Link } from 'wouter'
 import { connection } from '../../../node-core/contract/api/connection.ts'
 import type { CacheStats } from '../../offline/offline.ts'
@@ -15,8 +15,8 @@ const looks = {
   'offline': [CloudOff, 'danger', '/settings/status'],
   'trouble': [CircleAlert, 'warning', '/settings/status'],
   'no-connection': [WifiOff, 'danger', '/settings/network'],
-  'relay-down': [CircleAlert, 'warning', '/settings/network'],
-  'address-down': [CircleAlert, 'warning', '/settings/network'],
+  'relay-down': [Unplug, 'warning', '/settings/network'],
+  'address-down': [Link2Off, 'warning', '/settings/network'],
   'importing': [Download, 'busy', '/import'],
   'network': [Globe, 'good', '/settings/network'],
   'lan': [House, 'plain', '/settings/network'],

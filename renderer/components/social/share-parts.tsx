@@ -58,6 +58,8 @@ function leftOutWords(unit: Unit, text: Text): string {
 const speakerOf = ({ role, model }: Unit, text: Text): string =>
   role === 'tool' ? text('library.role.tool') : (role === 'assistant' && model) || text(`content.speaker.${role}`)
 
+const scrollIntoView = (list: HTMLElement | null): void => void list?.scrollIntoView({ block: 'nearest' })
+
 function PartList({ conversation, source, change }: Props) {
   const text = useText()
   const { leaf } = source
@@ -82,7 +84,7 @@ function PartList({ conversation, source, change }: Props) {
           {text('redaction.parts.none')}
         </Button>
       </div>
-      <div className={own.list}>
+      <div className={own.list} ref={scrollIntoView}>
         {messages.map(({ head, parts, leftOut }) => {
           const ticked = parts.filter((part) => isTicked(source, part)).map(({ id }) => id)
           const set = (ids: typeof ticked): void => change(withTicks(source, all, head.message, ids))
