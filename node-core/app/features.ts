@@ -335,7 +335,14 @@ export const features = featureList<Core>()
         quietMs: notifications.quietMs,
         methods: () => dispatch().methods,
         callAs({ account, session, device, direct, capabilities }, name, input, signal) {
-          const rights = session && { kind: 'session' as const, account, session, capabilities, ...(device && { device }), ...(direct && { direct }) }
+          const rights = session && {
+            kind: 'session' as const,
+            account,
+            session,
+            capabilities,
+            ...(device && { device }),
+            ...(direct && { direct }),
+          }
           return dispatch().call(name, input, rights ?? { kind: 'local', account }, { signal })
         },
       }),

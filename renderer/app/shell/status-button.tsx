@@ -1,4 +1,16 @@
-import { CircleAlert, CloudOff, Download, Globe, House, KeyRound, type LucideIcon, Link2Off, Monitor, Unplug, WifiOff } from 'lucide-react'
+import {
+  CircleAlert,
+  CloudOff,
+  Download,
+  Globe,
+  House,
+  KeyRound,
+  Link2Off,
+  type LucideIcon,
+  Monitor,
+  Unplug,
+  WifiOff,
+} from 'lucide-react'
 import { Link } from 'wouter'
 import { connection } from '../../../node-core/contract/api/connection.ts'
 import type { CacheStats } from '../../offline/offline.ts'

@@ -87,7 +87,11 @@ export function Recipients({ share: { state, delivery, notTold } }: { share: Sha
       ))}
       {unlisted > 0 && <p className={css.soft}>{text('places.state.unlisted', { count: unlisted })}</p>}
       {outstanding.length > 0 &&
-        (delivery.state === 'failed' ? <p className={css.soft}>{text('places.state.failed.text')}</p> : <WhyWaiting />)}
+        (delivery.state === 'failed' ? (
+          <p className={css.soft}>{text('places.state.failed.text')}</p>
+        ) : (
+          <WhyWaiting inMailbox={outstanding.every(({ state }) => state === 'on-its-way')} />
+        ))}
     </>
   )
 }

@@ -24,9 +24,10 @@ export function OwnTrouble({ plain = false }: { plain?: boolean }) {
 }
 
 /** Explains a wait. It points to the recipients only while nothing is known to be wrong here. */
-export function WhyWaiting() {
+export function WhyWaiting({ inMailbox }: { inMailbox: boolean }) {
   const text = useText()
   const connection = useConnection()
+  if (inMailbox) return <p className={css.soft}>{text('trouble.mailbox')}</p>
   if (holdsUpMessages(connection?.trouble)) return <OwnTrouble />
   const own = connection?.sending === 'off' ? 'social.off' : connection?.sending === 'lan' ? 'trouble.lan' : undefined
   return (
