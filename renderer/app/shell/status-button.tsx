@@ -1,3 +1,4 @@
+import { useQueryClient } from '@tanstack/react-query'
 import {
   CircleAlert,
   CloudOff,
@@ -11,6 +12,7 @@ import {
   Unplug,
   WifiOff,
 } from 'lucide-react'
+import { useEffect, useRef } from 'react'
 import { Link } from 'wouter'
 import { connection } from '../../../node-core/contract/api/connection.ts'
 import type { CacheStats } from '../../offline/offline.ts'
@@ -47,6 +49,14 @@ export function StatusButton() {
     {},
     { watch: true, enabled: own !== undefined && (own.sending !== 'off' || own.reach !== 'none') },
   )
+  const queries = useQueryClient()
+  const lastTrouble = useRef(own?.trouble)
+  // Shares say whether their links open, which an outage changes.
+  useEffect(() => {
+    if ((own?.trouble ?? null) !== (lastTrouble.current ?? null))
+      void queries.invalidateQueries({ queryKey: ['social', 'shares'] })
+    lastTrouble.current = own?.trouble
+  }, [own?.trouble, queries])
   const { runs } = useImports()
   const { figures } = useOfflineState()
   if (figures && (figures.away || figures.waiting + figures.refused.length > 0)) return <OfflineStatus figures={figures} />
