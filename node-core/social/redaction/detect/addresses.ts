@@ -35,7 +35,7 @@ const streets = [
 const postcode = String.raw`(?:${britishCode}|[A-Z]\d[A-Z] ?\d[A-Z]\d\b|(?:[A-Z]{2,3},? )?\d{5}(?:-\d{4})?\b|(?:NSW|VIC|QLD|WA|SA|TAS|ACT) \d{4}|[A-Z]\d\d [A-Z\d]{4}\b)`
 /** The flat, the town and the postcode after a street. */
 const locality = new RegExp(
-  String.raw`\.?(?:${joint}${unit}){1,2}|\.?(?:${joint}|,? (?:in|en|à) )(?:(?:[A-Z]{1,2}-|C\.?P\.? )?\d{4,5}(?: [A-Z]{2})? ${place}|(?:${place}${joint}){0,3}${postcode})|(?:, | (?:in|en|à) )(?!I\b)${place}(?:, [A-Z]{2}\b)?(?=[.,\r\n\0)]|$)`,
+  String.raw`\.?(?:${joint}${unit}){1,2}|\.?(?:${joint}|,? (?:in|en|à) )(?:(?:[A-Z]{1,2}-|C\.?P\.? )?\d{4,5}(?: [A-Z]{2})? ${place}|Col\. ${place}|(?:${place}${joint}){0,3}${postcode})|(?:, | (?:in|en|à) )(?!I\b)${place}(?:, [A-Z]{2}\b)?(?=[.,\r\n\0)]|$)`,
   'uy',
 )
 
@@ -63,7 +63,7 @@ const venue = new RegExp(
   'iu',
 )
 const example =
-  /^123 |^1234 (?:Main|Elm)|Muster|Beispiel|Example|Sample|Fake|Any(?:town|where)|Downing St|^221B|^1600 (?:Pennsylvania|Amphitheatre)|Infinite Loop|Apple Park|Microsoft Way|Evergreen Terrace|Privet Drive|Falsa 123/i
+  /^123 |^1234 (?:Main|Elm)|Muster|Beispiel|Example|Sample|Fake|Any(?:town|where)|Downing St|^221B|^1600 (?:Pennsylvania|Amphitheatre)|Infinite Loop|Apple Park|Microsoft Way|Wallaby Way|Evergreen Terrace|Privet Drive|Falsa 123/i
 
 export function findAddresses({ text, voiceAt, isFiction }: Reading): Span[] {
   const found: Span[] = []

@@ -81,7 +81,7 @@ export function findPhones(text: string, country: CountryCode | undefined): Span
     if (/^\(?\+[1-9]/.test(written)) return digitsOf(written).length >= 8
     const lead = before(text, start, 30)
     if (familiar.test(written) || phoneLabel.test(lead)) return true
-    if (/^[1-9]\d*$/.test(written) || otherNumber.test(lead)) return false
+    if (/^[1-9]\d*$|\([^)]*$/.test(written) || otherNumber.test(lead)) return false
     if (isValidIn(written, country)) return true
     const end = start + written.length
     if (!nationalLayout.test(written) || /^ ?(?:€|euros?|habitant)/.test(text.slice(end, end + 9))) return false

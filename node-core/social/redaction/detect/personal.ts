@@ -86,7 +86,11 @@ const authors = [
 export function findAuthors(text: string): Span[] {
   const isPerson = (name: string): boolean =>
     !/^(?:Claude|Codex|Copilot|Cursor|GitHub|Your|Name|Test|Example|J(?:ohn|ane) Doe|me$)\b|bot$/i.test(name)
-  return authors.flatMap((pattern) => matchSpans(text, pattern, 'name', isPerson))
+  // The patterns that start with a commit's hash are slow, and most texts have none.
+  const hasHash = /\d[\da-f]{0,39}[ |\t](?<=[\da-f]{7}.)|[a-f]{7}/.test(text)
+  return authors
+    .filter(({ source }) => hasHash || !source.startsWith('\\b[\\da-f]'))
+    .flatMap((pattern) => matchSpans(text, pattern, 'name', isPerson))
 }
 
 const compact = (text: string): string => text.replaceAll(/[ -]/g, '').toUpperCase()

@@ -55,7 +55,8 @@ const shapes = [
   /(?<![\w-])eyJ[\w-]{8,}\.[\w-]{2,}\.[\w-]*/g,
   // Telegram, Discord, Twilio, Mailchimp, Airtable, Terraform and Entra ID.
   /(?<!\d)\d{8,12}:AA[\w-]{33}/g,
-  /\b(?:[MNO][\w-]{23,27}\.[\w-]{6}\.(?=[\w-]{0,26}\d)[\w-]{27,40}|SK[\da-f]{32}\b|[\da-f]{32}-us\d\d?\b|pat\w{14}\.[\da-f]{64}|\w{14}\.atlasv1\.[\w=-]{60,90})/g,
+  /\b(?:[MNO][\w-]{23,27}\.[\w-]{6}\.(?=[\w-]{0,26}\d)[\w-]{27,40}|SK[\da-f]{32}\b|[\da-f]{32}-us\d\d?\b|pat\w{14}\.[\da-f]{64})/g,
+  /\.atlasv1\.(?<=\b(?=(\w{14}\.atlasv1\.[\w=-]{60,90}))\w{14}\.atlasv1\.)/dg,
   /(?<![\w~.-])[\w~.-]{3}\dQ~[\w~.-]{31,34}/g,
 ]
 const isToken = (found: string): boolean =>
@@ -146,6 +147,8 @@ function classify(text: string, start: number, end: number): Span['kind'] | unde
   // Part of a URL, a path or a file name.
   if (/[.:@]/.test(text[start - 1] ?? '') && found.includes('/')) return undefined
   if (/^\.[a-z]{2}/.test(text.slice(end, end + 3)) || /^\/[a-z]+\/|[a-z]{3}\/[a-z]{3,}\//.test(found)) return undefined
+  // A package and its version.
+  if (/^@\d+\.\d/.test(text.slice(end, end + 8))) return undefined
   if (temporaryFolder.test(before(text, start, 170) + found.slice(0, 14))) return undefined
   // A branch or a file: words, and then perhaps an id.
   if (/^\/?[a-z]{2,20}\/[a-z\d]{2,20}-[a-z\d]{2,20}-|^(?:[a-z]{2,20}-){3}/.test(found) && !/key|token|secret|live/.test(found))

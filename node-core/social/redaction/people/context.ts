@@ -57,7 +57,7 @@ export const firstPerson = new RegExp(
 
 const SENTENCE = 240
 /** The full stop of a title or an initial ends no sentence. */
-export const sentenceEnd = /[\n\0。！？؟]|(?<!\b(?:Dr|Mrs?|Ms|Sra?|Dra|St|Prof|Nr|ca|[A-Z]))[.!?](?=\s|$)/g
+const sentenceEnd = /[\n\0。！？؟]|(?<!\b(?:Dr|Mrs?|Ms|Sra?|Dra|St|Prof|Nr|ca|[A-Z]))[.!?](?=\s|$)/g
 
 /** The sentence around a range, without the range itself. Each side is cut at 240 characters. */
 export function around(text: string, start: number, end: number): { lead: string; rest: string } {

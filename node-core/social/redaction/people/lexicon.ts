@@ -36,7 +36,7 @@ const otherMeanings = setOf(`
   aime juste ernst else eve chad dale glen lane reed wade norm page lee kim tan long young king brown green white gray grey hall hill wood`)
 const wellKnown = setOf(`
   john~doe jane~doe john~smith jane~smith joe~bloggs max~mustermann erika~mustermann jean~dupont juan~pérez foo~bar 山田太郎
-  who strange pepper seuss dre oz phil house watson jekyll hyde frankenstein darcy bennet bean robot beast rogers spock martens oetker doubtfire dalloway bovary fauci
+  who king strange pepper seuss dre oz phil house watson jekyll hyde frankenstein darcy bennet bean robot beast rogers spock martens oetker doubtfire dalloway bovary fauci
   albert~einstein isaac~newton marie~curie charles~darwin alan~turing ada~lovelace stephen~hawking richard~feynman sigmund~freud carl~jung karl~marx adam~smith
   martin~luther martin~luther~king abraham~lincoln george~washington winston~churchill nelson~mandela barack~obama michelle~obama donald~trump joe~biden kamala~harris
   angela~merkel olaf~scholz friedrich~merz emmanuel~macron pedro~sánchez keir~starmer vladimir~putin elon~musk bill~gates steve~jobs jeff~bezos mark~zuckerberg tim~cook

@@ -81,18 +81,32 @@ const startsLine = precededBy(lineStart)
 const followsContact = precededBy(
   `${words(`
     tell told ask(?:ed)? met meet(?:ing)? e?-?mail(?:ed)? text(?:ed)? messaged? call(?:ed)? invited? thank remind(?:ed)? marr(?:y|ied) dating owes? paid hired? fired?
-    (?:spoke|speak|talk(?:ed|ing)?|reply|respond|write|letter|e?mail|message|note|card|apologi[sz]e|sen[dt]~(?:it|this))~to (?:heard|e?mail|message|text|letter)~from
+    (?:letter|reply|e?mail|note|message)~for (?:trip|holiday|vacation|stay(?:ing)?|staying)~with (?:spoke|speak|talk(?:ed|ing)?|reply|respond|write|letter|e?mail|message|note|card|apologi[sz]e|sen[dt]~(?:it|this))~to (?:heard|e?mail|message|text|letter)~from
     (?:meeting|call|fight|argument|date|lunch|dinner|coffee|live|living|work(?:ing)?|spoke|up|appointment|interview|1:1)~with (?:gift|present|reference|toast|speech|eulogy|party|card)~for
     (?:mail|brief|nachricht)~(?:an|von) (?:streit|termin|gespräch)~mit (?:correo|carta|mensaje|escribe|dile|dije)~(?:a|para|de) (?:hablé|reunión|discutí)~con (?:mail|lettre|message|écris|dit|parlé)~(?:à|pour|de) (?:rendez-vous|disputée?|réunion)~avec`)} `,
 )
 const precedesContact = followedBy(
-  String.raw` (?:and (?:i|me)|und ich|y yo|et moi|(?:just |has |always )?(?:told|asked|texted|emailed|sent|called|owes|gave|invited|left|messaged) (?:me|us)|hat m(?:ir|ich)|me (?:dijo|escribió|debe|ha)|m['’]a|from (?:hr|work|accounting|finance|sales))${wordEnd}|,? \(\d\d?(?: \p{L}+)?\)|['’]s (?:birthday|teacher|school|wedding|funeral|doctor|mum|mom|dad)`,
+  String.raw` (?:and (?:i|me)|und ich|y yo|et moi|(?:just |has |always )?(?:told|asked|texted|emailed|sent|called|owes|gave|invited|left|messaged) (?:me|us)|hat m(?:ir|ich)|me (?:dijo|escribió|debe|ha)|m['’]a|from (?:hr|work|accounting|finance|sales))${wordEnd}|,? \(\d\d?(?: \p{L}+)?\)| (?:is|ist|tiene|a) \d\d?(?= (?:and|und|years|Jahre|años|ans)|[,.])| (?:was|has been|got) (?:just |recently )?diagnosed|['’]s (?:birthday|teacher|school|wedding|funeral|doctor|mum|mom|dad)`,
 )
 const followsTopic = precededBy(
   `${words('the about by like named called in at visit(?:ing)? read(?:ing)? watch(?:ed|ing)? using use saint st\\.? san hurricane storm über im nach en sobre à sur dans')} `,
 )
 const isInLowerCase =
-  /\b(?:my (?:name is|([a-z]{2,12}),?)|i'?m|ich heiße|me llamo|m'appelle) (\p{Ll}{3,20})(?: (\p{Ll}{3,20}))?/dgu
+  /\b(?:my (?:name is|(?:\d\d?[ -](?:year|month)[ -]old)|(?:(?:little|older|younger|best|baby) )?([a-z]{2,12}),?)|i'?m|ich heiße|me llamo|m'appelle) (\p{Ll}{3,20})(?: (\p{Ll}{3,20}))?/dgu
+const followsDash = precededBy(String.raw`\n[–—-] ?`)
+const precedesThing = followedBy(
+  ` ${words('salad sauce cake soup syndrome disease law theorem effect test method diet prize award style')}`,
+)
+const publicTopic = new RegExp(
+  words(`authors? novels? books? poems? plays? films? movies? series episode songs? albums? actor actress singer characters? president minister senator king queen emperor philosopher
+    painter theory biography history essay quotes? podcast recipes? eggs bible autor(?:in)? roman buch novela libro película livre auteur`),
+  'iu',
+)
+const privateTopic = new RegExp(
+  `${my} (?:\\p{L}{1,15} )?${person}|${words(`letter e-?mail reply invit(?:e|ation) wedding funeral birthday meeting appointment lease tenant landlord rent school teacher custody divorce colleague
+    brief termin hochzeit carta cita boda lettre courrier mariage`)}`,
+  'iu',
+)
 const listJoint = /(?: \(\d\d?\))?(?:,? (?:and|und|y|et|&) |, )(?=\p{Lu})/uy
 const exampleNames = /^(?:alice|bob|charlie|carol|eve|mallory|john|jane)$/
 
@@ -111,6 +125,8 @@ function nameAt(text: string, start: number): { end: number; parts: string[] } |
 }
 
 export function findNames({ text, voiceAt, isFiction }: Reading, lexicon: Lexicon): Span[] {
+  /** Where the last line of a pasted chat began. */
+  let lastSpeaker = -Infinity
   /** Whether the context makes a private person's name of these words. The weaker the context, the more the words must look like one. */
   function isName(start: number, end: number, parts: readonly string[], isListed: boolean): boolean {
     const [first = ''] = parts
@@ -124,10 +140,11 @@ export function findNames({ text, voiceAt, isFiction }: Reading, lexicon: Lexico
       return !isFiction(start) || (voiceAt(start) === 'user' && firstPerson.test(before(text, start, 40)))
     if (followsRelation(text, start) || precedesRelation(text, end))
       return (
-        (isGiven || (looksLikeOne && (isFull || !followsGerman(text, start)))) && (voiceAt(start) === 'user' || !isFiction(start))
+        (isGiven || (looksLikeOne && voiceAt(start) !== 'tool' && (isFull || !followsGerman(text, start)))) &&
+        (voiceAt(start) === 'user' || !isFiction(start))
       )
     if (isFiction(start) || lexicon.publicFigures.has(parts.join(' '))) return false
-    if (isListed) return isPlain
+    if (isListed) return isPlain || (isGiven && !isFull)
     if (followsSalutation(text, start)) return looksLikeOne || followsTitle(text, start)
     if (followsClosing(text, start)) return isGiven || (looksLikeOne && endsLine(text, end))
     if (followsTime(text, start) && text[end] === ':') return looksLikeOne && !isAcronym
@@ -140,17 +157,28 @@ export function findNames({ text, voiceAt, isFiction }: Reading, lexicon: Lexico
     if (voice !== 'user') return false
     if (followsTitle(text, start)) return !isAcronym
     if (followsSelf(text, start))
-      return isPlain || (isGiven && (isFull || endsLine(text, end))) || (looksLikeOne && isFull && endsLine(text, end))
+      return (
+        isPlain ||
+        (isGiven && (isFull || endsLine(text, end))) ||
+        (looksLikeOne && isFull && !first.endsWith('ing') && endsLine(text, end))
+      )
+    if (followsDash(text, start) && /^ *(?:$|[\r\n\0])/.test(text.slice(end, end + 3))) return isGiven && !isFull
+    if (text[end] === ':' && startsLine(text, start)) {
+      const isSpeaker = isPlain || (looksLikeOne && !isAcronym && start - lastSpeaker < 300)
+      if (isSpeaker) lastSpeaker = start
+      return isSpeaker
+    }
     if (!isGiven) return looksLikeOne && (precedesContact(text, end) || (isFull && followsContact(text, start)))
     if (followsContact(text, start) || precedesContact(text, end)) return true
     if (!isPlain) return false
-    if (startsLine(text, start) && (text[end] === ':' || precedesTime(text, end))) return true
-    if (followsTopic(text, start)) return false
+    if (startsLine(text, start) && precedesTime(text, end)) return true
+    if (followsTopic(text, start) || precedesThing(text, end)) return false
+    if (followsBareRelation(text, start) || (isFull && /^(?:,|\r?\n) ?(?:\d|born|geb|née?|nacid)/.test(text.slice(end, end + 8))))
+      return true
+    const nearby = `${before(text, start, 160).split('\0').at(-1)} ${text.slice(end, end + 160).split('\0', 1)[0]}`
+    if (publicTopic.test(nearby)) return false
     // Public figures go by their full names, so a given name alone is probably someone whom the writer knows.
-    if (isFull && !followsBareRelation(text, start) && !/^(?:,|\r?\n) ?(?:\d|born|geb|née?|nacid)/.test(text.slice(end, end + 8)))
-      return false
-    const { lead, rest } = around(text, start, end)
-    return isFull || firstPerson.test(`${lead} ${rest}`)
+    return privateTopic.test(nearby) || (!isFull && firstPerson.test(nearby))
   }
 
   const spans: Span[] = []
@@ -169,7 +197,7 @@ export function findNames({ text, voiceAt, isFiction }: Reading, lexicon: Lexico
     const isPlain = (word: string): boolean => !lexicon.words.has(fold(word)) && !notName.has(fold(word))
     if ((role && !personWord.test(role)) || !lexicon.givenNames.has(fold(first)) || !isPlain(first) || voiceAt(start) !== 'user')
       continue
-    const hasSurname = second && !role && !/^i'?m/.test(phrase) && isPlain(second)
+    const hasSurname = second && /^(?:my name|ich|me |m')/.test(phrase) && isPlain(second)
     spans.push({ kind: 'name', start, end: hasSurname ? end + 1 + second.length : end })
   }
   // Forms may give the surname first.

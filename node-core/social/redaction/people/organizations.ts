@@ -1,6 +1,6 @@
 /** Finds where the writer or a relative works or studies. */
 import { matchAt, matchSpans, type Span, withRecurrences } from '../detect/spans.ts'
-import { around, firstPerson, my, precededBy, type Reading, words } from './context.ts'
+import { around, firstPerson, followedBy, my, precededBy, type Reading, words } from './context.ts'
 import type { Lexicon } from './lexicon.ts'
 
 const part = String.raw`(?:St\.|\p{Lu}[\p{L}\p{M}\d'’&-]{1,30})`
@@ -10,9 +10,9 @@ const role = String.raw`(?: (?:as|als|como|comme|seit|since|for|depuis|desde|par
 const followsWork = precededBy(
   `(?:${words(`
     work(?:s|ed|ing)? employed job intern(?:ship|ing)? position role offer interview(?:ing)? stud(?:y|ies|ied|ying)(?:~\\p{L}+)? student teach(?:es)? enrolled graduated degree phd
-    resign(?:ing|ed|ation)? fired laid~off boss manager colleague years grade (?:i['’]m|i~am|is|was|as|\\p{L}+,)~an?(?:~[\\p{L}-]+){1,3}`)}${role} (?:at|(?<=(?:work\\p{L}*|intern\\p{L}*) )for|(?<=employed )by|(?<=(?:graduated|resign\\p{L}*|fired|off|offer) )from)|${words(`
+    i['’]ve~been(?=~at~[^.]{1,40}~(?:for|since)) resign(?:ing|ed|ation)? fired laid~off boss manager colleague years grade (?:i['’]m|i~am|is|was|as|\\p{L}+,)~an?(?:~[\\p{L}-]+){1,3}`)}${role} (?:at|(?<=(?:work\\p{L}*|intern\\p{L}*) )for|(?<=employed )by|(?<=(?:graduated|resign\\p{L}*|fired|off|offer) )from)|${words(`
     arbeitet? arbeiten tätig angestellt studier(?:e|t) ausbildung praktikum stelle job`)}(?: [\\p{L}\\d-]{1,25}){0,5} (?:bei|beim|an)|${words(`
-    trabaj(?:o|a|é|aba|ando) estudi[oa] travaille employée? étudie stage`)}(?: [\\p{L}\\d-]{1,25}){0,4} (?:en|para|chez|pour|à(?= l))|${my} ${words(
+    trabaj(?:o|a|é|aba|ando) estudi[oa] travaille employée? étudie stage (?:suis|soy)(?=~\\p{L}+(?:ère|ier|eur|euse|iste|ante?|era|ero|ora?|ista)~)`)}(?: [\\p{L}\\d-]{1,25}){0,4} (?:en|para|chez|pour|à(?= l))|${my} ${words(
     'employer company firm school university arbeitgeber firma schule empresa colegio employeur entreprise société école',
   )}(?:,| is| ist| es| est)?|${words('employer company school arbeitgeber schule empresa colegio employeur école')}[*]{0,2} ?:[*]{0,2}|${words('attends')}) ${article}`,
 )
@@ -21,6 +21,11 @@ const institution =
 const followsSchool = precededBy(
   `${words('colegio instituto escuela guardería école(?:~primaire|~maternelle)? collège lycée crèche')} `,
 )
+const followsPosition = precededBy(
+  `${words('analyst engineer manager developer assistant director nurse teacher consultant designer officer intern')}(?:,| at| [-–—|@]) `,
+)
+const precedesYears = followedBy(String.raw`[ ,(|–—-]{1,4}(?:\p{L}{3,9} )?(?:19|20)\d\d ?(?:[-–—]|to)`)
+const isInResume = (text: string, start: number, end: number): boolean => precedesYears(text, end) && followsPosition(text, start)
 const leadingWord = /^(?:The|My|Our|At|Dear|Die|Der|Das|Meine?|El|La|Le|Tochter|Sohn|Klasse|Year|Grade)$/
 const notEmployer =
   /^(?:Home|Work|School|Hause|Montag|Monday|Friday|Christmas|HR|IT|Python|Java\w*|Excel|React|Linux|Windows|Mac\w*|Chrome|Safari|Firefox|Docker|Node|CI|API|Mrs?|Ms|Dr|Herrn?|Frau)\b/
@@ -40,7 +45,7 @@ export function findOrganizations({ text, voiceAt, isFiction }: Reading, lexicon
     const { lead, rest } = around(text, start, end)
     return (
       firstPerson.test(`${lead} ${rest}`) ||
-      /\b(?:she|he|sie|er|elle|il|va)\b|:[* ]*$|通|勤|働|申します/i.test(lead + rest.slice(0, 12))
+      /\b(?:she|he|his|her|their|sie|er|elle|il|va)\b|:[* ]*$|通|勤|働|申します/i.test(lead + rest.slice(0, 12))
     )
   }
   const spans: Span[] = []
@@ -49,12 +54,12 @@ export function findOrganizations({ text, voiceAt, isFiction }: Reading, lexicon
     const found = start < done || leadingWord.test(first) ? undefined : matchAt(name, text, start)?.[0]
     if (!found) continue
     const end = start + found.length
-    const isNamed = institution.test(found) && /[ -]/.test(found) && !/^(?:High|Middle|Primary|Elementary) School$/.test(found)
-    if (!isNamed && !followsSchool(text, start) && !followsWork(text, start)) continue
+    const isNamed = /[ -]/.test(found) && institution.test(found) && !/^(?:High|Middle|Primary|Elementary) School$/.test(found)
+    if (!isNamed && !isInResume(text, start, end) && !followsSchool(text, start) && !followsWork(text, start)) continue
     done = end
     if (voiceAt(start) !== 'user' || notEmployer.test(found) || /^(?:Grund|Real|Hoch)?[sS]chule$|^Gymnasium$/.test(found))
       continue
-    if (isPersonal(start, end)) spans.push({ kind: 'organization', start, end })
+    if (isInResume(text, start, end) || isPersonal(start, end)) spans.push({ kind: 'organization', start, end })
   }
   if (/[一-龯\u0621-\u064a]/.test(text))
     spans.push(

@@ -1,21 +1,18 @@
 /** Finds passages about the health or the money of the writer or a relative. A general question has no such subject. */
 import { countUpTo, type Range } from '../detect/decode.ts'
-import { matchSpans, type Span, withRecurrences } from '../detect/spans.ts'
+import { before, matchSpans, type Span, withRecurrences } from '../detect/spans.ts'
 import {
   arabicRelative,
+  around,
   firstPerson,
   japaneseRelative,
   my,
   precededBy,
   type Reading,
   relative,
-  sentenceEnd,
   words,
 } from './context.ts'
 import { amount, hardship, healthCue, healthTerm, moneyTerm } from './health-words.ts'
-
-/** A longer sentence is read in pieces. */
-const LONGEST = 600
 
 const aboutRelative = new RegExp(
   String.raw`${my} (?:[\p{L}\d-]{1,15} ){0,2}${relative}|${words('mum mom dad grand[mp]a')}|${japaneseRelative}[はがものに、（]|${arabicRelative}`,
@@ -24,11 +21,12 @@ const aboutRelative = new RegExp(
 const aboutSelf = new RegExp(
   `${words(`
     i(?:['’]ve|['’]?m|~(?:also~|still~|just~|recently~|now~|currently~)?(?:have|had|am|was|got|get|take|took|suffer|started|stopped|live~with|tested|struggle|use|need|went|developed))
-    (?:diagnosed|prescribed|put|gave|told)~me ich~(?:habe?|hatte|bin|war|nehme|leide|bekomme) (?:habe|hatte|bin|nehme|leide)~ich bei~mir mir~wurde tengo tuve tomo estoy soy padezco sufro me~(?:diagnostic|recet|oper|detect|han~)\\p{L}*
-    j['’](?:ai|avais) je~(?:suis|prends|souffre|fais) m['’]a`)}|^\\W{0,4}(?:diagnos\\p{L}+|medications?|conditions?|allergies|medikamente|traitement)\\W{0,2}:|私|僕|診断され|服用して|通院|患って|持病|[أا]عاني|عندي|لدي|أنا|تشخيصي|[أآ]تناول`,
+    (?:diagnosed|prescribed|put|gave|told)~me my~(?:doctor|gp|therapist|psychiatrist|results?|labs?|blood~?work|scan|mri) ich~(?:habe?|hatte|bin|war|nehme|leide|bekomme) (?:habe|hatte|bin|nehme|leide)~ich bei~mir mir~wurde tengo tuve tomo estoy soy padezco sufro me~(?:diagnostic|recet|oper|detect|han~)\\p{L}*
+    j['’](?:ai|avais) je~(?:suis|prends|souffre|fais) m['’]a`)}|^\\W{0,4}(?:diagnos\\p{L}+|medications?|conditions?|allergies|medikamente|traitement)\\W{0,2}:|私|僕|診断され|と言われ|服用して|通院|患って|持病|[أا]عاني|عندي|لدي|أنا|تشخيصي|[أآ]تناول`,
   'iu',
 )
 const aboutOther = new RegExp(words('she he her his him sie er ihr ihm ella él le su tiene toma elle il lui'), 'iu')
+const asks = /^\W{0,3}(?:what|how|is|are|can|could|does|do|should|why)\b/i
 const isOwned = precededBy(String.raw`${my} (?:[\p{L}\d'’-]{1,15} ){0,2}\p{L}{0,20}`)
 const general = new RegExp(
   `${words(`
@@ -46,7 +44,7 @@ function wholeWord(text: string, { start, end }: Range): Range {
   return range
 }
 const qualifiers =
-  /(?:(?:type|typ|stage|grade|severe|mild|major|chronic|acute|clinical|postpartum|postnatal|gestational|rheumatoid|ulcerative|multiple|generali[sz]ed|social|breast|lung|prostate|bowel|colon|skin|ovarian|pancreatic|brain|peanut|nut|atrial|weeks?|months?|\d{1,3}|[IV]{1,3})[ -]){1,4}$/i
+  /(?:(?:type|typ|stage|grade|borderline|severe|mild|major|chronic|acute|clinical|postpartum|postnatal|gestational|rheumatoid|ulcerative|multiple|generali[sz]ed|social|breast|lung|prostate|bowel|colon|skin|ovarian|pancreatic|brain|peanut|nut|atrial|weeks?|months?|\d{1,3}|[IV]{1,3})[ -]){1,4}$/i
 const clauseEnd =
   /[,;:()、،—]| (?:and|but|so|since|because|which|last|in|at|when|und|aber|seit|y|pero|desde|hace|et|mais|depuis|منذ) | و(?=[أيتن])|[ぁ-ん]{2}|$/
 
@@ -58,18 +56,27 @@ function conditionsIn(sentence: string): Range[] {
     const object =
       groups?.['after'] &&
       /(?:\p{Lu}[\p{L}\d-]{2,30} ){1,2}$|[一-龯ァ-ヺーA-Z\d]{2,20}$/u.exec(sentence.slice(Math.max(0, index - 60), index))
+    if (groups?.['drug'] && !/^[A-Z][a-z]{4}/.test(groups['drug'])) continue
     if (object) found.push({ start: index - object[0].length, end: index - Number(object[0].endsWith(' ')) })
-    else if (groups?.['dose']) found.push({ start: index, end: start }, { start: index, end: index + cue.indexOf(' ') })
+    else if (groups?.['drug']) found.push({ start: start - groups['drug'].length, end: start })
+    else if (groups?.['dosed']) found.push({ start: index - groups['dosed'].length, end: index })
     else if (!groups?.['after']) found.push({ start, end: start + sentence.slice(start, start + 60).search(clauseEnd) })
   }
   return found.filter(({ start, end }) => end > start).sort((a, b) => a.start - b.start)
 }
 
+/** The sentences that have a word for health or money. Most text has none, and is read only once. */
 function* sentences(text: string): Iterable<Range> {
-  let start = 0
-  for (const { index } of `${text}\n`.matchAll(sentenceEnd)) {
-    for (; start < index; start += LONGEST) yield { start, end: Math.min(index, start + LONGEST) }
-    start = index + 1
+  const starts = [healthTerm, healthCue, moneyTerm, hardship].flatMap((pattern) =>
+    Array.from(text.matchAll(pattern), ({ index }) => index),
+  )
+  let end = 0
+  for (const at of starts.sort((a, b) => a - b)) {
+    if (at < end) continue
+    const { lead, rest } = around(text, at, at)
+    const start = Math.max(end, at - lead.length)
+    end = at + rest.length
+    yield { start, end }
   }
 }
 
@@ -79,18 +86,21 @@ export function findPassages({ text, voiceAt, isFiction }: Reading, names: reado
   const health: Span[] = []
   const money: Span[] = []
   const terms = new Map<string, string[]>()
-  /** Where someone was last named. “She” and “he” soon after mean that person. */
-  let named = -Infinity
+  const isNamedIn = (start: number, end: number): boolean =>
+    countUpTo(nameStarts, end) > countUpTo(nameStarts, start - 1) || aboutRelative.test(text.slice(Math.max(0, start), end))
   for (const { start, end } of sentences(text)) {
-    if (end - start < 6 || voiceAt(start) !== 'user') continue
+    if (voiceAt(start) !== 'user' || isFiction(start)) continue
     const sentence = text.slice(start, end)
     const isOwn = firstPerson.test(sentence)
-    const isRelative = countUpTo(nameStarts, end) > countUpTo(nameStarts, start - 1) || aboutRelative.test(sentence)
-    if (isRelative) named = end
-    const isOther = isRelative || (start - named < 400 && (aboutOther.test(sentence) || /[ぁ-ん\u0621-\u064a]/.test(sentence)))
-    const isSelf = aboutSelf.test(sentence)
+    // “She” and “he” mean someone who was named shortly before. Japanese and Arabic need no pronoun.
+    const mayContinue = aboutOther.test(sentence) || /[ぁ-ん\u0621-\u064a]/.test(sentence)
+    const isOther = isNamedIn(start - (mayContinue ? 400 : 0), end)
+    // A note such as “Diagnosed in May” goes on about the person of the sentence before.
+    const isSelf =
+      aboutSelf.test(sentence) ||
+      (start - (health.at(-1)?.end ?? -Infinity) < 100 && !before(text, start, 100).includes('\0') && !asks.test(sentence))
     const isImplied = /年収|月収|手取り|借金|貯金|راتبي|دخلي|ديون|قرض|\b(?:gano|cobro|debo|pago)\b/i.test(sentence)
-    if (!(isOwn || isOther || isSelf || isImplied) || isFiction(start)) continue
+    if (!(isOwn || isOther || isSelf || isImplied)) continue
 
     const conditions = conditionsIn(sentence).filter((one) => isOther || isSelf || isOwned(sentence, one.start))
     const sums = sentence.search(moneyTerm) < 0 ? [] : matchSpans(sentence, amount, 'money')

@@ -146,6 +146,7 @@ export function findPersons(
     const isWord = lexicon.words.has(key)
     const isGiven = lexicon.givenNames.has(key)
     if (!isPresent && (isWord || (isGiven && precedesSurname(text, end)))) return false
+    if (isWord && voiceAt(start) === 'tool') return false
     if (!isPresent && person.source === 'contact') return isGiven && written !== key && voiceAt(start) === 'user'
     if (written === written.toUpperCase())
       return written === written.toLowerCase() || written === person.parts.get(key) || (!isWord && key.length > 3)
