@@ -47,3 +47,48 @@ it('replaces words from the user’s “Words to remove” list and a ticked sec
   await prompt.getByText(/^The shares were revoked/).waitFor()
   expect((await call('shares.get', { share })).state).toBe('revoked')
 })
+
+it('hides everyone in a letter with one press, and sends a document in a chat only once it is ticked', async (test) => {
+  await requires(test, 'chromium')
+  await using cleanup = new AsyncDisposableStack()
+  const browser = cleanup.adopt(await launchChromium(), (one) => one.close())
+  const { call, node, page } = await socialUser(cleanup, browser, 'ada')
+  const dialog = page.getByRole('dialog')
+  await call('profile.set', { handle: 'ada' })
+  const text =
+    'Tell my landlord, Gareth Pembleton, that the mould at 48 Alderney Road gave my son Theo asthma. I work at Brightwell.'
+  const { id } = await call('library.capture', { title: 'Letter to Gareth', text })
+
+  await page.goto(`${node.origin}/c/${id}`)
+  await press(page, 'Share')
+  await dialog.getByRole('checkbox', { name: 'Gareth Pembleton (2×)' }).waitFor()
+  await page.screenshot({ path: '/tmp/personal/s1.png' }) // SHOT
+  await press(dialog, 'Hide all personal details')
+  await dialog.getByRole('checkbox', { name: 'Do this for every new share' }).check()
+  await expect.poll(() => call('shares.get-words', {})).toMatchObject({ hidePersonal: true })
+  expect(await axeFindings(page)).toEqual([])
+  await page.setViewportSize({ width: 390, height: 780 }) // SHOT
+  await dialog.getByRole('checkbox', { name: 'Public' }).check()
+  await page.waitForTimeout(800)
+  await page.screenshot({ path: '/tmp/personal/s2.png' }) // SHOT
+  await press(dialog, 'Share')
+  await press(dialog, 'Done')
+  const { content } = await call('shares.get', { share: (await call('shares.list', {})).items[0]?.id ?? '' })
+  expect(content?.title).toBe('Letter to [redacted name 1]')
+  expect(JSON.stringify(content)).not.toMatch(/Pembleton|Alderney|Theo|asthma|Brightwell/)
+
+  const { id: chat } = await call('chats.create', { name: 'Flat', members: [] })
+  await page.goto(`${node.origin}/messages/${chat}`)
+  await page.locator('main input[type=file][multiple]').setInputFiles([
+    { name: 'lease.pdf', mimeType: 'application/pdf', buffer: Buffer.from('%PDF-1.7') },
+    { name: 'mould.jpg', mimeType: 'image/jpeg', buffer: Buffer.from('ffd8ffe1', 'hex') },
+  ])
+  await page.getByRole('alert').getByText('mould.jpg was left out').waitFor()
+  const tick = page.getByRole('checkbox', { name: 'Send lease.pdf anyway' })
+  await tick.waitFor()
+  await page.screenshot({ path: '/tmp/personal/s3.png' }) // SHOT
+  expect(await page.getByRole('button', { name: 'Send', exact: true }).isDisabled()).toBe(true)
+  await tick.check()
+  await press(page, 'Send')
+  await expect.poll(async () => (await call('chats.messages', { chat })).items[0]?.files).toMatchObject([{ name: 'lease.pdf' }])
+})

@@ -76,8 +76,9 @@ export function findDetails(reading: Reading): Span[] {
     }
     // Letters may stand apart from the number, as in “AB 123456”.
     const prefix =
-      /(?<![A-Za-z])(?!ID|NO|NR|MRN|UTR|NHS|DNI|NIE|BLZ|CV|NSS)[A-Z]{1,3} $/.exec(text.slice(Math.max(0, index - 5), index))?.[0]
-        .length ?? 0
+      /(?<![A-Za-z])(?!ID|NO|NR|TIN|MRN|UTR|NHS|DNI|NIE|BLZ|CV|NSS)[A-Z]{1,3} $/.exec(
+        text.slice(Math.max(0, index - 5), index),
+      )?.[0].length ?? 0
     const found = matchAt(reference, text, index - prefix)?.[0] ?? ''
     const digits = found.replaceAll(/\D/g, '').length
     if (digits < 3) continue

@@ -129,7 +129,13 @@ const isSentence = (value: string): boolean => /^\p{Lu}[\p{L}'’]*(?: [\p{L}\d'
 /** `isLiteral`: the syntax leaves no doubt that a bare word is a value, and not a variable or prose. */
 function isSecret(label: Label, { text, quoted }: Value, isLiteral: boolean): boolean {
   if (label === 'pin') return /^\d{3,8}$/.test(text) && text.length > 3
-  if (text.length < 4 || /^pk_(?:test|live)_/.test(text) || isPlaceholder(text) || isLocation(text) || (!quoted && isCode(text)))
+  if (
+    text.length < 4 ||
+    /^(?:pk_(?:test|live)|ses|toolu)_/.test(text) ||
+    isPlaceholder(text) ||
+    isLocation(text) ||
+    (!quoted && isCode(text))
+  )
     return false
   // Generated salts contain any printable character, including a few spaces.
   if (quoted && text.length >= 40 && text.split(' ').length < text.length / 10 && /[ |<>]/.test(text) && isRandom(text))
@@ -184,6 +190,7 @@ function valueAfter(text: string, start: number, end: number, label: Label): Val
           (!value.quoted && (isSetting || isFlag || joint.endsWith('>') || /value/i.test(joint)))
     // Prose about keys and tokens is full of versions and counts.
     const isProse = form === 'loose' && !isLiteral && (label === 'token' || label === 'key')
+    if (isProse && (/^ (?:id|name|fingerprint)\b/i.test(joint) || /^session$/i.test(name))) continue
     if (isProse && !(isRandom(value.text) || (label === 'token' && /secret/i.test(name) && /\D\d/.test(value.text)))) continue
     if (isSecret(label, value, isLiteral)) {
       const rest = !value.quoted && value.text.length > 195 ? matchAt(valueRest, text, value.start + value.text.length)?.[0] : ''

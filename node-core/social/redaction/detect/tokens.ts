@@ -96,7 +96,7 @@ const announcement =
 
 /** What names the token outright as something that grants nothing: a key's id, a cache key, a branch or a conversation. */
 const identifierLead =
-  /(?:\b(?:key[ _-]?id|kid|(?:cache|idempotency|dedupe?|partition|object|lock)[ _-]?key|branch|checkout(?: -b)?|worktree|(?:agent|shell|task|message|thread|conversation|tool_use)[ _]?id|slug|uuid)|--resume|(?<=resume \w{0,5} ?)session)(?: is)?["'`*]{0,2}(?: ?[:=])? ?["'`]?$/i
+  /(?:\b(?:key[ _-]?id|kid|(?:cache|idempotency|dedupe?|partition|object|lock)[ _-]?key|branch|checkout(?: -b)?|worktree|(?:agent|shell|task|message|thread|conversation|tool_use)[ _]?id|slug|uuid)|--resume|(?<=(?:resume|continue|claude|codex|agent|chat) (?:\w{1,5} )?)session(?: id)?)(?: is)?["'`*]{0,2}(?: ?[:=])? ?["'`]?$/i
 /** Folders that programs make for their temporary files. */
 const temporaryFolder = /(?:\/(?:tmp|var\/folders|private\/var|\.cache)\/|\\Temp\\)[^\s"']{0,160}$/
 

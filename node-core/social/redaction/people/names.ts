@@ -2,7 +2,6 @@
 import { before, matchAt, matchSpans, type Span } from '../detect/spans.ts'
 import {
   acquaintance,
-  around,
   firstPerson,
   followedBy,
   my,
