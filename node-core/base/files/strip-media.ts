@@ -16,6 +16,8 @@ interface Box {
   end: number
 }
 
+const MAX_BOXES = 100_000
+
 /** A copy of a file. Every step is counted against its size, so that a file whose parts overlap cannot take long. */
 function createEditor(original: Uint8Array) {
   const bytes = Buffer.from(original)
@@ -36,6 +38,7 @@ function createEditor(original: Uint8Array) {
       const body = start + (size === 1 ? 16 : 8)
       const end = size === 0 ? to : start + (size === 1 ? Number(bytes.readBigUInt64BE(start + 8)) : size)
       if (end < body || end > to) throw new RangeError('A box is truncated.')
+      if (found.length === MAX_BOXES) throw new RangeError('The file has too many boxes.')
       spend(32)
       found.push({ type: bytes.toString('latin1', start + 4, start + 8), start, body, end })
       start = end

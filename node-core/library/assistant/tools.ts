@@ -69,7 +69,7 @@ export function createTools(call: ApiCall, access: Access): Tools {
 
     async draft_share({ items, comment }) {
       for (const conversation of new Set(items.map((id) => id.slice(0, 26) as ConversationId))) await allowed(conversation)
-      const { id } = await call('shares.create', { items, comment, draft: true })
+      const { id } = await call('shares.create', { items, comment, unchecked: [], draft: true })
       return { draft: id, status: 'Not sent. Ask the user to review the draft among their shares in VIVIM.' }
     },
   }

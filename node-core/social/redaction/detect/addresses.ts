@@ -45,6 +45,10 @@ const arabic =
   /(?:\d{1,5} )?(?:شارع|طريق|حي) [\u0621-\u064a\d]{2,15}(?: [\u0621-\u064a\d]{2,15}){0,2}(?:[،,] ?(?:حي|شارع|مبنى|عمارة|بناية|شقة|رقم|منزل|الدور|ال[\u0621-\u064a]{2,12})(?: [\u0621-\u064a\d]{1,15}){0,2}){0,5}/g
 const labelled =
   /(?:\b(?:(?:[Hh]ome|[Pp]ostal|[Mm]ailing|[Bb]illing|[Ss]hipping|[Mm]y) address(?: is|:)|(?:Address|Anschrift|Adresse|Dirección|Domicilio)\*{0,2} ?:)|住所[:：は]|العنوان:|عنواني(?: هو)?:?)[* ]{0,4}((?=[^\n\0]{0,60}\d)(?=[^\n\0]{0,60}[ 一-龯])(?:[^\n\0.。"|@:=/]|\.(?! \p{Lu}|\s*$|\n)){8,120}?)(?=[\n\0。"|]|です|\.(?:\s|\0|$)|$)/dgu
+const streetAlone = new RegExp(
+  String.raw`\b(?:I|[Ww]e) live (?:on|in) ((?:${word} ){1,2}(?:Street|Road|Avenue|Lane|Drive|Close))\b`,
+  'dgu',
+)
 const labelledCode = new RegExp(
   String.raw`(?:\b(?:[Pp]ost ?code|[Zz]ip(?: code)?|ZIP|PLZ|Postleitzahl|[Cc]ódigo postal|[Cc]ode postal)(?: is| ist| es| est| ?:) )(${britishCode}|\d{4,5}\b)`,
   'dg',
@@ -87,6 +91,7 @@ export function findAddresses({ text, voiceAt, isFiction }: Reading): Span[] {
   if (/[市区町村〒]/.test(text)) found.push(...matchSpans(text, japanese, 'address'))
   if (/شارع|حي /.test(text))
     found.push(...matchSpans(text, arabic, 'address', (one, start) => /\d/.test(one) || home.test(before(text, start, 30))))
+  found.push(...matchSpans(text, streetAlone, 'address'))
   const taken = new Uint8Array(text.length)
   for (const { start, end } of found) taken.fill(1, start, end)
   found.push(

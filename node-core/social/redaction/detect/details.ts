@@ -10,7 +10,7 @@ const date = new RegExp(
 )
 const filler = String.raw`["'*_)]{0,3}(?: ?\([^()\n]{1,14}\))?(?: (?:is|was|ist|es|est|on|am|el|le|the|lautet|هو|في|يوم))*[\s"'*|:=：は、]{0,8}(?:昭和|平成|令和)?`
 const followsBirthLabel = precededBy(
-  String.raw`(?:${words('dob d\\.o\\.b\\.? date[~_]?of[~_]?birth birth[~_]?date birthday bday geburtsdatum geburtstag geb\\. fecha~de~nacimiento cumpleaños date~de~naissance anniversaire nací')}|生年月日|誕生日|تاريخ (?:ال)?ميلاد\S{0,2}|ولدت|مواليد)${filler}`,
+  String.raw`(?:${words('dob d\\.o\\.b\\.? date[~_]?of[~_]?birth birth[~_]?date birthday(?:.s)? bday geburtsdatum geburtstag geb\\. fecha~de~nacimiento cumpleaños date~de~naissance anniversaire nací')}|生年月日|誕生日|تاريخ (?:ال)?ميلاد\S{0,2}|ولدت|مواليد)${filler}`,
 )
 const followsBorn = precededBy(
   String.raw`(?:${words('born geboren nacid[oa] nació née?')}|ولد)(?: (?:in|en|à) [\p{L} ]{2,20},?)?${filler}`,
@@ -33,12 +33,12 @@ const numberWord = String.raw`(?:[ _-]?(?:number|num|no|nr|id|ref(?:erence)?|cod
 const owner = String.raw`(?: (?:at|with|for|bei|de|del|chez)(?: [\p{L}'’]{1,20}){1,3})?`
 const followsNumberLabel = precededBy(
   `(?:${words(`
-    account acct a/c routing transit policy member(?:ship)? subscriber group insurance claim patient hospital health(?:~card)? medical~record record chart medicaid medicare staff employee payroll personnel badge student
+    account acct a/c routing transit policy member(?:ship)? subscriber group insurance claim patient hospital health(?:~card)? medical~record record chart aetna cigna humana kaiser anthem bupa medicaid medicare staff employee payroll personnel badge student
     customer tax(?:payer)? vat licen[cs]e passport case tenancy pension benefits? social~security national~insurance nhs`).replace(
     /\(\?!\[\\p\{L\}\\d\]\)$/,
     '',
   )}${numberWord}|${words(`
-    mrn tin utr bsb aba sort~code (?:checking|savings|bank|current)~account ohip ppsn? ahv(?:-nr\\.?)? kvnr blz bankleitzahl konto steuer-?id ust-?idnr\\.? clabe nss nuss rfc(?=:) cuit cuil dni nie rib siret numéro~fiscal matricule
+    (?:account|policy|patient|member)(?=:) mrn tin utr bsb aba sort~code (?:checking|savings|bank|current)~account ohip ppsn? ahv(?:-nr\\.?)? kvnr blz bankleitzahl konto steuer-?id ust-?idnr\\.? clabe nss nuss rfc(?=:) cuit cuil dni nie rib siret numéro~fiscal matricule
     (?:konto|kunden|(?:kranken|renten|sozial)?versicher(?:ten|ungs(?:schein)?)|patienten|personal|steuer|mitglieds|vertrags|matrikel|policen|fall|mitarbeiter|schaden|ausweis)-?(?:nummer|nr\\.?) aktenzeichen
     (?:n[uú]m[eé]ro|n\\.?[º°o]\\.?)~(?:de~(?:la~)?|d['’])?(?:cuenta|póliza|afiliación|seguridad~social|historia(?:~clínica)?|paciente|emplead[oa]|soci[oa]|cliente|expediente|compte|police|contrat|sécu(?:rité~sociale)?|dossier|patient|client|adhérent|allocataire|assurée?|étudiant)
     tarjeta~sanitaria historia~clínica`)}|(?:口座|保険証|被保険者|患者|診察券|社員|従業員|学籍|会員|年金|証券|個人|免許証|お客様)の?(?:番号|ID)|普通(?:預金)?|(?:ال)?رقم (?:ال)?(?:حساب|هوية|هويت|إقامة|تأمين|وثيقة|بوليصة|ملف|مريض|موظف|وظيفي|ضريبي|قومي|وطني|جواز)\\S{0,2}(?: ال\\S{2,10})?)${owner}${filler}#?`,

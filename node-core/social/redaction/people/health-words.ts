@@ -6,7 +6,7 @@ const whole = (list: string): string => `(?<![a-zà-ÿ])${listOf(list)}(?![a-zà
 
 /** These count anywhere in a word, which covers compounds, inflections and most of the Latin vocabulary. */
 const stems = listOf(`
-  itis\\b (?<!acad|boh)a?emia\\b opathy plasia diab[eéè]t asthma epilep épilep autis[mt] depressi[ov] depresi[oó]n dépressi[fov] bipola s?chizophr esquizofr psychos[ie] anorexi b(?:ou|u)limi d[iy]sle[xg] l[eé]gasthen d[eé]men[ctz] alzheimer
+  itis\\b (?<!acad|boh)a?emia\\b opathy plasia terol\\b cillin mycin cycline? isone\\b asone\\b oxaban odone\\b idone\\b dipine? wheez diab[eéè]t asthma epilep épilep autis[mt] depressi[ov] depresi[oó]n dépressi[fov] bipola s?chizophr esquizofr psychos[ie] anorexi b(?:ou|u)limi d[iy]sle[xg] l[eé]gasthen d[eé]men[ctz] alzheimer
   parkinson s[ck]l[eé]ros endometrios endométrios fibromy?i?alg migr[aä][iîñn] leu[ckz][aäeé]{1,2}mi lymphom m[eé]lanom [ck]ar[cz]inom sarcom metasta tumou?r tumeur krebs(?!e) c[oeé]{1,2}lia[cq] zöliak celiaqu
   arthr[io][ts] artr[io][ts] osteopor ostéopor h[iy]pertens h[iy]p(?:o|er)th?[iy]ro schilddrüs thyro[iï]d tiroid hashimoto psoria ec[zx][eé]ma ekzem neurodermit allergi alergi alérgic anaphyla pneumoni neumon
   infar[ck]t schlaganf bluthochdr bandscheibenv entzündung störung(?<=(?:angst|ess|schlaf|panik|zwangs|belastungs|keits)störung) s[iy]ndrom schwanger fehlgeburt embaraz grossesse miscarr pregnan infertil
@@ -14,14 +14,14 @@ const stems = listOf(`
   oxetin italopram afaxin bupropion azepam azolam tiapin lamotrigin levetiracetam valproa gabapent pregabal triptan statin(?!g) sartan prazol(?=e?\\b) glutid olol\\b [aio]pril\\b(?<!april) [ziu]mab\\b ectom[yií] ektomie oscop[yi]
   suicid suizid alcoholi[cs] alkoholi(?:ker|sm) alcooli[qs] hepatit hépatit herpes chlamyd syphil insomni scolios skolios apn[oeé]{1,2}[ae]\\b arrhythm fibrillat vorhofflimm panikatta`)
 const conditions = whole(`
-  c[aá]ncer adhd adhs tdah ocd ptsd ptbs bpd copd pcos ibs hiv vih ivf ckd gerd avc ictus asma lupus crohn(?:['’]?s)? covid long~covid anxiety ansiedad anxiété burn-?out depressed
+  disease(?<=['’]s?~disease) (?:ms|pots|eds|cfs|als|tb|odd)(?<=\\b(?:have|has|with)~\\w{2,4})(?=[.,]|~and) c[aá]ncer adhd adhs tdah ocd ptsd ptbs bpd copd pcos ibs hiv vih ivf ckd gerd avc ictus asma lupus crohn(?:['’]?s)? covid long~covid anxiety ansiedad anxiété burn-?out depressed
   seizures? convulsion(?:e?s)? (?:a|mini)~stroke heart~(?:attack|failure|condition|disease|murmur) (?:high~)?blood~(?:pressure|sugar) cholesterol colesterol panic~attacks? (?:eating|personality|sleep|mood|stress|spectrum|processing|use|panic|bleeding|genetic)~disorder (?:iron|b12|vitamin~[a-z\\d]+)~deficiency (?:knee|hip|back|heart|brain|spinal|bypass|shoulder)~(?:surgery|replacement|injury) broken~(?:arm|leg|wrist|ankle|hip|ribs?) psa(?=~(?:level|came|is|was|test)) sciatica tinnitus glaucoma cataracts? cirrhosis sepsis aneurysm embolism thrombosis shingles tourette['’]?s? asperger['’]?s? stutter speech~delay learning~disabilit(?:y|ies) bed-?wetting wets~the~bed gender~dysphoria obes(?:e|ity) std sti hpv sickle~cell ha?emophilia fibroids? cysts? polyps? mammogram radiotherapy palliative hospice
   (?:kidney|liver|lung|lyme)~(?:disease|failure|stones?) (?:herniated|slipped)~dis[ck] chronic~[a-z]+ cerebral~palsy cystic~fibrosis concussion hernia gout ulcers? abortion aborto enceinte fausse~couche
   self-harm addict(?:ed|ion) rehab sober relapsed? overdose disability chemo transplant pacemaker inhaler epipen biopsy hysterectomy erectile~dysfunction incontinen(?:t|ce) menopause hba1c a1c
   ritalin adderall concerta vyvanse elvanse medikinet prozac zoloft lexapro xanax lithium(?!.(?:ion|batt)) ozempic wegovy humira keppra ventolin methotrexate tamoxifen
   fever fieber fiebre fièvre rash ausschlag (?:ear|chest|kidney|urinary|yeast)~infections? otite bronchi(?:ol)?ite`)
 const uncased = listOf(`
-  糖尿病 うつ病? 鬱病? 喘息 ぜんそく てんかん 癌 [乳胃肺腸]がん 認知症 [一-龯ァ-ヺー]{2,8}(?:障害|症候群) 自閉症 統合失調症 高血圧 白血病 アトピー アレルギー 妊娠 流産 不妊 脳梗塞 心筋梗塞 不眠症 透析 抗がん剤 インスリン
+  糖尿病 うつ病? 鬱病? 喘息 ぜんそく てんかん 癌 [乳胃肺腸]がん 認知症 [一-龯ァ-ヺー]{2,8}(?:障害|症候群) 自閉症 統合失調症 高血圧 白血病 アトピー [一-龯ァ-ヺー]{0,6}アレルギー 妊娠 流産 不妊 脳梗塞 心筋梗塞 不眠症 透析 抗がん剤 インスリン
   سكري سرطان اكتئاب ربو صرع توحد ضغط~الدم زهايمر حساسية إجهاض [أإا]نسولين فرط~الحركة الغدة~الدرقية فقر~الدم جلطة فشل~كلوي التهاب القلق نوبات~هلع`)
 export const healthTerm = new RegExp(`${stems}|${conditions}|${uncased}`, 'gi')
 
@@ -35,7 +35,7 @@ export const healthCue = new RegExp(
 
 export const moneyTerm = new RegExp(
   `${whole(`
-    salary wages? borrowed lent credit~(?:score|cards?) makes?(?=~(?:about~|around~|only~)?[$£€]?\\d) laid~off severance budget(?=.{0,20}month) income earn(?:s|ed|ing)? (?:i|she|he|we|wife|husband)~(?:only~)?makes? take-home paid~(?=.{0,20}(?:year|month|hour)) debts? owes? owed loans? mortgage savings saved overdra(?:ft|wn) pension 401k inherit(?:ed|ance) net~worth
+    salary wages? borrowed lent credit~(?:score|cards?) makes?(?=~(?:about~|around~|only~)?(?:[$£€]|\\d\\d+k|\\d+,?\\d{3})) laid~off severance budget(?=.{0,20}month) income earn(?:s|ed|ing)? take-home paid~(?=.{0,20}(?:year|month|hour)) debts? owes? owed loans? mortgage savings saved(?=~(?:up~|about~)?(?:[$£€]|\\d+(?:k|,\\d{3}))) overdra(?:ft|wn) pension 401k inherit(?:ed|ance) net~worth
     alimony child~support arrears bonus rent balance benefits rente verdien(?:e|t|en) lohn erspart\\w* gespart geerbt unterhalt dispo netto brutto
     sueldo salario gan[oa] cobr[oa] ingresos deudas? deb[oe] hipoteca préstamo ahorr\\w+ pensión alquiler salaire gagne revenus? dettes? dois prêt crédit épargne économies retraite loyer découvert hérité`)}|gehalt|einkommen|schulden|kredit|miete\\b|年収|月収|給料|手取り|借金|ローン|貯金|年金|家賃|راتب|دخلي|ديون|قرض|مدخرات|إيجار`,
   'gi',
@@ -44,7 +44,7 @@ const currency =
   '(?:[$£€¥₹]|usd|eur(?:os?)?|gbp|chf|dollars?|pounds?|quid|bucks|francs?|pesos|dólares|円|ريال|درهم|جنيه|دينار|دولار)'
 const figure = String.raw`\d{1,9}(?:[.,'\u202f ]\d{3}){0,3}(?:[.,]\d\d?)?`
 export const amount = new RegExp(
-  String.raw`[$£€¥₹] ?${figure}(?:[km]\b| million)?|(?<![\d.,])${figure} ?(?:(?:k|mil|万|[أآ]لا?ف) ?)?${currency}|(?<![\d.,])(?!401k)\d{2,3}(?:k\b|万|[,.]000\b)|\d{3}\b(?<=credit score (?:is |of |was )?\d{3})`,
+  String.raw`[$£€¥₹] ?${figure}(?:[km]\b| million)?|(?<![\d.,])${figure} ?(?:(?:k|mil|万|[أآ]لا?ف) ?)?${currency}|(?<![\d.,])(?!401k)\d{1,3}(?:k\b|万|[,.]\d00\b)|\d{3}\b(?<=credit score (?:is |of |was )?\d{3})`,
   'gi',
 )
 /** Trouble with money that needs no figure. */

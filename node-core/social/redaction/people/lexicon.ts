@@ -32,7 +32,7 @@ const otherMeanings = setOf(`
   hugo jenkins travis jasmine mocha cassandra kafka maven alexa siri claude gemini bard tesla mercedes ford harvard stanford christian jesus
   santa san victoria paris london sydney florence sofia austin dallas houston orlando charlotte madison valencia santiago lima nancy pierre
   english french german roman latin ben bin ali mal mir war hat die das der den man nur als oft mit una uno sin con por sol mar luz paz ante
-  les des son mon ton ami une elle pas sur bon dan any an al el la le ma me mi so do go no he hi in is it on or to us root admin test dev
+  les des son mon ton ami une elle pas sur bon mac any an al el la le ma me mi so do go no he hi in is it on or to us root admin test dev
   aime juste ernst else eve chad dale glen lane reed wade norm page lee kim tan long young king brown green white gray grey hall hill wood`)
 const wellKnown = setOf(`
   john~doe jane~doe john~smith jane~smith joe~bloggs max~mustermann erika~mustermann jean~dupont juan~pérez foo~bar 山田太郎

@@ -48,7 +48,7 @@ const isIntroduced = precededBy(
   )}|${person}(?:['’]s)?,? ${called}):? `,
 )
 const followsRelation = precededBy(
-  String.raw`(?:${my}|${words('your his her their')}|['’]s) (?:[\p{L}\d'’-]{1,15} ){0,3}${person}(?: is| ist| es| est)?(?:, | \(|: | [-–—] | )[*"“]{0,2}`,
+  String.raw`(?:${my}|${words('your his her their')}|['’]s) (?:[\p{L}\d'’-]{1,15} ){0,3}${person}(?: is| was| ist| war| es| era| est)?(?:, | \(|: | [-–—] | )[*"“]{0,2}`,
 )
 const followsBareRelation = precededBy(String.raw`${person}(?:, | \(| is | )`)
 const precedesRelation = followedBy(String.raw`(?:, | \(| (?:is|was|ist|es|est) )${my} (?:[\p{L}\d-]{1,15} ){0,2}${person}`)
@@ -85,10 +85,10 @@ const followsContact = precededBy(
     (?:mail|brief|nachricht)~(?:an|von) (?:streit|termin|gespräch)~mit (?:correo|carta|mensaje|escribe|dile|dije)~(?:a|para|de) (?:hablé|reunión|discutí)~con (?:mail|lettre|message|écris|dit|parlé)~(?:à|pour|de) (?:rendez-vous|disputée?|réunion)~avec`)} `,
 )
 const precedesContact = followedBy(
-  String.raw` (?:and (?:i|me)|und ich|y yo|et moi|(?:just |has |always )?(?:told|asked|texted|emailed|sent|called|owes|gave|invited|left|messaged) (?:me|us)|hat m(?:ir|ich)|me (?:dijo|escribió|debe|ha)|m['’]a|from (?:hr|work|accounting|finance|sales))${wordEnd}|,? \(\d\d?(?: \p{L}+)?\)| (?:is|ist|tiene|a) \d\d?(?= (?:and|und|years|Jahre|años|ans)|[,.])| (?:was|has been|got) (?:just |recently )?diagnosed|['’]s (?:birthday|teacher|school|wedding|funeral|doctor|mum|mom|dad)`,
+  String.raw` (?:and (?:i|me)|(?:said|says|thinks) s?he|und ich|y yo|et moi|(?:just |has |always )?(?:told|asked|texted|emailed|sent|called|owes|gave|invited|left|messaged) (?:me|us)|hat m(?:ir|ich)|me (?:dijo|escribió|debe|ha)|m['’]a|from (?:hr|work|accounting|finance|sales))${wordEnd}|,? \(\d\d?(?: \p{L}+)?\)| (?:is|ist|tiene|a) \d\d?(?= (?:and|und|years|Jahre|años|ans)|[,.])| (?:was|has been|got) (?:just |recently )?diagnosed|['’]s (?:birthday|teacher|school|wedding|funeral|doctor|mum|mom|dad)`,
 )
 const followsTopic = precededBy(
-  `${words('the about by like named called in at visit(?:ing)? read(?:ing)? watch(?:ed|ing)? using use saint st\\.? san hurricane storm über im nach en sobre à sur dans')} `,
+  `${words('why~(?:does|did) the about by like named called in at visit(?:ing)? read(?:ing)? watch(?:ed|ing)? using use saint st\\.? san hurricane storm über im nach en sobre à sur dans')} `,
 )
 const isInLowerCase =
   /\b(?:my (?:name is|(?:\d\d?[ -](?:year|month)[ -]old)|(?:(?:little|older|younger|best|baby) )?([a-z]{2,12}),?)|i'?m|ich heiße|me llamo|m'appelle) (\p{Ll}{3,20})(?: (\p{Ll}{3,20}))?/dgu
@@ -97,8 +97,8 @@ const precedesThing = followedBy(
   ` ${words('salad sauce cake soup syndrome disease law theorem effect test method diet prize award style')}`,
 )
 const publicTopic = new RegExp(
-  words(`authors? novels? books? poems? plays? films? movies? series episode songs? albums? actor actress singer characters? president minister senator king queen emperor philosopher
-    painter theory biography history essay quotes? podcast recipes? eggs bible autor(?:in)? roman buch novela libro película livre auteur`),
+  words(`authors? editor novels? books? poems? plays? films? movies? series episode songs? albums? actor actress singer characters? president minister senator king queen emperor philosopher
+    painter theory biography history essay quotes? podcast recipes? name~(?:my|our|a) eggs bible autor(?:in)? roman buch novela libro película livre auteur`),
   'iu',
 )
 const privateTopic = new RegExp(

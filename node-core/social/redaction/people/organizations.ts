@@ -17,15 +17,16 @@ const followsWork = precededBy(
   )}(?:,| is| ist| es| est)?|${words('employer company school arbeitgeber schule empresa colegio employeur école')}[*]{0,2} ?:[*]{0,2}|${words('attends')}) ${article}`,
 )
 const institution =
-  /\p{L} (?:School|Academy|Elementary|Primary|High|College|University|Nursery|Preschool|Kindergarten|Daycare|Montessori)\b|^University of|[sS]chule\b|Gymnasium|^(?:Kita|Kindergarten|Universität|Colegio|Instituto|Escuela|Universidad|IES|CEIP|École|Collège|Lycée|Université) .|. (?:Ltd|LLC|LLP|GmbH|AG|KG|SARL|SAS|Lettings|Properties)$/u
+  /\p{L} (?:School|Academy|Elementary|Primary|High|College|University|Nursery|Preschool|Kindergarten|Daycare|Hospital|Infirmary|Clinic|Surgery|Medical|Pediatrics|Montessori)\b|^University of|[sS]chule\b|Gymnasium|^(?:Kita|Kindergarten|Universität|Colegio|Instituto|Escuela|Universidad|IES|CEIP|École|Collège|Lycée|Université) .|. (?:Ltd|LLC|LLP|GmbH|AG|KG|SARL|SAS|Lettings|Properties)$/u
 const followsSchool = precededBy(
   `${words('colegio instituto escuela guardería école(?:~primaire|~maternelle)? collège lycée crèche')} `,
 )
 const followsPosition = precededBy(
-  `${words('analyst engineer manager developer assistant director nurse teacher consultant designer officer intern')}(?:,| at| [-–—|@]) `,
+  `${words('analyst engineer manager developer assistant director nurse teacher consultant designer officer intern head~of~\\p{L}+')}(?:,| at| [-–—|@]) `,
 )
 const precedesYears = followedBy(String.raw`[ ,(|–—-]{1,4}(?:\p{L}{3,9} )?(?:19|20)\d\d ?(?:[-–—]|to)`)
-const isInResume = (text: string, start: number, end: number): boolean => precedesYears(text, end) && followsPosition(text, start)
+const isInResume = (text: string, start: number, end: number): boolean =>
+  (precedesYears(text, end) || /^[\n\0]?$/.test(text.charAt(end))) && followsPosition(text, start)
 const leadingWord = /^(?:The|My|Our|At|Dear|Die|Der|Das|Meine?|El|La|Le|Tochter|Sohn|Klasse|Year|Grade)$/
 const notEmployer =
   /^(?:Home|Work|School|Hause|Montag|Monday|Friday|Christmas|HR|IT|Python|Java\w*|Excel|React|Linux|Windows|Mac\w*|Chrome|Safari|Firefox|Docker|Node|CI|API|Mrs?|Ms|Dr|Herrn?|Frau)\b/

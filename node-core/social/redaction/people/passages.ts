@@ -21,13 +21,15 @@ const aboutRelative = new RegExp(
 const aboutSelf = new RegExp(
   `${words(`
     i(?:['’]ve|['’]?m|~(?:also~|still~|just~|recently~|now~|currently~)?(?:have|had|am|was|got|get|take|took|suffer|started|stopped|live~with|tested|struggle|use|need|went|developed))
-    (?:diagnosed|prescribed|put|gave|told)~me my~(?:doctor|gp|therapist|psychiatrist|results?|labs?|blood~?work|scan|mri) ich~(?:habe?|hatte|bin|war|nehme|leide|bekomme) (?:habe|hatte|bin|nehme|leide)~ich bei~mir mir~wurde tengo tuve tomo estoy soy padezco sufro me~(?:diagnostic|recet|oper|detect|han~)\\p{L}*
+    (?:diagnosed|prescribed|put|gave|told)~(?:me|us) my~(?:doctor|gp|therapist|psychiatrist|results?|labs?|blood~?work|scan|mri) ich~(?:habe?|hatte|bin|war|nehme|leide|bekomme) (?:habe|hatte|bin|nehme|leide)~ich bei~mir mir~wurde tengo tuve tomo estoy soy padezco sufro me~(?:diagnostic|recet|oper|detect|han~)\\p{L}*
     j['’](?:ai|avais) je~(?:suis|prends|souffre|fais) m['’]a`)}|^\\W{0,4}(?:diagnos\\p{L}+|medications?|conditions?|allergies|medikamente|traitement)\\W{0,2}:|私|僕|診断され|と言われ|服用して|通院|患って|持病|[أا]عاني|عندي|لدي|أنا|تشخيصي|[أآ]تناول`,
   'iu',
 )
 const aboutOther = new RegExp(words('she he her his him sie er ihr ihm ella él le su tiene toma elle il lui'), 'iu')
+const statesSum =
+  /^\W{0,3}(?:the |die |el |le )?(?:rent|salary|mortgage|income|savings|debt|miete|gehalt|alquiler|sueldo|loyer|salaire)\b/i
 const asks = /^\W{0,3}(?:what|how|is|are|can|could|does|do|should|why)\b/i
-const isOwned = precededBy(String.raw`${my} (?:[\p{L}\d'’-]{1,15} ){0,2}\p{L}{0,20}`)
+const isOwned = precededBy(String.raw`${my} (?:[\p{L}\d'’-]{1,15}(?<!\p{L}s) ){0,2}\p{L}{0,20}`)
 const general = new RegExp(
   `${words(`
     (?:a|some)~questions?~(?:about|on) curious wondering~(?:what|how|why) (?:reading|writing|learning|studying|researching|read|heard)~(?:about|that|an?|up|for) essay thesis exam article presentation homework dataset
@@ -44,7 +46,7 @@ function wholeWord(text: string, { start, end }: Range): Range {
   return range
 }
 const qualifiers =
-  /(?:(?:type|typ|stage|grade|borderline|severe|mild|major|chronic|acute|clinical|postpartum|postnatal|gestational|rheumatoid|ulcerative|multiple|generali[sz]ed|social|breast|lung|prostate|bowel|colon|skin|ovarian|pancreatic|brain|peanut|nut|atrial|weeks?|months?|\d{1,3}|[IV]{1,3})[ -]){1,4}$/i
+  /(?:(?:\w{3,20}['’]s?(?= $)(?<=(?:has|have|with) \S+)|type|typ|stage|grade|borderline|severe|mild|major|chronic|acute|clinical|postpartum|postnatal|gestational|rheumatoid|ulcerative|multiple|generali[sz]ed|social|breast|lung|prostate|bowel|colon|skin|ovarian|pancreatic|brain|peanut|nut|atrial|weeks?|months?|\d{1,3}|[IV]{1,3})[ -]){1,4}$/i
 const clauseEnd =
   /[,;:()、،—]| (?:and|but|so|since|because|which|last|in|at|when|und|aber|seit|y|pero|desde|hace|et|mais|depuis|منذ) | و(?=[أيتن])|[ぁ-ん]{2}|$/
 
@@ -91,7 +93,7 @@ export function findPassages({ text, voiceAt, isFiction }: Reading, names: reado
   for (const { start, end } of sentences(text)) {
     if (voiceAt(start) !== 'user' || isFiction(start)) continue
     const sentence = text.slice(start, end)
-    const isOwn = firstPerson.test(sentence)
+    const isOwn = firstPerson.test(sentence) || (statesSum.test(sentence) && firstPerson.test(before(text, start, 200)))
     // “She” and “he” mean someone who was named shortly before. Japanese and Arabic need no pronoun.
     const mayContinue = aboutOther.test(sentence) || /[ぁ-ん\u0621-\u064a]/.test(sentence)
     const isOther = isNamedIn(start - (mayContinue ? 400 : 0), end)

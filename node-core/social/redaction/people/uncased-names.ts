@@ -42,7 +42,7 @@ function findJapanese({ text, voiceAt }: Reading, lexicon: Lexicon): Span[] {
       afterRelation,
       'name',
       (name, start) =>
-        hasSurname(name) || isGiven(name) || /^[（(]\d+[歳才]/.test(text.slice(start + name.length, start + name.length + 5)),
+        hasSurname(name) || isGiven(name) || /^[（(は]\d+[歳才]/.test(text.slice(start + name.length, start + name.length + 5)),
     ).map((span) => ({
       ...span,
       end: span.end - (/(?:先生|部長|課長|社長|様|君)$/.exec(text.slice(span.start, span.end))?.[0].length ?? 0),
@@ -71,14 +71,13 @@ function findArabic({ text }: Reading, { givenNames, surnames }: Lexicon): Span[
     [arabicNames, givenNames, surnames].some((names) => names.has(fold(word))) || /^(?:عبد|بن$|بنت$|أبو$)/.test(word)
   return Array.from(text.matchAll(arabicCue)).flatMap(({ 0: cue, 1: stated, 2: titled, 3: following = '', index }): Span[] => {
     const all = following.split(' ')
-    const count = all.findIndex(
-      (word, at) =>
-        notArabicName.test(word) ||
-        !(
-          isKnown(word) ||
-          (at === 0 ? stated || (titled && !/^[يت]/.test(word)) : /^ال/.test(word) && (at < 2 || isKnown(all[at - 1] ?? '')))
-        ),
-    )
+    /** A stated name has two words. Otherwise an unknown word needs a title before it, an age after it, or the article of a family name. */
+    const isPart = (word: string, at: number): boolean => {
+      if (at === 0) return !!stated || (!!titled && !/^[يت]/.test(word)) || /^و?عمرها?$/.test(all[1] ?? '')
+      if (at === 1 && stated) return !/^(?:و|[أا]عمل|[أا]نا|عمر)/.test(word)
+      return /^ال/.test(word) && (at < 2 || isKnown(all[at - 1] ?? ''))
+    }
+    const count = all.findIndex((word, at) => notArabicName.test(word) || !(isKnown(word) || isPart(word, at)))
     const name = all.slice(0, count < 0 ? undefined : count).join(' ')
     return name ? [{ kind: 'name', start: index + cue.length, end: index + cue.length + name.length }] : []
   })
