@@ -5,6 +5,7 @@ import { rules } from '@secretlint/secretlint-rule-preset-recommend'
 import { findPhoneNumbersInText } from 'libphonenumber-js'
 import { redact } from '../../node-core/social/redaction/redact.ts'
 import { redactFields } from '../../node-core/social/redaction/redactor.ts'
+import { score, scoreChats } from '../kit/redaction/corpus.ts'
 import { median, printFigures, rounded } from './kit/figures.ts'
 import { readOptions } from './kit/options.ts'
 
@@ -15,6 +16,8 @@ const { size, rounds } = readOptions({ size: 2_000_000, seed: 1, rounds: 3 })
 const options = { region: 'US' }
 const kinds: Record<string, (n: number) => string> = {
   plain: (n) => `The schedule for bed ${n % 90} now runs at dawn, and the key point is that wet days are skipped.\n`,
+  everyday: (n) =>
+    `My sister is coming over on Friday, and I have ${n % 9} leeks left. She likes soup. Could you suggest something warm?\n`,
   code: (n) => `const token${n} = await client.get("/api/items/${n}", { password: settings.password, retries: 3 })\n`,
   emails: (n) => `person${n}@host${n % 50}.org, `,
   ips: (n) => `81.${n % 250}.${(n >> 8) % 250}.${(n % 7) + 1} `,
@@ -66,6 +69,13 @@ delay.enable()
 for (const [, text] of texts) await redactFields([{ text: text.slice(0, 2_000_000) }], options)
 delay.disable()
 
+const rate = ({ total, failed }: { total: number; failed: string[] }): string => `${total - failed.length} of ${total}`
+const unseen = {
+  details: rate(await scoreChats('unseen-everyday.txt', 1)),
+  secrets: rate(await score('unseen-secrets.txt', 1)),
+  lookAlikes: rate(await scoreChats('unseen-look-alikes.txt', 1)),
+}
+
 const [ours, limit] = [Math.max(...results.map(({ ms }) => ms)), timeOf('baseline')]
 printFigures({
   name: 'redact',
@@ -75,5 +85,5 @@ printFigures({
   limit,
   target: `≤ ${TARGET}× secretlint and libphonenumber on plain text, and ≤ ${GROWTH}× a quarter of the text`,
   ok: ours <= TARGET * limit && results.every(({ growth }) => growth <= GROWTH),
-  details: { results, longestMainThreadPauseMs: rounded(delay.max / 1e6) },
+  details: { results, unseen, longestMainThreadPauseMs: rounded(delay.max / 1e6) },
 })

@@ -62,15 +62,11 @@ it('hides everyone in a letter with one press, and sends a document in a chat on
   await page.goto(`${node.origin}/c/${id}`)
   await press(page, 'Share')
   await dialog.getByRole('checkbox', { name: 'Gareth Pembleton (2×)' }).waitFor()
-  await page.screenshot({ path: '/tmp/personal/s1.png' }) // SHOT
   await press(dialog, 'Hide all personal details')
   await dialog.getByRole('checkbox', { name: 'Do this for every new share' }).check()
   await expect.poll(() => call('shares.get-words', {})).toMatchObject({ hidePersonal: true })
   expect(await axeFindings(page)).toEqual([])
-  await page.setViewportSize({ width: 390, height: 780 }) // SHOT
   await dialog.getByRole('checkbox', { name: 'Public' }).check()
-  await page.waitForTimeout(800)
-  await page.screenshot({ path: '/tmp/personal/s2.png' }) // SHOT
   await press(dialog, 'Share')
   await press(dialog, 'Done')
   const { content } = await call('shares.get', { share: (await call('shares.list', {})).items[0]?.id ?? '' })
@@ -86,7 +82,6 @@ it('hides everyone in a letter with one press, and sends a document in a chat on
   await page.getByRole('alert').getByText('mould.jpg was left out').waitFor()
   const tick = page.getByRole('checkbox', { name: 'Send lease.pdf anyway' })
   await tick.waitFor()
-  await page.screenshot({ path: '/tmp/personal/s3.png' }) // SHOT
   expect(await page.getByRole('button', { name: 'Send', exact: true }).isDisabled()).toBe(true)
   await tick.check()
   await press(page, 'Send')
