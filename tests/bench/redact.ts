@@ -25,6 +25,18 @@ const kinds: Record<string, (n: number) => string> = {
   paths: (n) => `/home/mirela/shop/src/file${n}.ts\n`,
 }
 
+/** Nothing but personal details. Only the growth of their time has a target. */
+const hostile = [
+  'my son Al ',
+  'I have asthma ',
+  'I owe $1 ',
+  'Dear Anna Lee, ',
+  '山田さん',
+  'ابني محمد ',
+  '1 Elm Street, ',
+  'born 1.1.1990 ',
+]
+
 function textOf(line: (n: number) => string, length: number): string {
   let text = ''
   for (let n = 0; text.length < length; n++) text += line(n)
@@ -64,6 +76,12 @@ const results = texts.map(([kind]) => ({
   growth: rounded(timeOf(kind) / timeOf(`${kind} quarter`)),
 }))
 
+const hostileGrowth: number[] = []
+for (const piece of hostile) {
+  const timeFor = (length: number) => cpuTime(() => redact([{ text: textOf(() => piece, length) }], options))
+  hostileGrowth.push(rounded((await timeFor(size / 8)) / (await timeFor(size / 32))))
+}
+
 const delay = monitorEventLoopDelay()
 delay.enable()
 for (const [, text] of texts) await redactFields([{ text: text.slice(0, 2_000_000) }], options)
@@ -84,6 +102,6 @@ printFigures({
   ours,
   limit,
   target: `≤ ${TARGET}× secretlint and libphonenumber on plain text, and ≤ ${GROWTH}× a quarter of the text`,
-  ok: ours <= TARGET * limit && results.every(({ growth }) => growth <= GROWTH),
-  details: { results, unseen, longestMainThreadPauseMs: rounded(delay.max / 1e6) },
+  ok: ours <= TARGET * limit && Math.max(...results.map(({ growth }) => growth), ...hostileGrowth) <= GROWTH,
+  details: { results, hostileGrowth, unseen, longestMainThreadPauseMs: rounded(delay.max / 1e6) },
 })

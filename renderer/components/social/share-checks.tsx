@@ -33,9 +33,6 @@ export function ShareChecks({
   const ticked = source.unchecked ?? unchecked.map(({ unit }) => unit)
   return (
     <>
-      {personal.length > 0 && (
-        <PersonalFinds finds={personal} source={source} change={change} reveal={isFile || !!policy.public} />
-      )}
       {unchecked.length > 0 && (
         <Notice kind="warning">
           <section aria-label={text('redaction.files')}>
@@ -50,6 +47,9 @@ export function ShareChecks({
             ))}
           </section>
         </Notice>
+      )}
+      {personal.length > 0 && (
+        <PersonalFinds finds={personal} source={source} change={change} reveal={isFile || !!policy.public} />
       )}
       {secrets.length > 0 && (
         <Notice kind="warning">
