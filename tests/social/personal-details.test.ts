@@ -127,6 +127,7 @@ it('asks on a terminal about each unchecked file and then the share, and only wa
     type: 'attachment',
     kind: 'file',
     name,
+    mime: at ? 'video/mp4' : 'application/pdf',
     pointer: name,
     blob: blobs[at]?.id,
   }))

@@ -21,7 +21,7 @@ const MAX_BOXES = 100_000
 /** A copy of a file. Every step is counted against its size, so that a file whose parts overlap cannot take long. */
 function createEditor(original: Uint8Array) {
   const bytes = Buffer.from(original)
-  let budget = 4 * bytes.length
+  let budget = 65_536 + 4 * bytes.length
   function spend(work: number): void {
     budget -= work
     if (budget < 0) throw new RangeError('The parts of the file overlap.')

@@ -84,7 +84,9 @@ it('leaves a deliberate mention whole when the person’s name is hidden', async
 
 it('returns no text when detection takes too long or crashes, and works again afterwards', async () => {
   const fields = [{ text: 'My son Theo is ill.' }]
-  await expect(redactFields(fields, {}, 1)).rejects.toMatchObject({ code: 'unavailable' })
+  await expect(redactFields([{ text: 'My son Theo is ill. '.repeat(90_000) }], {}, 1)).rejects.toMatchObject({
+    code: 'unavailable',
+  })
   await expect(redactFields(fields, { words: [null as never] })).rejects.toMatchObject({ code: 'unavailable' })
   expect((await redactFields(fields, { hidePersonal: true })).texts).toEqual(['My son [redacted name 1] is ill.'])
 })

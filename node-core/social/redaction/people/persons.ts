@@ -51,7 +51,7 @@ function spellings(part: string): string[] {
 
 /** Account names that are made of a full name, such as `annaweber` and `aweber`. */
 function handlesOf({ parts }: Person): string[] {
-  const [first = '', ...others] = parts.keys()
+  const [first = '', ...others] = [...parts.values()].map((part) => part.toLowerCase())
   return others.flatMap((last) => [first + last, last + first, ...(last.length > 4 ? [first.charAt(0) + last] : [])])
 }
 
