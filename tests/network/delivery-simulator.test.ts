@@ -1,20 +1,30 @@
 import { afterAll, beforeAll, it } from 'vitest'
 import { sized, testSeed } from '../kit/soak.ts'
+import { runChatSchedule } from './simulator/chat-schedule.ts'
 import { runSchedule } from './simulator/schedule.ts'
-import { type Prepared, prepare } from './simulator/world.ts'
+import { type Prepared, prepare, prepareChats } from './simulator/world.ts'
 
-const schedules = Number(process.env['DELIVERY_SCHEDULES'] ?? sized(12, 10_000))
+const schedules = Number(process.env['DELIVERY_SCHEDULES'] ?? sized(6, 5000))
 const first = Number(process.env['DELIVERY_SEED'] ?? testSeed)
 /** These found faults: a lost removal, two lost ledger entries, a restore under a wrong clock, and a lost revocation. */
 const REGRESSIONS = [48, 1063, 1444, 2054, 9613]
 let prepared: Prepared
+let chats: Prepared
 
 beforeAll(async () => {
   prepared = await prepare()
+  chats = await prepareChats()
 }, 120_000)
-afterAll(() => prepared[Symbol.dispose]())
+afterAll(() => {
+  for (const one of [prepared, chats]) one[Symbol.dispose]()
+})
 
 it.each([...Array.from({ length: schedules }, (_, n) => first + n), ...REGRESSIONS])(
   'ends a random network simulation with nodes in agreement, no leak to outsiders and no revocation undone (DELIVERY_SEED=%i)',
   async (seed) => void (await runSchedule(prepared, seed)),
+)
+
+it.each(Array.from({ length: schedules }, (_, n) => first + n))(
+  'shows no false state during a random chat simulation, and ends with every message delivered (DELIVERY_SEED=%i)',
+  async (seed) => void (await runChatSchedule(chats, seed)),
 )

@@ -4,10 +4,14 @@ import { appendFile, cp, mkdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { didOf } from '../../node-core/crypto/ed25519.ts'
+import { postDelete } from '../../node-core/social/sharing/messages.ts'
+import { testFolder } from '../kit/cleanup.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { signIn } from '../kit/nodes/plain-http.ts'
+import { settled, socialNode } from '../kit/nodes/social-node.ts'
 import { leaveOut } from '../kit/requires.ts'
+import { feedIds } from '../kit/social/feed.ts'
 import { newKey } from '../kit/social/strangers.ts'
 
 it('still reads, exports, backs up, revokes shares, blocks and deletes when the disk is full', async (test) => {
@@ -59,4 +63,30 @@ it('still reads, exports, backs up, revokes shares, blocks and deletes when the 
   await rm(filler)
   expect((await fetch(`${restarted.origin}/readyz`)).status).toBe(200)
   expect(await again.json('notes.create', { text: 'room again' })).toMatchObject({ text: 'room again' })
+})
+
+it('removes a revoked post on a full disk, whether the revocation comes as a message or by reconciliation', async (test) => {
+  const disk = testFolder()
+  if (spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=32m', 'vivim-test', disk]).status !== 0)
+    leaveOut(test, 'mounting needs root')
+  using _mounted = { [Symbol.dispose]: () => void spawnSync('umount', ['--lazy', disk]) }
+  await mkdir(join(disk, 'data'))
+  await using ada = await socialNode({ handle: 'ada' })
+  await using bo = await socialNode({ handle: 'bo', store: join(disk, 'data') })
+  await bo.call('people.follow', { who: await ada.invite() })
+  const share = async () => (await ada.call('shares.create', { comment: 'Regretted', policy: { people: [bo.did] } })).id
+  await settled(ada, bo)
+  const [first, second] = [await share(), await share()]
+  await settled(ada, bo)
+  await bo.call('feed.reply', { id: first, text: 'Really?' })
+  await settled(ada, bo)
+  await expect(appendFile(join(disk, 'filler'), Buffer.alloc(32 << 20))).rejects.toMatchObject({ code: 'ENOSPC' })
+
+  await ada.call('shares.revoke', { share: first })
+  await expect.poll(() => feedIds(bo)).toEqual([second])
+  bo.delivery.extend({ filter: ({ type }) => type !== postDelete.type })
+  await ada.call('shares.revoke', { share: second })
+  await settled(ada)
+  await bo.call('reconcile.run', {})
+  expect(await feedIds(bo)).toEqual([])
 })

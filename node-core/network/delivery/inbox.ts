@@ -8,6 +8,7 @@ import type { Scheduler } from '../../base/scheduler.ts'
 import { isVivimError, toProblem, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { createLocks } from '../../util/lock.ts'
+import { atMost } from '../../util/lru-limit.ts'
 import type { Contacts } from './contacts.ts'
 import type { Gate } from './gate.ts'
 import type { Identities } from './identities.ts'
@@ -16,6 +17,7 @@ import { isFinal } from './outbound/failures.ts'
 import { createParking, NO_ROOM, Parked } from './parking.ts'
 import type { PeerClocks } from './peer-clocks.ts'
 import type { Delivery } from './types.ts'
+import type { Card } from './wire/card.ts'
 import { CLOCK_SKEW_MS, encodeBody, fromCbor, parseObject, sha256, toText } from './wire/encoding.ts'
 import {
   dateOf,
@@ -78,6 +80,7 @@ export function createInbox(
   const responders = new Map<string, (request: Incoming<unknown>) => Promise<Uint8Array>>()
   const storable = new Map<string, RequestKind<unknown, unknown>>()
   const answered = new LRUCache<string, true>({ maxSize: 50_000, sizeCalculation: () => 1 })
+  const corrected = new LRUCache<string, true>(atMost(5000))
   const locked = createLocks()
   const parking = createParking(context, {
     tasks: deps.tasks,
@@ -202,6 +205,17 @@ export function createInbox(
     }
   }
 
+  /** After recovery from the phrase, mail comes for a key that is lost. An empty receipt gives its sender the current card. */
+  async function correctKey(account: Did, sender: Card, time: number): Promise<void> {
+    const key = `${account} ${sender.account}`
+    if (corrected.has(key)) return
+    await gate.filter({ account, peer: sender.account, direction: 'in', type: '' })
+    corrected.set(key, true)
+    await contacts.learn(account, sender)
+    deps.confirm(account, sender.account, { id: '' })
+    await deps.heardFrom(account, sender.account, time)
+  }
+
   const receiveJson: Inbox['receiveJson'] = (json, via) =>
     admitted(async () => {
       const { sender, to: account, time, open } = await verified(json, via)
@@ -209,7 +223,10 @@ export function createInbox(
       if (!identity?.here) throw new VivimError('not-home')
       gate.count(sender)
       await gate.checkHost(sender)
-      const payload = await open(identity.keys)
+      const payload = await open(identity.keys).catch(async (error: unknown) => {
+        if (via && isVivimError(error, 'not-home')) await correctKey(account, sender, time)
+        throw error
+      })
       await gate.filter({ account, peer: sender.account, direction: 'in', type: payload.type })
       await contacts.learn(account, sender)
       try {

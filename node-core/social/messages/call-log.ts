@@ -25,8 +25,8 @@ export function createCallLog({ context, people }: MessagesDeps, history: Histor
       if (before?.deleted) return
       if (before) turn.writes.push((batch) => history.replace(batch, { ...before, call }))
       else {
-        const time = await history.nextTime(account, turn.chat)
-        turn.messages.push({ id, chat, from, key: '', time, text: '', files: [], event: 'call', call })
+        const place = await history.next(account, turn.chat)
+        turn.messages.push({ ...place, id, chat, from, key: '', text: '', files: [], event: 'call', call })
       }
     }
     async function create() {

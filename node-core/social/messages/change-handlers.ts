@@ -4,7 +4,7 @@ import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import { withoutContent } from './changes.ts'
-import { isGroup, isListed, isLive, othersIn, type StoredMessage } from './collections.ts'
+import { isGroup, isListed, isLive, orderOf, othersIn, type StoredMessage } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import type { History } from './history.ts'
 import type { Advance } from './outgoing.ts'
@@ -38,10 +38,12 @@ export function changeHandlers(
         if (await people.isBlocked(account, who)) throw new VivimError('forbidden', 'You have blocked this person.')
       const own = target.reactions?.find(({ from }) => from === account)
       if (change.kind === 'react' ? change.emoji === (own?.emoji ?? '') : change.kind === 'edit' && text === target.text) return
-      // The latest change wins, so its time must increase even within one millisecond.
-      const time = Math.max(await history.nextTime(account, chat), (own?.time ?? 0) + 1, (target.edited ?? 0) + 1)
+      const place = await history.nextPlace(account, chat)
+      // Nodes of the last release let the latest time win.
+      const time = Math.max(place.time, (own?.time ?? 0) + 1, (target.edited ?? 0) + 1)
       const key = toBase32(random(16))
-      await advance(turn, { id: messageId(id, account, key), chat: id, from: account, key, time, text, files: [], change })
+      const stamp = { ...place, time, order: Math.max(place.order, time), targetOrder: orderOf(target) }
+      await advance(turn, { ...stamp, id: messageId(id, account, key), chat: id, from: account, key, text, files: [], change })
     })
 
   async function viewOf(account: Did, chat: string, id: string) {

@@ -2,8 +2,8 @@
 import type { z } from 'zod'
 import type { RecordReader } from '../../base/records/index.ts'
 import { chatLimits } from '../../contract/api/social/chats.ts'
-import { messageRecords, type StoredMessage } from './collections.ts'
-import { content } from './wire.ts'
+import { messageRecords, orderOf, type StoredMessage } from './collections.ts'
+import { content, placeOf } from './wire.ts'
 
 type Content = z.output<typeof content>
 
@@ -14,21 +14,23 @@ export function excerptOf({ text, shared, files }: StoredMessage): string {
   return line.length > EXCERPT_LENGTH ? `${line.slice(0, EXCERPT_LENGTH).replace(/\p{Cs}$/u, '')}…` : line
 }
 
-export function withoutContent({ id, chat, from, key, time, queued, event, hidden }: StoredMessage): StoredMessage {
-  return { id, chat, from, key, time, queued, event, hidden, text: '', files: [], deleted: true }
+export function withoutContent(message: StoredMessage): StoredMessage {
+  const { id, chat, from, key, time, queued, withheld, event, hidden } = message
+  return { ...placeOf(message), id, chat, from, key, time, queued, withheld, event, hidden, text: '', files: [], deleted: true }
 }
 
 /** Returns `target` itself if the change is not permitted, or a later one was applied already. */
-export function applyChange(target: StoredMessage, { change, chat, from, time, text }: StoredMessage): StoredMessage {
+export function applyChange(target: StoredMessage, message: StoredMessage): StoredMessage {
+  const { change, chat, from, time, text, order } = message
   if (change?.target !== target.id || target.chat !== chat || target.event || target.change || target.deleted) return target
   if (change.kind === 'react') {
     const { reactions = [] } = target
-    if (reactions.some((one) => one.from === from && one.time >= time)) return target
-    return { ...target, reactions: [...reactions.filter((one) => one.from !== from), { from, emoji: change.emoji, time }] }
+    if (reactions.some((one) => one.from === from && orderOf(one) >= orderOf(message))) return target
+    return { ...target, reactions: [...reactions.filter((one) => one.from !== from), { from, emoji: change.emoji, time, order }] }
   }
   if (target.from !== from) return target
   if (change.kind === 'delete') return withoutContent(target)
-  return text && time > (target.edited ?? 0) ? { ...target, text, edited: time } : target
+  return text && orderOf(message) > (target.editOrder ?? target.edited ?? 0) ? { ...target, text, edited: time, editOrder: order } : target
 }
 
 function fallbackOf({ change, text }: StoredMessage, target: StoredMessage | undefined): string {
@@ -56,7 +58,8 @@ export async function toContent(records: RecordReader, message: StoredMessage): 
 /** The reverse of `toContent`. A change carries no files or library content, and neither does a deleted message. */
 export function fromContent({ body, change, ...rest }: Content): Omit<Content, 'body'> {
   const { key, time, text } = rest
-  if (change) return { key, time, change, files: [], text: change.kind === 'edit' ? (body ?? '') : '' }
-  if (rest.deleted) return { key, time, files: [], text: '', deleted: true }
+  const place = placeOf(rest)
+  if (change) return { ...place, key, time, change, files: [], text: change.kind === 'edit' ? (body ?? '') : '' }
+  if (rest.deleted) return { ...place, key, time, files: [], text: '', deleted: true }
   return { ...rest, text: change === null ? text : (body ?? text) }
 }

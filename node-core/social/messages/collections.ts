@@ -1,20 +1,23 @@
 /** The records of the messages feature. None of them holds a ratchet secret. */
 import { z } from 'zod'
-import { defineCollection } from '../../base/records/index.ts'
+import { defineCollection, type Records } from '../../base/records/index.ts'
 import { blobId, did, time } from '../../contract/api/fields.ts'
 import { chatCall, chatEvent, chatFile, chatState } from '../../contract/api/social/chats.ts'
 import type { Did } from '../../contract/ids.ts'
 import { symmetricKey } from '../../contract/social/post.ts'
-import { content, type Roster, roster } from './wire.ts'
+import { numbers, union } from './numbers.ts'
+import { content, departedId, type Roster, roster } from './wire.ts'
 
 /** A direct chat has an empty key, and the lower DID as its owner. */
 const chatSchema = roster.extend({
   id: z.string(),
-  /** `since` is local: the member may get this account's messages that are later than it. */
-  members: z.array(z.object({ id: did, added: time, since: time })),
+  /** `since` is local: the member may get this account's messages whose order is above it. */
+  members: z.array(z.object({ id: did, added: time, after: time.optional(), since: time })),
   state: chatState,
-  /** Messages up to this time were deleted, and are not accepted again. */
+  /** The order at which the chat was last deleted. A message up to it is not stored again if its number was seen. */
   cleared: time,
+  /** The same for messages without a number: by sender, the time of the last one that was deleted. */
+  clearedFrom: z.record(z.string(), time).optional(),
 })
 export type StoredChat = z.output<typeof chatSchema>
 export const chatRecords = defineCollection({
@@ -23,10 +26,15 @@ export const chatRecords = defineCollection({
   merge: (older, newer) => (older.revision > newer.revision ? older : newer),
 })
 
+/** Callers share the result. */
+export const allChats = (records: Records): Promise<StoredChat[]> =>
+  records.cached([chatRecords], 'all', async () => (await records.all(chatRecords)).map(({ value }) => value))
+
 export const isGroup = (chat: StoredChat): boolean => chat.key !== ''
 export const isLive = ({ state }: StoredChat): boolean => state === 'active' || state === 'request'
 export const memberOf = (chat: StoredChat, who: string) => chat.members.find(({ id }) => id === who)
 export const othersIn = (chat: StoredChat, account: Did): Did[] => chat.members.flatMap(({ id }) => (id === account ? [] : [id]))
+export const departureOf = (chat: StoredChat, who: Did) => chat.departed?.find(({ id }) => id === departedId(chat.id, who))
 export const rosterOf = (chat: StoredChat): Roster | undefined => (isGroup(chat) ? roster.parse(chat) : undefined)
 
 const messageSchema = content.omit({ body: true }).extend({
@@ -38,13 +46,23 @@ const messageSchema = content.omit({ body: true }).extend({
   event: chatEvent.optional(),
   call: chatCall.optional(),
   /** One for each person. A removed reaction stays with an empty emoji, so that a late copy cannot bring it back. */
-  reactions: z.array(z.object({ from: did, emoji: z.string(), time })).optional(),
+  reactions: z.array(z.object({ from: did, emoji: z.string(), time, order: time.optional() })).optional(),
+  /** The order of the latest edit. */
+  editOrder: time.optional(),
+  /** For an own change: the order of the message that it changes. */
+  targetOrder: time.optional(),
+  /** The members whom the account had blocked when it wrote the message. */
+  withheld: z.array(z.string()).optional(),
   /** Deleted from this account only. The record stays, so that a resent copy is not stored again. */
   hidden: z.literal(true).optional(),
   /** The ids of an own message's latest encryptions in the outbox. */
   queued: z.array(z.string()).optional(),
 })
 export type StoredMessage = z.output<typeof messageSchema>
+export const orderOf = ({ order, time }: { order?: number | undefined; time: number }): number => order ?? time
+/** Whether an own message is meant for `who`. A change goes only to those who may have the message that it changes. */
+export const isFor = (chat: StoredChat, message: StoredMessage, who: string): boolean =>
+  (message.targetOrder ?? orderOf(message)) > (memberOf(chat, who)?.since ?? Infinity) && !message.withheld?.includes(who)
 /** Changes and hidden messages are stored and sent like other messages, but are not listed. */
 export const isListed = ({ change, hidden }: StoredMessage): boolean => !change && !hidden
 export const unlistedGroup = (chat: string): string => `${chat} unlisted`
@@ -52,13 +70,23 @@ export const messageRecords = defineCollection({
   name: 'chats.message',
   schema: messageSchema,
   group: (message) => (isListed(message) ? message.chat : unlistedGroup(message.chat)),
-  sort: (message) => message.time,
-  merge: (older, newer) =>
-    older.hidden || (!newer.deleted && (older.deleted || (older.edited ?? 0) > (newer.edited ?? 0))) ? older : newer,
+  sort: (message) => orderOf(message),
+  merge(older, newer) {
+    const isOlderBetter = older.hidden || (!newer.deleted && (older.deleted || (older.edited ?? 0) > (newer.edited ?? 0)))
+    const winner = isOlderBetter ? older : newer
+    return older.queued ? { ...winner, queued: [...new Set([...older.queued, ...(newer.queued ?? [])])] } : winner
+  },
   blobs: ({ files }) => files.flatMap(({ blob }) => blob ?? []),
 })
 
-const reference = z.object({ chat: z.string(), time })
+/** By `numbersKey`: the numbers of a sender's messages that were ever stored, also the account's own. They outlive the messages. */
+export const numberRecords = defineCollection({ name: 'chats.numbers', schema: numbers, merge: union })
+export const numbersKey = (chat: string, sender: Did): string => `${chat} ${sender}`
+/** By `ownKey`: the id of an own message. */
+export const ownRecords = defineCollection({ name: 'chats.own', schema: z.string() })
+export const ownKey = (chat: string, series: string, number: number): string => `${chat} ${series} ${number}`
+
+const reference = z.object({ chat: z.string(), time, order: time.optional() })
 const byChat = { schema: reference, group: (one: { chat: string }) => one.chat, sort: (one: { time: number }) => one.time }
 /** By message id. */
 export const unreadRecords = defineCollection<z.output<typeof reference>>({ name: 'chats.unread', ...byChat })
@@ -66,7 +94,7 @@ export const unreadRecords = defineCollection<z.output<typeof reference>>({ name
 export const fetchRecords = defineCollection<z.output<typeof reference>>({ name: 'chats.fetch', ...byChat })
 /** By chat id: orders the list of chats. */
 export const activityRecords = defineCollection({ name: 'chats.activity', schema: time, sort: (at) => at })
-/** By chat id: work that another of the account's nodes left for the home node. */
+/** By chat id: work that is left for the home node. */
 export const dueRecords = defineCollection({ name: 'chats.due', schema: z.boolean() })
 /** By DID. */
 export const verifiedRecords = defineCollection({ name: 'chats.verified', schema: z.boolean() })
@@ -74,10 +102,11 @@ export const verifiedRecords = defineCollection({ name: 'chats.verified', schema
 /** Own messages that are not yet encrypted for a member. They are in the log, so a new home node carries on. */
 export const unsentRecords = defineCollection({
   name: 'chats.unsent',
-  schema: reference.extend({ message: z.string(), to: did }),
+  schema: reference.extend({ message: z.string(), to: did, isDeletion: z.boolean().optional() }),
   group: ({ chat, to }) => unsentGroup(chat, to),
-  sort: (unsent) => unsent.time,
+  sort: (unsent) => orderOf(unsent),
 })
+export const unsentKey = (message: string, to: Did): string => `${message} ${to}`
 export const unsentGroup = (chat: string, to: Did): string => `${chat} ${to}`
 
 /** By chat id: the device that holds the ratchet state, and for an owner the roster that it last announced. */

@@ -18,7 +18,7 @@ import type { SendOptions } from '../../network/delivery/index.ts'
 import { readAtMost } from '../../util/bytes.ts'
 import { createLocks } from '../../util/lock.ts'
 import { checkAttachment, prepareAttachment } from '../redaction/index.ts'
-import { chatRecords, fetchRecords, memberOf, messageRecords, type StoredMessage } from './collections.ts'
+import { chatRecords, fetchRecords, isFor, messageRecords, type StoredMessage } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import { PIECE_BYTES, pieceRequest } from './wire.ts'
 
@@ -53,7 +53,7 @@ export function createFiles(deps: MessagesDeps, stopping: AbortSignal) {
     const message = await records(account).get(messageRecords, key)
     const file = message?.files[index]
     const allowed =
-      chat && message?.chat === id && message.from === account && message.time > (memberOf(chat, from)?.since ?? Infinity)
+      chat && message?.chat === id && message.from === account && isFor(chat, message, from)
     const start = piece * PIECE_BYTES
     if (!allowed || !file?.blob || start >= file.size) throw new VivimError('not-found')
     if ((await blobs.size(account, file.blob)) === undefined) throw new VivimError('blob-awaited')

@@ -10,6 +10,7 @@ import {
   isGroup,
   isLive,
   memberOf,
+  orderOf,
   othersIn,
   type StoredChat,
   type StoredMessage,
@@ -20,13 +21,17 @@ import type { MessagesDeps } from './deps.ts'
 import { type Files, OPAQUE } from './files.ts'
 import type { History } from './history.ts'
 import type { Live } from './live.ts'
+import type { Numbers } from './numbers.ts'
 import type { Advance } from './outgoing.ts'
 import { isHeld } from './restored.ts'
-import { announceLeaving, applyRoster, directChat, nextRevision } from './roster.ts'
+import { announceLeaving, applyRoster, directChat, nextRevision, without } from './roster.ts'
 import { safetyNumber } from './safety-number.ts'
 import type { Turn, WithChatLock } from './turn.ts'
 import type { Views } from './views.ts'
 import { directId, groupId, messageId, type Roster } from './wire.ts'
+
+/** The message that was seen last is looked for among this many of the latest. */
+const READ_SCAN = 10
 
 type Send = (typeof chats)['chats.send']
 
@@ -58,14 +63,14 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
     return who
   }
 
-  async function editGroup(account: Did, id: string, edit: (chat: StoredChat, revision: number) => Partial<Roster> | undefined) {
+  async function editGroup(account: Did, id: string, edit: (turn: Turn, revision: number) => Promise<Partial<Roster> | undefined>) {
     await withChatLock(account, id, async (turn) => {
       const { chat } = turn
       if (!isGroup(chat) || chat.state !== 'active' || chat.owner !== account)
         throw new VivimError('forbidden', 'Only a group’s owner can change it.')
       if (isHeld(deps, account, chat)) throw new VivimError('members-awaited')
       const revision = nextRevision(chat, clock.now())
-      const changes = edit(chat, revision)
+      const changes = await edit(turn, revision)
       if (changes) await applyRoster(turn, { ...chat, ...changes, revision })
       await advance(turn)
     })
@@ -82,7 +87,8 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
   async function leave(turn: Turn): Promise<void> {
     if (!isGroup(turn.chat) || !isLive(turn.chat)) return
     await turn.note('departed', turn.account)
-    turn.chat = announceLeaving(turn, turn.chat, clock.now())
+    const { departed } = await without(turn, history, turn.account)
+    turn.chat = announceLeaving(turn, { ...turn.chat, departed }, clock.now())
   }
 
   async function sharedContent({ share, digest }: Input<Send>, call: Call<Send>): Promise<PostContent | undefined> {
@@ -143,24 +149,25 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
       await withChatLock(account, chat.id, start, async () => chat)
       return viewOf(account, chat.id)
     },
-    'chats.rename': ({ chat, name }, { account }) => editGroup(account, chat, () => ({ name })),
+    'chats.rename': ({ chat, name }, { account }) => editGroup(account, chat, async () => ({ name })),
     async 'chats.add'({ chat: id, who }, { account }) {
       await views.find(account, id)
       const added = await unblocked(account, await resolve(account, who))
-      return editGroup(account, id, (chat, revision) => {
+      return editGroup(account, id, async ({ chat }, revision) => {
         if (memberOf(chat, added)) return undefined
         if (chat.members.length >= chatLimits.members)
           throw new VivimError('too-large', `A group can have ${chatLimits.members} members.`)
-        return { members: [...chat.members, { id: added, added: revision }] }
+        const { order: after } = await history.next(account, chat)
+        return { members: [...chat.members, { id: added, added: revision, after }] }
       })
     },
     async 'chats.remove'({ chat: id, who }, { account }) {
       await views.find(account, id)
       const removed = isDid(who) ? who : await resolve(account, who)
       if (removed === account) throw new VivimError('bad-request', 'Leave the group instead.')
-      return editGroup(account, id, (chat) => {
-        if (!memberOf(chat, removed)) throw new VivimError('not-found', 'That person is not in the group.')
-        return { members: chat.members.filter((member) => member.id !== removed) }
+      return editGroup(account, id, async (turn) => {
+        if (!memberOf(turn.chat, removed)) throw new VivimError('not-found', 'That person is not in the group.')
+        return await without(turn, history, removed)
       })
     },
     async 'chats.accept'({ chat }, { account }) {
@@ -177,14 +184,17 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
       return viewOf(account, chat)
     },
     async 'chats.delete'({ chat }, { account }) {
-      const declined = await withChatLock(account, chat, async (turn) => {
-        if (turn.chat.state === 'request' && !isGroup(turn.chat)) return true
-        const cleared = await history.nextTime(account, turn.chat)
+      const seen = new Map<Did, Numbers>()
+      const cleared = await withChatLock(account, chat, async (turn) => {
+        if (turn.chat.state === 'request' && !isGroup(turn.chat)) return undefined
         await leave(turn)
-        turn.chat = { ...turn.chat, cleared }
-        return false
+        const order = Math.max((await history.end(account, turn.chat)).order, ...turn.messages.map(orderOf))
+        // Nothing more arrives in a group, which the account has left.
+        for (const who of isGroup(turn.chat) ? [] : othersIn(turn.chat, account)) seen.set(who, await history.numbersFrom(account, chat, who))
+        turn.chat = { ...turn.chat, cleared: order, clearedFrom: await history.lastTimes(account, turn.chat) }
+        return turn.chat
       })
-      await (declined ? discard(account, chat) : history.clear(account, chat))
+      await (cleared ? history.clear(account, cleared, seen) : discard(account, chat))
       await notifications.retractAll(account, chat)
       return {}
     },
@@ -210,7 +220,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
           id: messageId(id, account, key),
           chat: id,
           from: account,
-          time: await history.nextTime(account, chat),
+          ...(await history.nextPlace(account, chat)),
         }
         const earlier = input.key && (await history.message(account, chat, fresh.id))
         if (earlier) return earlier
@@ -232,10 +242,11 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
       return files.download(account, message, index)
     },
     async 'chats.read'({ chat, until = Infinity }, { account }) {
-      await views.find(account, chat)
+      // After a wrong clock, a message that is listed before the one seen can have a later time.
+      const seen = (await history.latest(account, await views.find(account, chat), READ_SCAN)).find(({ time }) => time === until)
       await records(account).update(async (batch) => {
         for (const { key, value } of await batch.all(unreadRecords, chat))
-          if (value.time <= until) batch.delete(unreadRecords, key)
+          if (value.time <= until || (seen && orderOf(value) <= orderOf(seen))) batch.delete(unreadRecords, key)
       })
       await notifications.retractAll(account, chat)
       return {}

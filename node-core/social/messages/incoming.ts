@@ -1,32 +1,29 @@
 /** Handles other members' messages. A refused message changes no keys, so it cannot break the chat. */
 
-import { markProtective, storeMembership } from '../../base/allowance.ts'
-import { chatLimits } from '../../contract/api/social/chats.ts'
+import { storeMembership } from '../../base/allowance.ts'
 import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { parseJson, withoutFileUrls } from '../../contract/social/share-package.ts'
 import { type Incoming, isDid, type MessageKind, Parked } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
-import { applyChange, fromContent } from './changes.ts'
 import { chatRecords, isGroup, isLive, memberOf, type StoredChat } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
-import { fitsRequest, type History } from './history.ts'
-import { groupName, type Keys, positionOf } from './keys.ts'
-import { type Advance, defer } from './outgoing.ts'
+import type { History } from './history.ts'
+import { createContentReceiver } from './incoming-content.ts'
+import { groupName, type Keys } from './keys.ts'
+import { miss, positionOf } from './missed.ts'
+import type { Advance } from './outgoing.ts'
 import type { Prekeys } from './prekeys.ts'
-import { isHeld } from './restored.ts'
-import { announceLeaving, applyRemovals, applyRoster, directChat, nextRevision } from './roster.ts'
+import type { Repair, Schedule } from './repair.ts'
+import { askForInvitation, isHeld } from './restored.ts'
+import { announceLeaving, applyRemovals, applyRoster, directChat, MAX_ORDER, nextRevision, without } from './roster.ts'
 import { emptySession } from './sessions.ts'
 import { loadMls, type Turn, type WithChatLock } from './turn.ts'
 import * as wire from './wire.ts'
 
-export const RESEND_AGE_MS = 30 * 86_400_000
-const RESEND_SCAN = 2000
 /** Limits the log events and key operations that one person can cause in one chat. */
 const CONTROL_MESSAGES_PER_HOUR = 60
 /** The same for all strangers together. */
 const REQUEST_CONTROL_MESSAGES_PER_HOUR = 300
-const FUTURE_MS = 60_000
 
 interface IncomingDeps {
   history: History
@@ -34,14 +31,14 @@ interface IncomingDeps {
   prekeys: Prekeys
   withChatLock: WithChatLock
   advance: Advance
-  schedule(account: Did, chat: string, at: number): void
+  repair: Repair
+  schedule: Schedule
 }
-type Header = Pick<wire.Data, 'at' | 'time'>
 type FromDid<Body> = Incoming<Body> & { from: Did }
 
 export function receiveMessages(
   deps: MessagesDeps,
-  { history, keys, prekeys, withChatLock, advance, schedule }: IncomingDeps,
+  { history, keys, prekeys, withChatLock, advance, repair, schedule }: IncomingDeps,
 ): void {
   const { records, clock } = deps.context
   const { delivery, people } = deps
@@ -89,7 +86,8 @@ export function receiveMessages(
     const { account, chat } = turn
     const own = roster.members.find(({ id }) => id === account)
     // The line is dated when the account was added, so that it comes before the messages that waited with the roster.
-    if (turn.created) await turn.note('created', roster.owner, '', own && Math.max(1, Math.min(own.added, clock.now())))
+    const time = Math.max(1, Math.min(own?.added ?? Infinity, clock.now()))
+    if (turn.created) await turn.note('created', roster.owner, '', { time, order: Math.min(own?.after ?? time, 1.5 * MAX_ORDER) })
     else if (isLive(chat)) {
       if (roster.revision > chat.revision) await applyRoster(turn, roster)
       // A group that changes hands after a restore has a current roster.
@@ -104,6 +102,13 @@ export function receiveMessages(
     return isLive(turn.chat)
   }
 
+  /** Notes that a member has later keys, so that this node asks for them if they do not come. */
+  async function noteAhead(turn: Turn, from: Did, at: wire.Position): Promise<void> {
+    if (wire.compare(at, positionOf(turn)) <= 0) return
+    if (turn.chat.owner !== turn.account) miss(turn, from, clock.now(), { at, ids: [] })
+    else if (!isHeld(deps, turn.account, turn.chat)) await keys.overtake(turn, from, at.era)
+  }
+
   async function takeWelcome(turn: Turn, { at, rejoined }: wire.Update, welcome: Uint8Array): Promise<void> {
     const { session, holder } = turn
     if (!session.asked) return await keys.ask(turn, at.era)
@@ -115,11 +120,12 @@ export function receiveMessages(
     if (!group) return
     const lost = session.group ? session.group.era !== at.era : rejoined || !!holder?.era
     session.group = { ...group, era: at.era, keyed: clock.now() }
+    const askedAt = session.asked.time
     // The key package's private keys would open the captured welcome, and with it the whole epoch.
     delete session.asked
     turn.changed = true
-    // The owner has answered with the latest epoch, whatever a sender claimed.
-    for (const missed of Object.values(session.missed)) missed.at = positionOf(turn)
+    // The answer has the epoch of the time of asking or a later one, whatever a sender had claimed by then.
+    for (const missed of Object.values(session.missed)) if (missed.noticed <= askedAt) missed.at = positionOf(turn)
     if (holder && holder.era !== at.era) turn.holder = { ...holder, era: at.era }
     if (lost) await keys.catchUp(turn)
   }
@@ -130,6 +136,8 @@ export function receiveMessages(
     const order = wire.compare(at, positionOf(turn))
     if (order <= 0) {
       if (commit || welcome) turn.refusal = new VivimError('commit-replayed')
+      // The request tells a restored owner which era is in use: see `Keys.overtake`.
+      else if (at.era > 0 && at.era < positionOf(turn).era) miss(turn, turn.chat.owner, clock.now(), {})
     } else if (welcome) await takeWelcome(turn, update, welcome)
     else if (commit && group?.era === at.era && at.epoch === group.epoch + 1) {
       try {
@@ -144,6 +152,7 @@ export function receiveMessages(
       // An invitation, or a commit whose predecessor is missing. A welcome brings this node up to date in both cases.
       if (commit && group) turn.refusal = new VivimError('commit-out-of-order')
       if (!asked || asked.era < at.era || !commit) await keys.ask(turn, at.era)
+      else await noteAhead(turn, turn.chat.owner, at)
     }
   }
 
@@ -187,9 +196,12 @@ export function receiveMessages(
         if (isHeld(deps, turn.account, turn.chat)) throw new Parked(turn.chat.id)
         requireMember(turn, from)
         if (turn.chat.owner !== turn.account) throw new VivimError('forbidden')
-        // A mailbox can deliver a key package after the one that replaced it.
-        if (time <= (turn.session.joined[from] ?? 0)) return
         spend(turn, from)
+        // A mailbox can deliver a key package after the one that replaced it. If it was a slow clock, the member asks again.
+        if (time <= (turn.session.joined[from] ?? 0)) {
+          delete turn.session.joined[from]
+          return keys.invite(turn, from)
+        }
         turn.session.joined[from] = Math.min(time, clock.now())
         await keys.lead(turn, false, { who: from, keyPackage: body.keyPackage })
         await advance(turn)
@@ -202,8 +214,7 @@ export function receiveMessages(
     withChatLock(account, body.chat, async (turn) => {
       const { chat } = turn
       if (!isGroup(chat) || !isLive(chat) || chat.owner !== account || !memberOf(chat, from)) return
-      const members = chat.members.filter(({ id }) => id !== from)
-      await applyRoster(turn, { ...chat, members, revision: nextRevision(chat, clock.now()) })
+      await applyRoster(turn, { ...chat, ...(await without(turn, history, from)), revision: nextRevision(chat, clock.now()) })
       await advance(turn)
     }),
   )
@@ -212,99 +223,38 @@ export function receiveMessages(
     withChatLock(message.account, message.body.chat, async (turn) => {
       const { account, from, body } = message
       const { chat, session } = turn
-      requireMember(turn, from)
+      // A former member still answers for what it wrote before.
+      if (!memberOf(chat, from)) throw new VivimError('not-a-member')
       spend(turn, from)
-      if (body.at.era === 0) return chat.owner === account && session.group ? keys.invite(turn, from) : undefined
-      const after = Math.max(body.after, memberOf(chat, from)?.since ?? Infinity, clock.now() - RESEND_AGE_MS)
-      for (const own of await history.since(account, chat, after, RESEND_SCAN))
-        if (own.from === account && !own.event) defer(turn, own, from)
-      session.waits[from] = body.at
-      turn.changed = true
-      turn.writes.push((batch) => batch.afterCommit(() => schedule(account, chat.id, 0)))
+      if (body.at.era === 0 && !body.have) return isLive(chat) && chat.owner === account && session.group ? keys.invite(turn, from) : undefined
+      if (isLive(chat)) await noteAhead(turn, from, body.at)
+      await repair.resend(turn, from, body)
     }),
   )
 
-  /** Plans to ask for a message again. The delay lets one request cover a whole backlog. */
-  function miss(turn: Turn, from: Did, { at, time }: Header, overflow = false): void {
-    const { missed } = turn.session
-    const before = missed[from]
-    if (!before && !memberOf(turn.chat, from) && Object.keys(missed).length >= chatLimits.members)
-      throw new VivimError('not-a-member')
-    missed[from] = {
-      overflow,
-      after: turn.created ? 0 : Math.min(before?.after ?? Infinity, Math.max(0, time - 1)),
-      at: before && wire.compare(before.at, at) > 0 ? before.at : at,
-      noticed: before && before.noticed > (turn.session.asked?.time ?? 0) ? before.noticed : clock.now(),
-    }
-    turn.changed = true
-    if (!overflow) schedule(turn.account, turn.chat.id, 0)
-  }
-
-  async function takeData(turn: Turn, from: Did, data: wire.Data): Promise<void> {
-    const { account, chat, session } = turn
-    const { group } = session
-    if (!isLive(chat)) throw new VivimError('not-a-member')
-    const order = wire.compare(data.at, positionOf(turn))
-    // The sender may be a new member whose addition is still on its way.
-    if (order > 0 && (chat.owner !== account || memberOf(chat, from))) return miss(turn, from, data)
-    requireMember(turn, from)
-    const mls = await loadMls()
-    const opened =
-      group?.era === data.at.era &&
-      (await mls.decrypt(turn.authority, group, from, data.mls).catch(ignoreErrors('message-invalid')))
-    if (!group || !opened) {
-      if (await history.message(account, chat, data.id)) throw new VivimError('envelope-replayed')
-      if (order === 0) turn.refusal = new VivimError('message-invalid')
-      return miss(turn, from, data)
-    }
-    // Even a duplicate uses up its key.
-    session.group = { ...group, ...opened.group }
-    turn.changed = true
-    await takeContent(turn, from, data, opened.plain)
-  }
-
-  async function takeContent(turn: Turn, from: Did, data: Header, plain: Uint8Array): Promise<void> {
-    const { account, chat } = turn
-    const { shared, ...content } = fromContent(parseJson(wire.content, plain))
-    const id = wire.messageId(chat.id, from, content.key)
-    if (content.time <= chat.cleared || (await history.message(account, chat, id))) return
-    const time = Math.min(content.time, clock.now() + FUTURE_MS)
-    const message = { ...content, id, chat: chat.id, from, time, ...(shared && { shared: withoutFileUrls(shared) }) }
-    const target = message.change?.kind === 'delete' && (await history.message(account, chat, message.change.target))
-    if (target && applyChange(target, message) !== target) markProtective()
-    if (chat.state === 'request' && !fitsRequest(await history.latest(account, chat, Infinity), message))
-      miss(turn, from, data, true)
-    else turn.messages.push(message)
-  }
+  const content = createContentReceiver(deps, { history, prekeys, schedule, noteAhead })
 
   on(wire.firstMessage, async (message) => {
     const { account, from, body } = message
     async function take(turn: Turn): Promise<void> {
       const { chat, created } = turn
-      if (isGroup(chat) ? chat.owner !== from : body.roster) throw new VivimError('forbidden')
+      const isFormerMember = !body.roster && !memberOf(chat, from)
+      if (isGroup(chat) ? chat.owner !== from && !isFormerMember : body.roster) throw new VivimError('forbidden')
       if (created || (body.roster?.revision ?? 0) > chat.revision) {
         spend(turn, from)
-        if (body.roster && !(await takeRoster(turn, body.roster))) return
+        if (body.roster) await takeRoster(turn, body.roster)
       }
-      requireMember(turn, from)
-      const plain = await prekeys.open({ chat: body.chat, from, to: account }, body.sealed)
-      if (plain) await takeContent(turn, from, body, plain)
-      else miss(turn, from, body)
+      await content.takeFirst(turn, message)
     }
     await withChatLock(account, body.chat, take, chatFor(message))
   })
 
   on(wire.dataMessage, async (message) => {
     const { account, from, body } = message
-    try {
-      await withChatLock(account, body.chat, (turn) => takeData(turn, from, body), directFor(message))
-    } catch (error) {
-      // The group is newer than the backup that this node was restored from. Its owner answers with an invitation.
-      if (isVivimError(error, 'not-found') && (await people.isTrusted(account, from)) && mayControl(account, from)) {
-        const lost = { chat: body.chat, after: 0, at: { era: 0, epoch: 0 } }
-        await records(account).update((batch) => delivery.send(batch, account, wire.resendMessage, lost, [from]))
-      }
-      throw error
-    }
+    if (directFor(message) || (await history.chat(account, body.chat)))
+      return await withChatLock(account, body.chat, (turn) => content.takeData(turn, message), directFor(message))
+    // The group is newer than the backup that this node was restored from. Its owner answers with an invitation.
+    if ((await people.isTrusted(account, from)) && mayControl(account, from)) await askForInvitation(deps, account, body.chat, from)
+    throw new Parked(body.chat, false)
   })
 }

@@ -6,18 +6,17 @@ import type { Did } from '../../contract/ids.ts'
 import { isGroup, memberOf, othersIn, rosterOf } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import type { History } from './history.ts'
+import { miss, positionOf } from './missed.ts'
+import { MAX_ORDER } from './roster.ts'
 import { loadMls, type Turn } from './turn.ts'
-import { compare, joinMessage, type Position, rosterStatement, type Update, updateMessage } from './wire.ts'
+import { compare, joinMessage, rosterStatement, type Update, updateMessage } from './wire.ts'
 
 const MINUTE = 60_000
 /** An unanswered invitation or key package is replaced after this time, if there is a reason to. */
 export const RETRY_MS = 10 * MINUTE
 const KEY_AGE_MS = 7 * 24 * 60 * MINUTE
-/** How far back the history is searched for each member's last message. */
-const CATCH_UP_SCAN = 500
 
 export const groupName = (chat: string, era: number): string => `${chat}/${era}`
-export const positionOf = ({ session: { group } }: Turn): Position => ({ era: group?.era ?? 0, epoch: group?.epoch ?? 0 })
 
 export type Keys = ReturnType<typeof createKeys>
 
@@ -32,22 +31,13 @@ export function createKeys({ context: { clock, accountOf }, delivery }: Messages
     if (message) turn.writes.push((batch) => delivery.cancel(batch, message))
   }
 
-  /** After a loss of state: plans to ask every member for the messages since their last stored one. */
+  /** After a loss of state: plans to ask every member for the messages that are not stored here. */
   async function catchUp(turn: Turn): Promise<void> {
-    const recent = await history.latest(turn.account, turn.chat, CATCH_UP_SCAN)
-    const floor = recent.length === CATCH_UP_SCAN ? (recent.at(-1)?.time ?? 0) : turn.chat.cleared
-    for (const who of othersIn(turn.chat, turn.account)) {
-      const after = recent.find(({ from, event }) => from === who && !event)?.time ?? floor
-      const missed = turn.session.missed[who]
-      turn.session.missed[who] = {
-        at: positionOf(turn),
-        noticed: clock.now(),
-        overflow: false,
-        ...missed,
-        after: Math.min(after, missed?.after ?? after),
-      }
-    }
+    for (const [who, after] of Object.entries(await history.lastTimes(turn.account, turn.chat)))
+      miss(turn, who as Did, clock.now(), { after })
   }
+  /** A time in the future came from a wrong clock, and must not delay a retry. */
+  const isOld = (time: number): boolean => Math.abs(clock.now() - time) > RETRY_MS
 
   /** Sends the owner a key package. Existing keys stay in use until the welcome arrives. */
   async function ask(turn: Turn, era = Math.max(positionOf(turn).era, turn.session.asked?.era ?? 0)): Promise<void> {
@@ -84,7 +74,7 @@ export function createKeys({ context: { clock, accountOf }, delivery }: Messages
     turn.holder = { revision: 0, members: [], ...holder, device: accountOf(account).device, era }
     if (!holder?.era) return group
     // A restored roster may be older than the members'. They take it only with a higher revision.
-    turn.chat = { ...chat, revision: Math.max(clock.now(), chat.revision + 1) }
+    turn.chat = { ...chat, revision: Math.max(era, chat.revision + 1) }
     await catchUp(turn)
     return group
   }
@@ -123,7 +113,7 @@ export function createKeys({ context: { clock, accountOf }, delivery }: Messages
     for (const who of others) {
       const invited = session.invited[who]
       if (staying.includes(who) || who === joining?.who) delete session.invited[who]
-      else if (announce || !invited || (sending && invited.time < clock.now() - RETRY_MS)) invite(turn, who)
+      else if (announce || !invited || (sending && isOld(invited.time))) invite(turn, who)
     }
     if (!announce || !holder) return
     // Removed members learn of it without the commit.
@@ -132,16 +122,32 @@ export function createKeys({ context: { clock, accountOf }, delivery }: Messages
     turn.holder = { ...holder, revision: chat.revision, members: others }
   }
 
+  /**
+   * An era is named by the owner's clock, so after a restore with a wrong clock it can be lower than the one that members
+   * still use. They would ignore it. Each member can report this once, so that a false report costs one rejoin.
+   */
+  async function overtake(turn: Turn, who: Did, era: number): Promise<void> {
+    const { account, chat, holder, session } = turn
+    const { group, overtaken = [] } = session
+    if (chat.owner !== account || !holder || !group || era <= group.era || era > MAX_ORDER) return
+    if (group.members.includes(who) || overtaken.includes(who)) return
+    session.overtaken = [...overtaken, who]
+    session.invited = {}
+    delete session.group
+    turn.holder = { ...holder, era }
+    await lead(turn, false)
+  }
+
   /** A member's part. */
   async function follow(turn: Turn, sending: boolean): Promise<void> {
     const { group, asked, missed } = turn.session
     const now = clock.now()
     const ahead = turn.chat.members.flatMap(({ id }) => missed[id] ?? []).filter(({ at }) => compare(at, positionOf(turn)) > 0)
     // A commit or welcome that never came shows as messages from a later epoch.
-    const stuck = ahead.some(({ noticed }) => noticed < now - RETRY_MS && noticed > (asked?.time ?? 0))
+    const stuck = ahead.some(({ noticed }) => isOld(noticed) && (noticed > (asked?.time ?? 0) || (asked?.time ?? 0) > now))
     const needed = !group || (sending && group.keyed < now - KEY_AGE_MS)
-    if (stuck || (needed && (!asked || (sending && asked.time < now - RETRY_MS)))) await ask(turn)
+    if (stuck || (needed && (!asked || (sending && isOld(asked.time))))) await ask(turn)
   }
 
-  return { ask, invite, lead, follow, catchUp }
+  return { ask, invite, lead, follow, catchUp, overtake }
 }

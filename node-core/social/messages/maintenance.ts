@@ -3,10 +3,9 @@
 import { createHomeTask } from '../../base/home-task.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { chatRecords, dueRecords, holderRecords, unsentRecords } from './collections.ts'
+import { allChats, dueRecords, holderRecords, unsentRecords } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import type { History } from './history.ts'
-import { RESEND_AGE_MS } from './incoming.ts'
 import type { Advance } from './outgoing.ts'
 import type { Prekeys } from './prekeys.ts'
 import type { Sessions } from './sessions.ts'
@@ -16,6 +15,9 @@ const HOUR = 3_600_000
 const REQUEST_AGE_MS = 30 * 24 * HOUR
 /** A request without a message is only a handshake. */
 const EMPTY_REQUEST_AGE_MS = 24 * HOUR
+
+/** Beyond this, the oldest messages that wait for keys are sent only if their recipient asks. Deletions always stay. */
+const MAX_UNSENT = 20_000
 
 interface MaintenanceDeps {
   history: History
@@ -41,16 +43,17 @@ export function createMaintenance(deps: MessagesDeps, { history, sessions, preke
     notifications.refresh(account, 'messages')
   }
 
-  /** Expires old requests and unsent messages, and returns every chat that is left. */
+  /** Expires old requests, limits the unsent messages, and returns every chat that is left. */
   async function scan(account: Did): Promise<string[]> {
     const now = clock.now()
-    const ids = (await records(account).all(chatRecords)).map(({ key }) => key)
+    const ids = (await allChats(records(account))).map(({ id }) => id)
     for (const { chat, messages, time } of await history.requests(account))
       if (ids.includes(chat.id)) await history.dropRequest(account, chat.id)
       else if (time < now - (messages.length > 0 ? REQUEST_AGE_MS : EMPTY_REQUEST_AGE_MS)) await discard(account, chat.id)
       else ids.push(chat.id)
-    const { items } = await records(account).list(unsentRecords, { ascending: true, limit: 1000 })
-    const expired = items.filter(({ value }) => value.time < now - RESEND_AGE_MS)
+    const excess = (await records(account).count(unsentRecords)) - MAX_UNSENT
+    const { items = [] } = excess > 0 ? await records(account).list(unsentRecords, { ascending: true, limit: Math.min(excess, 1000) }) : {}
+    const expired = items.filter(({ value }) => !value.isDeletion)
     if (expired.length > 0)
       await records(account).update((batch) => {
         for (const { key } of expired) batch.delete(unsentRecords, key)
@@ -63,7 +66,7 @@ export function createMaintenance(deps: MessagesDeps, { history, sessions, preke
     const now = clock.now()
     const { device } = accountOf(account)
     const last = scans.get(account)
-    const scanning = last?.device !== device || last.time + HOUR <= now
+    const scanning = last?.device !== device || Math.abs(now - last.time) >= HOUR
     const marked = new Set((await records(account).all(dueRecords)).map(({ key }) => key))
     const due = new Set([...marked, ...(scanning ? await scan(account) : [])])
     if (scanning) scans.set(account, { device, time: now })

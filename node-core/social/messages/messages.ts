@@ -8,6 +8,7 @@ import { isDid } from '../../network/delivery/index.ts'
 import type { SearchSource } from '../search/index.ts'
 import { createCallLog, type LogCall } from './call-log.ts'
 import { activityRecords } from './collections.ts'
+import { compareNumbers } from './compare.ts'
 import type { MessagesDeps } from './deps.ts'
 import { messagesExport } from './export.ts'
 import { createFiles } from './files.ts'
@@ -19,6 +20,7 @@ import { createLive } from './live.ts'
 import { createMaintenance } from './maintenance.ts'
 import { createAdvance } from './outgoing.ts'
 import { createPrekeys } from './prekeys.ts'
+import { createRepair } from './repair.ts'
 import { reconcileGroups } from './restored.ts'
 import { directChat } from './roster.ts'
 import { messageSearchSource } from './search.ts'
@@ -53,10 +55,12 @@ export function createMessages(
     },
   })
   const schedule = (account: Did, chat: string, at: number): void => maintenance.schedule(account, chat, at)
-  const advance = createAdvance(deps, keys, prekeys, schedule)
+  const repair = createRepair(deps, history, schedule)
+  const advance = createAdvance(deps, { keys, prekeys, repair, schedule })
   const maintenance = createMaintenance(deps, { history, sessions, prekeys, withChatLock, advance })
-  receiveMessages(deps, { history, keys, prekeys, withChatLock, advance, schedule })
+  receiveMessages(deps, { history, keys, prekeys, withChatLock, advance, repair, schedule })
   reconcileGroups(deps, withChatLock, advance)
+  compareNumbers(deps, history, withChatLock, advance)
   // Two people who follow each other exchange keys at once, so that even their first message is protected by the ratchet.
   deps.people.onFollower(async (account, peer) => {
     if (!isDid(peer) || !(await deps.people.isTrusted(account, peer))) return

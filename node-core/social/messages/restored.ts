@@ -1,21 +1,27 @@
 /** A restored owner asks a group's members for its own later rosters before it starts a new era. */
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { chatRecords, isGroup, isLive, memberOf, othersIn, type StoredChat } from './collections.ts'
+import { allChats, chatRecords, isGroup, isLive, memberOf, othersIn, type StoredChat } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import { applyRoster } from './roster.ts'
 import type { Turn, WithChatLock } from './turn.ts'
-import { groupId, rosterRequest, rosterStatement } from './wire.ts'
+import { groupId, resendMessage, rosterRequest, rosterStatement } from './wire.ts'
 
 /** Members need no hold: they get the roster with their new keys. */
 export const isHeld = ({ reconcile }: MessagesDeps, account: Did, chat: StoredChat): boolean =>
   isGroup(chat) && chat.owner === account && reconcile.isHeld(account, chat.id)
 
+/** Asks about a group that is newer than the backup. Only its owner answers. */
+export async function askForInvitation({ context, delivery }: MessagesDeps, account: Did, chat: string, who: Did): Promise<void> {
+  const body = { chat, after: 0, at: { era: 0, epoch: 0 } }
+  await context.records(account).update((batch) => delivery.send(batch, account, resendMessage, body, [who]))
+}
+
 export function reconcileGroups(deps: MessagesDeps, withChatLock: WithChatLock, advance: (turn: Turn) => Promise<void>): void {
   const { records } = deps.context
   const { delivery, reconcile } = deps
   const groupsOf = async (account: Did): Promise<StoredChat[]> =>
-    (await records(account).all(chatRecords)).map(({ value }) => value).filter(isGroup)
+    (await allChats(records(account))).filter(isGroup)
 
   delivery.answer(rosterRequest, async ({ account, from, body }) => {
     const chat = await records(account).get(chatRecords, body.chat)

@@ -1,9 +1,12 @@
 /** Changes to a group's name, owner and members. */
+import { chatLimits } from '../../contract/api/social/chats.ts'
 import type { Did } from '../../contract/ids.ts'
 import { isLive, memberOf, othersIn, rosterOf, type StoredChat } from './collections.ts'
+import type { History } from './history.ts'
+import { highestIn } from './numbers.ts'
 import { emptySession } from './sessions.ts'
 import type { Turn } from './turn.ts'
-import { directId, leaveMessage, type Roster, updateMessage } from './wire.ts'
+import { departedId, directId, leaveMessage, type Roster, updateMessage } from './wire.ts'
 
 export const directChat = (account: Did, peer: Did, state: StoredChat['state']): StoredChat => ({
   id: directId(account, peer),
@@ -18,13 +21,31 @@ export const directChat = (account: Did, peer: Did, state: StoredChat['state']):
 
 export const nextRevision = (chat: StoredChat, now: number): number => Math.max(now, chat.revision + 1)
 
+/** No honest order is higher, and there is room above it for every message that a chat can ever get. */
+export const MAX_ORDER = 2 ** 52
+
+/** The roster without a member. What the account has from them so far stays valid for those who have yet to get it. */
+export async function without({ account, chat }: Turn, history: History, who: Did): Promise<Pick<Roster, 'members' | 'departed'>> {
+  const seen = await history.numbersFrom(account, chat.id, who)
+  const last = seen.slice(-4).map(([series]): [string, number] => [series, highestIn(seen, series)])
+  const id = departedId(chat.id, who)
+  const earlier = chat.departed?.filter((one) => one.id !== id) ?? []
+  return {
+    members: chat.members.filter((member) => member.id !== who),
+    departed: [...earlier, ...(last.length > 0 ? [{ id, last }] : [])].slice(-chatLimits.members),
+  }
+}
+
 /** Takes over a roster, and notes the differences in the history. */
 export async function applyRoster(turn: Turn, roster: Roster): Promise<void> {
   const { chat, account } = turn
   const members: StoredChat['members'] = []
-  for (const { id, added } of roster.members) {
+  // An owner cannot give a new member what the owner was not meant to read.
+  const earliest = memberOf(chat, chat.owner)?.since ?? 0
+  for (const { id, added, after } of roster.members) {
     const known = memberOf(chat, id)
-    members.push(known?.added === added ? known : { id, added, since: await turn.note('added', id) })
+    const at = after === undefined ? undefined : { order: Math.max(earliest, Math.min(after, 1.5 * MAX_ORDER)) }
+    members.push(known?.added === added ? known : { id, added, after, since: await turn.note('added', id, '', at) })
   }
   for (const { id } of chat.members) if (!members.some((member) => member.id === id)) await turn.note('departed', id)
   if (roster.name !== chat.name) await turn.note('renamed', chat.owner, roster.name)

@@ -14,6 +14,22 @@ import type { Query } from '../../ports/storage.ts'
 import type { Group, KeyPackageSecrets } from './mls.ts'
 import type { Position } from './wire.ts'
 
+/** A plan to ask a sender for messages, once this node has reached `at`. */
+export interface Missed {
+  /** Messages without a number are asked for from this time on. */
+  after: number
+  at: Position
+  noticed: number
+  /** They did not fit a stranger's request, and are asked for only when it is accepted. */
+  overflow: boolean
+  /** If set, nothing is asked once these messages are stored and `gap` is closed. */
+  ids?: string[] | undefined
+  /** The lowest number of the latest gap. */
+  gap?: { series: string; from: number } | undefined
+  /** Until then, the messages may still arrive or become readable. */
+  due?: number | undefined
+}
+
 export interface Session {
   /** `keyed` is when this account's leaf last got new keys. */
   group?: Group & { era: number; keyed: number }
@@ -23,11 +39,10 @@ export interface Session {
   invited: Record<Did, { time: number; message?: string }>
   /** The time of the last key package that the owner accepted from each member. */
   joined: Record<Did, number>
-  /**
-   * Messages that could not be decrypted, by sender. They are requested again once this node has reached `at`.
-   * With `overflow` they did not fit a stranger's request, and are requested only when it is accepted.
-   */
-  missed: Record<Did, { after: number; at: Position; noticed: number; overflow: boolean }>
+  /** By sender. */
+  missed: Record<Did, Missed>
+  /** The members for whose later era the owner has started a new one. */
+  overtaken?: Did[]
   /** Members who can decrypt only from this position on. */
   waits: Record<Did, Position>
 }

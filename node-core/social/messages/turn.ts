@@ -5,7 +5,7 @@ import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { MessageKind, SendOptions } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
-import { dueRecords, type Holder, holderRecords, isLive, type StoredChat, type StoredMessage } from './collections.ts'
+import { dueRecords, type Holder, holderRecords, isFor, isLive, memberOf, orderOf, type StoredChat, type StoredMessage, unsentKey, unsentRecords } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import type { History } from './history.ts'
 import type { Authority } from './mls.ts'
@@ -30,8 +30,10 @@ export interface Turn {
   /** Thrown after the changes are stored. */
   refusal?: VivimError
   send<Body>(kind: MessageKind<Body>, body: Body, to: readonly Did[], queued?: (id: string) => void, options?: SendOptions): void
-  /** Adds a line about the group to the history, and returns its time. It goes last, unless `at` gives a time. */
-  note(event: NonNullable<StoredMessage['event']>, who: Did, text?: string, at?: number): Promise<number>
+  /** Adds a line about the group to the history, and returns its order. It goes last, unless `at` says otherwise. */
+  note(event: NonNullable<StoredMessage['event']>, who: Did, text?: string, at?: { time?: number; order: number }): Promise<number>
+  /** Notes that `message` must still be encrypted for `to`. */
+  defer(message: StoredMessage, to: Did): void
 }
 
 /** `create` makes the chat if it is unknown. Without it: error `not-found`. */
@@ -48,6 +50,9 @@ interface TurnDeps {
   /** Called with the messages that a turn has stored. */
   stored(account: Did, chat: StoredChat, messages: readonly StoredMessage[]): Promise<void>
 }
+
+/** How many of the latest messages can be sent again at once. */
+export const RESEND_SCAN = 2000
 
 export const loadMls = () => import('./mls.ts')
 
@@ -89,15 +94,33 @@ export function createTurns(deps: MessagesDeps, { history, sessions, stored }: T
         })
       },
       async note(event, from, text = '', at) {
-        const time = at ?? Math.max(await history.nextTime(account, turn.chat), ...turn.messages.map((one) => one.time + 1))
-        turn.messages.push({ id: toBase32(deps.context.random(16)), chat: chat.id, from, key: '', time, text, files: [], event })
-        return time
+        const next = await history.next(account, turn.chat)
+        const place = { ...next, order: Math.max(next.order, ...turn.messages.map((one) => orderOf(one) + 1)), ...at }
+        turn.messages.push({ ...place, id: toBase32(deps.context.random(16)), chat: chat.id, from, key: '', text, files: [], event })
+        return place.order
+      },
+      defer({ id: message, time, order, change }, to) {
+        const unsent = { chat: chat.id, time, order, message, to, ...(change?.kind === 'delete' && { isDeletion: true }) }
+        turn.writes.push((batch) => batch.put(unsentRecords, unsentKey(message, to), unsent))
       },
     }
     return turn
   }
 
-  async function finish(turn: Turn, before: Pick<Turn, 'chat' | 'holder'>): Promise<void> {
+  /** A new member also gets what the account wrote after their addition, but before it heard of them. */
+  async function includeNewMembers(turn: Turn, before: StoredChat): Promise<void> {
+    const { account, chat } = turn
+    for (const { id, added, since } of chat.members) {
+      if (id === account || memberOf(before, id)?.added === added || (await deps.people.isBlocked(account, id))) continue
+      const later = await history.since(account, chat, since, RESEND_SCAN)
+      const own = later.filter((message) => message.from === account && !message.event && isFor(chat, message, id))
+      for (const message of own) turn.defer(message, id)
+      if (own.length > 0) turn.writes.push((batch) => batch.put(dueRecords, chat.id, true))
+    }
+  }
+
+  async function finish(turn: Turn, before: Pick<Turn, 'chat' | 'holder'> & Pick<Session, 'group'>): Promise<void> {
+    if (turn.chat.members !== before.chat.members && turn.chat.state === 'active') await includeNewMembers(turn, before.chat)
     const { account, chat, session, writes, changed } = turn
     const edited = turn.created || chat !== before.chat
     const { device } = accountOf(account)
@@ -111,7 +134,10 @@ export function createTurns(deps: MessagesDeps, { history, sessions, stored }: T
       if (edited) writes.push((batch) => history.putChat(batch, account, chat))
       const earlier = wasRequest ? await history.latest(account, before.chat, Infinity) : []
       for (const message of earlier) writes.push((batch) => history.put(batch, account, message, false))
-      for (const message of messages) writes.push((batch) => history.put(batch, account, message, true))
+      for (const [index, message] of messages.entries())
+        writes.push(async (batch) => {
+          messages[index] = await history.put(batch, account, message, true)
+        })
     }
     if (holder && holder !== before.holder) writes.push((batch) => batch.put(holderRecords, chat.id, holder))
     if (!turn.home && (edited || messages.length > 0)) writes.push((batch) => batch.put(dueRecords, chat.id, true))
@@ -123,6 +149,10 @@ export function createTurns(deps: MessagesDeps, { history, sessions, stored }: T
         for (const write of writes) await write(batch)
       })
     if (wasRequest) await history.dropRequest(account, chat.id)
+    // A parked message may be readable now. The last release also waits for the receipt of a copy that it has replaced.
+    const hasNewKeys = session.group?.era !== before.group?.era || session.group?.epoch !== before.group?.epoch
+    const isUnnumbered = ({ from, event, number }: StoredMessage): boolean => from !== account && !event && !number
+    if (turn.home && !turn.created && (hasNewKeys || edited || messages.some(isUnnumbered))) delivery.unpark(account, chat.id)
     await stored(account, chat, messages)
     if (turn.home && !isLive(chat) && (edited || session.group || session.asked)) await sessions.delete(account, chat.id)
   }
@@ -134,7 +164,7 @@ export function createTurns(deps: MessagesDeps, { history, sessions, stored }: T
       const chat = known ?? (await create?.())
       if (!chat) throw new VivimError('not-found', 'There is no such chat.')
       const turn = await begin(account, chat, !known)
-      const before = { chat, holder: turn.holder }
+      const before = { chat, holder: turn.holder, ...(turn.session.group && { group: turn.session.group }) }
       const result = await work(turn)
       await finish(turn, before)
       if (turn.refusal) throw turn.refusal

@@ -4,18 +4,21 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import type { Person } from '../../contract/social/person.ts'
+import { RETRY_FOR_MS, type RecipientState } from '../../network/delivery/index.ts'
 import { DELIVERED, deliveryStateOf, WAITING } from '../people/index.ts'
 import { excerptOf } from './changes.ts'
 import {
   activityRecords,
+  isFor,
   isGroup,
   isListed,
   messageRecords,
+  orderOf,
   othersIn,
   type StoredChat,
   type StoredMessage,
   unreadRecords,
-  unsentGroup,
+  unsentKey,
   unsentRecords,
 } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
@@ -23,12 +26,10 @@ import type { History } from './history.ts'
 import type { Live } from './live.ts'
 
 const PREVIEW_LENGTH = 200
-/** Only this many of the latest waiting messages are marked as such. */
-const WAITING_SCAN = 200
 
 export type Views = ReturnType<typeof createViews>
 
-export function createViews({ context: { records }, people, delivery }: MessagesDeps, history: History, live: Live) {
+export function createViews({ context: { records, clock }, people, delivery }: MessagesDeps, history: History, live: Live) {
   async function find(account: Did, id: string): Promise<StoredChat> {
     const chat = await history.chat(account, id)
     if (!chat) throw new VivimError('not-found', 'There is no such chat.')
@@ -64,37 +65,31 @@ export function createViews({ context: { records }, people, delivery }: Messages
     return view
   }
 
+  /** By recipient. Release 4f3a13ca, whose messages have no number, recorded only who lacks them. */
+  async function statesOf(account: Did, chat: StoredChat | undefined, message: StoredMessage): Promise<Map<Did, RecipientState>> {
+    if (!chat || message.from !== account || message.event) return new Map()
+    const to = othersIn(chat, account).filter((who) => isFor(chat, message, who))
+    const unsent = await records(account).getMany(unsentRecords, to.map((who) => unsentKey(message.id, who)))
+    const { states } = await delivery.recipients(account, message.queued ?? [])
+    const waiting = { ...WAITING, overdue: message.time < clock.now() - RETRY_FOR_MS }
+    return new Map(to.map((who, at) => [who, unsent[at] ? waiting : (states.get(who) ?? (message.number ? waiting : DELIVERED))]))
+  }
+
   async function messageViews(account: Did, messages: readonly StoredMessage[]): Promise<ChatMessage[]> {
-    const waiting = new Map<string, string[]>()
-    const members = new Map<string, StoredChat['members']>()
-    for (const id of new Set(messages.filter(({ from }) => from === account).map(({ chat }) => chat))) {
-      const chat = await history.chat(account, id)
-      members.set(id, chat?.members.filter((member) => member.id !== account) ?? [])
-      for (const who of chat ? othersIn(chat, account) : [])
-        for (const { value } of (await records(account).list(unsentRecords, { group: unsentGroup(id, who), limit: WAITING_SCAN }))
-          .items)
-          waiting.set(value.message, [...(waiting.get(value.message) ?? []), who])
-    }
+    const chats = new Map<string, StoredChat | undefined>()
+    for (const { chat } of messages) if (!chats.has(chat)) chats.set(chat, await history.chat(account, chat))
     const senders = new Map<Did, Person>()
     const views: ChatMessage[] = []
     for (const message of messages) {
       const from = senders.get(message.from) ?? (await people.person(account, message.from))
       senders.set(message.from, from)
-      const { states: outstanding, isPartial } = await delivery.recipients(account, message.queued ?? [])
-      for (const who of waiting.get(message.id) ?? []) outstanding.set(who, { state: 'waiting', error: null })
-      const isOwn = message.from === account && !message.event
-      const recipients = (isOwn && members.get(message.chat)) || []
-      const to = recipients.filter(({ since }) => since < message.time).map(({ id }) => id)
+      const states = await statesOf(account, chats.get(message.chat), message)
       views.push({
         ...lineOf(account, message, from),
         ...(await responsesOf(account, message)),
         shared: message.shared ?? null,
-        waiting: [...outstanding.values()].filter(({ state }) => state === 'waiting').length,
-        delivery: await deliveryStateOf(
-          people,
-          account,
-          new Map(to.map((who) => [who, outstanding.get(who) ?? (isPartial ? DELIVERED : WAITING)])),
-        ),
+        waiting: [...states.values()].filter(({ state }) => state === 'waiting').length,
+        delivery: await deliveryStateOf(people, account, states, 'not-found'),
       })
     }
     return views
@@ -147,10 +142,11 @@ export function createViews({ context: { records }, people, delivery }: Messages
       const page = await records(account).list(messageRecords, { group: chat, cursor, limit })
       const requests = !state || state === 'request' ? await history.requests(account) : []
       const before = cursor ? Number.parseInt(cursor, 10) : Infinity
-      const held = requests.flatMap(({ messages }) => messages).filter((one) => one.time < before && (!chat || one.chat === chat))
-      const merged = [...page.items.map(({ value }) => value), ...held].sort((a, b) => b.time - a.time)
-      // A record cursor with the lowest name continues strictly before its time.
-      const next = merged.length > limit ? `${merged[limit - 1]?.time}_${'0'.repeat(32)}` : page.next
+      const held = requests.flatMap(({ messages }) => messages).filter((one) => orderOf(one) < before && (!chat || one.chat === chat))
+      const merged = [...page.items.map(({ value }) => value), ...held].sort((a, b) => orderOf(b) - orderOf(a))
+      const last = merged.length > limit ? merged[limit - 1] : undefined
+      // A record cursor with the lowest name continues strictly before its order.
+      const next = last ? `${orderOf(last)}_${'0'.repeat(32)}` : page.next
       return { items: await messageViews(account, merged.slice(0, limit).filter(isListed)), next: next as Cursor | null }
     },
     'chats.stream': (_, { account, signal }) => live.stream(account, signal),

@@ -6,6 +6,7 @@ import type { Did } from '../../contract/ids.ts'
 import { postContent, symmetricKey } from '../../contract/social/post.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
 import { defineMessage, defineRequest } from '../../network/delivery/index.ts'
+import { messageNumber, numbers, seriesName } from './numbers.ts'
 
 export const PIECE_BYTES = 512 * 1024
 /** A welcome holds every member's credential, and must fit one delivery. */
@@ -21,17 +22,25 @@ const position = z.object({ era: time, epoch: count })
 export type Position = z.output<typeof position>
 export const compare = (a: Position, b: Position): number => a.era - b.era || a.epoch - b.epoch
 
+/** Names a former member without telling later members who it was. */
+export const departedId = (chat: string, who: Did): string => scopedId('departed-member', chat, who)
+
 const unsignedRoster = z.object({
   /** The group's id is the hash of this key, so a group cannot take the id of a direct chat. */
   key: z.string().max(64),
   name: z.string().max(200),
   owner: did,
   revision: time,
-  /** `added` is the revision that added the member. */
+  /** `added` is the revision that added the member. They get the messages whose order is above `after`. */
   members: z
-    .array(z.object({ id: did, added: time }))
+    .array(z.object({ id: did, added: time, after: time.optional() }))
     .max(chatLimits.members)
     .refine((members) => new Set(members.map(({ id }) => id)).size === members.length),
+  /** The latest former members, each with the highest numbers that the owner had from them. Messages up to those are still taken. */
+  departed: z
+    .array(z.object({ id: chatId, last: z.array(z.tuple([seriesName, messageNumber])).max(4) }))
+    .max(chatLimits.members)
+    .optional(),
 })
 /** Signed by the owner, so that members can return a roster that the owner has lost in a restore. */
 export const rosterStatement = defineMessage('chats.roster', unsignedRoster)
@@ -46,8 +55,20 @@ const change = z.discriminatedUnion('kind', [
 ])
 export type Change = z.output<typeof change>
 
+/** Where a message belongs. Release 4f3a13ca sends none of this, and `time` is the order of its messages. */
+const place = z
+  .object({
+    /** Above the order of everything that the writer had seen, and otherwise the time. Messages are sorted by it. */
+    order: time,
+    series: seriesName,
+    number: messageNumber,
+  })
+  .partial()
+export type Place = z.output<typeof place>
+export const placeOf = ({ order, series, number }: Place): Place => ({ order, series, number })
+
 /** The plaintext of an MLS application message, as JSON. */
-export const content = z.object({
+export const content = place.extend({
   key: z.string().max(64),
   time,
   text: z.string().max(chatLimits.text),
@@ -90,8 +111,9 @@ export const joinMessage = defineMessage(
   { ...inChat, allowance: 'control' },
 )
 export const leaveMessage = defineMessage('chats.leave', z.object({ chat: chatId }), { ...inChat, allowance: 'protective' })
-/** `id` and `time` repeat the encrypted content, for a recipient who cannot decrypt it. */
-const header = z.object({ chat: chatId, at: position, id: chatId, time })
+/** Repeats fields of the encrypted content, for a recipient who cannot decrypt it. */
+const header = place.extend({ chat: chatId, at: position, id: chatId, time })
+export type Header = z.output<typeof header>
 export const dataMessage = defineMessage('chats.data', header.extend({ mls: bytes }), { ...inChat, tracked: true })
 export type Data = z.output<typeof dataMessage.schema>
 /** Like `chats.data`, for a member without a leaf: `sealed` is encrypted to the prekey on their card. */
@@ -99,8 +121,16 @@ export const firstMessage = defineMessage('chats.first', header.extend({ roster:
   ...inChat,
   tracked: true,
 })
-/** Asks for the recipient's own messages later than `after`, encrypted at `at` or later. Era 0: the chat is unknown. */
-export const resendMessage = defineMessage('chats.resend', z.object({ chat: chatId, after: time, at: position }), inChat)
+/**
+ * Asks for the recipient's own messages that are not in `have`, encrypted at `at` or later. Messages without a number, and all
+ * if `have` is absent, are asked for by their time: those later than `after`. Era 0 without `have`: the chat is unknown.
+ */
+export const resendMessage = defineMessage(
+  'chats.resend',
+  z.object({ chat: chatId, after: time, at: position, have: numbers.optional() }),
+  inChat,
+)
+export type Resend = z.output<typeof resendMessage.schema>
 
 export const typingRequest = defineRequest('chats.typing', z.object({ chat: chatId }), z.object({}))
 export const pieceRequest = defineRequest(

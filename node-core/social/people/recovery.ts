@@ -14,6 +14,8 @@ import type { Directory } from './directory.ts'
 import { createHandles } from './handles.ts'
 import { relationStatement, relationsRequest } from './messages.ts'
 
+const FOLLOWERS_ASKED = 100
+
 type Statement = z.output<typeof relationStatement.schema>
 
 /** By relation and signer. */
@@ -81,10 +83,10 @@ export function recoverRelations(deps: PeopleDeps, directory: Directory): void {
   reconcile.addTopic({
     name: 'people',
     peers: async (account) =>
-      // Followers pull on their own schedule, so only a restored node needs to ask them.
       [
         ...(await records(account).all(following)),
-        ...(reconcile.restoredFrom(account) === undefined ? [] : await records(account).all(followers)),
+        // Followers pull on their own schedule, unless they have lost their data. A restored node asks all of them.
+        ...(await records(account).list(followers, { limit: reconcile.restoredFrom(account) === undefined ? FOLLOWERS_ASKED : 2 ** 30 })).items,
       ].map(({ key }) => key),
     async update(account, peer, _theirs, signal) {
       const backup = reconcile.restoredFrom(account)

@@ -86,6 +86,7 @@ export class Machine {
     })
     this.did = node.accounts[0] as Did
     this.node = node
+    this.hasChanged = true
     this.#world.connect(this, node, isAlive)
     await node.start({ acceptPeer: drop, acceptTunnel: drop, acceptBrowser: drop })
   }
@@ -109,6 +110,16 @@ export class Machine {
     this.#keychain = new MemoryKeychain()
     const parts = { keychain: this.#keychain, clock: this.#clock, random, device: { name: 'new', kind: 'server' } } as const
     await recoverStore(this.#directory, phrase, parts, (storage) => resetMachineState(storage, random, time))
+    await this.start()
+  }
+
+  /** Starts on a new computer with nothing but the recovery phrase. */
+  async recover(phrase: string): Promise<void> {
+    await this.stop()
+    this.#directory = this.#copy(undefined)
+    this.#keychain = new MemoryKeychain()
+    const parts = { keychain: this.#keychain, clock: this.#clock, random, device: { name: 'new', kind: 'server' } } as const
+    await recoverStore(this.#directory, phrase, parts)
     await this.start()
   }
 

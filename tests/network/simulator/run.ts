@@ -1,13 +1,21 @@
-/** Runs `COUNT` schedules from the seed `FIRST`, and continues after a failure: `node run.ts FIRST COUNT`. */
+/**
+ * Runs `COUNT` schedules from the seed `FIRST`, and continues after a failure: `node run.ts FIRST COUNT [posts|chats]`. Without a
+ * kind, even seeds are chats.
+ */
+import { runChatSchedule } from './chat-schedule.ts'
 import { runSchedule } from './schedule.ts'
-import { prepare } from './world.ts'
+import { prepare, prepareChats } from './world.ts'
 
-const [first = 1, count = 100] = process.argv.slice(2).map(Number)
-using prepared = await prepare()
+const [first = 1, count = 100] = process.argv.slice(2, 4).map(Number)
+const kind = process.argv[4]
+using posts = kind === 'chats' ? undefined : await prepare()
+using chats = kind === 'posts' ? undefined : await prepareChats()
 let [failures, crashes] = [0, 0]
 for (let done = 1; done <= count; done++) {
   try {
-    crashes += await runSchedule(prepared, first + done - 1)
+    const seed = first + done - 1
+    if (chats && (!posts || seed % 2 === 0)) crashes += await runChatSchedule(chats, seed)
+    else if (posts) crashes += await runSchedule(posts, seed)
   } catch (error) {
     failures++
     console.log(error instanceof Error ? `${error.message}\n  ${error.cause}` : error)

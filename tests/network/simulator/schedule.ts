@@ -1,15 +1,13 @@
 /**
- * One schedule. A seed chooses its posts, revocations, membership changes, crashes, partitions, lost mailboxes, clock changes
- * and restore. Keys, ids and the order of concurrent work still vary between runs.
+ * One schedule of posts. A seed chooses its posts, revocations, membership changes, crashes, partitions, mailbox faults, clock
+ * changes, absence and restore. Keys, ids and the order of concurrent work still vary between runs.
  */
 import assert from 'node:assert/strict'
-import { isVivimError } from '../../../node-core/contract/errors.ts'
-import { seededRandom } from '../../kit/clock.ts'
+import { allowRefusal, chanceOf, HOUR, namesOf, stayAway } from './chance.ts'
 import type { Image, Machine } from './machine.ts'
 import { type Prepared, startWorld } from './world.ts'
 
 const STEPS = 14
-const HOUR = 3_600_000
 
 interface Post {
   id: string
@@ -20,6 +18,8 @@ interface Post {
   /** Those who were seen to have it, and those who were then seen to drop it after its revocation. */
   readers: Set<Machine>
   dropped: Set<Machine>
+  /** Those to whom the author's node has shown it as delivered. */
+  shownDelivered: Set<Machine>
   /** True if only its author can send it, and a restore took it from the author. Those who lack it then never get it. */
   isLost?: boolean
   /** Whether the author's present store has confirmed the post, or its revocation, to the user. */
@@ -28,22 +28,17 @@ interface Post {
   revocation?: 'requested' | 'stored'
 }
 
-/** An action may be refused, for example on a node that does not know yet that it is no longer a member. */
-const allowRefusal = (error: unknown): undefined => {
-  if (!isVivimError(error) || error.code === 'internal') throw error
-}
-const namesOf = (machines: readonly Machine[]): string[] => machines.map(({ name }) => name)
 const feedOf = async ({ call }: Machine): Promise<string[]> => (await call('feed.list', { limit: 200 })).items.map(({ id }) => id)
 const stateOf = async ({ author, id }: Post): Promise<string | undefined> =>
   (await author.call('shares.get', { share: id }).catch(allowRefusal))?.state
 
 /** Returns the number of crashes. */
-export async function runSchedule({ circle, images, phrases }: Prepared, seed: number): Promise<number> {
+export async function runSchedule({ group: circle, images, phrases }: Prepared, seed: number): Promise<number> {
   await using world = await startWorld(images)
   const { machines, wait, collect } = world
-  const random = seededRandom(`delivery ${seed}`)
-  const below = (limit: number): number => Buffer.from(random(2)).readUInt16BE() % limit
-  const pick = <T>(items: readonly T[]): T => items[below(items.length || 1)] as T
+  const { below, pick } = chanceOf(`delivery ${seed}`)
+  /** A stream of its own, so that the seeds which once found faults keep their actions. */
+  const extra = chanceOf(`faults ${seed}`)
   const running = (): Machine[] => machines.filter(({ node }) => node)
   const [owner, guest] = [machines[0], machines.at(-1)] as [Machine, Machine]
   const steps: string[] = []
@@ -54,6 +49,8 @@ export async function runSchedule({ circle, images, phrases }: Prepared, seed: n
   /** Includes removals that were lost in a restore. */
   const everRemoved = new Set<Machine>()
 
+  const restored = new Set<Machine>()
+
   async function membersAt({ call }: Machine): Promise<Machine[]> {
     const { members = [] } = (await call('circles.get', { circle }).catch(allowRefusal)) ?? {}
     return machines.filter(({ did }) => members.some(({ person, state }) => person.id === did && state === 'active'))
@@ -62,6 +59,22 @@ export async function runSchedule({ circle, images, phrases }: Prepared, seed: n
   /** An author also withdraws circle posts from a removed member, so that loss does not prove that a revocation was stored. */
   const showsRevocation = ({ revocation, kind }: Post, reader: Machine): boolean =>
     revocation === 'stored' || (revocation === 'requested' && (kind === 'direct' || !everRemoved.has(reader)))
+
+  /** No node shows a state that is false. A claim about a node that is off is checked when it is back. */
+  async function checkStates(): Promise<void> {
+    for (const [index, post] of posts.entries()) {
+      const { id, author, shownDelivered, readers } = post
+      const share = await author.call('shares.get', { share: id }).catch(allowRefusal)
+      for (const one of machines) if (share?.delivery?.received.some((person) => person.id === one.did)) shownDelivered.add(one)
+      for (const one of running().filter((machine) => shownDelivered.has(machine) && !restored.has(machine))) {
+        const mayBeGone = post.revocation || everRemoved.has(one) || everRemoved.has(author)
+        assert(readers.has(one) || mayBeGone, `False state: post ${index} is shown as delivered to ${one.name}`)
+        const isTold = share?.state === 'revoked' && !share.notTold?.people.some((person) => person.id === one.did)
+        if (isTold && !restored.has(author))
+          assert(!(await feedOf(one)).includes(id), `False state: ${one.name} is shown as told of revocation ${index}`)
+      }
+    }
+  }
 
   /** Checks who reads what, and notes which removals and revocations have been acknowledged. */
   async function observe(): Promise<void> {
@@ -79,6 +92,7 @@ export async function runSchedule({ circle, images, phrases }: Prepared, seed: n
           post.dropped.add(machine)
       }
     }
+    await checkStates()
     if (removed.size === expelled.size || running().length < machines.length) return
     const listed = await Promise.all(machines.filter((one) => !removed.has(one)).map(membersAt))
     const hasWitness = listed.filter(({ length }) => length > 0).length > 1
@@ -88,7 +102,7 @@ export async function runSchedule({ circle, images, phrases }: Prepared, seed: n
   async function share(author: Machine, policy: object, audience: Machine[], kind: Post['kind']): Promise<void> {
     const { id } = await author.call('shares.create', { comment: `Post ${posts.length}`, policy })
     const confirmed = author.node && 'active'
-    posts.push({ id, author, kind, confirmed, audience: new Set(audience), readers: new Set(), dropped: new Set() })
+    posts.push({ id, author, kind, confirmed, audience: new Set(audience), readers: new Set(), dropped: new Set(), shownDelivered: new Set() })
   }
   async function postToCircle(author: Machine, excepted?: Machine): Promise<void> {
     const audience = (await membersAt(author)).filter((one) => one === author || (one !== excepted && !expelled.has(one)))
@@ -130,11 +144,15 @@ export async function runSchedule({ circle, images, phrases }: Prepared, seed: n
     },
     'rotate': () => owner.call('circles.rotate', { circle }),
     'reconcile': ({ call }) => call('reconcile.run', {}),
-    collect,
+    'collect': (machine) => (extra.below(2) ? collect(machine) : extra.collectBadly(world, machine)),
     'partition': async (machine) => Object.assign(machine, { side: 1 - machine.side }),
     'skew': async (machine) => Object.assign(machine, { skew: machine.skew ? 0 : pick([2 * HOUR, -2 * HOUR, HOUR / 6]) }),
     'lose mailboxes': async () => machines.map(({ mailbox }) => mailbox.splice(0)),
-    'stop': (machine) => machine.stop(),
+    async stop(machine) {
+      if (extra.below(3) > 0 || steps.includes('for 15 days')) return await machine.stop()
+      steps.push('for 15 days')
+      await stayAway(world, machine)
+    },
   } satisfies Record<string, (machine: Machine) => Promise<unknown>>
   const choices = [...Object.keys(actions), 'post', 'post', 'post', 'revoke', 'revoke'] as (keyof typeof actions)[]
 
@@ -150,6 +168,7 @@ export async function runSchedule({ circle, images, phrases }: Prepared, seed: n
 
   async function restore(machine: Machine, backup: Image): Promise<void> {
     steps.push(`${machine.name} restore`)
+    restored.add(machine)
     await machine.restore(backup, phrases[machines.indexOf(machine)] ?? '')
     for (const post of posts) {
       if (post.author === machine && post.kind === 'exception') post.isLost = !(await stateOf(post))
@@ -182,8 +201,6 @@ export async function runSchedule({ circle, images, phrases }: Prepared, seed: n
       } catch (error) {
         if (round === 3) throw error
       }
-      // Nodes reject a statement that is dated more than an hour ahead, so wait until its date.
-      if (round === 2 && steps.some((step) => step.includes(' skew'))) await wait(2 * HOUR)
     }
   }
 
@@ -204,6 +221,9 @@ export async function runSchedule({ circle, images, phrases }: Prepared, seed: n
       else if (state === 'active') {
         const lacking = reached.filter((one) => (isLost ? readers : audience).has(one) && !holders.includes(one))
         assert.deepEqual(namesOf(lacking), [], `No convergence: post ${index} is missing`)
+        const { outstanding = [] } = (await author.call('shares.get', { share: id })).delivery ?? {}
+        const unconfirmed = holders.filter((one) => reached.includes(one) && outstanding.some(({ person }) => person.id === one.did))
+        assert.deepEqual(namesOf(unconfirmed), [], `False state: post ${index} is shown as ${JSON.stringify(outstanding)}`)
       }
     }
     assert.deepEqual(

@@ -8,10 +8,11 @@ import { type Image, Machine, type Surroundings } from './machine.ts'
 
 const NAMES = ['ada', 'bo', 'cy', 'di', 'eve']
 const MAX_ROUNDS = 1000
+const MAILBOX_DAYS = 20
 
 export interface Prepared extends Disposable {
-  /** The first account owns it. The last one is not a member. */
-  readonly circle: string
+  /** A circle or a group chat. The first account owns it. The last one is not a member. */
+  readonly group: string
   readonly images: readonly Image[]
   readonly phrases: readonly string[]
 }
@@ -19,11 +20,15 @@ export interface Prepared extends Disposable {
 /** A folder in memory, if the system has one, makes each commit cheap. */
 const newFolder = (): string => mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'vivim-simulator-'))
 
-export async function startWorld(images: readonly Image[] = [], size = NAMES.length) {
+export type World = Awaited<ReturnType<typeof startWorld>>
+
+export async function startWorld(images: readonly Image[] = [], size = images.length || NAMES.length) {
   const folder = newFolder()
   const time = timers()
   let now = images[0]?.time ?? Date.now()
   let envelopes = 0
+  const mailedAt = new WeakMap<Uint8Array, number>()
+  const network = { hasMailboxes: true, mailed: 0 }
 
   const connect: Surroundings['connect'] = (machine, { delivery }, isAlive) => {
     const find = (did: string) => machines.find((one) => one.did === did)
@@ -44,9 +49,11 @@ export async function startWorld(images: readonly Image[] = [], size = NAMES.len
     delivery.addTransport({
       name: 'simulated mailbox',
       mailbox: true,
-      reaches: () => true,
+      reaches: () => network.hasMailboxes,
       async send({ account }, envelope) {
         if (!isAlive()) throw unreachable()
+        network.mailed++
+        mailedAt.set(envelope, now)
         find(account)?.mailbox.push(envelope)
       },
     })
@@ -67,16 +74,18 @@ export async function startWorld(images: readonly Image[] = [], size = NAMES.len
 
   return {
     machines,
+    network,
     quiet,
     async wait(milliseconds: number): Promise<void> {
       now += milliseconds
       time.advance(milliseconds)
       await quiet()
     },
-    /** As on a relay, an envelope stays until the node has handled or rejected it. */
+    /** As on a relay, an envelope stays until the node has handled or rejected it, or it is too old. */
     async collect(machine: Machine): Promise<void> {
       const { node, mailbox } = machine
       for (const envelope of node ? mailbox.splice(0) : []) {
+        if (now - (mailedAt.get(envelope) ?? now) > MAILBOX_DAYS * 86_400_000) continue
         const error: unknown = await node?.delivery.receive(envelope, 'mailbox').catch((cause: unknown) => cause)
         if (machine.node !== node || (isVivimError(error) && error.retryable)) mailbox.push(envelope)
       }
@@ -105,11 +114,32 @@ export async function prepare(): Promise<Prepared> {
     await wait(1000)
     await member.call('circles.accept', { circle })
   }
+  return await keep(world, circle, phrases)
+}
+
+async function keep({ machines, wait }: World, group: string, phrases: string[]): Promise<Prepared> {
   await wait(1000)
   for (const machine of machines) await machine.stop()
   const folder = newFolder()
   const images = machines.map((machine) => machine.image(folder))
-  return { circle, images, phrases, [Symbol.dispose]: () => rmSync(folder, { recursive: true }) }
+  return { group, images, phrases, [Symbol.dispose]: () => rmSync(folder, { recursive: true }) }
+}
+
+/** Four accounts that all follow each other. Three of them are in a group chat. */
+export async function prepareChats(): Promise<Prepared> {
+  await using world = await startWorld([], 4)
+  const { machines, wait } = world
+  const phrases: string[] = []
+  for (const { name, call } of machines) {
+    await call('profile.set', { handle: name })
+    phrases.push((await call('account.phrase', {})).phrase)
+  }
+  for (const one of machines) for (const { did } of machines) if (did !== one.did) await one.call('people.follow', { who: did })
+  await wait(1000)
+  const [owner, ...members] = machines.slice(0, -1) as [Machine, ...Machine[]]
+  const { id } = await owner.call('chats.create', { name: 'Trip', members: members.map(({ did }) => did) })
+  await wait(1000)
+  return await keep(world, id, phrases)
 }
 
 export type Trio = Awaited<ReturnType<typeof startTrio>>

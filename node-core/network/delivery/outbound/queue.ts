@@ -111,8 +111,9 @@ export function createQueue(
   async function startLanes(): Promise<void> {
     const now = clock.now()
     // The clock was set back, so the retries that it planned are too late.
-    if (now < lastStart - HOUR) for (const { did } of context.accounts()) await retry(did, false)
+    const wasSetBack = now < lastStart - HOUR
     lastStart = now
+    for (const { did } of wasSetBack ? context.accounts() : []) await retry(did, false, 0)
     const due = await reader.all<Pick<QueueRow, 'account' | 'host'>>(
       `SELECT DISTINCT account, host FROM delivery_queue WHERE due IS NOT NULL AND due <= ? ${heldHere} LIMIT ?`,
       [now, ...(isCluster ? [JSON.stringify(context.accounts().map(({ id }) => id))] : []), 2 * MAX_LANES],
@@ -259,11 +260,14 @@ export function createQueue(
     await postponed(account, statements)
   }
 
-  /** Ends the back-off for all of an account's rows. */
-  async function retry(account: Did, withDormant = true): Promise<void> {
+  /** Ends the back-off for all of an account's rows. The mailed copies of rows from `misdated` on are dated ahead, and are replaced. */
+  async function retry(account: Did, withDormant = true, misdated = clock.now() + HOUR): Promise<void> {
     for (const host of hosts.values()) host.until = 0
     offline.clear()
     const { id } = accountOf(account)
+    const mailed = `account = ? AND due IS NOT NULL AND due < ${DORMANT} AND resend > 0 AND created >= ?`
+    if (await reader.get(`SELECT 1 FROM delivery_queue WHERE ${mailed} LIMIT 1`, [id, misdated]))
+      await writer.execute([{ sql: `UPDATE delivery_queue SET resend = 0 WHERE ${mailed}`, parameters: [id, misdated] }])
     if (withDormant) await revive(account, 'account = ?', [id])
     await makeDue('account = ? AND due IS NOT NULL', [id])
   }
