@@ -20,6 +20,7 @@ export function stateOf({ state, delivery, policy, reachable }: Share, text: Tex
   if (delivered === total) return [text('places.state.all', { total }), CheckCheck]
   if (delivered > 0) return [text('places.state.some', { delivered, total }), Check]
   if (delivery.state === 'failed') return [text('places.state.failed'), CircleAlert]
+  if (delivery.overdue) return [text('places.state.overdue'), Clock]
   if (delivery.state === 'on-its-way') return [text('places.state.on-its-way'), Clock]
   return [text('places.state.waiting-for', { name: outstanding[0]?.person.name ?? '', others: total - 1 }), Clock]
 }
@@ -69,12 +70,13 @@ export function Recipients({ share: { state, delivery, notTold } }: { share: Sha
   if (state !== 'active' || !delivery) return null
   const { outstanding, received, total } = delivery
   const unlisted = total - outstanding.length - received.length
+  const outcome = delivery.state === 'failed' ? 'failed' : delivery.overdue && 'overdue'
   return (
     <>
-      {outstanding.map(({ person, state }) => (
+      {outstanding.map(({ person, state, overdue }) => (
         <PersonRow key={person.id} person={person}>
           <HeardFrom id={person.id} />
-          <span className={css.soft}>{text(`places.state.${state}`)}</span>
+          <span className={css.soft}>{text(`places.state.${overdue ? 'overdue' : state}`)}</span>
         </PersonRow>
       ))}
       {received.map((person) => (
@@ -87,8 +89,8 @@ export function Recipients({ share: { state, delivery, notTold } }: { share: Sha
       ))}
       {unlisted > 0 && <p className={css.soft}>{text('places.state.unlisted', { count: unlisted })}</p>}
       {outstanding.length > 0 &&
-        (delivery.state === 'failed' ? (
-          <p className={css.soft}>{text('places.state.failed.text')}</p>
+        (outcome ? (
+          <p className={css.soft}>{text(`places.state.${outcome}.text`)}</p>
         ) : (
           <WhyWaiting inMailbox={outstanding.every(({ state }) => state === 'on-its-way')} />
         ))}

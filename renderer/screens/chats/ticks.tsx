@@ -3,16 +3,16 @@ import { useIntl } from 'react-intl'
 import type { DeliveryState } from '../../../node-core/contract/api/social/delivery.ts'
 import { useText } from '../../app/language/language.tsx'
 
-/** How far an own message has come. It says nothing about reading. A failure is also spelled out. */
-export function Ticks({ delivery: { state, total, delivered, outstanding } }: { delivery: DeliveryState }) {
+/** How far an own message has come. It says nothing about reading. A failure or a long delay is also spelled out. */
+export function Ticks({ delivery: { state, total, delivered, outstanding, overdue } }: { delivery: DeliveryState }) {
   const text = useText()
   const intl = useIntl()
   const isPartial = delivered > 0 && state !== 'delivered'
   const icons = { 'waiting': isPartial ? Check : Clock, 'on-its-way': Check, 'delivered': CheckCheck, 'failed': CircleAlert }
-  const Icon = icons[state]
+  const Icon = overdue ? Clock : icons[state]
   const names = intl.formatList(outstanding.slice(0, 3).map(({ person }) => person.name))
-  const label = isPartial ? text('chat.tick.some', { delivered, total }) : text(`chat.tick.${state}`, { names })
-  if (state === 'failed')
+  const label = isPartial ? text('chat.tick.some', { delivered, total }) : text(`chat.tick.${overdue ? 'overdue' : state}`, { names })
+  if (state === 'failed' || (overdue && !isPartial))
     return (
       <>
         <span>{label}</span>

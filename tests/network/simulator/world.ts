@@ -18,7 +18,7 @@ export interface Prepared extends Disposable {
 }
 
 /** A folder in memory, if the system has one, makes each commit cheap. */
-const newFolder = (): string => mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'vivim-simulator-'))
+export const newFolder = (): string => mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'vivim-simulator-'))
 
 export type World = Awaited<ReturnType<typeof startWorld>>
 
@@ -28,7 +28,7 @@ export async function startWorld(images: readonly Image[] = [], size = images.le
   let now = images[0]?.time ?? Date.now()
   let envelopes = 0
   const mailedAt = new WeakMap<Uint8Array, number>()
-  const network = { hasMailboxes: true, mailed: 0 }
+  const network = { hasMailboxes: true, mailed: 0, bytes: 0 }
 
   const connect: Surroundings['connect'] = (machine, { delivery }, isAlive) => {
     const find = (did: string) => machines.find((one) => one.did === did)
@@ -42,6 +42,7 @@ export async function startWorld(images: readonly Image[] = [], size = images.le
         const node = other?.node
         if (!isAlive() || !node || other.side !== machine.side) throw unreachable()
         envelopes++
+        network.bytes += envelope.length
         // A node that crashes while it handles the envelope gives no answer.
         return await node.delivery.receive(envelope).finally(() => other.node === node || Promise.reject(unreachable()))
       },
