@@ -1,7 +1,9 @@
 /** Builds the context that every feature receives. */
 import { isDiskFull, releaseReserve } from '../adapters/storage-sqlite/reserve.ts'
+import { currentAllowance } from '../base/allowance.ts'
 import type { FeatureContext } from '../base/feature.ts'
 import { createRecords, type Records } from '../base/records/records.ts'
+import { isVivimError } from '../contract/errors.ts'
 import { meteredBlobs } from '../operations/hosting/metered-blobs.ts'
 import type { Blobs } from '../ports/blobs.ts'
 import type { SharedState } from './shared-state.ts'
@@ -22,6 +24,16 @@ export function createFeatureContext(
   store.onClose(({ id }) => recordStores.delete(id))
   // This listener precedes those of the features, which may read at once.
   onCommit((id, _, changed) => recordStores.get(id)?.invalidate(changed))
+  const executeGrouped = grouped((statements) => writer.execute(statements))
+  /** Protective work may use the disk's reserve for its operational rows too, such as the note that a post was revoked. */
+  const execute: typeof executeGrouped = (statements) =>
+    currentAllowance() < Infinity
+      ? executeGrouped(statements)
+      : executeGrouped(statements).catch(async (error: unknown) => {
+          if (!isVivimError(error, 'storage-full')) throw error
+          await makeRoom(config.dataDirectory)
+          return await writer.execute(statements)
+        })
   return {
     host,
     config,
@@ -35,7 +47,7 @@ export function createFeatureContext(
     keysOf,
     reader,
     onCommit,
-    writer: { append: (...call) => writer.append(...call), execute: grouped((statements) => writer.execute(statements)) },
+    writer: { append: (...call) => writer.append(...call), execute },
     scheduler: store.scheduler,
     instance,
     blobs: meteredBlobs(blobs, { reader, accountOf, write, beforeProtective: () => makeRoom(config.dataDirectory) }),

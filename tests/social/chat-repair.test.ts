@@ -54,12 +54,12 @@ it.each([
   await bo.stop()
   const missed = await say(ada, direct, 'missed')
   await ada.call('chats.delete-message', { chat: direct, message: regretted, everyone: true })
-  await world.wait(15 * DAY)
+  for (const days of [8, 7]) await world.wait(days * DAY)
   for (let n = 0; n < 12; n++) await world.wait(2 * HOUR)
   expect(await deliveryAt(ada, direct, missed)).toMatchObject({ overdue: true, delivered: 0 })
   expect(await ada.call('delivery.status', {})).toMatchObject({ pending: 0, overdue: 2, failed: 0 })
   const { mailed } = network
-  await world.wait(24 * DAY)
+  for (const days of [12, 12]) await world.wait(days * DAY)
   expect(network.mailed).toBe(mailed)
 
   if (hasMailboxes) world.separate()

@@ -5,7 +5,7 @@ import { z } from 'zod'
 import { withAllowance } from '../../base/allowance.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
-import { isVivimError, toProblem, VivimError } from '../../contract/errors.ts'
+import { ignoreErrors, isVivimError, toProblem, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { createLocks } from '../../util/lock.ts'
 import { atMost } from '../../util/lru-limit.ts'
@@ -228,7 +228,8 @@ export function createInbox(
         throw error
       })
       await gate.filter({ account, peer: sender.account, direction: 'in', type: payload.type })
-      await contacts.learn(account, sender)
+      // A full disk must not keep out a revocation. The card is checked before it is stored.
+      await contacts.learn(account, sender).catch(ignoreErrors('storage-full'))
       try {
         return await (via ? dispatchMail : dispatch)(account, sender.account, payload)
       } finally {

@@ -26,6 +26,8 @@ interface ExchangeDeps {
 export interface Pair {
   /** When the two last compared, by the monotonic clock. */
   compared?: number
+  /** Whether this node has asked the peer since it started, and not only answered. */
+  hasPulled?: boolean
   /** The digests of both sides after a complete exchange. The same difference is not searched twice. */
   settled?: string
   problem?: { error: string; time: number }
@@ -83,6 +85,7 @@ export function createExchange(
         if (error.cause) throw new VivimError('summary-invalid', undefined, { cause: error })
       })
     pair.compared = clock.monotonic()
+    pair.hasPulled = true
     if (reply === undefined) return
     const theirs = reply ?? own
     if (!thorough && pair.settled === digestOf(own) + digestOf(theirs)) return

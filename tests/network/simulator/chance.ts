@@ -37,6 +37,6 @@ export function chanceOf(seed: string) {
 /** The machine stays off for longer than anyone retries. */
 export async function stayAway({ wait }: World, machine: Machine): Promise<void> {
   await machine.stop()
-  await wait(15 * DAY)
-  await wait(HOUR)
+  // In one step, the others would take it for a sleep of their own.
+  for (const pause of [8 * DAY, 7 * DAY, HOUR]) await wait(pause)
 }
