@@ -31,15 +31,28 @@ async function chatWith(history: number) {
   for (const machine of [ada, bo])
     for (let from = 2; from <= history; from += MESSAGES_PER_COMMIT) {
       const last = Math.min(history, from + MESSAGES_PER_COMMIT - 1)
-      await nodeOf(machine).context.records(machine.did).update((batch) => {
-        for (let number = from; number <= last; number++) {
-          const [key, time] = [`key ${number}`, first.time + number]
-          const id = messageId(chat, ada.did, key)
-          batch.add(messageRecords, id, { id, chat, from: ada.did, key, time, order: time, series, number, text: key, files: [] })
-          if (machine === ada) batch.add(ownRecords, ownKey(chat, series, number), id)
-        }
-        batch.put(numberRecords, numbersKey(chat, ada.did), [[series, [[1, last]]]])
-      })
+      await nodeOf(machine)
+        .context.records(machine.did)
+        .update((batch) => {
+          for (let number = from; number <= last; number++) {
+            const [key, time] = [`key ${number}`, first.time + number]
+            const id = messageId(chat, ada.did, key)
+            batch.add(messageRecords, id, {
+              id,
+              chat,
+              from: ada.did,
+              key,
+              time,
+              order: time,
+              series,
+              number,
+              text: key,
+              files: [],
+            })
+            if (machine === ada) batch.add(ownRecords, ownKey(chat, series, number), id)
+          }
+          batch.put(numberRecords, numbersKey(chat, ada.did), [[series, [[1, last]]]])
+        })
     }
   await wait(history + 60_000)
   let isLosing = false

@@ -30,7 +30,8 @@ async function idleHour(contacts: number, offline: number): Promise<number> {
     delivery.addTransport({
       name: 'direct',
       reaches: () => true,
-      send: ({ account }, envelope) => find(account)?.delivery.receive(envelope) ?? Promise.reject(new VivimError('peer-unreachable')),
+      send: ({ account }, envelope) =>
+        find(account)?.delivery.receive(envelope) ?? Promise.reject(new VivimError('peer-unreachable')),
     })
     delivery.addTransport({ name: 'mailbox', mailbox: true, reaches: () => !has('no-mailbox'), send: async () => undefined })
     delivery.extend({ resolve: async (did) => (await find(did)?.delivery.card(did))?.bytes })

@@ -81,7 +81,10 @@ it('does not count a member who left while the circle’s owner was away as a re
   await ada.stop()
   await cy.call('circles.leave', { circle })
   const share = await world.post(bo)
-  expect((await bo.call('shares.get', { share })).delivery).toMatchObject({ total: 1, outstanding: [{ person: { id: ada.did } }] })
+  expect((await bo.call('shares.get', { share })).delivery).toMatchObject({
+    total: 1,
+    outstanding: [{ person: { id: ada.did } }],
+  })
 })
 
 it('returns follows and chats within the hour to an account that is recovered from its phrase, although nobody writes to it', async () => {

@@ -30,7 +30,9 @@ export function applyChange(target: StoredMessage, message: StoredMessage): Stor
   }
   if (target.from !== from) return target
   if (change.kind === 'delete') return withoutContent(target)
-  return text && orderOf(message) > (target.editOrder ?? target.edited ?? 0) ? { ...target, text, edited: time, editOrder: order } : target
+  return text && orderOf(message) > (target.editOrder ?? target.edited ?? 0)
+    ? { ...target, text, edited: time, editOrder: order }
+    : target
 }
 
 function fallbackOf({ change, text }: StoredMessage, target: StoredMessage | undefined): string {

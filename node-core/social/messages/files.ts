@@ -52,8 +52,7 @@ export function createFiles(deps: MessagesDeps, stopping: AbortSignal) {
     const chat = await records(account).get(chatRecords, id)
     const message = await records(account).get(messageRecords, key)
     const file = message?.files[index]
-    const allowed =
-      chat && message?.chat === id && message.from === account && isFor(chat, message, from)
+    const allowed = chat && message?.chat === id && message.from === account && isFor(chat, message, from)
     const start = piece * PIECE_BYTES
     if (!allowed || !file?.blob || start >= file.size) throw new VivimError('not-found')
     if ((await blobs.size(account, file.blob)) === undefined) throw new VivimError('blob-awaited')

@@ -63,7 +63,11 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
     return who
   }
 
-  async function editGroup(account: Did, id: string, edit: (turn: Turn, revision: number) => Promise<Partial<Roster> | undefined>) {
+  async function editGroup(
+    account: Did,
+    id: string,
+    edit: (turn: Turn, revision: number) => Promise<Partial<Roster> | undefined>,
+  ) {
     await withChatLock(account, id, async (turn) => {
       const { chat } = turn
       if (!isGroup(chat) || chat.state !== 'active' || chat.owner !== account)
@@ -190,7 +194,8 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
         await leave(turn)
         const order = Math.max((await history.end(account, turn.chat)).order, ...turn.messages.map(orderOf))
         // Nothing more arrives in a group, which the account has left.
-        for (const who of isGroup(turn.chat) ? [] : othersIn(turn.chat, account)) seen.set(who, await history.numbersFrom(account, chat, who))
+        for (const who of isGroup(turn.chat) ? [] : othersIn(turn.chat, account))
+          seen.set(who, await history.numbersFrom(account, chat, who))
         turn.chat = { ...turn.chat, cleared: order, clearedFrom: await history.lastTimes(account, turn.chat) }
         return turn.chat
       })

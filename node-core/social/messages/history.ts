@@ -137,7 +137,11 @@ export function createHistory(deps: MessagesDeps) {
     if (message.from === account && !message.event) {
       const { states } = await delivery.recipients(account, queued)
       const isUnderway = [...states.values()].some(({ state }) => state === 'waiting' || state === 'on-its-way')
-      const unsent = (): Promise<unknown[]> => batch.getMany(unsentRecords, othersIn(chat, account).map((who) => unsentKey(id, who)))
+      const unsent = (): Promise<unknown[]> =>
+        batch.getMany(
+          unsentRecords,
+          othersIn(chat, account).map((who) => unsentKey(id, who)),
+        )
       if (message.change?.kind === 'delete' && (isUnderway || (await unsent()).some(Boolean))) return
       for (const copy of isUnderway ? [] : queued) await delivery.cancel(batch, copy)
       if (series && number) batch.delete(ownRecords, ownKey(chat.id, series, number))
@@ -154,14 +158,21 @@ export function createHistory(deps: MessagesDeps) {
     /** Like `next`, with the next number of this device's series. */
     async nextPlace(account: Did, chat: StoredChat) {
       const series = scopedId('chat-series', chat.id, accountOf(account).device).slice(0, 10)
-      return { ...(await next(account, chat)), series, number: highestIn(await numbersFrom(account, chat.id, account), series) + 1 }
+      return {
+        ...(await next(account, chat)),
+        series,
+        number: highestIn(await numbersFrom(account, chat.id, account), series) + 1,
+      }
     },
     /** By member, the time of their last stored message. If that is too far back to be found, a later time. */
     async lastTimes(account: Did, chat: StoredChat): Promise<Record<Did, number>> {
       const recent = await latest(account, chat, LAST_MESSAGE_SCAN)
       const oldest = recent.length === LAST_MESSAGE_SCAN ? recent.at(-1)?.time : undefined
       const timeOf = (who: Did): number =>
-        recent.find(({ from, event }) => from === who && !event)?.time ?? oldest ?? chat.clearedFrom?.[who] ?? (chat.clearedFrom ? 0 : chat.cleared)
+        recent.find(({ from, event }) => from === who && !event)?.time ??
+        oldest ??
+        chat.clearedFrom?.[who] ??
+        (chat.clearedFrom ? 0 : chat.cleared)
       return Object.fromEntries(othersIn(chat, account).map((who) => [who, timeOf(who)]))
     },
     /** The newest accepted messages and changes whose order is above `after`: about `limit` of each. */

@@ -32,9 +32,16 @@ type Received<Body = unknown> = Incoming<wire.Header & Body> & { from: Did }
 const mayWrite = (chat: StoredChat, from: Did, { series, number = Infinity }: wire.Place): boolean =>
   !!memberOf(chat, from) || !!departureOf(chat, from)?.last.some(([name, last]) => name === series && number <= last)
 
-export function createContentReceiver({ context: { clock } }: MessagesDeps, { history, prekeys, schedule, noteAhead }: ContentDeps) {
+export function createContentReceiver(
+  { context: { clock } }: MessagesDeps,
+  { history, prekeys, schedule, noteAhead }: ContentDeps,
+) {
   /** Whether the message is stored, or was stored and then deleted with the chat. */
-  async function isKnown({ account, chat }: Turn, from: Did, message: wire.Place & { id: string; time: number }): Promise<boolean> {
+  async function isKnown(
+    { account, chat }: Turn,
+    from: Did,
+    message: wire.Place & { id: string; time: number },
+  ): Promise<boolean> {
     const { id, time, series, number } = message
     if (await history.message(account, chat, id)) return true
     if (!series || !number) return time <= (chat.clearedFrom ? (chat.clearedFrom[from] ?? 0) : chat.cleared)
@@ -117,7 +124,8 @@ export function createContentReceiver({ context: { clock } }: MessagesDeps, { hi
       if (!mayWrite(chat, from, body) && (order <= 0 || chat.owner === account)) throw new VivimError('not-a-member')
       const mls = await loadMls()
       const isCurrent = order <= 0 && group?.era === body.at.era
-      const opened = isCurrent && (await mls.decrypt(turn.authority, group, from, body.mls).catch(ignoreErrors('message-invalid')))
+      const opened =
+        isCurrent && (await mls.decrypt(turn.authority, group, from, body.mls).catch(ignoreErrors('message-invalid')))
       if (opened) {
         // Even a duplicate uses up its key.
         session.group = { ...group, ...opened.group }

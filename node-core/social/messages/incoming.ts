@@ -226,7 +226,8 @@ export function receiveMessages(
       // A former member still answers for what it wrote before.
       if (!memberOf(chat, from)) throw new VivimError('not-a-member')
       spend(turn, from)
-      if (body.at.era === 0 && !body.have) return isLive(chat) && chat.owner === account && session.group ? keys.invite(turn, from) : undefined
+      if (body.at.era === 0 && !body.have)
+        return isLive(chat) && chat.owner === account && session.group ? keys.invite(turn, from) : undefined
       if (isLive(chat)) await noteAhead(turn, from, body.at)
       await repair.resend(turn, from, body)
     }),
@@ -254,7 +255,8 @@ export function receiveMessages(
     if (directFor(message) || (await history.chat(account, body.chat)))
       return await withChatLock(account, body.chat, (turn) => content.takeData(turn, message), directFor(message))
     // The group is newer than the backup that this node was restored from. Its owner answers with an invitation.
-    if ((await people.isTrusted(account, from)) && mayControl(account, from)) await askForInvitation(deps, account, body.chat, from)
+    if ((await people.isTrusted(account, from)) && mayControl(account, from))
+      await askForInvitation(deps, account, body.chat, from)
     throw new Parked(body.chat, false)
   })
 }

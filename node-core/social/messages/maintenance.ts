@@ -52,7 +52,8 @@ export function createMaintenance(deps: MessagesDeps, { history, sessions, preke
       else if (time < now - (messages.length > 0 ? REQUEST_AGE_MS : EMPTY_REQUEST_AGE_MS)) await discard(account, chat.id)
       else ids.push(chat.id)
     const excess = (await records(account).count(unsentRecords)) - MAX_UNSENT
-    const { items = [] } = excess > 0 ? await records(account).list(unsentRecords, { ascending: true, limit: Math.min(excess, 1000) }) : {}
+    const { items = [] } =
+      excess > 0 ? await records(account).list(unsentRecords, { ascending: true, limit: Math.min(excess, 1000) }) : {}
     const expired = items.filter(({ value }) => !value.isDeletion)
     if (expired.length > 0)
       await records(account).update((batch) => {

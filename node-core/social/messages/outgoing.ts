@@ -146,7 +146,12 @@ export function createAdvance(deps: MessagesDeps, { keys, prekeys, repair, sched
     if (withheld.length > 0) fresh.withheld = withheld
     turn.messages.push(fresh)
     const to = recipients.filter((who) => isFor(turn.chat, fresh, who))
-    await encrypt(turn, fresh, ready, to.filter((who) => ready.has(who)))
+    await encrypt(
+      turn,
+      fresh,
+      ready,
+      to.filter((who) => ready.has(who)),
+    )
     for (const who of to) if (!ready.has(who)) turn.defer(fresh, who)
   }
 }

@@ -109,7 +109,9 @@ export function createRepair({ context: { records, clock }, delivery }: Messages
     async resend(turn: Turn, who: Did, { after, have, at }: Resend): Promise<void> {
       const { account, chat, session } = turn
       const since = Math.max(after, memberOf(chat, who)?.since ?? Infinity)
-      const byTime = (await history.since(account, chat, since, RESEND_SCAN)).filter(({ time, number }) => time > after && !(have && number))
+      const byTime = (await history.since(account, chat, since, RESEND_SCAN)).filter(
+        ({ time, number }) => time > after && !(have && number),
+      )
       for (const message of [...byTime, ...(have ? await numbered(turn, who, have) : [])])
         if (await mayResend(turn, message, who)) turn.defer(message, who)
       if (isLive(chat)) {

@@ -20,8 +20,7 @@ export async function askForInvitation({ context, delivery }: MessagesDeps, acco
 export function reconcileGroups(deps: MessagesDeps, withChatLock: WithChatLock, advance: (turn: Turn) => Promise<void>): void {
   const { records } = deps.context
   const { delivery, reconcile } = deps
-  const groupsOf = async (account: Did): Promise<StoredChat[]> =>
-    (await allChats(records(account))).filter(isGroup)
+  const groupsOf = async (account: Did): Promise<StoredChat[]> => (await allChats(records(account))).filter(isGroup)
 
   delivery.answer(rosterRequest, async ({ account, from, body }) => {
     const chat = await records(account).get(chatRecords, body.chat)

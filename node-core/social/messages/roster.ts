@@ -25,7 +25,11 @@ export const nextRevision = (chat: StoredChat, now: number): number => Math.max(
 export const MAX_ORDER = 2 ** 52
 
 /** The roster without a member. What the account has from them so far stays valid for those who have yet to get it. */
-export async function without({ account, chat }: Turn, history: History, who: Did): Promise<Pick<Roster, 'members' | 'departed'>> {
+export async function without(
+  { account, chat }: Turn,
+  history: History,
+  who: Did,
+): Promise<Pick<Roster, 'members' | 'departed'>> {
   const seen = await history.numbersFrom(account, chat.id, who)
   const last = seen.slice(-4).map(([series]): [string, number] => [series, highestIn(seen, series)])
   const id = departedId(chat.id, who)

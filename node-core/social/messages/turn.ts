@@ -5,7 +5,19 @@ import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { MessageKind, SendOptions } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
-import { dueRecords, type Holder, holderRecords, isFor, isLive, memberOf, orderOf, type StoredChat, type StoredMessage, unsentKey, unsentRecords } from './collections.ts'
+import {
+  dueRecords,
+  type Holder,
+  holderRecords,
+  isFor,
+  isLive,
+  memberOf,
+  orderOf,
+  type StoredChat,
+  type StoredMessage,
+  unsentKey,
+  unsentRecords,
+} from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import type { History } from './history.ts'
 import type { Authority } from './mls.ts'
@@ -31,7 +43,12 @@ export interface Turn {
   refusal?: VivimError
   send<Body>(kind: MessageKind<Body>, body: Body, to: readonly Did[], queued?: (id: string) => void, options?: SendOptions): void
   /** Adds a line about the group to the history, and returns its order. It goes last, unless `at` says otherwise. */
-  note(event: NonNullable<StoredMessage['event']>, who: Did, text?: string, at?: { time?: number; order: number }): Promise<number>
+  note(
+    event: NonNullable<StoredMessage['event']>,
+    who: Did,
+    text?: string,
+    at?: { time?: number; order: number },
+  ): Promise<number>
   /** Notes that `message` must still be encrypted for `to`. */
   defer(message: StoredMessage, to: Did): void
 }
@@ -96,7 +113,16 @@ export function createTurns(deps: MessagesDeps, { history, sessions, stored }: T
       async note(event, from, text = '', at) {
         const next = await history.next(account, turn.chat)
         const place = { ...next, order: Math.max(next.order, ...turn.messages.map((one) => orderOf(one) + 1)), ...at }
-        turn.messages.push({ ...place, id: toBase32(deps.context.random(16)), chat: chat.id, from, key: '', text, files: [], event })
+        turn.messages.push({
+          ...place,
+          id: toBase32(deps.context.random(16)),
+          chat: chat.id,
+          from,
+          key: '',
+          text,
+          files: [],
+          event,
+        })
         return place.order
       },
       defer({ id: message, time, order, change }, to) {

@@ -69,7 +69,10 @@ export function createViews({ context: { records, clock }, people, delivery }: M
   async function statesOf(account: Did, chat: StoredChat | undefined, message: StoredMessage): Promise<Map<Did, RecipientState>> {
     if (!chat || message.from !== account || message.event) return new Map()
     const to = othersIn(chat, account).filter((who) => isFor(chat, message, who))
-    const unsent = await records(account).getMany(unsentRecords, to.map((who) => unsentKey(message.id, who)))
+    const unsent = await records(account).getMany(
+      unsentRecords,
+      to.map((who) => unsentKey(message.id, who)),
+    )
     const { states } = await delivery.recipients(account, message.queued ?? [])
     const waiting = { ...WAITING, overdue: message.time < clock.now() - RETRY_FOR_MS }
     return new Map(to.map((who, at) => [who, unsent[at] ? waiting : (states.get(who) ?? (message.number ? waiting : DELIVERED))]))
@@ -142,7 +145,9 @@ export function createViews({ context: { records, clock }, people, delivery }: M
       const page = await records(account).list(messageRecords, { group: chat, cursor, limit })
       const requests = !state || state === 'request' ? await history.requests(account) : []
       const before = cursor ? Number.parseInt(cursor, 10) : Infinity
-      const held = requests.flatMap(({ messages }) => messages).filter((one) => orderOf(one) < before && (!chat || one.chat === chat))
+      const held = requests
+        .flatMap(({ messages }) => messages)
+        .filter((one) => orderOf(one) < before && (!chat || one.chat === chat))
       const merged = [...page.items.map(({ value }) => value), ...held].sort((a, b) => orderOf(b) - orderOf(a))
       const last = merged.length > limit ? merged[limit - 1] : undefined
       // A record cursor with the lowest name continues strictly before its order.

@@ -86,7 +86,11 @@ export function recoverRelations(deps: PeopleDeps, directory: Directory): void {
       [
         ...(await records(account).all(following)),
         // Followers pull on their own schedule, unless they have lost their data. A restored node asks all of them.
-        ...(await records(account).list(followers, { limit: reconcile.restoredFrom(account) === undefined ? FOLLOWERS_ASKED : 2 ** 30 })).items,
+        ...(
+          await records(account).list(followers, {
+            limit: reconcile.restoredFrom(account) === undefined ? FOLLOWERS_ASKED : 2 ** 30,
+          })
+        ).items,
       ].map(({ key }) => key),
     async update(account, peer, _theirs, signal) {
       const backup = reconcile.restoredFrom(account)

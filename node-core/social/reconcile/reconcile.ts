@@ -114,7 +114,8 @@ export function createReconcile(
   delivery.onContact((account, peer) => {
     if (peer === account) return
     // A restored node has forgotten some of its contacts, so it asks whoever writes to it. Equal summaries say nothing of follows.
-    if (restored.stateOf(account)) return isDue(account, peer) || !pairOf(account, peer).hasPulled ? request(account, peer) : undefined
+    if (restored.stateOf(account))
+      return isDue(account, peer) || !pairOf(account, peer).hasPulled ? request(account, peer) : undefined
     if (!isDue(account, peer) || !mayTry(account, peer)) return
     tasks.later(`contact ${account} ${peer}`, SETTLE_MS, async () => {
       if (started.has(account) && isDue(account, peer) && (await peersOf(account)).includes(peer))

@@ -11,7 +11,9 @@ export function Ticks({ delivery: { state, total, delivered, outstanding, overdu
   const icons = { 'waiting': isPartial ? Check : Clock, 'on-its-way': Check, 'delivered': CheckCheck, 'failed': CircleAlert }
   const Icon = overdue ? Clock : icons[state]
   const names = intl.formatList(outstanding.slice(0, 3).map(({ person }) => person.name))
-  const label = isPartial ? text('chat.tick.some', { delivered, total }) : text(`chat.tick.${overdue ? 'overdue' : state}`, { names })
+  const label = isPartial
+    ? text('chat.tick.some', { delivered, total })
+    : text(`chat.tick.${overdue ? 'overdue' : state}`, { names })
   if (state === 'failed' || (overdue && !isPartial))
     return (
       <>

@@ -101,7 +101,10 @@ export function createChatModel(machines: readonly Machine[], group: string) {
       }
       for (const { index, writer, mayRead, readers, claimed } of written.values()) {
         const possible = [...mayRead].filter((one) => one !== writer && (readers.has(one) || !one.node || unobserved.has(one)))
-        assert(claimed <= possible.length, `False state: message ${index} is delivered to ${claimed}, not only ${namesOf(possible)}`)
+        assert(
+          claimed <= possible.length,
+          `False state: message ${index} is delivered to ${claimed}, not only ${namesOf(possible)}`,
+        )
       }
     },
 
@@ -114,7 +117,11 @@ export function createChatModel(machines: readonly Machine[], group: string) {
           const copy = copyAt(to, id)
           assert(copy, `No convergence: message ${index} is missing at ${to.name}, and shown as ${JSON.stringify(own?.delivery)}`)
           if (!restored.has(writer))
-            assert.deepEqual([copy.text, copy.deleted], [own?.text, own?.deleted], `No convergence: message ${index} at ${to.name}`)
+            assert.deepEqual(
+              [copy.text, copy.deleted],
+              [own?.text, own?.deleted],
+              `No convergence: message ${index} at ${to.name}`,
+            )
           const lacking = own?.delivery?.outstanding.find(({ person }) => person.id === to.did)
           assert(!lacking, `False state: message ${index} is ${lacking?.state} for ${to.name}, who has it`)
           if (restored.has(to)) continue
@@ -122,7 +129,10 @@ export function createChatModel(machines: readonly Machine[], group: string) {
           assert.equal(reactionOf(own), reactionOf(copy), `No convergence: ${to.name}’s reaction to message ${index}`)
         }
       }
-      assert.deepEqual(machines.flatMap(({ errors }) => errors), [])
+      assert.deepEqual(
+        machines.flatMap(({ errors }) => errors),
+        [],
+      )
     },
   }
 }

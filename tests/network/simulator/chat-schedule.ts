@@ -40,9 +40,11 @@ export async function runChatSchedule({ group, images, phrases }: Prepared, seed
   const actions = {
     'write to the group': (machine) => say(machine, group),
     'write to a friend': async (machine) => say(machine, await directChat(machine, machine === owner ? otherThan(owner) : owner)),
-    'edit': (machine) => change(machine, true, (target) => machine.call('chats.edit', { ...target, text: `Edit ${steps.length}` })),
+    'edit': (machine) =>
+      change(machine, true, (target) => machine.call('chats.edit', { ...target, text: `Edit ${steps.length}` })),
     'erase': (machine) => change(machine, true, (target) => machine.call('chats.delete-message', { ...target, everyone: true })),
-    'react': (machine) => change(machine, false, (target) => machine.call('chats.react', { ...target, emoji: pick(['👍', '🎉']) })),
+    'react': (machine) =>
+      change(machine, false, (target) => machine.call('chats.react', { ...target, emoji: pick(['👍', '🎉']) })),
     async 'delete a chat'(machine) {
       const chat = await directChat(machine, machine === owner ? otherThan(owner) : owner)
       model.noteCleared(machine, chat, false)
@@ -58,7 +60,9 @@ export async function runChatSchedule({ group, images, phrases }: Prepared, seed
     async 'is removed'(machine) {
       if (machine === owner) return
       model.departed.add(machine)
-      await (below(3) ? owner.call('chats.remove', { chat: group, who: machine.did }) : machine.call('chats.leave', { chat: group }))
+      await (below(3)
+        ? owner.call('chats.remove', { chat: group, who: machine.did })
+        : machine.call('chats.leave', { chat: group }))
     },
     async block(machine) {
       const [blocked] = (await machine.call('people.list', { relation: 'blocked' })).items
@@ -78,14 +82,23 @@ export async function runChatSchedule({ group, images, phrases }: Prepared, seed
       await stayAway(world, machine)
     },
   } satisfies Record<string, (machine: Machine) => Promise<unknown>>
-  const often = ['write to the group', 'write to the group', 'write to the group', 'write to a friend', 'collect badly', 'is added']
+  const often = [
+    'write to the group',
+    'write to the group',
+    'write to the group',
+    'write to a friend',
+    'collect badly',
+    'is added',
+  ]
   const choices = [...Object.keys(actions), ...often] as (keyof typeof actions)[]
 
   async function act(): Promise<void> {
     const [machine, action] = [pick(machines), pick(choices)]
     const victim = below(6) === 0 ? pick([machine, pick(machines)]) : undefined
     if (victim) victim.crashIn = 1 + below(10)
-    steps.push(`${machine.name} ${machine.node ? action : 'start'}${victim ? ` (${victim.name} fails in ${victim.crashIn})` : ''}`)
+    steps.push(
+      `${machine.name} ${machine.node ? action : 'start'}${victim ? ` (${victim.name} fails in ${victim.crashIn})` : ''}`,
+    )
     if (!machine.node) return await machine.start()
     await actions[action](machine).catch(allowRefusal)
     await world.quiet()
@@ -118,7 +131,8 @@ export async function runChatSchedule({ group, images, phrases }: Prepared, seed
   /** Once nothing is left to deliver, nothing more goes through a mailbox. */
   async function checkSilence(): Promise<void> {
     const states = await Promise.all(machines.map(({ call }) => call('delivery.status', {})))
-    if (states.some(({ pending, onItsWay }) => pending + onItsWay > 0) || machines.some(({ mailbox }) => mailbox.length > 0)) return
+    if (states.some(({ pending, onItsWay }) => pending + onItsWay > 0) || machines.some(({ mailbox }) => mailbox.length > 0))
+      return
     await wait(HOUR)
     const before = world.network.mailed
     await wait(HOUR)

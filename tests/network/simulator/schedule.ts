@@ -102,7 +102,16 @@ export async function runSchedule({ group: circle, images, phrases }: Prepared, 
   async function share(author: Machine, policy: object, audience: Machine[], kind: Post['kind']): Promise<void> {
     const { id } = await author.call('shares.create', { comment: `Post ${posts.length}`, policy })
     const confirmed = author.node && 'active'
-    posts.push({ id, author, kind, confirmed, audience: new Set(audience), readers: new Set(), dropped: new Set(), shownDelivered: new Set() })
+    posts.push({
+      id,
+      author,
+      kind,
+      confirmed,
+      audience: new Set(audience),
+      readers: new Set(),
+      dropped: new Set(),
+      shownDelivered: new Set(),
+    })
   }
   async function postToCircle(author: Machine, excepted?: Machine): Promise<void> {
     const audience = (await membersAt(author)).filter((one) => one === author || (one !== excepted && !expelled.has(one)))
@@ -222,7 +231,9 @@ export async function runSchedule({ group: circle, images, phrases }: Prepared, 
         const lacking = reached.filter((one) => (isLost ? readers : audience).has(one) && !holders.includes(one))
         assert.deepEqual(namesOf(lacking), [], `No convergence: post ${index} is missing`)
         const { outstanding = [] } = (await author.call('shares.get', { share: id })).delivery ?? {}
-        const unconfirmed = holders.filter((one) => reached.includes(one) && outstanding.some(({ person }) => person.id === one.did))
+        const unconfirmed = holders.filter(
+          (one) => reached.includes(one) && outstanding.some(({ person }) => person.id === one.did),
+        )
         assert.deepEqual(namesOf(unconfirmed), [], `False state: post ${index} is shown as ${JSON.stringify(outstanding)}`)
       }
     }
