@@ -13,8 +13,8 @@ import type { Mail } from '../kit/mail/filter.ts'
 import { connectedToMail, exchanged, mailNode, session, soon } from '../kit/mail/nodes.ts'
 import { mailRelay, type RelayOptions, type TestRelay } from '../kit/mail/relay.ts'
 import { socksProxy } from '../kit/network/socks.ts'
-import { backUp } from '../kit/nodes/restores.ts'
-import type { SocialNode, SocialOptions } from '../kit/nodes/social-node.ts'
+import { backUp, pairedWith } from '../kit/nodes/restores.ts'
+import { type SocialNode, type SocialOptions, socialNode } from '../kit/nodes/social-node.ts'
 import { setUpWith } from '../kit/requires.ts'
 import { sized } from '../kit/soak.ts'
 import { feedIds } from '../kit/social/feed.ts'
@@ -265,6 +265,28 @@ it('reads the same mailbox after a restore on a new machine, where friends find 
   await soon(async () => (await bo.delivery.contact(bo.did, ada.did))?.instance).not.toBe(instance)
   await bo.send('after', ada.did)
   await soon(() => ada.received.at(-1)).toBe('after')
+})
+
+it('replaces a relay’s address and the mail key when a device is revoked, and still reads the old mailbox', async () => {
+  const relay = await newRelay()
+  const { ada, bo } = await pair([relay], [relay])
+  await ada.send('before', bo.did)
+  await soon(() => bo.received).toEqual(['before'])
+  const before = (await ada.delivery.card(ada.did)).mail
+  await using server = await socialNode({ prepare: pairedWith(ada, { name: 'server', kind: 'server' }) })
+  const { device } = server.context.accountOf(server.did)
+  await server.stop()
+  await ada.call('devices.revoke', { device })
+
+  const knownToBo = async () => (await bo.delivery.contact(bo.did, ada.did))?.mail
+  await soon(async () => (await knownToBo())?.addresses).not.toEqual(before?.addresses)
+  expect((await knownToBo())?.key).not.toEqual(before?.key)
+  await soon(async () => (await mailOf(ada)).relays).toMatchObject([
+    { address: before?.addresses[0], retired: true, state: 'connected' },
+    { retired: false, state: 'connected' },
+  ])
+  await bo.send('after', ada.did)
+  await soon(() => ada.received).toEqual(['after'])
 })
 
 /** What a relay does on port 443: it passes the connection on by the protocol that the TLS greeting names. */

@@ -35,7 +35,7 @@ interface MailDeps {
     | 'retryNow'
     | 'setMode'
   >
-  host: Pick<PeerHost, 'settings'>
+  host: Pick<PeerHost, 'settings' | 'state'>
   network: MailNetwork
   saveSettings(changes: Partial<Settings>): Promise<void>
 }
@@ -86,7 +86,7 @@ export function createMail(
       delivery.setMode('internet')
     } else if (!isOn() && hasSetMode) {
       hasSetMode = false
-      delivery.setMode(host.settings().network ?? 'off')
+      delivery.setMode(host.settings().network ?? (host.state() === 'off' ? 'off' : 'lan'))
     }
   }
   applyMode()
