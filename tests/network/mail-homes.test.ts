@@ -94,6 +94,7 @@ it('two users connect from one invite, and exchange a conversation with a 5 MB p
     for (const { name } of relays) await page.getByRole('link', { name, exact: true }).waitFor()
     expect([sockets(), await axeFindings(page)]).toEqual([[], []])
     await press(page, 'Connect over the internet')
+    await page.getByText('Friends can reach you over the internet.').waitFor()
     await press(page, 'Continue')
     await page.getByRole('heading', { name: 'Import your chats' }).waitFor()
     await page.getByRole('list', { name: 'Steps' }).getByRole('button').last().click()
@@ -126,6 +127,9 @@ it('two users connect from one invite, and exchange a conversation with a 5 MB p
 
   const { buffer, title } = await sessionWithPicture()
   await ada(async (page) => {
+    // A new browser profile shows the introduction again while the library is empty.
+    await press(page, 'Skip the introduction')
+    await page.getByRole('heading', { name: 'Welcome to VIVIM' }).waitFor({ state: 'detached' })
     await goTo(page, 'Import')
     await page
       .locator('main input[type=file]')
@@ -150,7 +154,8 @@ it('two users connect from one invite, and exchange a conversation with a 5 MB p
   })
 
   await bo(async (page) => {
-    await soon(() => Promise.all(relays.map((relay) => relay.stored()))).toEqual([0, 0])
+    // Bo signed up last.
+    await soon(() => Promise.all(relays.map((relay) => relay.stored([...relay.accounts.keys()].at(-1))))).toEqual([0, 0])
     await goTo(page, 'Feed')
     await page.reload()
     await page

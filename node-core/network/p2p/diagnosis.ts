@@ -53,6 +53,7 @@ export function diagnose({
     relays.some((relay) => relay.state === 'unreachable') &&
       finding('relay-unreachable', 'warning', 'A relay cannot be reached.', 'Check its address and your internet connection.'),
     ipfsUnreachable &&
+      !hasMailbox &&
       finding(
         'ipfs-unreachable',
         'warning',

@@ -34,8 +34,8 @@ export function ConnectConsent() {
   )
 }
 
-/** The one recommended way to become reachable, then who can reach the user. */
-export function ConnectOverInternet() {
+/** The one recommended way to become reachable, then who can reach the user. `before` runs when the button is pressed. */
+export function ConnectOverInternet({ before }: { before?: (call: Client['call']) => Promise<unknown> }) {
   const text = useText()
   const { data: status } = useNetworkStatus()
   const trouble = useConnection()?.trouble
@@ -47,7 +47,14 @@ export function ConnectOverInternet() {
   const offer = (
     <>
       <div>
-        <ActionButton kind="primary" label={text('friends.connect')} action={connectOverInternet} />
+        <ActionButton
+          kind="primary"
+          label={text('friends.connect')}
+          action={async (call) => {
+            await before?.(call)
+            await connectOverInternet(call)
+          }}
+        />
       </div>
       <ConnectConsent />
     </>
@@ -58,6 +65,7 @@ export function ConnectOverInternet() {
         {(!trouble || trouble === 'address-down') &&
           text(isTrying && !isConnected ? 'friends.connect.trying' : `friends.reach.${reach}`)}
       </p>
+      {isTrying && !isConnected && mailboxes?.state === 'unused' && <p className={css.soft}>{text('mail.state.unused')}</p>}
       {!isTrying && !isConnected && offer}
       {/* A public address lets friends in, but does not reach those who have none. */}
       {isConnected && mode === 'off' && <Fold title={text('friends.connect.others')}>{offer}</Fold>}

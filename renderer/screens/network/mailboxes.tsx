@@ -12,7 +12,7 @@ import { useRead } from '../../queries/social.ts'
 import { checked } from './checked.ts'
 import { MailConsent, MailQuestion, OperatorLink, useMailStatus } from './mail-consent.tsx'
 
-const megabytes = (bytes: number): number => Math.ceil(bytes / 1_000_000)
+const megabytes = (bytes: number): number => Math.ceil(bytes / 2 ** 20)
 
 export function Mailboxes() {
   const text = useText()

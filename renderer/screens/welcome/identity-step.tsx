@@ -131,7 +131,8 @@ export function IdentityStep({ next, finish }: Props) {
           <ConnectConsent />
         </div>
       ) : (
-        <ConnectOverInternet />
+        // Mailboxes belong to a profile.
+        <ConnectOverInternet before={async (call) => handle && (await call(people['profile.set'], { name, handle }))} />
       )}
       <div className={css.actions}>
         <Button
