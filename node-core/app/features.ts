@@ -8,6 +8,7 @@ import type { Did } from '../contract/ids.ts'
 import type { Dispatch } from '../dispatch/dispatch.ts'
 import { lastingMigration, streamsMigration } from '../network/delivery/tables.ts'
 import type { Blobs } from '../ports/blobs.ts'
+import { deletedActorsMigration } from '../social/federation/tables.ts'
 import { reconcileMigration } from '../social/reconcile/tables.ts'
 import { socialSearchMigration } from '../social/search/tables.ts'
 import type { CleanupStack } from './cleanup.ts'
@@ -304,6 +305,7 @@ export const features = featureList<Core>()
       (await import('../social/activities/activities.ts')).createActivities(context, { feed, people }),
   })
   .add('federation', {
+    tables: { 20: deletedActorsMigration },
     async create(context, { delivery, hosting, fediverse, people, circles, sharing, feed }) {
       const { createFederation } = await import('../social/federation/index.ts')
       return createFederation(context, { delivery, hosting, fediverse, people, circles, sharing, feed })

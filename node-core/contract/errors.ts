@@ -104,6 +104,7 @@ export const catalogue = {
   'envelope-invalid': entry(400, 'The message is malformed or cannot be decrypted.'),
   'envelope-expired': entry(400, 'The message is too old or dated in the future. Check the clock.', true),
   'envelope-replayed': entry(409, 'The message was already received.'),
+  'sender-unavailable': entry(503, 'The sender’s server did not answer, so its signature could not be checked.', true),
   'signature-invalid': entry(401, 'The request’s HTTP signature is missing or invalid.'),
   'proof-invalid': entry(403, 'The signature is invalid, or its key may not sign for the sender.'),
   'not-home': entry(421, 'This node does not receive messages for that account.', true),

@@ -34,7 +34,9 @@ export function toVivimError(error: unknown): VivimError {
 /** Sends the problem document and logs server errors. */
 export function sendProblem(request: FastifyRequest, reply: FastifyReply, thrown: unknown, logger: Logger): void {
   const error = toVivimError(thrown)
-  if (error.status >= 500) logger.error(errorLogFields(request.methodName, request.id, error), 'request failed')
+  // Anyone can name a sender that is down, so that must not fill the log.
+  if (error.status >= 500 && error.code !== 'sender-unavailable')
+    logger.error(errorLogFields(request.methodName, request.id, error), 'request failed')
   if (reply.raw.headersSent) {
     reply.raw.destroy()
     return

@@ -1,4 +1,5 @@
 /** Outbound HTTP requests. Adapter: `adapters/web/guarded.ts`. */
+import { VivimError } from '../contract/errors.ts'
 
 /** A fully buffered response. */
 export interface WebResponse {
@@ -48,3 +49,6 @@ export type TxtLookup = (name: string) => Promise<string[]>
 
 /** Whether a host name without a port stands for this machine, whatever DNS says. */
 export const isLoopbackHost = (host: string): boolean => /^(localhost|127(\.\d{1,3}){3}|::1|\[::1\])$/.test(host)
+
+/** Unlike other failures to reach a server, this one does not pass by itself. */
+export class TooManyRedirects extends VivimError {}

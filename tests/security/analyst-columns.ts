@@ -56,6 +56,7 @@ export const columns: Record<string, Record<string, Kind>> = {
     expires: 'number',
   },
   hosted_account: { did: 'public', invited: 'number', note: 'public', first_quota: 'number', state: 'word', pending: 'number' },
+  deleted_actor: { name: 'once' },
   domain_rule: { domain: 'public', rule: 'word', comment: 'public' },
   authority: { account: 'number', position: 'number' },
   blob: { account: 'number', name: 'once', sealed: 'sealed' },

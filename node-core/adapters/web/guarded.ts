@@ -9,7 +9,14 @@ import { type Agent, request as send } from 'node:http'
 import { isIP } from 'node:net'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { isOverlayHost } from '../../contract/tunnel.ts'
-import { type DnsResolver, type HttpClient, type HttpRequest, type HttpResponse, isLoopbackHost } from '../../ports/web.ts'
+import {
+  type DnsResolver,
+  type HttpClient,
+  type HttpRequest,
+  type HttpResponse,
+  isLoopbackHost,
+  TooManyRedirects,
+} from '../../ports/web.ts'
 import { isPublicAddress } from './addresses.ts'
 import { createAgent, type Dialer, directDialer, PROXY_DELAY_MS, type Route, withDeadline } from './connections.ts'
 import { createProxies, type Proxies } from './proxies.ts'
@@ -85,7 +92,7 @@ export function createGuardedWeb(deps: GuardedDeps): HttpClient & { close(): voi
         if (body !== undefined || !redirectStatuses.has(response.status) || typeof location !== 'string') return response
         url = parseUrl(location, url)
       }
-      throw new VivimError('peer-unreachable', 'Too many redirects.')
+      throw new TooManyRedirects('peer-unreachable', 'Too many redirects.')
     })
 
   return {

@@ -78,6 +78,10 @@ export const post = z.object({
   extent: postExtent.optional().describe('The length of the whole conversation, if the author’s node gave it.'),
   limited: z.boolean().optional().describe('True if views are limited: `content` is empty and `posts.open` uses up a view.'),
   unlisted: z.boolean().optional().describe('True for a public Fediverse post that its author keeps off public timelines.'),
+  followersOnly: z
+    .boolean()
+    .optional()
+    .describe('True for a Fediverse post to its author’s followers. Its `audience` is `direct`.'),
   mentions: z.array(actorId).max(50).optional(),
   url: webUrl.optional().describe('The post’s web page, for Fediverse posts.'),
 })

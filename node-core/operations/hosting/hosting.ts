@@ -16,6 +16,8 @@ export interface Hosting extends Feature<typeof hosting> {
   isActive(account: Did): Promise<boolean>
   /** Calls `listener` when a suspension or deletion ends an account's access. */
   onSignOut(listener: (account: Did) => void): void
+  /** Calls `listener` before an account's data and keys are deleted. If it returns false, the deletion is tried again later. */
+  beforeDelete(listener: (account: Did) => Promise<boolean>): void
 }
 interface HostingDeps {
   delivery: Pick<Delivery, 'publicUrl' | 'extend'>
@@ -37,7 +39,9 @@ export async function createHosting(
   const operator = first.did
   const invites = createInvites(context, delivery.publicUrl)
   const signOutListeners: ((account: Did) => void)[] = []
+  const deleteListeners: ((account: Did) => Promise<boolean>)[] = []
   const states = createStates(context, {
+    beforeDelete: async (account) => (await Promise.all(deleteListeners.map((listener) => listener(account)))).every(Boolean),
     clustered: context.config.databaseUrl !== undefined,
     async signOut(account) {
       for (const listener of signOutListeners) listener(account)
@@ -70,6 +74,7 @@ export async function createHosting(
     stateOf: states.get,
     isActive: async (did) => did === operator || (await states.get(did)).state === 'active',
     onSignOut: (listener) => void signOutListeners.push(listener),
+    beforeDelete: (listener) => void deleteListeners.push(listener),
     start: states.start,
     stop: states.stop,
     handlers: {

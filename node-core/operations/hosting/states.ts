@@ -21,6 +21,8 @@ interface StateDeps {
   readonly clustered: boolean
   /** Ends an open account's sessions, links and streams. */
   signOut(account: Did): Promise<void>
+  /** Returns false to postpone the deletion. */
+  beforeDelete(account: Did): Promise<boolean>
 }
 export type States = ReturnType<typeof createStates>
 
@@ -38,7 +40,7 @@ export function createStates(
     scheduler,
     failed,
   }: ContextWith<'after' | 'clock' | 'failed' | 'host' | 'reader' | 'scheduler' | 'writer'>,
-  { clustered, signOut }: StateDeps,
+  { clustered, signOut, beforeDelete }: StateDeps,
 ) {
   const cache = new LRUCache<Did, { read: number; value: Promise<AccountState> }>(atMost(10_000))
   const exclusive = createLock()
@@ -62,7 +64,10 @@ export function createStates(
     try {
       await host.open(did)
       await signOut(did)
-      if (state === 'deleting') await host.remove(did)
+      if (state === 'deleting') {
+        if (!(await beforeDelete(did))) return
+        await host.remove(did)
+      }
     } catch (error) {
       // Another process holds the account, and will find the row.
       if (clustered && isVivimError(error, 'unavailable')) return

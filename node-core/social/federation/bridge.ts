@@ -4,8 +4,10 @@ import type { Bridge } from '../../network/delivery/index.ts'
 import type { BridgeDeps, FederationDeps } from './deps.ts'
 import { createInbox } from './inbound/inbox.ts'
 import { createSender } from './outbound/send.ts'
+import { createReaders } from './readers.ts'
 import type { Reading } from './remote/reading.ts'
 import { circleEndpoints } from './site/circles.ts'
+import { withDeletedAccounts } from './site/deleted-accounts.ts'
 import { discoveryEndpoints } from './site/discovery.ts'
 import { documentEndpoints } from './site/documents.ts'
 import { edgeEndpoints } from './site/edge.ts'
@@ -30,15 +32,16 @@ export function createBridge(
   }
   const deps: BridgeDeps = { ...features, context, store, client, actors, origin }
   const render = createRenderCache()
+  const readers = createReaders(deps)
   return {
     deliver: createSender(deps),
-    receive: createInbox(deps, post),
-    site: {
+    receive: createInbox(deps, post, readers),
+    site: withDeletedAccounts(deps, {
       ...discoveryEndpoints(deps),
-      ...documentEndpoints(deps, render),
+      ...documentEndpoints(deps, render, readers),
       ...pageEndpoints(deps, render),
       ...edgeEndpoints(deps),
       ...circleEndpoints(deps),
-    },
+    }),
   }
 }

@@ -6,6 +6,7 @@ import type { Feed } from '../feed/index.ts'
 import type { People } from '../people/index.ts'
 import type { Sharing } from '../sharing/index.ts'
 import type { NotShown } from './inbound/not-shown.ts'
+import type { KnownIds } from './known-ids.ts'
 import type { Actors } from './remote/actors.ts'
 import type { Client } from './remote/client.ts'
 import type { BridgeStore } from './store.ts'
@@ -20,12 +21,14 @@ export interface FederationDeps {
   readonly sharing: Sharing
   readonly feed: Feed
   readonly notShown: NotShown
+  readonly knownIds: KnownIds
   readonly tasks: Scheduler
 }
 
 export interface BridgeDeps extends FederationDeps {
   readonly context: ContextWith<
     | 'accounts'
+    | 'after'
     | 'blobs'
     | 'clock'
     | 'config'

@@ -5,19 +5,26 @@ import type { delivery as methods } from '../../contract/api/social/delivery.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Output } from '../../contract/method.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
+import { announceDeletion } from './account-deletion.ts'
 import type { LoadedBridge } from './bridge.ts'
 import type { BridgeDeps, FederationDeps } from './deps.ts'
 import type { Fediverse } from './fediverse.ts'
 import { createNotShown } from './inbound/not-shown.ts'
+import { createKnownIds } from './known-ids.ts'
 import { announceMove } from './moves.ts'
 import { publicRoutes } from './site/routes.ts'
 
+type Methods = typeof methods
+type Status = Feature<Methods>['handlers']['delivery.status']
 /** This feature adds its counts to delivery's diagnosis. */
 type Diagnosis = Pick<typeof methods, 'delivery.diagnose'>
 
-interface Services extends Omit<FederationDeps, 'notShown' | 'tasks'> {
-  readonly delivery: FederationDeps['delivery'] & Pick<Delivery, 'extend' | 'onCard'> & Pick<Feature<Diagnosis>, 'handlers'>
-  readonly hosting: { isActive(account: Did): Promise<boolean> }
+interface Services extends Omit<FederationDeps, 'knownIds' | 'notShown' | 'tasks'> {
+  readonly delivery: FederationDeps['delivery'] & Pick<Delivery, 'extend' | 'onCard'> & Pick<Feature<typeof methods>, 'handlers'>
+  readonly hosting: {
+    isActive(account: Did): Promise<boolean>
+    beforeDelete(listener: (account: Did) => Promise<boolean>): void
+  }
   readonly fediverse: Pick<Fediverse, 'reading'>
 }
 
@@ -26,11 +33,21 @@ export function createFederation(
   { hosting, fediverse, ...services }: Services,
 ): Feature<Diagnosis> {
   const { delivery } = services
+  /** Accounts whose deletion is being announced. Servers need their actor to check the signatures. */
+  const leaving = new Set<Did>()
+  let isServing = false
   // A suspended account has no public pages and is not federated.
-  const isHome = async (did: Did): Promise<boolean> => (await delivery.isHome(did)) && (await hosting.isActive(did))
+  const isHome = async (did: Did): Promise<boolean> =>
+    (await delivery.isHome(did)) && (leaving.has(did) || (await hosting.isActive(did)))
   const notShown = createNotShown(context.metrics)
-  const tasks = context.scheduler.scope('confirming a forwarded activity')
-  const deps: FederationDeps = { ...services, notShown, tasks, delivery: { ...delivery, isHome } }
+  const tasks = context.scheduler.scope('checking with another server')
+  const deps: FederationDeps = {
+    ...services,
+    notShown,
+    tasks,
+    knownIds: createKnownIds(context),
+    delivery: { ...delivery, isHome },
+  }
   let loading: Promise<LoadedBridge> | undefined
   const bridge = (): Promise<LoadedBridge> => {
     loading ??= import('./bridge.ts').then(async ({ createBridge }) => createBridge(context, deps, await fediverse.reading()))
@@ -48,7 +65,21 @@ export function createFederation(
     tasks.run(`move ${account}`, () => announceMove(context, deps, account).catch(context.failed('announcing a new address'))),
   )
 
+  hosting.beforeDelete(async (account) => {
+    // An account that has moved lives on at its new home.
+    if (!(await delivery.isHome(account))) return true
+    if (!isServing) return false
+    const queue = async () =>
+      (await delivery.handlers['delivery.status']({}, { account } as Parameters<Status>[1])) as Output<Methods['delivery.status']>
+    leaving.add(account)
+    await announceDeletion(context, deps, account, queue).finally(() => leaving.delete(account))
+    return !tasks.signal.aborted
+  })
+
   return {
+    start() {
+      isServing = true
+    },
     routes: publicRoutes(async () => (await bridge()).site),
     stop: tasks.stop,
     handlers: {

@@ -9,6 +9,8 @@ import type { Reading, ReadingDeps } from './remote/reading.ts'
 export interface Fediverse {
   reading(): Promise<Reading>
   profile(account: Did, actor: string): Promise<RemoteProfile>
+  /** The confirmed domain of the actor's address. */
+  addressHost(actor: string, handle: string): Promise<string>
   /** The id of the actor that a link leads to, as that actor spells it. */
   identify(account: Did, url: string): Promise<string>
   /** Fetches a public post from its origin. */
@@ -23,6 +25,7 @@ export function createFediverse(context: ContextWith<'clock' | 'storage'>, deliv
   }
   return {
     reading,
+    addressHost: async (actor, handle) => (await import('./remote/address.ts')).addressHost(delivery.http, actor, handle),
     profile: async (account, actor) => (await reading()).profile(account, actor),
     post: async (account, url) => (await (await reading()).post(account, url)).post,
     identify: async (account, url) => (await reading()).identify(account, url),

@@ -106,9 +106,15 @@ export async function postView(deps: BridgeDeps, { account, view }: Author, post
   }
 }
 
+/** An own post or reply is named by the id that other servers were sent, which may be under an earlier address. */
+async function threadUrl(deps: BridgeDeps, account: Did, ref: PostRef, kind: ObjectKind): Promise<string | undefined> {
+  const [origin] = (ref.author === account && (await deps.knownIds.origins(account, ref.id))) || []
+  return origin ? objectUrl(actorUrl(origin, account), kind, ref.id) : urlOfPost(deps, account, ref, kind)
+}
+
 export async function replyView(deps: BridgeDeps, { account, view }: Author, reply: ReplyBody): Promise<PostView> {
   const replyId = postIdOf(account, reply.key)
-  const parent = reply.parent && (await urlOfPost(deps, account, reply.parent, 'replies'))
+  const parent = reply.parent && (await threadUrl(deps, account, reply.parent, 'replies'))
   return {
     id: objectUrl(view.actor, 'replies', replyId),
     url: `${view.url}/${replyId}`,
@@ -118,6 +124,6 @@ export async function replyView(deps: BridgeDeps, { account, view }: Author, rep
     units: [],
     files: [],
     published: reply.published,
-    inReplyTo: parent ?? (await urlOfPost(deps, account, reply.post)),
+    inReplyTo: parent ?? (await threadUrl(deps, account, reply.post, 'posts')),
   }
 }

@@ -18,7 +18,7 @@ export const originsOf = async (context: ContextWith<'records'>, account: Did): 
 
 export async function announceMove(
   context: ContextWith<'records'>,
-  { delivery, people }: FederationDeps,
+  { delivery, people, knownIds }: FederationDeps,
   account: Did,
 ): Promise<void> {
   const origin = delivery.publicUrl()
@@ -30,7 +30,9 @@ export async function announceMove(
     const followers = (await people.followers(account)).filter((id) => !isDid(id))
     const following = (await people.following(account)).filter((id) => !isDid(id))
     // Earlier addresses are published as aliases, so they are kept only if the Fediverse knows them.
-    const aliases = followers.length + following.length > 0 ? known : []
+    const aliases: string[] = []
+    for (const earlier of known)
+      if (followers.length + following.length > 0 || (await knownIds.isInUse(account, earlier))) aliases.push(earlier)
     batch.put(origins, KEY, [...new Set([origin, ...aliases])].slice(0, MAX_ORIGINS))
     if (!from) return
     if (followers.length > 0) delivery.send(batch, account, movedMessage, { from }, followers)

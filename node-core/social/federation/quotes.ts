@@ -3,8 +3,9 @@ import { timingSafeEqual } from 'node:crypto'
 import { z } from 'zod'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { defineMessage } from '../../network/delivery/index.ts'
+import { defineMessage, isDid } from '../../network/delivery/index.ts'
 import type { BridgeDeps } from './deps.ts'
+import type { OwnPost } from './local.ts'
 import { actorUrl, objectUrl } from './urls.ts'
 import type { Document } from './vocabulary.ts'
 
@@ -15,6 +16,34 @@ export const quoteAnswerMessage = defineMessage(
   'federation.quote-answer',
   quoteFields.extend({ request: z.string(), allowed: z.boolean() }),
 )
+
+interface Approval {
+  readonly url: string
+  readonly quoted: string
+}
+/** The quoted author has approved the account's own share with this key, so its followers get it again with the approval. */
+export const quotedMessage = defineMessage('federation.quote-approved', z.object({ key: z.string() }))
+/** After a share's id, this makes the id of its QuoteRequest. */
+export const QUOTE_REQUEST_PATH = '/quote-request'
+export const approvalName = (key: string, quoted: string): string => `quote ${key} ${quoted}`
+
+/** The object id of the Fediverse post that an own share quotes, while that post is stored. */
+export async function quotedObject(
+  { feed }: BridgeDeps,
+  account: Did,
+  { content: { quote } }: OwnPost,
+): Promise<string | undefined> {
+  return quote && !isDid(quote.author) ? (await feed.locate(account, quote.id))?.post.url : undefined
+}
+
+/** The quoted author's approval of an own share: its URL, and the id of the quoted object. */
+export async function approvalOf(
+  { store }: BridgeDeps,
+  account: Did,
+  { key, content: { quote } }: OwnPost,
+): Promise<Approval | undefined> {
+  return quote && (await store.recall<Approval>(account, 'out', approvalName(key, quote.id)))
+}
 
 export const mayQuote = async ({ sharing, people }: BridgeDeps, account: Did, { post, actor }: Quote): Promise<boolean> =>
   (await sharing.publicPost(account, post)) !== undefined &&

@@ -17,3 +17,8 @@ CREATE TABLE activity_ref (
 ) STRICT, WITHOUT ROWID;
 CREATE INDEX activity_ref_by_age ON activity_ref (account, outgoing, stored);
 `
+
+export const deletedActorsMigration = `
+-- Deleted accounts, whose actors answer 410. name is a hash of the DID.
+CREATE TABLE deleted_actor (name BLOB NOT NULL PRIMARY KEY) STRICT, WITHOUT ROWID;
+`

@@ -103,8 +103,10 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
   const toggle =
     (kind: ReactionKind, active: boolean) =>
     async ({ id }: { id: string }, { account }: { account: Did }) => {
-      await reactions.set(account, id, kind, active)
-      return await itemOf(account, id)
+      const reply = kind === 'like' ? await responses.get(account, id) : undefined
+      if (isReply(reply)) await reactions.likeReply(account, reply, active)
+      else await reactions.set(account, id, kind, active)
+      return await itemOf(account, isReply(reply) ? reply.post.id : id)
     }
 
   return {
@@ -123,11 +125,25 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
     },
     async locate(account, name) {
       const entry = (await posts.find(account, name)) ?? (await timeline.scan(account, lists.url(name), undefined, 1))[0]?.entry
-      if (entry) return { post: refOf(entry.post), public: entry.post.audience === 'public' }
+      if (entry) {
+        const { post, via = [] } = entry
+        return { post: refOf(post), public: post.audience === 'public', revision: post.revision, via }
+      }
       const reply = (await responses.get(account, name)) ?? (await responses.byUrl(account, name))
-      return isReply(reply) && !reply.unverified
-        ? { post: reply.post, parent: refOf({ ...reply, key: reply.body.key }), public: reply.body.public }
-        : undefined
+      if (!isReply(reply) || reply.unverified) return undefined
+      const { post, body, revision } = reply
+      const via = (await timeline.get(account, post.id))?.via ?? []
+      return { post, parent: refOf({ ...reply, key: body.key }), public: body.public, revision, via }
+    },
+    remotePost: timeline.byUrl,
+    forgetRemoval: posts.forgetRemoval,
+    async publicReplies(account, id) {
+      const shown = (await responses.replies(account, id)).filter(({ body }) => body.public)
+      const relationOf = await people.relations(
+        account,
+        shown.map(({ author }) => author),
+      )
+      return shown.filter(({ author }) => !relationOf(author).hidden).map((reply) => refOf({ ...reply, key: reply.body.key }))
     },
     async publicReply(account, id) {
       const reply = await responses.get(account, id)

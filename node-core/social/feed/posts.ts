@@ -134,6 +134,7 @@ export function createPosts(deps: FeedDeps) {
       }),
     put,
     remove,
+    forgetRemoval: removedRevisions.delete,
     listeners,
     mayMention,
     reshareAudience,

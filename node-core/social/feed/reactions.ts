@@ -10,7 +10,7 @@ import { postFetch } from '../sharing/index.ts'
 import type { FeedDeps } from './deps.ts'
 import { likeMessage, type PostRef, reshareMessage } from './messages.ts'
 import type { Posts } from './posts.ts'
-import { type ReactionKind, reactionId } from './responses.ts'
+import { isReply, type ReactionKind, reactionId, type StoredReply } from './responses.ts'
 import { refOf, summaryOf } from './rules.ts'
 import type { Threads } from './threads.ts'
 
@@ -63,6 +63,34 @@ export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) 
       await announce(account, post)
     })
 
+  /** Only the reply's writer is told, so only they know its count. */
+  const likeReply = (account: Did, reply: StoredReply, active: boolean): Promise<void> =>
+    withPost(account, reply.post.id, async () => {
+      const { post } = await posts.require(account, reply.post.id, active ? 'react' : 'view')
+      if ((await responses.hasReacted(account, 'like', reply.id)) === active) return
+      const ref = refOf({ ...reply, key: reply.body.key })
+      const value = { id: reactionId('like', reply.id, account), post: ref, author: account, revision: clock.now() }
+      await responses.put(account, post, { ...value, kind: active ? 'like' : 'removed' }, async (batch) => {
+        if (reply.author !== account) delivery.send(batch, account, likeMessage, { post: ref, active }, [reply.author])
+      })
+      notifications.refresh(account, 'feed')
+    })
+
+  /** Counts a like of one of the account's own replies. Only the readers of a private reply know its id. */
+  const countReplyLike = (reply: StoredReply, { account, from, time, body: { active } }: Reaction): Promise<void> =>
+    withPost(account, reply.post.id, async () => {
+      const post = (await posts.find(account, reply.post.id))?.post
+      const id = reactionId('like', reply.id, from)
+      const before = await responses.get(account, id)
+      if (!post || (before && isDid(from) && before.revision > time)) return
+      if (!mayReact(account, from)) throw new VivimError('too-many-requests')
+      const like = { id, post: { id: reply.id, author: account }, author: from, revision: time }
+      await responses.put(account, post, { ...like, kind: active ? 'like' : 'removed' })
+      const notice = { kind: 'like', from, subject: post.id, key: reply.id, text: reply.body.warning || reply.body.text } as const
+      await notifications[active ? 'notify' : 'retract'](account, notice)
+      notifications.refresh(account, 'feed')
+    })
+
   /** Counts a reaction to one of the account's own posts. */
   const count = (kind: ReactionKind, { account, from, time, body: { post: ref, active } }: Reaction): Promise<void> =>
     withPost(account, ref.id, async () => {
@@ -107,7 +135,10 @@ export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) 
     })
   }
 
-  delivery.on(likeMessage, (message) => count('like', message))
+  delivery.on(likeMessage, async (message) => {
+    const reply = await responses.get(message.account, message.body.post.id)
+    await (isReply(reply) && reply.author === message.account ? countReplyLike(reply, message) : count('like', message))
+  })
   delivery.on(reshareMessage, (message) =>
     message.body.post.author === message.account ? count('reshare', message) : show(message),
   )
@@ -122,5 +153,5 @@ export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) 
     }
   })
 
-  return { set }
+  return { set, likeReply }
 }

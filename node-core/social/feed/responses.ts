@@ -138,6 +138,12 @@ export function createResponses(context: ContextWith<'clock' | 'records' | 'stor
     },
     async removeAll(account: Did, post: string): Promise<void> {
       const groups = response.shape.kind.options.map((kind) => `${post} ${kind}`)
+      const logged = (await records(account).all(loggedResponses, `${post} reply`)).map(({ key }) => key)
+      const { items } = await cache.list(account, { group: `${post} reply`, limit: MAX_THREAD_REPLIES })
+      const replies = [...logged, ...items.map(({ id }) => id)]
+      // The likes of a reply are grouped under the reply.
+      const counts = await countsOf(account, replies)
+      groups.push(...replies.filter((_, n) => counts[n]?.likes).map((id) => `${id} like`))
       await records(account).update(async (batch) => {
         for (const group of groups)
           for (const { key } of await batch.all(loggedResponses, group)) batch.delete(loggedResponses, key)

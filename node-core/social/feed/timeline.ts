@@ -141,6 +141,7 @@ export function createTimeline(context: ContextWith<'clock' | 'onCommit' | 'reco
     find: async (account: Did, id: string) => (await findEntry(account, id))?.post,
     remove,
     scan,
+    byUrl: async (account: Did, url: string) => (await cache.list(account, { group: lists.url(url), limit: 1 })).items[0]?.post,
     async getMany(account: Did, ids: readonly string[]): Promise<(TimelineEntry | undefined)[]> {
       const [logged, cached] = await Promise.all([records(account).getMany(loggedPosts, ids), cache.getMany(account, ids)])
       return logged.map((found, n) => found ?? cached[n])

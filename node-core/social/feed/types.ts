@@ -1,6 +1,7 @@
 /** The feed's interface for federation. */
 import type { FeedItem, Reply } from '../../contract/api/social/feed.ts'
 import type { Did } from '../../contract/ids.ts'
+import type { StoredPost } from '../../contract/social/post.ts'
 import type { SearchSource } from '../search/index.ts'
 import type { PostRef, ReplyBody } from './messages.ts'
 
@@ -10,10 +11,25 @@ export interface PostListener {
   added(account: Did, id: string): Promise<void>
 }
 
+interface Located {
+  readonly post: PostRef
+  readonly parent?: PostRef
+  readonly public: boolean
+  readonly revision: number
+  /** The people who reshared `post` to the account. */
+  readonly via: readonly string[]
+}
+
 export interface Feed {
   readonly searchSources: readonly SearchSource[]
   /** Finds a stored post or reply by its id or Fediverse object id. For a reply, `parent` is that reply. */
-  locate(account: Did, idOrUrl: string): Promise<{ post: PostRef; parent?: PostRef; public: boolean } | undefined>
+  locate(account: Did, idOrUrl: string): Promise<Located | undefined>
+  /** The stored post with this Fediverse object id, in one query. */
+  remotePost(account: Did, url: string): Promise<StoredPost | undefined>
+  /** Lets a post that was removed be stored again. */
+  forgetRemoval(account: Did, id: string): Promise<void>
+  /** The public replies to one of the account's own posts, oldest first. */
+  publicReplies(account: Did, id: string): Promise<PostRef[]>
   /** One of the account's own replies, if it is public. */
   publicReply(account: Did, id: string): Promise<ReplyBody | undefined>
   /** The public responses to one of the account's own public posts. */

@@ -157,9 +157,15 @@ export function createViews(deps: FeedDeps) {
     const shown = stored.filter(({ author }) => !relationOf(author).hidden)
     const personOf = await people.persons(account, authorsOf(shown))
     const passages = await passagesOf(account, post, shown)
+    const counts = await responses.countsOf(
+      account,
+      shown.map(({ id }) => id),
+    )
     return await Promise.all(
-      shown.map(async (reply) => ({
+      shown.map(async (reply, n) => ({
         ...(await replyOf(account, reply, personOf(reply.author))),
+        likes: counts[n]?.likes,
+        liked: counts[n]?.liked,
         passage: passages.get(reply.id),
       })),
     )

@@ -29,6 +29,8 @@ export const following = defineCollection({
   group: ({ state }) => state,
 })
 export const followers = defineCollection({ name: 'people.follower', schema: z.object({ follow: z.string() }) })
+/** Fediverse followers whom the user removed, with the account's public URL at that time. */
+export const removedFollowers = defineCollection({ name: 'people.removed-follower', schema: z.string() })
 export const muted = defineCollection({ name: 'people.muted', schema: z.literal(true) })
 export const blocked = defineCollection({ name: 'people.blocked', schema: z.literal(true) })
 export const trusted = defineCollection({ name: 'people.trusted', schema: z.literal(true) })

@@ -36,6 +36,7 @@ export interface DirectoryDeps {
   delivery: Pick<Delivery, 'on' | 'request' | 'requestLater' | 'resolve' | 'isHome' | 'publicUrl'>
   fediverse: {
     profile(account: Did, actor: string): Promise<RemoteProfile>
+    addressHost(actor: string, handle: string): Promise<string>
     identify(account: Did, url: string): Promise<string>
   }
 }
@@ -72,7 +73,7 @@ export function createDirectory(
       const host = verified?.host ?? (same && !verified ? before?.host : hostOf(id))
       const profile = { ...clean, host }
       const now = clock.now()
-      await seen.put(account, id, { id, profile, stored: now, checked: verified || !isDid(id) ? now : same ? checked : 0 })
+      await seen.put(account, id, { id, profile, stored: now, checked: verified ? now : same ? checked : 0 })
       if (fingerprint(before) !== fingerprint(profile))
         for (const topic of ['people', 'feed', 'notifications', 'circles'] as const) publishRefresh(pubsub, account, topic)
       const kept = await records(account).get(keptProfiles, id)
@@ -88,7 +89,11 @@ export function createDirectory(
 
   /** `address` is a `name@host` that is already known to lead to `id`. */
   async function download(account: Did, id: string, address?: string): Promise<void> {
-    if (!isDid(id)) return await remember(account, id, await fediverse.profile(account, id), { host: hostOf(id) })
+    if (!isDid(id)) {
+      const profile = await fediverse.profile(account, id)
+      const host = await fediverse.addressHost(id, profile.handle).catch(unreachable)
+      return await remember(account, id, profile, { host: host ?? (await stored(account, id)).profile?.host ?? hostOf(id) })
+    }
     const signal = AbortSignal.any([stopping.signal, AbortSignal.timeout(TIMEOUT_MS)])
     // Only an unknown name is worth a mail. Its owner announces changes to followers.
     const isKnown = ((await stored(account, id)).profile?.updated ?? 0) > 0

@@ -8,7 +8,7 @@ import type { Did } from '../../contract/ids.ts'
 import { type Incoming, isDid, type MessageKind } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
-import { blocked, followers, following, muted } from './collections.ts'
+import { blocked, followers, following, muted, removedFollowers } from './collections.ts'
 import type { PeopleDeps } from './deps.ts'
 import type { Directory } from './directory.ts'
 import { acceptMessage, blockMessage, followMessage, moveMessage, rejectMessage, unfollowMessage } from './messages.ts'
@@ -95,7 +95,23 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
   async function removeFollower(batch: RecordBatch, account: Did, id: string): Promise<void> {
     const current = await batch.get(followers, id)
     if (current) delivery.send(batch, account, rejectMessage, current, [id])
+    if (current && !isDid(id)) batch.put(removedFollowers, id, delivery.publicUrl() ?? '')
     batch.delete(followers, id)
+  }
+
+  /**
+   * Some servers ignore the removal of a follower, and follow again for them when the account moves. So a removed follower's first
+   * follow of a new address is declined. Returns whether this one was.
+   */
+  async function declineAfterMove(account: Did, from: string, follow: string): Promise<boolean> {
+    const removedAt = isDid(from) ? undefined : await records(account).get(removedFollowers, from)
+    if (removedAt === undefined) return false
+    const hasMoved = removedAt !== delivery.publicUrl()
+    await records(account).update((batch) => {
+      batch.delete(removedFollowers, from)
+      if (hasMoved) delivery.send(batch, account, rejectMessage, { follow }, [from])
+    })
+    return hasMoved
   }
 
   /** Drops a follow or unfollow that a later one has overtaken. Only VIVIM messages carry reliable times. */
@@ -111,6 +127,7 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
 
   inOrder(followMessage, async ({ account, from, id, body }) => {
     const { approveFollowers } = await requireProfile(records(account))
+    if (await declineAfterMove(account, from, id)) return
     if (body.profile) await directory.remember(account, from, body.profile)
     const known = await records(account).get(followers, from)
     const open = known || (!approveFollowers && (await records(account).count(followers)) < followLimits.total)

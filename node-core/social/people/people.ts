@@ -4,6 +4,7 @@ import type { Feature } from '../../base/feature.ts'
 import type { Collection } from '../../base/records/index.ts'
 import type { people } from '../../contract/api/social/people.ts'
 import type { Did } from '../../contract/ids.ts'
+import { isDid } from '../../network/delivery/index.ts'
 import { blocked, followers, following, trusted } from './collections.ts'
 import type { PeopleDeps } from './deps.ts'
 import { createFollows } from './follows.ts'
@@ -79,6 +80,14 @@ export function createPeople(
     fetchMedia: media.fetchMedia,
     defineRequest: requests.define,
     follow: (account, id) => records(account).update((batch) => follows.follow(batch, account, id)),
+    async endVivimFollows(account) {
+      for (const id of new Set([...(await keysOf(account, following)), ...(await keysOf(account, followers))]))
+        if (isDid(id))
+          await records(account).update(async (batch) => {
+            await follows.unfollow(batch, account, id)
+            await follows.removeFollower(batch, account, id)
+          })
+    },
     befriend: follows.befriend,
     beforeFollow: (listener) => void followListeners.push(listener),
     introduction: async (account) => publicProfile(await requireProfile(records(account)), delivery.publicUrl()),

@@ -102,6 +102,8 @@ export interface People {
   /** The account's profile as it is sent to others. Error: `profile-needed`. */
   introduction(account: Did): Promise<RemoteProfile>
   follow(account: Did, id: string): Promise<void>
+  /** Ends the follows with VIVIM accounts, in both directions. */
+  endVivimFollows(account: Did): Promise<void>
   /** Follows `id`, and accepts them as a follower without asking the user. */
   befriend(account: Did, id: string): Promise<void>
   /** Calls `listener` with what the user typed, before `people.follow` resolves it. An error stops the follow. */

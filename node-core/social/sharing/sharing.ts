@@ -12,6 +12,7 @@ import { consentHandlers, receiveAnswers } from './consent.ts'
 import type { SharingDeps, SharingServices } from './deps.ts'
 import { createDownloads } from './downloads.ts'
 import { signEarlierShares } from './earlier-shares.ts'
+import { revokeShare } from './editor.ts'
 import { createPostEvents } from './events.ts'
 import { shareHandlers } from './handlers.ts'
 import { postFetch } from './messages.ts'
@@ -26,7 +27,7 @@ import { sentTo } from './recipients.ts'
 import { createTakeBack } from './returned.ts'
 import { decide } from './rules.ts'
 import { answerRequests, linkRoutes } from './serve.ts'
-import { consentRequests, progresses } from './store.ts'
+import { consentRequests, progresses, shares } from './store.ts'
 import type { Sharing } from './types.ts'
 import { createAdditions } from './updates/additions.ts'
 import { createUpdates } from './updates/handlers.ts'
@@ -90,6 +91,11 @@ export function createSharing(
       return allowed
     },
     fellowReaders: (account, post) => fellowReaders(deps, account, post),
+    addReader: deps.readers.add,
+    async revokeAll(account) {
+      for (const { key } of await context.records(account).all(shares)) await revokeShare(deps, account, key)
+      await publish(account)
+    },
     async fetchPost(account, author, id) {
       const post = receivedPost(author, await requestOrAsk(delivery, account, author, postFetch, { id }, stopping.signal))
       if (post.id !== id) throw new VivimError('not-found')

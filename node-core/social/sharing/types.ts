@@ -38,6 +38,10 @@ export interface Sharing extends PostEvents {
   recipients(account: Did, id: string): Promise<ActorId[]>
   /** The other members who can read a post that someone else shared with a whole circle. Empty for any other post. */
   fellowReaders(account: Did, post: StoredPost): Promise<Map<ActorId, { mayReply: boolean }>>
+  /** Notes that someone has a public share without being sent it, so that its edits and its withdrawal reach them. */
+  addReader(account: Did, id: string, reader: ActorId): Promise<void>
+  /** Revokes every share, and queues the messages. */
+  revokeAll(account: Did): Promise<void>
   /** A post's whole content and files, fetched from the author if necessary. */
   open(account: Did, post: StoredPost): Promise<{ content: PostContent; files: Uint8Array[] }>
   /** Downloads the package of a stored private post in the background, and keeps it. */

@@ -57,7 +57,13 @@ export const PostCard = memo(function PostCard({ post, children, onTag }: Props)
     <>
       <span className={css.audience}>
         <AudienceIcon size={12} aria-hidden />
-        <bdi>{post.circle ? <CircleName {...post.circle} /> : text(`social.audience.${audience}`)}</bdi>
+        <bdi>
+          {post.circle ? (
+            <CircleName {...post.circle} />
+          ) : (
+            text(post.followersOnly ? 'social.people.followers' : `social.audience.${audience}`)
+          )}
+        </bdi>
       </span>
       <Link href={`/post/${id}`} className={css.time}>
         <TimeAgo time={post.published} />

@@ -124,6 +124,7 @@ function ReplyCard({ reply, post, current, justSent }: { reply: Reply; post: Fee
   )
   const facts = (
     <>
+      {post.audience === 'public' && !reply.public && <span className={css.badge}>{text('social.audience.direct')}</span>}
       {!verified && <span className={css.badge}>{text('social.unverified')}</span>}
       <TimeAgo time={published} />
       {reply.delivery && reply.delivery.total > 0 && <Ticks delivery={reply.delivery} />}

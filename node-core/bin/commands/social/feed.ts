@@ -14,7 +14,7 @@ const counts = ({ replies, likes, reshares }: FeedItem): string =>
 function postLines(item: FeedItem, text: string): string[] {
   const { id, author, circle, audience, published, resharedBy, quoteAuthor, content } = item
   return [
-    `${id}  ${nameOf(author)}  ${circle ? `circle ${oneLine(circle.name)}` : audience}  ${formatDateTime(published)}`,
+    `${id}  ${nameOf(author)}  ${circle ? `circle ${oneLine(circle.name)}` : item.followersOnly ? 'followers' : audience}  ${formatDateTime(published)}`,
     ...(item.unread ? [pluralize(item.unread.turns, 'new turn')] : []),
     ...(resharedBy ? [`Reshared by ${nameOf(resharedBy)}`] : []),
     ...(content.warning ? [`Content warning: ${oneLine(content.warning)}`] : []),
@@ -32,11 +32,21 @@ function excerptOf({ id, limited, content, text }: FeedItem): string {
   return content.warning ? `“vivim feed show ${id}” shows it.` : truncate(text, 600)
 }
 
-const replyLines = ({ id, author, parent, published, text, passage, verified }: Reply): string[] => [
-  `${id}  ${nameOf(author)}  ${formatDateTime(published)}${parent ? `  answers ${parent}` : ''}${verified ? '' : '  (unverified)'}`,
-  ...(passage === undefined ? [] : indented((passage?.text ?? '[The quoted passage was removed.]').replace(/^/gm, '> '))),
-  ...indented(text),
-]
+/** `amongPublic`: the post is public, so a reply that is not needs a label. */
+function replyLines(
+  { id, author, parent, published, text, passage, verified, public: isPublic, likes }: Reply,
+  amongPublic = false,
+): string[] {
+  const facts = [
+    parent && `answers ${parent}`,
+    likes && pluralize(likes, 'like'),
+    amongPublic && !isPublic && '(private)',
+    !verified && '(unverified)',
+  ]
+  const quoted =
+    passage === undefined ? [] : indented((passage?.text ?? '[The quoted passage was removed.]').replace(/^/gm, '> '))
+  return [[id, nameOf(author), formatDateTime(published), ...facts].filter(Boolean).join('  '), ...quoted, ...indented(text)]
+}
 
 const list = command({
   name: 'feed',
@@ -84,7 +94,10 @@ const show = command({
         if (post.unread) await node.call('feed.mark-read', { id: post.id, extent: post.extent }, signal)
         return { post: { ...post, content, text: textOf(content), truncated: false }, replies }
       },
-      ({ post, replies }) => [...postLines(post, post.text), ...replies.flatMap(replyLines)],
+      ({ post, replies }) => [
+        ...postLines(post, post.text),
+        ...replies.flatMap((one) => replyLines(one, post.audience === 'public')),
+      ],
     ),
 })
 
@@ -117,7 +130,11 @@ const reply = command({
     ['reply ID "Why 3?" --quote "retries = 3"', 'to a line of code'],
   ],
   run: ({ words: [id = '', text = ''], values: { quote }, context }) =>
-    printResult(context, (node, signal) => node.call('feed.reply', { id, text, quote }, signal), replyLines),
+    printResult(
+      context,
+      (node, signal) => node.call('feed.reply', { id, text, quote }, signal),
+      (sent) => replyLines(sent),
+    ),
 })
 
 const deleteReply = command({
@@ -138,7 +155,7 @@ const reaction = (name: 'like' | 'reshare', summary: string) =>
       printResult(
         context,
         (node, signal) => node.call(values.undo ? (`feed.un${name}` as const) : (`feed.${name}` as const), { id }, signal),
-        counts,
+        (item) => (item.id === id ? counts(item) : values.undo ? 'Took back your like.' : 'Liked the reply.'),
       ),
   })
 
@@ -180,7 +197,7 @@ export const feedCommands = [
   retention,
   reply,
   deleteReply,
-  reaction('like', 'likes a post'),
+  reaction('like', 'likes a post or a reply'),
   reaction('reshare', 'shows a post to your followers'),
   save,
   notifications,

@@ -48,6 +48,8 @@ const reply = z
       .describe('The quoted passage and its unit. Null once the post no longer has it.'),
     published: time,
     public: z.boolean(),
+    likes: count.optional().describe('Complete only for your own replies.'),
+    liked: z.boolean().optional(),
     delivery: deliveryState.nullable().describe('For your own replies to other people’s posts.'),
     verified: z.boolean().describe('False for a Fediverse reply that only the post’s author vouches for.'),
   })
@@ -126,7 +128,7 @@ export const feed = defineMethods({
     output: nothing,
     errors: ['not-found'],
   },
-  'feed.like': { ...toggle, http: 'POST /api/v1/feed/{id}/like', summary: 'Likes a post.' },
+  'feed.like': { ...toggle, http: 'POST /api/v1/feed/{id}/like', summary: 'Likes a post or a reply, and returns the post.' },
   'feed.unlike': { ...toggle, http: 'DELETE /api/v1/feed/{id}/like', protective: true, summary: 'Takes back a like.' },
   'feed.reshare': { ...toggle, http: 'POST /api/v1/feed/{id}/reshare', summary: 'Shows a post to your followers.' },
   'feed.unreshare': { ...toggle, http: 'DELETE /api/v1/feed/{id}/reshare', protective: true, summary: 'Takes back a reshare.' },

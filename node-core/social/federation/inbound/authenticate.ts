@@ -3,12 +3,13 @@
  * but never fetched. Linked Data signatures count for nothing.
  */
 import type { KeyObject } from 'node:crypto'
-import { isVivimError } from '../../../contract/errors.ts'
+import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { didOf } from '../../../crypto/ed25519.ts'
 import { verifyProof } from '../../../network/delivery/index.ts'
 import type { BridgeDeps } from '../deps.ts'
 import { RECHECK_MS, type RemoteActor } from '../remote/actors.ts'
+import { isOutage } from '../remote/client.ts'
 import { badSignature, readSignature, type Signature, type SignedRequest } from '../remote/signatures.ts'
 import { type Document, documentsOf, idOf, sameOrigin, sameUrl, timeOf, webUrl } from '../vocabulary.ts'
 
@@ -21,7 +22,7 @@ export interface Signer {
   readonly signed: number
 }
 
-/** Accepts the actor's HTTP signature or, on a forwarded activity, its FEP-8b32 proof. Error: `signature-invalid`. */
+/** Accepts the actor's HTTP signature or, on a forwarded activity, its FEP-8b32 proof. Errors: `signature-invalid`, `sender-unavailable`. */
 export async function authenticate(
   deps: BridgeDeps,
   account: Did,
@@ -48,9 +49,10 @@ export async function authenticate(
   // The second round picks up a rotated key.
   for (const maxAge of [undefined, RECHECK_MS]) {
     const actor = await deps.actors.get(account, id, maxAge).catch((error: unknown) => {
-      throw isVivimError(error) && error.code !== 'too-many-requests'
-        ? badSignature('The actor could not be fetched.', error)
-        : error
+      if (!isVivimError(error) || error.code === 'too-many-requests') throw error
+      // Senders take a 401 as final, and try again after a 503.
+      if (isOutage(error)) throw new VivimError('sender-unavailable', undefined, { cause: error })
+      throw badSignature('The actor could not be fetched.', error)
     })
     const key = signature && keyOf(actor, signature.keyId)
     if (key && signature?.madeBy(key)) return { actor, signed: signature.time }
@@ -61,12 +63,11 @@ export async function authenticate(
   throw badSignature('No key of the actor made this signature.')
 }
 
-/** The followed account that signed a request for someone else. Only such accounts are looked up, never the `keyId`. */
-export async function findForwarder(deps: BridgeDeps, request: SignedRequest, author: string): Promise<string | undefined> {
+/** The actor that a request claims as its signer. Nothing is verified yet. */
+export async function signerOf(deps: BridgeDeps, request: SignedRequest): Promise<string | undefined> {
   const signature = await readSignature(request, deps.context.clock.now()).catch(() => undefined)
   const owner = webUrl(signature?.keyId)?.replace(/#.*|\/(?:main-key|publickey)$/, '')
-  if (!owner || sameUrl(owner, author) || !deps.delivery.allowsHost(new URL(owner).host)) return undefined
-  return (await deps.people.localFollowersOf(owner)).length > 0 ? owner : undefined
+  return owner && deps.delivery.allowsHost(new URL(owner).host) ? owner : undefined
 }
 
 /** Older servers name the account rather than its key. */

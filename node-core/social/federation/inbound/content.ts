@@ -7,6 +7,7 @@ import { markdownToHtml } from '../markup/to-html.ts'
 import { type Document, documentsOf, hasType, idOf, isDocument, listOf, textOf } from '../vocabulary.ts'
 
 const MAX_TEXT_LENGTH = 50_000
+const MAX_ALT_LENGTH = 5000
 const MAX_ATTACHMENTS = 16
 const MAX_HASHTAGS = 20
 const UNKNOWN_TYPE = 'application/octet-stream'
@@ -26,8 +27,14 @@ const typesByExtension = new Map(
   }),
 )
 
+/** Like `textOf`, with a mark where the text was cut. */
+const excerptOf = (document: Document, name: string, limit: number): string => excerpt(textOf(document, name, limit + 1), limit)
+/** A `<` that starts none of the tags found in summaries, as in `Vec<T>`. */
+const strayBracket =
+  /<(?!\/?(?:p|br|a|span|b|i|u|s|em|strong|del|code|pre|div|img|blockquote|[uo]l|li|h\d|su[bp]|script|style)[\s/>])/g
+
 export function readContent(object: Document): PostContent {
-  const title = textOf(object, 'name', 500)
+  const title = excerptOf(object, 'name', 500)
   const warning = warningOf(object)
   const body = bodyOf(object)
   const attached = listOf(object['attachment']).map((item): Document => (isDocument(item) ? item : { url: item }))
@@ -53,9 +60,11 @@ const summaryIsWarning = (object: Document): boolean =>
   object['sensitive'] === true || hasType(object, 'Note', 'Question', 'ChatMessage')
 
 function warningOf(object: Document): string {
-  const summary = summaryIsWarning(object) ? textOf(object, 'summary', 2000) : ''
+  const summary = summaryIsWarning(object) ? textOf(object, 'summary', 2001).replaceAll('<\u2060', '<') : ''
   // Mastodon sends plain text, and others HTML.
-  const text = /<\/\w+>|<br\b|&#?\w+;/.test(summary) ? htmlToText(summary) : summary.replace(/\p{Cc}+/gu, ' ').trim()
+  const text = /<\/\w+>|<br\b|&#?\w+;/.test(summary)
+    ? htmlToText(summary.replace(strayBracket, '&lt;'))
+    : summary.replace(/\p{Cc}+/gu, ' ').trim()
   return excerpt(text, 2000) || (object['sensitive'] === true ? 'Sensitive content' : '')
 }
 
@@ -63,10 +72,10 @@ function warningOf(object: Document): string {
 function bodyOf(object: Document): string {
   const [source = {}] = documentsOf(object['source'])
   const holder = textOf(object, 'content', 1) ? object : source
-  const text = textOf(holder, 'content', MAX_HTML_LENGTH)
+  const text = textOf(holder, 'content', MAX_HTML_LENGTH + 1)
   if (!text) return summaryIsWarning(object) ? '' : textOf(object, 'summary', MAX_HTML_LENGTH)
   const type = textOf(holder, 'mediaType', 100)
-  if (/^text\/(?:x[.-])?(?:misskey)?markdown/i.test(type)) return markdownToHtml(text.slice(0, MAX_TEXT_LENGTH)).text
+  if (/^text\/(?:x[.-])?(?:misskey)?markdown/i.test(type)) return markdownToHtml(excerpt(text, MAX_TEXT_LENGTH)).text
   const isPlain = /^text\/plain/i.test(type) || (holder === source && !/html/i.test(type))
   return isPlain ? markup`${text}`.text.replace(/\r?\n/g, '<br>') : text
 }
@@ -139,7 +148,7 @@ function attachmentOf(file: Document): PostAttachment[] {
   const url = urlOf(file)
   if (!url) return []
   const kind = mediaKindOf(file) ?? mediaKinds.find((one) => textOf(file, 'type', 10).toLowerCase() === one) ?? 'file'
-  const alt = textOf(file, 'name', 1500) || textOf(file, 'summary', 1500)
+  const alt = excerptOf(file, 'name', MAX_ALT_LENGTH) || excerptOf(file, 'summary', MAX_ALT_LENGTH)
   const name = new URL(url).pathname.split('/').at(-1)?.slice(0, 200) || kind
   return [{ kind, mime: mediaTypeOf(file), url, size: 0, name, ...(alt && { alt }) }]
 }

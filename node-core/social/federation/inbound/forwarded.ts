@@ -1,23 +1,39 @@
 /**
- * Activities that a followed account passes on for someone else: forwarded ones, and those that a group announces.
+ * Activities that one account passes on for someone else: forwarded ones, and those that a group announces.
  * Only the object's id is read from them. Everything else comes from the object's origin.
  */
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
-import { Gone } from '../remote/client.ts'
+import type { BridgeDeps } from '../deps.ts'
+import type { SignedRequest } from '../remote/signatures.ts'
 import { parseUrl } from '../urls.ts'
-import { type Document, documentsOf, hasType, idOf } from '../vocabulary.ts'
+import { type Document, documentsOf, hasType, idOf, sameOrigin, sameUrl } from '../vocabulary.ts'
+import { signerOf } from './authenticate.ts'
 import { readFetched } from './notes.ts'
-import { deliverNote, withdraw } from './posts.ts'
+import { deliverNote } from './posts.ts'
 import { forEachAccount, type Received, requiredId } from './received.ts'
+import { confirmDeletion, holdersOf } from './removals.ts'
 import { locate } from './threads.ts'
 
 const RETRY_MS = 300_000
 
 /** Servers forward replies, edits and deletions, but never new posts. */
-export const isForwardable = (activity: Document): boolean =>
+const isForwardable = (activity: Document): boolean =>
   hasType(activity, 'Update', 'Delete') ||
   (hasType(activity, 'Create') && documentsOf(activity['object']).every((object) => idOf(object['inReplyTo'])))
+
+/**
+ * The account that signed a request for someone else, if it may. A reply needs a followed one. Mastodon signs an edit or a
+ * deletion as its first user who boosted the post, so for a stored post any account on another server will do.
+ */
+export async function findForwarder(deps: BridgeDeps, request: SignedRequest, activity: Document): Promise<string | undefined> {
+  const author = requiredId(activity, 'actor')
+  const signer = isForwardable(activity) && (await signerOf(deps, request))
+  if (!signer || sameUrl(signer, author)) return undefined
+  if ((await deps.people.localFollowersOf(signer)).length > 0) return signer
+  const url = !hasType(activity, 'Create') && !sameOrigin(signer, author) && idOf(activity['object'])
+  return url && !parseUrl(url) && (await holdersOf(deps, url)).length > 0 ? signer : undefined
+}
 
 /** `received.actor` is the forwarder. Error: `too-many-requests`, so that the forwarder tries again later. */
 export async function onForwarded(received: Received, activity: Document): Promise<void> {
@@ -25,9 +41,7 @@ export async function onForwarded(received: Received, activity: Document): Promi
   const url = requiredId(activity, 'object')
   // VIVIM authors, this node's among them, announce their own changes.
   if (parseUrl(url)) return
-  const accounts: Did[] = []
-  for (const account of await deps.people.localFollowersOf(actor.id))
-    if (hasType(activity, 'Create') || (await locate(deps, account, url))) accounts.push(account)
+  const accounts = await (hasType(activity, 'Create') ? deps.people.localFollowersOf(actor.id) : holdersOf(deps, url))
   if (accounts.length === 0) return deps.notShown.count('unknown-post')
   if (!threads.mayFetch(actor.id)) throw new VivimError('too-many-requests')
 
@@ -48,23 +62,9 @@ async function confirmNote(received: Received, accounts: Did[], url: string, act
   const edit = hasType(activity, 'Update')
   if (!edit && !object['inReplyTo']) throw new VivimError('not-found', 'The object is not a reply.')
   const from = { ...received, time, id: `${url}#${post.updated ?? ''}`, actor: await deps.actors.get(fetcher, post.author) }
-  await forEachAccount(accounts, (account) => deliverNote(from, account, { object, post, edit, via: actor.id }))
-}
-
-async function confirmDeletion(received: Received, accounts: Did[], url: string): Promise<void> {
-  const { deps, fetcher } = received
-  const state = await deps.client.get(fetcher, url).then(
-    (object) => (hasType(object, 'Tombstone') ? 'deleted' : 'present'),
-    (error: unknown) => {
-      if (!isVivimError(error, 'not-found')) throw error
-      return error instanceof Gone ? 'deleted' : 'missing'
-    },
-  )
   await forEachAccount(accounts, async (account) => {
-    const stored = await locate(deps, account, url)
-    // A server also answers 404 for a private post that still exists.
-    if (!stored || state === 'present' || (state === 'missing' && !stored.public)) throw new VivimError('forbidden')
-    const { author } = stored.parent ?? stored.post
-    await withdraw({ ...received, id: `${url}#deleted`, actor: { id: author } }, account, url)
+    // The edit of a stored reply is vouched for by whoever brought its thread.
+    const stored = (await deps.people.isSubscribed(account, actor.id)) ? undefined : await locate(deps, account, url)
+    await deliverNote(from, account, { object, post, edit, via: stored?.via[0] ?? stored?.post.author ?? actor.id })
   })
 }

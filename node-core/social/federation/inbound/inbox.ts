@@ -4,22 +4,33 @@ import type { Bridge } from '../../../network/delivery/index.ts'
 import type { BridgeDeps } from '../deps.ts'
 import { found, homeAccounts } from '../local.ts'
 import { originsOf } from '../moves.ts'
+import { createForward } from '../outbound/forward.ts'
+import type { Readers } from '../readers.ts'
 import { Gone } from '../remote/client.ts'
 import { checkDocument, documentsOf, hasType, idOf, sameOrigin } from '../vocabulary.ts'
-import { authenticate, findForwarder, type Signer } from './authenticate.ts'
-import { isForwardable, onForwarded } from './forwarded.ts'
+import { authenticate, type Signer } from './authenticate.ts'
+import { findForwarder, onForwarded } from './forwarded.ts'
 import type { FetchPost } from './notes.ts'
-import { onAnnounce, onDelete, onLike, onNote } from './posts.ts'
-import { createQuoteRequests } from './quote-requests.ts'
+import { onAnnounce, onLike, onNote } from './posts.ts'
+import { createQuoteRequests, isQuoteAnswer, onQuoteApproval } from './quote-requests.ts'
 import { type Received, requiredId } from './received.ts'
 import { forgetActor, onAnswer, onBlock, onFlag, onFollow, onMove, onProfile } from './relationships.ts'
+import { onDelete, onModeration } from './removals.ts'
 import { createThreads, ignoreRefusal } from './threads.ts'
 
 /** A group announces its members' activities, where other actors announce posts. */
-function onGroupAnnounce(received: Received, active: boolean): Promise<void> {
+async function onGroupAnnounce(received: Received, active: boolean): Promise<void> {
   const { activity, actor } = received
   const [inner] = documentsOf(activity['object'])
-  if (!actor.isGroup || !inner || !hasType(inner, 'Create', 'Update', 'Delete')) return onAnnounce(received, active)
+  if (!actor.isGroup || !inner) return onAnnounce(received, active)
+  const [undone] = hasType(inner, 'Undo') ? documentsOf(inner['object']) : []
+  // A moderator has restored a post.
+  if (undone && hasType(undone, 'Delete', 'Remove') && !undone['target'])
+    return onAnnounce({ ...received, activity: { ...activity, object: idOf(undone['object']) } }, active)
+  // With a target, a Remove only unpins a post or dismisses a moderator.
+  if (active && hasType(inner, 'Delete', 'Remove') && (idOf(inner['target']) ?? actor.id) === actor.id)
+    await onModeration(received, inner)
+  if (!hasType(inner, 'Create', 'Update', 'Delete')) return onAnnounce(received, active)
   const isNewPost = hasType(inner, 'Create') && !documentsOf(inner['object']).some((object) => object['inReplyTo'])
   if (isNewPost) return onAnnounce({ ...received, activity: { ...activity, object: idOf(inner['object']) } }, active)
   return onForwarded(received, inner)
@@ -46,15 +57,17 @@ const fixedHandlers: Record<string, (received: Received) => Promise<void>> = {
   Create: (received) => onNote(received, false),
   Update: (received) => (aboutActor(received) ? onProfile(received) : onNote(received, true)),
   Delete: (received) => (aboutActor(received) ? forgetActor(received.deps, received.actor.id, received.id) : onDelete(received)),
-  Reject: (received) => onAnswer(received, false),
+  Reject: async (received) => (isQuoteAnswer(received) ? undefined : onAnswer(received, false)),
   Flag: onFlag,
   Move: onMove,
   Undo: onUndo,
   ...Object.fromEntries(undoable.map(([type, handle]) => [type, (received: Received) => handle(received, true)])),
+  Accept: (received) => (isQuoteAnswer(received) ? onQuoteApproval(received) : onAnswer(received, true)),
 }
 
-export function createInbox(deps: BridgeDeps, fetchPost: FetchPost): Bridge['receive'] {
+export function createInbox(deps: BridgeDeps, fetchPost: FetchPost, readers: Readers): Bridge['receive'] {
   const threads = createThreads(deps, fetchPost)
+  const forward = createForward(deps)
   const handlers = Object.entries({ ...fixedHandlers, QuoteRequest: createQuoteRequests(deps) })
   return async ({ url, headers, body, json: activity }) => {
     const current = deps.origin()
@@ -70,8 +83,8 @@ export function createInbox(deps: BridgeDeps, fetchPost: FetchPost): Bridge['rec
     const named = (origin: string): boolean => origin.endsWith(`//${headers.host}`)
     const origin = named(current) ? current : ((await originsOf(deps.context, fetcher)).find(named) ?? current)
     const request = { method: 'POST', url: origin + url, headers, body }
-    const common = { deps, fetchPost, threads, activity, id, fetcher, time: deps.context.clock.now() }
-    const forwarder = isForwardable(activity) && (await findForwarder(deps, request, from))
+    const common = { deps, fetchPost, threads, readers, forward, activity, id, fetcher, time: deps.context.clock.now() }
+    const forwarder = await findForwarder(deps, request, activity)
     if (sender.origin === current && !forwarder) throw new VivimError('forbidden', 'The actor is an account on this node.')
     // The author's own proof, if there is one, spares the fetch.
     const proved = activity['proof'] !== undefined && sender.origin !== current

@@ -89,3 +89,16 @@ describe('replying to a remote post', () => {
     expect(permissionsOf(note(fields), viewer)).toMatchObject({ comment: allowed, react: true })
   })
 })
+
+it.each(['Vec<T> & co', 'Vec<\u2060T> & co', 'Vec<T> &amp; co', '<p>Vec&lt;T&gt; &amp; co</p>'])(
+  'keeps the type parameter in the warning %s',
+  (summary) => {
+    expect(read({ summary }).content.warning).toBe('Vec<T> & co')
+  },
+)
+
+it('keeps a picture’s description of 5,000 characters, and marks a longer one as cut', () => {
+  const altOf = (name: string) => read({ attachment: { url: 'https://good.example/a.png', name } }).content.attachments[0]?.alt
+  expect(altOf('a'.repeat(5000))).toBe('a'.repeat(5000))
+  expect(altOf('a'.repeat(5001))).toBe(`${'a'.repeat(4999)}…`)
+})

@@ -1,14 +1,14 @@
 /** Incoming activities about posts. The feed decides what to keep; this module finds the accounts concerned. */
-import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { StoredPost } from '../../../contract/social/post.ts'
-import { likeMessage, type PostRef, replyDeleteMessage, replyMessage, reshareMessage } from '../../feed/index.ts'
-import { postDelete, postIdOf, postPublish, postUpdate } from '../../sharing/index.ts'
-import { homeAccounts, ownersOf } from '../local.ts'
+import { likeMessage, type PostRef, replyMessage, reshareMessage } from '../../feed/index.ts'
+import { postPublish, postUpdate } from '../../sharing/index.ts'
+import { ownersOf } from '../local.ts'
 import { actorUrl, parseUrl } from '../urls.ts'
 import { addressesOf, type Document, documentsOf, hasType, idOf, idsOf, isPublic, sameOrigin, textOf } from '../vocabulary.ts'
 import { isPost, permissionsOf, readPost } from './notes.ts'
-import { accept, acceptChange, forEachAccount, type Received, rememberForUndo, requiredId, type Sent } from './received.ts'
+import { accept, acceptChange, forEachAccount, type Received, rememberForUndo, requiredId } from './received.ts'
+import { allowReturn, holdersOf, ownObjectId, replaceAuthor } from './removals.ts'
 import { locate, replyBodyOf } from './threads.ts'
 
 interface Note {
@@ -17,20 +17,6 @@ interface Note {
   readonly edit: boolean
   /** The followed account that passed the note on. */
   readonly via?: string
-}
-
-/** The accounts that have stored a post or reply by the actor. Edits and deletions are often not addressed to them. */
-async function holdersOf({ deps, actor }: Received, url: string): Promise<Did[]> {
-  const holders: Did[] = []
-  for (const account of await homeAccounts(deps))
-    if (await deps.feed.locate(account, postIdOf(actor.id, url))) holders.push(account)
-  return holders
-}
-
-function ownObjectId({ activity, actor }: Received): string {
-  const url = requiredId(activity, 'object')
-  if (!sameOrigin(url, actor.id)) throw new VivimError('forbidden', 'The object does not belong to the actor.')
-  return url
 }
 
 const namedBy = (object: Document): string[] => [
@@ -55,7 +41,7 @@ export async function onNote(given: Received, edit: boolean): Promise<void> {
     ...(await ownersOf(deps, named)),
     ...(open || named.includes(actor.followers ?? '') ? await acceptedFollowers(received, open) : []),
     ...(open && inReplyTo ? await ownersOf(deps, [inReplyTo]) : []),
-    ...(open && edit ? await holdersOf(received, post.key) : []),
+    ...(open && edit ? await holdersOf(deps, post.key) : []),
   ]
   if (accounts.length === 0) deps.notShown.count('no-recipient')
   await forEachAccount(accounts, (account) => deliverNote(received, account, { object, post, edit }))
@@ -70,11 +56,26 @@ export async function deliverNote(received: Received, account: Did, note: Note):
   const reply = (to: Parameters<typeof replyBodyOf>[1], via = note.via): Promise<void> =>
     accept(received, account, replyMessage, { ...replyBodyOf(post, to), mentions, via })
 
-  if (place) await reply(place)
+  if (place) {
+    await reply(place)
+    if (place.post.author === account && !note.via) await afterReplyToShare(received, account, post, inReplyTo)
+  }
   // A reply in an unknown thread stands alone for the people it mentions, and so does a reshared one.
   else if (!inReplyTo || mentions.length > 0 || (edit && (await locate(deps, account, post.key)))) {
     const permissions = object['interactionPolicy'] ? permissionsOf(object, await viewerIds(received, account)) : post.permissions
-    await accept(received, account, edit ? postUpdate : postPublish, { ...post, permissions, mentions })
+    const followersOnly = post.audience !== 'public' && addressesOf(object).includes(actor.followers ?? '')
+    const [hasReturned] = await Promise.all([
+      allowReturn(received, account, actor.id, post),
+      replaceAuthor(received, account, post.key),
+    ])
+    // A post that returns may come under the activity id that it had before.
+    const sent = hasReturned ? { ...received, id: `${received.id}#${post.revision}` } : received
+    await accept(sent, account, edit ? postUpdate : postPublish, {
+      ...post,
+      permissions,
+      mentions,
+      ...(followersOnly && { followersOnly }),
+    })
   } else {
     // Held first, because the parent may arrive during the fetch.
     threads.hold(account, inReplyTo, JSON.stringify(received.activity).length + JSON.stringify(object).length, async () => {
@@ -87,6 +88,18 @@ export async function deliverNote(received: Received, account: Did, note: Note):
     await reply(fetched, actor.id)
   }
   await threads.arrived(account, post.key)
+}
+
+async function afterReplyToShare(
+  received: Received,
+  account: Did,
+  { key, audience }: Note['post'],
+  parent: string,
+): Promise<void> {
+  const { deps, actor, activity } = received
+  await received.readers.responded(account, parent, actor.id)
+  const stored = audience === 'public' && (await locate(deps, account, key))
+  if (stored && (await deps.sharing.publicPost(account, stored.post.id))) await received.forward(account, actor.id, activity)
 }
 
 /** Whether the parent is probably by someone whom the account follows. Other threads would not appear in the feed. */
@@ -116,27 +129,16 @@ async function acceptedFollowers({ deps: { people }, actor }: Received, open: bo
   return accounts.filter((_account, index) => accepted[index])
 }
 
-export async function onDelete(received: Received): Promise<void> {
-  const key = ownObjectId(received)
-  // Followers are included, because a Delete may overtake its Create.
-  const accounts = [...(await holdersOf(received, key)), ...(await received.deps.people.localFollowersOf(received.actor.id))]
-  await forEachAccount(accounts, (account) => withdraw(received, account, key))
-}
-
-export async function withdraw(sent: Sent, account: Did, key: string): Promise<void> {
-  const stored = await sent.deps.feed.locate(account, postIdOf(sent.actor.id, key))
-  if (stored?.parent) await accept(sent, account, replyDeleteMessage, { post: stored.post, key })
-  else await accept(sent, account, postDelete, { key, revision: Number.MAX_SAFE_INTEGER })
-}
-
 export async function onLike(received: Received, active: boolean): Promise<void> {
   const url = requiredId(received.activity, 'object')
   const [account] = await ownersOf(received.deps, [url])
-  const { kind, key } = parseUrl(url) ?? {}
-  if (!account || !key || kind !== 'posts') return received.deps.notShown.count('unknown-post')
+  const { key } = parseUrl(url) ?? {}
+  if (!account || !key) return received.deps.notShown.count('unknown-post')
   const body = { post: { id: key, author: account }, active }
   await acceptChange(received, account, { subject: `like ${key}`, active }, likeMessage, body)
-  if (active) await rememberForUndo(received, account, 'Like')
+  if (!active) return
+  await rememberForUndo(received, account, 'Like')
+  await received.readers.responded(account, url, received.actor.id)
 }
 
 /** Only the object's id is used. The post itself comes from its origin. */
@@ -154,15 +156,18 @@ export async function onAnnounce(received: Received, active: boolean): Promise<v
     await acceptChange(received, account, { subject: `reshare ${post.id}`, active }, reshareMessage, { post, active })
     if (!active) return
     await rememberForUndo(received, account, 'Announce')
+    await received.readers.responded(account, url, received.actor.id)
     await received.threads.arrived(account, url)
   })
 }
 
-async function discover({ deps, fetchPost }: Received, account: Did, url: string): Promise<PostRef | undefined> {
+async function discover(received: Received, account: Did, url: string): Promise<PostRef | undefined> {
+  const { deps, fetchPost } = received
   const vivim = parseUrl(url)
   if (!vivim) {
-    const { id, author } = (await fetchPost(account, url)).post
-    return { id, author, url }
+    const { post } = await fetchPost(account, url)
+    await allowReturn(received, account, post.author, post)
+    return { id: post.id, author: post.author, url }
   }
   if (vivim.kind !== 'posts' || !vivim.key) return undefined
   // The feed asks a VIVIM author directly, and needs their contact card for that.

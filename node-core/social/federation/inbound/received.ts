@@ -3,6 +3,8 @@ import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { MessageKind } from '../../../network/delivery/index.ts'
 import type { BridgeDeps } from '../deps.ts'
+import type { Forward } from '../outbound/forward.ts'
+import type { Readers } from '../readers.ts'
 import { type Document, idOf } from '../vocabulary.ts'
 import type { Signer } from './authenticate.ts'
 import type { FetchPost } from './notes.ts'
@@ -12,6 +14,8 @@ export interface Received extends Signer {
   readonly deps: BridgeDeps
   readonly fetchPost: FetchPost
   readonly threads: Threads
+  readonly readers: Readers
+  readonly forward: Forward
   readonly activity: Document
   /** The key for deduplication. */
   readonly id: string

@@ -50,6 +50,7 @@ function parse(html: string): Element {
     end = html.indexOf('<', end + 1)
     if (end < 0) break
   }
+  const length = Math.min(end < 0 ? html.length : end, MAX_HTML_LENGTH - 1)
   const root: Element = { name: '', attributes: {}, children: [] }
   const open = [root]
   new Parser({
@@ -71,13 +72,24 @@ function parse(html: string): Element {
     onclosetag() {
       if (open.length > 1) open.pop()
     },
-  }).end(html.slice(0, Math.min(end < 0 ? html.length : end, MAX_HTML_LENGTH)))
+  }).end(html.slice(0, length))
+  if (length < html.length) root.children.push('…')
   return root
 }
 
 function plain(node: Element | string): string {
   if (typeof node === 'string') return node
   return node.name === 'br' ? '\n' : node.children.map(plain).join('') + (blocks.test(node.name) ? '\n\n' : '')
+}
+
+const SCRIPT_CHARACTERS = '0123456789+-−=()n'
+const scripts = { sup: { mark: '^', forms: '⁰¹²³⁴⁵⁶⁷⁸⁹⁺⁻⁻⁼⁽⁾ⁿ' }, sub: { mark: '_', forms: '₀₁₂₃₄₅₆₇₈₉₊₋₋₌₍₎ₙ' } } as const
+
+/** Markdown has no superscript or subscript: `x<sup>2</sup>` becomes `x²`, and `e<sup>ix</sup>` becomes `e^(ix)`. */
+function script(text: string, tag: keyof typeof scripts): string {
+  const { mark, forms } = scripts[tag]
+  const converted = [...text].map((character) => forms[SCRIPT_CHARACTERS.indexOf(character)])
+  return converted.every(Boolean) ? converted.join('') : converted.length === 1 ? mark + text : `${mark}(${text})`
 }
 
 /** Passes only the allowed tags to the converter, and escapes all text. */
@@ -92,6 +104,8 @@ function convert(node: Element | string, to: MarkdownConverter): void {
     to.open('a', new Map([['href', url.replaceAll('`', '%60')]]))
     to.write(escapeText(plain(node).trim() || url).replaceAll('[', '&#91;'))
     to.close('a')
+  } else if ((name === 'sup' || name === 'sub') && !children.some((child) => typeof child === 'object' && child.name === 'a')) {
+    to.write(escapeText(script(plain(node).trim(), name)))
   } else if (name === 'pre' || name === 'code') {
     const [code] = children
     to.open(name, new Map([['class', (typeof code === 'object' && code.attributes['class']) || '']]))

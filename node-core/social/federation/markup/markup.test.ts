@@ -96,3 +96,19 @@ describe('Markdown rendered as HTML for other servers', () => {
 it('drops control characters from rendered Markdown', () => {
   expect(markdownToHtml('a\u001b[2Jb\u0007 `c\u009b`').text).toBe('<p>a[2Jb <code>c</code></p>')
 })
+
+it.each([
+  ['The set $\\{a\\,b\\}$ is $x_1 * y_1 * z$.', '<p>The set <code>\\{a\\,b\\}</code> is <code>x_1 * y_1 * z</code>.</p>'],
+  ['From $5 to $10, or $5-$6', '<p>From $5 to $10, or $5-$6</p>'],
+  ['`$a\\,b$`', '<p><code>$a\\,b$</code></p>'],
+])('keeps the source of inline formulas, and leaves prices alone, in %s', (markdown, html) => {
+  expect(markdownToHtml(markdown).text).toBe(html)
+})
+
+it('keeps superscripts and subscripts apart from their base', () => {
+  expect(remoteHtmlToMarkdown('x<sup>2</sup> H<sub>2</sub>O e<sup>ix</sup> 10<sup>-3</sup>')).toBe('x² H₂O e^(ix) 10⁻³')
+})
+
+it('marks remote HTML that was cut', () => {
+  expect(remoteHtmlToMarkdown('<b>a</b> '.repeat(3000))).toMatch(/…$/)
+})

@@ -20,7 +20,12 @@ const policy: sanitize.IOptions = {
   },
 }
 const MAX_DELIMITERS = 1500
-const codeOrFormula = /```[\s\S]*?(?:```|$)|`[^`\n]*`|(?<!\\)(\\\([^`]{1,500}?\\\)|\\\[[^`]{1,500}?\\\]|\$\$[^`]{1,500}?\$\$)/g
+/** As in the reader, single dollars make a formula only with no space just inside and no letter or digit just outside. */
+const inlineFormula = /(?<![\\$\p{L}\p{N}])\$(?![\s$])(?:\\[^`\n]|[^\\`$\n]){1,500}(?<!\s)\$(?![$\p{L}\p{N}])/u
+const codeOrFormula = new RegExp(
+  `${/```[\s\S]*?(?:```|$)|`[^`\n]*`|(?<!\\)(\\\([^`]{1,500}?\\\)|\\\[[^`]{1,500}?\\\]|\$\$[^`]{1,500}?\$\$)/.source}|(${inlineFormula.source})`,
+  'gu',
+)
 const tagOrMention =
   /(?<![\p{L}\p{N}_/&@])(?:#\p{L}[\p{L}\p{M}\p{N}_]{0,63}|@\w[\w.-]{0,63}@[a-z\d.-]{0,252}[a-z\d](?::\d{1,5})?)/giu
 
@@ -32,9 +37,10 @@ export function markdownToHtml(markdown: string): Markup {
   const prose = markdown.replace(/^```\w*\n[^`]*\n```$/gm, '')
   if ((prose.match(/[*_~[\]>]|[-+][ \t]|\d[.)][ \t]/g)?.length ?? 0) > MAX_DELIMITERS) return markup`<pre>${markdown}</pre>`
   // Formulas are shown as their source, which Markdown would otherwise take apart.
-  const source = markdown.replace(codeOrFormula, (all, formula?: string) =>
-    formula ? `\`${formula.slice(2, -2).replace(/\s+/g, ' ').trim()}\`` : all,
-  )
+  const source = markdown.replace(codeOrFormula, (all, doubled?: string, single?: string) => {
+    const formula = doubled?.slice(2, -2) ?? single?.slice(1, -1)
+    return formula ? `\`${formula.replace(/\s+/g, ' ').trim()}\`` : all
+  })
   const html = sanitize(micromark(source, syntax), policy)
   return new Markup(html.replace(/<p>[\s\S]*?<\/p>/g, (paragraph) => paragraph.replace(/(?:<br \/>)?\n/g, '<br />')))
 }

@@ -12,10 +12,11 @@ import {
   unfollowMessage,
 } from '../../people/index.ts'
 import { postDelete, postIdOf, postPublish, postUpdate } from '../../sharing/index.ts'
+import { accountDeleteMessage } from '../account-deletion.ts'
 import type { BridgeDeps } from '../deps.ts'
 import { type Author, urlOfActor, urlOfPost } from '../local.ts'
 import { movedMessage } from '../moves.ts'
-import { authorizationUrl, quoteAnswerMessage } from '../quotes.ts'
+import { authorizationUrl, quoteAnswerMessage, quotedMessage } from '../quotes.ts'
 import { actorUrl, type ObjectKind, objectUrl } from '../urls.ts'
 import { type Document, isoTime, webUrl } from '../vocabulary.ts'
 import { actorDocument, createActivity, postNote, replyNote, toEveryone } from './objects.ts'
@@ -26,7 +27,7 @@ interface Draft {
   readonly message: Outgoing
   readonly to: string
 }
-interface Translation {
+export interface Translation {
   /** `each`: the activity names its recipient. `all`: every recipient gets the same one. */
   readonly scope: 'each' | 'all'
   build(draft: Draft): Built
@@ -104,6 +105,7 @@ export const translations: ReadonlyMap<string, Translation> = new Map([
   translation(profileMessage, 'all', async (_body, draft) =>
     broadcast(draft, 'Update', await actorDocument(draft.deps, draft.author)),
   ),
+  translation(accountDeleteMessage, 'all', (_body, draft) => broadcast(draft, 'Delete', draft.author.view.actor)),
   translation(movedMessage, 'all', (_body, draft) => {
     const target = actorUrl(draft.deps.origin(), draft.author.account)
     return target === draft.author.view.actor ? undefined : { ...broadcast(draft, 'Move', draft.author.view.actor), target }
@@ -119,6 +121,11 @@ export const translations: ReadonlyMap<string, Translation> = new Map([
       'Update',
       await postNote(draft.deps, draft.author, { ...post, updated: post.updated ?? post.revision }),
     )
+  }),
+  translation(quotedMessage, 'all', async ({ key }, draft) => {
+    const { deps, author } = draft
+    const post = await deps.sharing.publicPost(author.account, postIdOf(author.account, key))
+    return post && broadcast(draft, 'Update', await postNote(deps, author, post))
   }),
   translation(postDelete, 'all', ({ key }, draft) => deletion(draft, 'posts', key)),
 

@@ -9,6 +9,7 @@ import { namesIn } from '../markup/to-html.ts'
 import { originsOf } from '../moves.ts'
 import { hashtagUrl, portableHtml, textToHtml } from '../pages/content.ts'
 import type { PostView } from '../pages/view.ts'
+import { approvalOf, quotedObject } from '../quotes.ts'
 import { actorUrl, keyUrl } from '../urls.ts'
 import { ACTIVITY_STREAMS, type Document, isoTime, PUBLIC } from '../vocabulary.ts'
 
@@ -46,6 +47,8 @@ const jsonLdContext = [
     indexable: 'toot:indexable',
     gts: 'https://gotosocial.org/ns#',
     ...Object.fromEntries(policyTerms.map((term) => [term, reference(`gts:${term}`)])),
+    quote: reference('https://w3id.org/fep/044f#quote'),
+    quoteAuthorization: reference('https://w3id.org/fep/044f#quoteAuthorization'),
     QuoteRequest: 'https://w3id.org/fep/044f#QuoteRequest',
     QuoteAuthorization: 'https://w3id.org/fep/044f#QuoteAuthorization',
   },
@@ -127,8 +130,8 @@ async function note(
     }[audience],
     ...(post.inReplyTo && { inReplyTo: post.inReplyTo }),
     ...(post.quote && { quoteUrl: post.quote }),
-    // Mastodon shows a summary as plain text. Servers that read it as HTML sanitize it.
-    ...(post.warning && { summary: excerpt(post.warning, 500) }),
+    // Mastodon shows a summary as plain text, and GoToSocial reads it as HTML. An invisible joiner keeps `<T>` from being a tag.
+    ...(post.warning && { summary: excerpt(post.warning, 480).replace(/<(?=[a-z/!?])/gi, '<\u2060') }),
     sensitive: post.warning !== '',
     content: portableHtml(post, new Map(mentions)),
     tag: [
@@ -145,9 +148,20 @@ export async function postNote(deps: BridgeDeps, author: Author, post: OwnPost):
     // GoToSocial before 0.20 reads `always`.
     return [name, { automaticApproval: allowed, always: allowed }]
   })
+  const approval = await approvalOf(deps, author.account, post)
+  const quote = approval?.quoted ?? (await quotedObject(deps, author.account, post))
+  const replies = `${view.id}/replies`
   const base = {
     ...(await note(deps, author, view, post.mentions ?? [], 'public')),
     interactionPolicy: Object.fromEntries(rules),
+    ...(quote && { quote }),
+    ...(approval && { quoteAuthorization: approval.url }),
+    // GoToSocial reads replies only from an embedded first page.
+    replies: {
+      id: replies,
+      type: 'Collection',
+      first: { type: 'CollectionPage', partOf: replies, next: `${replies}?page=1`, items: [] },
+    },
   }
   let room = MAX_NOTE_BYTES
   const fits = (value: object): boolean => {

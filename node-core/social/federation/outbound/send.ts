@@ -1,38 +1,89 @@
 /** Delivers a queued message to one Fediverse actor. Delivery's queue does the retrying. */
 import { LRUCache } from 'lru-cache'
-import { VivimError } from '../../../contract/errors.ts'
-import type { Bridge } from '../../../network/delivery/index.ts'
+import { isVivimError, VivimError } from '../../../contract/errors.ts'
+import type { Bridge, Outgoing } from '../../../network/delivery/index.ts'
 import { atMost } from '../../../util/lru-limit.ts'
 import type { BridgeDeps } from '../deps.ts'
 import { findAuthor, found } from '../local.ts'
-import { movedMessage } from '../moves.ts'
-import { isPublic } from '../vocabulary.ts'
-import { translations } from './activities.ts'
+import { parseUrl } from '../urls.ts'
+import { type Document, documentsOf, hasType, idOf, isPublic } from '../vocabulary.ts'
+import { type Translation, translations } from './activities.ts'
+import { forwardMessage } from './forward.ts'
 import { proved } from './objects.ts'
+import { introducedBy, originsFor } from './origins.ts'
+import { quoteRequestFor } from './quote-requests.ts'
+
+interface Prepared {
+  /** The address of the actor that signs the request. */
+  readonly origin: string
+  readonly body: Uint8Array
+  readonly open: boolean
+}
+
+/** The origin of the activity that an Undo takes back. Only the same actor can undo it. */
+const undoneAt = (activity: Document): string | undefined =>
+  hasType(activity, 'Undo') ? parseUrl(idOf(documentsOf(activity['object'])[0]?.['actor']) ?? '')?.origin : undefined
 
 export function createSender(deps: BridgeDeps): Bridge['deliver'] {
-  const built = new LRUCache<string, Promise<{ body: Uint8Array; open: boolean } | undefined>>({ max: 64 })
+  const built = new LRUCache<string, Promise<Prepared | undefined>>({ max: 64 })
   // A public activity goes to each shared inbox once. After a restart it may go again, and the receiver deduplicates.
   const posted = new LRUCache<string, Promise<void>>(atMost(10_000))
 
+  async function prepare(translation: Translation, message: Outgoing, to: string, origin: string): Promise<Prepared | undefined> {
+    const author = found(await findAuthor(deps, message.account, origin))
+    const activity = await translation.build({ deps, author, message, to })
+    if (!activity) return undefined
+    const earlier = undoneAt(activity) ?? origin
+    if (earlier !== origin) return prepare(translation, message, to, earlier)
+    const name = introducedBy(message, to)
+    if (name) await deps.knownIds.note(message.account, name, origin)
+    return { origin, body: Buffer.from(JSON.stringify(await proved(deps, author, activity))), open: isPublic(activity) }
+  }
+
+  async function post(
+    { account, id }: Outgoing,
+    to: string,
+    { origin, body, open }: Prepared,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { inbox, sharedInbox } = await deps.actors.get(account, to)
+    const send = (url: string): Promise<void> => deps.client.post(account, origin, url, body, signal)
+    await (open && sharedInbox ? once(posted, `${origin} ${account} ${id} ${sharedInbox}`, () => send(sharedInbox)) : send(inbox))
+  }
+
+  /** Many servers refuse every forwarded activity, often with a 401, so only an outage is worth a retry. */
+  async function forward(message: Outgoing, to: string, signal: AbortSignal): Promise<void> {
+    const body = Buffer.from(forwardMessage.schema.parse(message.body).activity)
+    await post(message, to, { origin: deps.origin(), body, open: true }, signal).catch((error: unknown) => {
+      if (!isVivimError(error, 'peer-failed', 'forbidden', 'bad-request', 'not-found')) throw error
+    })
+  }
+
   return async (message, to, signal) => {
     const translation = translations.get(message.type)
-    if (!translation) return
+    if (!translation && message.type !== forwardMessage.type) return
     // Retryable: a tunnel may still be starting.
     if (!deps.delivery.publicUrl())
       throw new VivimError('network-off', 'Fediverse servers can only be reached from a public URL.')
+    if (!translation) return forward(message, to, signal)
     const { account, id } = message
-    const origin = message.type === movedMessage.type ? movedMessage.schema.parse(message.body).from : deps.origin()
-    const prepared = await once(built, `${origin} ${account} ${id} ${translation.scope === 'each' ? to : ''}`, async () => {
-      const author = found(await findAuthor(deps, account, origin))
-      const activity = await translation.build({ deps, author, message, to })
-      return activity && { body: Buffer.from(JSON.stringify(await proved(deps, author, activity))), open: isPublic(activity) }
-    })
-    if (!prepared) return
-    const { inbox, sharedInbox } = await deps.actors.get(account, to)
-    const post = (url: string): Promise<void> => deps.client.post(account, origin, url, prepared.body, signal)
-    await (prepared.open && sharedInbox ? once(posted, `${account} ${id} ${sharedInbox}`, () => post(sharedInbox)) : post(inbox))
+    // An address that no longer answers must not keep the others from being tried.
+    const results = await Promise.allSettled(
+      (await originsFor(deps, message, to)).map(async (origin) => {
+        const key = `${origin} ${account} ${id} ${translation.scope === 'each' ? to : ''}`
+        const prepared = await once(built, key, () => prepare(translation, message, to, origin))
+        if (prepared) await post(message, to, prepared, signal)
+      }),
+    )
+    for (const result of results) if (result.status === 'rejected') throw result.reason
+    const request = await quoteRequestFor(deps, message, to)
+    if (request) await post(message, to, { origin: deps.origin(), body: request, open: false }, signal).catch(ignoreFinal)
   }
+}
+
+/** The post has arrived, so a server that does not know quote requests has not failed. */
+function ignoreFinal(error: unknown): void {
+  if (!isVivimError(error) || error.retryable) throw error
 }
 
 /** Shares a running or successful call. A failed one is forgotten. */

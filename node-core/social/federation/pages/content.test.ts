@@ -45,3 +45,8 @@ it('builds a shared conversation’s description from its question and answer, l
   const units = [prompt('Why **tides**?'), { ...answer('{"a":1}'), kind: 'tool-call' as const }, answer('The Moon.')]
   expect(summaryOf({ ...post, units, model: 'gpt-5' }, 'Ada').description).toBe('“Why tides?” gpt-5: The Moon.')
 })
+
+it.each(['code', 'prose'] as const)('marks a code block that was cut, in a unit of kind %s', (kind) => {
+  const text = `\`\`\`py\n${'print(1)\n'.repeat(500)}\`\`\``
+  expect(portableHtml({ ...post, units: [{ role: 'assistant', kind, text }] })).toMatch(/print\(1\)\n…\n<\/code>/)
+})

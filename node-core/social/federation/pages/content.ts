@@ -31,15 +31,18 @@ export function leadingUnits(
   const kept = units.slice(0, end)
   const room = Math.floor((next.text.length * (left + sizeOf(next))) / sizeOf(next))
   if (sizeOf(next) > budget && room > budget / 8)
-    kept.push({ ...next, text: opening(next.text, room), code: next.code && opening(next.code, room) })
+    kept.push({ ...next, text: opening(next.text, room, isCode(next)), code: next.code && opening(next.code, room, true) })
   return { units: kept, cut: true }
 }
 
-/** Ends at a paragraph, or else at a line or a sentence, if one ends within `limit`. */
-function opening(text: string, limit: number): string {
-  const start = text.slice(0, limit)
+/** Ends at a paragraph, or else at a line or a sentence, if one ends within `limit`. Cut code is marked: it would look complete. */
+function opening(text: string, limit: number, code: boolean): string {
+  if (text.length <= limit) return text
+  const start = text.slice(0, limit - 2)
   const end = [start.lastIndexOf('\n\n'), start.lastIndexOf('\n'), start.lastIndexOf('. ') + 1].find((at) => at > limit / 4)
-  return end === undefined ? excerpt(text, limit) : start.slice(0, end)
+  if (end === undefined) return excerpt(text, limit)
+  const kept = start.slice(0, end)
+  return code || (kept.match(/^ *(?:```|~~~)/gm)?.length ?? 0) % 2 === 1 ? `${kept}\n…` : kept
 }
 
 /** Joins consecutive units of one message. */
@@ -59,8 +62,11 @@ export function turnsOf(units: readonly PostUnit[], model = 'Assistant'): TurnVi
   return turns
 }
 
-function markdownOf({ kind, text, code, language = '' }: PostUnit): string {
-  if (!['code', 'artifact', 'tool-call', 'tool-result'].includes(kind)) return text.trimEnd()
+const isCode = ({ kind }: PostUnit): boolean => ['code', 'artifact', 'tool-call', 'tool-result'].includes(kind)
+
+function markdownOf(unit: PostUnit): string {
+  const { text, code, language = '' } = unit
+  if (!isCode(unit)) return text.trimEnd()
   if (code === undefined && /^(?:```|~~~)/.test(text)) return text.trimEnd()
   const fence = fenceFor(code ?? text, 3)
   return `${fence}${language.replace(/\W/g, '')}\n${(code ?? text).trimEnd()}\n${fence}`

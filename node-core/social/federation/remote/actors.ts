@@ -2,6 +2,7 @@
 import { createPublicKey, type KeyObject } from 'node:crypto'
 import { base58 } from '@scure/base'
 import { LRUCache } from 'lru-cache'
+import { backoff } from '../../../contract/backoff.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { Clock } from '../../../ports/clock.ts'
@@ -9,7 +10,7 @@ import { atMost } from '../../../util/lru-limit.ts'
 import type { RemoteProfile } from '../../people/index.ts'
 import { htmlToText } from '../markup/from-html.ts'
 import { type Document, documentsOf, hasType, idOf, idsOf, isDocument, listOf, sameOrigin, textOf } from '../vocabulary.ts'
-import { Busy, type Client } from './client.ts'
+import { Busy, type Client, isOutage } from './client.ts'
 
 export interface RemoteActor {
   readonly id: string
@@ -44,7 +45,7 @@ export function createActors(client: Pick<Client, 'get'>, clock: Clock): Actors 
     sizeCalculation: (actor) => JSON.stringify([actor, ...actor.keys.keys()]).length,
   })
   // Kept apart, so that made-up actors cannot evict real ones.
-  const failures = new LRUCache<string, { time: number; error: unknown }>(atMost(MAX_FAILURES))
+  const failures = new LRUCache<string, { until: number; count: number; error: unknown }>(atMost(MAX_FAILURES))
   const pending = new Map<string, Promise<RemoteActor>>()
 
   async function keysOf(account: Did, id: string, document: Document): Promise<Map<string, KeyObject>> {
@@ -81,10 +82,15 @@ export function createActors(client: Pick<Client, 'get'>, clock: Clock): Actors 
 
   async function load(account: Did, id: string): Promise<RemoteActor> {
     try {
-      return await store(account, id, await client.get(account, id))
+      const actor = await store(account, id, await client.get(account, id))
+      failures.delete(id)
+      return actor
     } catch (error) {
-      if (!(error instanceof Busy || isVivimError(error, 'domain-blocked', 'network-off')))
-        failures.set(id, { time: clock.now(), error })
+      if (error instanceof Busy || isVivimError(error, 'domain-blocked', 'network-off')) throw error
+      const count = (failures.get(id)?.count ?? 0) + 1
+      // An outage is often brief, so the first retry may follow at once.
+      const wait = !isOutage(error) ? RECHECK_MS : count === 1 ? 0 : backoff({ first: 1000, most: RECHECK_MS }, count - 1)
+      failures.set(id, { until: clock.now() + wait, count, error })
       throw error
     }
   }
@@ -99,7 +105,7 @@ export function createActors(client: Pick<Client, 'get'>, clock: Clock): Actors 
       const actor = known.get(id)
       if (actor && clock.now() - actor.fetched < maxAge) return actor
       const failure = failures.get(id)
-      if (failure && clock.now() - failure.time < RECHECK_MS) throw failure.error
+      if (failure && clock.now() < failure.until) throw failure.error
       const loading = pending.get(id) ?? load(account, id).finally(() => pending.delete(id))
       pending.set(id, loading)
       return loading

@@ -1,9 +1,9 @@
 /** Signed requests to other servers, through the guarded HTTP client. */
-import { VivimError } from '../../../contract/errors.ts'
+import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { responseError } from '../../../network/delivery/index.ts'
 import type { Clock } from '../../../ports/clock.ts'
-import type { HttpClient, HttpResponse } from '../../../ports/web.ts'
+import { type HttpClient, type HttpResponse, TooManyRedirects } from '../../../ports/web.ts'
 import {
   ACTIVITY_JSON,
   ACTIVITY_STREAMS,
@@ -40,6 +40,10 @@ export class OtherId extends VivimError {
 }
 /** Too many fetches are running, so the server was not asked. */
 export class Busy extends VivimError {}
+
+/** Whether a failure may pass by itself. */
+export const isOutage = (error: unknown): boolean =>
+  isVivimError(error) && error.retryable && !(error instanceof TooManyRedirects)
 
 const MAX_CONCURRENT_FETCHES = 256
 const MAX_CONCURRENT_FETCHES_PER_HOST = 32

@@ -1,13 +1,17 @@
 /** ActivityPub documents. None needs a signature, so servers that require signed fetches can always get our keys. */
 import type { BridgeDeps } from '../deps.ts'
+import { found, urlOfPost } from '../local.ts'
 import { actorDocument, createActivity, postNote, proved, replyNote, withContext } from '../outbound/objects.ts'
-import { authorizationDocument } from '../quotes.ts'
+import { approvalOf, authorizationDocument } from '../quotes.ts'
+import type { Readers } from '../readers.ts'
 import { actorUrl, objectUrl } from '../urls.ts'
 import { ACTIVITY_JSON, type Document } from '../vocabulary.ts'
 import { authorAt, authorOf, type Entry, nodeTimeline, ownerOfPost, PAGE_SIZE, postOrReply, validId } from './lookup.ts'
 import { missing } from './pages.ts'
 import { cacheable, json, lifetime, type RenderCache, redirect } from './responses.ts'
 import { type Endpoint, type Site, type SiteResponse, wantsHtml } from './routes.ts'
+
+const REPLIES_PER_PAGE = 50
 
 type Names =
   | 'actor'
@@ -16,13 +20,14 @@ type Names =
   | 'following'
   | 'note'
   | 'creation'
+  | 'replies'
   | 'quoteAuthorization'
   | 'unit'
   | 'nodeOutbox'
   | 'inbox'
   | 'feed'
 
-export function documentEndpoints(deps: BridgeDeps, render: RenderCache): Pick<Site, Names> {
+export function documentEndpoints(deps: BridgeDeps, render: RenderCache, readers: Readers): Pick<Site, Names> {
   const { clock } = deps.context
 
   async function collection(fields: Document, entries: readonly Entry[]): Promise<SiteResponse> {
@@ -56,13 +61,19 @@ export function documentEndpoints(deps: BridgeDeps, render: RenderCache): Pick<S
 
   const object =
     (type: 'Note' | 'Create'): Endpoint =>
-    async ({ params, headers }) => {
-      const author = await authorOf(deps, params)
+    async ({ method, url, host, params, headers }) => {
+      const current = await authorOf(deps, params)
       const id = validId(params.id)
-      if (wantsHtml(headers)) return redirect(`${author.view.url}/${id}`)
+      if (wantsHtml(headers)) return redirect(`${current.view.url}/${id}`)
+      // Under an earlier address, the object keeps its earlier id.
+      const author = (await authorAt(deps, current, host)) ?? current
+      const { account, view } = author
       const item = await postOrReply(deps, author, id)
+      const request = { method, url: new URL(view.actor).origin + url, headers: { ...headers, host } }
+      if ('content' in item) readers.fetched(account, objectUrl(view.actor, 'posts', id), request)
+      const authorization = 'content' in item && (await approvalOf(deps, account, item))
       const { sequence } = await deps.delivery.card(author.account)
-      const body = await render([type, author, item, sequence], async () => {
+      const body = await render([type, author, item, sequence, authorization], async () => {
         const note = await ('content' in item ? postNote(deps, author, item) : replyNote(deps, author, item))
         return JSON.stringify(await proved(deps, author, type === 'Note' ? note : createActivity(note)))
       })
@@ -102,9 +113,28 @@ export function documentEndpoints(deps: BridgeDeps, render: RenderCache): Pick<S
     following: people('following'),
     note: object('Note'),
     creation: object('Create'),
-    async quoteAuthorization({ params }) {
-      const { account } = await authorOf(deps, params)
-      return json(withContext(await authorizationDocument(deps, account, validId(params.id), params['*'] ?? '')))
+    async replies({ params, host, query }) {
+      const current = await authorOf(deps, params)
+      const { account, view } = (await authorAt(deps, current, host)) ?? current
+      const { id } = found(await deps.sharing.publicPost(account, validId(params.id)))
+      const collection = `${objectUrl(view.actor, 'posts', id)}/replies`
+      const replies = await deps.feed.publicReplies(account, id)
+      const page = Number(/^[1-9]\d?$/.exec(query.get('page') ?? '')?.[0] ?? 1)
+      const shown = replies.slice((page - 1) * REPLIES_PER_PAGE, page * REPLIES_PER_PAGE)
+      const first = {
+        id: `${collection}?page=${page}`,
+        type: 'CollectionPage',
+        partOf: collection,
+        ...(replies.length > page * REPLIES_PER_PAGE && { next: `${collection}?page=${page + 1}` }),
+        items: (await Promise.all(shown.map((reply) => urlOfPost(deps, account, reply, 'replies')))).filter(Boolean),
+      }
+      return json(withContext(query.has('page') ? first : { id: collection, type: 'Collection', first }))
+    },
+    async quoteAuthorization({ params, host }) {
+      const current = await authorOf(deps, params)
+      const { account, view } = (await authorAt(deps, current, host)) ?? current
+      const origin = (): string => new URL(view.actor).origin
+      return json(withContext(await authorizationDocument({ ...deps, origin }, account, validId(params.id), params['*'] ?? '')))
     },
     async unit({ params, headers }) {
       const id = validId(params.id)

@@ -16,6 +16,7 @@ const paths = {
   following: ['/actor/:did/following'],
   note: ['/actor/:did/posts/:id', '/actor/:did/replies/:id'],
   creation: ['/actor/:did/posts/:id/activity', '/actor/:did/replies/:id/activity'],
+  replies: ['/actor/:did/posts/:id/replies'],
   file: ['/actor/:did/posts/:id/files/:index'],
   // A wildcard, because the token is longer than a parameter may be.
   quoteAuthorization: ['/actor/:did/posts/:id/quotes/*'],
