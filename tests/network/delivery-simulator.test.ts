@@ -8,6 +8,8 @@ const schedules = Number(process.env['DELIVERY_SCHEDULES'] ?? sized(6, 5000))
 const first = Number(process.env['DELIVERY_SEED'] ?? testSeed)
 /** These found faults: a lost removal, two lost ledger entries, a restore under a wrong clock, and a lost revocation. */
 const REGRESSIONS = [48, 1063, 1444, 2054, 9613]
+/** A member who was restored from before joining a group whose owner has not written. */
+const CHAT_REGRESSIONS = [22]
 let prepared: Prepared
 let chats: Prepared
 
@@ -24,7 +26,7 @@ it.each([...Array.from({ length: schedules }, (_, n) => first + n), ...REGRESSIO
   async (seed) => void (await runSchedule(prepared, seed)),
 )
 
-it.each(Array.from({ length: schedules }, (_, n) => first + n))(
+it.each([...Array.from({ length: schedules }, (_, n) => first + n), ...CHAT_REGRESSIONS])(
   'shows no false state during a random chat simulation, and ends with every message delivered (DELIVERY_SEED=%i)',
   async (seed) => void (await runChatSchedule(chats, seed)),
 )

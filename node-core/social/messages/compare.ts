@@ -4,7 +4,7 @@
  */
 import { chatId } from '../../contract/api/social/chats.ts'
 import type { Did } from '../../contract/ids.ts'
-import { allChats, memberOf, othersIn } from './collections.ts'
+import { allChats, isGroup, memberOf, othersIn } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import type { History } from './history.ts'
 import { miss } from './missed.ts'
@@ -32,10 +32,11 @@ export function compareNumbers(deps: MessagesDeps, history: History, withChatLoc
     peers: async (account) => (await activeChats(account)).flatMap((chat) => othersIn(chat, account)),
     async summarize(account, peer) {
       const summary = new Map<string, string>()
-      for (const { id } of (await activeChats(account)).filter((chat) => memberOf(chat, peer)))
+      for (const chat of (await activeChats(account)).filter((one) => memberOf(one, peer)))
         for (const sender of [account, peer]) {
-          const total = await totalFrom(account, id, sender)
-          if (total > 0) summary.set(`${id} ${sender}`, String(total))
+          const total = await totalFrom(account, chat.id, sender)
+          // A restored member can be invited again only by the owner, who may never have written.
+          if (total > 0 || (isGroup(chat) && chat.owner === sender)) summary.set(`${chat.id} ${sender}`, String(total))
         }
       return summary
     },
