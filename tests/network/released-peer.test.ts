@@ -1,5 +1,7 @@
 /** A node of the last release and a current node, as two processes, on each transport. */
+
 import { randomBytes } from 'node:crypto'
+import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { connectedToMail, mailMachine } from '../kit/mail/nodes.ts'
 import { mailRelay } from '../kit/mail/relay.ts'
@@ -8,6 +10,7 @@ import { newMachine } from '../kit/nodes/machine.ts'
 import { type ProcessNode, userOn } from '../kit/nodes/process-node.ts'
 import { releasedMachine } from '../kit/nodes/released-node.ts'
 import { requires } from '../kit/requires.ts'
+import { claudeSession } from '../kit/social/sessions.ts'
 
 const transports = { https: ['--allow-loopback-peers'], libp2p: ['--p2p-listen', LOOPBACK] }
 
@@ -44,6 +47,30 @@ async function shareInCircle(owner: ProcessNode, member: ProcessNode) {
   }
 }
 
+/** The release gets a growing share as ordinary edits, and not every one of them. */
+async function growShare(author: ProcessNode, old: ProcessNode) {
+  const session = claudeSession(join(author.machine.folder, 'home'))
+  session.turn('Why are there tides?', 'The moon pulls. '.repeat(4000))
+  await author.machine.done(['import', session.path])
+  const items = (await author.call('conversations.list', { source: ['claude-code'] })).items.map(({ id }) => id)
+  const { id } = await author.call('shares.create', { items, policy: { people: [old.did] } })
+  const lastText = async () => (await old.call('posts.open', { post: id })).units.at(-1)?.text
+  async function add(answer: string) {
+    session.turn('And then?', answer)
+    return (await author.machine.done(['share', 'update', id, '--yes'])).stdout
+  }
+  expect(await add('Two.')).toContain('Added 1 turn.')
+  await expect.poll(lastText).toBe('Two.')
+  await add('Three.')
+  await expect.poll(lastText).toBe('Three.')
+  await add('Four.')
+  await author.machine.done(['reply', id, 'Note this', '--quote', 'Two.'])
+  await expect.poll(async () => (await old.call('feed.thread', { id })).replies).toMatchObject([{ text: 'Note this' }])
+  expect(await lastText()).toBe('Three.')
+  await author.call('shares.edit', { share: id, redact: ['moon'] })
+  await expect.poll(lastText).toBe('Four.')
+}
+
 async function chatInGroup(owner: ProcessNode, member: ProcessNode) {
   const { id: chat } = await owner.call('chats.create', { name: 'Plans', members: [member.did] })
   for (const [sender, reader] of [
@@ -73,7 +100,7 @@ async function changeMessages(one: ProcessNode, other: ProcessNode, chat: string
 
 it.for(Object.entries(transports))(
   'exchanges follows, shares, replies, revocations and chats with a node of the last release over the transport %s',
-  async ([, flags], context) => {
+  async ([transport, flags], context) => {
     await requires(context, 'release')
     await using old = await userOn(await releasedMachine(), 'old', flags)
     await using current = await userOn(await newMachine(), 'current', flags)
@@ -94,6 +121,7 @@ it.for(Object.entries(transports))(
       await shareInCircle(one, other)
       await changeMessages(one, other, await chatInGroup(one, other))
     }
+    if (transport === 'https') await growShare(current, old)
     expect(await current.call('reconcile.run', {})).toEqual({ asked: 1, answered: 1 })
     expect((await current.call('reconcile.status', {})).problems).toEqual([])
     await expect

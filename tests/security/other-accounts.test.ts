@@ -155,7 +155,7 @@ beforeAll(async () => {
 afterAll(() => machine?.[Symbol.asyncDispose]())
 
 const isSocial = (name: string, { input }: Method) =>
-  name.startsWith('feed.') || socialFields.some((field) => field in input.shape)
+  name.startsWith('feed.') || (name !== 'search.find' && socialFields.some((field) => field in input.shape))
 const taking = Object.entries<Method>(api)
   .filter(
     ([name, method]) =>
@@ -364,6 +364,8 @@ it('answers 404 for another account’s circles, chats, shares, posts and tokens
     if (answer.status === 200 && name.endsWith('.list')) expect.soft(body.items, name).toEqual([])
     else expect.soft([answer.status, body.code], name).toEqual([404, 'not-found'])
   }
+  const inCircle = { q: 'members', circle: [circle] }
+  expect([(await a.json('search.find', inCircle)).total, (await b.json('search.find', inCircle)).total]).toEqual([1, 0])
   expect(await a.json('circles.get', { circle })).toMatchObject({ name: 'Private' })
   expect(await a.json('shares.get', { share })).toMatchObject({ state: 'active' })
   expect((await a.json('chats.messages', { chat })).items).toMatchObject([{ text: 'Hello' }])

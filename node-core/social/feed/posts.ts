@@ -6,6 +6,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Action } from '../../contract/social/policy.ts'
 import { type PostExtent, type StoredPost, storedPost } from '../../contract/social/post.ts'
+import { extentOf } from '../../contract/social/turns.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { unreachable } from '../people/index.ts'
@@ -72,8 +73,10 @@ export function createPosts(deps: FeedDeps) {
         return false
       }
       // A date in the future must not pin a post to the top of the feed.
-      const hasGrown = before?.post.extent !== undefined && (post.extent?.units ?? 0) > before.post.extent.units
-      const read = before?.read ?? (hasGrown && post.author !== account ? before.post.extent : undefined)
+      // A post from an earlier release does not state its length.
+      const had = before && (before.post.extent ?? (before.post.truncated ? undefined : extentOf(before.post.content.units)))
+      const hasGrown = had !== undefined && had.units > 0 && (post.extent?.units ?? 0) > had.units
+      const read = before?.read ?? (hasGrown && post.author !== account ? had : undefined)
       await timeline.put(account, { at: Math.min(post.published, clock.now()), ...before, post, ...(read && { read }) }, before)
       if (!before || before.post.revision === post.revision)
         for (const listener of listeners) await listener.added(account, post.id)

@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util'
 import type { RecordBatch } from '../../base/records/index.ts'
-import type { PolicyInput, SharePreview, ShareSource } from '../../contract/api/social/shares.ts'
+import type { PolicyInput, Redaction, SharePreview, ShareSource } from '../../contract/api/social/shares.ts'
 import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { ConsentRule, Policy } from '../../contract/social/policy.ts'
@@ -42,6 +42,10 @@ const definedFields = (source: ShareSource): ShareSource =>
 
 const hashOf = (units: readonly Unit[]): string =>
   scopedId('selection', ...units.map(({ id, text, file }) => `${id} ${file?.blob} ${text}`))
+
+/** A person's find keeps its id when a surname turns up later, so the spellings count too. */
+export const fingerprintOf = ({ id, text, forms = [] }: Redaction): string =>
+  scopedId('find', id, ...[text, ...forms].sort()).slice(0, 12)
 
 async function quoteOf(deps: SharingDeps, account: Did, id: string): Promise<PostContent['quote']> {
   const post = await deps.posts.find(account, id)
@@ -199,7 +203,7 @@ export async function snapshotOf(
     ? { ref: await storePackage(deps, account, id, contents), queries: [] }
     : await smallPackage(deps, account, id, contents)
   const time = Math.max(deps.context.clock.now(), (old?.time ?? 0) + 1)
-  const finds = [...redactions, ...uncertain].map((find) => find.id)
+  const finds = [...redactions, ...uncertain].map(fingerprintOf)
   return {
     snapshot: { time, source, selection, digest, ...excerpt, package: ref, extent: extentOf(content.units), finds },
     queries,

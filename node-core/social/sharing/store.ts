@@ -26,7 +26,7 @@ const snapshot = z.object({
   truncated: z.boolean(),
   package: packageRef,
   extent: postExtent.optional(),
-  /** The ids of the redactions and uncertain finds in this content, so that an update can tell which are new. */
+  /** Fingerprints of the redactions and uncertain finds in this content, so that an update can tell which are new. */
   finds: z.array(z.string()).optional(),
   /** Present if the content only adds to that of the package `base`. `addition` rebuilds this package from that one. */
   extends: z.object({ base: blobId, addition: blobId.optional() }).optional(),

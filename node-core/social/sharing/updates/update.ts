@@ -8,7 +8,7 @@ import { countTurns } from '../../../contract/social/turns.ts'
 import { fullLists } from '../../redaction/index.ts'
 import type { AccountCall } from '../content/select.ts'
 import type { SharingDeps } from '../deps.ts'
-import { prepare, saveShare, snapshotOf } from '../editor.ts'
+import { fingerprintOf, prepare, saveShare, snapshotOf } from '../editor.ts'
 import { needsPackage, type OpenPackage } from '../packages.ts'
 import { conversationOf, type Snapshot, type StoredShare } from '../store.ts'
 import { compareUnits } from './compare.ts'
@@ -75,7 +75,7 @@ export async function prepareUpdate(
   const { content: before } = old.truncated ? await open(account, { id, author: account }, old.package) : old
   const { added, removed, isExtension } = compareUnits(before.units, prepared.content.units)
   const known = new Set(old.finds)
-  const fresh = (finds: Redaction[]): Redaction[] => finds.filter((find) => !known.has(find.id))
+  const fresh = (finds: Redaction[]): Redaction[] => finds.filter((find) => !known.has(fingerprintOf(find)))
   const [redactions, uncertain] = [fresh(prepared.redactions), fresh(prepared.uncertain)]
   const files = prepared.files.filter((file) => added.some(({ attachment }) => attachment === (file.attachment ?? -1)))
   const isFull = fullLists(prepared)
