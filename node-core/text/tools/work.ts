@@ -7,7 +7,7 @@ export interface WorkCondition {
 }
 
 /** Git prints at least this much of a hash. */
-export const SHORT_HASH = 7
+const SHORT_HASH = 7
 const MAX_CONDITIONS = 4
 const operator = /(?<!\S)(file|commit):(?!\/\/)(?:"([^"]+)"|([^\s"]+))/gi
 const withSlashes = (path: string): string => path.replaceAll('\\', '/').replace(/^\.\//, '')

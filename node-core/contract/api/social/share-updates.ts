@@ -5,7 +5,7 @@ import { postId, postUnit } from '../../social/post.ts'
 import { count, nothing, pageOf, time } from '../fields.ts'
 import { share, sharePreview, shareSource } from './shares.ts'
 
-export const pauseReason = z
+const pauseReason = z
   .enum(['redaction', 'uncertain', 'file', 'changed', 'consent', 'audience'])
   .describe('A new redaction, uncertain find or file; a change to what was shared; people to ask; or a public or link audience.')
 export type PauseReason = z.output<typeof pauseReason>
