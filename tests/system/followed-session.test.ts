@@ -93,6 +93,8 @@ it('follows a session for five turns, pauses on a key, and gives the reply and t
   await friend.getByRole('textbox', { name: 'Your reply' }).fill('Thirty is too many.')
   await press(friend, 'Send')
   await friend.locator('[data-noted]').getByText('Thirty is too many.').waitFor()
+  const note = await friend.locator('[data-noted]').boundingBox()
+  expect(note?.y).toBeGreaterThan(0)
   expect(await axeFindings(friend)).toEqual([])
 
   await expect.poll(async () => (await ada.call('feed.thread', { id })).replies, slowly).toHaveLength(1)

@@ -68,7 +68,8 @@ export function createSessionFinder(
       async function* exported(): AsyncIterable<Uint8Array> {
         yield Buffer.from(await exportedSession(path, key, { finishedOnly: true }))
       }
-      const read = async (signal: AbortSignal) => finished(await jobs.receive(owner, 'opencode session.json', exported()), signal)
+      const read = async (signal: AbortSignal) =>
+        finished(await jobs.receive(owner, 'opencode session.json', exported(), { watched: true }), signal)
       return (await state()) && { state, read }
     }
     const first = await filesOf(source, key)

@@ -12,7 +12,12 @@ import { findImport, type ImportOwner, type ImportRecord, importsIn, putQuery } 
 
 export interface ImportJobs {
   /** Receives an upload. Resolves once it is staged and queued. */
-  receive(account: ImportOwner, name: string, bytes: AsyncIterable<Uint8Array>): Promise<ImportRecord>
+  receive(
+    account: ImportOwner,
+    name: string,
+    bytes: AsyncIterable<Uint8Array>,
+    watched?: { watched: true },
+  ): Promise<ImportRecord>
   /** Queues local files and folders. */
   openPaths(
     account: ImportOwner,
@@ -165,8 +170,8 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
   return {
     get,
     idle,
-    async receive(account, name, bytes) {
-      const job = begin(account, newRecord(name, 'receiving'))
+    async receive(account, name, bytes, watched) {
+      const job = begin(account, { ...newRecord(name, 'receiving'), ...watched })
       let staged: string | undefined
       try {
         const received = await parts.staged.put(account, bytes, (total) => {

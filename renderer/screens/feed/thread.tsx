@@ -197,15 +197,6 @@ function ReplyForm({
     >
       {quote && <QuoteField value={quote} change={setQuote} />}
       <div className={css.inline}>
-        {mayQuote && (
-          <QuoteButton
-            choose={(chosen) => {
-              setQuote(chosen)
-              getSelection()?.removeAllRanges()
-              if (chosen.quote) field.current?.focus()
-            }}
-          />
-        )}
         <textarea
           ref={field}
           className={`${fields.field} ${css.area}`}
@@ -220,6 +211,15 @@ function ReplyForm({
             event.key === 'Enter' && (event.ctrlKey || event.metaKey) && event.currentTarget.form?.requestSubmit()
           }
         />
+        {mayQuote && (
+          <QuoteButton
+            choose={(chosen) => {
+              setQuote(chosen)
+              getSelection()?.removeAllRanges()
+              if (chosen.quote) field.current?.focus({ preventScroll: true })
+            }}
+          />
+        )}
         <Button kind="primary" type="submit" aria-busy={isPending}>
           {text('social.send')}
         </Button>
