@@ -2,4 +2,4 @@
 
 /** True for auto-imports of coding sessions. These repeat every minute during use, so they are not announced. */
 export const isWatchedSessionImport = ({ watched, format }: { watched?: true | undefined; format: string | null }): boolean =>
-  watched === true && (format === 'claude-code' || format === 'codex')
+  watched === true && ['claude-code', 'codex', 'gemini-cli', 'opencode'].includes(format ?? '')

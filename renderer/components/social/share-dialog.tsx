@@ -126,6 +126,9 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
             <Audience policy={policy} change={setPolicy} focused={hasItems} />
             {(policy.link || policy.public) && <NeedsAddress kind={policy.link ? 'link' : 'public'} asFile={asFile} />}
             {Boolean(policy.circles?.length || policy.people?.length) && <NetworkOff />}
+            {Boolean(policy.circles?.length) && policy.permissions?.save !== false && (
+              <p className={css.soft}>{text('updates.save')}</p>
+            )}
           </NeedsProfile>
           <TextArea
             label={text(hasItems ? 'social.share.comment' : 'places.share.text')}
@@ -144,9 +147,6 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
           )}
           {conversation && source.items?.includes(conversation) && (
             <FollowChoice mode={follow} change={setFollow} policy={policy} />
-          )}
-          {Boolean(policy.circles?.length) && policy.permissions?.save !== false && (
-            <p className={css.soft}>{text('updates.save')}</p>
           )}
           {shown && <ShareChecks preview={shown} source={source} change={change} policy={policy} />}
         </div>
