@@ -81,7 +81,7 @@ export function createPosts(deps: FeedDeps) {
       if (!before || before.post.revision === post.revision)
         for (const listener of listeners) await listener.added(account, post.id)
       // More turns are no news, and leave the notices about the post as they are.
-      const isExtension = hasGrown && summaryOf(post).startsWith(summaryOf(before.post).replace(/…$/, ''))
+      const isExtension = hasGrown && before !== undefined && summaryOf(post) === summaryOf(before.post)
       if (before && !isExtension && summaryOf(before.post) !== summaryOf(post)) await notifications.retractAll(account, post.id)
       if (kind && !isExtension)
         await notifications.notify(account, { kind, from: post.author, subject: post.id, text: summaryOf(post) })
