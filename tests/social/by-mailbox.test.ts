@@ -62,6 +62,13 @@ it('uploads a circle’s 5 MB share once for all members, and not again after a 
   expect(await visit(ada, () => ada.call('shares.get', { share: id }))).toMatchObject({ delivery: { state: 'delivered' } })
 })
 
+it('uploads a share for two named people once', async () => {
+  await using world = await friends()
+  const { ada, bo, cy, visit, uploads } = world
+  await visit(ada, () => sharePicture(ada, noisyPicture(MB), { people: [bo.did, cy.did] }))
+  expect(uploads.filter(({ isParcel }) => isParcel).map(({ to }) => to.length)).toEqual([2, 2])
+})
+
 it('uploads nothing for a member who is left out of a share', async () => {
   await using world = await friends()
   const { ada, cy, circle, visit, uploads } = world

@@ -32,10 +32,10 @@ interface MailerDeps {
   answerFor: Inbox['answerFor']
   sign: Cryptography['sign']
 }
-/** The requests whose answers go ahead of a message, and everyone who still lacks that message. */
+/** The requests whose answers go ahead of a message, and everyone who still lacks those files. */
 export interface Ahead {
   requests: readonly EncodedRequest[]
-  recipients: readonly ActorId[]
+  recipients(): Promise<ActorId[]>
 }
 
 export type AnswerMailer = ReturnType<typeof createAnswerMailer>
@@ -50,8 +50,6 @@ export function createAnswerMailer(context: ContextWith<'clock' | 'random' | 'st
     time: (time) => time,
     limits: () => ({ items: 50_000, bytes: Infinity, age: KEPT_MS }),
   })
-  /** By account and list: the people whom its next upload is for. Each message with the same files adds its recipients. */
-  const gathering = new Map<string, Set<ActorId>>()
   const locked = createLocks()
 
   const answerTo = async (account: Did, who: Did, request: EncodedRequest): Promise<Answer> => ({
@@ -101,11 +99,9 @@ export function createAnswerMailer(context: ContextWith<'clock' | 'random' | 'st
     const last = requests.at(-1)
     const list = listName(requests)
     if (!last || (await wasUploaded(account, to.account, list))) return
-    const key = account + list
-    gathering.set(key, new Set([...(gathering.get(key) ?? []), to.account, ...recipients]))
-    await locked(key, async () => {
-      const people = gathering.get(key) ?? []
-      gathering.delete(key)
+    await locked(account + list, async () => {
+      if (await wasUploaded(account, to.account, list)) return
+      const people = new Set([to.account, ...(await recipients())])
       const cards: Contact[] = []
       for (const who of people) {
         if (await wasUploaded(account, who, list)) continue

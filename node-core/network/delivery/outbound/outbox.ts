@@ -9,6 +9,7 @@ import type { RecordBatch } from '../../../base/records/index.ts'
 import type { Scheduler } from '../../../base/scheduler.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import { type Did, toBase32 } from '../../../contract/ids.ts'
+import { type EncodedRequest, listName } from '../answers/wire.ts'
 import type { Contacts } from '../contacts.ts'
 import type { Identities } from '../identities.ts'
 import type { Delivery } from '../types.ts'
@@ -24,6 +25,7 @@ const MAX_MESSAGE_BYTES = 200 * 1024
 const RECIPIENT_BYTES_PER_RECORD = 32 * 1024
 /** Progress is written to the log at most this often. */
 const CHECKPOINT_MS = 100
+const MAX_MESSAGES_WITH_SAME_FILES = 500
 const MESSAGES_PER_STEP = 64
 /** Up to this many queue rows are written in their messages' commit. */
 const ROWS_WITH_MESSAGES = 128
@@ -86,7 +88,15 @@ export function createOutbox(
   const cache = new LRUCache<string, Promise<Message | undefined>>({ max: 32, ttl: 1000 })
   const queue = createQueue(context, { tasks, attempt, progressed })
   const keysInBatch = new WeakMap<RecordBatch, string[]>()
+  /** Message keys by account and list of files. A share to named people is one message for each of them. */
+  const withSameFiles = new LRUCache<string, string[]>({ max: 64 })
   let lastTime = 0
+
+  /** Everyone who has not confirmed this message, or another with the same files. */
+  async function lackingFiles(account: Did, key: string, answers: readonly EncodedRequest[]): Promise<ActorId[]> {
+    const keys = new Set([key, ...(withSameFiles.get(account + listName(answers)) ?? [])])
+    return (await context.records(account).getMany(outboxMessages, [...keys])).flatMap((message) => message?.to ?? [])
+  }
 
   async function attempt(account: Did, key: string, to: ActorId, mailbox: boolean): Promise<Attempt> {
     const reading = cache.get(account + key) ?? context.records(account).get(outboxMessages, key)
@@ -101,7 +111,7 @@ export function createOutbox(
     if (!message.to.includes(to)) return 'delivered'
     const { id, type, time, body, answers } = message
     try {
-      const route = { mailbox, ahead: answers && { requests: answers, recipients: message.to } }
+      const route = { mailbox, ahead: answers && { requests: answers, recipients: () => lackingFiles(account, key, answers) } }
       const { mailed } = await sender.transmit(account, to, { id, type, time, body, receipt: true }, tasks.signal, route)
       return mailed && !message.optional ? 'on-its-way' : 'delivered'
     } catch (error) {
@@ -285,6 +295,7 @@ export function createOutbox(
       const flags = { urgent, optional, tracked, counted: tracked, lasting }
       const stream = options?.stream ?? kind.stream?.(value, account)
       const answers = options?.answers?.map((answer) => ({ type: answer.kind.type, body: toCbor(answer.body) }))
+      const files = answers?.length ? account + listName(answers) : undefined
       const body = encodeBody(schema, value, MAX_MESSAGE_BYTES)
       const id = toBase32(context.random(16))
       const now = clock.now()
@@ -293,6 +304,7 @@ export function createOutbox(
         const key = `${id}.${part}`
         batch.add(outboxMessages, key, { id, type, time: lastTime, body, to, stream, answers, ...flags })
         noteWritten(batch, account, key)
+        if (files) withSameFiles.set(files, [...(withSameFiles.get(files) ?? []).slice(-MAX_MESSAGES_WITH_SAME_FILES), key])
         batch.afterCommit(() => contacts.save(account, to))
       }
       return id
