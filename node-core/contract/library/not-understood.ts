@@ -9,7 +9,6 @@ export const notUnderstood = z.object({
   missingHistory: z.boolean().describe('The session refers to earlier turns that were not found.'),
   newerTables: z.boolean().describe('Its database has unknown tables, which may hold further turns.'),
 })
-export type NotUnderstood = z.output<typeof notUnderstood>
 
 export const unknownShape = z.object({
   shape: z.string().describe('Field names and value types, without text, paths or ids.'),

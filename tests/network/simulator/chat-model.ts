@@ -22,8 +22,6 @@ interface Written {
   claimed: number
 }
 
-export type ChatModel = ReturnType<typeof createChatModel>
-
 export function createChatModel(machines: readonly Machine[], group: string) {
   const written = new Map<string, Written>()
   /** What each node showed last, oldest first. */
