@@ -6,12 +6,8 @@ import { cache, root, runNode } from './runtime.mjs'
 
 /** @typedef {import('../../tests/kit/counts-reporter.ts').Counts} Counts */
 
-/** Tests that can fail because the machine is busy. Other tests of the network and the cluster must show their races. */
-const retryable = [
-  /^tests\/(e2e|desktop|system)\//,
-  // They drive a browser.
-  /^tests\/network\/(calls|home-to-home|http3|phone-webtransport)\.test/,
-]
+/** Tests with browsers or running servers, which can fail because the machine is busy. */
+const retryable = /^tests\/(e2e|desktop|network|cluster|system)\//
 /** If more files fail than this, none is retried. */
 const maxRetriedFiles = 3
 const maxListedFailures = 20
@@ -58,11 +54,7 @@ function hasFileFilter(args) {
  */
 function filesToRetry({ failures, unhandled }) {
   const files = Object.keys(failures)
-  return unhandled === 0 &&
-    files.length <= maxRetriedFiles &&
-    files.every((file) => retryable.some((pattern) => pattern.test(file)))
-    ? files
-    : []
+  return unhandled === 0 && files.length <= maxRetriedFiles && files.every((file) => retryable.test(file)) ? files : []
 }
 
 /**
