@@ -5,10 +5,11 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { testFolder } from '../../../tests/kit/cleanup.ts'
 import type { TunnelProvider } from '../../ports/tunnel.ts'
 import { createProxies } from '../web/proxies.ts'
-import { cloudflaredProvider, tailscaleProvider } from './hosted.ts'
+import { cloudflaredProvider } from './hosted.ts'
 import { i2pProvider } from './i2p.ts'
 import { runProgram } from './program.ts'
 import { sshProvider } from './ssh.ts'
+import { tailscaleProvider } from './tailscale.ts'
 import { torProvider } from './tor.ts'
 
 it('throws “program-missing” with installation instructions when the tunnel program is not installed', async () => {
