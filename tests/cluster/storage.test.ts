@@ -211,7 +211,7 @@ describe('the PostgreSQL schema', () => {
   function* candidates(): Generator<{ file: string; variants: string[] }> {
     // Importers read other programs' SQLite files, never the store.
     const exclude = ['**/*.test.ts', '**/*.fixture.ts', '**/formats/**', '**/imports/reading/database.ts']
-    for (const file of globSync('node-core/{app,features,log,network}/**/*.ts', { exclude })) {
+    for (const file of globSync('node-core/{app,base,account,library,social,operations,log,network}/**/*.ts', { exclude })) {
       const source = readFileSync(file, 'utf8')
       const constant = (name: string) => new RegExp(`const ${name} =\\s+(['"\`])([^]*?)\\1`).exec(source)?.[2]
       const fill = (text: string, unknown: string): string =>
