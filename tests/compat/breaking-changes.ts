@@ -8,6 +8,8 @@ export function breakingChanges(before: unknown, after: unknown, path = ''): str
       after.some((other) => breakingChanges(item, other, path).length === 0) ? [] : `${path}/${n}`,
     )
   }
+  // A body that was required may become optional.
+  if (path.endsWith('/requestBody/required') && after === false) return []
   if (!isObject(before) || !isObject(after)) return before === after ? [] : [path]
   const isInput = path.includes('/requestBody/')
   const { required: was = [] } = before
