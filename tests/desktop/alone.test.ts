@@ -56,7 +56,7 @@ it('mentions no terminal command on any screen of the desktop app', async () => 
     seen.add(place)
   }
   await to('/settings/status')
-  await page.getByRole('link', { name: 'Advanced' }).waitFor()
+  await page.getByRole('link', { name: 'Advanced' }).first().waitFor()
   const sections = sectionIds.map((id) => `/settings/${id}`)
   for (const path of new Set([...sections, '/help', '/restore', '/import', '/welcome'])) {
     await to(path)
