@@ -26,6 +26,9 @@ const handlers = (accounts: Did[]): Handlers<Api> => ({
     created: 1,
     updated: 2,
   }),
+  'tokens.create': async (input) => {
+    throw new VivimError('bad-request', 'circles' in input ? 'with circles' : 'without circles')
+  },
   'notes.delete': async () => {
     throw new VivimError('not-found', 'There is no such note.')
   },
@@ -99,6 +102,13 @@ describe.each(['socket', 'inside'] as const)('the command line’s API client (t
       updated: 2,
     })
     expect(client.remote).toBe(kind === 'socket')
+  })
+
+  it('leaves a field that is undefined out of the input', async () => {
+    await open(kind)
+    await expect(client.call('tokens.create', { name: 'a', circles: undefined })).rejects.toMatchObject({
+      detail: 'without circles',
+    })
   })
 
   it('throws an error with the node’s error code and detail when an API call fails', async () => {

@@ -18,7 +18,8 @@ const never = new AbortController().signal
 export function inProcessClient(node: InProcessNode, account: Did | undefined): NodeClient {
   const ask = async (name: keyof Api, input: object, signal: AbortSignal = never, body?: UploadBody) => {
     const caller = await callerOf(node.dispatch, name, account)
-    return await node.dispatch.call(name, input, caller, { signal, ...(body ? { body } : {}) })
+    // As over a socket, a field that is `undefined` does not arrive.
+    return await node.dispatch.call(name, JSON.parse(JSON.stringify(input)), caller, { signal, ...(body ? { body } : {}) })
   }
   const plain = (answer: unknown): unknown =>
     answer instanceof Encoded ? JSON.parse(Buffer.from(answer.json).toString()) : answer
