@@ -89,7 +89,7 @@ export function createFirstRun(
       },
       async 'first-run.check-backup'({ path, phrase }, call) {
         requireProof(call)
-        const { verifyBackup } = await import('../backup/chain.ts')
+        const { verifyBackup } = await import('../backup/index.ts')
         return { created: (await verifyBackup(absolute(path), phrase, undefined, call.signal)).manifest.created }
       },
       async 'first-run.back-up'({ path }, call) {

@@ -2,20 +2,25 @@
 import { hash } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { createCache } from '../../../base/cache/index.ts'
+import type { ContextWith } from '../../../base/feature.ts'
 import { ignoreErrors, isVivimError } from '../../../contract/errors.ts'
 import type { BlobId, Did } from '../../../contract/ids.ts'
 import { applyAddition, openAddition, sealAddition } from '../../../contract/social/package-addition.ts'
 import type { PackageRef } from '../../../contract/social/post.ts'
 import { NONCE_BYTES } from '../../../contract/social/share-package.ts'
 import { blobIdOf } from '../../../crypto/blob-id.ts'
-import { isDid } from '../../../network/delivery/index.ts'
-import type { SharingDeps } from '../deps.ts'
+import { type Delivery, isDid } from '../../../network/delivery/index.ts'
 import { MAX_ADDITION_BYTES, postAdditionsKnown } from '../messages.ts'
 
 const DAY = 86_400_000
 /** A package that is further than this from a stored one is downloaded instead. */
 const MAX_CHAIN = 50
 const MAX_ASKED = 100
+
+interface AdditionsDeps {
+  context: ContextWith<'blobs' | 'clock' | 'random' | 'storage'>
+  delivery: Delivery
+}
 
 type ReadPackage = (account: Did, blob: BlobId) => Promise<Uint8Array | undefined>
 
@@ -33,7 +38,7 @@ export interface Additions {
   askWhoKnows(account: Did, people: readonly string[], signal: AbortSignal): Promise<void>
 }
 
-export function createAdditions({ context, delivery }: Pick<SharingDeps, 'context' | 'delivery'>, read: ReadPackage): Additions {
+export function createAdditions({ context, delivery }: AdditionsDeps, read: ReadPackage): Additions {
   const time = (): number => context.clock.now()
   const received = createCache<{ id: string; sealed: Uint8Array }>(context, {
     name: 'sharing.addition',

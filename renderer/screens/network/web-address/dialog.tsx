@@ -14,7 +14,9 @@ import { useNetworkStatus } from '../connect.tsx'
 import { AdvancedSetup } from './advanced.tsx'
 import { Install, type Programs, programNames } from './install.tsx'
 import { TunnelState } from './state.tsx'
-import type { Purpose } from './use-dialog.tsx'
+
+/** What the address is for. A temporary one that only a phone needs is kept out of the user's profile and links. */
+export type Purpose = 'links' | 'phone'
 
 interface Props {
   purpose: Purpose

@@ -1,10 +1,8 @@
 import { lazy, Suspense, useState } from 'react'
 import { Button, type ButtonProps } from '../../../components/button.tsx'
+import type { Purpose } from './dialog.tsx'
 
 const WebAddressDialog = lazy(() => import('./dialog.tsx'))
-
-/** What the address is for. A temporary one that only a phone needs is kept out of the user's profile and links. */
-export type Purpose = 'links' | 'phone'
 
 /**
  * Opens the “Get a web address” dialog over the current screen. Render `dialog` outside anything that disappears once the address
