@@ -6,8 +6,14 @@ import { cache, root, runNode } from './runtime.mjs'
 
 /** @typedef {import('../../tests/kit/counts-reporter.ts').Counts} Counts */
 
-/** Tests with browsers or running servers, which can fail because the machine is busy. */
-const retryable = /^tests\/(e2e|desktop|network|cluster|system)\//
+/** Tests that drive a browser or a program of the system, whose own time limits can expire on a busy machine. */
+const retryable = [
+  /^tests\/(e2e|desktop|system)\//,
+  // Chromium gives up on ICE and QUIC handshakes after a fixed time.
+  /^tests\/network\/(calls|http3|phone-webtransport)\./,
+  // These journeys drive Chromium through every step, like those in e2e.
+  /^tests\/network\/(home-to-home|mail-homes|web-address)\./,
+]
 /** If more files fail than this, none is retried. */
 const maxRetriedFiles = 3
 const maxListedFailures = 20
@@ -54,7 +60,11 @@ function hasFileFilter(args) {
  */
 function filesToRetry({ failures, unhandled }) {
   const files = Object.keys(failures)
-  return unhandled === 0 && files.length <= maxRetriedFiles && files.every((file) => retryable.test(file)) ? files : []
+  return unhandled === 0 &&
+    files.length <= maxRetriedFiles &&
+    files.every((file) => retryable.some((pattern) => pattern.test(file)))
+    ? files
+    : []
 }
 
 /**

@@ -1,10 +1,12 @@
 /** All notes in one place, on the built product in a real browser. */
+
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { describe, expect, it } from 'vitest'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { loseAnswer } from '../kit/browser/intercept.ts'
+import { focusRow } from '../kit/browser/phone.ts'
 import { type SignedInBrowser, signedInBrowser } from '../kit/browser/signed-in.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { setUpWith } from '../kit/requires.ts'
@@ -36,7 +38,7 @@ describe('notes', () => {
 
     await page.getByRole('link', { name: 'Library' }).first().click()
     await page.getByRole('link', { name: /^One thing/ }).click()
-    await page.locator('article').filter({ hasText: 'Lisbon.' }).focus()
+    await focusRow(page.locator('article').filter({ hasText: 'Lisbon.' }))
     await page.keyboard.press('n')
     await field(page).fill('I did not know that')
     await page.keyboard.press('Control+Enter')
@@ -91,7 +93,7 @@ describe('notes', () => {
     await field(page).fill('Half a thought')
     await page.getByRole('link', { name: 'Library' }).first().click()
     await page.getByRole('link', { name: /^One thing/ }).click()
-    await page.locator('article').filter({ hasText: 'Lisbon.' }).focus()
+    await focusRow(page.locator('article').filter({ hasText: 'Lisbon.' }))
     await page.keyboard.press('n')
     await field(page).fill('Another half')
     await page.getByRole('link', { name: 'Your notes' }).click()

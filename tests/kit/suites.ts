@@ -10,7 +10,27 @@ const journeys: readonly string[] = ['tests/e2e/sharing.test.ts', 'tests/e2e/fir
 /** The rest of the quick suite, which can share processes. */
 const light = (file: string): boolean => !file.startsWith('tests/') || /^tests\/(social|compat|meta)\//.test(file)
 
-export const suiteOf = (file: string): 'quick' | 'full' => (light(file) || journeys.includes(file) ? 'quick' : 'full')
+/** Slow variants that only the soak suite runs, each with the test of the same kind that the full suite keeps. */
+export const variants: Readonly<Record<string, string>> = {
+  'desktop/calls': 'network/calls',
+  'desktop/first-phone': 'e2e/local-network',
+  'desktop/kills': 'e2e/kill-and-resume',
+  'desktop/second-node': 'e2e/other-nodes',
+  'e2e/forked-phone': 'e2e/forks',
+  'e2e/notes-at-two-nodes': 'e2e/notes-together',
+  'e2e/one-identity': 'e2e/two-nodes',
+  'e2e/page-whole-path': 'e2e/whole-path',
+  'e2e/phone-turns': 'e2e/phone',
+  'e2e/succeeded': 'e2e/recovery',
+  'network/home-to-home': 'network/mail-homes',
+  'network/overlays': 'network/tor-routing',
+  'system/patroni': 'system/cluster-servers',
+}
+
+export function suiteOf(file: string): 'quick' | 'full' | 'soak' {
+  if (light(file) || journeys.includes(file)) return 'quick'
+  return Object.hasOwn(variants, file.slice('tests/'.length, -'.test.ts'.length)) ? 'soak' : 'full'
+}
 
 /** Source text of a test that may change state for the whole process. */
 const globalChange = /\bvi\.(mock|doMock|stub|useFakeTimers|setSystemTime)|fake-indexeddb|globalThis|process\.(env|chdir|umask)/
@@ -21,7 +41,7 @@ function projectOf(file: string): 'unit' | 'ui' | 'node' {
   return /^(renderer|tests\/meta)\//.test(file) ? 'ui' : 'unit'
 }
 
-/** The files of a suite, or of both suites if none is given, by project. */
+/** The files of a suite, or of all suites if none is given, by project. */
 export function testFiles(suite?: string): Record<ReturnType<typeof projectOf>, string[]> {
   const files = globSync('{node-core,main,preload,renderer,tests}/**/*.test.{ts,tsx}', { cwd: root })
     .map((file) => file.replaceAll('\\', '/'))

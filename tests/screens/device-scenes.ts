@@ -1,5 +1,7 @@
 /** The account's devices: letting one in on both sides, naming and throwing out, and what one does without its node. */
+
 import type { Page } from 'playwright-core'
+import { focusRow } from '../kit/browser/phone.ts'
 import type { Stage } from './nodes.ts'
 import { acted, away, type Scene, screen, whole } from './scene.ts'
 
@@ -126,7 +128,7 @@ export const deviceScenes: readonly Scene[] = [
       await page.goto(`${stage.node.origin}/c/${stage.talks.get('A timer for tea')}`)
       await page.locator('article').first().waitFor()
       await stage.once('note', async () => {
-        await page.locator('article').first().focus()
+        await focusRow(page.locator('article').first())
         await page.keyboard.press('n')
         await page.getByRole('textbox', { name: 'Your note' }).fill('Four minutes are enough')
         await page.keyboard.press('Control+Enter')

@@ -1,5 +1,7 @@
 /** Actions on a conversation. The sample contains everything that the reader can show. */
+
 import type { Page } from 'playwright-core'
+import { focusRow } from '../kit/browser/phone.ts'
 import { type Scene, talk } from './scene.ts'
 
 /** A conversation of the sample, and what is done in it. */
@@ -7,7 +9,7 @@ const sampled = (name: string, title: string, act: (page: Page) => Promise<void>
 const lisbon = 'Three days in Lisbon, slowly'
 /** By the keys of the reader, which do the same at every width. */
 const press = async (page: Page, key: string): Promise<void> => {
-  await page.locator('article').first().focus()
+  await focusRow(page.locator('article').first())
   await page.keyboard.press(key)
 }
 

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { launchChromiumWithProfile } from '../kit/browser/chromium.ts'
-import { makeDevice, openHeld } from '../kit/browser/phone.ts'
+import { focusRow, makeDevice, openHeld } from '../kit/browser/phone.ts'
 import { needlesOf } from '../kit/exports/needles.ts'
 import { writeOwnExport } from '../kit/exports/own-export.ts'
 import { type Machine, newMachine } from '../kit/nodes/machine.ts'
@@ -40,12 +40,12 @@ it('a paired browser’s profile folder holds no plaintext of the conversations,
     await page.goto(`${node.origin}/`)
     await page.getByText(words.title).first().click()
     await page.getByText(`All about ${words.prose}.`).waitFor()
-    await page.locator('article').first().focus()
+    await focusRow(page.locator('article').first())
     await page.keyboard.press('n')
     await page.getByRole('textbox', { name: 'Your note' }).fill(words.note)
     await page.keyboard.press('Control+Enter')
     await expect.poll(status).toContain('1 change pending')
-    await page.locator('article').first().focus()
+    await focusRow(page.locator('article').first())
     await page.keyboard.press('t')
     await page.getByRole('combobox', { name: 'Your tag' }).fill(words.tag)
     await page.keyboard.press('Enter')

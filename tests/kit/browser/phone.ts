@@ -72,9 +72,12 @@ export async function openHeld(context: BrowserContext, origin: string, conversa
   return page
 }
 
+/** Focuses a row of the reader. A new row is hidden until its height is known, and cannot take the focus until then. */
+export const focusRow = (row: Locator): Promise<void> => row.filter({ visible: true }).focus()
+
 /** Writes a note on the first unit in the reader, with keyboard shortcuts, which work at every width. */
 export async function noteOnFirst(page: Page, words: string): Promise<void> {
-  await page.locator('article').first().focus()
+  await focusRow(page.locator('article').first())
   await page.keyboard.press('n')
   await page.getByRole('textbox', { name: 'Your note' }).fill(words)
   await page.keyboard.press('Control+Enter')
@@ -83,7 +86,7 @@ export async function noteOnFirst(page: Page, words: string): Promise<void> {
 
 /** Tags the first unit in the same way. `prepare` receives the field first. */
 export async function tagFirst(page: Page, tag: string, prepare?: (field: Locator) => Promise<void>): Promise<void> {
-  await page.locator('article').first().focus()
+  await focusRow(page.locator('article').first())
   await page.keyboard.press('t')
   const field = page.getByRole('combobox', { name: 'Your tag' })
   await prepare?.(field)
