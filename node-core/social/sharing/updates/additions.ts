@@ -19,7 +19,7 @@ const MAX_ASKED = 100
 
 interface AdditionsDeps {
   context: ContextWith<'blobs' | 'clock' | 'random' | 'storage'>
-  delivery: Delivery
+  delivery: Pick<Delivery, 'answer' | 'request'>
 }
 
 type ReadPackage = (account: Did, blob: BlobId) => Promise<Uint8Array | undefined>
