@@ -1,9 +1,10 @@
 /** Shares that keep up with their conversations, and replies to passages of them. */
-import { mkdtempSync, rmSync, truncateSync } from 'node:fs'
+import { appendFileSync, mkdtempSync, rmSync, truncateSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { textOf } from '../../node-core/contract/social/post.ts'
+import { replyStatement, threadRequest } from '../../node-core/social/feed/messages.ts'
 import { image } from '../compat/scenario.ts'
 import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
 import { circleOf, feedIds, follow, noticesAbout } from '../kit/social/feed.ts'
@@ -125,7 +126,9 @@ it('lets each addition wait by default, never sends one to the public, and stops
   await ada.call('shares.follow', { share: id })
   session.turn('Second', 'Two.')
   await expect.poll(() => followingOf(id), slowly).toMatchObject({ waiting: { turns: 1, reasons: [] } })
-  await ada.call('shares.update', { share: id })
+  const digest = (await followingOf(id))?.waiting?.digest
+  expect(digest).toBe((await ada.call('shares.preview-update', { share: id })).digest)
+  await ada.call('shares.update', { share: id, digest })
   await ada.call('shares.follow', { share: id, automatic: true })
   await ada.call('shares.edit', { share: id, policy: { public: true, circles: [] } })
   await expect(ada.call('shares.follow', { share: id, automatic: true })).rejects.toMatchObject({ code: 'conflict' })
@@ -134,6 +137,39 @@ it('lets each addition wait by default, never sends one to the public, and stops
   expect(await read(ada, id)).toMatch(/Two\.$/)
   rmSync(session.path)
   await expect.poll(() => followingOf(id), slowly).toMatchObject({ ended: 'gone' })
+})
+
+it('pauses on records that the importer did not understand, until the user has seen that', async () => {
+  const { id, session } = await shared('The moon.')
+  await ada.call('shares.follow', { share: id, automatic: true })
+  appendFileSync(
+    session.path,
+    `${JSON.stringify({ type: 'novel', message: { content: 'A whole turn in a new format, with many words.' } })}\n`,
+  )
+  await expect.poll(() => followingOf(id), slowly).toMatchObject({ waiting: { turns: 0, reasons: ['not-understood'] } })
+  expect(await ada.call('shares.preview-update', { share: id })).toMatchObject({ notUnderstood: [{ records: 1 }] })
+  await ada.call('shares.update', { share: id })
+  session.turn('Second', 'Two.')
+  await expect.poll(() => read(bo, id), slowly).toContain('Two.')
+  await ada.call('shares.unfollow', { share: id })
+})
+
+it('adds only later turns to picked messages, and lists one import for all reads of the session', async () => {
+  const session = claudeSession(home)
+  session.turn('Picked', 'One.')
+  session.turn('Private', 'Two.')
+  const conversation = await session.importInto(ada)
+  const items = (await ada.call('conversations.units', { conversation })).items.slice(0, 2).map(({ message }) => message)
+  const { id } = await ada.call('shares.create', { items, title: '', policy: { circles: [circle] } })
+  for (const prompt of ['Third', 'Fourth']) {
+    session.turn(prompt, 'Yes.')
+    await ada.call('shares.update', { share: id, refresh: true })
+  }
+  await ada.call('shares.edit', { share: id, redact: ['Third'] })
+  await settled(ada, bo)
+  expect((await read(bo, id)).split('\n\n')).toEqual(['Picked', 'One.', '[redacted]', 'Yes.', 'Fourth', 'Yes.'])
+  const imports = (await ada.call('imports.list', {})).items.filter(({ name }) => name === basename(session.path))
+  expect(imports.map(({ watched }) => watched)).toEqual([true, undefined])
 })
 
 it('keeps a share whole at its size limit, and ends the following', async () => {
@@ -146,7 +182,7 @@ it('keeps a share whole at its size limit, and ends the following', async () => 
 })
 
 it('keeps a quotation through updates, drops it once its passage is redacted, and refuses one that is not in the post', async () => {
-  const { id, add } = await shared('Ask **Marta** about [the tables](https://example.org/t).', { include: ['tools'] })
+  const { id, add } = await shared('Ask **Marta** about it.\n\nSee [the tables](https://example.org/t).', { include: ['tools'] })
   const input = { file_path: '/work/tide.ts', old_string: 'const hours = 12\n', new_string: 'const hours = 12.42\n' }
   await add('Fix it', 'Fixed.', { name: 'Edit', input, result: 'ok' })
   await settled(ada, bo)
@@ -158,8 +194,8 @@ it('keeps a quotation through updates, drops it once its passage is redacted, an
   await settled(bo, ada)
   const quotations = async (node: SocialNode) => (await node.call('feed.thread', { id })).replies.map(({ passage }) => passage)
   const stable = [
-    { unit: 1, text: 'the tables' },
-    { unit: 3, text: '+const hours = 12.42' },
+    { unit: 2, text: 'the tables' },
+    { unit: 4, text: '+const hours = 12.42' },
   ]
   expect(await quotations(ada)).toEqual([{ unit: 1, text: 'Marta** about' }, ...stable])
 
@@ -167,6 +203,31 @@ it('keeps a quotation through updates, drops it once its passage is redacted, an
   await settled(ada, bo)
   await read(bo, id)
   for (const node of [ada, bo]) expect(await quotations(node)).toEqual([null, ...stable])
+})
+
+it('sends the same quotation whatever the quoted words are, so that a later reader cannot test guesses at them', async () => {
+  const sent = []
+  for (const name of ['Marta', 'Pablo']) {
+    const { id } = await shared(`Ask ${name}.`)
+    await settled(ada, bo)
+    await bo.call('feed.reply', { id, text: 'Who?', quote: name })
+    await settled(bo, ada)
+    const { replies } = (await bo.delivery.request(bo.did, ada.did, threadRequest, { post: id, have: [] })) ?? { replies: [] }
+    for (const reply of replies)
+      if ('proof' in reply)
+        sent.push({ ...(await bo.delivery.verify(bo.did, replyStatement, reply.proof)).body.passage, edited: 0 })
+  }
+  expect(sent).toEqual(Array(2).fill({ edited: 0, unit: 1, start: 4, length: 5 }))
+})
+
+it('moves a quotation with its passage when an earlier message is left out', async () => {
+  const { id, conversation } = await shared('The moon.')
+  await settled(ada, bo)
+  await bo.call('feed.reply', { id, text: 'Sure?', quote: 'moon' })
+  const { items } = await ada.call('conversations.units', { conversation })
+  await ada.call('shares.edit', { share: id, omit: items.slice(0, 1).map((unit) => unit.id) })
+  await settled(ada, bo)
+  expect((await bo.call('feed.thread', { id })).replies).toMatchObject([{ passage: { unit: 0, text: 'moon' } }])
 })
 
 it('rebuilds updates that come through a mailbox reversed and repeated, and never shows one whose base is missing', async () => {

@@ -29,12 +29,14 @@ import { anonymousPosts } from './social/anonymous-posts.ts'
 import { calls } from './social/calls.ts'
 import { chats } from './social/chats.ts'
 import { circles } from './social/circles.ts'
+import { consents } from './social/consents.ts'
 import { delivery, inviteLinks } from './social/delivery.ts'
 import { drafts } from './social/drafts.ts'
 import { feed } from './social/feed.ts'
 import { helpOffers, invites } from './social/invites.ts'
 import { notifications } from './social/notifications.ts'
 import { people } from './social/people.ts'
+import { posts } from './social/posts.ts'
 import { presence } from './social/presence.ts'
 import { push } from './social/push.ts'
 import { reconcile } from './social/reconcile.ts'
@@ -90,6 +92,8 @@ export const api = {
   ...chats,
   ...anonymousPosts,
   ...shares,
+  ...posts,
+  ...consents,
   ...shareUpdates,
   ...tokens,
   ...assistant,

@@ -92,8 +92,13 @@ export const symmetricKey = z.string().regex(/^[\w-]{43}$/)
 export const packageRef = z.object({ blob: blobId, size: count.max(postLimits.packageBytes), key: symmetricKey })
 export type PackageRef = z.output<typeof packageRef>
 
+export const MAX_SPLICES = 200
+/** How edits after the time `since` moved a post's units, in order. A splice is: time, index, units removed, units added. */
+export const unitEdits = z.object({ since: time, splices: z.array(z.tuple([time, count, count, count])).max(MAX_SPLICES) })
+export type UnitEdits = z.output<typeof unitEdits>
+
 /** A post as nodes store it. The highest `revision` wins; it is a time in milliseconds. */
-export const storedPost = post.extend({ revision: count, package: packageRef.optional() })
+export const storedPost = post.extend({ revision: count, package: packageRef.optional(), edits: unitEdits.optional() })
 export type StoredPost = z.output<typeof storedPost>
 
 /** A post's title, comment and units as one text. */

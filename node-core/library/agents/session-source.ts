@@ -38,7 +38,7 @@ async function findFiles(folder: string, matches: (name: string) => boolean): Pr
 
 export function createSessionFinder(
   context: ContextWith<'accountOf' | 'clock' | 'config' | 'reader'>,
-  jobs: Pick<ImportJobs, 'changed' | 'get' | 'openPaths' | 'receive'>,
+  jobs: Pick<ImportJobs, 'changed' | 'forgetEarlier' | 'get' | 'openPaths' | 'receive'>,
 ): FindSession {
   const { agentFolders: folders, databaseUrl } = context.config
 
@@ -56,10 +56,13 @@ export function createSessionFinder(
     if (databaseUrl !== undefined || (await context.reader.get('SELECT id FROM account WHERE did <> ?', [account])))
       return undefined
     const owner = context.accountOf(account)
+    const reread = { watched: true, session: `${source} ${key}` } as const
     async function finished({ id }: { id: Uint8Array }, signal: AbortSignal): Promise<void> {
       while (await jobs.changed(id, signal));
-      const { state, error } = (await jobs.get(owner, id)).record
-      if (state !== 'done') throw new VivimError('import-damaged', error?.detail ?? 'The session could not be read.')
+      const { record } = await jobs.get(owner, id)
+      if (record.state !== 'done')
+        throw new VivimError('import-damaged', record.error?.detail ?? 'The session could not be read.')
+      await jobs.forgetEarlier(owner, record)
     }
     if (source === 'opencode') {
       const path = join(folders.opencodeData, 'opencode.db')
@@ -69,7 +72,7 @@ export function createSessionFinder(
         yield Buffer.from(await exportedSession(path, key, { finishedOnly: true }))
       }
       const read = async (signal: AbortSignal) =>
-        finished(await jobs.receive(owner, 'opencode session.json', exported(), { watched: true }), signal)
+        finished(await jobs.receive(owner, 'opencode session.json', exported(), reread), signal)
       return (await state()) && { state, read }
     }
     const first = await filesOf(source, key)
@@ -92,7 +95,7 @@ export function createSessionFinder(
       async read(signal) {
         if (source === 'codex') await list()
         const name = basename(paths[0] ?? '')
-        await finished(await jobs.openPaths(owner, name, paths, { within: first.folder, watched: true }), signal)
+        await finished(await jobs.openPaths(owner, name, paths, { within: first.folder, ...reread }), signal)
       },
     }
   }

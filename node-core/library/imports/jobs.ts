@@ -8,7 +8,7 @@ import { hexOf } from '../../util/bytes.ts'
 import { finishRecord } from './final-report.ts'
 import { type ImportJobsDeps, type Job, type LiveProgress, notifyListeners, saveJob } from './job.ts'
 import { createJobRun } from './job-run.ts'
-import { findImport, type ImportOwner, type ImportRecord, importsIn, putQuery } from './records.ts'
+import { deleteQuery, findImport, type ImportOwner, type ImportRecord, importsIn, listImports, putQuery } from './records.ts'
 
 export interface ImportJobs {
   /** Receives an upload. Resolves once it is staged and queued. */
@@ -16,7 +16,7 @@ export interface ImportJobs {
     account: ImportOwner,
     name: string,
     bytes: AsyncIterable<Uint8Array>,
-    watched?: { watched: true },
+    watched?: { watched: true; session?: string },
   ): Promise<ImportRecord>
   /** Queues local files and folders. */
   openPaths(
@@ -24,8 +24,10 @@ export interface ImportJobs {
     name: string,
     paths: string[],
     /** Set for auto-imports, which manual imports preempt. */
-    watched?: { within: string; watched: true },
+    watched?: { within: string; watched: true; session?: string },
   ): Promise<ImportRecord>
+  /** Deletes the records of finished reads of `latest.session` before `latest`. What they imported stays. */
+  forgetEarlier(account: ImportOwner, latest: ImportRecord): Promise<void>
   cancel(account: ImportOwner, id: Uint8Array): Promise<ImportRecord>
   resume(account: ImportOwner, id: Uint8Array): Promise<ImportRecord>
   undo(account: ImportOwner, id: Uint8Array): Promise<ImportRecord>
@@ -47,6 +49,7 @@ export interface ImportJobs {
 const activeStates: readonly ImportRecord['state'][] = ['receiving', 'waiting', 'checking', 'importing']
 /** Imports of different accounts that run at once. Each has a thread and its own heap. */
 const MAX_RUNNING = 3
+const RECENT_IMPORTS = 100
 
 export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
   const { reader, keysOf, write, append, clock, random } = parts
@@ -193,6 +196,13 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
       const job = begin(account, { ...newRecord(name, 'waiting'), paths, ...watched })
       await enqueue(job)
       return job.record
+    },
+    async forgetEarlier({ id: account }, { id, session, started }) {
+      const earlier = (await listImports(reader, account, keysOf(account), RECENT_IMPORTS, 0)).filter(
+        (one) =>
+          session && one.session === session && one.state === 'done' && one.started <= started && hexOf(one.id) !== hexOf(id),
+      )
+      if (earlier.length > 0) await write(earlier.map((one) => deleteQuery(account, keysOf(account), one)))
     },
     async cancel(account, id) {
       const { record } = await get(account, id)

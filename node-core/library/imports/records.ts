@@ -22,6 +22,8 @@ export interface ImportRecord {
   within?: string
   /** Set for auto-imports from a watched folder. */
   watched?: true
+  /** Names the agent's session that was read again for a share. Only its latest such record is kept. */
+  session?: string
   format: string | null
   report: ImportReport | null
   error: { code: string; title: string; detail?: string; finding?: ImportFinding } | null
@@ -49,11 +51,21 @@ const associatedData = (account: number, name: Uint8Array): string =>
 /** The statement that stores a run. */
 export function putQuery(account: number, keys: AccountKeys, record: ImportRecord): Query {
   const name = hashOf(keys, record.id)
-  const { name: title, paths, within, watched, format, report, error } = record
+  const { name: title, paths, within, watched, session, format, report, error } = record
   const sealed = keys.sealer.seal(
     associatedData(account, name),
     Buffer.from(
-      JSON.stringify({ id: Buffer.from(record.id).toString('hex'), name: title, paths, within, watched, format, report, error }),
+      JSON.stringify({
+        id: Buffer.from(record.id).toString('hex'),
+        name: title,
+        paths,
+        within,
+        watched,
+        session,
+        format,
+        report,
+        error,
+      }),
     ),
   )
   return {
@@ -73,9 +85,14 @@ export function putQuery(account: number, keys: AccountKeys, record: ImportRecor
   }
 }
 
+export const deleteQuery = (account: number, keys: AccountKeys, { id }: ImportRecord): Query => ({
+  sql: 'DELETE FROM import WHERE account = ? AND name = ?',
+  parameters: [account, hashOf(keys, id)],
+})
+
 function open(account: number, keys: AccountKeys, row: Row): ImportRecord {
   // Authenticated data that this node wrote, so it needs no validation.
-  const inside: Pick<ImportRecord, 'name' | 'paths' | 'within' | 'watched' | 'format' | 'error'> & {
+  const inside: Pick<ImportRecord, 'name' | 'paths' | 'within' | 'watched' | 'session' | 'format' | 'error'> & {
     id: string
     report: StoredImportReport | null
   } = JSON.parse(Buffer.from(keys.sealer.open(associatedData(account, row.name), row.sealed)).toString())

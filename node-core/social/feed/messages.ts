@@ -14,14 +14,8 @@ export const signedBytes = z.custom<Uint8Array>((value) => value instanceof Uint
 export const postRef = z.object({ id: postId, author: actorId, url: postKey.optional() })
 export type PostRef = z.output<typeof postRef>
 
-/** A passage of a post: its place in a unit's quotable text, that text's length, and a hash of the passage. */
-const anchor = z.object({
-  unit: count,
-  start: count,
-  length: count.max(MAX_PASSAGE_LENGTH),
-  size: count,
-  hash: z.string().max(16),
-})
+/** A passage's place in a unit's quotable text, in the post as it was at the time `edited`. Nothing in it derives from the words. */
+const anchor = z.object({ edited: time, unit: count, start: count, length: count.max(MAX_PASSAGE_LENGTH) })
 export type Anchor = z.output<typeof anchor>
 
 /** A reply's id is `postIdOf(sender, key)`. Sending the same key again edits it. */

@@ -45,7 +45,7 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
     account: Did,
     target: string,
     text: string,
-    quoted?: Parameters<typeof anchorOf>[4],
+    quoted?: Parameters<typeof anchorOf>[3],
   ): Promise<StoredReply> {
     await people.requireProfile(account)
     const found = await responses.get(account, target)
@@ -66,7 +66,7 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
       public: isPublic,
       ...(isPublic && (post.unlisted || parent?.body.unlisted) && { unlisted: true }),
       ...(warning && { warning }),
-      ...(quoted && { passage: await anchorOf(deps, account, post, key, quoted) }),
+      ...(quoted && { passage: await anchorOf(deps, account, post, quoted) }),
     }
     const proof = await delivery.sign(account, replyStatement, body, body.published)
     const reply = { ...replyOf(account, body.published, replyStatement.schema.parse(body)), proof }

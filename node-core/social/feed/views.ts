@@ -9,7 +9,7 @@ import { foldTag } from '../../contract/social/post-text.ts'
 import { deliveryStateOf, type Relation } from '../people/index.ts'
 import { quotedText } from '../sharing/index.ts'
 import type { FeedDeps } from './deps.ts'
-import { createPassages } from './passages.ts'
+import { passagesOf } from './passages.ts'
 import type { StoredReply } from './responses.ts'
 import { isExpired, tagsOf } from './rules.ts'
 import { createStats } from './stats.ts'
@@ -68,7 +68,6 @@ export function createViews(deps: FeedDeps) {
   const { clock, accountOf } = deps.context
   const { library, people, timeline, responses } = deps
   const statsOf = createStats(deps)
-  const passagesOf = createPassages(deps)
 
   async function items(account: Did, entries: readonly TimelineEntry[]): Promise<FeedItem[]> {
     const ids = entries.map(({ post }) => post.id)
@@ -88,7 +87,7 @@ export function createViews(deps: FeedDeps) {
     const copies = stats.flatMap(({ saved }) => saved ?? [])
     const [personOf, kept] = await Promise.all([people.persons(account, named), library.existing(accountOf(account), copies)])
     return shown.map(({ entry, resharer, quote, verified }, n) => {
-      const { key: _key, revision: _revision, package: _package, ...post } = entry.post
+      const { key: _key, revision: _revision, package: _package, edits: _edits, ...post } = entry.post
       const { saved, ...counts } = stats[n] ?? missing()
       return {
         ...post,
@@ -156,7 +155,7 @@ export function createViews(deps: FeedDeps) {
     const relationOf = await people.relations(account, authorsOf(stored))
     const shown = stored.filter(({ author }) => !relationOf(author).hidden)
     const personOf = await people.persons(account, authorsOf(shown))
-    const passages = await passagesOf(account, post, shown)
+    const passages = await passagesOf(deps, account, post, shown)
     const counts = await responses.countsOf(
       account,
       shown.map(({ id }) => id),
@@ -177,7 +176,7 @@ export function createViews(deps: FeedDeps) {
     item: async (account: Did, entry: TimelineEntry): Promise<FeedItem> => (await items(account, [entry]))[0] ?? missing(),
     reply: async (account: Did, reply: StoredReply): Promise<Reply> => ({
       ...(await replyOf(account, reply, await people.person(account, reply.author))),
-      passage: (await passagesOf(account, reply.post.id, [reply])).get(reply.id),
+      passage: (await passagesOf(deps, account, reply.post.id, [reply])).get(reply.id),
     }),
   }
 }

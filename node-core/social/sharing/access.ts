@@ -108,7 +108,7 @@ export function postOf(
   forAuthor = false,
 ): StoredPost {
   const { id, key, policy, mentions } = share
-  const { content, truncated } = snapshot
+  const { content, truncated, edits } = snapshot
   const published = progress.published ?? share.created
   return {
     id,
@@ -121,7 +121,14 @@ export function postOf(
     ...(snapshot.time > published && { updated: snapshot.time }),
     ...(policy.expires !== null && { expires: policy.expires }),
     ...(policy.maxViews === null || forAuthor
-      ? { content, truncated, mentions, package: snapshot.package, ...(snapshot.extent?.units && { extent: snapshot.extent }) }
+      ? {
+          content,
+          truncated,
+          mentions,
+          package: snapshot.package,
+          ...(snapshot.extent?.units && { extent: snapshot.extent }),
+          ...(edits && { edits }),
+        }
       : { limited: true, content: { units: [], attachments: [], ...(content.warning && { warning: content.warning }) } }),
   }
 }

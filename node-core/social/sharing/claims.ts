@@ -27,9 +27,16 @@ export function fromBytes<T>(schema: z.ZodType<T>, bytes: Uint8Array): T {
   }
 }
 
-/** Covers everything that is the same for all recipients of an edition, except the counts that earlier releases drop. */
+/** Covers everything that is the same for all recipients of an edition, except the fields that earlier releases drop. */
 export function digestOf(post: z.output<typeof wirePost>): string {
-  const { revision: _revision, permissions: _permissions, audience: _audience, extent: _extent, ...same } = wirePost.parse(post)
+  const {
+    revision: _revision,
+    permissions: _permissions,
+    audience: _audience,
+    extent: _extent,
+    edits: _edits,
+    ...same
+  } = wirePost.parse(post)
   const { stepsNotShared: _steps, ...content } = same.content
   return scopedId('post-digest', hash('sha256', toBytes({ ...same, content })))
 }

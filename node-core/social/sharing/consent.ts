@@ -1,7 +1,7 @@
 /** Consent: a stakeholder's requests and answers, and the author's record of them. */
 
 import { markProtective } from '../../base/allowance.ts'
-import type { ConsentRequest, shares as methods } from '../../contract/api/social/shares.ts'
+import type { ConsentRequest, consents } from '../../contract/api/social/consents.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
@@ -42,10 +42,7 @@ export function receiveAnswers(deps: SharingDeps, publish: Publish): void {
   })
 }
 
-export function consentHandlers(
-  deps: SharingDeps,
-  requests: Offers<ReceivedRequest>,
-): Pick<Handlers<typeof methods>, 'consents.list' | 'consents.answer'> {
+export function consentHandlers(deps: SharingDeps, requests: Offers<ReceivedRequest>): Handlers<typeof consents> {
   const { delivery, people, notifications } = deps
   const exclusive = createLocks()
 

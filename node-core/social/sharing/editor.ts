@@ -16,6 +16,7 @@ import { circleEpochs, findStakeholders, hasAudience, ownerOnly, resolvePolicy }
 import { type Composed, compose, recompose } from './content/compose.ts'
 import { creditedPost } from './content/credit.ts'
 import { excerptOf, quotedText } from './content/excerpt.ts'
+import { countNotUnderstood, notUnderstoodIn } from './content/not-understood.ts'
 import { ownTitle } from './content/own-words.ts'
 import { type AccountCall, selectUnits, type Unit } from './content/select.ts'
 import type { SharingDeps } from './deps.ts'
@@ -25,7 +26,8 @@ import { needsPackage, newKey, type OpenPackage, readBlob, smallPackage, storePa
 import { markDue, publishNew } from './publisher.ts'
 import { removeWiderQuotes } from './quotes.ts'
 import { isWithin } from './rules.ts'
-import { asRevoked, type Snapshot, type StoredShare, shares } from './store.ts'
+import { asRevoked, editsOf, type Snapshot, type StoredShare, shares } from './store.ts'
+import { withEdit } from './unit-edits.ts'
 import { hidesPersonal, wordsOf } from './words.ts'
 
 const MAX_DRAFTS = 200
@@ -75,7 +77,9 @@ export async function prepare(
   call: AccountCall,
   given: ShareSource,
   old?: Snapshot,
-): Promise<Composed & Pick<Snapshot, 'source' | 'selection'> & Pick<SharePreview, 'omitted' | 'parts' | 'steps'>> {
+): Promise<
+  Composed & Pick<Snapshot, 'source' | 'selection'> & Pick<SharePreview, 'omitted' | 'parts' | 'steps' | 'notUnderstood'>
+> {
   const source = { ...old?.source, ...definedFields(given) }
   const credited = old || source.quote ? undefined : await creditedPost(deps, call, source.items?.[0])
   if (credited) source.quote = credited
@@ -83,7 +87,9 @@ export async function prepare(
   if (!old && source.items?.length && (await hidesPersonal(deps, call.account))) source.hidePersonal ??= true
   const selectsAgain = given.items || given.omit || given.leaf || given.include || given.toolOutput !== undefined
   const pinned = selectsAgain ? undefined : old?.selection
-  const selected = await selectUnits(deps.library, call, source)
+  const after = old?.selection.pastEnd ? old.selection.end : undefined
+  const selected = await selectUnits(deps.library, call, source, after)
+  const notUnderstood = await notUnderstoodIn(deps.library, call, source)
   const units = selected.units.slice(0, pinned?.count)
   const hash = hashOf(units)
   if (pinned && pinned.hash !== hash) throw new VivimError('conflict', 'The conversation has changed. Select the content again.')
@@ -111,7 +117,16 @@ export async function prepare(
   return {
     ...composed,
     source,
-    selection: { count: units.length, hash, title, ...(withSteps && { steps }) },
+    selection: {
+      count: units.length,
+      hash,
+      title,
+      ...(withSteps && { steps }),
+      end: pinned?.end ?? selected.end,
+      pastEnd: (after && selected.end === after) || undefined,
+      notUnderstood: pinned ? pinned.notUnderstood : countNotUnderstood(notUnderstood) || undefined,
+    },
+    notUnderstood,
     omitted: selected.omitted,
     steps: selected.agentCalls.total || undefined,
     parts: { shared: count, total: Math.max(count, selected.total) },
@@ -181,12 +196,13 @@ async function takeSnapshot(
   given: ShareSource,
 ): Promise<TakenSnapshot> {
   if (share.snapshot && Object.keys(definedFields(given)).length === 0) return { snapshot: share.snapshot }
-  return snapshotOf(deps, call.account, share, await prepareEdit(deps, open, call, given, share))
+  return snapshotOf(deps, open, call.account, share, await prepareEdit(deps, open, call, given, share))
 }
 
 /** Stores prepared content as a package. See `excerptOf` for `unitBytes`. */
 export async function snapshotOf(
   deps: SharingDeps,
+  open: OpenPackage,
   account: Did,
   { id, created, snapshot: old }: StoredShare,
   { content, bodies, digest, source, selection, redactions, uncertain }: Awaited<ReturnType<typeof prepare>>,
@@ -203,9 +219,12 @@ export async function snapshotOf(
     ? { ref: await storePackage(deps, account, id, contents), queries: [] }
     : await smallPackage(deps, account, id, contents)
   const time = Math.max(deps.context.clock.now(), (old?.time ?? 0) + 1)
+  // Without the earlier text, readers drop the quotations of it.
+  const before = old?.truncated ? await open(account, { id, author: account }, old.package).catch(ignoreErrors()) : old
+  const edits = old && before && withEdit(editsOf(old), time, before.content.units, content.units)
   const finds = [...redactions, ...uncertain].map(fingerprintOf)
   return {
-    snapshot: { time, source, selection, digest, ...excerpt, package: ref, extent: extentOf(content.units), finds },
+    snapshot: { time, source, selection, digest, ...excerpt, package: ref, extent: extentOf(content.units), edits, finds },
     queries,
   }
 }

@@ -25,13 +25,11 @@ import { consentHistories, conversationOf, type StoredShare, shares } from './st
 import { linkFacts, webAddressOf } from './web-address.ts'
 import { hidesPersonal, setHidesPersonal, setWords, wordsOf } from './words.ts'
 
-type ShareMethod = Extract<keyof typeof methods, `shares.${string}`>
-
 export function shareHandlers(
   deps: SharingDeps,
   open: OpenPackage,
   publish: Publish,
-): { handlers: Pick<Handlers<typeof methods>, ShareMethod>; view(account: Did, id: string): Promise<Share> } {
+): { handlers: Handlers<typeof methods>; view(account: Did, id: string): Promise<Share> } {
   const { people } = deps
 
   async function find(account: Did, id: string): Promise<Access> {
@@ -69,6 +67,7 @@ export function shareHandlers(
       summary: snapshot ? clip(textOf({ ...snapshot.content, title: undefined }), 200) : '',
       updated: snapshot && snapshot.time > (progress.published ?? Infinity) ? snapshot.time : null,
       conversation: snapshot && conversationOf(snapshot),
+      picked: snapshot?.selection.end ? true : undefined,
       turns: snapshot?.extent?.turns,
       circles: rosters.map((roster) => ({ id: roster.id, name: roster.name })),
       people: await Promise.all([...new Set([...policy.people, ...policy.except])].map((who) => people.person(account, who))),
@@ -97,7 +96,7 @@ export function shareHandlers(
     return viewOf(await find(call.account, id))
   }
 
-  const handlers: Pick<Handlers<typeof methods>, ShareMethod> = {
+  const handlers: Handlers<typeof methods> = {
     async 'shares.preview'({ share, ...given }, call) {
       const old = share ? await editable(call.account, share) : undefined
       const { content, digest, redactions, uncertain, files, omitted, parts, steps, source } = await previewOf(

@@ -1,7 +1,7 @@
 /** The messages that carry posts between accounts. */
 import { z } from 'zod'
 import { blobId, count, did } from '../../contract/api/fields.ts'
-import { consentRequest } from '../../contract/api/social/shares.ts'
+import { consentRequest } from '../../contract/api/social/consents.ts'
 import { circleId, consentAnswer, permissions } from '../../contract/social/policy.ts'
 import { type PackageRef, packageRef, postId, postKey, storedPost } from '../../contract/social/post.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'

@@ -11,7 +11,7 @@ import type { SharingDeps } from './deps.ts'
 import type { Announcer } from './events.ts'
 import { type OpenPackage, storePackage } from './packages.ts'
 import { markDue } from './publisher.ts'
-import { quoteGroup, type StoredShare, shares } from './store.ts'
+import { editsOf, quoteGroup, type StoredShare, shares } from './store.ts'
 
 /** The quote was redacted and cut, so only its pieces can be compared. */
 function stillHas({ content }: StoredPost, quoted: string): boolean {
@@ -31,6 +31,7 @@ async function removeQuote(deps: SharingDeps, open: OpenPackage, account: Did, s
     ...excerptOf(content),
     source,
     extends: undefined,
+    edits: editsOf(old),
     time: Math.max(context.clock.now(), old.time + 1),
     digest: digestOf(JSON.stringify(content), whole.files),
     package: await storePackage(deps, account, id, { ...whole, content }),

@@ -1,6 +1,6 @@
 /** Reads the whole content and the files of any post: own, received, or waiting for the account's consent. */
 import { LRUCache } from 'lru-cache'
-import type { shares as methods } from '../../contract/api/social/shares.ts'
+import type { posts } from '../../contract/api/social/posts.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
@@ -15,7 +15,7 @@ import type { Sharing } from './types.ts'
 
 type Openable = Pick<StoredPost, 'id' | 'author' | 'content' | 'truncated' | 'limited' | 'package'>
 interface PostReader extends Pick<Sharing, 'open'> {
-  handlers: Pick<Handlers<typeof methods>, 'posts.open' | 'posts.file'>
+  handlers: Handlers<typeof posts>
 }
 
 export function createPostReader(deps: SharingDeps, openPackage: OpenPackage, requests: Offers<ReceivedRequest>): PostReader {

@@ -2,6 +2,8 @@
 
 import type { Feature } from '../../base/feature.ts'
 import { createHomeTask } from '../../base/home-task.ts'
+import type { consents } from '../../contract/api/social/consents.ts'
+import type { posts } from '../../contract/api/social/posts.ts'
 import type { shareUpdates } from '../../contract/api/social/share-updates.ts'
 import type { shares as methods } from '../../contract/api/social/shares.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -36,7 +38,7 @@ import { visiblePost } from './visible.ts'
 export function createSharing(
   context: SharingDeps['context'],
   services: SharingServices,
-): Sharing & Feature<typeof methods & typeof shareUpdates> {
+): Sharing & Feature<typeof methods & typeof shareUpdates & typeof posts & typeof consents> {
   const { delivery, circles, people } = services
   const { announce, ...events } = createPostEvents()
   const additions = createAdditions({ context, delivery }, (account, blob) => readBlob({ context }, account, blob))

@@ -5,12 +5,20 @@
 
 import { z } from 'zod'
 import { defineCollection } from '../../base/records/index.ts'
-import { blobId, count, did, time } from '../../contract/api/fields.ts'
+import { blobId, count, did, messageId, time } from '../../contract/api/fields.ts'
 import { shareSource, stakeholderReason } from '../../contract/api/social/shares.ts'
 import type { ConversationId } from '../../contract/ids.ts'
 import { actorId } from '../../contract/social/person.ts'
 import { circleId, consentAnswer, consentRule, policy } from '../../contract/social/policy.ts'
-import { packageRef, postContent, postExtent, postId, symmetricKey } from '../../contract/social/post.ts'
+import {
+  packageRef,
+  postContent,
+  postExtent,
+  postId,
+  symmetricKey,
+  type UnitEdits,
+  unitEdits,
+} from '../../contract/social/post.ts'
 import { bytes, consentAskBody } from './messages.ts'
 import { mergePolicies, mergeRules } from './rules.ts'
 
@@ -20,12 +28,24 @@ const snapshot = z.object({
   time,
   source: shareSource,
   /** The number and hash of the selected units, so that a later edit cannot pick up other text unnoticed. */
-  selection: z.object({ count, hash: z.string(), title: z.string().optional(), steps: z.string().optional() }),
+  selection: z.object({
+    count,
+    hash: z.string(),
+    title: z.string().optional(),
+    steps: z.string().optional(),
+    /** For picked messages of one conversation: its last message when they were picked. */
+    end: messageId.optional(),
+    /** Set by the first update: the messages after `end` are shared too. */
+    pastEnd: z.boolean().optional(),
+    /** How much the importer had not understood when the user last saw a preview. */
+    notUnderstood: count.optional(),
+  }),
   digest: z.string(),
   content: postContent,
   truncated: z.boolean(),
   package: packageRef,
   extent: postExtent.optional(),
+  edits: unitEdits.optional(),
   /** Fingerprints of the redactions and uncertain finds in this content, so that an update can tell which are new. */
   finds: z.array(z.string()).optional(),
   /** Present if the content only adds to that of the package `base`. `addition` rebuilds this package from that one. */
@@ -33,10 +53,12 @@ const snapshot = z.object({
 })
 export type Snapshot = z.output<typeof snapshot>
 
-/** The conversation, if the share is of one whole conversation, with or without omissions. */
-export function conversationOf({ source: { items = [] } }: Snapshot): ConversationId | undefined {
-  const whole = items.find((item) => !item.includes('-'))
-  return whole && items.every((item) => item.startsWith(whole)) ? (whole as ConversationId) : undefined
+export const editsOf = ({ edits, time: since }: Snapshot): UnitEdits => edits ?? { since, splices: [] }
+
+/** The conversation, if the share is of one only. Earlier releases did not note the `end` that picked messages need. */
+export function conversationOf({ source: { items = [] }, selection }: Snapshot): ConversationId | undefined {
+  const only = selection.end?.slice(0, 26) ?? items.find((item) => !item.includes('-'))
+  return only && items.every((item) => item.startsWith(only)) ? (only as ConversationId) : undefined
 }
 
 const storedShare = z.object({

@@ -2,7 +2,8 @@ import { CirclePause, Radio } from 'lucide-react'
 import { lazy, Suspense, useState } from 'react'
 import { useLocation } from 'wouter'
 import { shareUpdates } from '../../../node-core/contract/api/social/share-updates.ts'
-import { useRead } from '../../queries/api.ts'
+import { isReady, sendWaiting } from '../../components/social/updates/send-waiting.ts'
+import { useAction, useRead } from '../../queries/api.ts'
 import { useText } from '../language/language.tsx'
 import css from './following-button.module.css'
 
@@ -13,11 +14,13 @@ export default function FollowingButton() {
   const text = useText()
   const [path] = useLocation()
   const [openAt, setOpenAt] = useState<string>()
+  const { mutate, isPending } = useAction()
   const items = useRead(shareUpdates['shares.following'], {}).data?.items.filter(({ ended }) => ended !== 'quiet') ?? []
   if (openAt !== undefined && (openAt !== path || items.length === 0)) setOpenAt(undefined)
   if (items.length === 0) return null
   const active = items.filter(({ ended }) => !ended)
   const state = active.some(({ waiting }) => waiting) ? 'waiting' : active.length > 0 ? 'following' : 'stopped'
+  const [ready, other] = active.filter(isReady)
   const Icon = state === 'following' ? Radio : CirclePause
   return (
     <>
@@ -31,6 +34,18 @@ export default function FollowingButton() {
         <Icon size={16} aria-hidden />
         <span>{text(`updates.${state}`)}</span>
       </button>
+      {ready && !other && (
+        <button
+          type="button"
+          className={`${css.button} ${css.send}`}
+          title={ready.title ?? undefined}
+          aria-busy={isPending}
+          // After a failure, the dialog shows what waits now.
+          onClick={() => isPending || mutate((call) => sendWaiting(call, ready), { onError: () => setOpenAt(path) })}
+        >
+          {text('updates.send', { count: ready.waiting?.turns ?? 0 })}
+        </button>
+      )}
       {openAt === path && (
         <Suspense>
           <FollowingDialog items={items} close={() => setOpenAt(undefined)} />

@@ -1,7 +1,7 @@
 import { EyeOff, Sparkles } from 'lucide-react'
 import { Link } from 'wouter'
 import type { FeedItem } from '../../../node-core/contract/api/social/feed.ts'
-import { shares } from '../../../node-core/contract/api/social/shares.ts'
+import { posts } from '../../../node-core/contract/api/social/posts.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { Markdown } from '../content/markdown/markdown.tsx'
@@ -88,6 +88,6 @@ export function PostExcerpt({ post: { id, content, limited, updated } }: { post:
 
 function Picture({ post, version, index, alt }: { post: string; version: number | undefined; index: number; alt: string }) {
   const { download } = useClient()
-  const image = useImage([post, version, index], async () => (await download(shares['posts.file'], { post, index })).blob())
+  const image = useImage([post, version, index], async () => (await download(posts['posts.file'], { post, index })).blob())
   return image ? <img src={image} alt={alt} /> : <span dir="auto">{alt}</span>
 }

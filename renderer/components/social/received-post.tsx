@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import { shares } from '../../../node-core/contract/api/social/shares.ts'
+import { posts } from '../../../node-core/contract/api/social/posts.ts'
 import type { PostContent } from '../../../node-core/contract/social/post.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
@@ -25,14 +25,14 @@ export function ReceivedPost({ post: { id, content, truncated, limited }, review
       <PostBody
         content={whole ?? content}
         limit={isCut ? limit : undefined}
-        loadFile={async (index) => (await download(shares['posts.file'], { post: id, index, review })).blob()}
+        loadFile={async (index) => (await download(posts['posts.file'], { post: id, index, review })).blob()}
       />
       {isCut && (
         <div>
           <ActionButton
             kind="quiet"
             label={text(limited ? 'social.open.limited' : 'social.open')}
-            action={async (call) => setWhole(partial ? await call(shares['posts.open'], { post: id, review }) : content)}
+            action={async (call) => setWhole(partial ? await call(posts['posts.open'], { post: id, review }) : content)}
           />
         </div>
       )}

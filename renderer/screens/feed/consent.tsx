@@ -1,4 +1,4 @@
-import { type ConsentRequest, shares } from '../../../node-core/contract/api/social/shares.ts'
+import { type ConsentRequest, consents } from '../../../node-core/contract/api/social/consents.ts'
 import type { ConsentAnswer } from '../../../node-core/contract/social/policy.ts'
 import { useText } from '../../app/language/language.tsx'
 import { ActionButton, Fold } from '../../components/social/controls.tsx'
@@ -13,7 +13,7 @@ export function Consent({ request }: { request: ConsentRequest }) {
   const button = (given: ConsentAnswer) => (
     <ActionButton
       label={text(`social.consent.${given}`)}
-      action={(call) => call(shares['consents.answer'], { share, terms, answer: given })}
+      action={(call) => call(consents['consents.answer'], { share, terms, answer: given })}
     />
   )
   const content = <ReceivedPost post={request} review />

@@ -2,7 +2,7 @@
 import { useEffect, useRef, useState } from 'react'
 import { Link } from 'wouter'
 import { type FeedItem, feed, type Reply } from '../../../node-core/contract/api/social/feed.ts'
-import { shares } from '../../../node-core/contract/api/social/shares.ts'
+import { posts } from '../../../node-core/contract/api/social/posts.ts'
 import { type Annotations, AnnotationsContext } from '../../../node-core/view/annotations.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
@@ -39,7 +39,7 @@ export function DiscussedPost({ post, replies, hasTarget, loaded }: Props) {
   if (unread && (unread.unit !== mark?.unit || unread.turns !== mark.turns)) setMark(unread)
   if (mark && !isWhole) setWhole(true)
   const enabled = isWhole && truncated === true
-  const opened = useSnapshot(`post ${post.updated}`, shares['posts.open'], { post: id }, { enabled, keepPrevious: true })
+  const opened = useSnapshot(`post ${post.updated}`, posts['posts.open'], { post: id }, { enabled, keepPrevious: true })
   const content = (enabled && !opened.error && opened.data) || post.content
   const isCurrent = isWhole && (!enabled || (opened.isSuccess && !opened.isPlaceholderData))
 
@@ -92,7 +92,7 @@ export function DiscussedPost({ post, replies, hasTarget, loaded }: Props) {
         <PostBody
           content={content}
           limit={isWhole ? undefined : FIRST_UNITS}
-          loadFile={async (index) => (await download(shares['posts.file'], { post: id, index })).blob()}
+          loadFile={async (index) => (await download(posts['posts.file'], { post: id, index })).blob()}
         />
       </AnnotationsContext>
       {opened.error && <ErrorNotice error={opened.error} again={() => void opened.refetch()} />}

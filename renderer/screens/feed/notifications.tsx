@@ -2,9 +2,9 @@ import { Bell, CircleDashed, Heart, type LucideIcon, MessageCircle, Phone, Repea
 import { type ReactNode, useEffect, useState } from 'react'
 import { Link } from 'wouter'
 import { circles } from '../../../node-core/contract/api/social/circles.ts'
+import { consents } from '../../../node-core/contract/api/social/consents.ts'
 import { type Notification, notifications } from '../../../node-core/contract/api/social/notifications.ts'
 import { people, type StrangerRequest } from '../../../node-core/contract/api/social/people.ts'
-import { shares } from '../../../node-core/contract/api/social/shares.ts'
 import type { Person } from '../../../node-core/contract/social/person.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
@@ -35,11 +35,11 @@ const icons: Readonly<Record<string, LucideIcon>> = {
 export default function NotificationsScreen() {
   const text = useText()
   const requests = usePages(people['requests.list'], {})
-  const consents = usePages(shares['consents.list'], {})
+  const asked = usePages(consents['consents.list'], {})
   const notices = usePages(notifications['notifications.list'], {})
   const { mutate } = useAction()
   // An open request has its own row, so its notification is left out.
-  const requestIds = new Set([...(requests.items ?? []), ...(consents.items ?? [])].map(({ id }) => id))
+  const requestIds = new Set([...(requests.items ?? []), ...(asked.items ?? [])].map(({ id }) => id))
   const others = notices.items?.filter(({ kind, subject }) => !(subject && kind.endsWith('request') && requestIds.has(subject)))
   const until = notices.items?.find(({ read }) => !read)?.time
   const oldestUnread = notices.items?.findLast(({ read }) => !read)?.time ?? Number.POSITIVE_INFINITY
@@ -51,7 +51,7 @@ export default function NotificationsScreen() {
   }, [until, mutate])
   return (
     <SocialPage title={text('social.nav.notifications')}>
-      <PagedList pages={consents}>{(request) => <Consent key={request.id + request.terms} request={request} />}</PagedList>
+      <PagedList pages={asked}>{(request) => <Consent key={request.id + request.terms} request={request} />}</PagedList>
       <div>
         {requests.items?.map((request) => (
           <Request key={request.id} request={request} />

@@ -18,7 +18,7 @@ export const choicesOf = ({ redact, keep, accept }: UpdateValues) => ({
   keep: ifAny(keep),
   accept: ifAny(accept),
 })
-const isEmpty = ({ turns, removed }: UpdatePreview): boolean => turns + removed.length === 0
+const isEmpty = ({ turns, removed, notUnderstood }: UpdatePreview): boolean => turns + removed.length === 0 && !notUnderstood
 
 export function updateLines(preview: UpdatePreview): string[] {
   if (isEmpty(preview)) return ['The share is up to date.']
@@ -68,7 +68,9 @@ export async function chooseEarlierShare(
   if (terminal.json) return undefined
   await using node = await connect()
   const { items } = await node.call('shares.of-conversations', { conversations: [conversation] }, signal)
-  for (const { id, circles, people, policy } of items.filter((one) => one.conversation).sort((a, b) => b.created - a.created)) {
+  for (const { id, circles, people, policy } of items
+    .filter((one) => one.conversation && !one.picked)
+    .sort((a, b) => b.created - a.created)) {
     const names = [...circles, ...people.filter((one) => !policy.except.includes(one.id))].map(({ name }) => name)
     const audience = oneLine([...(policy.public ? ['everyone'] : names), ...(policy.link ? ['a link'] : [])].join(', '))
     terminal.say(`This conversation is already shared with ${audience}. “vivim share update ${id}” adds new turns to that post.`)
@@ -84,6 +86,7 @@ const reasons: Record<PauseReason, string> = {
   changed: 'undone or changed text',
   consent: 'consent',
   audience: 'a public or link audience',
+  'not-understood': 'records that were not understood',
 }
 const endings: Record<NonNullable<Following['ended']>, string> = {
   quiet: 'the conversation was quiet for a day',
@@ -98,7 +101,7 @@ export function describeFollowing({ id, automatic, waiting, ended }: Following):
   if (!waiting) return state
   const why =
     automatic && waiting.reasons.length > 0 ? ` Paused for ${waiting.reasons.map((one) => reasons[one]).join(', ')}.` : ''
-  const what = waiting.turns > 0 ? pluralize(waiting.turns, 'new turn') : 'a removal'
+  const what = waiting.turns > 0 ? pluralize(waiting.turns, 'new turn') : 'the change'
   return `${state}${why} Review ${what} with “vivim share update ${id}”.`
 }
 

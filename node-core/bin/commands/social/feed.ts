@@ -44,7 +44,7 @@ function replyLines(
     !verified && '(unverified)',
   ]
   const quoted =
-    passage === undefined ? [] : indented((passage?.text ?? '[The quoted passage was removed.]').replace(/^/gm, '> '))
+    passage === undefined ? [] : indented((passage?.text ?? '[The quoted passage was changed or removed.]').replace(/^/gm, '> '))
   return [[id, nameOf(author), formatDateTime(published), ...facts].filter(Boolean).join('  '), ...quoted, ...indented(text)]
 }
 

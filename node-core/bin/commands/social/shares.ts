@@ -83,8 +83,8 @@ function send(context: Context, values: ShareValues, source: ShareSource, share?
   const follows = values.follow || values.auto
   if (values.auto && (values.public || values.link))
     throw new VivimError('bad-request', '--auto works only with --circle and --to.')
-  if (follows && (values.file !== undefined || (!share && !onlyConversation(source))))
-    throw new VivimError('bad-request', 'Only a post of one whole conversation can follow it.')
+  if (follows && (values.file !== undefined || (!share && new Set(source.items?.map((id) => id.slice(0, 26))).size !== 1)))
+    throw new VivimError('bad-request', 'Only a post of one conversation can follow it.')
   checkFileOptions(values, share !== undefined)
   // Saving a file sends nothing, so a script needs no --yes.
   if (values.file !== undefined) return saveAsFile(context, values, source, confirm)

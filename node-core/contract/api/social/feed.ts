@@ -45,7 +45,7 @@ const reply = z
     passage: z
       .object({ unit: count, text: z.string() })
       .nullish()
-      .describe('The quoted passage and its unit. Null once the post no longer has it.'),
+      .describe('The quoted passage and its unit. Null once that unit was changed or removed.'),
     published: time,
     public: z.boolean(),
     likes: count.optional().describe('Complete only for your own replies.'),

@@ -6,15 +6,22 @@ import { count, nothing, pageOf, time } from '../fields.ts'
 import { share, sharePreview, shareSource } from './shares.ts'
 
 const pauseReason = z
-  .enum(['redaction', 'uncertain', 'file', 'changed', 'consent', 'audience'])
-  .describe('A new redaction, uncertain find or file; a change to what was shared; people to ask; or a public or link audience.')
+  .enum(['redaction', 'uncertain', 'file', 'changed', 'consent', 'audience', 'not-understood'])
+  .describe(
+    'A new redaction, uncertain find or file; a change to what was shared; people to ask; a public or link audience; or more records that the importer did not understand.',
+  )
 export type PauseReason = z.output<typeof pauseReason>
 
 export const followingState = z.object({
   automatic: z.boolean(),
   changed: time.describe('When the conversation last changed. Following ends a day later.'),
   waiting: z
-    .object({ turns: count, removedTurns: count, reasons: z.array(pauseReason) })
+    .object({
+      turns: count,
+      removedTurns: count,
+      reasons: z.array(pauseReason),
+      digest: z.string().optional().describe('For `shares.update`, to send exactly this.'),
+    })
     .nullable()
     .describe('An update that waits for the user.'),
   ended: z

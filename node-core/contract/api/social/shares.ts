@@ -1,4 +1,4 @@
-/** Shares, their policies, and consent. */
+/** The account's shares and their policies. */
 import { z } from 'zod'
 import { notUnderstood } from '../../library/not-understood.ts'
 import { defineMethods } from '../../method.ts'
@@ -160,7 +160,8 @@ export const share = z
     summary: z.string(),
     created: time,
     updated: time.nullable(),
-    conversation: conversationId.optional().describe('Present if the share is of one whole conversation, and so can be updated.'),
+    conversation: conversationId.optional().describe('Present if the share is of one conversation, and so can be updated.'),
+    picked: z.boolean().optional().describe('True if it began with picked messages. Updates add what came after the sharing.'),
     turns: count.optional(),
     policy,
     circles: z.array(z.object({ id: circleId, name: z.string() })),
@@ -182,29 +183,12 @@ export const share = z
   .meta({ id: 'Share' })
 export type Share = z.output<typeof share>
 
-export const consentRequest = z
-  .object({
-    id: postId,
-    author: person,
-    time,
-    reason: stakeholderReason,
-    rule: consentRule,
-    terms: z.string().describe('Identifies the content and audience that the request is about.'),
-    audience: z.object({ public: z.boolean(), link: z.boolean(), circles: count, people: count }),
-    content: postContent,
-    truncated: z.boolean().describe('True if `content` is an excerpt. `posts.open` with `review` returns all of it.'),
-    answer: consentAnswer.nullable(),
-  })
-  .meta({ id: 'ConsentRequest' })
-export type ConsentRequest = z.output<typeof consentRequest>
-
 const shareInput = {
   ...shareSource.shape,
   policy: policyInput.optional(),
   rule: consentRule.optional(),
   digest: digest.optional(),
 }
-const review = z.boolean().optional().describe('Reads the version in a consent request.')
 const redactedWords = z.strictObject({
   words: z.array(z.string().trim().min(1).max(200)).max(200),
   hidePersonal: z.boolean().optional().describe('True if new shares of library content hide all personal details by default.'),
@@ -374,50 +358,5 @@ export const shares = defineMethods({
     input: z.strictObject({ share: postId, who: who.optional(), link: z.boolean().optional() }),
     output: z.object({ decisions: z.record(z.enum(actions), decision), content: postContent.nullable() }),
     errors: ['not-found'],
-  },
-  'posts.open': {
-    http: 'POST /api/v1/posts/{post}/open',
-    summary: 'Returns a post’s whole content. Uses up one view of a post with a view limit.',
-    kind: 'json',
-    callers: 'session',
-    capability: 'read',
-    input: z.strictObject({ post: postId, review }),
-    output: postContent,
-    errors: ['not-found', 'package-invalid'],
-  },
-  'posts.file': {
-    http: 'GET /api/v1/posts/{post}/files/{index}',
-    summary: 'Downloads an attachment of a post.',
-    kind: 'download',
-    callers: 'session',
-    capability: 'read',
-    input: z.strictObject({ post: postId, index: count, review }),
-    output: z.unknown(),
-    errors: ['not-found', 'package-invalid', 'range-not-satisfiable'],
-  },
-  'consents.list': {
-    http: 'GET /api/v1/consents',
-    summary: 'Lists other people’s shares that ask for your consent.',
-    kind: 'json',
-    callers: 'session',
-    capability: 'read',
-    input: z.strictObject({ cursor: cursor.optional(), limit: limitOf(50) }),
-    output: pageOf(consentRequest),
-    errors: [],
-  },
-  'consents.answer': {
-    http: 'POST /api/v1/consents/{share}',
-    protective: true,
-    summary: 'Grants consent, objects, or withdraws consent.',
-    kind: 'json',
-    callers: 'session',
-    capability: 'share',
-    input: z.strictObject({
-      share: postId,
-      answer: consentAnswer,
-      terms: z.string().max(64).optional().describe('If given, a changed request is a `conflict`.'),
-    }),
-    output: consentRequest,
-    errors: ['not-found', 'conflict'],
   },
 })

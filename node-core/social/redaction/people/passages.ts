@@ -67,10 +67,18 @@ function conditionsIn(sentence: string): Range[] {
   return found.filter(({ start, end }) => end > start).sort((a, b) => a.start - b.start)
 }
 
+/** The messages in which the user wrote a line. Most of a conversation is the assistant's, and need not be searched. */
+const messagesOfUser = ({ text, voiceAt }: Pick<Reading, 'text' | 'voiceAt'>): RegExpExecArray[] =>
+  [...text.matchAll(/[^\0]+/g)].filter(({ 0: message, index }) =>
+    message.matchAll(/[^\n]+/g).some((line) => voiceAt(index + line.index) === 'user'),
+  )
+
 /** The sentences that have a word for health or money. Most text has none, and is read only once. */
-function* sentences(text: string): Iterable<Range> {
-  const starts = [healthTerm, healthCue, moneyTerm, hardship].flatMap((pattern) =>
-    Array.from(text.matchAll(pattern), ({ index }) => index),
+function* sentences(text: string, messages: readonly RegExpExecArray[]): Iterable<Range> {
+  const starts = messages.flatMap(({ 0: message, index: offset }) =>
+    [healthTerm, healthCue, moneyTerm, hardship].flatMap((pattern) =>
+      Array.from(message.matchAll(pattern), ({ index }) => offset + index),
+    ),
   )
   let end = 0
   for (const at of starts.sort((a, b) => a - b)) {
@@ -90,7 +98,7 @@ export function findPassages({ text, voiceAt, isFiction }: Reading, names: reado
   const terms = new Map<string, string[]>()
   const isNamedIn = (start: number, end: number): boolean =>
     countUpTo(nameStarts, end) > countUpTo(nameStarts, start - 1) || aboutRelative.test(text.slice(Math.max(0, start), end))
-  for (const { start, end } of sentences(text)) {
+  for (const { start, end } of sentences(text, messagesOfUser({ text, voiceAt }))) {
     if (voiceAt(start) !== 'user' || isFiction(start)) continue
     const sentence = text.slice(start, end)
     const isOwn = firstPerson.test(sentence) || (statesSum.test(sentence) && firstPerson.test(before(text, start, 200)))

@@ -32,3 +32,6 @@ export async function notUnderstoodIn(
   }
   return programs.size > 0 ? [...programs.values()] : undefined
 }
+
+export const countNotUnderstood = (programs: SharePreview['notUnderstood'] = []): number =>
+  programs.reduce((sum, one) => sum + one.records + Number(one.missingHistory) + Number(one.newerTables), 0)

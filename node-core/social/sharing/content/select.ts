@@ -96,13 +96,16 @@ interface Selection {
   /** The number of units on the branches that were selected from. */
   total: number
   title: string | undefined
+  /** For picked messages of one conversation: the message after which nothing was offered for picking. */
+  end: MessageId | undefined
 }
 
-/** Errors: `not-found`, `too-large`. */
+/** `after` adds what follows that message to picked messages of its conversation. Errors: `not-found`, `too-large`. */
 export async function selectUnits(
   library: LibraryReads,
   call: AccountCall,
   { items = [], omit, leaf, include = [], toolOutput }: ShareSource,
+  after?: MessageId,
 ): Promise<Selection> {
   const chosen = new Map<string, Unit>()
   const takenBack = new Set<string>()
@@ -117,12 +120,12 @@ export async function selectUnits(
   }
   const getUnit = async (id: string): Promise<Unit> => decoded(await library['units.get']({ unit: id as UnitId }, call))
 
-  async function addPath(conversation: ConversationId, message: MessageId | undefined): Promise<void> {
+  async function addPath(conversation: ConversationId, message: MessageId | undefined, last?: MessageId): Promise<void> {
     const path = {
       conversation,
       limit: 200,
-      start: message,
-      leaf: message ?? leafIn(conversation),
+      start: message ?? last,
+      leaf: message ?? last ?? leafIn(conversation),
     }
     const source = sources.get(conversation) ?? (await describe(conversation)).source
     sources.set(conversation, source)
@@ -134,6 +137,7 @@ export async function selectUnits(
     const callIds = new Map<string | undefined, string>()
     for await (const one of pages((cursor) => library['conversations.units']({ ...path, cursor }, call))) {
       if (message && one.message !== message) return
+      if (one.message === last) continue
       if (head?.message !== one.message) head = one
       if (one.kind === 'tool-call') callIds.set(one.call, one.id).set(undefined, one.id)
       if (one.kind === 'tool-call' && agentSources.includes(source) && !head.hidden) agentCalls.add(one.id)
@@ -151,6 +155,13 @@ export async function selectUnits(
     else await addPath(conversationOf(item), message ? (item as MessageId) : undefined)
   }
   const conversations = [...new Set(items.map(conversationOf))]
+  const [picked] = conversations.length === 1 && items.every((item) => item.includes('-')) ? conversations : []
+  let end = picked && after?.startsWith(picked) ? after : undefined
+  if (picked && end) await addPath(picked, undefined, end)
+  else if (picked) {
+    const through = leafIn(picked) ?? [...chosen.values()].at(-1)?.message
+    end = decoded(await library['conversations.units']({ conversation: picked, leaf: through, limit: 1 }, call)).leaf ?? undefined
+  }
   const notes: Note[] = []
   for (const target of conversations)
     for await (const note of pages((cursor) => library['notes.list']({ target, cursor, limit: 200 }, call)))
@@ -210,5 +221,6 @@ export async function selectUnits(
     omitted,
     total,
     title: title ?? undefined,
+    end,
   }
 }

@@ -117,12 +117,12 @@ export function createFollower(
     const shareVersion = JSON.stringify([snapshot.time, state.automatic, access.share.policy])
     if (watch.conversation === version && watch.share === shareVersion) return
     const update = await prepareUpdate(deps, open, call, access.share)
-    const { turns, removedTurns, reasons } = update.preview
+    const { turns, removedTurns, reasons, digest } = update.preview
     // Preparing takes a while, and the user may have stopped meanwhile.
     const isAllowed = (await records(account).get(followedShares, id))?.automatic
     const isSent = !update.isEmpty && isAllowed && reasons.length === 0
     if (isSent) await send(account, id, update)
-    const waiting = update.isEmpty || isSent ? null : { turns, removedTurns, reasons }
+    const waiting = update.isEmpty || isSent ? null : { turns, removedTurns, reasons, digest }
     const hasChanged = isSent || (watch.conversation !== undefined && watch.conversation !== version)
     Object.assign(watch, { conversation: version, share: shareVersion })
     if (isSent)

@@ -29,7 +29,7 @@ export function updatable(share: StoredShare): { snapshot: Snapshot; conversatio
   if (!snapshot) throw new VivimError('conflict', 'The share was revoked.')
   if (draft) throw new VivimError('conflict', 'The share is a draft. Send it first.')
   const conversation = conversationOf(snapshot)
-  if (!conversation) throw new VivimError('conflict', 'Only a share of one whole conversation can be updated.')
+  if (!conversation) throw new VivimError('conflict', 'Only a share of one conversation can be updated. Share this one again.')
   return { snapshot, conversation }
 }
 
@@ -68,10 +68,12 @@ export async function prepareUpdate(
   const { id, policy } = share
   const { snapshot: old, conversation } = updatable(share)
   const source = await sourceOf(deps, call, old, conversation, choices)
-  const prepared = await prepare(deps, call, source, { ...old, source }).catch((error: unknown) => {
-    if (!isVivimError(error, 'too-large')) throw error
-    throw new VivimError('too-large', `${error.detail ?? ''} The share is full, and stays as it is.`.trim(), { cause: error })
-  })
+  const prepared = await prepare(deps, call, source, { ...old, source, selection: { ...old.selection, pastEnd: true } }).catch(
+    (error: unknown) => {
+      if (!isVivimError(error, 'too-large')) throw error
+      throw new VivimError('too-large', `${error.detail ?? ''} The share is full, and stays as it is.`.trim(), { cause: error })
+    },
+  )
   const { content: before } = old.truncated ? await open(account, { id, author: account }, old.package) : old
   const { added, removed, isExtension } = compareUnits(before.units, prepared.content.units)
   const known = new Set(old.finds)
@@ -87,6 +89,7 @@ export async function prepareUpdate(
     changed: !isExtension,
     consent: share.stakeholders.length > 0,
     audience: policy.public || policy.link,
+    'not-understood': (prepared.selection.notUnderstood ?? 0) > (old.selection.notUnderstood ?? 0),
   }
   const { digest, omitted, parts, content } = prepared
   return {
@@ -98,16 +101,18 @@ export async function prepareUpdate(
       redactions,
       uncertain,
       files,
+      notUnderstood: needsReview['not-understood'] ? prepared.notUnderstood : undefined,
       removed,
       turns: countTurns(added),
       removedTurns: countTurns(removed),
       reasons: (Object.keys(needsReview) as PauseReason[]).filter((reason) => needsReview[reason]),
     },
-    isEmpty: added.length + removed.length === 0,
+    // Saving also notes that the user has seen what was not understood.
+    isEmpty: added.length + removed.length === 0 && !needsReview['not-understood'],
     async save() {
-      const taken = await snapshotOf(deps, account, share, prepared, policy.public ? undefined : GROWING_EXCERPT_BYTES)
+      const taken = await snapshotOf(deps, open, account, share, prepared, policy.public ? undefined : GROWING_EXCERPT_BYTES)
       const { snapshot } = taken
-      if (isExtension) {
+      if (isExtension && digest !== old.digest) {
         const hasBase = needsPackage(old) && needsPackage(snapshot) && policy.maxViews === null
         const addition = hasBase ? await deps.additions.make(account, id, old.package, snapshot.package) : undefined
         snapshot.extends = { base: old.package.blob, addition }

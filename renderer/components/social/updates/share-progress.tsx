@@ -11,9 +11,11 @@ import { useText } from '../../../app/language/language.tsx'
 import { useAction, useRead, useSnapshot } from '../../../queries/social.ts'
 import { Button } from '../../button.tsx'
 import { ErrorNotice } from '../../notice.tsx'
+import { ActionButton } from '../controls.tsx'
 import css from '../social.module.css'
 import { useAudienceName } from './audience-name.ts'
 import { FollowChoice, type FollowMode, setFollowing } from './follow-choice.tsx'
+import { isReady, sendWaiting } from './send-waiting.ts'
 
 const UpdateDialog = lazy(() => import('./update-dialog.tsx'))
 /** Each share that is shown is compared with its conversation. */
@@ -22,10 +24,10 @@ const MAX_SHOWN = 3
 const useFollowing = (id: string): Following | undefined =>
   useRead(shareUpdates['shares.following'], {}).data?.items.find((one) => one.id === id)
 
-/** The live shares of one whole conversation. `updated` is called once one of them has been updated. */
+/** The live shares of one conversation. With `updated`, they are offered instead of a new share, and it is called after an update. */
 export default function EarlierShares({ conversation, updated }: { conversation: ConversationId; updated?: () => void }) {
   const found = useRead(shares['shares.of-conversations'], { conversations: [conversation] }).data?.items ?? []
-  const newest = found.filter((share) => share.conversation).sort((a, b) => b.created - a.created)
+  const newest = found.filter((share) => share.conversation && !(updated && share.picked)).sort((a, b) => b.created - a.created)
   return newest
     .slice(0, MAX_SHOWN)
     .map((share) => <ShareProgress key={share.id} conversation={conversation} share={share} updated={updated} />)
@@ -51,19 +53,29 @@ function ShareProgress({
   const version = `update ${share.updated} ${latest?.updated} ${latest?.leaves[0]?.message}`
   const preview = useSnapshot(version, shareUpdates['shares.preview-update'], { share: id }, { enabled: !!latest && !isFollowed })
   const waiting = isFollowed ? following.waiting : preview.data
-  const isBehind = waiting && waiting.turns + waiting.removedTurns > 0
+  const isBehind = waiting && (waiting.turns + waiting.removedTurns > 0 || waiting.reasons.includes('not-understood'))
+  const ready = following && isReady(following) ? following : undefined
   return (
     <div className={css.row}>
       <span className={css.soft}>
-        <Link href={`/shares/${id}`}>{text('updates.shared', { audience })}</Link>
+        <Link href={`/shares/${id}`}>{text(share.picked ? 'updates.shared.picked' : 'updates.shared', { audience })}</Link>
         {turns !== undefined && ` · ${text('updates.turns', { count: turns })}`}
         {isFollowed && ` · ${text('updates.following')}`}
         {!isBehind && (isFollowed || waiting) && ` · ${text('updates.current')}`}
         {isVivimError(preview.error, 'too-large') && ` · ${text('updates.ended.full')}`}
       </span>
+      {isBehind && ready && (
+        <ActionButton
+          kind="primary"
+          label={text('updates.send', { count: waiting.turns })}
+          action={(call) => sendWaiting(call, ready).then(updated)}
+        />
+      )}
       {isBehind && (
-        <Button kind="primary" onClick={() => setOpen(true)}>
-          {waiting.removedTurns > 0 ? text('updates.review') : text('updates.add', { count: waiting.turns })}
+        <Button kind={ready ? 'quiet' : 'primary'} onClick={() => setOpen(true)}>
+          {ready || waiting.removedTurns > 0 || waiting.turns === 0
+            ? text('updates.review')
+            : text('updates.add', { count: waiting.turns })}
         </Button>
       )}
       {isOpen && (
@@ -91,7 +103,7 @@ export function KeepUp({ share }: { share: Share }) {
   const [chosen, setChosen] = useState<FollowMode>('off')
   if (!share.conversation || !['active', 'pending', 'scheduled'].includes(share.state)) return null
   const mode = !following || following.ended ? 'off' : following.automatic ? 'automatic' : 'ask'
-  const reasons = mode === 'automatic' ? (following?.waiting?.reasons ?? []) : []
+  const reasons = mode === 'off' ? [] : (following?.waiting?.reasons ?? [])
   function change(next: FollowMode): void {
     setChosen(next)
     mutate((call) => setFollowing(call, share.id, next, share.policy))

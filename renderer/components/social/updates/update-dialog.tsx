@@ -50,7 +50,7 @@ export default function UpdateDialog({ share, close, sent }: { share: Share; clo
           {data.turns > 0 ? (
             <Preview preview={data} source={choices} change={change} />
           ) : (
-            !removes && <p>{text('updates.current')}</p>
+            !removes && !data.notUnderstood && <p>{text('updates.current')}</p>
           )}
         </>
       ) : (
@@ -60,7 +60,7 @@ export default function UpdateDialog({ share, close, sent }: { share: Share; clo
         <Button onClick={close}>{text('app.cancel')}</Button>
         <ActionButton
           kind="primary"
-          disabled={!data || isPlaceholderData || previewed !== choices || (data.turns === 0 && !removes)}
+          disabled={!data || isPlaceholderData || previewed !== choices || (data.turns === 0 && !removes && !data.notUnderstood)}
           label={removes || !data?.turns ? text('updates.title') : text('updates.add', { count: data.turns })}
           action={async (call) => {
             try {
