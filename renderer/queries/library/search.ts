@@ -1,6 +1,7 @@
 import { useInfiniteQuery } from '@tanstack/react-query'
+import { useEffect } from 'react'
 import type { z } from 'zod'
-import { search } from '../../../node-core/contract/api/library/search.ts'
+import { search, warmUpSearch } from '../../../node-core/contract/api/library/search.ts'
 import type { Cursor } from '../../../node-core/contract/ids.ts'
 import type { Output } from '../../../node-core/contract/method.ts'
 import { useClient } from '../../app/client-context.tsx'
@@ -30,6 +31,12 @@ export function useHits(input: SearchInput, limit: number) {
     placeholderData: (last) => (last?.pages.length ? last : undefined),
     enabled: asking,
   })
+}
+
+/** Prepares the node for a search. A failure is left for the user's own search to report. */
+export function useWarmUpSearch(): void {
+  const { call } = useClient()
+  useEffect(() => void call(find, warmUpSearch).catch(() => undefined), [call])
 }
 
 /** The number of matches. */

@@ -38,7 +38,7 @@ import { useThrottled } from '../../components/hooks/use-throttled.ts'
 import dialog from '../../components/overlays/dialog.module.css'
 import { useSummary } from '../../queries/library/conversations.ts'
 import { useTitle } from '../../queries/library/first-words.ts'
-import { type Hit, maxQueryLength, useHits } from '../../queries/library/search.ts'
+import { type Hit, maxQueryLength, useHits, useWarmUpSearch } from '../../queries/library/search.ts'
 import { useRecentlyOpened } from '../library/recent.ts'
 import { addressOf, groupHits, type HitGroup } from './hit-groups.ts'
 import { matchCommands } from './match-commands.ts'
@@ -65,6 +65,7 @@ export default function Palette({ close }: { close: () => void }) {
   const store = useDialogStore({ defaultOpen: true, setMounted: (mounted) => !mounted && close() })
   const [words, setWords] = useState('')
   const asked = useThrottled(words.trim(), throttleMs)
+  useWarmUpSearch()
   const hits = useHits({ q: asked }, 20)
   const socialHits = useHits({ q: /(^|\s)-?tag:/i.test(asked) ? '' : asked, in: 'social' }, maxSocialResults)
   const recent = useRecentlyOpened()

@@ -9,7 +9,7 @@ import { countFilters, type Filters, filterInput, searchDefaults } from '../../c
 import { SearchField } from '../../components/forms/search-field.tsx'
 import { useThrottled } from '../../components/hooks/use-throttled.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { maxQueryLength, useHits } from '../../queries/library/search.ts'
+import { maxQueryLength, useHits, useWarmUpSearch } from '../../queries/library/search.ts'
 import { groupHits } from './hit-groups.ts'
 import { NoHits } from './no-hits.tsx'
 import { onPendingQuery, takePendingQuery } from './pending-query.ts'
@@ -47,6 +47,7 @@ export default function Search() {
   const field = useRef<HTMLInputElement>(null)
   const results = useRef<ResultsHandle>(null)
 
+  useWarmUpSearch()
   useEffect(() => {
     const take = () => {
       const handed = takePendingQuery()

@@ -57,6 +57,9 @@ const hit = z
   })
   .meta({ id: 'SearchHit' })
 
+/** A search box sends this when it opens, so that the node starts its search thread while the user types. */
+export const warmUpSearch = { q: 'the', prefix: false, limit: 5 } as const
+
 export const search = defineMethods({
   'search.find': {
     http: 'GET /api/v1/search',
