@@ -10,7 +10,7 @@ import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { z } from 'zod'
 import { freePort } from '../../resources/cluster/service.ts'
-import { type Pds, pdsVersion, startPds } from './kit/baselines/pds.ts'
+import { type Pds, pdsPost, pdsVersion, startPds } from './kit/baselines/pds.ts'
 import { benchFolder, runFolder } from './kit/exports.ts'
 import { median, printFigures, rounded, say } from './kit/figures.ts'
 import { measureLoad, openLoad, type Request } from './kit/load.ts'
@@ -35,11 +35,7 @@ const ourPost = (): Request => ({
   path: '/api/v1/shares',
   json: JSON.stringify({ items: [], comment: nextText(), policy: { public: true } }),
 })
-const collection = 'app.bsky.feed.post'
-const theirPost = ({ did: repo }: Pds): Request => ({
-  path: '/xrpc/com.atproto.repo.createRecord',
-  json: JSON.stringify({ repo, collection, record: { $type: collection, text: nextText(), createdAt: new Date() } }),
-})
+const theirPost = (pds: Pds): Request => pdsPost(pds, nextText())
 
 const feedPage = z.object({ items: z.array(z.object({ id: z.string(), liked: z.boolean() })).length(PAGE) })
 
@@ -70,8 +66,7 @@ function ourReads(): () => Request {
 
 function theirReads(pds: Pds): () => Request {
   let sent = 0
-  const list = `/xrpc/com.atproto.repo.listRecords?repo=${pds.did}&collection=${collection}&limit=50`
-  return () => (++sent % (READS_PER_WRITE + 1) === 0 ? theirPost(pds) : list)
+  return () => (++sent % (READS_PER_WRITE + 1) === 0 ? theirPost(pds) : pds.list)
 }
 
 /** Enough posts for full pages, whatever is left out. */

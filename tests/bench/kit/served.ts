@@ -9,6 +9,7 @@ import { z } from 'zod'
 import { localAddress } from '../../../node-core/http/listeners/local.ts'
 
 const root = join(import.meta.dirname, '../../..')
+export const program: string = join(root, 'out/node/vivim.js')
 
 export interface Served {
   readonly origin: string
@@ -103,15 +104,7 @@ async function startProcess(
 ): Promise<{ child: ChildProcess; output: string }> {
   const passphrase = join(folder, 'passphrase')
   await writeFile(passphrase, 'correct horse battery staple\n', { mode: 0o600 })
-  const args = [
-    join(root, 'out/node/vivim.js'),
-    'serve',
-    ...options,
-    '--data',
-    join(folder, 'data'),
-    '--passphrase-file',
-    passphrase,
-  ]
+  const args = [program, 'serve', ...options, '--data', join(folder, 'data'), '--passphrase-file', passphrase]
   const child = spawn(process.execPath, [...flags, ...args], {
     stdio: ['ignore', 'pipe', 'pipe'],
     // as resources/scripts/runtime.mjs starts it

@@ -7,6 +7,7 @@ import { z } from 'zod'
 import { freePort } from '../../../../resources/cluster/service.ts'
 import { exists } from '../exports.ts'
 import { say } from '../figures.ts'
+import type { Request } from '../load.ts'
 import { ended } from '../served.ts'
 
 export const pdsVersion = '0.5.35'
@@ -23,7 +24,18 @@ export interface Pds extends AsyncDisposable {
   pid: number
   token: string
   did: string
+  /** The time that the server took to start, without its directory of identities. */
+  startMs: number
+  /** The request that lists the newest 50 posts. */
+  list: string
 }
+
+const collection = 'app.bsky.feed.post'
+
+export const pdsPost = ({ did: repo }: Pds, text: string): Request => ({
+  path: '/xrpc/com.atproto.repo.createRecord',
+  json: JSON.stringify({ repo, collection, record: { $type: collection, text, createdAt: new Date() } }),
+})
 
 async function install(): Promise<void> {
   const marker = join(installFolder, 'installed')
@@ -60,6 +72,7 @@ export async function startPds(folder: string): Promise<Pds> {
   const plcPort = String(await freePort())
   running.adopt(await start('plc', { PORT: plcPort }), ended)
   const port = String(await freePort())
+  const before = performance.now()
   const pds = await start('pds', {
     PDS_PORT: port,
     PDS_HOSTNAME: 'pds.test',
@@ -71,6 +84,7 @@ export async function startPds(folder: string): Promise<Pds> {
     PDS_ADMIN_PASSWORD: secret(),
     PDS_JWT_SECRET: secret(),
   })
+  const startMs = performance.now() - before
   running.adopt(pds, ended)
   const origin = `http://127.0.0.1:${port}`
   const response = await fetch(`${origin}/xrpc/com.atproto.server.createAccount`, {
@@ -81,5 +95,6 @@ export async function startPds(folder: string): Promise<Pds> {
   if (!response.ok) throw new Error(`The PDS refused the account: ${await response.text()}`)
   const { did, accessJwt } = z.object({ did: z.string(), accessJwt: z.string() }).parse(await response.json())
   const started = running.move()
-  return { origin, pid: pds.pid ?? 0, token: accessJwt, did, [Symbol.asyncDispose]: () => started.disposeAsync() }
+  const list = `/xrpc/com.atproto.repo.listRecords?repo=${did}&collection=${collection}&limit=50`
+  return { origin, pid: pds.pid ?? 0, token: accessJwt, did, startMs, list, [Symbol.asyncDispose]: () => started.disposeAsync() }
 }

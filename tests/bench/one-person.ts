@@ -1,0 +1,103 @@
+/**
+ * One person's work, beside Bluesky's PDS: starting, posting one at a time, and reading feed pages that nobody has read. No post
+ * shares a commit and no page comes from a cache. The PDS has no feed, so its list of 50 records stands in.
+ *
+ * `--size` is the number of posts in each round. `--profile` writes a CPU profile of each of the node's threads.
+ */
+import { readdir, rm, stat } from 'node:fs/promises'
+import { join } from 'node:path'
+import { z } from 'zod'
+import { freePort } from '../../resources/cluster/service.ts'
+import { type Pds, pdsPost, pdsVersion, startPds } from './kit/baselines/pds.ts'
+import { benchFolder, runFolder } from './kit/exports.ts'
+import { median, printFigures, rounded, say, timed } from './kit/figures.ts'
+import { openLoad, type Request } from './kit/load.ts'
+import { readOptions } from './kit/options.ts'
+import { type Served, serve } from './kit/served.ts'
+import { processorTime } from './kit/stored.ts'
+
+const PAGE = 20
+const targets = { post: 4, pageCpu: 0.5, start: 1 / 3, postBytes: 5000 }
+const feedPage = z.object({ items: z.array(z.unknown()).length(PAGE), next: z.string().nullable() })
+
+const { size, rounds, has } = readOptions({ size: 400, seed: 1, rounds: 5 }, ['profile'])
+const pages = Math.floor((size * rounds) / PAGE)
+if (pages === 0) throw new RangeError(`A page needs ${PAGE} posts.`)
+
+let written = 0
+const nextText = (): string => `Post ${written++}. `.padEnd(100, 'Ask the model for its sources, then read them. ')
+const ourPost = (): Request => ({
+  path: '/api/v1/shares',
+  json: JSON.stringify({ items: [], comment: nextText(), policy: { public: true } }),
+})
+
+/** Sends requests one at a time. Returns the median duration, and the server's CPU time for each, in milliseconds. */
+async function oneAtATime(server: Served | Pds, count: number, next: () => Request): Promise<{ ms: number; cpuMs: number }> {
+  const load = await openLoad(server.origin, { authorization: `Bearer ${server.token}` }, 1)
+  const before = processorTime(server.pid)
+  const times = await load.run(count, next).finally(load.close)
+  return { ms: rounded(median(times)), cpuMs: rounded(((processorTime(server.pid) - before) * 1000) / count) }
+}
+
+async function bytesIn(folder: string): Promise<number> {
+  const files = await Promise.all((await readdir(folder, { recursive: true })).map((name) => stat(join(folder, name))))
+  return files.reduce((sum, { blocks }) => sum + blocks * 512, 0)
+}
+
+const folder = await runFolder('one-person')
+await using running = new AsyncDisposableStack()
+running.defer(() => rm(folder, { recursive: true, force: true }))
+const pds = running.use(await startPds(join(folder, 'pds')))
+const profiles = join(benchFolder, `profiles-${process.pid}`)
+if (has('profile')) say(`CPU profiles go to ${profiles}`)
+const port = String(await freePort())
+// A public address turns on federation.
+const options = ['--port', port, '--public-url', `http://127.0.0.1:${port}`, '--allow-loopback-peers']
+const starts: number[] = []
+
+/** Starts the node for `work`. Stopping it empties its caches and its write-ahead log. */
+async function withNode<T>(work: (node: Served) => Promise<T>): Promise<T> {
+  const flags = has('profile') ? ['--cpu-prof', `--cpu-prof-dir=${profiles}`] : []
+  const { milliseconds, result: node } = await timed(() => serve(join(folder, 'node'), flags, options))
+  starts.push(milliseconds)
+  return await work(node).finally(node.stop)
+}
+
+await withNode((node) => node.local('POST', '/api/v1/profile', { handle: 'writer' }))
+const empty = await bytesIn(join(folder, 'node/data'))
+const post = await withNode(async (node) => {
+  const runs = []
+  for (let round = 0; round < rounds; round++)
+    runs.push({ ours: await oneAtATime(node, size, ourPost), pds: await oneAtATime(pds, size, () => pdsPost(pds, nextText())) })
+  return { ms: median(runs.map(({ ours }) => ours.ms)), pdsMs: median(runs.map((run) => run.pds.ms)) }
+})
+const postBytes = Math.round(((await bytesIn(join(folder, 'node/data'))) - empty) / (size * rounds))
+
+let cursor = ''
+const read = (body: Buffer): void => {
+  cursor = `&cursor=${encodeURIComponent(feedPage.parse(JSON.parse(body.toString())).next ?? '')}`
+}
+const page = await withNode((node) => oneAtATime(node, pages, () => ({ path: `/api/v1/feed?limit=${PAGE}${cursor}`, read })))
+const list = await oneAtATime(pds, pages, () => pds.list)
+// The first start creates the account.
+const start = { ms: rounded(median(starts.slice(1))), pdsMs: rounded(pds.startMs) }
+
+const ratios = {
+  post: rounded(post.pdsMs / post.ms),
+  pageCpu: rounded(page.cpuMs / list.cpuMs),
+  start: rounded(start.ms / start.pdsMs),
+}
+printFigures({
+  name: 'one-person',
+  size,
+  unit: 'posts/s',
+  ours: 1000 / post.ms,
+  limit: 1000 / post.pdsMs,
+  target: `posts ≥ ${targets.post}× the PDS; a page ≤ ${targets.pageCpu}× its CPU time; a start ≤ a third of its; ≤ ${targets.postBytes} bytes a post`,
+  ok:
+    ratios.post >= targets.post &&
+    ratios.pageCpu <= targets.pageCpu &&
+    ratios.start <= targets.start &&
+    postBytes <= targets.postBytes,
+  details: { ratios, post, page, list, start, postBytes, pdsVersion },
+})
