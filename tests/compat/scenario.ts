@@ -107,6 +107,7 @@ export function constructedSamples(
     'chats.first': { body: { ...header, roster: sent('chats.roster'), sealed } },
     'chats.get-roster': { body: { chat }, reply: bytes(200) },
     'chats.resend': { body: { chat, after: 0, at: sent('chats.data')['at'] } },
+    'chats.restored': { body: { known: [chat] } },
     'circle.anonymous-post': { body: { nonce, id: circle, time: 1_750_000_000_000, text: 'From a member' } },
     'circle.cards': { body: { nonce, cards: [card] } },
     'circle.credential': { body: { nonce, epoch, number: 1, publicKey: bytes(96), signature: bytes(80) } },

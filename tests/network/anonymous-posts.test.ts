@@ -107,6 +107,9 @@ it('allows anonymous posts only when a circle has them enabled and enough member
 })
 
 it('delivers an anonymous post to every circle member through a relay or Tor, with no signed message from the author', async () => {
+  // Nodes compare with their contacts 20 seconds after they start or meet, and then hourly. That must not fall into this test.
+  for (const node of [bob, owner, carol, dan]) await node.call('reconcile.run', {})
+  await settled(owner, bob, carol, dan)
   using request = vi.spyOn(bob.delivery, 'request')
   using send = vi.spyOn(bob.delivery, 'send')
   await post(bob, 'First')

@@ -15,6 +15,7 @@ const words = new Map(
     'chats.data': 'chat message',
     'chats.first': 'chat message',
     'chats.resend': 'request for missed messages',
+    'chats.restored': 'request for lost chats',
     circle: 'change to a circle',
     'circle.invite': 'circle invitation',
     'circle.removed': 'removal from a circle',

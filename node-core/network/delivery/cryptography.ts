@@ -33,7 +33,8 @@ export function createCryptography(clock: Clock, identities: Identities, contact
       try {
         const [payload, signature] = fromCbor(signedSchema, bytes)
         const statement = fromCbor(statementSchema, payload)
-        // The dates are the signer's claim. A statement is passed on long after it was made, and either clock may be wrong.
+        // The dates are the signer's claim, and either clock may be wrong. They grant nothing: expiry is checked by this
+        // node's clock, a revocation holds for every date, and a card that is dated ahead ranks last.
         const card = verifyGrants(statement.card, clock.now())
         if (statement.type !== type || !verifyFor('statement', payload, signature, card.device))
           throw new VivimError('proof-invalid')

@@ -50,11 +50,8 @@ export function createLastHeard(context: ContextWith<'accounts' | 'clock' | 'sto
       tasks.later('last heard', SAVE_DELAY_MS, save)
       return true
     },
-    /** Notes that the node is running, and returns the time since it last did so. */
-    async noteRunning(account: Did): Promise<number> {
-      const before = (await stored.get(account, RUNNING)) ?? clock.now()
-      await stored.put(account, RUNNING, clock.now())
-      return clock.now() - before
-    },
+    noteRunning: (account: Did): Promise<unknown> => stored.put(account, RUNNING, clock.now()),
+    /** The time since the last `noteRunning`. */
+    absence: async (account: Did): Promise<number> => clock.now() - ((await stored.get(account, RUNNING)) ?? clock.now()),
   }
 }

@@ -59,11 +59,15 @@ export function createMaintenance(
     })
 
   async function announceReturn(account: Did): Promise<void> {
-    if (!(await identities.isHome(account)) || (await lastHeard.noteRunning(account)) < LONG_ABSENCE_MS) return
-    const to = await contacts.savedIds(account)
-    await withAllowance('protective', () =>
-      context.records(account).update((batch) => outbox.send(batch, account, cardChanged, {}, to)),
-    )
+    if (!(await identities.isHome(account))) return
+    if ((await lastHeard.absence(account)) >= LONG_ABSENCE_MS) {
+      const to = await contacts.savedIds(account)
+      await withAllowance('protective', () =>
+        context.records(account).update((batch) => outbox.send(batch, account, cardChanged, {}, to)),
+      )
+    }
+    // Last, so that a crash cannot lose the announcement.
+    await lastHeard.noteRunning(account)
   }
 
   async function update(account: Did): Promise<void> {

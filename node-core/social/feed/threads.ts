@@ -144,7 +144,7 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
 
   async function verified(account: Did, proof: Uint8Array): Promise<StoredReply> {
     const { from, time, body } = await delivery.verify(account, replyStatement, proof)
-    return { ...replyOf(from, time, body), proof }
+    return { ...replyOf(from, Math.min(time, FINAL - 1), body), proof }
   }
 
   async function unwrap(account: Did, post: StoredPost, relayed: Relayed): Promise<StoredReply | undefined> {

@@ -18,6 +18,7 @@ export interface MessagesDeps {
     | 'contact'
     | 'isHome'
     | 'on'
+    | 'onContact'
     | 'request'
     | 'requestEach'
     | 'requestLater'

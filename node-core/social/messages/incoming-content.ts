@@ -13,6 +13,7 @@ import { miss, NO_TIME, positionOf } from './missed.ts'
 import { highestIn, includes } from './numbers.ts'
 import type { Prekeys } from './prekeys.ts'
 import type { Schedule } from './repair.ts'
+import { isHeld } from './restored.ts'
 import { MAX_ORDER } from './roster.ts'
 import { loadMls, type Turn } from './turn.ts'
 import * as wire from './wire.ts'
@@ -32,10 +33,9 @@ type Received<Body = unknown> = Incoming<wire.Header & Body> & { from: Did }
 const mayWrite = (chat: StoredChat, from: Did, { series, number = Infinity }: wire.Place): boolean =>
   !!memberOf(chat, from) || !!departureOf(chat, from)?.last.some(([name, last]) => name === series && number <= last)
 
-export function createContentReceiver(
-  { context: { clock } }: MessagesDeps,
-  { history, prekeys, schedule, noteAhead }: ContentDeps,
-) {
+export function createContentReceiver(deps: MessagesDeps, { history, prekeys, schedule, noteAhead }: ContentDeps) {
+  const { clock } = deps.context
+
   /** Whether the message is stored, or was stored and then deleted with the chat. */
   async function isKnown(
     { account, chat }: Turn,
@@ -120,8 +120,9 @@ export function createContentReceiver(
         throw new VivimError('not-found')
       }
       const order = wire.compare(body.at, positionOf(turn))
-      // The sender may be a new member whose addition is still on its way.
-      if (!mayWrite(chat, from, body) && (order <= 0 || chat.owner === account)) throw new VivimError('not-a-member')
+      // The sender may be a new member whose addition is still on its way, or has yet to return to a restored owner.
+      if (!mayWrite(chat, from, body) && (order <= 0 || chat.owner === account))
+        throw isHeld(deps, account, chat) ? new Parked(chat.id) : new VivimError('not-a-member')
       const mls = await loadMls()
       const isCurrent = order <= 0 && group?.era === body.at.era
       const opened =

@@ -118,7 +118,7 @@ export function receiveMessages(
       .catch(ignoreErrors('message-invalid'))
     // The welcome may answer an earlier key package. The answer to the latest one is then still to come.
     if (!group) return
-    const lost = session.group ? session.group.era !== at.era : rejoined || !!holder?.era
+    const lost = session.group ? session.group.era !== at.era : rejoined || !!holder?.era || keys.mayHaveLost(turn)
     session.group = { ...group, era: at.era, keyed: clock.now() }
     const askedAt = session.asked.time
     // The key package's private keys would open the captured welcome, and with it the whole epoch.

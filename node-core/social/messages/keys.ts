@@ -20,7 +20,7 @@ export const groupName = (chat: string, era: number): string => `${chat}/${era}`
 
 export type Keys = ReturnType<typeof createKeys>
 
-export function createKeys({ context: { clock, accountOf }, delivery }: MessagesDeps, history: History) {
+export function createKeys({ context: { clock, accountOf }, delivery, reconcile }: MessagesDeps, history: History) {
   const update = (turn: Turn, extra?: Partial<Update>): Update => ({
     chat: turn.chat.id,
     at: positionOf(turn),
@@ -36,6 +36,8 @@ export function createKeys({ context: { clock, accountOf }, delivery }: Messages
     for (const [who, after] of Object.entries(await history.lastTimes(turn.account, turn.chat)))
       miss(turn, who as Did, clock.now(), { after })
   }
+  /** A restored node may have had messages of a chat that looks new to it. */
+  const mayHaveLost = ({ account }: Turn): boolean => reconcile.restoredFrom(account) !== undefined
   /** A time in the future came from a wrong clock, and must not delay a retry. */
   const isOld = (time: number): boolean => Math.abs(clock.now() - time) > RETRY_MS
 
@@ -72,7 +74,10 @@ export function createKeys({ context: { clock, accountOf }, delivery }: Messages
     session.group = group
     turn.changed = true
     turn.holder = { revision: 0, members: [], ...holder, device: accountOf(account).device, era }
-    if (!holder?.era) return group
+    if (!holder?.era) {
+      if (!isGroup(chat) && mayHaveLost(turn)) await catchUp(turn)
+      return group
+    }
     // A restored roster may be older than the members'. They take it only with a higher revision.
     turn.chat = { ...chat, revision: Math.max(era, chat.revision + 1) }
     await catchUp(turn)
@@ -149,5 +154,5 @@ export function createKeys({ context: { clock, accountOf }, delivery }: Messages
     if (stuck || (needed && (!asked || (sending && isOld(asked.time))))) await ask(turn)
   }
 
-  return { ask, invite, lead, follow, catchUp, overtake }
+  return { ask, invite, lead, follow, catchUp, mayHaveLost, overtake }
 }

@@ -17,6 +17,7 @@ import { createHistory } from './history.ts'
 import { receiveMessages } from './incoming.ts'
 import { createKeys } from './keys.ts'
 import { createLive } from './live.ts'
+import { recoverLostChats } from './lost-chats.ts'
 import { createMaintenance } from './maintenance.ts'
 import { createAdvance } from './outgoing.ts'
 import { createPrekeys } from './prekeys.ts'
@@ -61,6 +62,7 @@ export function createMessages(
   receiveMessages(deps, { history, keys, prekeys, withChatLock, advance, repair, schedule })
   reconcileGroups(deps, withChatLock, advance)
   compareNumbers(deps, history, withChatLock, advance)
+  recoverLostChats(deps, keys, withChatLock)
   // Two people who follow each other exchange keys at once, so that even their first message is protected by the ratchet.
   deps.people.onFollower(async (account, peer) => {
     if (!isDid(peer) || !(await deps.people.isTrusted(account, peer))) return

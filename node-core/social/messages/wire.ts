@@ -11,6 +11,7 @@ import { messageNumber, numbers, seriesName } from './numbers.ts'
 export const PIECE_BYTES = 512 * 1024
 /** A welcome holds every member's credential, and must fit one delivery. */
 export const MAX_KEY_PACKAGE_BYTES = 9 * 1024
+export const MAX_KNOWN_CHATS = 1000
 const bytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array)
 
 export const directId = (a: Did, b: Did): string => scopedId('direct-chat', ...[a, b].sort())
@@ -131,6 +132,11 @@ export const resendMessage = defineMessage(
   inChat,
 )
 export type Resend = z.output<typeof resendMessage.schema>
+
+/** From a restored node, with the chats that it shares with the recipient. The recipient invites it to the others. */
+export const restoredMessage = defineMessage('chats.restored', z.object({ known: z.array(chatId).max(MAX_KNOWN_CHATS) }), {
+  optional: true,
+})
 
 export const typingRequest = defineRequest('chats.typing', z.object({ chat: chatId }), z.object({}))
 export const pieceRequest = defineRequest(

@@ -14,7 +14,7 @@ export function Ticks({ delivery: { state, total, delivered, outstanding, overdu
   const label = isPartial
     ? text('chat.tick.some', { delivered, total })
     : text(`chat.tick.${overdue ? 'overdue' : state}`, { names })
-  if (state === 'failed' || (overdue && !isPartial))
+  if (state === 'failed' || overdue)
     return (
       <>
         <span>{label}</span>

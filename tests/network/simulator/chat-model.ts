@@ -29,12 +29,16 @@ export function createChatModel(machines: readonly Machine[], group: string) {
   const restored = new Set<Machine>()
   /** Those whose disk was lost with changes that were never observed. */
   const unobserved = new Set<Machine>()
-  /** Those who were removed from the group or left it at some time. */
+  /** Those who left the group at some time, were removed, or whose addition was lost with the owner's disk. */
   const departed = new Set<Machine>()
   const blocks = new Set<string>()
   const wasBlocked = (a: Machine, b: Machine): boolean => blocks.has(a.name + b.name) || blocks.has(b.name + a.name)
+  /** Those whom the owner has added, or tried to. */
+  const added = new Set<Machine>()
+  /** A block refuses the owner's invitation, which the last account needs. */
+  const mayNotJoin = (one: Machine): boolean => one === machines.at(-1) && wasBlocked(machines[0] as Machine, one)
   const mayFail = ({ chat, writer }: Written, to: Machine): boolean =>
-    wasBlocked(writer, to) || (chat === group && (departed.has(writer) || departed.has(to)))
+    wasBlocked(writer, to) || (chat === group && (departed.has(writer) || departed.has(to) || mayNotJoin(to)))
   const copyAt = (machine: Machine, id: string) => shown.get(machine)?.find((one) => one.id === id)
 
   function checkCopy(machine: Machine, copy: ChatMessage, message: Written, list: readonly ChatMessage[]): void {
@@ -56,13 +60,13 @@ export function createChatModel(machines: readonly Machine[], group: string) {
     departed,
     shownAt: (machine: Machine): ChatMessage[] => shown.get(machine) ?? [],
     noteBlock: (by: Machine, of: Machine) => blocks.add(by.name + of.name),
-    noteWritten({ id, chat }: ChatMessage, writer: Machine, recipients: Machine[], alsoMembers: Iterable<Machine>): void {
+    noteWritten({ id, chat }: ChatMessage, writer: Machine, recipients: Machine[]): void {
       written.set(id, {
         index: written.size,
         chat,
         writer,
         recipients,
-        mayRead: new Set([writer, ...recipients, ...alsoMembers]),
+        mayRead: new Set([writer, ...recipients, ...(chat === group ? added : [])]),
         follows: shown.get(writer)?.findLast((one) => one.chat === chat)?.id,
         readers: new Set(),
         sawErased: new Set(),
@@ -70,8 +74,14 @@ export function createChatModel(machines: readonly Machine[], group: string) {
         claimed: 0,
       })
     },
-    noteAdded(owner: Machine, added: Machine): void {
-      for (const [id, { chat, mayRead }] of written) if (chat === group && !copyAt(owner, id)) mayRead.add(added)
+    noteAdded(owner: Machine, member: Machine): void {
+      added.add(member)
+      for (const [id, { chat, mayRead }] of written) if (chat === group && !copyAt(owner, id)) mayRead.add(member)
+    },
+    /** A restored owner gets its later member lists back only from members whom it reaches directly. */
+    async noteLostMembers(owner: Machine): Promise<void> {
+      const { members = [] } = owner.node ? await owner.call('chats.get', { chat: group }) : {}
+      for (const one of added) if (!members.some(({ id }) => id === one.did)) departed.add(one)
     },
     noteCleared(machine: Machine, chat: string, isCertain: boolean): void {
       for (const [id, message] of written) {
@@ -122,7 +132,8 @@ export function createChatModel(machines: readonly Machine[], group: string) {
             )
           const lacking = own?.delivery?.outstanding.find(({ person }) => person.id === to.did)
           assert(!lacking, `False state: message ${index} is ${lacking?.state} for ${to.name}, who has it`)
-          if (restored.has(to)) continue
+          // A deleted message has no reactions, and a restored writer may have lost the deletion.
+          if (restored.has(to) || copy.deleted) continue
           const reactionOf = (one: ChatMessage | undefined) => one?.reactions?.find(({ from }) => from.id === to.did)?.emoji
           assert.equal(reactionOf(own), reactionOf(copy), `No convergence: ${to.name}’s reaction to message ${index}`)
         }

@@ -3,6 +3,7 @@
  * of three, no two nodes are ever online together.
  */
 import assert from 'node:assert/strict'
+import { cardChanged } from '../../../node-core/network/delivery/maintenance.ts'
 import { allowRefusal, chanceOf, DAY, HOUR, stayAway } from './chance.ts'
 import { createChatModel } from './chat-model.ts'
 import type { Image, Machine } from './machine.ts'
@@ -21,7 +22,7 @@ export async function runChatSchedule({ group, images, phrases }: Prepared, seed
   const owner = machines[0] as Machine
   const isApart = seed % 3 === 0
   const steps = [isApart ? 'never online together' : 'connected']
-  const everAdded = new Set<Machine>()
+  let absentee: Machine | undefined
   if (isApart) for (const [side, machine] of machines.entries()) machine.side = side
 
   const otherThan = (machine: Machine): Machine => pick(machines.filter((one) => one !== machine))
@@ -30,7 +31,7 @@ export async function runChatSchedule({ group, images, phrases }: Prepared, seed
     const { members } = await machine.call('chats.get', { chat })
     const recipients = machines.filter(({ did }) => members.some(({ id }) => id === did))
     const message = await machine.call('chats.send', { chat, text: `Step ${steps.length}` })
-    model.noteWritten(message, machine, recipients, chat === group ? everAdded : [])
+    model.noteWritten(message, machine, recipients)
   }
   async function change(machine: Machine, own: boolean, apply: (target: { chat: string; message: string }) => Promise<unknown>) {
     const target = pick(model.shownAt(machine).filter((message) => message.own === own))
@@ -53,7 +54,6 @@ export async function runChatSchedule({ group, images, phrases }: Prepared, seed
     },
     async 'is added'(machine) {
       if (machine === owner) return
-      everAdded.add(machine)
       model.noteAdded(owner, machine)
       await owner.call('chats.add', { chat: group, who: machine.did })
     },
@@ -77,7 +77,8 @@ export async function runChatSchedule({ group, images, phrases }: Prepared, seed
     'partition': async (machine) => isApart || Object.assign(machine, { side: 1 - machine.side }),
     'skew': async (machine) => Object.assign(machine, { skew: machine.skew ? 0 : pick([DAY, -2 * HOUR, HOUR / 6, -HOUR / 6]) }),
     async stop(machine) {
-      if (below(2) > 0 || steps.includes('for 15 days')) return await machine.stop()
+      if (below(2) > 0 || absentee) return await machine.stop()
+      absentee = machine
       steps.push('for 15 days')
       await stayAway(world, machine)
     },
@@ -106,12 +107,23 @@ export async function runChatSchedule({ group, images, phrases }: Prepared, seed
     if (isApart && below(2) === 0) await collectBadly(world, pick(machines))
   }
 
+  /**
+   * Those who ran for 15 days without collecting their mail have stopped retrying, and resume when they hear from each other.
+   * The absentee must announce its return by itself.
+   */
+  async function greet(): Promise<void> {
+    const others = machines.filter((one) => one !== absentee)
+    for (const { node, did } of others)
+      for (const to of others) if (to.did !== did) await node?.delivery.sendOnce(did, to.did, cardChanged, {}).catch(allowRefusal)
+  }
+
   /** Ends all faults. Nobody presses retry, and no time is given for a wrong clock to catch up. */
   async function heal(): Promise<void> {
     for (const machine of machines) Object.assign(machine, { skew: 0, crashIn: Infinity }, !isApart && { side: 0 })
     for (const machine of machines) if (!machine.node) await machine.start()
     const rounds = isApart ? 2 * DAYS_APART : 5
     for (let round = 1; ; round++) {
+      if (round === 2 && isApart && absentee) await greet()
       for (const machine of machines) {
         await collect(machine)
         await machine.call('reconcile.resume', {})
@@ -155,6 +167,8 @@ export async function runChatSchedule({ group, images, phrases }: Prepared, seed
         model.noteRestored(restorer)
         await restorer.restore(backup, phrases[machines.indexOf(restorer)] ?? '')
         restorer.hasChanged = true
+        await world.quiet()
+        if (restorer === owner) await model.noteLostMembers(owner)
       } else await act()
       await wait(pick([100, 100, 1000, 15_000]))
       await model.observe()

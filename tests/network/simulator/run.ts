@@ -3,9 +3,11 @@
  * kind, even seeds are chats.
  */
 import { runChatSchedule } from './chat-schedule.ts'
+import { reuseKeyAgreements } from './reuse-key-agreements.ts'
 import { runSchedule } from './schedule.ts'
 import { prepare, prepareChats } from './world.ts'
 
+reuseKeyAgreements()
 const [first = 1, count = 100] = process.argv.slice(2, 4).map(Number)
 const kind = process.argv[4]
 using posts = kind === 'chats' ? undefined : await prepare()
@@ -23,6 +25,7 @@ for (let done = 1; done <= count; done++) {
   if (done % 10 > 0 && done < count) continue
   const { user, system } = process.cpuUsage()
   const seconds = Math.round((user + system) / 1e6)
-  console.log(`Seeds ${first} to ${first + done - 1}: ${failures} failed, ${crashes} crashes, ${seconds} s of CPU`)
+  const used = `${seconds} s of CPU, ${Math.round(process.memoryUsage.rss() / 1e6)} MB`
+  console.log(`Seeds ${first} to ${first + done - 1}: ${failures} failed, ${crashes} crashes, ${used}`)
 }
 process.exitCode = failures > 0 ? 1 : 0

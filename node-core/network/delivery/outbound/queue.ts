@@ -11,6 +11,7 @@ import { isVivimError, toProblem } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { Statement, Value } from '../../../ports/storage.ts'
 import { atMost } from '../../../util/lru-limit.ts'
+import { createRateLimiter } from '../../../util/rate-limiter.ts'
 import { DORMANT, RETRY_FOR_MS } from '../tables.ts'
 import { DAY, fromCbor, HOUR, MINUTE, toCbor, toText } from '../wire/encoding.ts'
 import { type ActorId, isDid } from '../wire/message.ts'
@@ -87,8 +88,8 @@ export function createQueue(
   /** Recipients that could not be reached, so that a new stream waits with the others. */
   const offline = new LRUCache<string, { until: number; error: string }>(atMost(50_000))
   const refusals = new LRUCache<string, number>(atMost(10_000))
-  /** Recipients who were recently offered the messages that await their receipt. */
-  const reminded = new LRUCache<string, true>({ ...atMost(10_000), ttl: MINUTE })
+  /** Limits how often a recipient is offered the messages that await their receipt. */
+  const mayRemind = createRateLimiter(clock, 1, MINUTE)
   /** In a cluster, the queue also has the rows of accounts that other processes hold. */
   const isCluster = context.config.databaseUrl !== undefined
   const heldHere = isCluster ? 'AND account IN (SELECT value FROM json_each(?))' : ''
@@ -365,8 +366,7 @@ export function createQueue(
         offline.delete(toText(name))
         await makeDue(waitingOf('recipient'), parameters)
       }
-      if (!isConnected || reminded.has(toText(name))) return
-      reminded.set(toText(name), true)
+      if (!isConnected || !mayRemind(toText(name))) return
       await makeDue(`${pendingOf('recipient')} AND resend IS NOT NULL`, parameters)
     },
   }
