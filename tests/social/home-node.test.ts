@@ -87,7 +87,9 @@ it('rotates the account’s messaging key when a device is revoked, and contacts
   await expect(server.delivery.request(server.did, bob.did, echo, 'stolen')).rejects.toMatchObject({ code: 'proof-invalid' })
   for (const date of [0, Date.now(), Number.MAX_SAFE_INTEGER]) {
     const statement = await server.delivery.sign(server.did, text, 'stolen', date)
-    await expect(bob.delivery.verify(bob.did, text, statement)).rejects.toMatchObject({ detail: 'The signing device was revoked.' })
+    await expect(bob.delivery.verify(bob.did, text, statement)).rejects.toMatchObject({
+      detail: 'The signing device was revoked.',
+    })
   }
   await pointsAt(laptop)
   await server.stop()
