@@ -1,7 +1,7 @@
 /** People behind home routers who are never online together, with two mail relays and no IPFS. */
 import { readFile } from 'node:fs/promises'
 import type { Page } from 'playwright-core'
-import { describe, expect, it, type TestContext } from 'vitest'
+import { expect, it, type TestContext } from 'vitest'
 import { changeSettings } from '../../node-core/config/change-settings.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { launchChromiumAt } from '../kit/browser/chromium.ts'
@@ -13,7 +13,7 @@ import { mailRelay } from '../kit/mail/relay.ts'
 import { newInternet } from '../kit/network/internet.ts'
 import { noisePicture } from '../kit/network/public-network.ts'
 import { type ProcessNode, userOn } from '../kit/nodes/process-node.ts'
-import { requires } from '../kit/requires.ts'
+import { leaveOut, requires } from '../kit/requires.ts'
 import { soak } from '../kit/soak.ts'
 import { feedIds, replyTexts } from '../kit/social/feed.ts'
 
@@ -184,69 +184,68 @@ it('two users connect from one invite, and exchange a conversation with a 5 MB p
   expect(relays.flatMap(({ refusals }) => refusals)).toEqual([])
 })
 
-describe.runIf(soak)('with many restarts', () => {
-  it('three members use a circle and a group chat while one relay dies for good', { timeout: 900_000 }, async (test) => {
-    await using cleanup = new AsyncDisposableStack()
-    const { relays, home } = await world(test, cleanup)
-    let running = [...relays]
-    async function person(handle: string): Promise<ProcessNode> {
-      const node = forTest(await userOn((await home()).machine, handle, []))
-      expect((await node.machine.done(['connect'])).stdout).toContain(`https://${relays[1].name}/privacy.html`)
-      await node.stop()
-      return node
-    }
-    async function visit<T>(node: ProcessNode, work?: () => Promise<T>): Promise<T> {
-      await node.start()
-      await exchanged(node, running)
-      const result = await work?.()
-      await exchanged(node, running)
-      await node.stop()
-      return result as T
-    }
-    const texts = async (node: ProcessNode, chat: string) =>
-      (await node.call('chats.messages', { chat })).items.flatMap(({ text, event }) => (event ? [] : text)).reverse()
-    const [ada, bo, cy] = [await person('ada'), await person('bo'), await person('cy')]
+it('three members use a circle and a group chat while one relay dies for good', { timeout: 900_000 }, async (test) => {
+  if (!soak) leaveOut(test, 'runs in the soak suite')
+  await using cleanup = new AsyncDisposableStack()
+  const { relays, home } = await world(test, cleanup)
+  let running = [...relays]
+  async function person(handle: string): Promise<ProcessNode> {
+    const node = forTest(await userOn((await home()).machine, handle, []))
+    expect((await node.machine.done(['connect'])).stdout).toContain(`https://${relays[1].name}/privacy.html`)
+    await node.stop()
+    return node
+  }
+  async function visit<T>(node: ProcessNode, work?: () => Promise<T>): Promise<T> {
+    await node.start()
+    await exchanged(node, running)
+    const result = await work?.()
+    await exchanged(node, running)
+    await node.stop()
+    return result as T
+  }
+  const texts = async (node: ProcessNode, chat: string) =>
+    (await node.call('chats.messages', { chat })).items.flatMap(({ text, event }) => (event ? [] : text)).reverse()
+  const [ada, bo, cy] = [await person('ada'), await person('bo'), await person('cy')]
 
-    const { circle, links } = await visit(ada, async () => {
-      const { id } = await ada.call('circles.create', { name: 'Family' })
-      return {
-        circle: id,
-        links: [await ada.call('invites.create', { circle: id }), await ada.call('invites.create', { circle: id })],
-      }
+  const { circle, links } = await visit(ada, async () => {
+    const { id } = await ada.call('circles.create', { name: 'Family' })
+    return {
+      circle: id,
+      links: [await ada.call('invites.create', { circle: id }), await ada.call('invites.create', { circle: id })],
+    }
+  })
+  for (const [index, friend] of [bo, cy].entries())
+    await visit(friend, async () => {
+      await friend.call('invites.accept', { text: links[index]?.link ?? '' })
+      await soon(async () => (await friend.call('invites.connections', {})).items).toMatchObject([{ mailed: true }])
     })
-    for (const [index, friend] of [bo, cy].entries())
-      await visit(friend, async () => {
-        await friend.call('invites.accept', { text: links[index]?.link ?? '' })
-        await soon(async () => (await friend.call('invites.connections', {})).items).toMatchObject([{ mailed: true }])
-      })
-    const { id: chat } = await visit(ada, () => ada.call('chats.create', { name: 'Family', members: [bo.did, cy.did] }))
-    for (const friend of [bo, cy])
-      await visit(friend, () => soon(async () => (await friend.call('circles.list', {})).items).toMatchObject([{ id: circle }]))
+  const { id: chat } = await visit(ada, () => ada.call('chats.create', { name: 'Family', members: [bo.did, cy.did] }))
+  for (const friend of [bo, cy])
+    await visit(friend, () => soon(async () => (await friend.call('circles.list', {})).items).toMatchObject([{ id: circle }]))
 
-    await relays[0].stop()
-    running = [relays[1]]
-    const { id: post } = await visit(ada, async () => {
-      await ada.call('chats.send', { chat, text: 'Who comes on Sunday?' })
-      return await ada.call('shares.create', { comment: 'The recipe', policy: { circles: [circle] } })
-    })
-    await visit(bo, async () => {
-      await soon(() => feedIds(bo)).toEqual([post])
-      await bo.call('feed.reply', { id: post, text: 'Looks good' })
-      await soon(() => texts(bo, chat)).toEqual(['Who comes on Sunday?'])
-      await bo.call('chats.send', { chat, text: 'I do' })
-    })
-    await visit(cy, async () => {
-      await soon(() => replyTexts(cy, post)).toEqual(['Looks good'])
-      await soon(() => texts(cy, chat)).toEqual(['Who comes on Sunday?', 'I do'])
-      await cy.call('chats.send', { chat, text: 'Me too' })
-    })
-    await visit(ada, async () => {
-      await soon(() => texts(ada, chat)).toEqual(['Who comes on Sunday?', 'I do', 'Me too'])
-      expect(await replyTexts(ada, post)).toEqual(['Looks good'])
-      expect((await ada.call('shares.get', { share: post })).delivery).toMatchObject({ state: 'delivered', delivered: 2 })
-      const { stdout } = await ada.machine.done(['doctor', 'network'])
-      expect(stdout).toContain(`The mail relay ${relays[0].name} does not answer`)
-      expect(stdout).toContain(`A mail to yourself through ${relays[1].name} came back`)
-    })
+  await relays[0].stop()
+  running = [relays[1]]
+  const { id: post } = await visit(ada, async () => {
+    await ada.call('chats.send', { chat, text: 'Who comes on Sunday?' })
+    return await ada.call('shares.create', { comment: 'The recipe', policy: { circles: [circle] } })
+  })
+  await visit(bo, async () => {
+    await soon(() => feedIds(bo)).toEqual([post])
+    await bo.call('feed.reply', { id: post, text: 'Looks good' })
+    await soon(() => texts(bo, chat)).toEqual(['Who comes on Sunday?'])
+    await bo.call('chats.send', { chat, text: 'I do' })
+  })
+  await visit(cy, async () => {
+    await soon(() => replyTexts(cy, post)).toEqual(['Looks good'])
+    await soon(() => texts(cy, chat)).toEqual(['Who comes on Sunday?', 'I do'])
+    await cy.call('chats.send', { chat, text: 'Me too' })
+  })
+  await visit(ada, async () => {
+    await soon(() => texts(ada, chat)).toEqual(['Who comes on Sunday?', 'I do', 'Me too'])
+    expect(await replyTexts(ada, post)).toEqual(['Looks good'])
+    expect((await ada.call('shares.get', { share: post })).delivery).toMatchObject({ state: 'delivered', delivered: 2 })
+    const { stdout } = await ada.machine.done(['doctor', 'network'])
+    expect(stdout).toContain(`The mail relay ${relays[0].name} does not answer`)
+    expect(stdout).toContain(`A mail to yourself through ${relays[1].name} came back`)
   })
 })
