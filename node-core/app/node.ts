@@ -15,7 +15,6 @@ import { signFor } from '../crypto/signing.ts'
 import { createDispatch, type Dispatch } from '../dispatch/dispatch.ts'
 import { publishLocalAddress, withdrawLocalAddress } from '../http/listeners/local.ts'
 import { createMetrics } from '../http/metrics.ts'
-import { createHttp } from '../http/server.ts'
 import { sweepStaged } from '../library/imports/staged.ts'
 import type { Delivery } from '../network/delivery/index.ts'
 import type { WorkPolicyState } from '../ports/work-policy.ts'
@@ -83,7 +82,11 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
     return closing.close()
   }
   try {
-    const store = await openStore(config, migrations, options, closing)
+    // The server's code loads while the writer thread starts.
+    const [store, { createHttp }] = await Promise.all([
+      openStore(config, migrations, options, closing),
+      import('../http/server.ts'),
+    ])
     const { reader, keyring, keysOf, random, clock, workPolicy, opened, first } = store
     const files = await openAccountFiles(store)
     const { blobs } = files

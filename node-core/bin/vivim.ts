@@ -1,58 +1,10 @@
 #!/usr/bin/env node
 /** CLI entry point. */
-import { setMaxListeners } from 'node:events'
-import { type ExitCode, parseLine } from './cli/arguments.ts'
-import { createContext } from './cli/context.ts'
-import { helpOf, overview } from './cli/help.ts'
-import { findVersion } from './cli/installed.ts'
-import { fail } from './cli/outcome.ts'
-import { standardInput } from './cli/standard-input.ts'
-import { createTerminal } from './cli/terminal.ts'
-import { commands, topics } from './commands/index.ts'
+import { enableCompileCache } from 'node:module'
+import { join } from 'node:path'
 
-const folder = import.meta.dirname
-const stopping = new AbortController()
-setMaxListeners(0, stopping.signal)
-let asked: number | undefined
-for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
-  process.on(signal, () => {
-    // A repeated signal forces an exit, which is safe for the store. Signals within one second count as one request.
-    if (asked !== undefined && performance.now() - asked > 1000) process.exit(130)
-    asked ??= performance.now()
-    stopping.abort()
-  })
-}
-// The reader may close the pipe early, as in `vivim list | head`.
-process.stdout.on('error', (error: NodeJS.ErrnoException) => process.exit(error.code === 'EPIPE' ? 0 : 1))
-
-process.exitCode = await main(process.argv.slice(2))
-// An unfinished WebRTC handshake can leave a native handle that keeps the process alive after everything is closed.
-setInterval(() => process.stdout.writableLength + process.stderr.writableLength === 0 && process.exit(), 2000).unref()
-
-async function main(args: readonly string[]): Promise<ExitCode> {
-  const input = standardInput()
-  const terminalFor = (json: boolean) =>
-    createTerminal(
-      { input, output: process.stdout, errors: process.stderr },
-      { json, environment: process.env, monotonic: () => performance.now() },
-    )
-  let terminal = terminalFor(args.includes('--json'))
-  try {
-    const parsed = parseLine(args, commands)
-    if (parsed.kind !== 'run') {
-      terminal.print(parsed.kind === 'help' ? (parsed.topic ? helpOf(parsed.topic) : overview(topics)) : findVersion(folder))
-      return 0
-    }
-    const { command, given, globals } = parsed
-    terminal = terminalFor(globals.json)
-    return await command.run(
-      given,
-      createContext({ terminal, globals, environment: process.env, signal: stopping.signal, folder }),
-    )
-  } catch (error) {
-    return fail(error, terminal)
-  } finally {
-    // An open stdin would keep the process alive.
-    input.unref?.()
-  }
-}
+// Cached code runs unchecked, so it is kept in the installation, not in Node's default folder, which all users share. A read-only
+// installation has no cache. Neither has the desktop app, which may run only the code in its verified archive.
+if (!process.versions['electron']) enableCompileCache(join(import.meta.dirname, '../../node_modules/.cache/vivim/compiled'))
+const { main } = await import('./cli/main.ts')
+await main(import.meta.dirname)

@@ -174,6 +174,8 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
     bodyLimit,
     trustProxy: config.trustedProxies?.length ? trusted : false,
     exposeHeadRoutes: false,
+    // No route has a JSON schema, and Fastify's own compilers are slow to load.
+    schemaController: { compilersFactory: { buildValidator: noJsonSchemas, buildSerializer: noJsonSchemas } },
     // Match paths exactly.
     routerOptions: { caseSensitive: true, ignoreTrailingSlash: false, maxParamLength: 200 },
     serverFactory(handler) {
@@ -343,4 +345,8 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
     close,
     [Symbol.asyncDispose]: () => close(),
   }
+}
+
+function noJsonSchemas(): never {
+  throw new TypeError('Routes are validated by the contract, and take no JSON schema.')
 }

@@ -19,6 +19,7 @@ const sources = [
 const tools = [
   'scripts/build.mjs',
   'scripts/bundle.mjs',
+  'scripts/bundle-chunks.mjs',
   'scripts/bundle-worker.mjs',
   'scripts/bundle-extension.mjs',
   'package/product.mjs',

@@ -4,10 +4,11 @@
 import { copyFileSync, globSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { build as buildApp } from 'electron-vite'
-import { build } from 'vite'
+import { build, normalizePath } from 'vite'
 import { styles } from '../../node-core/render/styles.ts'
 import { natives } from '../package/product.mjs'
 import { siteUrlOf } from '../site/addresses.mjs'
+import { startupChunks } from './bundle-chunks.mjs'
 import { bundleExtension } from './bundle-extension.mjs'
 import { bundleWorker } from './bundle-worker.mjs'
 
@@ -21,6 +22,14 @@ const programs = ['bin/*.ts', 'app/workers/{writer,importer,recogniser}.ts', '**
 const input = Object.fromEntries(
   globSync(programs, { cwd: root, exclude: ['**/*.test.ts'] }).map((path) => [basename(path, '.ts'), join(root, path)]),
 )
+
+const source = (/** @type {string} */ path) => normalizePath(join(root, 'node-core', path))
+const chunkOf = startupChunks({
+  entries: Object.values(input).map(normalizePath).sort(),
+  cli: source('bin/cli/main.ts'),
+  node: source('app/node.ts'),
+  features: source('app/features.ts'),
+})
 
 /** From source, this module reads the stylesheets. The bundle holds their text. */
 const inlineStyles = {
@@ -79,6 +88,7 @@ await build({
     sourcemap: true,
     rolldownOptions: {
       input,
+      preserveEntrySignatures: false,
       // React libraries mark their modules "use client", which means nothing here.
       onwarn: (warning, warn) => (warning.code === 'MODULE_LEVEL_DIRECTIVE' ? undefined : warn(warning)),
       // Keep the output flat, because workers are resolved relative to the chunk that starts them.
@@ -86,6 +96,7 @@ await build({
         format: 'es',
         entryFileNames: '[name].js',
         chunkFileNames: '[name]-[hash].js',
+        codeSplitting: { includeDependenciesRecursively: false, groups: [{ name: chunkOf, debugName: 'startup' }] },
         // V8 keeps each file's text in memory, at two bytes a character unless it is all ASCII.
         charset: 'ascii',
         comments: false,

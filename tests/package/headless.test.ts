@@ -1,6 +1,6 @@
 /** The npm package: installed into an empty folder with an empty cache and no network, it is the whole node. */
 import { execFileSync, spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
 import type { PartResult } from '../../node-core/contract/self-test.ts'
@@ -48,6 +48,17 @@ it('starts a node from the installed headless package, which serves the web app 
   expect(await (await fetch(serving.origin)).text()).toContain('<title>VIVIM')
   expect((await machine.done(['status', '--json'])).json()).toMatchObject({ status: { version } })
   expect(await serving.stop()).toBe(0)
+})
+
+it('keeps compiled code in the installation, and none in the temporary folder that users share', async () => {
+  const launcher = join(installed, 'vivim/resources/package/launcher.mjs')
+  await using machine = await newMachine({ place: ([node = '', , ...args]) => [node, launcher, ...args] })
+  delete machine.environment['NODE_COMPILE_CACHE']
+  await machine.done(['--version'])
+  expect(readdirSync(join(machine.folder, 'tmp'))).toEqual([])
+  const dependencies = join(installed, 'vivim/node_modules')
+  expect(readdirSync(join(dependencies, '.cache/vivim/compiled'))).toHaveLength(1)
+  rmSync(join(dependencies, '.cache'), { recursive: true })
 })
 
 async function selfTest(code: number) {

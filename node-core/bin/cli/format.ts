@@ -1,7 +1,7 @@
 /** Formats numbers, times and untrusted text for the terminal. */
 
-/** `12,345` */
-export const number = (value: number): string => value.toLocaleString('en-US')
+/** `12,345`, for a whole number. The first `toLocaleString` would add 25 ms to every command. */
+export const number = (value: number): string => String(value).replaceAll(/\B(?=(\d{3})+$)/g, ',')
 
 /** `1 conversation`, `12 conversations` */
 export const pluralize = (value: number, one: string, several = `${one}s`): string =>

@@ -2,10 +2,11 @@
 import { MAX_SNIPPET_LENGTH, MAX_SNIPPET_TAGS } from '../../../contract/api/library/snippets.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import { command } from '../../cli/arguments.ts'
+import { number } from '../../cli/format.ts'
 import { pipedText } from '../../cli/piped.ts'
 import { validators } from '../../cli/values/validators.ts'
 
-const badText = `“vivim capture” takes a text of 1 to ${MAX_SNIPPET_LENGTH.toLocaleString('en')} characters.`
+const badText = `“vivim capture” takes a text of 1 to ${number(MAX_SNIPPET_LENGTH)} characters.`
 
 export const captureCommand = command({
   name: 'capture',

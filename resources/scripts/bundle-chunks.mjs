@@ -1,0 +1,50 @@
+// @ts-check
+// Puts the modules that load at startup into few files. By default each dynamic import splits the code that it shares with
+// others, and resolving those hundreds of files takes a third of a node's start.
+import { basename } from 'node:path'
+
+/** @typedef {import('vite').Rolldown.ChunkingContext} Graph */
+
+/**
+ * Returns a function that names a module's chunk. Modules share a chunk if the same programs use them, so the CLI and the threads
+ * load none of the node's other code. Modules that no program loads at startup are left to the bundler.
+ * @param {{ entries: string[], cli: string, node: string, features: string }} paths `node` opens a node, which loads every
+ * dynamic import of `node` and `features`. An entry loads `cli` at once.
+ * @returns {(id: string, graph: Graph) => string | null}
+ */
+export function startupChunks({ entries, cli, node, features }) {
+  /** @type {Map<string, string> | undefined} */
+  let names
+
+  /** @param {Graph} graph */
+  function assign(graph) {
+    const imports = (/** @type {string} */ id) => graph.getModuleInfo(id)?.importedIds ?? []
+    const dynamic = (/** @type {string} */ id) => graph.getModuleInfo(id)?.dynamicallyImportedIds ?? []
+    const withoutNode = (/** @type {string} */ id) =>
+      [...imports(id), ...(id === features ? [] : dynamic(id))].filter((next) => next !== node)
+    const atStartup = [...[...entries, cli, node].map((id) => [id]), [node, features].flatMap(dynamic)].map((ids) =>
+      reachable(ids, imports),
+    )
+    const sets = [...atStartup, ...entries.map((id) => reachable([id], withoutNode))]
+    const modules = new Set(atStartup.flatMap((set) => [...set]).filter((id) => !entries.includes(id)))
+    const groups = Map.groupBy(modules, (id) => sets.map((set) => Number(set.has(id))).join(''))
+    return new Map(
+      [...groups.values()].flatMap((ids, index) => ids.map((id) => [id, `${/\w+/.exec(basename(ids[0] ?? ''))}-${index}`])),
+    )
+  }
+
+  return (id, graph) => {
+    names ??= assign(graph)
+    return names.get(id) ?? null
+  }
+}
+
+/**
+ * @param {string[]} roots
+ * @param {(id: string) => readonly string[]} next
+ */
+function reachable(roots, next) {
+  const found = new Set(roots)
+  for (const id of found) for (const other of next(id)) found.add(other)
+  return found
+}
