@@ -18,8 +18,8 @@ import { findLeaks } from '../kit/desktop/leaks.ts'
 import { SessionBus } from '../kit/desktop/secret-service.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
 import { type Machine, newMachine } from '../kit/nodes/machine.ts'
-import { requires, setUpWith } from '../kit/requires.ts'
-import { testSeed as seed } from '../kit/soak.ts'
+import { leaveOut, requires, setUpWith } from '../kit/requires.ts'
+import { testSeed as seed, soak } from '../kit/soak.ts'
 
 const words = newPhrase(randomBytes)
 const conversations = 6
@@ -131,7 +131,8 @@ it('asks before a restore replaces the library, and leaves the library unchanged
   expect((await readdir(app.data)).filter((name) => /arriv|before|settl/.test(name))).toEqual([])
 })
 
-it('restores a backup over a damaged library, and keeps the damaged copy', async () => {
+it('restores a backup over a damaged library, and keeps the damaged copy', async (test) => {
+  if (!soak) leaveOut(test, 'runs in the soak suite')
   await using first = await launchApp()
   await (await first.firstWindow()).getByRole('navigation').first().waitFor()
   await first.quit()
@@ -158,7 +159,8 @@ it('restores a backup over a damaged library, and keeps the damaged copy', async
   expect((await ask(page, 'status')).account).toMatchObject({ did: account.did, conversations })
 })
 
-it('imports a file opened during a restore into the restored library', async () => {
+it('imports a file opened during a restore into the restored library', async (test) => {
+  if (!soak) leaveOut(test, 'runs in the soak suite')
   await using app = await launchApp()
   const page = await app.firstWindow()
   await toRestore(page)
@@ -210,6 +212,7 @@ it('recovers an account from the recovery phrase alone, and reopens the account 
 })
 
 it('recovers an account from the recovery phrase alone, and reopens the account after a restart with a passphrase', async (test) => {
+  if (!soak) leaveOut(test, 'runs in the soak suite')
   await requires(test, 'no-keychain')
   const passphrase = 'long enough for it'
   await using app = await launchApp({ passphrase: null, storage: 'basic_text' })
@@ -230,6 +233,7 @@ it('recovers an account from the recovery phrase alone, and reopens the account 
 })
 
 it('can still open the old library that a restore moved aside, when that library used an auto-generated passphrase', async (test) => {
+  if (!soak) leaveOut(test, 'runs in the soak suite')
   await requires(test, 'no-keychain')
   const options = { passphrase: null, storage: 'basic_text' } as const
   await using app = await launchApp(options)
@@ -255,6 +259,7 @@ it('can still open the old library that a restore moved aside, when that library
 })
 
 it('shows where the old library was moved at each start after an interrupted restore, until the user dismisses the notice', async (test) => {
+  if (!soak) leaveOut(test, 'runs in the soak suite')
   await requires(test, 'no-keychain')
   const options = { passphrase: null, storage: 'basic_text' } as const
   const secret = 'long enough for it'

@@ -14,16 +14,28 @@ const light = (file: string): boolean => !file.startsWith('tests/') || /^tests\/
 export const variants: Readonly<Record<string, string>> = {
   'desktop/calls': 'network/calls',
   'desktop/first-phone': 'e2e/local-network',
+  'desktop/handed-over': 'desktop/windows',
   'desktop/kills': 'e2e/kill-and-resume',
+  'desktop/network': 'e2e/local-network',
   'desktop/second-node': 'e2e/other-nodes',
+  'desktop/tray': 'desktop/life',
+  'desktop/unseen': 'desktop/keys',
+  'e2e/app-alone': 'desktop/alone',
+  'e2e/deferred': 'e2e/reader',
   'e2e/forked-phone': 'e2e/forks',
   'e2e/notes-at-two-nodes': 'e2e/notes-together',
   'e2e/one-identity': 'e2e/two-nodes',
+  'e2e/own-authority': 'e2e/other-nodes',
+  'e2e/own-backups': 'e2e/backups',
   'e2e/page-whole-path': 'e2e/whole-path',
   'e2e/phone-turns': 'e2e/phone',
+  'e2e/revoked-node': 'e2e/devices',
   'e2e/succeeded': 'e2e/recovery',
+  'e2e/tabs': 'e2e/import',
+  'e2e/uploads': 'e2e/import',
   'network/home-to-home': 'network/mail-homes',
   'network/overlays': 'network/tor-routing',
+  'network/phone-webtransport': 'e2e/phone-transports',
   'system/patroni': 'system/cluster-servers',
 }
 
@@ -35,9 +47,14 @@ export function suiteOf(file: string): 'quick' | 'full' | 'soak' {
 /** Source text of a test that may change state for the whole process. */
 const globalChange = /\bvi\.(mock|doMock|stub|useFakeTimers|setSystemTime)|fake-indexeddb|globalThis|process\.(env|chdir|umask)/
 
+/** Source text of a test that needs a browser, another program, or code that only Vite can load. */
+const heavyImport = /requires\.ts|kit\/browser|\/(renderer|main)\/|process-node\.ts|machine\.ts/
+
 /** The Vitest project that runs a file. See `vitest.config.ts`. */
 function projectOf(file: string): 'unit' | 'ui' | 'node' {
-  if (!light(file) || globalChange.test(readFileSync(join(root, file), 'utf8'))) return 'node'
+  const text = readFileSync(join(root, file), 'utf8')
+  const mayShare = light(file) || (/^tests\/(security|network)\//.test(file) && !heavyImport.test(text))
+  if (!mayShare || globalChange.test(text)) return 'node'
   return /^(renderer|tests\/meta)\//.test(file) ? 'ui' : 'unit'
 }
 

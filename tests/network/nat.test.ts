@@ -7,7 +7,8 @@ import { newInternet } from '../kit/network/internet.ts'
 import { eventually, kuboOn, relayOn, stunOn } from '../kit/network/peers.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { type ProcessNode, userOn } from '../kit/nodes/process-node.ts'
-import { requires } from '../kit/requires.ts'
+import { leaveOut, requires } from '../kit/requires.ts'
+import { soak } from '../kit/soak.ts'
 
 vi.setConfig({ testTimeout: 240_000 })
 beforeEach(async (test) => {
@@ -76,7 +77,8 @@ it('two nodes behind NATs connect through a relay and then directly, and the rel
   await eventually(() => feedText(bob)).toContain('While you were away')
 })
 
-it('transfers a large share through a relay, not directly, when both nodes are behind symmetric NATs', async () => {
+it('transfers a large share through a relay, not directly, when both nodes are behind symmetric NATs', async (test) => {
+  if (!soak) leaveOut(test, 'runs in the soak suite')
   await using internet = newInternet()
   const server = internet.publicHost()
   stunOn(server)
@@ -129,7 +131,8 @@ it('connects a node to a relay through each of the relay’s seven IPv4 and IPv6
   }
 })
 
-it('follows and shares with an account known only by its DID, by looking the DID up in a DHT of 20 nodes', async () => {
+it('follows and shares with an account known only by its DID, by looking the DID up in a DHT of 20 nodes', async (test) => {
+  if (!soak) leaveOut(test, 'runs in the soak suite')
   await using internet = newInternet()
   await using others = new AsyncDisposableStack()
   const host = internet.publicHost()
