@@ -17,12 +17,12 @@ const SERVICE = /^urn:schemas-upnp-org:service:WAN(IP|PPP)Connection:[12]$/
 export interface Gateway {
   /** This machine's address on the router's network. */
   readonly client: string
-  /** Runs an action, and returns a reader of the response's fields. Error: {@link Refusal} or a network error. */
+  /** Runs an action, and returns a reader of the response's fields. Error: {@link UpnpError} or a network error. */
   run(action: string, fields: Record<string, string | number>, signal?: AbortSignal): Promise<(name: string) => string>
 }
 
 /** The router answered with a UPnP error code. */
-export class Refusal extends Error {
+export class UpnpError extends Error {
   readonly code: number
   constructor(code: number) {
     super(`The router answered with UPnP error ${code}.`)
@@ -47,7 +47,7 @@ async function exchange(url: URL, signal?: AbortSignal, post?: { action: string;
     text += chunk
     if (text.length > MAX_RESPONSE_BYTES) throw new RangeError('The router’s response is too large.')
   }
-  if (response.statusCode !== 200) throw new Refusal(Number(fieldOf(text, 'errorCode')))
+  if (response.statusCode !== 200) throw new UpnpError(Number(fieldOf(text, 'errorCode')))
   return text
 }
 

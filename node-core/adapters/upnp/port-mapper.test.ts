@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { type Gateway, likelyRouters, Refusal } from './gateway.ts'
+import { type Gateway, likelyRouters, UpnpError } from './gateway.ts'
 import { mapPort } from './port-mapper.ts'
 
 it.each([725, 402])('asks for a permanent lease after error %i, and gives up if that is refused too', async (code) => {
@@ -9,7 +9,7 @@ it.each([725, 402])('asks for a permanent lease after error %i, and gives up if 
       client: '192.168.1.5',
       async run(_action, { NewLeaseDuration }) {
         leases.push(NewLeaseDuration)
-        if (NewLeaseDuration !== 0 || !allowsPermanent) throw new Refusal(code)
+        if (NewLeaseDuration !== 0 || !allowsPermanent) throw new UpnpError(code)
         return () => ''
       },
     }

@@ -2,7 +2,7 @@
 import { randomInt } from 'node:crypto'
 import { backoff } from '../../contract/backoff.ts'
 import { isPublicAddress } from '../web/addresses.ts'
-import { findGateway, type Gateway, localNetworks, Refusal } from './gateway.ts'
+import { findGateway, type Gateway, localNetworks, UpnpError } from './gateway.ts'
 
 const TICK_MS = 5000
 const CHECK_MS = 60_000
@@ -48,7 +48,7 @@ export async function mapPort(gateway: Gateway, port: Port, preferred: number, s
       await gateway.run('AddPortMapping', fields, signal)
       return external
     } catch (error) {
-      if (!(error instanceof Refusal)) throw error
+      if (!(error instanceof UpnpError)) throw error
       if (error.code === CONFLICT) external = randomInt(20_000, 60_000)
       else if (lease > 0 && LEASE_REFUSALS.includes(error.code)) lease = 0
       else break

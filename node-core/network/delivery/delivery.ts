@@ -10,7 +10,7 @@ import { createAnswerMailer } from './answers/mailer.ts'
 import { createParcelReceiver } from './answers/parcels.ts'
 import { createRequests } from './answers/requests.ts'
 import { answerMailedRequests } from './answers/responder.ts'
-import { createStoredAnswers } from './answers/stored.ts'
+import { createMailedReplyStore } from './answers/stored.ts'
 import { answerMessage } from './answers/wire.ts'
 import { createContacts } from './contacts.ts'
 import { createCryptography } from './cryptography.ts'
@@ -148,7 +148,7 @@ export async function createDelivery(
   })
   const lastHeard = createLastHeard(context, tasks)
   const clocks = createPeerClocks(clock)
-  const answers = createStoredAnswers(context)
+  const answers = createMailedReplyStore(context)
   const confirm = createReceipts(context, tasks, (...attempt) => sender.transmit(...attempt))
   const handshake = createHandshake(context, { http, publicUrl, allowsHost, noteTime: clocks.note })
   const transports = [httpsTransport(http, handshake)]
@@ -189,12 +189,21 @@ export async function createDelivery(
   function addressesChanged(): void {
     for (const { did } of context.accounts()) maintenance.review(did)
   }
+  /** If not even a contact's mailbox was reached, it was probably this node that was offline. */
+  async function resumeUnmailed(account: Did): Promise<void> {
+    for (const to of await outbox.queue.unmailed(account)) {
+      const card = await contacts.get(account, to)
+      if (card && transports.some((transport) => transport.mailbox && transport.reaches(card)))
+        await outbox.queue.revive(account, to)
+    }
+  }
   const retryNow = (instance?: Did): void =>
     tasks.run(`retry ${instance}`, async () => {
       for (const { did } of context.accounts()) {
         if (!(await identities.isHome(did))) continue
         if (!instance) {
           await outbox.queue.retry(did, false)
+          await resumeUnmailed(did)
           continue
         }
         const recent = (await contacts.savedIds(did)).slice(0, CONTACTS_MATCHED)

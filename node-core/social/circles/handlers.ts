@@ -159,7 +159,7 @@ export function circleHandlers(
       await people.requireProfile(account)
       const nonce = toBase32(context.random(16))
       const id = circleIdOf(account, nonce)
-      await reconcile.exempt(account, id)
+      await reconcile.exemptFromHold(account, id)
       await context.records(account).update(async (batch) => {
         const settings = await editedSettings(batch, account, defaults, given)
         const self = { id: account, role: 'owner', state: 'active', version: 1, since: 1 } as const

@@ -87,7 +87,7 @@ export function receiveFromOwners(
     )
     if (!joined) return
     await offers.delete(account, id)
-    if (complete) await reconcile.heard(account, id, from)
+    if (complete) await reconcile.confirmMembers(account, id, from)
     delivery.unpark(account, circleScope(id))
     await changed(account)
   })

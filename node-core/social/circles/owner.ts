@@ -189,7 +189,7 @@ export function createOwner(
     if (!isLeaving) await parkIfHeld(account, body.circle)
     await execute(account, body.circle, from, body.command, body.card, body.proof)
     // A former member never confirms the list, so the hold must not wait for them.
-    if (isLeaving && isDid(from)) await reconcile.heard(account, body.circle, from)
+    if (isLeaving && isDid(from)) await reconcile.confirmMembers(account, body.circle, from)
   })
   delivery.on(circleRefresh, async ({ account, from, body }) => {
     await parkIfHeld(account, body.circle)

@@ -209,7 +209,7 @@ export function passOnRosters(context: ContextWith<'clock' | 'records'>, deps: P
       if (await isBehind())
         return isFirstAsk(account, `${id} ${mark}`) && maySend(account, id) ? await askOwner(account, circle) : undefined
     } else await leaveAgain(account, peer, id)
-    await reconcile.heard(account, id, peer)
+    await reconcile.confirmMembers(account, id, peer)
   }
 
   reconcile.addTopic({

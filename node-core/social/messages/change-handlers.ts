@@ -42,7 +42,9 @@ export function changeHandlers(
       // Nodes of the last release let the latest time win.
       const time = Math.max(place.time, (own?.time ?? 0) + 1, (target.edited ?? 0) + 1)
       const key = toBase32(random(16))
-      const stamp = { ...place, time, order: Math.max(place.order, time), targetOrder: orderOf(target) }
+      // A deletion goes to every member, because one who was added later may have been a member before.
+      const audience = { withheld: target.withheld, targetOrder: change.kind === 'delete' ? undefined : orderOf(target) }
+      const stamp = { ...place, ...audience, time, order: Math.max(place.order, time) }
       await advance(turn, { ...stamp, id: messageId(id, account, key), chat: id, from: account, key, text, files: [], change })
     })
 

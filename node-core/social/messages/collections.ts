@@ -49,9 +49,9 @@ const messageSchema = content.omit({ body: true }).extend({
   reactions: z.array(z.object({ from: did, emoji: z.string(), time, order: time.optional() })).optional(),
   /** The order of the latest edit. */
   editOrder: time.optional(),
-  /** For an own change: the order of the message that it changes. */
+  /** For an own edit or reaction: the order of the message that it changes. */
   targetOrder: time.optional(),
-  /** The members whom the account had blocked when it wrote the message. */
+  /** The members whom the account had blocked when it wrote the message, or the one that it changes. */
   withheld: z.array(z.string()).optional(),
   /** Deleted from this account only. The record stays, so that a resent copy is not stored again. */
   hidden: z.literal(true).optional(),
@@ -60,7 +60,7 @@ const messageSchema = content.omit({ body: true }).extend({
 })
 export type StoredMessage = z.output<typeof messageSchema>
 export const orderOf = ({ order, time }: { order?: number | undefined; time: number }): number => order ?? time
-/** Whether an own message is meant for `who`. A change goes only to those who may have the message that it changes. */
+/** Whether an own message is meant for `who`. An edit or reaction goes only to those who may have the message that it changes. */
 export const isFor = (chat: StoredChat, message: StoredMessage, who: string): boolean =>
   (message.targetOrder ?? orderOf(message)) > (memberOf(chat, who)?.since ?? Infinity) && !message.withheld?.includes(who)
 /** Changes and hidden messages are stored and sent like other messages, but are not listed. */

@@ -91,8 +91,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
   async function leave(turn: Turn): Promise<void> {
     if (!isGroup(turn.chat) || !isLive(turn.chat)) return
     await turn.note('departed', turn.account)
-    const { departed } = await without(turn, history, turn.account)
-    turn.chat = announceLeaving(turn, { ...turn.chat, departed }, clock.now())
+    turn.chat = await announceLeaving(turn, history, turn.chat, clock.now())
   }
 
   async function sharedContent({ share, digest }: Input<Send>, call: Call<Send>): Promise<PostContent | undefined> {
@@ -149,7 +148,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
         await turn.note('created', account)
         await advance(turn)
       }
-      await deps.reconcile.exempt(account, chat.id)
+      await deps.reconcile.exemptFromHold(account, chat.id)
       await withChatLock(account, chat.id, start, async () => chat)
       return viewOf(account, chat.id)
     },

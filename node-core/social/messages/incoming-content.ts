@@ -29,7 +29,7 @@ interface ContentDeps {
 }
 type Received<Body = unknown> = Incoming<wire.Header & Body> & { from: Did }
 
-/** A former member's message counts if the owner had that number, or a later one, when they left. */
+/** A former member's message counts if the owner knew of that number, or a later one, when they left. */
 const mayWrite = (chat: StoredChat, from: Did, { series, number = Infinity }: wire.Place): boolean =>
   !!memberOf(chat, from) || !!departureOf(chat, from)?.last.some(([name, last]) => name === series && number <= last)
 
@@ -84,6 +84,10 @@ export function createContentReceiver(deps: MessagesDeps, { history, prekeys, sc
     if (!mayWrite(chat, from, content)) throw new VivimError('not-a-member')
     const id = wire.messageId(chat.id, from, content.key)
     if (await isKnown(turn, from, { ...content, id })) return
+    const { series = '', number = 0 } = content
+    // Otherwise a former member could keep writing under an old number.
+    if (!memberOf(chat, from) && includes(await history.numbersFrom(account, chat.id, from), series, number))
+      throw new VivimError('not-a-member')
     const time = Math.min(content.time, clock.now() + FUTURE_MS)
     const order = await orderFor(turn, content.order, time)
     const message = { ...content, id, chat: chat.id, from, time, order, ...(shared && { shared: withoutFileUrls(shared) }) }

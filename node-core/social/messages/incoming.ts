@@ -73,6 +73,13 @@ export function receiveMessages(
     if (!isLive(chat) || !memberOf(chat, who)) throw new VivimError('not-a-member')
   }
 
+  /** A member's later roster waits, because it may have overtaken the one that makes them the owner. */
+  function requireOwner({ chat }: Turn, who: Did, roster: wire.Roster | undefined): void {
+    if (chat.owner === who) return
+    const mayBeNext = chat.state === 'active' && memberOf(chat, who) && roster && roster.revision > chat.revision
+    throw mayBeNext ? new Parked(chat.id) : new VivimError('forbidden')
+  }
+
   const invitedTo = async (account: Did, roster: wire.Roster): Promise<StoredChat> => ({
     ...roster,
     id: wire.groupId(roster.key),
@@ -91,14 +98,19 @@ export function receiveMessages(
     else if (isLive(chat)) {
       if (roster.revision > chat.revision) await applyRoster(turn, roster)
       // A group that changes hands after a restore has a current roster.
-      if (roster.owner === account) await deps.reconcile.exempt(account, chat.id)
+      if (roster.owner === account) await deps.reconcile.exemptFromHold(account, chat.id)
     } else if (own && own.added > chat.revision) {
       turn.session = emptySession()
       turn.chat = { ...chat, state: 'active' }
       await applyRoster(turn, roster)
     } else if (own)
       // The owner has not heard that this account left, or was restored from before its removal.
-      turn.chat = announceLeaving(turn, { ...chat, ...(await invitedTo(account, roster)), cleared: chat.cleared }, clock.now())
+      turn.chat = await announceLeaving(
+        turn,
+        history,
+        { ...chat, ...(await invitedTo(account, roster)), cleared: chat.cleared },
+        clock.now(),
+      )
     return isLive(turn.chat)
   }
 
@@ -170,7 +182,7 @@ export function receiveMessages(
     const { account, from, body } = message
     const { roster } = body
     async function update(turn: Turn): Promise<void> {
-      if (turn.chat.owner !== from) throw new VivimError('forbidden')
+      requireOwner(turn, from, roster)
       // Filling a group takes a commit for each member, so those are free.
       if (!body.commit || body.at.era !== turn.session.group?.era || turn.chat.state === 'request') spend(turn, from)
       if (roster ? !(await takeRoster(turn, roster)) : !isLive(turn.chat)) return
@@ -178,6 +190,10 @@ export function receiveMessages(
       await advance(turn)
     }
     const create = chatFor(message)
+    // An owner's handover may have overtaken their invitation.
+    const isHandover = !create && roster?.members.some(({ id }) => id === account)
+    if (isHandover && !(await history.chat(account, body.chat)) && (await people.isTrusted(account, from)))
+      throw new Parked(body.chat)
     await storeMembership(
       () => withChatLock(account, body.chat, update, create),
       async () => {
@@ -214,7 +230,11 @@ export function receiveMessages(
     withChatLock(account, body.chat, async (turn) => {
       const { chat } = turn
       if (!isGroup(chat) || !isLive(chat) || chat.owner !== account || !memberOf(chat, from)) return
-      await applyRoster(turn, { ...chat, ...(await without(turn, history, from)), revision: nextRevision(chat, clock.now()) })
+      await applyRoster(turn, {
+        ...chat,
+        ...(await without(turn, history, from, body.last)),
+        revision: nextRevision(chat, clock.now()),
+      })
       await advance(turn)
     }),
   )
@@ -239,8 +259,10 @@ export function receiveMessages(
     const { account, from, body } = message
     async function take(turn: Turn): Promise<void> {
       const { chat, created } = turn
-      const isFormerMember = !body.roster && !memberOf(chat, from)
-      if (isGroup(chat) ? chat.owner !== from && !isFormerMember : body.roster) throw new VivimError('forbidden')
+      // A former owner's message still carries their roster, which no longer counts.
+      if (!memberOf(chat, from)) return await content.takeFirst(turn, message)
+      if (isGroup(chat)) requireOwner(turn, from, body.roster)
+      else if (body.roster) throw new VivimError('forbidden')
       if (created || (body.roster?.revision ?? 0) > chat.revision) {
         spend(turn, from)
         if (body.roster) await takeRoster(turn, body.roster)

@@ -23,13 +23,13 @@ export function recoverLostChats(deps: MessagesDeps, keys: Keys, withChatLock: W
     (await allChats(records(account))).filter((chat) => memberOf(chat, peer))
 
   delivery.onContact((account, peer, mailed) => {
-    const once = `chats ${peer}`
-    if (mailed === undefined || !reconcile.isHeld(account, once)) return
+    const step = `chats ${peer}`
+    if (mailed === undefined || !reconcile.needsRecovery(account, step)) return
     tasks.run(`${account} ${peer}`, async () => {
-      if (!reconcile.isHeld(account, once) || !(await people.isTrusted(account, peer))) return
+      if (!reconcile.needsRecovery(account, step) || !(await people.isTrusted(account, peer))) return
       const known = (await chatsWith(account, peer)).slice(0, MAX_KNOWN_CHATS).map(({ id }) => id)
       await records(account).update((batch) => delivery.send(batch, account, restoredMessage, { known }, [peer]))
-      await reconcile.exempt(account, once)
+      await reconcile.markRecovered(account, step)
     })
   })
 

@@ -11,7 +11,7 @@ export const NO_TIME = Number.MAX_SAFE_INTEGER
 
 export const positionOf = ({ session: { group } }: Turn): Position => ({ era: group?.era ?? 0, epoch: group?.epoch ?? 0 })
 
-/** Adds to the plan for `from`, so that one request covers a whole backlog. Without `ids`, the request is certain. */
+/** Adds to the plan for `from`, so that one request covers a whole backlog. Without `ids`, it is sent whatever else arrives. */
 export function miss(turn: Turn, from: Did, now: number, added: Partial<Omit<Missed, 'noticed' | 'due'>>): Missed {
   const { missed, asked } = turn.session
   const before = missed[from]

@@ -25,6 +25,16 @@ export type Numbers = z.output<typeof numbers>
 export const rangesIn = (all: Numbers, series: string): Ranges => all.find(([name]) => name === series)?.[1] ?? []
 export const highestIn = (all: Numbers, series: string): number => rangesIn(all, series).at(-1)?.[1] ?? 0
 
+/** The highest number below which at most `missing` are lacking, or 0. A false number, far ahead of the others, does not count. */
+export function highestWithin(known: Ranges, missing: number): number {
+  let [highest, held] = [0, 0]
+  for (const [first, last] of known) {
+    held += last - first + 1
+    if (last - held <= missing) highest = last
+  }
+  return highest
+}
+
 /** Over its limits, the oldest gaps and series are forgotten. */
 export function union(older: Numbers, newer: Numbers): Numbers {
   const kept = older.filter(([series]) => !newer.some(([name]) => name === series))

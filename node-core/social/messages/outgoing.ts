@@ -117,8 +117,8 @@ export function createAdvance(deps: MessagesDeps, { keys, prekeys, repair, sched
   return async (turn, fresh) => {
     const { account, chat } = turn
     const recipients: Did[] = []
-    const withheld: Did[] = []
-    for (const who of othersIn(chat, account)) ((await people.isBlocked(account, who)) ? withheld : recipients).push(who)
+    const blocked: Did[] = []
+    for (const who of othersIn(chat, account)) ((await people.isBlocked(account, who)) ? blocked : recipients).push(who)
     const [peer] = recipients
     const hasUnsent = async (who: Did): Promise<boolean> =>
       (await records(account).count(unsentRecords, unsentGroup(chat.id, who))) > 0
@@ -143,9 +143,11 @@ export function createAdvance(deps: MessagesDeps, { keys, prekeys, repair, sched
       await flush(turn, ready)
     }
     if (!fresh) return
-    if (withheld.length > 0) fresh.withheld = withheld
+    // A deletion waits for the end of a block.
+    if (blocked.length > 0 && fresh.change?.kind !== 'delete')
+      fresh.withheld = [...new Set([...(fresh.withheld ?? []), ...blocked])]
     turn.messages.push(fresh)
-    const to = recipients.filter((who) => isFor(turn.chat, fresh, who))
+    const to = [...recipients, ...blocked].filter((who) => isFor(turn.chat, fresh, who))
     await encrypt(
       turn,
       fresh,

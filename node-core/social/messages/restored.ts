@@ -29,7 +29,7 @@ export function reconcileGroups(deps: MessagesDeps, withChatLock: WithChatLock, 
   })
 
   /** Returns false if the peer has a later roster but no proof of it. */
-  async function takeBack(account: Did, peer: Did, id: string, signal: AbortSignal): Promise<boolean> {
+  async function restoreRoster(account: Did, peer: Did, id: string, signal: AbortSignal): Promise<boolean> {
     const signed = await delivery.request(account, peer, rosterRequest, { chat: id }, signal)
     if (!signed) return false
     const { from, body: roster } = await delivery.verify(account, rosterStatement, signed)
@@ -71,8 +71,8 @@ export function reconcileGroups(deps: MessagesDeps, withChatLock: WithChatLock, 
       for (const [id, mark] of theirs) {
         const chat = await records(account).get(chatRecords, id)
         if (!reconcile.isHeld(account, id) || (chat && chat.owner !== account)) continue
-        if (Number(mark) <= (chat?.revision ?? 0) || (await takeBack(account, peer, id, signal).catch(notOurs)))
-          await reconcile.heard(account, id, peer)
+        if (Number(mark) <= (chat?.revision ?? 0) || (await restoreRoster(account, peer, id, signal).catch(notOurs)))
+          await reconcile.confirmMembers(account, id, peer)
       }
     },
   })

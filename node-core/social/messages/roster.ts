@@ -1,12 +1,12 @@
 /** Changes to a group's name, owner and members. */
 import { chatLimits } from '../../contract/api/social/chats.ts'
 import type { Did } from '../../contract/ids.ts'
-import { isLive, memberOf, othersIn, rosterOf, type StoredChat } from './collections.ts'
+import { departureOf, isLive, memberOf, othersIn, rosterOf, type StoredChat } from './collections.ts'
 import type { History } from './history.ts'
-import { highestIn } from './numbers.ts'
+import { highestWithin, union } from './numbers.ts'
 import { emptySession } from './sessions.ts'
 import type { Turn } from './turn.ts'
-import { departedId, directId, leaveMessage, type Roster, updateMessage } from './wire.ts'
+import { departedId, directId, type LastNumbers, leaveMessage, type Roster, updateMessage } from './wire.ts'
 
 export const directChat = (account: Did, peer: Did, state: StoredChat['state']): StoredChat => ({
   id: directId(account, peer),
@@ -24,14 +24,27 @@ export const nextRevision = (chat: StoredChat, now: number): number => Math.max(
 /** No honest order is higher, and there is room above it for every message that a chat can ever get. */
 export const MAX_ORDER = 2 ** 52
 
-/** The roster without a member. What the account has from them so far stays valid for those who have yet to get it. */
+/** A former member could write new messages under the numbers that are missing, so only this many stay valid. */
+const MAX_MISSING_AT_DEPARTURE = 100
+
+/**
+ * The roster without a member. Their messages stay valid for those who have yet to get them, up to the numbers that the account
+ * has seen, or that the member `announced` on leaving.
+ */
 export async function without(
-  { account, chat }: Turn,
+  { account, chat }: Pick<Turn, 'account' | 'chat'>,
   history: History,
   who: Did,
+  announced: LastNumbers = [],
 ): Promise<Pick<Roster, 'members' | 'departed'>> {
   const seen = await history.numbersFrom(account, chat.id, who)
-  const last = seen.slice(-4).map(([series]): [string, number] => [series, highestIn(seen, series)])
+  const last = union(
+    seen,
+    announced.map(([series, number]) => [series, [[number, number]]]),
+  )
+    .map(([series, known]): LastNumbers[number] => [series, highestWithin(known, MAX_MISSING_AT_DEPARTURE)])
+    .filter(([, number]) => number > 0)
+    .slice(-4)
   const id = departedId(chat.id, who)
   const earlier = chat.departed?.filter((one) => one.id !== id) ?? []
   return {
@@ -72,12 +85,13 @@ export async function applyRemovals(turn: Turn, roster: Roster): Promise<void> {
 }
 
 /** Tells the group that the account has left. An owner names the longest-standing member as successor. */
-export function announceLeaving(turn: Turn, chat: StoredChat, now: number): StoredChat {
+export async function announceLeaving(turn: Turn, history: History, chat: StoredChat, now: number): Promise<StoredChat> {
   const { account } = turn
   const others = othersIn(chat, account)
-  const left: StoredChat = { ...chat, state: 'left', members: chat.members.filter(({ id }) => id !== account) }
+  const { departed } = await without({ account, chat }, history, account)
+  const left: StoredChat = { ...chat, departed, state: 'left', members: chat.members.filter(({ id }) => id !== account) }
   if (chat.owner !== account) {
-    turn.send(leaveMessage, { chat: chat.id }, [chat.owner])
+    turn.send(leaveMessage, { chat: chat.id, last: departureOf(left, account)?.last }, [chat.owner])
     return left
   }
   const handed = { ...left, owner: others[0] ?? account, revision: nextRevision(chat, now) }

@@ -10,6 +10,7 @@ import {
   type Holder,
   holderRecords,
   isFor,
+  isGroup,
   isLive,
   memberOf,
   orderOf,
@@ -178,7 +179,8 @@ export function createTurns(deps: MessagesDeps, { history, sessions, stored }: T
     // A parked message may be readable now. The last release also waits for the receipt of a copy that it has replaced.
     const hasNewKeys = session.group?.era !== before.group?.era || session.group?.epoch !== before.group?.epoch
     const isUnnumbered = ({ from, event, number }: StoredMessage): boolean => from !== account && !event && !number
-    if (turn.home && !turn.created && (hasNewKeys || edited || messages.some(isUnnumbered))) delivery.unpark(account, chat.id)
+    if (turn.home && (isGroup(chat) || !turn.created) && (hasNewKeys || edited || messages.some(isUnnumbered)))
+      delivery.unpark(account, chat.id)
     await stored(account, chat, messages)
     if (turn.home && !isLive(chat) && (edited || session.group || session.asked)) await sessions.delete(account, chat.id)
   }

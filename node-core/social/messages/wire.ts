@@ -26,6 +26,10 @@ export const compare = (a: Position, b: Position): number => a.era - b.era || a.
 /** Names a former member without telling later members who it was. */
 export const departedId = (chat: string, who: Did): string => scopedId('departed-member', chat, who)
 
+/** A sender's highest number in each of their latest series. */
+const lastNumbers = z.array(z.tuple([seriesName, messageNumber])).max(4)
+export type LastNumbers = z.output<typeof lastNumbers>
+
 const unsignedRoster = z.object({
   /** The group's id is the hash of this key, so a group cannot take the id of a direct chat. */
   key: z.string().max(64),
@@ -37,9 +41,9 @@ const unsignedRoster = z.object({
     .array(z.object({ id: did, added: time, after: time.optional() }))
     .max(chatLimits.members)
     .refine((members) => new Set(members.map(({ id }) => id)).size === members.length),
-  /** The latest former members, each with the highest numbers that the owner had from them. Messages up to those are still taken. */
+  /** The latest former members, each with the highest numbers that the owner knew of. Messages up to those are still taken. */
   departed: z
-    .array(z.object({ id: chatId, last: z.array(z.tuple([seriesName, messageNumber])).max(4) }))
+    .array(z.object({ id: chatId, last: lastNumbers }))
     .max(chatLimits.members)
     .optional(),
 })
@@ -111,7 +115,11 @@ export const joinMessage = defineMessage(
   z.object({ chat: chatId, keyPackage: bytes.refine(({ length }) => length <= MAX_KEY_PACKAGE_BYTES) }),
   { ...inChat, allowance: 'control' },
 )
-export const leaveMessage = defineMessage('chats.leave', z.object({ chat: chatId }), { ...inChat, allowance: 'protective' })
+/** `last` keeps the messages valid that this one overtakes. */
+export const leaveMessage = defineMessage('chats.leave', z.object({ chat: chatId, last: lastNumbers.optional() }), {
+  ...inChat,
+  allowance: 'protective',
+})
 /** Repeats fields of the encrypted content, for a recipient who cannot decrypt it. */
 const header = place.extend({ chat: chatId, at: position, id: chatId, time })
 export type Header = z.output<typeof header>

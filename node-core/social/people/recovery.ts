@@ -32,7 +32,7 @@ export function keepStatement(
 ): void {
   if (proof) batch.put(keptStatements, `${relation} ${signer}`, proof)
 }
-/** Only VIVIM accounts can keep one. */
+/** Signs a statement for a contact to keep. Undefined for a Fediverse account, which cannot return it. */
 export const signRelation = async (
   { delivery }: PeopleDeps,
   account: Did,
@@ -57,7 +57,7 @@ export function recoverRelations(deps: PeopleDeps, directory: Directory): void {
     return found
   })
 
-  async function takeBack(
+  async function restoreRelation(
     account: Did,
     peer: Did,
     { relation, profile }: Statement,
@@ -68,7 +68,7 @@ export function recoverRelations(deps: PeopleDeps, directory: Directory): void {
     await records(account).update(async (batch) => {
       const own = await batch.get(ownProfile, SELF)
       if (isFree && (own?.updated ?? 0) < profile.updated) {
-        // Whether followers needed approval is not known, so they do.
+        // The lost profile may have required approval for followers, so the recovered one does.
         const { name, bio, updated } = profile
         batch.put(ownProfile, SELF, { approveFollowers: true, created: time, ...own, handle: profile.handle, name, bio, updated })
       }
@@ -95,15 +95,15 @@ export function recoverRelations(deps: PeopleDeps, directory: Directory): void {
     async update(account, peer, _theirs, signal) {
       const backup = reconcile.restoredFrom(account)
       // Once only, so that a contact cannot undo a later unfollow.
-      const once = `relations ${peer}`
-      if (backup === undefined || !reconcile.isHeld(account, once)) return
+      const step = `relations ${peer}`
+      if (backup === undefined || !reconcile.needsRecovery(account, step)) return
       const returned = await delivery.request(account, peer, relationsRequest, {}, signal)
       for (const { proof, follow } of returned) {
         const { from, time, body } = await delivery.verify(account, relationStatement, proof)
         if (from !== account || (body.relation !== 'profile' && body.who !== peer)) throw new VivimError('proof-invalid')
-        if (time > backup) await takeBack(account, peer, body, follow, time)
+        if (time > backup) await restoreRelation(account, peer, body, follow, time)
       }
-      if (returned.length > 0) await reconcile.exempt(account, once)
+      if (returned.length > 0) await reconcile.markRecovered(account, step)
     },
   })
 }

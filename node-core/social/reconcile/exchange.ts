@@ -23,6 +23,7 @@ interface ExchangeDeps {
   differs(account: Did, peer: Did): void
   stopping: AbortSignal
 }
+/** What an account remembers about its comparisons with one contact. */
 export interface Pair {
   /** When the two last compared, by the monotonic clock. */
   compared?: number
@@ -80,7 +81,7 @@ export function createExchange(
     const reply = await delivery
       .request(account, peer, summaryRequest, { digest: digestOf(own), isAnswer }, within(SUMMARY_TIMEOUT_MS))
       .catch((error: unknown) => {
-        // An older node says that it does not know the request. A reply that does not parse has a cause.
+        // Without a cause, this error comes from an older node that does not know the request. With one, its reply is malformed.
         if (!isVivimError(error, 'envelope-invalid')) throw error
         if (error.cause) throw new VivimError('summary-invalid', undefined, { cause: error })
       })

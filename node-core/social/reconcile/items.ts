@@ -29,13 +29,14 @@ interface ItemDeps {
 interface Shared {
   scope: string
   kind: ItemKind
-  floor: number
+  firstEpoch: number
 }
 
 export function createItemTopic({ delivery, ledger, kinds }: ItemDeps): Topic {
   async function sharedWith(account: Did, peer: Did): Promise<Shared[]> {
     const shared: Shared[] = []
-    for (const kind of kinds) for (const [scope, floor] of await kind.scopes(account, peer)) shared.push({ scope, kind, floor })
+    for (const kind of kinds)
+      for (const [scope, firstEpoch] of await kind.scopes(account, peer)) shared.push({ scope, kind, firstEpoch })
     return shared
   }
   /** Error: `not-a-member`, also for a scope that does not exist. */
@@ -44,20 +45,20 @@ export function createItemTopic({ delivery, ledger, kinds }: ItemDeps): Topic {
     if (!shared) throw new VivimError('not-a-member')
     return { ...shared, peer: from, tree: await ledger.tree(account, scope) }
   }
-  const markOf = (tree: Tree, floor: number): string => tree.branch('', floor).sum.toString(36)
+  const markOf = (tree: Tree, firstEpoch: number): string => tree.branch('', firstEpoch).sum.toString(36)
 
   delivery.answer(compareRequest, async ({ account, from, body }) => {
-    const { tree, floor } = await open(account, from, body.scope)
-    return body.nodes.map(({ prefix, children }) => tree.compare(prefix, floor, unpackDigests(children)))
+    const { tree, firstEpoch } = await open(account, from, body.scope)
+    return body.nodes.map(({ prefix, children }) => tree.compare(prefix, firstEpoch, unpackDigests(children)))
   })
 
   delivery.answer(fetchRequest, async ({ account, from, body: { scope, prefixes, have, after } }) => {
-    const { tree, floor, kind, peer } = await open(account, from, scope)
+    const { tree, firstEpoch, kind, peer } = await open(account, from, scope)
     // Overlapping branches would multiply the work.
     if (prefixes.toSorted().some((one, index, all) => all[index + 1]?.startsWith(one))) throw new VivimError('summary-invalid')
     const known = new Set(unpackDigests(have))
     const missing = prefixes
-      .flatMap((prefix) => tree.list(prefix, floor))
+      .flatMap((prefix) => tree.list(prefix, firstEpoch))
       .filter((head) => head.id > after && !known.has(digestOf(head)))
       .sort((a, b) => (a.id < b.id ? -1 : 1))
     const items = []
@@ -73,8 +74,14 @@ export function createItemTopic({ delivery, ledger, kinds }: ItemDeps): Topic {
   })
 
   /** Stores what it can, and then throws the first error that the peer's items caused. */
-  async function pull(account: Did, peer: Did, { scope, kind, floor }: Shared, tree: Tree, signal: AbortSignal): Promise<void> {
-    const branches = await differingBranches(tree, floor, (nodes) => {
+  async function pull(
+    account: Did,
+    peer: Did,
+    { scope, kind, firstEpoch }: Shared,
+    tree: Tree,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const branches = await differingBranches(tree, firstEpoch, (nodes) => {
       const packed = nodes.map(({ prefix, children }) => ({ prefix, children: packDigests(children) }))
       return delivery.request(account, peer, compareRequest, { scope, nodes: packed }, signal)
     })
@@ -82,7 +89,7 @@ export function createItemTopic({ delivery, ledger, kinds }: ItemDeps): Topic {
     let fetches = 0
     while (branches.length > 0) {
       const prefixes = branches.splice(0, NODES_PER_REQUEST)
-      const digests = prefixes.flatMap((prefix) => tree.list(prefix, floor).map(digestOf)).slice(0, DIGESTS_PER_FETCH)
+      const digests = prefixes.flatMap((prefix) => tree.list(prefix, firstEpoch).map(digestOf)).slice(0, DIGESTS_PER_FETCH)
       const known = new Set(digests)
       for (let after = '', more = true; more; ) {
         if (++fetches > MAX_FETCHES) throw new VivimError('too-large')
@@ -94,7 +101,7 @@ export function createItemTopic({ delivery, ledger, kinds }: ItemDeps): Topic {
           signal,
         )
         // The peer claimed items where this node has none, and then sent nothing.
-        const isEmpty = (prefix: string): boolean => tree.branch(prefix, floor).count === 0
+        const isEmpty = (prefix: string): boolean => tree.branch(prefix, firstEpoch).count === 0
         if (page.items.length === 0 && (after ? page.more : page.more || prefixes.some(isEmpty)))
           throw new VivimError('summary-invalid')
         for (const item of page.items) {
@@ -137,9 +144,9 @@ export function createItemTopic({ delivery, ledger, kinds }: ItemDeps): Topic {
     peers: async () => [],
     async summarize(account, peer) {
       const summary = new Map<string, string>()
-      for (const { scope, floor } of await sharedWith(account, peer)) {
+      for (const { scope, firstEpoch } of await sharedWith(account, peer)) {
         const tree = await ledger.tree(account, scope)
-        if (tree.branch('', floor).count > 0) summary.set(scope, markOf(tree, floor))
+        if (tree.branch('', firstEpoch).count > 0) summary.set(scope, markOf(tree, firstEpoch))
       }
       return summary
     },
@@ -148,7 +155,7 @@ export function createItemTopic({ delivery, ledger, kinds }: ItemDeps): Topic {
       const scopes = (await sharedWith(account, peer)).filter(({ scope }) => theirs.has(scope))
       for (const shared of scopes) {
         const tree = await ledger.tree(account, shared.scope)
-        if (theirs.get(shared.scope) === markOf(tree, shared.floor)) continue
+        if (theirs.get(shared.scope) === markOf(tree, shared.firstEpoch)) continue
         await pull(account, peer, shared, tree, signal).catch((error: unknown) => {
           if (!isVivimError(error) || error.code === 'peer-unreachable') throw error
           failure ??= error

@@ -1,4 +1,7 @@
-/** Stores which posts and replies each scope holds. Hashes would let a reader of the file test guesses, so trees stay in memory. */
+/**
+ * Stores which posts and replies each scope holds. Hash trees stay in memory, because stored hashes would let someone who has the
+ * database file test whether it holds a given post.
+ */
 import { setImmediate } from 'node:timers/promises'
 import { LRUCache } from 'lru-cache'
 import type { ContextWith } from '../../base/feature.ts'

@@ -113,7 +113,8 @@ export function createReconcile(
 
   delivery.onContact((account, peer) => {
     if (peer === account) return
-    // A restored node has forgotten some of its contacts, so it asks whoever writes to it. Equal summaries say nothing of follows.
+    // A restored node has forgotten some of its contacts, so it asks whoever writes to it. It asks even if their summaries
+    // were equal, because summaries do not cover follows.
     if (restored.stateOf(account))
       return isDue(account, peer) || !pairOf(account, peer).hasPulled ? request(account, peer) : undefined
     if (!isDue(account, peer) || !mayTry(account, peer)) return
@@ -135,12 +136,14 @@ export function createReconcile(
     request,
     restoredFrom: (account) => restored.stateOf(account)?.backup,
     isHeld: restored.isHeld,
-    async heard(account, group, who) {
+    async confirmMembers(account, group, who) {
       if (!restored.isHeld(account, group)) return
       await restored.heard(account, group, who)
       deps.refresh(account)
     },
-    exempt: restored.exempt,
+    exemptFromHold: restored.exempt,
+    needsRecovery: restored.isHeld,
+    markRecovered: restored.exempt,
     handlers: {
       async 'reconcile.status'(_, { account }) {
         const state = restored.stateOf(account)

@@ -8,9 +8,13 @@ import type { Group, GroupSource } from './types.ts'
 const RECOVERY_MS = 30 * 86_400_000
 
 interface State {
+  /** When the backup was made, or 0 after recovery from the phrase alone. */
   backup: number
+  /** The first start after the restore. */
   started: number | null
+  /** The groups that are no longer held, and the recovery steps that are done. */
   released: Set<string>
+  /** By group, the members who have confirmed its member list. */
   heard: Map<string, Set<Did>>
 }
 

@@ -4,15 +4,15 @@ import { sized, testSeed } from '../../../tests/kit/soak.ts'
 import { createTree, differingBranches, digestOf, type Tree, unpackDigests } from './tree.ts'
 
 /** Copies to `into` what the search finds in `from`. Returns how many items were listed. */
-async function pull(into: Tree, from: Tree, floor: number): Promise<number> {
-  const branches = await differingBranches(into, floor, async (nodes) =>
-    nodes.map(({ prefix, children }) => from.compare(prefix, floor, children)),
+async function pull(into: Tree, from: Tree, firstEpoch: number): Promise<number> {
+  const branches = await differingBranches(into, firstEpoch, async (nodes) =>
+    nodes.map(({ prefix, children }) => from.compare(prefix, firstEpoch, children)),
   )
-  const listed = branches.flatMap((prefix) => from.list(prefix, floor))
+  const listed = branches.flatMap((prefix) => from.list(prefix, firstEpoch))
   for (const head of listed) into.put(head)
   return listed.length
 }
-const contents = (tree: Tree, floor: number) => tree.list('', floor).map(digestOf).sort()
+const contents = (tree: Tree, firstEpoch: number) => tree.list('', firstEpoch).map(digestOf).sort()
 
 it('two hash trees hold the same items for time period N and later after syncing from N, and earlier items are unchanged', async () => {
   const random = seededRandom(testSeed)
@@ -24,13 +24,13 @@ it('two hash trees hold the same items for time period N and later after syncing
       const head = { id: `post ${id}`, epoch: id % 4, version: below(3), removed: below(4) === 0 }
       for (const tree of [[a], [b], [a, b]][below(3)] ?? []) tree.put(head)
     }
-    const floor = below(4)
-    const earlier = () => a.list('', 0).filter(({ epoch }) => epoch < floor)
+    const firstEpoch = below(4)
+    const earlier = () => a.list('', 0).filter(({ epoch }) => epoch < firstEpoch)
     const before = earlier()
-    await pull(a, b, floor)
-    await pull(b, a, floor)
-    expect(contents(a, floor)).toEqual(contents(b, floor))
-    expect(a.branch('', floor)).toEqual(b.branch('', floor))
+    await pull(a, b, firstEpoch)
+    await pull(b, a, firstEpoch)
+    expect(contents(a, firstEpoch)).toEqual(contents(b, firstEpoch))
+    expect(a.branch('', firstEpoch)).toEqual(b.branch('', firstEpoch))
     expect(earlier()).toEqual(before)
   }
 })

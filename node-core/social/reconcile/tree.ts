@@ -11,7 +11,7 @@ const DIGITS = [...'0123456789abcdef']
 /** A branch with no more items than this is listed instead of split. */
 const LISTED_ITEMS = 8
 
-/** A scope between two accounts. Both give it the same name. */
+/** The scope of the items between two accounts. Both compute the same name. */
 export const pairScope = (kind: string, a: string, b: string): string => [kind, ...[a, b].sort()].join(' ')
 export const supersedes = (a: Pick<Head, 'version' | 'removed'>, b: Head | undefined): boolean =>
   !b || (a.version - b.version || Number(a.removed) - Number(b.removed)) > 0
@@ -33,7 +33,7 @@ export function unpackDigests(bytes: Uint8Array): number[] {
 
 export type Tree = ReturnType<typeof createTree>
 
-/** A branch's hash is the sum of its items' digests, kept per epoch, so it can be computed from any first epoch (`floor`) on. */
+/** A branch's hash is the sum of its items' digests, kept per epoch, so it can leave out the epochs before a member joined. */
 export function createTree() {
   const leaves = new Map<string, Map<string, Head>>()
   const branches = new Map<string, Map<number, { sum: number; count: number }>>()
@@ -47,21 +47,21 @@ export function createTree() {
       branches.set(prefix, epochs.set(head.epoch, { sum: (sum + MODULUS + sign * digest) % MODULUS, count: count + sign }))
     }
   }
-  function branch(prefix: string, floor: number): { sum: number; count: number } {
+  function branch(prefix: string, firstEpoch: number): { sum: number; count: number } {
     const total = { sum: 0, count: 0 }
     for (const [epoch, { sum, count }] of branches.get(prefix) ?? []) {
-      if (epoch < floor) continue
+      if (epoch < firstEpoch) continue
       total.sum = (total.sum + sum) % MODULUS
       total.count += count
     }
     return total
   }
-  function list(prefix: string, floor: number): Head[] {
+  function list(prefix: string, firstEpoch: number): Head[] {
     if (!branches.has(prefix)) return []
-    if (prefix.length < DEPTH) return DIGITS.flatMap((digit) => list(prefix + digit, floor))
-    return [...(leaves.get(prefix)?.values() ?? [])].filter(({ epoch }) => epoch >= floor)
+    if (prefix.length < DEPTH) return DIGITS.flatMap((digit) => list(prefix + digit, firstEpoch))
+    return [...(leaves.get(prefix)?.values() ?? [])].filter(({ epoch }) => epoch >= firstEpoch)
   }
-  const children = (prefix: string, floor: number): number[] => DIGITS.map((digit) => branch(prefix + digit, floor).sum)
+  const children = (prefix: string, firstEpoch: number): number[] => DIGITS.map((digit) => branch(prefix + digit, firstEpoch).sum)
 
   return {
     branch,
@@ -79,9 +79,12 @@ export function createTree() {
       leaves.set(path, leaf.set(head.id, head))
     },
     /** A bit for each child of `prefix` that has items here and differs from `theirs`. Error: `summary-invalid`. */
-    compare(prefix: string, floor: number, theirs: readonly number[]): number {
+    compare(prefix: string, firstEpoch: number, theirs: readonly number[]): number {
       if (theirs.length !== DIGITS.length) throw new VivimError('summary-invalid')
-      return children(prefix, floor).reduce((bits, sum, index) => bits | (Number(sum !== 0 && sum !== theirs[index]) << index), 0)
+      return children(prefix, firstEpoch).reduce(
+        (bits, sum, index) => bits | (Number(sum !== 0 && sum !== theirs[index]) << index),
+        0,
+      )
     },
   }
 }
@@ -89,17 +92,17 @@ export function createTree() {
 /** The small branches in which the other tree may have something that `tree` lacks. `ask` runs `compare` over there. */
 export async function differingBranches(
   tree: Tree,
-  floor: number,
+  firstEpoch: number,
   ask: (nodes: { prefix: string; children: number[] }[]) => Promise<readonly number[]>,
 ): Promise<string[]> {
   const found: string[] = []
   const open: string[] = []
   const visit = (prefix: string): number =>
-    (prefix.length < DEPTH && tree.branch(prefix, floor).count > LISTED_ITEMS ? open : found).push(prefix)
+    (prefix.length < DEPTH && tree.branch(prefix, firstEpoch).count > LISTED_ITEMS ? open : found).push(prefix)
   visit('')
   while (open.length > 0) {
     const prefixes = open.splice(0, NODES_PER_REQUEST)
-    const answers = await ask(prefixes.map((prefix) => ({ prefix, children: tree.children(prefix, floor) })))
+    const answers = await ask(prefixes.map((prefix) => ({ prefix, children: tree.children(prefix, firstEpoch) })))
     if (answers.length !== prefixes.length) throw new VivimError('summary-invalid')
     for (const [at, bits] of answers.entries())
       for (const [index, digit] of DIGITS.entries()) if (bits & (1 << index)) visit(prefixes[at] + digit)

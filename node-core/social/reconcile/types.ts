@@ -1,28 +1,31 @@
-/** The interface of reconciliation for the features above it. */
+/**
+ * The interface of reconciliation for the features above it. An item is a post or a reply. A scope is a set of items with one
+ * audience, such as a circle. The ledger lists the items that this node holds in each scope.
+ */
 
 import type { RecordBatch } from '../../base/records/index.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Unconfirmed } from '../../network/delivery/index.ts'
 
-/** A summary's entry for one post or reply. The highest version wins, and in a tie the tombstone. */
+/** Which version of an item a node holds. The highest version wins, and in a tie the tombstone. */
 export interface Head {
   /** Unique within its scope. */
   readonly id: string
   readonly version: number
   readonly removed: boolean
-  /** Two accounts compare only the items from the first epoch that both may see, which is called the scope's floor. */
+  /** The number of the circle key that the item was sent under. Two members compare only the epochs since both had joined. */
   readonly epoch: number
 }
 export interface Item extends Head {
   readonly scope: string
-  /** The data that the kind needs in order to pass the item on. */
+  /** What `ItemKind.provide` needs to pass the item on, such as its author's signature. */
   readonly proof?: Uint8Array | undefined
   /** When the row can be deleted. */
   readonly expires?: number | undefined
 }
 
 export interface ItemKind {
-  /** The scopes that both accounts should hold, each with its floor. This is the access check for summaries and items. */
+  /** The scopes that both accounts should hold, each with the first epoch that both may see. This is the access check. */
   scopes(account: Did, peer: Did): Promise<Map<string, number>>
   /** The item as `peer` may get it, if this node still has it. */
   provide(account: Did, peer: Did, item: Item): Promise<Uint8Array | undefined>
@@ -32,10 +35,10 @@ export interface ItemKind {
   itemIn(account: Did, message: Unconfirmed): Promise<Pick<Head, 'id' | 'removed'> | undefined>
 }
 
-/** Keys with short marks. Two nodes that agree give the same summary. */
+/** By subject, such as a circle, a short text that changes with it: its mark. Two nodes that agree give the same summary. */
 export type Summary = ReadonlyMap<string, string>
 
-/** Topics are updated in order of registration, before any items. */
+/** One thing that contacts compare, such as member lists. Topics are updated in order of registration, before any items. */
 export interface Topic {
   readonly name: string
   /** The accounts to compare with. */
@@ -84,7 +87,10 @@ export interface Reconcile {
   /** True while nothing may be sent to a group, because its member list may be older than the members'. */
   isHeld(account: Did, group: string): boolean
   /** Notes that `who` has no newer member list. The owner, or more than half of the others, end the hold. */
-  heard(account: Did, group: string, who: Did): Promise<void>
-  /** Exempts a group that the account creates after its restore. */
-  exempt(account: Did, group: string): Promise<void>
+  confirmMembers(account: Did, group: string, who: Did): Promise<void>
+  /** For a group whose member list is known to be current, such as one that was created after the restore. */
+  exemptFromHold(account: Did, group: string): Promise<void>
+  /** Whether the account was restored lately, and has yet to take `step`, which must happen only once. */
+  needsRecovery(account: Did, step: string): boolean
+  markRecovered(account: Did, step: string): Promise<void>
 }

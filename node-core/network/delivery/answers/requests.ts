@@ -11,7 +11,7 @@ import type { Delivery } from '../types.ts'
 import { DAY, encodeBody, fromCbor, HOUR } from '../wire/encoding.ts'
 import { MAX_REQUEST_BYTES, openReply } from '../wire/envelope.ts'
 import type { ActorId, RequestKind } from '../wire/message.ts'
-import type { StoredAnswers } from './stored.ts'
+import type { MailedReplyStore } from './stored.ts'
 import { askMessage, type EncodedRequest, listName } from './wire.ts'
 
 /** A request that got no answer is mailed again after these delays, if the feature still asks. */
@@ -21,7 +21,7 @@ const AHEAD_GRACE_MS = 20_000
 
 interface RequestsDeps {
   identities: Identities
-  answers: StoredAnswers
+  answers: MailedReplyStore
   sender: Sender
   tasks: Scheduler
 }

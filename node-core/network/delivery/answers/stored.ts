@@ -19,9 +19,9 @@ interface Asked {
   again: number
 }
 
-export type StoredAnswers = ReturnType<typeof createStoredAnswers>
+export type MailedReplyStore = ReturnType<typeof createMailedReplyStore>
 
-export function createStoredAnswers(context: ContextWith<'clock' | 'storage'>) {
+export function createMailedReplyStore(context: ContextWith<'clock' | 'storage'>) {
   const time = (): number => context.clock.now()
   const answers = createCache<Stored>(context, {
     name: 'delivery.answer',

@@ -296,6 +296,11 @@ export function createQueue(
     wake()
   }
 
+  async function latestRecipients(account: Did, where: string): Promise<Set<ActorId>> {
+    const sql = `SELECT * FROM delivery_queue WHERE account = ? AND ${where} ORDER BY created DESC LIMIT 500`
+    return new Set((await reader.all<QueueRow>(sql, [accountOf(account).id])).map((row) => targetOf(account, row).to))
+  }
+
   /** Statements that add the rows which do not exist yet. */
   function insertions(account: Did, messages: readonly QueuedMessage[]): Statement[] {
     const { id } = accountOf(account)
@@ -346,14 +351,9 @@ export function createQueue(
     revive: (account: Did, to: ActorId): Promise<void> =>
       revive(account, 'account = ? AND recipient = ?', [accountOf(account).id, recipientName(account, to)]),
     /** The recipients of the latest messages that are waiting for a connection or a receipt. */
-    async unreachable(account: Did): Promise<Set<ActorId>> {
-      const rows = await reader.all<QueueRow>(
-        `SELECT * FROM delivery_queue WHERE account = ? AND due > 0 AND (error = 'peer-unreachable' OR resend IS NOT NULL)
-          ORDER BY created DESC LIMIT 500`,
-        [accountOf(account).id],
-      )
-      return new Set(rows.map((row) => targetOf(account, row).to))
-    },
+    unreachable: (account: Did) => latestRecipients(account, "due > 0 AND (error = 'peer-unreachable' OR resend IS NOT NULL)"),
+    /** The recipients of the latest dormant messages whose last attempt reached no mailbox. */
+    unmailed: (account: Did) => latestRecipients(account, `due = ${DORMANT} AND resend = 0`),
     /** Resumes for a recipient who was heard from: through a mailbox, or with `isConnected` directly. */
     async retryRecipient(account: Did, to: ActorId, isConnected = true): Promise<void> {
       const name = recipientName(account, to)
