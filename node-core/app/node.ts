@@ -16,7 +16,7 @@ import { createDispatch, type Dispatch } from '../dispatch/dispatch.ts'
 import { publishLocalAddress, withdrawLocalAddress } from '../http/listeners/local.ts'
 import { createMetrics } from '../http/metrics.ts'
 import { sweepStaged } from '../library/imports/staged.ts'
-import type { Delivery } from '../network/delivery/index.ts'
+import type { TransportHost } from '../network/delivery/index.ts'
 import type { WorkPolicyState } from '../ports/work-policy.ts'
 import { bearerTokens } from './bearer-tokens.ts'
 import { createCleanupStack } from './cleanup.ts'
@@ -44,7 +44,7 @@ export interface NodeAdapters extends StoreOptions {
 export interface VivimNode extends AsyncDisposable {
   readonly dispatch: Dispatch
   readonly context: FeatureContext
-  readonly delivery: Delivery
+  readonly delivery: TransportHost
   readonly accounts: readonly Did[]
   /** Listens on the configured address and on the local socket. */
   listen(): Promise<{ url: string; local: string }>

@@ -3,7 +3,7 @@
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { helpOffers } from '../../contract/api/social/invites.ts'
 import { peerIdOf } from '../../crypto/peer-id.ts'
-import type { Contact, Delivery } from '../../network/delivery/index.ts'
+import type { Contact, TransportHost } from '../../network/delivery/index.ts'
 import { isHelping, type PeerHost, type PeerSettings } from '../../network/p2p/index.ts'
 import { createOffers } from '../../network/relay/offers.ts'
 import { serveRelay } from '../../network/relay/server.ts'
@@ -16,7 +16,7 @@ const relayQuota = { members: 64, bytes: 256 << 20, milliseconds: 3_600_000 }
 const MAX_MAILBOX_TOTAL_BYTES = 1 << 30
 
 interface HelpingDeps {
-  delivery: Pick<Delivery, 'extend' | 'contacts'>
+  delivery: Pick<TransportHost, 'extend' | 'contacts'>
   people: Pick<People, 'isTrusted' | 'person'>
   host: PeerHost
   applySettings(changes: Partial<PeerSettings>): Promise<void>

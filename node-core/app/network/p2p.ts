@@ -4,7 +4,7 @@ import type { ContextWith, Feature } from '../../base/feature.ts'
 import { changeSettings } from '../../config/change-settings.ts'
 import type { network } from '../../contract/api/network.ts'
 import { browserProtocol } from '../../contract/http/framed-http.ts'
-import type { Delivery } from '../../network/delivery/index.ts'
+import type { TransportHost } from '../../network/delivery/index.ts'
 import type { Mail } from '../../network/mail/index.ts'
 import { type BlobTransfer, createBlobTransfer } from '../../network/p2p/blob-transfer.ts'
 import { linkDelivery } from '../../network/p2p/delivery-link.ts'
@@ -25,7 +25,7 @@ export interface P2p extends Feature<typeof network> {
 
 interface P2pDeps {
   delivery: Pick<
-    Delivery,
+    TransportHost,
     | 'addTransport'
     | 'addressesChanged'
     | 'card'

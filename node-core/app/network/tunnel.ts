@@ -6,7 +6,7 @@ import { changeSettings } from '../../config/change-settings.ts'
 import type { TunnelStatus } from '../../contract/api/tunnel.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import { type TunnelProviderName, type TunnelSettings, traitsOf } from '../../contract/tunnel.ts'
-import type { Delivery } from '../../network/delivery/index.ts'
+import type { TransportHost } from '../../network/delivery/index.ts'
 import type { PeerHost } from '../../network/p2p/index.ts'
 import type { TorRoute } from '../../network/tunnel/index.ts'
 import { relayProvider } from '../../network/tunnel/relay-provider.ts'
@@ -16,7 +16,7 @@ import type { TunnelEndpoint, TunnelProvider } from '../../ports/tunnel.ts'
 import type { Outbound } from './outbound.ts'
 
 interface NodeTunnelDeps {
-  delivery: Pick<Delivery, 'allowsHost' | 'publicUrl' | 'setPublicUrl'>
+  delivery: Pick<TransportHost, 'allowsHost' | 'publicUrl' | 'setPublicUrl'>
   host: PeerHost
   outbound: Outbound
 }

@@ -32,7 +32,7 @@ import { queueStatus } from './outbound/status.ts'
 import { createPeerClocks } from './peer-clocks.ts'
 import { createReceipts, receiptMessage } from './receipts.ts'
 import { deliveryRoutes } from './routes.ts'
-import type { Addresses, Bridge, Delivery, Extension, Filter, NetworkMode, Resolver } from './types.ts'
+import type { Addresses, Bridge, Delivery, Extension, Filter, NetworkMode, Resolver, Transport, TransportHost } from './types.ts'
 import { cardLimits, verifyGrants } from './wire/card.ts'
 import { type ActorId, isDid } from './wire/message.ts'
 
@@ -43,7 +43,7 @@ export interface DeliveryDeps {
   /** The URL that the node listens on, once it does. */
   localUrl(): string | null
 }
-interface DeliveryFeature extends Delivery, Feature<typeof methods> {
+interface DeliveryFeature extends TransportHost, Feature<typeof methods> {
   /** The document at `/.well-known/vivim`. Error: `not-found`. */
   describeInstance(): object
 }
@@ -73,7 +73,6 @@ export async function createDelivery(
   const resolvers: Resolver[] = []
   const providers: NonNullable<Extension['addresses']>[] = [() => ({ urls: [publicUrl() ?? []].flat() })]
   const prekeyProviders: NonNullable<Extension['prekey']>[] = []
-  const mailboxProviders: NonNullable<Extension['mailboxes']>[] = []
   const bridges: Bridge[] = []
   const contactListeners: Parameters<Delivery['onContact']>[0][] = []
   let tunnelUrl: string | undefined
@@ -105,7 +104,6 @@ export async function createDelivery(
     if (extension.resolve) resolvers.push(extension.resolve)
     if (extension.filter) filters.push(extension.filter)
     if (extension.prekey) prekeyProviders.push(extension.prekey)
-    if (extension.mailboxes) mailboxProviders.push(extension.mailboxes)
     if (extension.bridge) bridges.push(extension.bridge)
   }
   const grew = (account: Did, rows: number): void => maintenance.grew(account, rows)
@@ -132,7 +130,7 @@ export async function createDelivery(
   const identities = createIdentities(context, {
     addresses,
     prekeyOf: async (account) => prekeyProviders[0]?.(account),
-    mailboxesOf: async (account) => mailboxProviders[0]?.(account),
+    mailboxesOf: async (account) => transports.find(({ mailboxes }) => mailboxes)?.mailboxes?.(account),
     onMisdated: (account): void => maintenance.review(account),
   })
   const contacts = createContacts(context, identities, tasks, grew)
@@ -151,7 +149,7 @@ export async function createDelivery(
   const answers = createMailedReplyStore(context)
   const confirm = createReceipts(context, tasks, (...attempt) => sender.transmit(...attempt))
   const handshake = createHandshake(context, { http, publicUrl, allowsHost, noteTime: clocks.note })
-  const transports = [httpsTransport(http, handshake)]
+  const transports: Transport[] = [httpsTransport(http, handshake)]
   const gate = createGate(context, { domains, discovery, filters, enabled })
   const inbox = createInbox(context, { identities, contacts, gate, metrics, grew, heardFrom, confirm, clocks, tasks, stopping })
   const cryptography = createCryptography(clock, identities, contacts)

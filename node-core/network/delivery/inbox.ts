@@ -16,7 +16,7 @@ import type { DeliveryMetrics } from './metrics.ts'
 import { isFinal } from './outbound/failures.ts'
 import { createParking, NO_ROOM, Parked } from './parking.ts'
 import type { PeerClocks } from './peer-clocks.ts'
-import type { Delivery } from './types.ts'
+import type { TransportHost } from './types.ts'
 import type { Card } from './wire/card.ts'
 import { CLOCK_SKEW_MS, encodeBody, fromCbor, parseObject, sha256, toText } from './wire/encoding.ts'
 import {
@@ -45,7 +45,7 @@ interface InboxDeps {
   tasks: Scheduler
   stopping: AbortSignal
 }
-export interface Inbox extends Pick<Delivery, 'on' | 'answer' | 'receive' | 'accept'> {
+export interface Inbox extends Pick<TransportHost, 'on' | 'answer' | 'receive' | 'accept'> {
   /** Like `receive`, for an envelope that is already parsed. */
   receiveJson(json: unknown, via?: 'mailbox'): Promise<Uint8Array | undefined>
   readonly parking: ReturnType<typeof createParking>

@@ -8,7 +8,17 @@ export { claimedSigner } from './cryptography.ts'
 export { responseError } from './outbound/failures.ts'
 export { Parked } from './parking.ts'
 export { RETRY_FOR_MS } from './tables.ts'
-export type { Bridge, Contact, Delivery, Mailboxes, Outgoing, RecipientState, SendOptions, Unconfirmed } from './types.ts'
+export type {
+  Bridge,
+  Contact,
+  Delivery,
+  Mailboxes,
+  Outgoing,
+  RecipientState,
+  SendOptions,
+  TransportHost,
+  Unconfirmed,
+} from './types.ts'
 export { compareCards, verifyCard } from './wire/card.ts'
 export { type ActorId, defineMessage, defineRequest, type Incoming, isDid, type MessageKind } from './wire/message.ts'
 export { verifyDocument, verifyProof } from './wire/proof.ts'

@@ -49,11 +49,13 @@ export interface Sending {
   /** A mailbox will take the envelope if this transport fails, so a slow connection is not worth waiting for. */
   readonly hasMailbox?: boolean
 }
-/** One way to reach other VIVIM nodes. It passes the envelopes that arrive to `Delivery.receive`. */
+/** One way to reach other VIVIM nodes. It passes the envelopes that arrive to `TransportHost.receive`. */
 export interface Transport extends Pick<Extension, 'addresses' | 'resolve'> {
   readonly name: string
   /** Stores envelopes for later. It is tried last, and never for requests. */
   readonly mailbox?: boolean
+  /** The mail addresses for an account's cards. Call `addressesChanged` when the result changes. */
+  readonly mailboxes?: (account: Did) => Promise<Mailboxes | undefined>
   reaches(to: Contact): boolean
   /**
    * Passes the envelope to `receive` on the recipient's node, and returns that result or rethrows that `VivimError`.
@@ -114,8 +116,6 @@ export interface Extension {
   readonly filter?: Filter
   /** A prekey for the cards of a home node. Called for every signature, also inside batches. Only the first provider is used. */
   readonly prekey?: (account: Did) => Promise<Prekey | undefined>
-  /** Like `prekey`, for the account's mail addresses. Call `addressesChanged` when the result changes. */
-  readonly mailboxes?: (account: Did) => Promise<Mailboxes | undefined>
   /** The first bridge also receives the inbox requests that are not envelopes. */
   readonly bridge?: Bridge
 }
@@ -241,32 +241,37 @@ export interface Network {
   longInvite(account: Did, handle: string | undefined): Promise<string>
   /** The node's public origin. */
   publicUrl(): string | undefined
-  /** Overrides the configured public URL, for a tunnel. `undefined` restores it. */
-  setPublicUrl(url: string | undefined): void
   mode(): NetworkMode
-  /** Applies a mode that was changed at run time. The caller stores the setting. */
-  setMode(mode: NetworkMode): void
   /** Whether the domain lists permit `host[:port]`. */
   allowsHost(host: string): boolean
-  addTransport(transport: Transport): void
   extend(extension: Extension): void
-  addressesChanged(): void
   /** Calls `listener` with each new card of an account whose home is this node, starting when the node starts. */
   onCard(listener: (card: Contact) => void): void
-  /** The cards of the people that the account has sent messages to. */
-  contacts(account: Did): Promise<Contact[]>
   /** Ends the back-off for one node (by instance key), or for all. */
   retryNow(instance?: Did): void
-  /** The inbox. Resolves once the message is handled, with the encrypted reply if it was a request. Throws `VivimError`. */
-  receive(envelope: Uint8Array, via?: 'mailbox'): Promise<Uint8Array | undefined>
-  /** Takes what `Transport.sendToMany` uploaded. Errors count as for `receive`. */
-  receiveParcel(account: Did, parcel: Uint8Array): Promise<void>
-  /** Notes the time on another node's clock. */
-  noteTime(source: string, time: number): void
   /** Calls `listener` when a message arrives from someone, or a connection to a contact's node opens. `mailedAt`: when mail was sent. */
   onContact(listener: (account: Did, who: Did, mailedAt?: number) => void): void
   /** Filters, validates and handles a message that the bridge has verified. False for a known id, unless `again` is set. */
   accept<Body>(kind: MessageKind<Body>, message: Incoming<Body>, options?: { again: boolean }): Promise<boolean>
 }
 
+/** What features use. */
 export interface Delivery extends Messaging, Cryptography, Network {}
+
+/** What transports and the node's network settings use as well. */
+export interface TransportHost extends Delivery {
+  addTransport(transport: Transport): void
+  /** The inbox. Resolves once the message is handled, with the encrypted reply if it was a request. Throws `VivimError`. */
+  receive(envelope: Uint8Array, via?: 'mailbox'): Promise<Uint8Array | undefined>
+  /** Takes what `Transport.sendToMany` uploaded. Errors count as for `receive`. */
+  receiveParcel(account: Did, parcel: Uint8Array): Promise<void>
+  addressesChanged(): void
+  /** The cards of the people that the account has sent messages to. */
+  contacts(account: Did): Promise<Contact[]>
+  /** Notes the time on another node's clock. */
+  noteTime(source: string, time: number): void
+  /** Applies a mode that was changed at run time. The caller stores the setting. */
+  setMode(mode: NetworkMode): void
+  /** Overrides the configured public URL, for a tunnel. `undefined` restores it. */
+  setPublicUrl(url: string | undefined): void
+}

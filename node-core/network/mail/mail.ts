@@ -7,7 +7,7 @@ import type { Did } from '../../contract/ids.ts'
 import { operatorPage } from '../../contract/mail.ts'
 import { MAX_KEYS_PER_MAIL, type MailNetwork } from '../../ports/mail.ts'
 import { createLock } from '../../util/lock.ts'
-import type { Delivery, Mailboxes } from '../delivery/index.ts'
+import type { Mailboxes, TransportHost } from '../delivery/index.ts'
 import type { PeerHost } from '../p2p/index.ts'
 import type { Item } from './format.ts'
 import type { Candidates } from './provision.ts'
@@ -21,12 +21,11 @@ const TICK_MS = 15_000
 type Settings = Pick<RouteContext['config'], 'mail' | 'mailRelays'>
 interface MailDeps {
   delivery: Pick<
-    Delivery,
+    TransportHost,
     | 'addTransport'
     | 'addressesChanged'
     | 'card'
     | 'contacts'
-    | 'extend'
     | 'isHome'
     | 'mode'
     | 'onCard'
@@ -144,13 +143,11 @@ export function createMail(
     }
   }
 
-  delivery.extend({
-    mailboxes: async (account) =>
-      isEnabled() && mayUse(account) ? publicPart(await readSetup(context.records(account))) : undefined,
-  })
   delivery.addTransport({
     name: 'mail',
     mailbox: true,
+    mailboxes: async (account) =>
+      isEnabled() && mayUse(account) ? publicPart(await readSetup(context.records(account))) : undefined,
     reaches: (to) => routes.size > 0 && to.mail !== undefined,
     async send({ mail }, bytes, signal, about) {
       if (!mail) throw new VivimError('peer-unreachable')

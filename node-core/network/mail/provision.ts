@@ -8,7 +8,7 @@ import { addressOn } from '../../contract/mail.ts'
 import { x25519Of } from '../../crypto/x25519.ts'
 import { failureOf, type MailNetwork } from '../../ports/mail.ts'
 import { hexOf } from '../../util/bytes.ts'
-import type { Delivery } from '../delivery/index.ts'
+import type { TransportHost } from '../delivery/index.ts'
 import { MAX_MAIL_BYTES } from './format.ts'
 import { activeOf, DAY, HOUR, type Mailbox, type Notebook, readSetup, SETUP, type Setup, setups } from './state.ts'
 
@@ -33,7 +33,7 @@ interface ProvisionDeps {
   account: Did
   network: MailNetwork
   notebook: Notebook
-  delivery: Pick<Delivery, 'addressesChanged' | 'card'>
+  delivery: Pick<TransportHost, 'addressesChanged' | 'card'>
   candidates(): Candidates
   /** Why a mailbox should be replaced, if it should. */
   lossOf(address: string): MailProblem | undefined

@@ -8,7 +8,7 @@ import type { Did } from '../../contract/ids.ts'
 import { operatorPage } from '../../contract/mail.ts'
 import { failureOf, MailError, type MailNetwork } from '../../ports/mail.ts'
 import { hexOf } from '../../util/bytes.ts'
-import type { Delivery } from '../delivery/index.ts'
+import type { TransportHost } from '../delivery/index.ts'
 import { createCollector } from './collector.ts'
 import type { bouncedIn, Item } from './format.ts'
 import { createLink, type Link } from './link.ts'
@@ -27,7 +27,7 @@ export type RouteContext = ContextWith<'clock' | 'config' | 'failed' | 'random' 
 export interface RouteDeps {
   account: Did
   network: MailNetwork
-  delivery: Pick<Delivery, 'addressesChanged' | 'card' | 'contacts' | 'isHome' | 'retryNow'>
+  delivery: Pick<TransportHost, 'addressesChanged' | 'card' | 'contacts' | 'isHome' | 'retryNow'>
   candidates(): Candidates
   receive(item: Item): Promise<unknown>
 }

@@ -9,7 +9,7 @@ import { targetOf } from '../../contract/multiaddr.ts'
 import { instanceOfPeer, peerIdOf } from '../../crypto/peer-id.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { Peer, PeerTarget, RecordRules } from '../../ports/p2p.ts'
-import { type Contact, compareCards, type Delivery, verifyCard } from '../delivery/index.ts'
+import { type Contact, compareCards, type TransportHost, verifyCard } from '../delivery/index.ts'
 import type { PeerHost } from './host.ts'
 import { reachabilityOf } from './reach.ts'
 import { bytes, callRpc, defineRpc, ENVELOPE_FRAME_BYTES, serveRpc } from './rpc.ts'
@@ -74,7 +74,7 @@ export function linkDelivery(
   { scheduler }: ContextWith<'scheduler'>,
   host: PeerHost,
   delivery: Pick<
-    Delivery,
+    TransportHost,
     'addTransport' | 'addressesChanged' | 'card' | 'contacts' | 'isHome' | 'onCard' | 'receive' | 'retryNow'
   >,
 ): void {

@@ -6,7 +6,7 @@ import type { Handlers } from '../../contract/method.ts'
 import { targetOf } from '../../contract/multiaddr.ts'
 import { peerUrlOf } from '../../contract/peer-url.ts'
 import { peerIdOf } from '../../crypto/peer-id.ts'
-import type { Delivery } from '../delivery/index.ts'
+import type { TransportHost } from '../delivery/index.ts'
 import { shortAddresses } from './delivery-link.ts'
 import { diagnose } from './diagnosis.ts'
 import type { PeerHost } from './host.ts'
@@ -15,7 +15,7 @@ import { activeRelays, modeOf, type PeerSettings } from './settings.ts'
 
 interface NetworkDeps {
   readonly host: PeerHost
-  readonly delivery: Pick<Delivery, 'contacts' | 'publicUrl'>
+  readonly delivery: Pick<TransportHost, 'contacts' | 'publicUrl'>
   /** The account that may change settings for the whole node. */
   readonly owner: Did
   relays(): RelayStatus[]

@@ -8,7 +8,7 @@ import type { Did } from '../../contract/ids.ts'
 import { targetOf } from '../../contract/multiaddr.ts'
 import { peerIdOf } from '../../crypto/peer-id.ts'
 import type { Peer, PeerTarget } from '../../ports/p2p.ts'
-import type { Contact, Delivery } from '../delivery/index.ts'
+import type { Contact, TransportHost } from '../delivery/index.ts'
 import { activeRelays, callRpc, type PeerHost, serveRpc } from '../p2p/index.ts'
 import { openMail, sealMail } from './mail-cipher.ts'
 import { collect, deposit, lookUp, MAX_LISTED_CARDS, notify, register, relayInfo } from './protocol.ts'
@@ -19,7 +19,7 @@ const REFUSAL_DELAYS = { first: CHECK_MS / 2, most: 6 * 3_600_000 }
 export function createRelayClient(
   { instance, clock, scheduler }: ContextWith<'clock' | 'instance' | 'scheduler'>,
   host: PeerHost,
-  delivery: Pick<Delivery, 'addTransport' | 'noteTime' | 'onCard' | 'receive'>,
+  delivery: Pick<TransportHost, 'addTransport' | 'noteTime' | 'onCard' | 'receive'>,
 ): { status(): RelayStatus[] } {
   const cards = new Map<Did, Uint8Array>()
   const links = new Map<string, { status: RelayStatus; check(): void }>()

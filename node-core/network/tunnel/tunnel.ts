@@ -8,14 +8,14 @@ import type { Call, Output } from '../../contract/method.ts'
 import { type TunnelChoice, type TunnelSettings, traitsOf, tunnelFault } from '../../contract/tunnel.ts'
 import { type TunnelAttempt, TunnelError } from '../../ports/tunnel.ts'
 import { createLock } from '../../util/lock.ts'
-import type { Delivery } from '../delivery/index.ts'
+import type { TransportHost } from '../delivery/index.ts'
 import { activeRelays, type PeerHost } from '../p2p/index.ts'
 import { withAddress } from './link-history.ts'
 import { NEEDS_RELAY } from './relay-provider.ts'
 import { problemOf, type Supervisor, type SupervisorDeps, superviseTunnel } from './supervisor.ts'
 
 interface TunnelDeps extends Pick<SupervisorDeps, 'load' | 'probe'> {
-  readonly delivery: Pick<Delivery, 'setPublicUrl'>
+  readonly delivery: Pick<TransportHost, 'setPublicUrl'>
   readonly host: PeerHost
   save(settings: TunnelSettings): Promise<void>
   programs(): Promise<Output<(typeof methods)['tunnel.programs']>>

@@ -5,7 +5,7 @@ import type { Contacts } from '../contacts.ts'
 import type { Gate } from '../gate.ts'
 import type { Identities } from '../identities.ts'
 import type { Inbox } from '../inbox.ts'
-import type { Cryptography, Delivery } from '../types.ts'
+import type { Cryptography, TransportHost } from '../types.ts'
 import { sha256, toCbor, toText } from '../wire/encoding.ts'
 import { MAX_ENVELOPE_BYTES, unpad } from '../wire/envelope.ts'
 import { answerMessage } from './wire.ts'
@@ -20,7 +20,7 @@ interface ParcelDeps {
 }
 
 export const createParcelReceiver =
-  ({ identities, contacts, gate, inbox, verify, heardFrom }: ParcelDeps): Delivery['receiveParcel'] =>
+  ({ identities, contacts, gate, inbox, verify, heardFrom }: ParcelDeps): TransportHost['receiveParcel'] =>
   async (account, parcel) => {
     if (parcel.length > MAX_ENVELOPE_BYTES) throw new VivimError('too-large')
     if (!(await identities.isHome(account))) throw new VivimError('not-home')
