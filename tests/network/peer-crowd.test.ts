@@ -45,6 +45,8 @@ it('delivers every message between two friends in a crowded IPFS network, also a
   }
 
   await talk(DURATION_MS / 2)
+  // This fails if a bootstrap peer has crashed.
+  for (const kubo of network.kubos) await kubo.knownAddresses()
   for (const node of friends) await node.stop()
   for (const kubo of network.kubos) await kubo[Symbol.asyncDispose]()
   for (const node of friends) await node.start()

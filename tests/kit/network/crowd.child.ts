@@ -20,6 +20,8 @@ import { decode } from 'multiformats/hashes/digest'
 import type { CrowdOptions } from './crowd.ts'
 
 const K = 20
+const PUT_VALUE = 0
+const ADD_PROVIDER = 2
 /** These stay for the whole run, and introduce the crowd to kubo, which takes only 8 connections from one address. */
 const STABLE = 6
 const { size, address, silentAddress, kubos }: CrowdOptions = JSON.parse(process.argv[2] ?? '')
@@ -63,18 +65,26 @@ async function closerPeers(server: Libp2p, wanted: Uint8Array): Promise<Entry[]>
   }
 }
 
+/** Nothing is stored. A put is confirmed by repeating it: kubo 0.40 crashes on a confirmation without the record. */
+async function responseTo(server: Libp2p, message: Buffer): Promise<Buffer | undefined> {
+  const type = message[0] === 8 ? message.readUInt8(1) : PUT_VALUE
+  if (type === PUT_VALUE) return message
+  if (type === ADD_PROVIDER) return undefined
+  const records = (await closerPeers(server, keyIn(message))).map(({ id, addresses }) =>
+    field(8, Buffer.concat([field(1, id.toMultihash().bytes), ...addresses.map(({ bytes }) => field(2, bytes))])),
+  )
+  return Buffer.concat([Buffer.of(8, type), ...records])
+}
+
 async function answer(server: Libp2p, stream: Stream): Promise<void> {
   let pending = Buffer.alloc(0)
   for await (const chunk of stream) {
     pending = Buffer.concat([pending, chunk.subarray()])
     const [length, read] = varint.decode(pending)
     if (pending.length < read + length) continue
-    const peers = await closerPeers(server, keyIn(pending.subarray(read, read + length)))
+    const response = await responseTo(server, pending.subarray(read, read + length))
     pending = pending.subarray(read + length)
-    const records = peers.map(({ id, addresses }) =>
-      field(8, Buffer.concat([field(1, id.toMultihash().bytes), ...addresses.map(({ bytes }) => field(2, bytes))])),
-    )
-    stream.send(prefixed(Buffer.concat([Buffer.of(8, 4), ...records])))
+    if (response) stream.send(prefixed(response))
   }
   await stream.close()
 }

@@ -19,9 +19,11 @@ export async function publicNetwork(internet: Internet, relays = 1) {
     settings,
     /** A fresh node whose user has chosen “Connect over the internet”. */
     async connected(host: Host, handle: string): Promise<ProcessNode> {
-      const node = await userOn(await newMachine(host), handle, [], settings)
+      await using onFailure = new AsyncDisposableStack()
+      const node = onFailure.use(await userOn(await newMachine(host), handle, [], settings))
       await node.call('network.configure', overInternet)
       await eventually(() => node.call('network.status', {})).toMatchObject({ reach: 'internet' })
+      onFailure.move()
       return node
     },
     [Symbol.asyncDispose]: () => running.disposeAsync(),
