@@ -17,6 +17,7 @@ const [author, colleague, group, stranger] = [
 group.document.type = 'Group'
 const gone = (response: ServerResponse) => response.writeHead(410).end()
 const later = (minutes: number) => new Date(Date.now() - (60 - minutes) * 60_000).toISOString()
+const announce = (activity: Json) => group.send(node, group.activity('Announce', activity, { to: PUBLIC }))
 const repliesTo = async (text: string) => (await node.call('feed.thread', { id: (await itemWith(node, text)).id })).replies
 
 async function share(from: Pick<SocialNode, 'call' | 'url' | 'did'>, comment: string, fields = {}) {
@@ -48,7 +49,6 @@ describe('a removal by someone other than the author', () => {
   })
 
   it('counts from a group’s moderator for what the group brought, and can be undone', async () => {
-    const announce = (activity: Json) => group.send(node, group.activity('Announce', activity, { to: PUBLIC }))
     const removal = (note: Json) => home.actor('moderator').activity('Delete', note.id)
     const [page, own] = [stranger.note('Cheap pills'), author.note('Followed directly')]
     const comment = stranger.note('More pills', { inReplyTo: page.id })
@@ -60,7 +60,34 @@ describe('a removal by someone other than the author', () => {
     for (const note of [page, own]) await announce(removal(note))
     expect(await textsOf(node)).toEqual(['Followed directly'])
     await announce(home.actor('moderator').activity('Undo', removal(page)))
-    expect(await textsOf(node)).toContain('Cheap pills')
+    const edited = { ...comment, updated: later(60) }
+    away.documents.set(comment.id, edited)
+    await announce(stranger.activity('Create', edited))
+    expect(await repliesTo('Cheap pills')).toEqual([])
+    await announce(home.actor('moderator').activity('Undo', removal(comment)))
+    expect(await repliesTo('Cheap pills')).toMatchObject([{ text: 'More pills' }])
+    expect(await textsOf(node)).not.toContain('More pills')
+  })
+
+  it.each(['Delete', 'Remove'])('counts as the group’s own %s, unless that only unpins the post', async (type) => {
+    const page = stranger.note('Off topic')
+    await announce(stranger.activity('Create', page))
+    await group.send(node, group.activity(type, page.id, { target: `${group.id}/featured` }))
+    await author.send(node, author.activity(type, page.id))
+    expect(await textsOf(node)).toContain('Off topic')
+    await group.send(node, group.activity(type, page.id))
+    expect(await textsOf(node)).not.toContain('Off topic')
+  })
+
+  it('counts for a whole account only once its server answers 410', async () => {
+    const banned = home.actor('banned')
+    await follow(node, home, banned)
+    await banned.send(node, banned.activity('Create', banned.note('Before the ban')))
+    expect(await colleague.send(node, colleague.activity('Delete', banned.id))).toBe(403)
+    expect(await textsOf(node)).toContain('Before the ban')
+    home.documents.set(banned.id, gone)
+    await colleague.send(node, colleague.activity('Delete', banned.id))
+    expect(await textsOf(node)).not.toContain('Before the ban')
   })
 
   it('is accepted for a stored post when an account that nobody follows forwards it', async () => {
@@ -105,6 +132,69 @@ it('shows a deleted post again only if its origin serves a later version, and re
   home.documents.set(note.id, gone)
   await author.send(node, remove)
   expect(await jellies()).toEqual([])
+})
+
+it('takes an edit by someone else on the post’s server from the origin, and an edit to a Tombstone as a deletion', async () => {
+  const note = author.note('With a typo', { published: later(0) })
+  await author.send(node, author.activity('Create', note))
+  const edit = { ...note, content: 'Altered', updated: later(1) }
+  expect(await colleague.send(node, colleague.activity('Update', edit))).toBe(403)
+  home.documents.set(note.id, { ...edit, content: 'Proofread' })
+  expect(await stranger.send(node, stranger.activity('Update', edit))).toBe(403)
+  await colleague.send(node, colleague.activity('Update', edit))
+  expect((await itemWith(node, 'Proofread')).author.id).toBe(author.id)
+  await author.send(node, author.activity('Update', { id: note.id, type: 'Tombstone' }))
+  expect(await textsOf(node)).not.toContain('Proofread')
+})
+
+it('keeps one copy of a group’s post and of its comment when they pass to an author whom nobody follows', async () => {
+  const heir = away.actor('heir')
+  const page = stranger.note('Handed over', { published: later(0) })
+  for (const note of [page, stranger.note('Also handed over', { published: later(0), inReplyTo: page.id })]) {
+    await announce(stranger.activity('Create', note))
+    away.documents.set(note.id, { ...note, attributedTo: heir.id, updated: later(1) })
+    await announce(heir.activity('Update', note.id))
+  }
+  expect((await feedOf(node)).filter(({ text }) => text === 'Handed over')).toMatchObject([{ author: { id: heir.id } }])
+  expect(await repliesTo('Handed over')).toMatchObject([{ author: { id: heir.id } }])
+})
+
+it.each([
+  ['directly', home, author, (activity: Json) => author.send(node, activity)],
+  ['through a group', away, stranger, announce],
+])(
+  'restores a post each time that its author undoes the deletion %s, if the origin serves it',
+  async (how, server, writer, send) => {
+    const note = writer.note(`Restored ${how}`)
+    await send(writer.activity('Create', note))
+    for (let round = 0; round < 2; round++) {
+      const deletion = writer.activity('Delete', note.id)
+      server.documents.set(note.id, gone)
+      await send(deletion)
+      await send(writer.activity('Undo', deletion))
+      expect(await textsOf(node)).not.toContain(note.content)
+      server.documents.set(note.id, note)
+      await send(writer.activity('Undo', deletion))
+      expect(await textsOf(node)).toContain(note.content)
+    }
+  },
+)
+
+it('shows a reply again that its writer deleted and republished, but not one that the user removed', async () => {
+  const reply = stranger.note('Second thoughts', { published: later(0), inReplyTo: (await share(node, 'Think twice')).url })
+  async function republish(minutes: number) {
+    await stranger.send(node, stranger.activity('Delete', reply.id))
+    away.documents.set(reply.id, { ...reply, updated: later(minutes) })
+    await stranger.send(node, stranger.activity('Create', away.documents.get(reply.id)))
+    return await repliesTo('Think twice')
+  }
+  await stranger.send(node, stranger.activity('Create', reply))
+  const replies = await republish(1)
+  expect(replies).toHaveLength(1)
+  await node.call('feed.delete-reply', { id: replies[0]?.id ?? '' })
+  await republish(60)
+  await stranger.send(node, stranger.activity('Undo', stranger.activity('Delete', reply.id)))
+  expect(await repliesTo('Think twice')).toEqual([])
 })
 
 describe('a revocation', () => {
@@ -178,13 +268,20 @@ it('tells Fediverse followers and VIVIM contacts before a hosted account is dele
   await node.call('people.follow', { who: `leaver@${host.host}` })
   const { url } = await share(user, 'Soon gone')
   await itemWith(node, 'Soon gone')
+  await user.call('people.follow', { who: `reader@${node.host}` })
   await settled(host, node)
+  const answered = await share(node, 'Answered by a leaver')
+  await settled(host, node)
+  await user.call('feed.reply', { id: answered.id, text: 'Goodbye' })
+  await settled(host, node)
+  expect(await repliesTo('Answered by a leaver')).toHaveLength(1)
 
   expect(await host.call('hosting.delete', { did })).toEqual({ deleted: true })
   const deleted = away.received.splice(0).flatMap(({ type, object }) => (type === 'Delete' ? [object.id ?? object] : []))
   expect(deleted.sort()).toEqual([actorOf(user), url])
   expect((await feedOf(node)).map(({ author }) => author.id)).not.toContain(did)
   expect(await relation(node, 'following')).not.toContain(did)
+  expect(await repliesTo('Answered by a leaver')).toEqual([])
   for (const address of [actorOf(user), url]) expect((await fetch(address)).status).toBe(410)
   expect(host.errors).toEqual([])
 })

@@ -29,10 +29,10 @@ function hasTriedAll({ pending, items }: Queue): boolean {
   return waiting.length >= pending && waiting.every(({ attempts, error }) => error && attempts >= ENOUGH_ATTEMPTS)
 }
 
-/** Revokes every share, ends every follow, and waits up to 20 seconds for the messages to leave. It can be repeated. */
+/** Takes back every share and reply, ends every follow, and waits up to 20 seconds for the messages to leave. It can be repeated. */
 export async function announceDeletion(
   context: ContextWith<'after' | 'records' | 'writer'>,
-  { delivery, people, sharing, tasks }: FederationDeps,
+  { delivery, feed, people, sharing, tasks }: FederationDeps,
   account: Did,
   queue: () => Promise<Queue>,
 ): Promise<void> {
@@ -41,6 +41,7 @@ export async function announceDeletion(
     const elsewhere = [...new Set(contacts)].filter((id) => !isDid(id))
     if (elsewhere.length > 0)
       await context.records(account).update((batch) => delivery.send(batch, account, accountDeleteMessage, {}, elsewhere))
+    await feed.deleteOwnReplies(account)
     await sharing.revokeAll(account)
     await people.endVivimFollows(account)
   })

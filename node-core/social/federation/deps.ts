@@ -36,6 +36,7 @@ export interface BridgeDeps extends FederationDeps {
     | 'instance'
     | 'metrics'
     | 'onCommit'
+    | 'random'
     | 'records'
     | 'scheduler'
     | 'storage'

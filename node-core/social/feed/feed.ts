@@ -127,16 +127,17 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
       const entry = (await posts.find(account, name)) ?? (await timeline.scan(account, lists.url(name), undefined, 1))[0]?.entry
       if (entry) {
         const { post, via = [] } = entry
-        return { post: refOf(post), public: post.audience === 'public', revision: post.revision, via }
+        return { post: refOf(post), public: post.audience === 'public', revision: post.revision, published: post.published, via }
       }
       const reply = (await responses.get(account, name)) ?? (await responses.byUrl(account, name))
       if (!isReply(reply) || reply.unverified) return undefined
       const { post, body, revision } = reply
       const via = (await timeline.get(account, post.id))?.via ?? []
-      return { post, parent: refOf({ ...reply, key: body.key }), public: body.public, revision, via }
+      return { post, parent: refOf({ ...reply, key: body.key }), public: body.public, revision, published: body.published, via }
     },
-    remotePost: timeline.byUrl,
-    forgetRemoval: posts.forgetRemoval,
+    remoteAuthor: async (account, kind, url) => (await (kind === 'post' ? timeline : responses).byUrl(account, url))?.author,
+    forgetRemoval: (account, kind, id) => (kind === 'post' ? posts.forgetRemoval : responses.discard)(account, id),
+    deleteOwnReplies: replies.removeOwn,
     async publicReplies(account, id) {
       const shown = (await responses.replies(account, id)).filter(({ body }) => body.public)
       const relationOf = await people.relations(

@@ -1,7 +1,7 @@
 /** Writes, receives and deletes replies. */
 
 import type { RecordBatch } from '../../base/records/index.ts'
-import { VivimError } from '../../contract/errors.ts'
+import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
 import { mentionsIn } from '../../contract/social/post-text.ts'
@@ -155,5 +155,10 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
     })
   }
 
-  return { write, remove, withdrawn }
+  async function removeOwn(account: Did): Promise<void> {
+    for (const { value } of await deps.context.records(account).all(loggedResponses))
+      if (isReply(value) && value.author === account) await remove(account, value.id).catch(ignoreErrors('not-found'))
+  }
+
+  return { write, remove, removeOwn, withdrawn }
 }

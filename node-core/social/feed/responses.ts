@@ -97,7 +97,7 @@ export function createResponses(context: ContextWith<'clock' | 'records' | 'stor
       cache.onChange((account, _, value) => listener(account, value?.post.id))
       totals.onChange(listener)
     },
-    /** Drops a reply that only its post's author vouched for. */
+    /** Drops a cached response without leaving a tombstone. */
     discard: cache.delete,
     forgetAuthor: cache.deleteGroup,
     count,

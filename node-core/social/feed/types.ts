@@ -1,7 +1,6 @@
 /** The feed's interface for federation. */
 import type { FeedItem, Reply } from '../../contract/api/social/feed.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { StoredPost } from '../../contract/social/post.ts'
 import type { SearchSource } from '../search/index.ts'
 import type { PostRef, ReplyBody } from './messages.ts'
 
@@ -15,7 +14,9 @@ interface Located {
   readonly post: PostRef
   readonly parent?: PostRef
   readonly public: boolean
+  /** For a Fediverse reply, this is when it arrived. */
   readonly revision: number
+  readonly published: number
   /** The people who reshared `post` to the account. */
   readonly via: readonly string[]
 }
@@ -24,10 +25,12 @@ export interface Feed {
   readonly searchSources: readonly SearchSource[]
   /** Finds a stored post or reply by its id or Fediverse object id. For a reply, `parent` is that reply. */
   locate(account: Did, idOrUrl: string): Promise<Located | undefined>
-  /** The stored post with this Fediverse object id, in one query. */
-  remotePost(account: Did, url: string): Promise<StoredPost | undefined>
-  /** Lets a post that was removed be stored again. */
-  forgetRemoval(account: Did, id: string): Promise<void>
+  /** The author of the stored post or reply with this Fediverse object id, in one query. */
+  remoteAuthor(account: Did, kind: 'post' | 'reply', url: string): Promise<string | undefined>
+  /** Lets a Fediverse post or reply that was removed be stored again. */
+  forgetRemoval(account: Did, kind: 'post' | 'reply', id: string): Promise<void>
+  /** Deletes every reply that the account wrote, and tells its recipients. */
+  deleteOwnReplies(account: Did): Promise<void>
   /** The public replies to one of the account's own posts, oldest first. */
   publicReplies(account: Did, id: string): Promise<PostRef[]>
   /** One of the account's own replies, if it is public. */

@@ -9,10 +9,10 @@ import type { SignedRequest } from '../remote/signatures.ts'
 import { parseUrl } from '../urls.ts'
 import { type Document, documentsOf, hasType, idOf, sameOrigin, sameUrl } from '../vocabulary.ts'
 import { signerOf } from './authenticate.ts'
-import { readFetched } from './notes.ts'
+import { type FetchedObject, readFetched } from './notes.ts'
 import { deliverNote } from './posts.ts'
 import { forEachAccount, type Received, requiredId } from './received.ts'
-import { confirmDeletion, holdersOf } from './removals.ts'
+import { confirmDeletion, countFetch, holdersOf, ownObjectId } from './removals.ts'
 import { locate } from './threads.ts'
 
 const RETRY_MS = 300_000
@@ -37,16 +37,18 @@ export async function findForwarder(deps: BridgeDeps, request: SignedRequest, ac
 
 /** `received.actor` is the forwarder. Error: `too-many-requests`, so that the forwarder tries again later. */
 export async function onForwarded(received: Received, activity: Document): Promise<void> {
-  const { deps, actor, threads } = received
+  const { deps, actor } = received
   const url = requiredId(activity, 'object')
   // VIVIM authors, this node's among them, announce their own changes.
   if (parseUrl(url)) return
   const accounts = await (hasType(activity, 'Create') ? deps.people.localFollowersOf(actor.id) : holdersOf(deps, url))
   if (accounts.length === 0) return deps.notShown.count('unknown-post')
-  if (!threads.mayFetch(actor.id)) throw new VivimError('too-many-requests')
+  countFetch(received)
 
-  const confirm = (): Promise<void> =>
-    hasType(activity, 'Delete') ? confirmDeletion(received, accounts, url) : confirmNote(received, accounts, url, activity)
+  const confirm = async (): Promise<void> =>
+    hasType(activity, 'Delete')
+      ? confirmDeletion(received, accounts, url)
+      : deliverFetched(received, accounts, await fetchNote(received, url), hasType(activity, 'Update'))
   await confirm().catch((error: unknown) => {
     if (!isVivimError(error)) throw error
     if (error.code === 'envelope-replayed') return
@@ -55,11 +57,33 @@ export async function onForwarded(received: Received, activity: Document): Promi
   })
 }
 
-async function confirmNote(received: Received, accounts: Did[], url: string, activity: Document): Promise<void> {
+/** An edit by an editor, a moderator or the former author on the post's server. Error: `forbidden` unless the origin has changed it. */
+export async function onEditByOther(received: Received): Promise<void> {
+  const url = ownObjectId(received)
+  const accounts = parseUrl(url) ? [] : await holdersOf(received.deps, url)
+  if (accounts.length === 0) throw new VivimError('forbidden', 'The object does not belong to the actor.')
+  countFetch(received)
+  const fetched = await fetchNote(received, url)
+  const { author, revision } = fetched.post
+  await forEachAccount(accounts, async (account) => {
+    const stored = await locate(received.deps, account, url)
+    if (!stored || ((stored.parent ?? stored.post).author === author && revision <= stored.revision))
+      throw new VivimError('forbidden', 'The origin serves no later version.')
+    await deliverFetched(received, [account], fetched, true)
+  })
+}
+
+const fetchNote = async ({ deps, fetcher }: Received, url: string): Promise<FetchedObject> =>
+  readFetched(await deps.client.get(fetcher, url), deps.context.clock.now())
+
+async function deliverFetched(
+  received: Received,
+  accounts: Did[],
+  { object, post }: FetchedObject,
+  edit: boolean,
+): Promise<void> {
   const { deps, fetcher, actor } = received
-  const time = deps.context.clock.now()
-  const { object, post } = readFetched(await deps.client.get(fetcher, url), time)
-  const edit = hasType(activity, 'Update')
+  const [url, time] = [post.key, deps.context.clock.now()]
   if (!edit && !object['inReplyTo']) throw new VivimError('not-found', 'The object is not a reply.')
   const from = { ...received, time, id: `${url}#${post.updated ?? ''}`, actor: await deps.actors.get(fetcher, post.author) }
   await forEachAccount(accounts, async (account) => {

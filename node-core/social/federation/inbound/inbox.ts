@@ -9,13 +9,14 @@ import type { Readers } from '../readers.ts'
 import { Gone } from '../remote/client.ts'
 import { checkDocument, documentsOf, hasType, idOf, sameOrigin } from '../vocabulary.ts'
 import { authenticate, type Signer } from './authenticate.ts'
-import { findForwarder, onForwarded } from './forwarded.ts'
-import type { FetchPost } from './notes.ts'
+import { findForwarder, onEditByOther, onForwarded } from './forwarded.ts'
+import { authorsOf, type FetchPost, isPost } from './notes.ts'
 import { onAnnounce, onLike, onNote } from './posts.ts'
 import { createQuoteRequests, isQuoteAnswer, onQuoteApproval } from './quote-requests.ts'
 import { type Received, requiredId } from './received.ts'
 import { forgetActor, onAnswer, onBlock, onFlag, onFollow, onMove, onProfile } from './relationships.ts'
-import { onDelete, onModeration } from './removals.ts'
+import { isRemoval, onDelete, onModeration } from './removals.ts'
+import { onRestore } from './restorations.ts'
 import { createThreads, ignoreRefusal } from './threads.ts'
 
 /** A group announces its members' activities, where other actors announce posts. */
@@ -24,12 +25,8 @@ async function onGroupAnnounce(received: Received, active: boolean): Promise<voi
   const [inner] = documentsOf(activity['object'])
   if (!actor.isGroup || !inner) return onAnnounce(received, active)
   const [undone] = hasType(inner, 'Undo') ? documentsOf(inner['object']) : []
-  // A moderator has restored a post.
-  if (undone && hasType(undone, 'Delete', 'Remove') && !undone['target'])
-    return onAnnounce({ ...received, activity: { ...activity, object: idOf(undone['object']) } }, active)
-  // With a target, a Remove only unpins a post or dismisses a moderator.
-  if (active && hasType(inner, 'Delete', 'Remove') && (idOf(inner['target']) ?? actor.id) === actor.id)
-    await onModeration(received, inner)
+  if (active && undone && isRemoval(undone, actor.id)) return onRestore(received, requiredId(undone, 'object'))
+  if (active) await onModeration(received, inner)
   if (!hasType(inner, 'Create', 'Update', 'Delete')) return onAnnounce(received, active)
   const isNewPost = hasType(inner, 'Create') && !documentsOf(inner['object']).some((object) => object['inReplyTo'])
   if (isNewPost) return onAnnounce({ ...received, activity: { ...activity, object: idOf(inner['object']) } }, active)
@@ -49,15 +46,24 @@ async function onUndo(received: Received): Promise<void> {
   }
   if (!undone) return deps.notShown.count('unknown-object')
   if ((idOf(undone['actor']) ?? actor.id) !== actor.id) throw new VivimError('forbidden', 'Only its actor can undo an activity.')
+  if (isRemoval(undone, actor.id)) return onRestore(received, requiredId(undone, 'object'))
   for (const [type, handle] of undoable) if (hasType(undone, type)) return handle({ ...received, activity: undone }, false)
   deps.notShown.count('unknown-object')
 }
 
+function onEdit(received: Received): Promise<void> {
+  const [object = {}] = documentsOf(received.activity['object'])
+  if (hasType(object, 'Tombstone')) return onDelete(received)
+  return isPost(object) && !authorsOf(object).includes(received.actor.id) ? onEditByOther(received) : onNote(received, true)
+}
+
 const fixedHandlers: Record<string, (received: Received) => Promise<void>> = {
   Create: (received) => onNote(received, false),
-  Update: (received) => (aboutActor(received) ? onProfile(received) : onNote(received, true)),
+  Update: (received) => (aboutActor(received) ? onProfile(received) : onEdit(received)),
   Delete: (received) => (aboutActor(received) ? forgetActor(received.deps, received.actor.id, received.id) : onDelete(received)),
   Reject: async (received) => (isQuoteAnswer(received) ? undefined : onAnswer(received, false)),
+  Remove: async (received) =>
+    received.actor.isGroup ? onModeration(received, received.activity) : received.deps.notShown.count('unknown-type'),
   Flag: onFlag,
   Move: onMove,
   Undo: onUndo,

@@ -29,13 +29,17 @@ export interface FetchedObject {
   readonly object: Document
   readonly post: StoredPost
 }
-export type FetchPost = (account: Did, url: string) => Promise<FetchedObject>
+export interface FetchPost {
+  (account: Did, url: string): Promise<FetchedObject>
+  /** Drops the cached result. */
+  forget(url: string): void
+}
 
 export const isPost = (object: Document): boolean =>
   hasType(object, 'Note', 'Article', 'Page', 'Question', 'Image', 'Video', 'Audio', 'Event', 'ChatMessage', 'Document')
 
 /** Videos and events may name their channel or group beside their author. */
-const authorsOf = (object: Document): string[] => {
+export const authorsOf = (object: Document): string[] => {
   const named = [...listOf(object['actor']), ...listOf(object['attributedTo'])]
   const isGroup = (one: unknown): number => Number(isDocument(one) && hasType(one, 'Group'))
   return idsOf(named.sort((a, b) => isGroup(a) - isGroup(b)))
@@ -103,5 +107,6 @@ export function createPostFetcher(client: Client, clock: Clock): FetchPost {
     ignoreFetchAbort: true,
     fetchMethod: async (url, _stale, { context: account }) => readFetched(await client.get(account, url), clock.now()),
   })
-  return (account, url) => recent.forceFetch(url, { context: account })
+  const fetchPost = (account: Did, url: string) => recent.forceFetch(url, { context: account })
+  return Object.assign(fetchPost, { forget: (url: string) => void recent.delete(url) })
 }

@@ -8,7 +8,7 @@ import { actorUrl, parseUrl } from '../urls.ts'
 import { addressesOf, type Document, documentsOf, hasType, idOf, idsOf, isPublic, sameOrigin, textOf } from '../vocabulary.ts'
 import { isPost, permissionsOf, readPost } from './notes.ts'
 import { accept, acceptChange, forEachAccount, type Received, rememberForUndo, requiredId } from './received.ts'
-import { allowReturn, holdersOf, ownObjectId, replaceAuthor } from './removals.ts'
+import { allowReturn, holdersOf, type Kind, ownObjectId, replaceAuthor } from './removals.ts'
 import { locate, replyBodyOf } from './threads.ts'
 
 interface Note {
@@ -53,8 +53,12 @@ export async function deliverNote(received: Received, account: Did, note: Note):
   const mentions = (await ownersOf(deps, namedBy(object))).filter((owner) => owner === account)
   const inReplyTo = idOf(object['inReplyTo'])
   const place = inReplyTo && (await locate(deps, account, inReplyTo))
-  const reply = (to: Parameters<typeof replyBodyOf>[1], via = note.via): Promise<void> =>
-    accept(received, account, replyMessage, { ...replyBodyOf(post, to), mentions, via })
+  const reply = async (to: Parameters<typeof replyBodyOf>[1], via = note.via): Promise<void> =>
+    accept(await replaceEarlier(received, account, 'reply', post), account, replyMessage, {
+      ...replyBodyOf(post, to),
+      mentions,
+      via,
+    })
 
   if (place) {
     await reply(place)
@@ -64,13 +68,7 @@ export async function deliverNote(received: Received, account: Did, note: Note):
   else if (!inReplyTo || mentions.length > 0 || (edit && (await locate(deps, account, post.key)))) {
     const permissions = object['interactionPolicy'] ? permissionsOf(object, await viewerIds(received, account)) : post.permissions
     const followersOnly = post.audience !== 'public' && addressesOf(object).includes(actor.followers ?? '')
-    const [hasReturned] = await Promise.all([
-      allowReturn(received, account, actor.id, post),
-      replaceAuthor(received, account, post.key),
-    ])
-    // A post that returns may come under the activity id that it had before.
-    const sent = hasReturned ? { ...received, id: `${received.id}#${post.revision}` } : received
-    await accept(sent, account, edit ? postUpdate : postPublish, {
+    await accept(await replaceEarlier(received, account, 'post', post), account, edit ? postUpdate : postPublish, {
       ...post,
       permissions,
       mentions,
@@ -88,6 +86,15 @@ export async function deliverNote(received: Received, account: Did, note: Note):
     await reply(fetched, actor.id)
   }
   await threads.arrived(account, post.key)
+}
+
+/** Handles a note whose id was deleted or had another author. One that returns may reuse its activity id, so it gets a new one. */
+async function replaceEarlier(received: Received, account: Did, kind: Kind, { key, revision }: Note['post']): Promise<Received> {
+  const [hasReturned] = await Promise.all([
+    allowReturn(received, account, kind, { author: received.actor.id, key, revision }),
+    replaceAuthor(received, account, kind, key),
+  ])
+  return hasReturned ? { ...received, id: `${received.id}#${revision}` } : received
 }
 
 async function afterReplyToShare(
@@ -166,7 +173,7 @@ async function discover(received: Received, account: Did, url: string): Promise<
   const vivim = parseUrl(url)
   if (!vivim) {
     const { post } = await fetchPost(account, url)
-    await allowReturn(received, account, post.author, post)
+    await allowReturn(received, account, 'post', post)
     return { id: post.id, author: post.author, url }
   }
   if (vivim.kind !== 'posts' || !vivim.key) return undefined

@@ -92,6 +92,13 @@ function script(text: string, tag: keyof typeof scripts): string {
   return converted.every(Boolean) ? converted.join('') : converted.length === 1 ? mark + text : `${mark}(${text})`
 }
 
+/** The TeX source that comes with a MathML formula. The formula's own text would read `x2` for `x^2`. */
+function texOf(node: Element | string): string | undefined {
+  if (typeof node === 'string') return undefined
+  const isTex = node.name === 'annotation' && /tex$/i.test(node.attributes['encoding'] ?? '')
+  return isTex ? plain(node) : node.children.map(texOf).find(Boolean)
+}
+
 /** Passes only the allowed tags to the converter, and escapes all text. */
 function convert(node: Element | string, to: MarkdownConverter): void {
   if (typeof node === 'string' || node.name === 'img') {
@@ -100,7 +107,9 @@ function convert(node: Element | string, to: MarkdownConverter): void {
   }
   const { name, attributes, children } = node
   const url = name === 'a' && webUrl(attributes['href'])
-  if (url) {
+  const tex = name === 'math' && texOf(node)
+  if (tex) convert({ name: 'code', attributes: {}, children: [tex] }, to)
+  else if (url) {
     to.open('a', new Map([['href', url.replaceAll('`', '%60')]]))
     to.write(escapeText(plain(node).trim() || url).replaceAll('[', '&#91;'))
     to.close('a')

@@ -109,6 +109,11 @@ it('keeps superscripts and subscripts apart from their base', () => {
   expect(remoteHtmlToMarkdown('x<sup>2</sup> H<sub>2</sub>O e<sup>ix</sup> 10<sup>-3</sup>')).toBe('x² H₂O e^(ix) 10⁻³')
 })
 
+it('shows a MathML formula as its TeX source', () => {
+  const formula = '<msup><mi>y</mi><mn>2</mn></msup><annotation encoding="application/x-tex">y^2</annotation>'
+  expect(remoteHtmlToMarkdown(`<math><semantics>${formula}</semantics></math>`)).toBe('`y^2`')
+})
+
 it('marks remote HTML that was cut', () => {
   expect(remoteHtmlToMarkdown('<b>a</b> '.repeat(3000))).toMatch(/…$/)
 })
