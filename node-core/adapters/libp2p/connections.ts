@@ -2,9 +2,9 @@
  * Decides which connections stay open and which are pinged. At its connection limit libp2p refuses everyone, friends too, and
  * its own pruner never goes below that limit. Its own monitor pings every connection.
  */
-import { randomBytes } from 'node:crypto'
+import { hash, randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import { type Connection, KEEP_ALIVE } from '@libp2p/interface'
+import { type Connection, KEEP_ALIVE, type PeerId } from '@libp2p/interface'
 import { LRUCache } from 'lru-cache'
 import { VivimError } from '../../contract/errors.ts'
 import { relayOf } from './announce.ts'
@@ -18,6 +18,7 @@ const PING_TIMEOUT_MS = 8000
 const IDLE_CHECKS = 2
 /** Connections are closed above this share of the limit, so that there is always room for a friend. */
 const CROWDED = 0.75
+const NEAREST_SERVERS = 20
 
 /** `needed`: friends and relays. `known`: other VIVIM nodes, and peers that the node has talked to. */
 type Role = 'stranger' | 'known' | 'needed'
@@ -63,16 +64,30 @@ async function ping(connection: Connection): Promise<boolean> {
 /** Gossip streams stay open for as long as their connection, so they show no use. */
 const isInUse = ({ streams }: Connection): boolean => streams.some(({ protocol }) => !/^\/(mesh|flood)sub\//.test(protocol))
 
+const dhtKeyOf = (id: PeerId): bigint => BigInt(`0x${hash('sha256', id.toMultihash().bytes)}`)
+
 function close(connection: Connection): void {
   connection.close({ signal: AbortSignal.timeout(1000) }).catch((error: Error) => connection.abort(error))
 }
 
 export function manageConnections(stack: Stack, { maxConnections, isFriend, stopped, checkMs = CHECK_MS }: Options): Connections {
   const known = new LRUCache<string, true>({ max: 4096 })
-  const dhts = new Map<string, { vivim: boolean; ipfs: boolean }>()
+  const dhts = new Map<string, { vivim: boolean; ipfs: boolean; distance: number }>()
   const idleChecks = new WeakMap<Connection, number>()
   const pinging = new WeakSet<Connection>()
   const open = (): Connection[] => stack.getConnections().filter(({ status }) => status === 'open')
+
+  const ipfsServers = (): Connection[] => open().filter(({ direct, remotePeer }) => direct && dhts.get(`${remotePeer}`)?.ipfs)
+
+  /**
+   * A friend's lookup ends at these servers, so they must keep our addresses. kad-dht's own list of them never drops a server
+   * that has left, and loses its keep-alive tags for good when the machine is offline for a minute.
+   */
+  function nearestServers(): Set<Connection> {
+    const distanceOf = ({ remotePeer }: Connection): number => dhts.get(`${remotePeer}`)?.distance ?? 0
+    const dialled = stack.services.ipfs ? ipfsServers().filter(({ direction }) => direction === 'outbound') : []
+    return new Set(dialled.sort((a, b) => distanceOf(a) - distanceOf(b)).slice(0, NEAREST_SERVERS))
+  }
 
   function byRole(): Partial<Record<Role, Connection[]>> {
     const connections = open()
@@ -100,7 +115,7 @@ export function manageConnections(stack: Stack, { maxConnections, isFriend, stop
     const checks = isInUse(connection) ? 0 : (idleChecks.get(connection) ?? 0) + 1
     idleChecks.set(connection, checks)
     if (checks === 0 || checks % IDLE_CHECKS !== 0) return
-    // kad-dht tags the 20 servers nearest to this peer. A friend's lookup ends at them, so they must know our addresses.
+    // libp2p would dial a peer with this tag again at once.
     const record = await stack.peerStore.get(connection.remotePeer).catch(() => undefined)
     if (![...(record?.tags.keys() ?? [])].some((tag) => tag.startsWith(KEEP_ALIVE))) close(connection)
   }
@@ -117,7 +132,8 @@ export function manageConnections(stack: Stack, { maxConnections, isFriend, stop
 
   async function check(): Promise<void> {
     const { stranger = [], known = [], needed = [] } = byRole()
-    await Promise.all(stranger.map(closeIfIdle))
+    const nearest = nearestServers()
+    await Promise.all(stranger.filter((connection) => !nearest.has(connection)).map(closeIfIdle))
     // After sleep or a change of network all connections are dead, and lookups would wait on those to strangers.
     if (!(await pingAll([...needed, ...known]))) await pingAll(byRole().stranger ?? [])
   }
@@ -130,7 +146,11 @@ export function manageConnections(stack: Stack, { maxConnections, isFriend, stop
     ({ detail: { peerId, protocols, connection } }) => {
       // An update may leave the protocols out.
       if (protocols.length > 0 && connection.status === 'open')
-        dhts.set(`${peerId}`, { vivim: protocols.includes(VIVIM_DHT), ipfs: protocols.includes(IPFS_DHT) })
+        dhts.set(`${peerId}`, {
+          vivim: protocols.includes(VIVIM_DHT),
+          ipfs: protocols.includes(IPFS_DHT),
+          distance: Number(dhtKeyOf(peerId) ^ dhtKeyOf(stack.peerId)),
+        })
     },
     on,
   )
@@ -140,6 +160,6 @@ export function manageConnections(stack: Stack, { maxConnections, isFriend, stop
   return {
     markKnown: (id) => void known.set(id, true),
     nodes: () => [...dhts].flatMap(([id, { vivim }]) => (vivim ? [id] : [])),
-    ipfsServers: () => open().filter(({ direct, remotePeer }) => direct && dhts.get(`${remotePeer}`)?.ipfs),
+    ipfsServers,
   }
 }

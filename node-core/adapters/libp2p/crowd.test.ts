@@ -14,6 +14,8 @@ import { barePeer, LOOPBACK } from '../../../tests/kit/network/bare-peer.ts'
 import type { KnownPeers } from '../../ports/p2p.ts'
 import { chooseAnnounced, relayOf } from './announce.ts'
 import { createLookups } from './lookup.ts'
+import { keepPublicRelays } from './public-relays.ts'
+import type { Stack } from './stack.ts'
 
 const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 20_000 })
 const newId = async (): Promise<string> => `${peerIdFromPrivateKey(await generateKeyPair('Ed25519'))}`
@@ -67,6 +69,16 @@ describe('connections', () => {
     expect({ pings, connected: peer.connections().map(({ id }) => id) }).toEqual({ pings: 0, connected: [node.id] })
   })
 
+  it('keeps an idle connection to a nearby IPFS server that kad-dht has not tagged', async () => {
+    const [server, other] = [await stranger(true), await stranger()]
+    await using peer = await barePeer({ checkConnectionsMs: 200, ipfs: { bootstrap: [server.address] } })
+    await new Promise((resolve) => peer.onConnect(resolve))
+    const connections = server.getConnections().map(({ id }) => id)
+    await other.dial(multiaddr(peer.addresses()[0]))
+    await eventually(() => other.getPeers()).toEqual([])
+    expect(server.getConnections().map(({ id }) => id)).toEqual(connections)
+  })
+
   it('counts only VIVIM nodes as servers of its DHT', async () => {
     await using peer = await barePeer()
     await using node = await barePeer()
@@ -96,6 +108,30 @@ describe('entering the IPFS network', () => {
     await eventually(peer.isIpfsUnreachable).toBe(false)
     expect(peer.isConnected(`${relay.peerId}`)).toBe(true)
   })
+})
+
+it.each([
+  { held: 2, walks: ['elsewhere', 'own id'] },
+  { held: 3, walks: ['own id'] },
+])('walks the DHT towards $walks while it holds $held relays', async ({ held, walks }) => {
+  const peerId = peerIdFromPrivateKey(await generateKeyPair('Ed25519'))
+  const walked: string[] = []
+  function getClosestPeers(key: Uint8Array): never[] {
+    walked.push(peerId.equals(key) ? 'own id' : 'elsewhere')
+    return []
+  }
+  const stack = {
+    peerId,
+    addEventListener() {},
+    getConnections: () => [],
+    getPeers: () => [peerId],
+    services: { ipfs: { getClosestPeers } },
+  }
+  const stopping = new AbortController()
+  onTestFinished(() => stopping.abort())
+  const holds = (slot: string): boolean => Number(slot.at(-1)) < held
+  void keepPublicRelays(stack as unknown as Stack, { reserve: async () => {}, holds, remembered: [], stopped: stopping.signal })
+  await eventually(() => walked).toEqual(walks)
 })
 
 it('reaches a friend at the last working address after a restart', async () => {

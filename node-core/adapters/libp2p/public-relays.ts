@@ -2,6 +2,7 @@
  * Keeps reservations on several relays of the IPFS network. libp2p's own search never returns to a relay that it lost, so
  * a node would get new addresses after every sleep, and its contacts would have to look for it.
  */
+import { randomBytes } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import { RELAY_V2_HOP_CODEC } from '@libp2p/circuit-relay-v2'
 import { LRUCache } from 'lru-cache'
@@ -15,6 +16,8 @@ const WANTED = 3
 const RETRY_DELAYS = { first: 1000, most: 30_000 }
 const SEARCH_DELAYS = { first: 5000, most: 600_000 }
 const SEARCH_TIMEOUT_MS = 30_000
+/** How often the peer looks for the servers nearest to it, which change as servers come and go. */
+const ANNOUNCE_MS = 600_000
 const REFUSAL_MS = 300_000
 
 interface Deps {
@@ -67,11 +70,11 @@ export async function keepPublicRelays(stack: Stack, { reserve, holds, remembere
         refused.set(idOf(relay), true)
       }
   }
-  /** Connects to the peers nearest to this one. They are candidates, and a look-up of this peer ends at them. */
-  async function search(): Promise<void> {
+  /** Connects to the servers nearest to `key`, which makes them candidates. */
+  async function search(key: Uint8Array): Promise<void> {
     const signal = AbortSignal.any([stopped, AbortSignal.timeout(SEARCH_TIMEOUT_MS)])
     try {
-      for await (const _event of stack.services.ipfs?.getClosestPeers(stack.peerId.toMultihash().bytes, { signal }) ?? []);
+      for await (const _event of stack.services.ipfs?.getClosestPeers(key, { signal }) ?? []);
     } catch {
       // The next search tries again.
     }
@@ -79,7 +82,7 @@ export async function keepPublicRelays(stack: Stack, { reserve, holds, remembere
 
   let searches = 0
   let nextSearch = 0
-  let announced = ''
+  let announced = { relays: '', until: 0 }
   for (let failures = 1; !stopped.aborted; failures++) {
     const woken = new Promise<void>((resolve) => {
       wake = resolve
@@ -87,12 +90,19 @@ export async function keepPublicRelays(stack: Stack, { reserve, holds, remembere
     await fill()
     const held = slots.filter(({ name }) => holds(name)).length
     if (held > 0) failures = 0
+    else announced.until = 0
     const relays = slots.map(({ name, relay }) => holds(name) && relay).join()
-    if (held === WANTED && relays === announced) searches = 0
+    const isAnnounced = relays === announced.relays && performance.now() < announced.until
+    if (held === WANTED && isAnnounced) searches = 0
     else if (performance.now() >= nextSearch && stack.getPeers().length > 0) {
-      announced = relays
       nextSearch = performance.now() + backoff(SEARCH_DELAYS, ++searches)
-      void search()
+      // The same key would lead to the same servers each time.
+      if (held < WANTED) void search(randomBytes(32))
+      // A lookup of this peer ends at the servers nearest to it, so they must know its addresses.
+      if (!isAnnounced) {
+        announced = { relays, until: performance.now() + ANNOUNCE_MS }
+        void search(stack.peerId.toMultihash().bytes)
+      }
     }
     await Promise.race([woken, delay(held > 0 ? RETRY_DELAYS.most : backoff(RETRY_DELAYS, failures), undefined, { ref: false })])
     // Bounds the work that other peers can cause by connecting.

@@ -53,10 +53,9 @@ export function diagnose({
     relays.some((relay) => relay.state === 'unreachable') &&
       finding('relay-unreachable', 'warning', 'A relay cannot be reached.', 'Check its address and your internet connection.'),
     ipfsUnreachable &&
-      !hasMailbox &&
       finding(
         'ipfs-unreachable',
-        'warning',
+        hasMailbox ? 'info' : 'warning',
         'The IPFS network cannot be reached.',
         'VIVIM keeps trying. Check your internet connection, accept a friend’s invite, or set “ipfsBootstrap”.',
       ),

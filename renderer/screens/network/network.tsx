@@ -67,6 +67,8 @@ function Finding({ finding: { code, severity } }: { finding: NetworkFinding }) {
   // The state at the top of the page already says these.
   if (code === 'relay-unreachable' && trouble && trouble !== 'address-down') return null
   if (code === 'off' || code === 'not-reachable' || code === 'lan-only' || code === 'no-peers') return null
+  // Mail still arrives, so this is left to “Details”.
+  if (code === 'ipfs-unreachable' && severity === 'info') return null
   return (
     <Notice kind={severity === 'info' ? 'note' : 'warning'}>
       <p>{text(`friends.finding.${code}`)}</p>
