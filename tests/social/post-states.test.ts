@@ -75,6 +75,19 @@ it('shows a reply as undelivered until the post’s absent author has it', async
   expect(await delivery()).toMatchObject({ state: 'delivered', total: 1 })
 })
 
+it('shows the author’s reply to their own post as undelivered until the whole audience has it', async () => {
+  await using world = await start()
+  const { ada, bo, visit } = world
+  const id = await world.post(ada)
+  await bo.stop()
+  await ada.call('feed.reply', { id, text: 'One more thing' })
+  await world.wait(1000)
+  const delivery = async () => (await ada.call('feed.thread', { id })).replies[0]?.delivery
+  expect(await delivery()).toMatchObject({ state: 'on-its-way', delivered: 1, outstanding: [{ person: { id: bo.did } }] })
+  await visit(bo)
+  expect(await delivery()).toMatchObject({ state: 'delivered', total: 2 })
+})
+
 it('does not count a member who left while the circle’s owner was away as a recipient', async () => {
   await using world = await start()
   const { ada, bo, cy, circle } = world

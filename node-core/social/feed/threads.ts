@@ -22,7 +22,7 @@ import {
   threadRequest,
 } from './messages.ts'
 import type { Posts } from './posts.ts'
-import type { Response, StoredReply } from './responses.ts'
+import { loggedResponses, type Response, type StoredReply } from './responses.ts'
 import { mentionsHandle, refOf } from './rules.ts'
 
 /** Relaying writes to the log. Beyond this rate, readers get other people's public replies when they open the thread. */
@@ -66,19 +66,20 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
   const { delivery, people, notifications, sharing, responses, withPost } = deps
   const mayRelay = createRateLimiter(clock, PUBLIC_RELAYS_PER_HOUR)
 
-  /** Queues a change for the audience, if the post is the account's own. */
+  /** Queues a change for the audience, if the post is the account's own. Returns the message's id. */
   async function relay(
     batch: RecordBatch,
     account: Did,
     post: StoredPost,
     actor: string,
     change: Partial<ThreadUpdate>,
-  ): Promise<void> {
-    if (post.author !== account || (post.audience === 'public' && actor !== account && !mayRelay(account))) return
+    tracked = false,
+  ): Promise<string | undefined> {
+    if (post.author !== account || (post.audience === 'public' && actor !== account && !mayRelay(account))) return undefined
     const to = (await sharing.recipients(account, post.id)).filter((id) => isDid(id) && id !== account)
-    if (to.length === 0) return
+    if (to.length === 0) return undefined
     const update = { post: post.id, replies: [], deleted: [], ...(await responses.reactions(account, post.id)), ...change }
-    delivery.send(batch, account, threadMessage, update, to)
+    return delivery.send(batch, account, tracked ? { ...threadMessage, tracked } : threadMessage, update, to)
   }
 
   async function notify(account: Did, post: StoredPost, { id, author, body }: StoredReply): Promise<void> {
@@ -106,7 +107,11 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     if (before && before.post.id !== post.id) await responses.discard(account, reply.id)
     await responses.put(account, post, { ...reply, post: refOf(post) }, async (batch) => {
       send?.(batch)
-      if (isShareable(post, reply)) await relay(batch, account, post, reply.author, { replies: [relayedForm(reply)] })
+      if (!isShareable(post, reply)) return
+      // The author's own reply to a private post travels only in this message, so it gives the reply's delivery state.
+      const tracked = reply.author === account && post.audience !== 'public'
+      const queued = await relay(batch, account, post, reply.author, { replies: [relayedForm(reply)] }, tracked)
+      if (tracked && queued) batch.put(loggedResponses, reply.id, { ...reply, post: refOf(post), queued })
     })
     // A stranger's public reply is only cached, and must not grow the ledger.
     if (reply.author === account || post.audience !== 'public' || (await people.isTrusted(account, reply.author)))
