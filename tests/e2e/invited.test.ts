@@ -102,6 +102,8 @@ it('leads from an invite link through the site and the welcome to the friend’s
     .toHaveLength(2)
   await ada.call('shares.create', { comment: 'Take the ferry', policy: { circles: [circle] } })
   await page.getByText('Take the ferry').waitFor()
+  // This path has no backup step, and the library is still empty.
+  await page.getByRole('link', { name: 'Save your recovery phrase' }).waitFor()
 })
 
 it('opens the welcome with a linked invite in a new installation, and keeps the name when the rest is skipped', async () => {
@@ -117,10 +119,12 @@ it('opens the welcome with a linked invite in a new installation, and keeps the 
   await page.getByLabel('Display name').fill('Bo')
   await press(page, 'Skip the introduction')
   await page.waitForURL(`${node.origin}/`)
-  expect((await machine.done(['profile', '--json'])).stdout).toContain('"Bo"')
   await page.goto(`${node.origin}/welcome`)
-  await press(page, 'Continue')
+  await expect.poll(() => page.getByLabel('Display name').inputValue()).toBe('Bo')
+  await page.getByLabel('Display name').fill('Bodil')
+  await page.getByRole('button', { name: 'Your chats' }).click()
   await page.getByLabel('Paste a share link').waitFor()
+  expect((await machine.done(['profile', '--json'])).stdout).toContain('"Bodil"')
   await page.getByRole('link', { name: /browser extension/ }).waitFor()
 })
 

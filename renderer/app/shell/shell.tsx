@@ -76,7 +76,7 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
             <Suspense>{settled && <UnreadBadge />}</Suspense>
           </ErrorBoundary>
         </Link>
-        <StatusButton />
+        <StatusButton settled={settled} />
         <ProfileMenu settled={settled} />
       </header>
       <ErrorBoundary fallback={null}>

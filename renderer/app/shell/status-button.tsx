@@ -12,9 +12,10 @@ import {
   Unplug,
   WifiOff,
 } from 'lucide-react'
-import { useEffect, useRef } from 'react'
+import { lazy, Suspense, useEffect, useRef } from 'react'
 import { Link } from 'wouter'
 import { connection } from '../../../node-core/contract/api/connection.ts'
+import { ErrorBoundary } from '../../components/boundary.tsx'
 import type { CacheStats } from '../../offline/offline.ts'
 import { useRead } from '../../queries/api.ts'
 import { sampleName, useImports } from '../../queries/library/imports.ts'
@@ -23,6 +24,8 @@ import { useText } from '../language/language.tsx'
 import { useReachable } from '../live-context.tsx'
 import { useOfflineState } from '../offline-context.tsx'
 import css from './status-button.module.css'
+
+const IfContacts = lazy(() => import('./if-contacts.tsx'))
 
 /** Each state has its own icon, because a phone shows no words. */
 const looks = {
@@ -39,7 +42,7 @@ const looks = {
 } as const satisfies Record<string, readonly [icon: LucideIcon, tone: string, path: string]>
 
 /** The node's state in one line, and beside it the reminder of the recovery phrase. Each links to its details. */
-export function StatusButton() {
+export function StatusButton({ settled }: { settled: boolean }) {
   const reachable = useReachable()
   const { data: status } = useStatus()
   const { data: own } = useRead(connection['connection.get'], {})
@@ -60,10 +63,11 @@ export function StatusButton() {
   const { runs } = useImports()
   const { figures } = useOfflineState()
   if (figures && (figures.away || figures.waiting + figures.refused.length > 0)) return <OfflineStatus figures={figures} />
-  // The recovery phrase reminder waits until the library has something to lose. The sample can be imported again.
+  // The recovery phrase reminder waits until there are conversations or contacts to lose. The sample can be imported again.
   const sample = runs?.find(({ name, state }) => name === sampleName && (state === 'done' || state === 'importing'))
   const hasOwn = runs && sample?.state !== 'importing' && (status?.account.conversations ?? 0) > (sample?.conversations ?? 0)
   const codes = status?.warnings.map(({ code }) => code) ?? []
+  const reminder = reachable && codes.includes('phrase-unconfirmed') && <State state="phrase" />
 
   function stateOf(): keyof typeof looks {
     if (!reachable) return 'offline'
@@ -75,7 +79,13 @@ export function StatusButton() {
   }
   return (
     <div className={css.states}>
-      {hasOwn && reachable && codes.includes('phrase-unconfirmed') && <State state="phrase" />}
+      {hasOwn ? (
+        reminder
+      ) : (
+        <ErrorBoundary fallback={null}>
+          <Suspense>{settled && reminder && <IfContacts>{reminder}</IfContacts>}</Suspense>
+        </ErrorBoundary>
+      )}
       <State state={stateOf()} />
     </div>
   )

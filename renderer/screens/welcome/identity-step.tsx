@@ -1,4 +1,4 @@
-import { useEffect, useState } from 'react'
+import { type Ref, useEffect, useImperativeHandle, useRef, useState } from 'react'
 import { Link, useSearch } from 'wouter'
 import { invites } from '../../../node-core/contract/api/social/invites.ts'
 import { MAX_NAME_LENGTH, people } from '../../../node-core/contract/api/social/people.ts'
@@ -38,14 +38,18 @@ async function acceptInvite(call: Client['call'], text: string, mayConnect: bool
   }
 }
 
+/** Saves the name that was typed, and then calls `go`. An invalid name keeps the step open. */
+export type Leave = (go: () => void) => void
+
 interface Props {
+  ref: Ref<Leave>
   next(): void
   /** Ends the introduction at this path. */
   finish(path: string): void
 }
 
 /** Onboarding step: name, invite and network mode. Submitting an empty form creates no profile. */
-export function IdentityStep({ next, finish }: Props) {
+export function IdentityStep({ ref, next, finish }: Props) {
   const text = useText()
   const profile = useProfile().data?.profile
   const status = useNetworkStatus().data
@@ -72,6 +76,11 @@ export function IdentityStep({ next, finish }: Props) {
 
   const saveThen = (onSuccess: () => void): void =>
     handle ? mutate((call) => call(people['profile.set'], { name, handle }), { onSuccess }) : onSuccess()
+  const form = useRef<HTMLFormElement>(null)
+  const leave: Leave = (go) => {
+    if (!handle || form.current?.reportValidity()) saveThen(go)
+  }
+  useImperativeHandle(ref, () => leave)
   function submit(): void {
     if (isPending) return
     if (!accepts) saveThen(next)
@@ -83,7 +92,7 @@ export function IdentityStep({ next, finish }: Props) {
   }
 
   return (
-    <form className={css.first} onSubmit={handleSubmit(submit)}>
+    <form ref={form} className={css.first} onSubmit={handleSubmit(submit)}>
       <p className={css.lead}>{text('welcome.identity.text')}</p>
       <div className={css.identity}>
         <Field
@@ -135,11 +144,7 @@ export function IdentityStep({ next, finish }: Props) {
         <ConnectOverInternet before={async (call) => handle && (await call(people['profile.set'], { name, handle }))} />
       )}
       <div className={css.actions}>
-        <Button
-          kind="quiet"
-          className={css.skip}
-          onClick={({ currentTarget: { form } }) => (!handle || form?.reportValidity()) && saveThen(() => finish('/'))}
-        >
+        <Button kind="quiet" className={css.skip} onClick={() => leave(() => finish('/'))}>
           {text('welcome.skip-all')}
         </Button>
         <Button kind="primary" type="submit" aria-busy={isPending}>

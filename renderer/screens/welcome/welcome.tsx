@@ -1,5 +1,5 @@
 /** Onboarding: name, invite and network, import, recovery, then sharing. Shown once, and every step is optional. */
-import { type ReactNode, useEffect, useRef } from 'react'
+import { type ReactNode, type Ref, useEffect, useRef } from 'react'
 import { useLocation } from 'wouter'
 import { useEntryState } from '../../app/entry-state.ts'
 import { useText } from '../../app/language/language.tsx'
@@ -10,23 +10,23 @@ import type { MessageId } from '../../messages/shape.ts'
 import { useImports } from '../../queries/library/imports.ts'
 import { BackupStep } from './backup-step.tsx'
 import { ChatsStep } from './chats-step.tsx'
-import { IdentityStep, OtherStarts } from './identity-step.tsx'
+import { IdentityStep, type Leave, OtherStarts } from './identity-step.tsx'
 import { StartStep } from './start-step.tsx'
 import css from './welcome.module.css'
 
 interface Step {
   readonly name: MessageId
   readonly title: MessageId
-  readonly content: (move: (to: number) => void, finish: (path: string) => void) => ReactNode
+  readonly content: (move: (to: number) => void, finish: (path: string) => void, leave: Ref<Leave>) => ReactNode
 }
 const chats = 1
 const steps: readonly Step[] = [
   {
     name: 'welcome.identity',
     title: 'welcome.identity.title',
-    content: (move, finish) => (
+    content: (move, finish, leave) => (
       <>
-        <IdentityStep next={() => move(chats)} finish={finish} />
+        <IdentityStep ref={leave} next={() => move(chats)} finish={finish} />
         <OtherStarts />
       </>
     ),
@@ -44,6 +44,7 @@ export default function Welcome() {
   const { runs } = useImports()
   const title = useRef<HTMLHeadingElement>(null)
   const moved = useRef(false)
+  const leave = useRef<Leave>(null)
   const last = steps.length - 1
   const step = steps[at]
 
@@ -68,7 +69,7 @@ export default function Welcome() {
       <ol className={css.steps} aria-label={text('welcome.steps')}>
         {steps.map(({ name }, index) => (
           <li key={name} data-done={index < at || undefined} aria-current={index === at ? 'step' : undefined}>
-            <button type="button" onClick={() => move(index)}>
+            <button type="button" onClick={() => (leave.current ? leave.current(() => move(index)) : move(index))}>
               <span>{text(name)}</span>
             </button>
           </li>
@@ -77,7 +78,7 @@ export default function Welcome() {
       <h1 className={css.title} ref={title} tabIndex={-1}>
         {text(step.title)}
       </h1>
-      {step.content(move, finish)}
+      {step.content(move, finish, leave)}
       {at > 0 && (
         <div className={css.actions}>
           <Button onClick={() => move(at - 1)}>{text('welcome.back')}</Button>
