@@ -42,6 +42,7 @@ it('a user without a web address gets one from the share dialog, and their link 
 
   await press(page.getByRole('dialog'), 'Share')
   await page.getByRole('heading', { name: 'Your link is ready' }).waitFor()
+  await page.getByText('It opens only while VIVIM is running').waitFor()
   const link = await page.getByRole('textbox', { name: 'Link' }).inputValue()
   await press(page, 'Done')
   await eventually(() => page.evaluate(() => document.activeElement?.textContent)).toBe('New post')

@@ -11,6 +11,7 @@ import { useWebAddress } from '../../queries/web-address.ts'
 import { Button } from '../button.tsx'
 import { useReturnFocus } from '../hooks/use-return-focus.ts'
 import { useThrottled } from '../hooks/use-throttled.ts'
+import { Loading } from '../loading.tsx'
 import { ErrorNotice, ErrorSubject, errorText } from '../notice.tsx'
 import dialog from '../overlays/dialog.module.css'
 import { useToast } from '../overlays/toasts.tsx'
@@ -26,7 +27,7 @@ import { ShareParts } from './share-parts.tsx'
 import { Pictures } from './share-pictures.tsx'
 import { Audience, PeopleField, PolicyFields } from './share-policy.tsx'
 import { ContentOptions, Preview } from './share-preview.tsx'
-import { Recipients, stateOf } from './share-state.tsx'
+import { Recipients, useShareState } from './share-state.tsx'
 import { ShareSteps, withSteps } from './share-steps.tsx'
 import css from './social.module.css'
 import { NetworkOff } from './social-page.tsx'
@@ -152,6 +153,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
         </div>
         <div className={`${css.stack} ${own.side}`}>
           {preview.error && <ErrorNotice error={preview.error} />}
+          {hasItems && preview.isLoading && <Loading />}
           {needsPreview && <Preview preview={shown} source={source} change={change} />}
           {involved.length > 0 && (
             <p className={css.soft}>
@@ -217,8 +219,9 @@ function readersOf(policy: PolicyInput, isOnWeb: boolean) {
 function Sent({ sent, close }: { sent: Share; close: () => void }) {
   const text = useText()
   const share = useRead(shares['shares.get'], { share: sent.id }).data ?? sent
+  const [state] = useShareState(share)
   return (
-    <Modal title={stateOf(share, text)[0]} close={close}>
+    <Modal title={state} close={close}>
       <Recipients share={share} />
       <ShareLink share={share} />
       <p className={css.soft}>{text('social.share.keep')}</p>

@@ -3,8 +3,9 @@ import type { ReactNode } from 'react'
 import { useIntl } from 'react-intl'
 import type { Share } from '../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../app/language/language.tsx'
+import { useRole } from '../../queries/hosting.ts'
 import { useStatus } from '../../queries/status.ts'
-import { useWebAddress } from '../../queries/web-address.ts'
+import { useTunnel, useWebAddress } from '../../queries/web-address.ts'
 import { useWebAddressDialog } from '../../screens/network/web-address/use-dialog.tsx'
 import { CopyButton } from '../copy-button.tsx'
 import { Notice } from '../notice.tsx'
@@ -59,8 +60,17 @@ export function ShareLink({ share }: { share: Share }) {
         </Notice>
       )}
       {share.reachable || hasAddress ? field : field && <Fold title={text('address.local')}>{field}</Fold>}
+      {share.reachable && <LinkLifetime />}
     </>
   )
+}
+
+/** A link through a tunnel depends on the user's computer, which the link itself does not show. */
+function LinkLifetime() {
+  const text = useText()
+  const tunnel = useTunnel(useRole().data?.role === 'operator')
+  if (!tunnel?.federating || !tunnel.traits) return null
+  return <p className={css.soft}>{text(tunnel.traits.temporary ? 'address.until-restart' : 'address.while-on')}</p>
 }
 
 /** In a list: marks a link that ended with an earlier address, and gives the new one. */

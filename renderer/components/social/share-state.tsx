@@ -1,17 +1,22 @@
 import { Check, CheckCheck, CircleAlert, Clock, type LucideIcon, Minus } from 'lucide-react'
 import { people } from '../../../node-core/contract/api/social/people.ts'
 import type { Share } from '../../../node-core/contract/api/social/shares.ts'
-import { type Text, useText } from '../../app/language/language.tsx'
+import { useText } from '../../app/language/language.tsx'
 import { useRead } from '../../queries/api.ts'
+import { useOwnTrouble } from '../../queries/connection.ts'
 import { LastHeard } from './last-heard.tsx'
 import { PersonRow } from './person.tsx'
 import css from './social.module.css'
 import { WhyWaiting } from './why-waiting.tsx'
 
 /** A share's delivery state. Queued is not delivered. */
-export function stateOf({ state, delivery, policy, reachable }: Share, text: Text): readonly [words: string, icon: LucideIcon] {
+export function useShareState(share: Share): readonly [words: string, icon: LucideIcon] {
+  const { state, delivery, policy, reachable, linkLostAt } = share
+  const text = useText()
+  const trouble = useOwnTrouble(delivery?.state === 'waiting')
   if (state !== 'active') return [text(`social.state.${state}`), state === 'pending' || state === 'scheduled' ? Clock : Minus]
   if (!delivery?.total) {
+    if (policy.link && reachable && linkLostAt) return [text('places.state.link.changed'), CircleAlert]
     if (policy.link) return reachable ? [text('places.state.link'), Check] : [text('places.state.link.closed'), CircleAlert]
     if (policy.public && !reachable) return [text('places.state.public.vivim'), Check]
     return [text(policy.public ? 'places.state.public' : 'places.state.nobody'), policy.public ? Check : Minus]
@@ -22,13 +27,14 @@ export function stateOf({ state, delivery, policy, reachable }: Share, text: Tex
   if (delivery.state === 'failed') return [text('places.state.failed'), CircleAlert]
   if (delivery.overdue) return [text('places.state.overdue'), Clock]
   if (delivery.state === 'on-its-way') return [text('places.state.on-its-way'), Clock]
+  if (trouble) return [text('trouble.held-up'), CircleAlert]
   return [text('places.state.waiting-for', { name: outstanding[0]?.person.name ?? '', others: total - 1 }), Clock]
 }
 
 export function ShareState({ share }: { share: Share }) {
-  const [words, Icon] = stateOf(share, useText())
+  const [words, Icon] = useShareState(share)
   return (
-    <span className={css.state}>
+    <span className={css.state} data-warning={Icon === CircleAlert || undefined}>
       <Icon size={14} aria-hidden />
       {words}
     </span>
@@ -64,7 +70,7 @@ function RecipientsNotTold({ people, total }: NonNullable<Share['notTold']>) {
 const HeardFrom = ({ id }: { id: string }) => <LastHeard time={useRead(people['people.get'], { person: id }).data?.lastHeard} />
 
 /** Lists the pending recipients first, then those that have received the share. */
-export function Recipients({ share: { state, delivery, notTold } }: { share: Share }) {
+export function Recipients({ share: { state, delivery, notTold, created, updated } }: { share: Share }) {
   const text = useText()
   if (notTold) return <RecipientsNotTold {...notTold} />
   if (state !== 'active' || !delivery) return null
@@ -92,7 +98,7 @@ export function Recipients({ share: { state, delivery, notTold } }: { share: Sha
         (outcome ? (
           <p className={css.soft}>{text(`places.state.${outcome}.text`)}</p>
         ) : (
-          <WhyWaiting inMailbox={outstanding.every(({ state }) => state === 'on-its-way')} />
+          <WhyWaiting since={updated ?? created} inMailbox={outstanding.every(({ state }) => state === 'on-its-way')} />
         ))}
     </>
   )

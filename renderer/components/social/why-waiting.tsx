@@ -1,18 +1,18 @@
 /** Says on whose side a message is held up. */
 import { Link } from 'wouter'
-import type { ConnectionTrouble } from '../../../node-core/contract/api/connection.ts'
+import { useNow } from '../../app/clock.tsx'
 import { useText } from '../../app/language/language.tsx'
-import { useConnection } from '../../queries/connection.ts'
+import { useConnection, useOwnTrouble } from '../../queries/connection.ts'
 import { Notice } from '../notice.tsx'
 import css from './social.module.css'
 
-/** A web address that is down holds up no outgoing message. */
-const holdsUpMessages = (trouble: ConnectionTrouble | null | undefined) => (trouble === 'address-down' ? undefined : trouble)
+/** A connection that has silently died still looks open until an attempt to send has timed out. */
+const FIRST_ATTEMPT_MS = 45_000
 
 /** Shown while this node's own connection is down. `plain` leaves out the link to the network check. */
 export function OwnTrouble({ plain = false }: { plain?: boolean }) {
   const text = useText()
-  const trouble = holdsUpMessages(useConnection()?.trouble)
+  const trouble = useOwnTrouble()
   if (!trouble) return null
   return (
     <Notice kind="warning">
@@ -24,12 +24,15 @@ export function OwnTrouble({ plain = false }: { plain?: boolean }) {
 }
 
 /** Explains a wait. It points to the recipients only while nothing is known to be wrong here. */
-export function WhyWaiting({ inMailbox }: { inMailbox: boolean }) {
+export function WhyWaiting({ inMailbox, since }: { inMailbox: boolean; since: number }) {
   const text = useText()
   const connection = useConnection()
+  const trouble = useOwnTrouble()
+  const now = useNow(5000)
   if (inMailbox) return <p className={css.soft}>{text('trouble.mailbox')}</p>
-  if (holdsUpMessages(connection?.trouble)) return <OwnTrouble />
+  if (trouble) return <OwnTrouble />
   const own = connection?.sending === 'off' ? 'social.off' : connection?.sending === 'lan' ? 'trouble.lan' : undefined
+  if (!own && now - since < FIRST_ATTEMPT_MS) return <p className={css.soft}>{text('trouble.trying')}</p>
   return (
     <p className={css.soft}>
       {connection?.sending === 'confirmed' && `${text('trouble.theirs')} `}

@@ -6,7 +6,7 @@ import type { Client } from '../../client.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { ActionButton, Checkbox, Fold } from '../../components/social/controls.tsx'
 import css from '../../components/social/social.module.css'
-import { useConnection } from '../../queries/connection.ts'
+import { useOwnTrouble } from '../../queries/connection.ts'
 import { useIsHostedUser } from '../../queries/hosting.ts'
 import { useAction, useRead } from '../../queries/social.ts'
 import { MailConsent } from './mail-consent.tsx'
@@ -38,7 +38,7 @@ export function ConnectConsent() {
 export function ConnectOverInternet({ before }: { before?: (call: Client['call']) => Promise<unknown> }) {
   const text = useText()
   const { data: status } = useNetworkStatus()
-  const trouble = useConnection()?.trouble
+  const trouble = useOwnTrouble()
   const { data: mailboxes } = useRead(mail['mail.status'], {})
   if (useIsHostedUser() || !status || status.torOnly) return null
   const { mode, ipfs, reach, state } = status
@@ -61,10 +61,7 @@ export function ConnectOverInternet({ before }: { before?: (call: Client['call']
   )
   return (
     <div className={css.stack}>
-      <p role="status">
-        {(!trouble || trouble === 'address-down') &&
-          text(isTrying && !isConnected ? 'friends.connect.trying' : `friends.reach.${reach}`)}
-      </p>
+      <p role="status">{!trouble && text(isTrying && !isConnected ? 'friends.connect.trying' : `friends.reach.${reach}`)}</p>
       {isTrying && !isConnected && mailboxes?.state === 'unused' && <p className={css.soft}>{text('mail.state.unused')}</p>}
       {!isTrying && !isConnected && offer}
       {/* A public address lets friends in, but does not reach those who have none. */}

@@ -6,6 +6,8 @@ import { useText } from '../../app/language/language.tsx'
 import { ActionButton } from '../../components/social/controls.tsx'
 import { profilePath } from '../../components/social/person.tsx'
 import css from '../../components/social/social.module.css'
+import { OwnTrouble } from '../../components/social/why-waiting.tsx'
+import { useOwnTrouble } from '../../queries/connection.ts'
 import { useItems } from '../../queries/social.ts'
 
 export const useConnections = (): readonly FriendConnection[] =>
@@ -40,6 +42,8 @@ export function WaitingInvites() {
 export function ConnectionProgress({ connection, onLeave }: { connection: FriendConnection; onLeave?: () => void }) {
   const text = useText()
   const { id, person, state, error, oneWay, mailed } = connection
+  const trouble = useOwnTrouble(state === 'waiting' && !mailed)
+  const wait = mailed ? 'mailed' : trouble ? 'held-up' : 'waiting'
   return (
     <div className={css.row}>
       {state === 'failed' ? (
@@ -48,10 +52,9 @@ export function ConnectionProgress({ connection, onLeave }: { connection: Friend
         </p>
       ) : (
         <p>
-          {text(
-            `friends.progress.${state === 'connected' && oneWay ? 'one-way' : state === 'waiting' && mailed ? 'mailed' : state}`,
-            { name: person.name },
-          )}
+          {text(`friends.progress.${state === 'waiting' ? wait : state === 'connected' && oneWay ? 'one-way' : state}`, {
+            name: person.name,
+          })}
         </p>
       )}
       {state === 'connected' && (
@@ -66,6 +69,7 @@ export function ConnectionProgress({ connection, onLeave }: { connection: Friend
           action={(call) => call(invites['invites.dismiss'], { id })}
         />
       )}
+      {trouble && <OwnTrouble />}
     </div>
   )
 }

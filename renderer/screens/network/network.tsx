@@ -13,7 +13,7 @@ import { ActionButton, Checkbox, Field, Fold, Form, Pending, TextArea } from '..
 import { PersonRow } from '../../components/social/person.tsx'
 import css from '../../components/social/social.module.css'
 import { OwnTrouble } from '../../components/social/why-waiting.tsx'
-import { useConnection } from '../../queries/connection.ts'
+import { useOwnTrouble } from '../../queries/connection.ts'
 import { useRole } from '../../queries/hosting.ts'
 import { useRead } from '../../queries/social.ts'
 import { checked } from './checked.ts'
@@ -37,11 +37,11 @@ export default function NetworkScreen() {
     <Page title={text('social.nav.network')}>
       <OwnTrouble plain />
       {isOperator && <ConnectOverInternet />}
+      {isOperator && <CheckRoutes />}
       <HelpOffers />
       {isOperator && status?.diagnosis.map((finding) => <Finding key={finding.code} finding={finding} />)}
       {isOperator && status && status.mode !== 'off' && status.mode !== 'lan' && <HelpSwitch status={status} />}
       {isOperator && <Mailboxes />}
-      {isOperator && <CheckRoutes />}
       <WebAddressSection isOperator={isOperator} />
       <Deliveries />
       {!status && <Pending error={error} />}
@@ -63,9 +63,9 @@ export default function NetworkScreen() {
 
 function Finding({ finding: { code, severity } }: { finding: NetworkFinding }) {
   const text = useText()
-  const trouble = useConnection()?.trouble
+  const trouble = useOwnTrouble()
   // The state at the top of the page already says these.
-  if (code === 'relay-unreachable' && trouble && trouble !== 'address-down') return null
+  if (trouble && (code === 'relay-unreachable' || code === 'ipfs-unreachable' || code === 'no-mailbox')) return null
   if (code === 'off' || code === 'not-reachable' || code === 'lan-only' || code === 'no-peers') return null
   // Mail still arrives, so this is left to “Details”.
   if (code === 'ipfs-unreachable' && severity === 'info') return null
@@ -105,9 +105,14 @@ function Contact({ id }: { id: string }) {
 function Deliveries() {
   const text = useText()
   const { data } = useRead(delivery['delivery.status'], {}, watched)
+  const trouble = useOwnTrouble()
   if (!data?.home.device) return null
   const { home, pending, failed, items } = data
   const isEmpty = pending + failed === 0
+  function reasonOf(code: string | null | undefined): string {
+    if (trouble && (!code || code === 'peer-unreachable')) return text('trouble.held-up')
+    return code ? errorText(errorOf({ code, text: '' }), text) : text('places.state.waiting')
+  }
   return (
     <PageSection title={text('social.network.deliveries')}>
       {isEmpty && home.here && <p>{text('friends.delivered')}</p>}
@@ -116,9 +121,7 @@ function Deliveries() {
       {[...Map.groupBy(items, ({ to }) => to)].slice(0, 10).map(([to, [first]]) => (
         <div key={to} className={css.row}>
           <Contact id={to} />
-          <span className={css.soft}>
-            {first?.error ? errorText(errorOf({ code: first.error, text: '' }), text) : text('places.state.waiting')}
-          </span>
+          <span className={css.soft}>{reasonOf(first?.error)}</span>
         </div>
       ))}
       {pending > 0 && (
