@@ -82,6 +82,26 @@ it('leaves a deliberate mention whole when the person’s name is hidden', async
   expect((await redact(fields, { hidePersonal: true })).texts).toEqual(['My friend [redacted name 1] is @marcus@social.example'])
 })
 
+it('hides a school’s short name, an unlisted drug and a suggested diagnosis in the answer about a child', async () => {
+  const question = 'My son Otis is at Holly Lodge Infants. He takes Zafrolin for asthma. me and rob are worried'
+  const answer = 'Otis may have diabetes. Rob should tell Holly Lodge about the Zafrolin. Eczema is unrelated.'
+  const { texts } = await redact([{ text: question }, { text: answer, voice: 'assistant' }], { hidePersonal: true })
+  expect(texts[1]?.replaceAll(/\[.*?\]/g, '_')).toBe('_ may have _. _ should tell _ about the _. Eczema is unrelated.')
+})
+
+it('finds a name in a short conversation that has no capital', async () => {
+  const { uncertain } = await redactFields([{ text: 'so kayla texted me again', voice: 'user' }], {})
+  expect(uncertain).toMatchObject([{ personal: 'name', text: 'kayla' }])
+})
+
+it.each([
+  'example.org/x/tools v0.0.0-20240917153126-c84be1f07a3d // indirect',
+  'options.apiKey = words[++at];',
+  'git config user.email "actions@github.com"',
+])('neither removes nor lists anything in the tool output “%s”', async (text) => {
+  expect(await redact([{ text, voice: 'tool' }], {})).toEqual({ texts: [text], redactions: [], uncertain: [] })
+})
+
 it('returns no text when detection takes too long or crashes, and works again afterwards', async () => {
   const fields = [{ text: 'My son Theo is ill.' }]
   await expect(redactFields([{ text: 'My son Theo is ill. '.repeat(90_000) }], {}, 1)).rejects.toMatchObject({

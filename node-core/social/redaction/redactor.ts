@@ -16,6 +16,8 @@ export type Answer = Redacted | { code: ErrorCode; detail: string | undefined }
 const INLINE_CHARACTERS = 2000
 /** A capital after the first word, or a script without capitals. Such text needs the lists of names, which only the thread loads. */
 const mayHoldName = /\P{L}\p{Lu}[\p{L}'’]|\p{Lo}|\bmy |\bi'?m /u
+/** So does a conversation in which the writer appears, because a name may be its first word or have no capital. */
+const isAboutWriter = /\b(?:i|me|we|our|ich|mi(?:ch|r|s)?|meine?|je|ma|mon)\b/i
 const MAX_WAITING = 32
 const IDLE_MS = 30_000
 const TIME_LIMIT_MS = 120_000
@@ -56,7 +58,10 @@ export async function redactFields(
   const fields = given.map((field) => ({ ...field }))
   const size = fields.reduce((sum, { text, isCopy }) => sum + (isCopy ? 0 : text.length), 0)
   if (size > postLimits.text) throw new VivimError('too-large', 'A share can hold 2 million characters, including text files.')
-  if (size <= INLINE_CHARACTERS && !fields.some(({ text }) => mayHoldName.test(text)))
+  if (
+    size <= INLINE_CHARACTERS &&
+    !fields.some(({ text, voice }) => mayHoldName.test(text) || (voice === 'user' && isAboutWriter.test(text)))
+  )
     return (await import('./redact.ts')).redact(fields, { ...options, withoutLexicon: true })
   if (waiting >= MAX_WAITING) throw new VivimError('too-many-requests')
   waiting++

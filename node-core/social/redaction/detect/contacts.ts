@@ -17,7 +17,7 @@ const notEmail = /^git@|@\dx\.|\.target$|@(?:self|np|torch)\.|\.(?:data|dot|flat
 
 /** Placeholders in documentation, and senders that are programs. */
 const nobodysEmail =
-  /^(?:no-?reply|do-?not-?reply)@|^(?:user\d?|username|you|your[\w.-]*|name|e?mail|test\d?|foo|bar|someone|example|admin|info|hello|support|me|j(?:ohn|ane)(?:[._]?doe)?|alice|bob)@(?:example|test|domain|yourdomain|company|email)\.(?:com|org|net)$/i
+  /^(?:no-?reply|do-?not-?reply)@|^actions?@github\.com$|^(?:user\d?|username|you|your[\w.-]*|name|e?mail|test\d?|foo|bar|someone|example|admin|info|hello|support|me|j(?:ohn|ane)(?:[._]?doe)?|alice|bob)@(?:example|test|domain|yourdomain|company|email)\.(?:com|org|net)$/i
 
 export function findEmails(text: string): Span[] {
   const spans: Span[] = []
@@ -42,7 +42,7 @@ export const findMentions = (text: string): Span[] => matchSpans(text, mention, 
 /** A whole run of digits and separators. Longer runs are tables of numbers. */
 const phoneShape = /(?<![\w+.,/-]|\d[ )])(?:\+|\(\+?)?\d(?:[ ./()-]{0,2}\d){6,16}(?!\w|[.,/-]\d)/g
 const phoneLabel =
-  /(?:phone|\bt[eé]l(?:efon\w{0,6}|[eé]fono)?|\b(?:call|mobile?|cell|fax|whatsapp|handy\w{0,6}|rufnummer|m[oó]vil|celular|ll[aá]m[ae]\w{0,4}|portable|joignable|(?:reach|text|ring) (?:me|her|him|us)|my number))\b\D{0,20}$|(?:電話|携帯|連絡先|هاتف|جوال|موبايل|رقمي|واتساب)\D{0,12}$/i
+  /(?:phone|\bt[eé]l(?:efon\w{0,6}|[eé]fono)?|\b(?:call|mobile?|cell|fax|whatsapp|handy\w{0,6}|rufnummer|m[oó]vil|celular|ll[aá]m[ae]\w{0,4}|portable|joignable|(?:reach|text|ring) (?:me|her|him|us)|or ring|my number))\b\D{0,20}$|(?:電話|携帯|連絡先|هاتف|جوال|موبايل|رقمي|واتساب)\D{0,12}$/i
 /** Decimals, dates and IP addresses. */
 const notPhone =
   /^\+?(?:\d+\.\d+(?: .*)?|[1-9]\d?(?:\.\d{3})+|\d\d[./-]\d\d[./-](?:\d\d){1,2}(?: \d\d?)?|(?:19|20)\d\d[/-]\d\d[/-]\d\d(?: .*)?|\d{1,3}(?:\.\d{1,3}){3}(?:[/ ].*)?)$/

@@ -8,7 +8,7 @@ const date = new RegExp(
   String.raw`\d\d?[./-] ?\d\d?[./-] ?(?:\d{4}|\d\d)(?!\d)|\d{4}[./-]\d\d?[./-]\d\d?|\d{1,4}年 ?\d\d?月 ?\d\d?日|${day}[ -](?:of |de )?${month}(?:,?[ -](?:de )?\d{4})?|(?<=(${month} (?:the )?))${day}(?!\d)(?:,? \d{4})?`,
   'iuy',
 )
-const filler = String.raw`["'*_)]{0,3}(?: ?\([^()\n]{1,14}\))?(?: (?:is|was|ist|es|est|on|am|el|le|the|lautet|هو|في|يوم))*[\s"'*|:=：は、]{0,8}(?:昭和|平成|令和)?`
+const filler = String.raw`["'*_)]{0,3}(?: ?\([^()\n]{1,14}\))?(?: (?:is|was|ist|es|est|on|am|el|le|the|lautet|هو|في|يوم))*(?: [-–](?= ))?[\s"'*|:=：は、]{0,8}(?:昭和|平成|令和)?`
 const followsBirthLabel = precededBy(
   String.raw`(?:${words('dob d\\.o\\.b\\.? date[~_]?of[~_]?birth birth[~_]?date birthday(?:.s)? bday geburtsdatum geburtstag geb\\. fecha~de~nacimiento cumpleaños date~de~naissance anniversaire nací')}|生年月日|誕生日|تاريخ (?:ال)?ميلاد\S{0,2}|ولدت|مواليد)${filler}`,
 )
@@ -34,20 +34,20 @@ const owner = String.raw`(?: (?:at|with|for|bei|de|del|chez)(?: [\p{L}'’]{1,20
 const followsNumberLabel = precededBy(
   `(?:${words(`
     account acct a/c routing transit policy member(?:ship)? subscriber group insurance claim patient hospital health(?:~card)? medical~record record chart aetna cigna humana kaiser anthem bupa medicaid medicare staff employee payroll personnel badge student
-    customer tax(?:payer)? vat licen[cs]e passport case tenancy pension benefits? social~security national~insurance nhs`).replace(
+    customer tax(?:payer)? vat licen[cs]e passport case tenancy booking reservation contract loan mortgage tenant meter application visa pension benefits? social~security national~insurance nhs`).replace(
     /\(\?!\[\\p\{L\}\\d\]\)$/,
     '',
   )}${numberWord}|${words(`
-    (?:account|policy|patient|member)(?=:) mrn tin utr bsb aba sort~code (?:checking|savings|bank|current)~account ohip ppsn? ahv(?:-nr\\.?)? kvnr blz bankleitzahl konto steuer-?id ust-?idnr\\.? clabe nss nuss rfc(?=:) cuit cuil dni nie rib siret numéro~fiscal matricule
-    (?:konto|kunden|(?:kranken|renten|sozial)?versicher(?:ten|ungs(?:schein)?)|patienten|personal|steuer|mitglieds|vertrags|matrikel|policen|fall|mitarbeiter|schaden|ausweis)-?(?:nummer|nr\\.?) aktenzeichen
-    (?:n[uú]m[eé]ro|n\\.?[º°o]\\.?)~(?:de~(?:la~)?|d['’])?(?:cuenta|póliza|afiliación|seguridad~social|historia(?:~clínica)?|paciente|emplead[oa]|soci[oa]|cliente|expediente|compte|police|contrat|sécu(?:rité~sociale)?|dossier|patient|client|adhérent|allocataire|assurée?|étudiant)
-    tarjeta~sanitaria historia~clínica`)}|(?:口座|保険証|被保険者|患者|診察券|社員|従業員|学籍|会員|年金|証券|個人|免許証|お客様)の?(?:番号|ID)|普通(?:預金)?|(?:ال)?رقم (?:ال)?(?:حساب|هوية|هويت|إقامة|تأمين|وثيقة|بوليصة|ملف|مريض|موظف|وظيفي|ضريبي|قومي|وطني|جواز)\\S{0,2}(?: ال\\S{2,10})?)${owner}${filler}#?`,
+    (?:account|patient|member)(?=:|~-~) policy claim (?:my|our|your)~ref(?:erence)? cédula (?:référence~)?dossier expediente póliza mrn tin utr bsb aba sort~code (?:checking|savings|bank|current)~account ohip ppsn? ahv(?:-nr\\.?)? kvnr blz bankleitzahl konto steuer-?id ust-?idnr\\.? clabe nss nuss rfc(?=:) cuit cuil dni nie rib siret numéro~fiscal matricule
+    (?:konto|kunden|(?:kranken|renten|sozial)?versicher(?:ten|ungs(?:schein)?)|patienten|personal|steuer|mitglieds|vertrags|matrikel|policen|fall|mitarbeiter|schadens?|ausweis|mieter|bg|zähler|buchungs|kindergeld|beitrags)-?(?:nummer|nr\\.?) aktenzeichen
+    (?:n[uú]m[eé]ro|n\\.?[º°o]\\.?)~(?:de~(?:la~)?|d['’])?(?:cuenta|póliza|afiliación|seguridad~social|historia(?:~clínica)?|paciente|emplead[oa]|soci[oa]|cliente|contrato|afiliad[oa]|mutuelle|nómina|sinistre|expediente|compte|police|contrat|sécu(?:rité~sociale)?|dossier|patient|client|adhérent|allocataire|assurée?|étudiant)
+    tarjeta~sanitaria historia~clínica`)}|(?:口座|保険証|被保険者|患者|診察券|社員|従業員|学籍|会員|年金|証券|個人|免許証|お客様|契約|顧客|予約|受給者)の?(?:番号|ID)|普通(?:預金)?|(?:ال)?رقم (?:ال)?(?:حساب|هوية|هويت|إقامة|تأمين|وثيقة|بوليصة|ملف|مريض|موظف|وظيفي|ضريبي|قومي|وطني|جواز|عقد|عضوية|اشتراك|عميل)\\S{0,2}(?: ال\\S{2,10})?)${owner}${filler}#?`,
 )
 const followsSecurityLabel = precededBy(
-  `(?:${words('cv[vc]2? csc security~code (?:3|three)~digits~on~the~back (?:karten)?prüf(?:nummer|ziffer) sicherheitscode código~de~seguridad cryptogramme(?:~visuel)?')}|セキュリティコード|رمز (?:الأمان|التحقق))(?: on the back| code)?${filler}`,
+  `(?:${words('cv[vc]2? csc security~code (?:3|three)~digits~on~the~back (?:3|three)[-~]digit~code (?:karten)?prüf(?:nummer|ziffer) sicherheitscode código~de~seguridad cryptogramme(?:~visuel)?')}|セキュリティコード|رمز (?:الأمان|التحقق))(?: on the back| on (?:my|the) card| code)?${filler}`,
 )
 const reference =
-  /(?<![\w./+-])(?:[A-Z]{1,5}[ /-]?){0,2}\d[A-Z\d]{0,24}(?:[ ./-](?:[A-Z]{0,4}\d[A-Z\d]{0,12}|[A-Z]{1,3}(?![\p{L}'’]|(?<= [AI]) ))){0,7}(?![a-z\d_])/uy
+  /(?<![\w./+-])(?:[A-Z]{1,5}[ /-]?){0,2}\d[A-Z\d]{0,24}(?:(?:[ ./-]|\/\/)(?:[A-Z]{0,4}\d[A-Z\d]{0,12}|[A-Z]{1,3}(?![\p{L}'’]|(?<= [AI]) ))){0,7}(?![a-z\d_])/uy
 const isExample = (found: string): boolean =>
   /^(?:0?123456(?:7(?:8(?:90?(?:12)?)?)?)?|12345|(\d)\1+)$/.test(found.replaceAll(/[ -]/g, ''))
 
@@ -104,6 +104,6 @@ export function findDetails(reading: Reading): Span[] {
       (found) => [found],
     ),
     ...matchSpans(text, messengerNumber, 'phone'),
-    ...matchSpans(text, mac, 'mac', (found) => !sharedMac.test(found)),
+    ...(/[:-]\w\w[:-]\w\w[:-]|\.\w{4}\./.test(text) ? matchSpans(text, mac, 'mac', (found) => !sharedMac.test(found)) : []),
   ]
 }

@@ -55,10 +55,15 @@ function isPassword(text: string, found: string, start: number): boolean {
   )
 }
 
+/** Part of every candidate. Prose has none, and this is much quicker to search for. */
+const joinedDigit = /\d[A-Za-z]|[A-Za-z_!@#$%^&*+-]\d/
+
 export const findPasswords = (text: string): Span[] =>
-  matchSpans(
-    text,
-    candidate,
-    'secret',
-    (found, start) => isPassword(text, found, start) && !somethingElse.test(found) && !isPlaceholder(found),
-  )
+  !joinedDigit.test(text)
+    ? []
+    : matchSpans(
+        text,
+        candidate,
+        'secret',
+        (found, start) => isPassword(text, found, start) && !somethingElse.test(found) && !isPlaceholder(found),
+      )

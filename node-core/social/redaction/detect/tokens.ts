@@ -74,7 +74,7 @@ const publicNearby =
   /\b(?:commit|sha\d*|md5|hash|digest|checksum|fingerprint|etag|integrity|nonce|revision|public|publishable|primary|cache|foreign|idempotency|ssh-\w+|ecdsa-[\w-]+|address|contract|request|trace|gpg|recv-keys)\b|(?:\b|_)(?:uu)?id\b|[a-z]Id\b|page_?token|base64,|did:key|h1:/i
 /** Identifiers and public keys that have the shape of a vendor's token. */
 const publicPrefix =
-  /^(?:sha\d+|pk|phc|ses|prt|session|agent|task|shell|snapshot|tmp|bash|msg|req|resp|rs|fc|call|(?:srv)?toolu|chatcmpl|run|thread|asst|file|org|proj|user|sess|cus|price|prod|pi|sub|evt|acct|cs|dpl|prj|index|chunk|main|sb_publishable)[_-]|^AAAA[BCE]|^0x[\da-fA-F]{40}$/
+  /^(?:sha\d+|pk|phc|ses|prt|session|agent|task|shell|snapshot|tmp|bash|msg|req|resp|rs|fc|call|(?:srv)?toolu|chatcmpl|run|thread|asst|file|org|proj|user|sess|cus|price|pmc?|bpc|prod|pi|sub|evt|acct|cs|dpl|prj|index|chunk|main|sb_publishable)[_-]|^AAAA[BCE]|^0x[\da-fA-F]{40}$/
 
 /** A call or setting whose first long argument is a key. */
 const cipherLead =
@@ -147,6 +147,8 @@ function classify(text: string, start: number, end: number): Span['kind'] | unde
   // Part of a URL, a path or a file name.
   if (/[.:@]/.test(text[start - 1] ?? '') && found.includes('/')) return undefined
   if (/^\.[a-z]{2}/.test(text.slice(end, end + 3)) || /^\/[a-z]+\/|[a-z]{3}\/[a-z]{3,}\//.test(found)) return undefined
+  // A Go module's pseudo-version, and a path of UUIDs.
+  if (/^\d+-\d{14}-[\da-f]{12}\b/.test(found) || (found[36] === '/' && isUuid(found.slice(0, 36)))) return undefined
   // A package and its version.
   if (/^@\d+\.\d/.test(text.slice(end, end + 8))) return undefined
   if (temporaryFolder.test(before(text, start, 170) + found.slice(0, 14))) return undefined

@@ -58,7 +58,9 @@ export const isPasswordLike = (value: string): boolean =>
 
 /** Whether an unquoted value is an expression: a call, an index, a member or a type. */
 export const isCode = (value: string): boolean =>
-  /^[&*!(]?[A-Za-z_$][\w$]*(?:(?:\??\.|::|->)[A-Za-z_$][\w$]*)*(?:[([<](?:[\w.,:=[\]()<>*&$-]*|["'].*)|!)?$/.test(value) &&
+  /^[&*!(]?[A-Za-z_$][\w$]*(?:(?:\??\.|::|->)[A-Za-z_$][\w$]*)*(?:[([<](?:[\w.,:=[\]()<>*&$-]*|(?:\+\+\w+|\w+\+[+\d])\]|["'].*)|!)?$/.test(
+    value,
+  ) &&
   /[.([<>:]|^[&*]|^[A-Z][A-Za-z]*\d+[A-Za-z]*(?:Key|Array|String|Hash)$/.test(value) &&
   !/^[A-Z][a-z]+\.\w*\d{2}/.test(value) &&
   !value.split(/\W/).some((part) => part.length > 15 && /\d/.test(part) && isRandom(part))

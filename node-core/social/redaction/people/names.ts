@@ -1,22 +1,43 @@
 /** Finds names by what introduces them, in scripts that have capitals. */
 import { before, matchAt, matchSpans, type Span } from '../detect/spans.ts'
-import {
-  acquaintance,
-  firstPerson,
-  followedBy,
-  my,
-  precededBy,
-  type Reading,
-  relative,
-  wordEnd,
-  wordStart,
-  words,
-} from './context.ts'
+import { acquaintance, firstPerson, nearby, type Reading, relative } from './context.ts'
 import { fold, type Lexicon, setOf } from './lexicon.ts'
+import {
+  endsLine,
+  followsBareRelation,
+  followsBe,
+  followsCapitalized,
+  followsClosing,
+  followsCompany,
+  followsContact,
+  followsDash,
+  followsDeterminer,
+  followsGerman,
+  followsGreeting,
+  followsLabel,
+  followsOwnPerson,
+  followsRelation,
+  followsRole,
+  followsSalutation,
+  followsSelf,
+  followsTime,
+  followsTitle,
+  followsTopic,
+  isInSentence,
+  isIntroduced,
+  precedesAction,
+  precedesContact,
+  precedesDetails,
+  precedesGermanVerb,
+  precedesRelation,
+  precedesThing,
+  precedesTime,
+  precedesVerb,
+  startsLine,
+  titles,
+} from './name-contexts.ts'
+import { occasionTopic, privateTopic, publicTopic, technicalTopic, travelTopic } from './topics.ts'
 
-const titles = `mr mrs ms miss mx dr doctor prof professor nurse herrn? frau sr sra srta dra doctora señor señora doña mme mlle monsieur madame docteur maître
-  aunt auntie uncle grandma grandpa oma opa tante onkel`
-const title = String.raw`(?:${words(titles)}\.?|${wordStart}M\.)(?: med\.)? `
 /** Capitalized words that are no part of a name. */
 export const notName = setOf(`${titles.replace('herrn?', 'herr herrn')}
   i the a an and or but if so as at in on of to for from with by is was are has had have he she it we they you my our your his her their this that these those there
@@ -24,7 +45,7 @@ export const notName = setOf(`${titles.replace('herrn?', 'herr herrn')}
   sir madam all everyone team world folks guys again both name first last full date subject re address email phone mobile tel dob age street road avenue flat unit apt
   monday tuesday wednesday thursday friday saturday sunday january february march july september october november december today tomorrow yesterday christmas easter
   hiring human resources support service services sales department office committee admissions property management company ltd inc llc gmbh school university hospital
-  user assistant system claude chatgpt gpt gemini copilot codex grok ai bot god none unknown null string test example sample error warning note step best kind regards sincerely
+  user assistant system claude chatgpt gpt gemini copilot alexa siri codex grok ai bot god none unknown null string test example sample error warning note step best kind regards sincerely
   ich er sie es wir ihr der die das ein eine mein meine und aber hallo liebe lieber damen herren zusammen leute geburtstag geld angst zeit fieber hilfe recht bescheid
   montag dienstag mittwoch donnerstag freitag samstag sonntag yo el la los las mi hola señores todos gracias je il elle nous vous le les mon ma bonjour merci messieurs`)
 const personWord = new RegExp(`^(?:${relative}|${acquaintance})$`, 'iu')
@@ -33,79 +54,10 @@ export const particle = `(?:van|von|de[lnr]?|d[aiu]|dos|l[ae]|bin|ibn|al|el|ter|
 const capitalized = /(?<![\p{L}\d_\\/.@#$<-])\p{Lu}[\p{L}\p{M}'’]/gu
 const namePart = String.raw`\p{Lu}(?:['’]\p{Lu})?[\p{L}\p{M}]{1,24}(?:-\p{L}[\p{L}\p{M}]{1,24}){0,2}(?![\p{L}\d_]|\(\)|\.\p{Ll}{2})`
 const firstPart = new RegExp(namePart, 'uy')
-const nextPart = new RegExp(String.raw` (?:${particle}[ -]){0,2}(?:\p{Lu}\. ){0,2}(${namePart})(?!: ?\d)`, 'uy')
+const nextPart = new RegExp(String.raw` (?:(?:${particle}|L[ae]|El)[ -]){0,2}(?:\p{Lu}\. ){0,2}(${namePart})(?!: ?\d)`, 'uy')
 
-const person = `(?:${relative}|${acquaintance})`
-const called = words(
-  "is~called is~named named called name~is heißt namens se~llama llamad[oa] s['’]appelle prénommée? se~prénomme",
-)
-const lineStart = String.raw`(?:^|[\n\0])[ \t>*-]{0,6}`
-const initials = String.raw`(?:\p{Lu}\. ?){0,2}`
-const isIntroduced = precededBy(
-  `(?:${words(
-    `my~(?:full~|first~|last~|maiden~|sur)?name(?:~is|['’]s) (?:his|her|their)~name(?:~is|['’]s) ich~hei(?:ß|ss)e (?:mein|sein|ihr)~name~ist me~llamo (?:mi|su)~nombre~es
-    je~m['’]appelle je~me~nomme mon~(?:pré)?nom~est je~soussignée?,? mi~chiamo meu~nome~é меня~зовут sign~(?:it|off|this)(?:~as|~from|~with)? née? geb\\.`,
-  )}|${person}(?:['’]s)?,? ${called}):? `,
-)
-const followsRelation = precededBy(
-  String.raw`(?:${my}|${words('your his her their')}|['’]s) (?:[\p{L}\d'’-]{1,15} ){0,3}${person}(?: is| was| ist| war| es| era| est)?(?:, | \(|: | [-–—] | )[*"“]{0,2}`,
-)
-const followsBareRelation = precededBy(String.raw`${person}(?:, | \(| is | )`)
-const precedesRelation = followedBy(String.raw`(?:, | \(| (?:is|was|ist|es|est) )${my} (?:[\p{L}\d-]{1,15} ){0,2}${person}`)
-/** German capitalizes nouns, so in a subordinate clause the word after a relative may be the object. */
-const followsGerman = precededBy(String.raw`\b(?:mein|unser)\p{L}{0,2} (?:\p{L}{1,15} )?\p{L}{1,20}(?: ist)? `, 'u')
-const followsTitle = precededBy(title + initials)
-const followsSalutation = precededBy(
-  `${words('dear liebe[rs]? sehr~geehrter? estimad[oa] querid[oa] cher chère')} (?:${title}){0,2}${initials}`,
-)
-const followsGreeting = precededBy(
-  `${words('hi hello hey hiya morning thanks thank~you sorry congratulations birthday hallo moin servus danke hola gracias bonjour salut coucou merci')},? `,
-)
-const followsClosing = precededBy(
-  String.raw`(?:${words('regards sincerely faithfully truly wishes gr(?:ü|ue)(?:ß|ss)en? gruß lg vg mfg atentamente saludos? abrazo cordialement salutations distinguées amicalement bises')}(?:[,.]?[ *]{0,4}(?:\r?\n[ >*]{0,4}){1,4}|, )|${words('best thanks thank~you cheers love yours warmly gracias merci danke')},[ *]{0,4}(?:\r?\n[ >*]{0,4}){0,3})${initials}`,
-)
-const endsLine = followedBy(String.raw`[ *.]{0,4}(?:$|[\r\n\0,("”])`)
-const followsLabel = precededBy(
-  String.raw`(?:${lineStart}|[,;|.] |["{])(?:${words(
-    `(?:(?:full|first|last|given|family|legal|maiden|my|patient|child|student|employee|tenant|customer|account)(?:['’]s)?[~_]?)?name surname from to cc attn signed applicant insured policy~?holder
-    account~holder beneficiary guardian (?:emergency~)?contact next~of~kin passenger guest attendees? (?:vor|nach|familien)name von an absender kontoinhaber(?:in)? versicherte[r]? patientin
-    nombre(?:~completo|~y~apellidos)? apellidos? titular paciente de para nom(?:~complet|~de~famille)? prénom titulaire assurée?`,
-  )}|${person})["*]{0,2} ?[:：|][ \t"*]{1,12}(?:${title})?`,
-)
-const followsSelf = precededBy(`${words(`i['’]?m i~am this~is it['’]s call~me ich~bin hier~ist soy je~suis c['’]est moi,? i,`)} `)
-/** WhatsApp, Signal and IRC put the time first. */
-const followsTime = precededBy(String.raw`\d[:.]\d\d(?:[ \u202f]?[ap]\.? ?m\.?)?(?:, [\d./]{6,10})?(?:\] | - )~? ?`)
-const precedesTime = followedBy(String.raw`(?:,| —)? {1,3}[[(]?(?:today at |[\d./]{6,10},? )?\d\d?:\d\d(?![:\d])`)
-const startsLine = precededBy(lineStart)
-const followsContact = precededBy(
-  `${words(`
-    tell told ask(?:ed)? met meet(?:ing)? e?-?mail(?:ed)? text(?:ed)? messaged? call(?:ed)? invited? thank remind(?:ed)? marr(?:y|ied) dating owes? paid hired? fired?
-    (?:letter|reply|e?mail|note|message)~for (?:trip|holiday|vacation|stay(?:ing)?|staying)~with (?:spoke|speak|talk(?:ed|ing)?|reply|respond|write|letter|e?mail|message|note|card|apologi[sz]e|sen[dt]~(?:it|this))~to (?:heard|e?mail|message|text|letter)~from
-    (?:meeting|call|fight|argument|date|lunch|dinner|coffee|live|living|work(?:ing)?|spoke|up|appointment|interview|1:1)~with (?:gift|present|reference|toast|speech|eulogy|party|card)~for
-    (?:mail|brief|nachricht)~(?:an|von) (?:streit|termin|gespräch)~mit (?:correo|carta|mensaje|escribe|dile|dije)~(?:a|para|de) (?:hablé|reunión|discutí)~con (?:mail|lettre|message|écris|dit|parlé)~(?:à|pour|de) (?:rendez-vous|disputée?|réunion)~avec`)} `,
-)
-const precedesContact = followedBy(
-  String.raw` (?:and (?:i|me)|(?:said|says|thinks) s?he|und ich|y yo|et moi|(?:just |has |always )?(?:told|asked|texted|emailed|sent|called|owes|gave|invited|left|messaged) (?:me|us)|hat m(?:ir|ich)|me (?:dijo|escribió|debe|ha)|m['’]a|from (?:hr|work|accounting|finance|sales))${wordEnd}|,? \(\d\d?(?: \p{L}+)?\)| (?:is|ist|tiene|a) \d\d?(?= (?:and|und|years|Jahre|años|ans)|[,.])| (?:was|has been|got) (?:just |recently )?diagnosed|['’]s (?:birthday|teacher|school|wedding|funeral|doctor|mum|mom|dad)`,
-)
-const followsTopic = precededBy(
-  `${words('why~(?:does|did) the about by like named called in at visit(?:ing)? read(?:ing)? watch(?:ed|ing)? using use saint st\\.? san hurricane storm über im nach en sobre à sur dans')} `,
-)
-const isInLowerCase =
-  /\b(?:my (?:name is|(?:\d\d?[ -](?:year|month)[ -]old)|(?:(?:little|older|younger|best|baby) )?([a-z]{2,12}),?)|i'?m|ich heiße|me llamo|m'appelle) (\p{Ll}{3,20})(?: (\p{Ll}{3,20}))?/dgu
-const followsDash = precededBy(String.raw`\n[–—-] ?`)
-const precedesThing = followedBy(
-  ` ${words('salad sauce cake soup syndrome disease law theorem effect test method diet prize award style')}`,
-)
-const publicTopic = new RegExp(
-  words(`authors? editor novels? books? poems? plays? films? movies? series episode songs? albums? actor actress singer characters? president minister senator king queen emperor philosopher
-    painter theory biography history essay quotes? podcast recipes? name~(?:my|our|a) eggs bible autor(?:in)? roman buch novela libro película livre auteur`),
-  'iu',
-)
-const privateTopic = new RegExp(
-  `${my} (?:\\p{L}{1,15} )?${person}|${words(`letter e-?mail reply invit(?:e|ation) wedding funeral birthday meeting appointment lease tenant landlord rent school teacher custody divorce colleague
-    brief termin hochzeit carta cita boda lettre courrier mariage`)}`,
-  'iu',
-)
+const german = /\b(?:ich|und|nicht|ist|der|das|eine?n?|meine?[mnr]?|bitte|für|mit)\b/i
+const english = /\b(?:the|and|is|to|my|I|it|of|for|with|this|you)\b/
 const listJoint = /(?: \(\d\d?\))?(?:,? (?:and|und|y|et|&) |, )(?=\p{Lu})/uy
 const exampleNames = /^(?:alice|bob|charlie|carol|eve|mallory|john|jane)$/
 
@@ -123,6 +75,32 @@ function nameAt(text: string, start: number): { end: number; parts: string[] } |
   return { end, parts }
 }
 
+/** People who type without capitals do so from the start of a line. */
+const lowerCaseLine = /(?<![^\n\0])\p{Ll}[^\n\0]{8,}|\b(?:my name is|me and|i'?m|my) \p{Ll}[^\n\0.]{2,40}/gu
+
+function findInLowerCase({ text, voiceAt, isFiction }: Reading, lexicon: Lexicon): Span[] {
+  const isRare = (word: string): boolean => !lexicon.words.has(word) && !lexicon.english.has(word) && !notName.has(word)
+  const spans: Span[] = []
+  for (const { 0: line, index: offset } of text.matchAll(lowerCaseLine)) {
+    if (voiceAt(offset) !== 'user' || isFiction(offset)) continue
+    for (const { 0: written, index } of line.matchAll(/(?<![^ (])\p{Ll}{3,20}(?![\p{L}\d_])/gu)) {
+      const word = fold(written)
+      if (!lexicon.givenNames.has(word) || notName.has(word) || personWord.test(word)) continue
+      const [start, end] = [offset + index, offset + index + written.length]
+      const isStated = isIntroduced(text, start)
+      const isRelated =
+        !lexicon.words.has(word) &&
+        (followsRelation(text, start) || followsSelf(text, start)) &&
+        (isRare(word) || !followsBe(text, start))
+      const isActive = isRare(word) && (followsContact(text, start) || precedesContact(text, end) || precedesAction(text, end))
+      if (!(isStated || isRelated || isActive || followsOwnPerson(text, start))) continue
+      const [, surname] = (isStated && /^ (\p{Ll}{3,20})/u.exec(text.slice(end, end + 21))) || []
+      spans.push({ kind: 'name', start, end: surname && isRare(fold(surname)) ? end + 1 + surname.length : end })
+    }
+  }
+  return spans
+}
+
 export function findNames({ text, voiceAt, isFiction }: Reading, lexicon: Lexicon): Span[] {
   /** Where the last line of a pasted chat began. */
   let lastSpeaker = -Infinity
@@ -135,26 +113,43 @@ export function findNames({ text, voiceAt, isFiction }: Reading, lexicon: Lexico
     const isAcronym = /^\p{Lu}{2,5}$/u.test(text.slice(start, end))
     const looksLikeOne = isGiven || (!isAcronym && !parts.some((part) => lexicon.words.has(part)))
     const isFull = parts.length > 1
+    const isRare = !isAcronym && !isWord && lexicon.english.size > 0 && !lexicon.english.has(first)
     if (isIntroduced(text, start))
       return !isFiction(start) || (voiceAt(start) === 'user' && firstPerson.test(before(text, start, 40)))
     if (followsRelation(text, start) || precedesRelation(text, end))
       return (
-        (isGiven || (looksLikeOne && voiceAt(start) !== 'tool' && (isFull || !followsGerman(text, start)))) &&
-        (voiceAt(start) === 'user' || !isFiction(start))
+        (isGiven ||
+          (looksLikeOne &&
+            voiceAt(start) !== 'tool' &&
+            (isFull || !followsGerman(text, start) || precedesGermanVerb(text, end)))) &&
+        (!isFiction(start) || (voiceAt(start) === 'user' && firstPerson.test(before(text, start, 40))))
       )
     if (isFiction(start) || lexicon.publicFigures.has(parts.join(' '))) return false
-    if (isListed) return isPlain || (isGiven && !isFull)
+    if (isListed && (isPlain || (isGiven && !isFull))) return true
+    if (
+      isListed &&
+      isRare &&
+      (text[start - 2] !== ',' || matchAt(listJoint, text, end)) &&
+      voiceAt(start) === 'user' &&
+      !german.test(nearby(text, start, end))
+    )
+      return true
     if (followsSalutation(text, start)) return looksLikeOne || followsTitle(text, start)
     if (followsClosing(text, start)) return isGiven || (looksLikeOne && endsLine(text, end))
     if (followsTime(text, start) && text[end] === ':') return looksLikeOne && !isAcronym
     const voice = voiceAt(start)
     if (followsLabel(text, start))
-      return voice === 'user' ? isPlain || (looksLikeOne && (isFull || !isWord) && endsLine(text, end)) : isPlain && isFull
+      return voice === 'user'
+        ? isPlain || (looksLikeOne && (isFull || !isWord) && (endsLine(text, end) || (isFull && isRare)))
+        : isPlain && isFull
     if (voice === 'tool') return false
     if (exampleNames.test(parts.join(' ')) && voice !== 'user') return false
     if (followsGreeting(text, start)) return isGiven || (looksLikeOne && /[,!]/.test(text[end] ?? ''))
     if (voice !== 'user') return false
-    if (followsTitle(text, start)) return !isAcronym
+    if (followsTitle(text, start)) {
+      const topic = nearby(text, start, end)
+      return !isAcronym && (privateTopic.test(topic) || !publicTopic.test(topic))
+    }
     if (followsSelf(text, start))
       return (
         isPlain ||
@@ -167,17 +162,57 @@ export function findNames({ text, voiceAt, isFiction }: Reading, lexicon: Lexico
       if (isSpeaker) lastSpeaker = start
       return isSpeaker
     }
-    if (!isGiven) return looksLikeOne && (precedesContact(text, end) || (isFull && followsContact(text, start)))
-    if (followsContact(text, start) || precedesContact(text, end)) return true
-    if (!isPlain) return false
-    if (startsLine(text, start) && precedesTime(text, end)) return true
-    if (followsTopic(text, start) || precedesThing(text, end)) return false
-    if (followsBareRelation(text, start) || (isFull && /^(?:,|\r?\n) ?(?:\d|born|geb|née?|nacid)/.test(text.slice(end, end + 8))))
-      return true
-    const nearby = `${before(text, start, 160).split('\0').at(-1)} ${text.slice(end, end + 160).split('\0', 1)[0]}`
-    if (publicTopic.test(nearby)) return false
+    if (!isGiven && !isRare) return false
+    if (followsContact(text, start) && (isGiven || (isFull && looksLikeOne))) return true
+    if (precedesContact(text, end) && (isGiven || !followsDeterminer(text, start))) return true
+    if (isPlain && startsLine(text, start) && precedesTime(text, end)) return true
+    if (isFull && (isPlain || (isRare && lexicon.surnames.has(parts.at(-1) ?? ''))) && precedesDetails(text, end)) return true
+    if (precedesThing(text, end)) return false
+    if (isPlain && followsBareRelation(text, start)) return true
+    return isAcquaintance(start, end, parts, { isPlain, isRare })
+  }
+
+  /** Nothing introduces this given name or rare word, so its place in the sentence and the topic decide. */
+  function isAcquaintance(
+    start: number,
+    end: number,
+    parts: readonly string[],
+    { isPlain, isRare }: Record<'isPlain' | 'isRare', boolean>,
+  ): boolean {
+    const acts = precedesAction(text, end)
+    if (!(acts || isPlain || isRare) || (followsCapitalized(text, start) && !acts && parts.length === 1)) return false
+    if (followsTopic(text, start) && !text.startsWith(' family', end)) return false
+    const topic = nearby(text, start, end)
+    if (publicTopic.test(topic)) return false
+    const isPrivate = privateTopic.test(topic)
+    const hasPeople = start - (spans.at(-1)?.end ?? -Infinity) < 200
+    const isOwn = isPrivate || firstPerson.test(topic) || hasPeople
+    if (
+      !(isOwn || (isPlain && isRare && followsCompany(text, start) && !topic.includes('?'))) ||
+      (!acts && travelTopic.test(topic) && !followsCompany(text, start))
+    )
+      return false
+    if (technicalTopic.test(topic) && !(isPlain && isRare)) return false
+    // A relative's taste in authors or singers does not make them private.
+    if (parts.length > 1 && !acts && !hasPeople && !occasionTopic.test(topic) && !precedesVerb(text, end) && text[end] !== ',')
+      return false
     // Public figures go by their full names, so a given name alone is probably someone whom the writer knows.
-    return privateTopic.test(nearby) || (!isFull && firstPerson.test(nearby))
+    if (isPlain && (isRare || isInSentence(text, start) || text[end] === ',') && (isPrivate || hasPeople || parts.length === 1))
+      return true
+    if (followsDeterminer(text, start)) return text.startsWith(' family', end)
+    // Only English has a dictionary. Elsewhere a capital says nothing at the start of a sentence, or anywhere in German.
+    const isProper = !german.test(topic) && (isInSentence(text, start) || english.test(topic))
+    if (acts) return isProper || isPlain
+    if (!isRare) return false
+    if (isProper && followsBareRelation(text, start) && text[end] === ',') return true
+    if (followsRole(text, start) && text[end] === ',') return true
+    const last = parts.at(-1) ?? ''
+    if (isPrivate && isProper && parts.length > 1 && (lexicon.surnames.has(last) || !lexicon.english.has(last))) return true
+    return (
+      isProper &&
+      (followsContact(text, start) ||
+        (hasPeople && (followsCompany(text, start) || precedesVerb(text, end)) && !travelTopic.test(topic)))
+    )
   }
 
   const spans: Span[] = []
@@ -191,17 +226,10 @@ export function findNames({ text, voiceAt, isFiction }: Reading, lexicon: Lexico
     if (found || lexicon.givenNames.has(name.parts[0] ?? '')) done = name.end
     if (found) listed = name.end + (matchAt(listJoint, text, name.end)?.[0].length ?? -1)
   }
-  for (const { 0: phrase, 1: role, 2: first = '', 3: second, indices } of text.matchAll(isInLowerCase)) {
-    const [start = 0, end = 0] = indices?.[2] ?? []
-    const isPlain = (word: string): boolean => !lexicon.words.has(fold(word)) && !notName.has(fold(word))
-    if ((role && !personWord.test(role)) || !lexicon.givenNames.has(fold(first)) || !isPlain(first) || voiceAt(start) !== 'user')
-      continue
-    const hasSurname = second && /^(?:my name|ich|me |m')/.test(phrase) && isPlain(second)
-    spans.push({ kind: 'name', start, end: hasSurname ? end + 1 + second.length : end })
-  }
   // Forms may give the surname first.
   return [
     ...spans,
+    ...findInLowerCase({ text, voiceAt, isFiction }, lexicon),
     ...matchSpans(
       text,
       /\b(?:Name|NAME|Patient|PATIENT|Nom|Nombre): {1,9}(\p{Lu}[\p{L}'-]{1,24}, \p{Lu}[\p{L}-]{1,24})/dgu,

@@ -31,6 +31,7 @@ export async function findPeople(
   const passages = findPassages(
     reading,
     persons.toSorted((a, b) => a.start - b.start),
+    lexicon,
   )
   return [...persons, ...[...organizations, ...passages].map((span) => ({ ...span, isListed: true }))]
 }
