@@ -1,5 +1,13 @@
-/** Redacts 2 million characters of several kinds, against the two libraries that release 3a448a35 ran on plain text. */
+/**
+ * Redacts 2 million characters of several kinds, against the two libraries that release 3a448a35 ran on plain text.
+ * Prose is also compared with release 4f3a13ca, which looked for no people. That needs the git history.
+ */
+import { execFileSync } from 'node:child_process'
+import { mkdtempDisposableSync, symlinkSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { monitorEventLoopDelay } from 'node:perf_hooks'
+import { pathToFileURL } from 'node:url'
 import { lintSource } from '@secretlint/core'
 import { rules } from '@secretlint/secretlint-rule-preset-recommend'
 import { findPhoneNumbersInText } from 'libphonenumber-js'
@@ -57,6 +65,22 @@ async function libraries(content: string): Promise<void> {
   for (let at = 0; at < content.length; at += 10_000) findPhoneNumbersInText(content.slice(at, at + 10_000), 'US')
 }
 
+async function loadRelease(): Promise<typeof redact> {
+  const root = join(import.meta.dirname, '../..')
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'vivim-redact-'))
+  execFileSync('git', ['archive', '--output', join(folder.path, 'source.tar'), '4f3a13ca', 'node-core', 'package.json'], {
+    cwd: root,
+  })
+  execFileSync('tar', ['-xf', 'source.tar'], { cwd: folder.path })
+  symlinkSync(join(root, 'node_modules'), join(folder.path, 'node_modules'), 'junction')
+  const release = await import(pathToFileURL(join(folder.path, 'node-core/features/sharing/content/redact.ts')).href)
+  // The first call loads the remaining modules, while the folder still exists.
+  await release.redact([{ text: 'Hello' }], options)
+  return release.redact
+}
+
+const releasedRedact = await loadRelease()
+const prose = ['plain', 'everyday']
 const texts = Object.entries(kinds).map(([kind, line]) => [kind, textOf(line, size)] as const)
 const plain = texts[0]?.[1] ?? ''
 const samples = new Map<string, number[]>()
@@ -66,6 +90,7 @@ for (let round = 0; round <= rounds; round++) {
   await record('baseline', () => libraries(plain))
   for (const [kind, text] of texts) {
     await record(kind, () => redact([{ text }], options))
+    if (prose.includes(kind)) await record(`${kind} released`, () => releasedRedact([{ text }], options))
     await record(`${kind} quarter`, () => redact([{ text: text.slice(0, size / 4) }], options))
   }
 }
@@ -75,6 +100,8 @@ const results = texts.map(([kind]) => ({
   ms: rounded(timeOf(kind)),
   growth: rounded(timeOf(kind) / timeOf(`${kind} quarter`)),
 }))
+
+const timesRelease = Object.fromEntries(prose.map((kind) => [kind, rounded(timeOf(kind) / timeOf(`${kind} released`))]))
 
 const hostileGrowth: number[] = []
 for (const piece of hostile) {
@@ -92,6 +119,8 @@ const unseen = {
   details: rate(await scoreChats('unseen-everyday.txt', 1)),
   secrets: rate(await score('unseen-secrets.txt', 1)),
   lookAlikes: rate(await scoreChats('unseen-look-alikes.txt', 1)),
+  earlyDetails: rate(await scoreChats('early-everyday.txt', 1)),
+  earlyLookAlikes: rate(await scoreChats('early-look-alikes.txt', 1)),
 }
 
 const [ours, limit] = [Math.max(...results.map(({ ms }) => ms)), timeOf('baseline')]
@@ -101,7 +130,10 @@ printFigures({
   unit: 'CPU ms for the slowest kind of text',
   ours,
   limit,
-  target: `≤ ${TARGET}× secretlint and libphonenumber on plain text, and ≤ ${GROWTH}× a quarter of the text`,
-  ok: ours <= TARGET * limit && Math.max(...results.map(({ growth }) => growth), ...hostileGrowth) <= GROWTH,
-  details: { results, hostileGrowth, unseen, longestMainThreadPauseMs: rounded(delay.max / 1e6) },
+  target: `≤ ${TARGET}× secretlint and libphonenumber on plain text, ≤ ${TARGET}× release 4f3a13ca on prose, and ≤ ${GROWTH}× a quarter of the text`,
+  ok:
+    ours <= TARGET * limit &&
+    Math.max(...Object.values(timesRelease)) <= TARGET &&
+    Math.max(...results.map(({ growth }) => growth), ...hostileGrowth) <= GROWTH,
+  details: { results, timesRelease, hostileGrowth, unseen, longestMainThreadPauseMs: rounded(delay.max / 1e6) },
 })

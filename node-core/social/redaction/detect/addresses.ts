@@ -9,7 +9,7 @@ const number = String.raw`\d{1,5}(?:[a-zA-Z]| [a-d](?=,|\n))?(?:[-/]\d{1,4}[a-zA
 const unit = String.raw`(?:(?:[Aa]pt|[Aa]partment|[Ff]lat|[Uu]nit|Suite|Ste|[Aa]ppt|[Aa]ppartement|[Bb]ât(?:iment)?|Whg|[Pp]iso|[Dd]epto)\.? ?#?[\dA-Z]{1,5}\b|#\d{1,5}[A-Z]?|\d{1,2}\.?[ºª°] ?(?:[A-Z]\b|izq\p{L}*|d(?:cha|erecha)|\d[ºª])?)`
 const englishStreet =
   anyOf(`Street St Road Rd Avenue Ave Lane Ln Drive Dr Boulevard Blvd Court Ct Place Pl Way Close Crescent Terrace Gardens Grove Square
-  Circle Cir Parkway Pkwy Highway Hwy Trail Row Mews Walk Hill Rise Green Park View Parade Loop Quay Wharf Paddocks? Meadows? Fields Heights Ridge Cove Croft Chase Vale Villas Cottages`)
+  Circle Cir Parkway Pkwy Highway Hwy Trail Row Mews Walk Hill Rise Green Park View Parade Loop Quay Wharf Paddocks? Meadows? Fields Heights Ridge Cove Croft Chase Vale Villas Cottages Yard Mansions Buildings`)
 const germanStreet = anyOf(
   String.raw`[sS]tra(?:ß|ss)e [sS]tr\.? [wW]eg [aA]llee [pP]latz [gG]asse [rR]ing [dD]amm [uU]fer [cC]haussee steig pfad straat laan gracht gatan vägen`,
 )
@@ -31,6 +31,7 @@ const streets = [
   String.raw`(?<=(?<!\p{L})((?:(?:Alte|Neue|Große|Kleine|\p{Lu}\p{L}{2,20}er) (?=\p{Lu})|\p{Lu}[\p{L}-]{2,40})${germanStreet}(?<!(?:[a-z]{3}e|[Ss]t|[Ss]p|[Dd]u|ito|[Ss]co|[Ss]ha|[Pp]ai)ring) ?))${number}`,
   String.raw`(?<=(?<!\p{L})((?:Am|Im|An der|Auf dem|Zu[mr]|In de[rn]|(?:Hinter|Unter|Vor|Bei|An|Auf) de[mnr]) ${word}(?: ${word})? ))${number}(?=${joint}\d{4,5} \p{Lu})`,
   String.raw`(?<=(?<!\p{L})(${romanceStreet} ?${small}{0,2}(?:${word} ${small}{0,2}){0,3}${word},? (?:n[.º°o]{1,2} ?|#)?))${number}`,
+  String.raw`(?<=(?:live[sd]?|living|address is|property|flat|house|tenancy) (?:at )?())${number}(?: \p{Lu}[\p{L}'’-]{2,30}){2,3}`,
   String.raw`(?<=(P\.? ?O\.? Box |Postfach ))\d{1,6}`,
 ].map((source) => new RegExp(source, 'uy'))
 const postcode = String.raw`(?:${britishCode}|[A-Z]\d[A-Z] ?\d[A-Z]\d\b|(?:[A-Z]{2,3},? )?\d{5}(?:-\d{4})?\b|(?:NSW|VIC|QLD|WA|SA|TAS|ACT) \d{4}|[A-Z]\d\d [A-Z\d]{4}\b)`
@@ -52,6 +53,7 @@ const streetAlone = new RegExp(
 )
 /** A house with a name and no number. */
 const namedHouse = new RegExp(String.raw`\b(?:(?:${word} ){0,2}${word}, ){1,3}${place},? ${britishCode}`, 'gu')
+const flatAlone = /\b(?:i['’]?m|i am|we['’]re|we are|live|tenant) (?:in|at|of) ((?:apt|apartment|flat)\.? #?\d{1,4}[a-z]?)\b/dgi
 const labelledCode = new RegExp(
   String.raw`(?:\b(?:[Pp]ost ?code|[Zz]ip(?: code)?|ZIP|PLZ|Postleitzahl|[Cc]ódigo postal|[Cc]ode postal)(?: is| ist| es| est| ?:) )(${britishCode}|\d{4,5}\b)`,
   'dg',
@@ -108,6 +110,7 @@ export function findAddresses({ text, voiceAt, isFiction }: Reading): Span[] {
     ...(new RegExp(britishCode).test(text)
       ? matchSpans(text, namedHouse, 'address', (one, start) => !taken[start + one.length - 1])
       : []),
+    ...matchSpans(text, flatAlone, 'address', (_, start) => !taken[start]),
     ...matchSpans(text, labelledCode, 'address', (one) => one !== '12345'),
   )
   const personal = found.filter(({ start, end }) => {

@@ -38,7 +38,7 @@ const followsNumberLabel = precededBy(
     /\(\?!\[\\p\{L\}\\d\]\)$/,
     '',
   )}${numberWord}|${words(`
-    (?:account|patient|member)(?=:|~-~) policy claim (?:my|our|your)~ref(?:erence)? cédula (?:référence~)?dossier expediente póliza mrn tin utr bsb aba sort~code (?:checking|savings|bank|current)~account ohip ppsn? ahv(?:-nr\\.?)? kvnr blz bankleitzahl konto steuer-?id ust-?idnr\\.? clabe nss nuss rfc(?=:) cuit cuil dni nie rib siret numéro~fiscal matricule
+    (?:account|patient|member)(?=:|~-~) account(?=~\\d{7,11}\\b) policy claim (?:my|our|your)~ref(?:erence)? cédula (?:référence~)?dossier expediente póliza mrn tin utr bsb aba sort~code (?:checking|savings|bank|current)~account ohip ppsn? ahv(?:-nr\\.?)? kvnr blz bankleitzahl konto steuer-?id ust-?idnr\\.? clabe nss nuss rfc(?=:) cuit cuil dni nie rib siret numéro~fiscal matricule
     (?:konto|kunden|(?:kranken|renten|sozial)?versicher(?:ten|ungs(?:schein)?)|patienten|personal|steuer|mitglieds|vertrags|matrikel|policen|fall|mitarbeiter|schadens?|ausweis|mieter|bg|zähler|buchungs|kindergeld|beitrags)-?(?:nummer|nr\\.?) aktenzeichen
     (?:n[uú]m[eé]ro|n\\.?[º°o]\\.?)~(?:de~(?:la~)?|d['’])?(?:cuenta|póliza|afiliación|seguridad~social|historia(?:~clínica)?|paciente|emplead[oa]|soci[oa]|cliente|contrato|afiliad[oa]|mutuelle|nómina|sinistre|expediente|compte|police|contrat|sécu(?:rité~sociale)?|dossier|patient|client|adhérent|allocataire|assurée?|étudiant)
     tarjeta~sanitaria historia~clínica`)}|(?:口座|保険証|被保険者|患者|診察券|社員|従業員|学籍|会員|年金|証券|個人|免許証|お客様|契約|顧客|予約|受給者)の?(?:番号|ID)|普通(?:預金)?|(?:ال)?رقم (?:ال)?(?:حساب|هوية|هويت|إقامة|تأمين|وثيقة|بوليصة|ملف|مريض|موظف|وظيفي|ضريبي|قومي|وطني|جواز|عقد|عضوية|اشتراك|عميل)\\S{0,2}(?: ال\\S{2,10})?)${owner}${filler}#?`,

@@ -2,7 +2,7 @@
 import { acquaintance, followedBy, my, precededBy, relative, wordEnd, wordStart, words } from './context.ts'
 
 export const titles = `mr mrs ms miss mx dr doctor prof professor nurse herrn? frau sr sra srta dra doctora señor señora doña mme mlle monsieur madame docteur maître
-  aunt auntie uncle grandma grandpa oma opa tante onkel coach pastor rabbi officer nana nanny ingeniero ingeniera profesor profesora maestra seño profe granny grandad familie familia famille licenciado licenciada tío tía mamie papi`
+  aunt auntie uncle grandma grandpa oma opa tante onkel coach pastor rabbi officer nana nanny ingeniero ingeniera profesor profesora maestra seño pediatra profe granny grandad familie familia famille licenciado licenciada tío tía mamie papi`
 const title = String.raw`(?:${words(titles)}(?:\.(?<!\p{L}{5}\.))?|${wordStart}(?:M\.|don(?! (?:Qui|Juan\b|Gio))))(?: med\.)? `
 const person = `(?:${relative}|${acquaintance})`
 const called = words(
@@ -62,10 +62,10 @@ export const followsContact = precededBy(
     (?:mail|brief|nachricht)~(?:an|von) (?:streit|termin|gespräch)~mit (?:correo|carta|mensaje|escribe|dile|dije)~(?:a|para|de) (?:hablé|reunión|discutí)~con (?:mail|lettre|message|écris|dit|parlé)~(?:à|pour|de) (?:rendez-vous|disputée?|réunion)~avec`)} `,
 )
 export const precedesContact = followedBy(
-  String.raw` (?:and (?:i|me)|(?:said|says|thinks) s?he|und ich|y yo|et moi|(?:just |has |always )?(?:told|asked|texted|emailed|sent|called|owes|gave|invited|left|messaged) (?:me|us)|hat m(?:ir|ich)|me (?:dijo|escribió|debe|ha)|m['’]a|from (?:hr|work|accounting|finance|sales))${wordEnd}|,? \(\d\d?(?: \p{L}+)?\)| (?:is|ist|tiene|a) \d\d?(?= (?:and|und|years|Jahre|años|ans)|[,.])| (?:was|has been|got) (?:just |recently )?diagnosed|['’]s (?:birthday|teacher|school|wedding|funeral|doctor|mum|mom|dad)`,
+  String.raw` (?:and (?:i|me)|(?:said|says|thinks) s?he|und ich|y yo|et moi|(?:just |has |always )?(?:told|asked|texted|emailed|sent|called|owes|gave|invited|left|messaged) (?:me|us)|hat m(?:ir|ich)|me (?:dijo|escribió|debe|ha)|m['’]a|from (?:hr|work|accounting|finance|sales))${wordEnd}|,? \(\d\d?(?: \p{L}+)?\)| (?:is|ist|tiene|a) (?:\d\d?|two|three|four|five|six|seven|eight|nine|ten|eleven|twelve)(?= (?:and|und|years|Jahre|años|ans)|[,.])| (?:was|has been|got) (?:just |recently )?diagnosed|['’]s (?:birthday|teacher|school|wedding|funeral|doctor|mum|mom|dad)`,
 )
 export const followsTopic = precededBy(
-  `${words('why~(?:does|did) the about by like named called in at visit(?:ing)? read(?:ing)? watch(?:ed|ing)? using use recommend(?:s|ed)? grow plant soy~de (?:i.m|i~am|get)~from aus (?:fly|flying|driving|trip|travel|switch(?:ed)?|moved|moving)(?:~from~\\p{L}+)?~to (?:loves|likes|adore|encanta|gusta|mag|liebt) saint st\\.? san hurricane storm über im nach en sobre à sur dans')} `,
+  `${words('why~(?:does|did) the about by like named called in at visit(?:ing)? read(?:ing)? watch(?:ed|ing)? using use suffers?~from recommend(?:s|ed)? grow plant soy~de (?:i.m|i~am|get)~from aus (?:fly|flying|driving|trip|travel|switch(?:ed)?|moved|moving)(?:~from~\\p{L}+)?~to (?:loves|likes|adore|encanta|gusta|mag|liebt) saint st\\.? san hurricane storm über im nach en sobre à sur dans')} `,
 )
 /** What a person does, and a product or a place does not. */
 export const precedesAction = followedBy(
@@ -75,7 +75,7 @@ export const precedesAction = followedBy(
     meint sagt kommt wohnt ne~(?:me|veut) me~(?:dit|doit|parle|dejó|pidió|contó|llamó|dice) no~(?:me|quiere)`)}|(?:['’]s|,) (?:${relative}|who )| family\\b`,
 )
 export const precedesVerb = followedBy(
-  ` ${words("has had is was will can can['’]t gets got wants says keeps needs tiene está va a est")}`,
+  ` ${words("has had is was will can can['’]t won['’]t gets got wants says keeps needs tiene está va a est")}`,
 )
 export const followsDeterminer = precededBy(
   `(?:${my}|${words('an?(?<!\\p{L}{3}[eoóér]~a) the this some new der die das de[mn] eine?[mnr]? keine?[mn]? zu[mr] vom beim el la los las del al un[ae]? les? du des au')}) `,
@@ -87,7 +87,7 @@ export const followsCompany = precededBy(
 )
 export const followsRole = precededBy(String.raw`(?:${my} [\p{L}-]{2,20}(?: [\p{L}-]{2,20})?|one of them), `)
 export const followsBe = precededBy(`${words("is was am i['’]?m it['’]s")} `)
-export const followsOwnPerson = precededBy(String.raw`${words('me myself')} (?:and|&) `)
+export const followsOwnPerson = precededBy(`${words('me myself')} (?:and|&) `)
 /** An address or a birth date. */
 export const precedesDetails = followedBy(
   String.raw`(?:,|\r?\n) ?(?:\d|born|geb|née?|nacid|wohnhaft|(?:[\p{L}.-]{2,30} ){1,3}\d{1,4}\w?,? \d{4})`,

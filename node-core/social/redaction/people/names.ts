@@ -49,6 +49,8 @@ export const notName = setOf(`${titles.replace('herrn?', 'herr herrn')}
   ich er sie es wir ihr der die das ein eine mein meine und aber hallo liebe lieber damen herren zusammen leute geburtstag geld angst zeit fieber hilfe recht bescheid
   montag dienstag mittwoch donnerstag freitag samstag sonntag yo el la los las mi hola señores todos gracias je il elle nous vous le les mon ma bonjour merci messieurs`)
 const personWord = new RegExp(`^(?:${relative}|${acquaintance})$`, 'iu')
+/** “Mari” is French for husband, but with a capital it is a name. */
+const isRole = (word: string): boolean => word !== 'mari' && personWord.test(word)
 export const particle = `(?:van|von|de[lnr]?|d[aiu]|dos|l[ae]|bin|ibn|al|el|ter|zu)`
 
 const capitalized = /(?<![\p{L}\d_\\/.@#$<-])\p{Lu}[\p{L}\p{M}'’]/gu
@@ -220,7 +222,7 @@ export function findNames({ text, voiceAt, isFiction }: Reading, lexicon: Lexico
   for (const { index: start } of text.matchAll(capitalized)) {
     const name = start < done ? undefined : nameAt(text, start)
     if (!name) continue
-    const found = isName(start, name.end, name.parts, start === listed) && !personWord.test(name.parts[0] ?? '')
+    const found = isName(start, name.end, name.parts, start === listed) && !isRole(name.parts[0] ?? '')
     if (found) spans.push({ kind: 'name', start, end: name.end })
     // The surname of a public figure may also be a given name.
     if (found || lexicon.givenNames.has(name.parts[0] ?? '')) done = name.end

@@ -15,7 +15,7 @@ const followsWork = precededBy(
     arbeitet? arbeiten tätig angestellt studier(?:e|t) ausbildung praktikum lehre jobbe minijob werkstudent(?:in)? bin(?=[^.]{1,70}(?:angestellt|beschäftigt|tätig)) stelle job`)}(?: [\\p{L}\\d-]{1,25}){0,5} (?:bei|beim|an)|${words(`
     trabaj(?:o|a|é|aba|ando|ar) estudi[oa] curro prácticas bosse cd[id] alternance salariée? embauchée? poste travaill(?:e|é|ais) employée? étudie stage (?:suis|soy)(?=~\\p{L}+(?:ère|ier|eur|euse|iste|ante?|era|ero|ora?|ista)~)`)}(?: [\\p{L}\\d-]{1,25}){0,4} (?:en|para|chez|pour|à(?= l))|${my} ${words(
     'employer company firm school university arbeitgeber firma schule empresa colegio employeur entreprise société école',
-  )}(?:,| is| ist| es| est)?|${words('employer company school arbeitgeber schule empresa colegio employeur école')}[*]{0,2}(?: ?:| -)[*]{0,2}|${words('attends starts~at (?:drive|deliver|clean|freelance|volunteer)s?~for despidieron~de licenciée?~(?:de|par)')}) ${article}`,
+  )}(?:,| is| ist| es| est)?|${words('employer company school arbeitgeber schule empresa colegio employeur école')}[*]{0,2}(?: ?:| -)[*]{0,2}|${words('attends rent(?:ing)?~(?:from|through) (?:and|s?he|son|daughter)~goes~to starts~at (?:drive|deliver|clean|freelance|volunteer)s?~for despidieron~de licenciée?~(?:de|par)')}) ${article}`,
 )
 const institution =
   /\p{L} (?:School|Academy|Elementary|Primary|High|College|University|Nursery|Preschool|Kindergarten|Daycare|Hospital|Infirmary|Clinic|Surgery|Medical|Pediatrics|Montessori|Infants|Juniors|Grammar|Prep|(?:Care|Nursing) Home|Dental|General|Memorial|Health Cent(?:re|er))\b|^University of|[sS]chule\b|Gymnasium|^(?:Kita|Hausverwaltung|Praxis|Klinikum|Pflegeheim|Firma|EHPAD|Clínica|Kindergarten|Universität|Colegio|Instituto|Escuela|Universidad|IES|CEIP|École|Collège|Lycée|Université) .|. (?:Ltd|LLC|LLP|GmbH|AG|KG|SARL|SAS|Lettings|Properties|Estates|Realty|Apartments|Property Management)$/u
@@ -38,7 +38,7 @@ const leadingWord =
 const notEmployer =
   /^(?:Home|Work|School|Hause|Montag|Monday|Friday|Christmas|HR|IT|Python|Java\w*|Excel|React|Linux|Windows|Mac\w*|Chrome|Safari|Firefox|Docker|Node|Word|Level|Photoshop|Figma|Regen|Nacht|CI|API|Mrs?|Ms|Dr|Herrn?|Frau)\b/
 const legalForm =
-  / (?:Ltd|LLC|LLP|Inc|GmbH|AG|KG|SARL|SAS|(?:Primary |Elementary |Middle |High |Secondary )?School|Primary|Elementary|Academy|Infants|Juniors|Grammar|Nursery|Surgery|Clinic|(?:Care|Nursing) Home|Lettings|Properties|Estates|Realty|Apartments|Property Management|Group|Logistics)$|^(?:Kita|Hausverwaltung|Firma|Colegio|CEIP|IES|École|Collège|Lycée) /
+  / (?:Ltd|LLC|LLP|Inc|GmbH|AG|KG|SARL|SAS|(?:Primary |Elementary |Middle |High |Secondary )?School|Primary|Elementary|Academy|Infants|Juniors|Grammar|Nursery|Surgery|Clinic|(?:Care|Nursing) Home|Lettings|Properties|Estates|Realty|Apartments|Property Management|Homes|Housing|Group|Logistics)$|^(?:Kita|Hausverwaltung|Firma|Colegio|CEIP|IES|École|Collège|Lycée) /
 
 const japaneseName = '[一-龯々ァ-ヺーA-Za-z]'
 const japanese = new RegExp(
