@@ -39,11 +39,20 @@ export function labelIn(line: string): LabelledLine | undefined {
   return { label, rest: rest.trim(), hasColon: colon >= 0 }
 }
 
+/** Whether the line is a chat site's own label of an answer, such as "ChatGPT said:", and unlikely to be prose. */
+export function isSiteAnswerLabel(line: string): boolean {
+  const { label = '', rest } = labelIn(line) ?? {}
+  if (label === 'Claude responded') return true
+  return !rest && /^(?:ChatGPT|Gemini|Copilot) ?\S+(?: \S+)?$/.test(label) && said.test(label) && !/response$/i.test(label)
+}
+
 /** The labels of a known site, if the first of them is within `preamble` lines. */
 export function knownLabels(lines: readonly string[], preamble: number): SpeakerLabels | undefined {
-  const start = lines.slice(0, preamble).findIndex((line) => youSaid.test(labelIn(line)?.label ?? ''))
-  const user = labelIn(lines[start] ?? '')?.label
-  if (!user) return undefined
+  const isPromptLabel = (line: string): boolean => youSaid.test(labelIn(line)?.label ?? '')
+  const start = lines.slice(0, preamble).findIndex((line) => isPromptLabel(line) || isSiteAnswerLabel(line))
+  if (start < 0) return undefined
+  // A copy of one exchange may have only the answer's label.
+  const user = labelIn(lines.find(isPromptLabel) ?? '')?.label ?? 'You said'
   // A message may name an assistant too. The label is the one that follows the most prompts.
   const followed = new Map<string, Set<number>>()
   let prompts = 0

@@ -210,9 +210,12 @@ it('imports a Cline tool result as a tool message, and feedback inside a tool re
       user('<task>\nFix it\n</task>'),
       user("[read_file for 'a.xml'] Result:", 'a file with <answer>42</answer>', '<environment_details>x</environment_details>'),
       user('[attempt_completion] Result:', 'The user has provided feedback.\n<feedback>\nAgain\n</feedback>'),
+      user("[ask_followup_question for 'Which?\nPick one'] Result:\n<answer>\nBlue\n</answer>"),
+      user("[execute_command for 'ls\nls'] Result:", 'a.xml'),
     ],
   })
-  expect(task?.messages.map(({ role }) => role)).toEqual(['user', 'tool', 'user'])
+  expect(task?.messages.map(({ role }) => role)).toEqual(['user', 'tool', 'user', 'user', 'tool'])
+  expect(task?.messages[3]?.parts).toEqual([{ type: 'text', text: 'Blue' }])
   expect(task?.messages[2]?.parts.filter(({ type }) => type === 'text')).toEqual([{ type: 'text', text: 'Again' }])
 })
 

@@ -197,6 +197,19 @@ it('shares nothing that `vivim continue` quoted, in a session or as one prompt',
   expect((await saidIn(codex(message('user', history.prompt)))).join()).not.toContain('dues')
 })
 
+it('leaves out VS Code’s undone turns, its own prompts and text of an unknown kind', async () => {
+  const request = (text: string, more = {}) => ({ message: { text }, response: [{ value: `${text}!` }], ...more })
+  const requests = [
+    request('one', { shouldBeRemovedOnSend: { afterUndoStop: 'stop' } }),
+    request('dues', { isSystemInitiated: true, response: [{ kind: 'novel', value: 'private words' }] }),
+    request('two', { shouldBeRemovedOnSend: { requestId: 'r' } }),
+    request('three', { isHidden: true }),
+  ]
+  const { conversations, report } = await run({ 'a.json': { responderUsername: 'Copilot', requests } })
+  expect(said(conversations[0])).toEqual(turns('one'))
+  expect(codes(report)).toEqual(['records-unknown'])
+})
+
 it('shows a notebook edit of VS Code as an edit', async () => {
   const response = [{ kind: 'notebookEditGroup', uri: { path: '/a.ipynb' }, edits: [] }]
   const { conversations } = await run({
@@ -281,6 +294,9 @@ describe('records that an importer does not know', () => {
     ['a Codex line', [meta('a'), ...turn('one'), novel]],
     ['a Codex event', [meta('a'), ...turn('one'), { type: 'event_msg', payload: novel }]],
     ['a Codex item', [meta('a'), ...turn('one'), item(novel)]],
+    ['a Codex speaker', [meta('a'), ...turn('one'), message('novel', 'private words')]],
+    ['a Cursor line', [{ role: 'user', message: { content: 'one' } }, novel]],
+    ['an Antigravity step', [{ step_index: 0, source: 'PEER', type: 'novel', content: 'private words' }]],
     ['a wrapper', [meta('a'), ...turn('one'), message('user', '<novel_tag>private words</novel_tag>')]],
     ['a Claude Code line', [claude, novel]],
     ['a Claude Code attachment', [claude, { type: 'attachment', attachment: { type: 'novel', prompt: 'private words' } }]],

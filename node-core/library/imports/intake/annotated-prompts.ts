@@ -65,22 +65,26 @@ export function createPromptKeeper(deps: AnnotationDeps): (conversation: Convers
   }
 }
 
+/** What SpecStory writes into an answer beside the model's words. */
+const markup = /^[ \t]*(?:<tool-use[ >]|<think>|<details>|Tool use: |Read file: |_\*\*)/gm
+const countMarkup = ({ parts }: Message): number =>
+  parts.flatMap((part) => (part.type === 'text' && part.text.match(markup)) || []).length
+
 /** Changes `fresh` in place if its units would differ from the stored ones. Text that it no longer holds becomes tool content. */
 function keepUnits(stored: Message, fresh: Message, messages: readonly Message[]): void {
   const rest = messages.filter(({ id }) => id.startsWith(`${fresh.id}-rest`))
-  const movesUnits = ({ type }: Part): boolean => type === 'tool-result' || type === 'reasoning'
-  const holdsMarkup = stored.parts.some((part) => part.type === 'text' && /^\s*<tool-use[ >]/m.test(part.text))
+  const heldMarkup = countMarkup(stored) > countMarkup(fresh)
   const texts = ({ parts }: Message): number => parts.filter(({ type }) => type === 'text').length
   const wasWhole = rest.length > 0 && texts(stored) > texts(fresh)
-  if (!wasWhole && !stored.extra?.['keptUnits'] && !(holdsMarkup && fresh.parts.some(movesUnits))) return
+  if (!wasWhole && !stored.extra?.['keptUnits'] && !heldMarkup) return
   const own = [fresh, ...rest].flatMap(({ parts }) => parts.flatMap((part) => (part.type === 'text' ? part.text : []))).join('\n')
   fresh.parts = unitsOf(stored).flatMap(({ part, text }): Part | Part[] => {
     const whole = stored.parts[part]
     if (whole?.type !== 'text') return whole ?? []
-    return { type: wasWhole || own.includes(text.trim()) ? 'text' : 'tool-result', text }
+    return { type: (wasWhole && !heldMarkup) || own.includes(text.trim()) ? 'text' : 'tool-result', text }
   })
   fresh.extra = { ...fresh.extra, keptUnits: true }
-  for (const copy of wasWhole ? rest : []) copy.hidden = true
+  for (const copy of wasWhole || heldMarkup ? rest : []) copy.hidden = true
 }
 
 /** Leaves out `extra.injected`, so that the next import recognizes the prompt again. */

@@ -7,6 +7,7 @@ import { toolParts } from '../shared/content-parts.ts'
 import { allRecords, fileFormat } from '../shared/file-format.ts'
 import { separateInjected } from '../shared/injected.ts'
 import { buildMessage, digestOf, linearConversation } from '../shared/linear.ts'
+import { unknownMessage } from '../shared/unknown.ts'
 
 export const antigravity: Format = fileFormat({
   source: 'antigravity',
@@ -36,5 +37,7 @@ function readStep(id: string, step: JsonObject): Message {
   const parts: Part[] = thought ? [{ type: 'reasoning', text: thought }] : []
   if (content) parts.push({ type: role === 'tool' ? 'tool-result' : 'text', text: content })
   for (const call of objects(step['tool_calls'])) parts.push(...toolParts(call['name'], call['args']))
-  return buildMessage(role, parts, { id, time: time(step['created_at']) }, step)
+  // Each tool has its own type of step, so only the source can be unknown.
+  const isKnown = role !== 'tool' || /^(?:MODEL|USER_\w+)$/.test(str(step['source']) ?? '')
+  return buildMessage(role, isKnown ? parts : unknownMessage(step), { id, time: time(step['created_at']) }, step)
 }

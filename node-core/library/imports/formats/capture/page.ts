@@ -79,7 +79,7 @@ export const readText: Reader = async (captured, context) => {
   const assistant = labels?.includes(captured.me ?? '') ? labels.find((label) => label !== captured.me) : undefined
   const conversation =
     captured.me && assistant
-      ? transcriptOf(copiedTurns(markdownLines(text), { user: captured.me, assistant }))
+      ? transcriptOf(copiedTurns(markdownLines(text, { findsStray: true }), { user: captured.me, assistant }))
       : (await importFile(markdown, 'pasted.md', text, context))?.conversation
   if (!conversation)
     return whole && labels

@@ -46,7 +46,9 @@ async function startOf(file: ExportFile, files: readonly ExportFile[]): Promise<
 
 const ownWords = /<(task|feedback|answer|user_message)>([\s\S]*)<\/\1>/
 /** Such as `[read_file for 'a.ts'] Result:`. */
-const resultHeading = /^\s*\[\w+(?: for [^\n]*)?\] Result:/i
+const resultHeading = /^\s*\[\w+(?: for [\s\S]*?)?\] Result:/i
+/** The heading of a result that the person wrote. */
+const replyHeading = /^\s*\[(?:ask_followup_question|attempt_completion|plan_mode_respond)(?: for [\s\S]*?)?\] Result:\s*/
 /** Such as `[ERROR]` or `[TASK RESUMPTION]`. */
 const notice = /^\s*(?:\[[A-Z ]+\]|# (?:task_progress|TODO LIST))/i
 
@@ -61,12 +63,13 @@ function sortPrompt(message: Message): void {
     !message.parts.some((part) => part.type === 'tool-result' || (part.type === 'text' && resultHeading.test(part.text)))
   for (const part of message.parts) {
     const text = part.type === 'text' || part.type === 'tool-result' ? part.text : ''
-    const start = /<(?:task|feedback|answer|user_message)>/.exec(text.slice(0, 1000))?.index
+    const body = text.replace(replyHeading, '')
+    const start = /<(?:task|feedback|answer|user_message)>/.exec(body.slice(0, 1000))?.index
     // Tags in a file that a tool read are not the person's.
     const isReply =
       start !== undefined &&
-      /^(?:\s*|\[TASK RESUMPTION\][\s\S]*|(?:The user|New instructions)[\s\S]*)$/.test(text.slice(0, start))
-    const own = isReply ? ownWords.exec(text.slice(start)) : null
+      /^(?:\s*|\[TASK RESUMPTION\][\s\S]*|(?:The user|New instructions)[\s\S]*)$/.test(body.slice(0, start))
+    const own = isReply ? ownWords.exec(body.slice(start)) : null
     inResult ||= resultHeading.test(text) || notice.test(text)
     if (own) {
       parts.push({ type: 'text', text: own[2]?.trim() ?? '' })

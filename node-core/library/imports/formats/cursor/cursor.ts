@@ -12,6 +12,7 @@ import { allRecords } from '../shared/file-format.ts'
 import { separateInjected } from '../shared/injected.ts'
 import { buildMessage, linearConversation } from '../shared/linear.ts'
 import { withSubagents } from '../shared/subagents.ts'
+import { noteUnknown } from '../shared/unknown.ts'
 
 const isTranscript = (head: string): boolean => shapeOf(head).has('role') && shapeOf(head).has('message.content')
 
@@ -49,19 +50,22 @@ async function* readTranscript(file: ExportFile, context: FormatContext): AsyncG
   const lines: JsonObject[] = []
   for (const line of yield* allRecords(file, context.signal)) {
     const content = obj(line['message'])?.['content']
-    if (content === undefined) {
+    const role = roleOf(line['role'])
+    if (content === undefined || !role) {
       lines.push(line)
       continue
     }
     const parts = (await contentParts(content, context)).map(unwrapped)
-    messages.push(
-      buildMessage(roleOf(line['role']) ?? 'assistant', parts, { time: time(line['timestamp']) ?? timeIn(parts) }, line),
-    )
+    messages.push(buildMessage(role, parts, { time: time(line['timestamp']) ?? timeIn(parts) }, line))
   }
   const conversation = linearConversation('cursor', messages, {
     key: /^[\da-f-]{36}$/i.exec(fileStem(file.path))?.[0],
     extra: lines.length > 0 ? { lines } : undefined,
   })
+  noteUnknown(
+    conversation,
+    lines.filter(({ type }) => type !== 'turn_ended'),
+  )
   // Ids are hashes of the parts, so any further cleaning comes after they are assigned.
   for (const message of messages) if (message.role === 'assistant') message.parts = message.parts.flatMap(withoutRedaction)
   return separateInjected(conversation)

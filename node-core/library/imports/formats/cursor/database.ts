@@ -11,6 +11,7 @@ import { brokenRow, databaseFormat } from '../shared/database-format.ts'
 import { separateInjected } from '../shared/injected.ts'
 import { buildMessage, linearConversation } from '../shared/linear.ts'
 import { withSubagents } from '../shared/subagents.ts'
+import { unknownMessage } from '../shared/unknown.ts'
 
 export const cursorDatabase: Format = databaseFormat({
   source: 'cursor',
@@ -75,7 +76,9 @@ function readBubble(bubble: JsonObject): Message {
   }
   const tool = obj(bubble['toolFormerData'])
   if (tool?.['name']) parts.push(...toolParts(tool['name'], tool['rawArgs'] || tool['params'], tool['result'] ?? tool['error']))
-  return buildMessage(bubble['type'] === 1 ? 'user' : 'assistant', parts, {
+  const { type = 2 } = bubble
+  const shown = type === 1 || type === 2 || !content ? parts : unknownMessage({ type, text: content })
+  return buildMessage(type === 1 ? 'user' : 'assistant', shown, {
     id: text(bubble['bubbleId']),
     time: time(bubble['createdAt'] ?? obj(bubble['timingInfo'])?.['clientRpcSendTime']),
     model: text(obj(bubble['modelInfo'])?.['modelName']),

@@ -58,21 +58,29 @@ function readRequest({ message, variableData, ...request }: JsonObject): Message
     if (part.type === 'text' && last?.type === 'text') last.text += part.text
     else parts.push(part)
   }
-  return [
-    buildMessage('user', [{ type: 'text', text: prompt }], { id, time: at }, { variableData: variableData ?? null }),
+  // VS Code sends some prompts itself, such as a terminal's output.
+  const role = request['isSystemInitiated'] === true ? 'system' : 'user'
+  const messages = [
+    buildMessage(role, [{ type: 'text', text: prompt }], { id, time: at }, { variableData: variableData ?? null }),
     buildMessage('assistant', parts, { id: id && `${id}-response`, time: at, model: text(request['modelId']) }, request),
   ]
+  // An undone turn stays in the file until the next prompt. With `afterUndoStop`, only some of its edits were undone.
+  const undo = obj(request['shouldBeRemovedOnSend'])
+  if (request['isHidden'] === true || (undo && !undo['afterUndoStop'])) for (const one of messages) one.hidden = true
+  return messages
 }
 
 /** Items that only drive VS Code's interface. Their values are kept in `extra`. */
 const interfaceItem = /^(?:undoStop|prepareToolInvocation|mcpServersStarting|codeblockUri|progress\w+)$/
+/** Plain Markdown has no kind. */
+const textItem = /^(?:|markdownContent|markdownVuln|warning|info)$/
 
 function responseParts(item: JsonObject): Part[] {
   const kind = text(item['kind'])
   const value = str(item['value']) ?? str(obj(item['content'])?.['value'])
   if (kind === 'thinking') return value ? [{ type: 'reasoning', text: value }] : []
   if (interfaceItem.test(kind ?? '')) return []
-  if (value !== undefined) return [{ type: 'text', text: value }]
+  if (value !== undefined && textItem.test(kind ?? '')) return [{ type: 'text', text: value }]
   if (kind === 'toolInvocationSerialized')
     return toolParts(item['toolId'], item['toolSpecificData'] ?? item['invocationMessage'], item['resultDetails'])
   if (kind === 'textEditGroup' || kind === 'notebookEditGroup' || kind === 'workspaceEdit') return toolParts('edit', item)

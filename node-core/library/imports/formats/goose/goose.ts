@@ -9,6 +9,7 @@ import { brokenRow, databaseFormat } from '../shared/database-format.ts'
 import { markInjected, separateInjected } from '../shared/injected.ts'
 import { buildMessage, digestOf, linearConversation } from '../shared/linear.ts'
 import { withSubagents } from '../shared/subagents.ts'
+import { unknownMessage } from '../shared/unknown.ts'
 
 export const goose: Format = databaseFormat({
   source: 'goose',
@@ -51,7 +52,11 @@ async function readMessage(row: JsonObject, content: Json, context: FormatContex
   const at = time(row['created_timestamp'])
   // Compaction deletes and inserts a session's rows, so their numbers are no ids.
   const id = digestOf([at, row['role'], content])
-  const message = buildMessage(results ? 'tool' : (roleOf(row['role']) ?? 'assistant'), parts, { id, time: at })
+  const role = results ? 'tool' : roleOf(row['role'])
+  const message = buildMessage(role ?? 'system', role ? parts : unknownMessage({ role: row['role'] ?? null, content }), {
+    id,
+    time: at,
+  })
   if (obj(jsonIn(str(row['metadata_json'])))?.['userVisible'] === false) markInjected(message)
   return message
 }

@@ -8,7 +8,7 @@ import { parsedJson, projectAt, roleOf } from '../message-builders.ts'
 import { contentParts } from '../shared/content-parts.ts'
 import { allRecords, fileFormat } from '../shared/file-format.ts'
 import { buildMessage, endAt, linearConversation } from '../shared/linear.ts'
-import { addUnknown, noteUnknown } from '../shared/unknown.ts'
+import { addUnknown, noteUnknown, unknownMessage } from '../shared/unknown.ts'
 import { readTypedMessage, toolRun } from './typed-messages.ts'
 
 export const opencode: Format = fileFormat({
@@ -116,7 +116,7 @@ async function readMessage(raw: JsonObject, context: FormatContext): Promise<Mes
   }
   return buildMessage(
     (isUser && !typed) || info['summary'] === true ? 'system' : (roleOf(info['role']) ?? 'assistant'),
-    parts,
+    info['role'] && !roleOf(info['role']) ? unknownMessage(raw) : parts,
     { id: text(info['id']), time: time(obj(info['time'])?.['created']), model: text(info['modelID']) },
     raw,
   )

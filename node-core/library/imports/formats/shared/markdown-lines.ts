@@ -14,16 +14,22 @@ export interface MarkdownLine {
 export const markdownText = async (file: ExportFile, signal: AbortSignal): Promise<string> =>
   decode(await file.bytes(elementLimit, signal)).replace(/\r\n?/g, '\n')
 
-/** A fence that is never closed, as in an interrupted answer, is ignored. */
-export function markdownLines(markdown: string): MarkdownLine[] {
+/**
+ * A fence that is never closed, as in an interrupted answer, is ignored. `findsStray` also ignores one that only a later code
+ * block would close: a block is stray if another opens inside it, unless it may be Markdown that quotes code.
+ */
+export function markdownLines(markdown: string, { findsStray = false } = {}): MarkdownLine[] {
   const lines = markdown.split(/\r\n?|\n/).map((line) => ({ line, fenced: false }))
-  let open: { fence: string; at: number } | undefined
-  for (const [at, { line }] of lines.entries()) {
+  const fences = lines.flatMap(({ line }, at) => {
     const fence = /^ {0,3}(`{3,}(?!.*`)|~{3,})/.exec(line.slice(0, 200))?.[1]
-    if (!fence) continue
-    if (!open) open = { fence, at }
-    else if (fence.startsWith(open.fence) && line.trim() === fence) {
-      for (const inside of lines.slice(open.at, at)) inside.fenced = true
+    return fence ? { fence, at, language: line.trim().slice(fence.length) } : []
+  })
+  const mayQuoteCode = (language: string): boolean => fences.length % 2 === 0 && /^\s*(?:markdown|mdx?|te?xt)?$/i.test(language)
+  let open: (typeof fences)[number] | undefined
+  for (const next of fences) {
+    if (!open || (findsStray && next.language && next.fence === open.fence && !mayQuoteCode(open.language))) open = next
+    else if (next.fence.startsWith(open.fence) && !next.language) {
+      for (const inside of lines.slice(open.at, next.at)) inside.fenced = true
       open = undefined
     }
   }

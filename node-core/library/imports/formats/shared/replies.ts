@@ -14,10 +14,11 @@ interface Reply {
   answer: string
 }
 
-const questionTool = /^(?:AskUserQuestion|request_user_input|ask_user|ask_user_question|question|questionCarousel)$/
+const questionTool = /^(?:AskUser|AskUserQuestion|request_user_input|ask_user|ask_user_question|question|questionCarousel)$/
 /** The words of Claude Code, opencode and Copilot CLI before the person's. */
 const refusal =
   /^(?:Error: )?(?:(?:The user doesn't want to proceed with this tool use|Permission for this tool use was denied)\.[^\n]{0,300} [Tt]he user said:|The user rejected [^\n]{0,80}?feedback:)\s/
+export const isRefusal = (result: string): boolean => refusal.test(result)
 /** Claude Code may add a note for the model after the person's words. */
 const refusalNote = /\n\nNote: The user's next message[\s\S]*$/
 /** Gemini CLI's result when the person asks for changes to a plan. */
@@ -54,7 +55,7 @@ function answersTo({ input }: Call, result: Result): Reply[] {
     const given = answers
       ? (answers[str(one['id']) ?? question] ?? answers[question] ?? answers[at])
       : (answerInSentence(result.text, question, questions.slice(at + 1).map(wording)) ??
-        /^User (?:selected|responded): ([\s\S]*)/.exec(result.text)?.[1] ??
+        /(?:^User (?:selected|responded):|\n\*\*Answer:\*\*) ([\s\S]*)/.exec(result.text)?.[1] ??
         result.text.split(`\n**${str(one['header'])}**: `)[1]?.split('\n**')[0])
     return { question, answer: [...wordsIn(given), ...wordsIn(annotations?.[question])].filter(Boolean).join('\n\n') }
   })

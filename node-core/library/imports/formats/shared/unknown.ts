@@ -1,6 +1,6 @@
 /** Notices what an agent program wrote and its importer does not know, so that a changed format shows in reports and previews. */
 import { z } from 'zod'
-import type { Conversation, Json, JsonObject } from '../../../../contract/content.ts'
+import type { Conversation, Json, JsonObject, Part } from '../../../../contract/content.ts'
 import { notUnderstood, type UnknownShape, unknownShape } from '../../../../contract/library/not-understood.ts'
 import { arr, obj } from '../fields.ts'
 
@@ -13,6 +13,9 @@ const MAX_DEPTH = 6
 
 /** A set of the words in `list`. */
 export const kindsIn = (list: string): ReadonlySet<Json | undefined> => new Set(list.trim().split(/\s+/))
+
+/** The parts of a message whose speaker is not known. They are counted, and not shared by default. */
+export const unknownMessage = (raw: JsonObject): Part[] => [{ type: 'unknown', kind: 'message', raw }]
 
 const textField = /^(?:text|content|message|prompt|answer|body|summary|output)$/i
 

@@ -1,103 +1,140 @@
-/** SpecStory writes tool calls and reasoning into an answer's Markdown, as HTML blocks. */
-import type { Conversation, Message, Part } from '../../../../contract/content.ts'
-import type { FormatContext } from '../format.ts'
+/** SpecStory writes tool calls, reasoning and subagents' messages into an answer's Markdown. This sets them apart. */
+import type { Message, Part } from '../../../../contract/content.ts'
 import { type MarkdownLine, markdownLines } from '../shared/markdown-lines.ts'
+import { isRefusal } from '../shared/replies.ts'
 
-const opensTool = /^\s*<tool-use[ >]/
-/** Its label, which no message holds by chance. */
-const label = /^_\*\*(?:User|Agent|Assistant)(?: \([^\n]{1,200}\))?\*\*_\s*$/
+/** A speaker's label, which no message holds by chance. Older versions continue an answer under an empty one. */
+const label = /^_\*\*(?:(?:User|Agent|Assistant)(?: - sidechain)?(?: \([^\n]{1,200}\))?)?\*\*_\s*$/
+const subagentLabel = /^_\*\*\w+ - sidechain/
+const opening = /^\s*<(tool-use|think)[ >]/
+const closing = /^\s*(?:<\/details>\s*)?<\/tool-use>\s*$/
+/** Older versions have no `<tool-use>` around a tool's details. */
+const bareDetails = /^\s*<details>\s*<summary>(?:Tool use:|Listed |Searched |Grep |(?:Read|Edit) file:)/
+/** The oldest have no tags at all. The call then fills the section between two rules. */
+const bareCall = /^(?:Tool use: \*\*|Read file: )/
+const summary = /<summary>([^\n]{0,2000}?)<\/summary>/
 
-/** SpecStory cuts tool output short, fences included. So a fence never reaches past a tool block or into the next turn. */
-export function specStoryLines(markdown: string): MarkdownLine[] {
-  const sections: string[][] = [[]]
-  let previous = ''
-  let inTool = false
-  const lines = markdown.split('\n')
-  const lastClose = lines.findLastIndex((line) => line.includes('</tool-use>'))
+interface Section {
+  /** The tag of a block. Undefined for other text. */
+  tag?: string
+  lines: string[]
+}
+
+/** The last line of each tool block, by its first. Blocks nest when a tool prints another transcript. */
+function toolBlockEnds(lines: readonly string[]): Map<number, number> {
+  const ends = new Map<number, number>()
+  const open: number[] = []
   for (const [at, line] of lines.entries()) {
-    const startsTool: boolean = !inTool && opensTool.test(line) && at <= lastClose
-    // A tool may print another transcript, whose labels are not turns. Its block then closes before another opens.
-    const startsTurn: boolean = label.test(line) && previous === '---' && !(inTool && closesFirst(lines, at))
-    if (startsTool || startsTurn) sections.push([])
-    inTool = startsTool || (inTool && !startsTurn)
-    sections.at(-1)?.push(line)
-    if (inTool && line.includes('</tool-use>')) {
-      inTool = false
-      sections.push([])
-    }
+    if (opening.exec(line)?.[1] === 'tool-use' && !line.includes('</tool-use>')) open.push(at)
+    else if (closing.test(line)) ends.set(open.pop() ?? -1, at)
+  }
+  return ends
+}
+
+/** Splits at blocks and labels. A block that is never closed ends before the next label. */
+function sectionsOf(markdown: string): Section[] {
+  const lines = markdown.split('\n')
+  const ends = toolBlockEnds(lines)
+  function endOf(start: number, tag: string): number {
+    let end = start
+    while (end + 1 < lines.length && !lines[end]?.includes(`</${tag}>`) && !label.test(lines[end + 1] ?? '')) end++
+    return end
+  }
+  const sections: Section[] = []
+  let previous = ''
+  for (let at = 0; at < lines.length; at++) {
+    const line = lines[at] ?? ''
+    const tag = opening.exec(line)?.[1] ?? (line.trim() && bareDetails.test(line + lines[at + 1]) ? 'details' : undefined)
+    const last = sections.at(-1)
+    if (tag) {
+      const end = ends.get(at) ?? endOf(at, tag)
+      sections.push({ tag, lines: lines.slice(at, end + 1) })
+      at = end
+    } else if (!last || last.tag || (label.test(line) && previous === '---')) sections.push({ lines: [line] })
+    else last.lines.push(line)
     previous = line.trim() || previous
   }
   return sections
-    .filter((section) => section.length > 0)
-    .flatMap((section) =>
-      opensTool.test(section[0] ?? '') ? section.map((line) => ({ line, fenced: true })) : markdownLines(section.join('\n')),
-    )
 }
 
-/** Lines that are searched for the end of a tool block. */
-const LOOK_AHEAD = 2000
-const closesFirst = (lines: readonly string[], from: number): boolean =>
-  lines
-    .slice(from, from + LOOK_AHEAD)
-    .find((line) => line.includes('tool-use'))
-    ?.includes('</tool-use>') ?? false
+/** SpecStory cuts tool output short, fences included. So a fence never reaches past a block or into the next turn. */
+export const specStoryLines = (markdown: string): MarkdownLine[] =>
+  sectionsOf(markdown).flatMap(({ tag, lines }) =>
+    tag ? lines.map((line) => ({ line, fenced: true })) : markdownLines(lines.join('\n')),
+  )
 
-/** A block that is never closed reaches to the end of its message. */
-const block = /^[ \t]*<(tool-use|think)(?=[ >])([^>\n]{0,500})>([\s\S]*?)(?:<\/\1>|(?![\s\S]))/gm
-const summary = /<summary>([^\n]{0,2000}?)<\/summary>/
+const bodyOf = (inside: string): string =>
+  inside
+    .replace(summary, '')
+    .trim()
+    .replace(/^<details>|<\/details>$/g, '')
+    .trim()
 
-function partsOf(text: string): Part[] {
-  const parts: Part[] = []
-  const keep = (own: string): void => {
-    const trimmed = own
-      .trim()
-      .replace(/^---$|^---\n|\n---$/g, '')
-      .trim()
-    if (trimmed) parts.push({ type: 'text', text: trimmed })
+function toolRun(heading: string, body: string, name = /^Tool use: \*\*([^*]+)/.exec(heading)?.[1] ?? 'tool'): Part[] {
+  const questions = /^AskUser/.test(name) ? body.match(/(?<=^\*\*).+(?=\*\*$)/gm) : null
+  const call: Part = { type: 'tool-call', name, input: questions ? { question: questions.join('\n\n') } : heading }
+  // The input comes first, and the result is the last fenced text.
+  const at = body.lastIndexOf('```text\n')
+  const result = body.slice(at + '```text\n'.length).replace(/\n```$/, '')
+  if (at < 0 || !isRefusal(result)) return [call, { type: 'tool-result', text: body }]
+  return [
+    { ...call, input: `${heading}\n${body.slice(0, at)}`.trim() },
+    { type: 'tool-result', text: result, error: true },
+  ]
+}
+
+const trimRules = (text: string): string =>
+  text
+    .trim()
+    .replace(/^---$|^---\n|\n---$/g, '')
+    .trim()
+
+function textParts(text: string): Part[] {
+  const pieces = [{ isCall: false, text: '' }]
+  let startsSection = true
+  for (const { line, fenced } of markdownLines(text)) {
+    const isLabel = !fenced && line.trim() === '_****_'
+    const isRule = !fenced && line.trim() === '---'
+    const isCall = startsSection && bareCall.test(line)
+    const last = pieces.at(-1)
+    if (!last || isLabel || isCall || (isRule && last.isCall)) pieces.push({ isCall, text: isCall ? line : '' })
+    else last.text += `\n${line}`
+    if (line.trim()) startsSection = isLabel || isRule
   }
-  let at = 0
-  for (const { 0: whole, 1: tag, 2: attributes = '', 3: inside = '', index } of text.matchAll(block)) {
-    keep(text.slice(at, index))
-    at = index + whole.length
-    const body = inside
-      .replace(summary, '')
-      .replace(/^\s*<details>|<\/details>\s*$/g, '')
-      .trim()
-    if (tag === 'think') parts.push({ type: 'reasoning', text: body })
-    else {
-      const name = /data-tool-name="([^"]+)"/.exec(attributes)?.[1] ?? 'tool'
-      parts.push({ type: 'tool-call', name, input: summary.exec(inside)?.[1] ?? '' }, { type: 'tool-result', text: body })
-    }
-  }
-  if (at === 0) return [{ type: 'text', text }]
-  keep(text.slice(at))
-  return parts
+  return pieces.flatMap((piece): Part[] => {
+    const own = trimRules(piece.text)
+    const [heading = ''] = own.split('\n', 1)
+    if (piece.isCall) return toolRun(heading, own.slice(heading.length).trim())
+    return own ? [{ type: 'text', text: own }] : []
+  })
+}
+
+function sectionParts({ tag, lines }: Section): Part[] {
+  const text = lines.join('\n')
+  if (!tag) return textParts(text)
+  const start = text.indexOf('>') + 1
+  const end = lines.at(-1)?.includes(`</${tag}>`) ? text.lastIndexOf(`</${tag}>`) : text.length
+  const inside = text.slice(start, end)
+  const after = textParts(text.slice(end + `</${tag}>`.length))
+  if (tag === 'think') return [{ type: 'reasoning', text: bodyOf(inside) }, ...after]
+  const name = /data-tool-name="([^"]+)"/.exec(text.slice(0, start))?.[1]
+  return [...toolRun(summary.exec(inside)?.[1] ?? '', bodyOf(inside), name), ...after]
+}
+
+function partsOf(text: string, isAnswer: boolean): Part[] {
+  const lines = text.split('\n')
+  const at = specStoryLines(text).findIndex(({ line, fenced }) => !fenced && subagentLabel.test(line))
+  const own = at < 0 ? text : trimRules(lines.slice(0, at).join('\n'))
+  const parts: Part[] = isAnswer ? sectionsOf(own).flatMap(sectionParts) : [{ type: 'text', text: own }]
+  if (at >= 0) return [...parts, { type: 'tool-result', name: 'subagent', text: lines.slice(at).join('\n') }]
+  // Plain text keeps its rules, so that its units stay those that are stored.
+  return parts.every(({ type }) => type === 'text') && !text.includes('_****_') ? [{ type: 'text', text }] : parts
 }
 
 /** Call it after the ids are made, which stay those of the unchanged text. */
 export function separateBlocks(message: Message): void {
-  if (message.role !== 'assistant') return
-  message.parts = message.parts.flatMap((part) => (part.type === 'text' ? partsOf(part.text) : part))
-}
-
-/**
- * Earlier releases missed the labels after a stray fence, and ids are made from the text. If such a reading is stored, its key
- * and ids are taken over, so that it is repaired in place. `places` holds each message's line, in both readings.
- */
-export async function adoptStoredIds(
-  conversation: Conversation,
-  earlier: Conversation,
-  places: ReadonlyMap<Message, number | undefined>,
-  context: FormatContext,
-): Promise<void> {
-  const stored = await context.thread?.(earlier.source, earlier.key)
-  if (!stored) return
-  const ids = new Set(stored.messages.map(({ id }) => id))
-  const byPlace = new Map(earlier.messages.filter(({ id }) => ids.has(id)).map((message) => [places.get(message), message.id]))
-  conversation.key = earlier.key
-  for (const [at, message] of conversation.messages.entries()) {
-    message.id = byPlace.get(places.get(message)) ?? message.id
-    message.parent = conversation.messages[at - 1]?.id ?? null
-    conversation.current = message.id
-  }
+  message.parts = message.parts.flatMap((part) => {
+    if (part.type === 'reasoning') return { ...part, text: bodyOf(part.text) }
+    return part.type === 'text' ? partsOf(part.text, message.role === 'assistant') : part
+  })
 }

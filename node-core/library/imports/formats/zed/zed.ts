@@ -15,6 +15,7 @@ import { brokenRow, databaseFormat } from '../shared/database-format.ts'
 import { markInjected } from '../shared/injected.ts'
 import { buildMessage, linearConversation } from '../shared/linear.ts'
 import { withSubagents } from '../shared/subagents.ts'
+import { unknownMessage } from '../shared/unknown.ts'
 
 export const zed: Format = databaseFormat({
   source: 'zed',
@@ -62,7 +63,7 @@ async function readMessage(raw: JsonObject, context: FormatContext): Promise<Mes
   for (const result of objects(arr(body['tool_results']) ?? Object.values(obj(body['tool_results']) ?? {})))
     parts.push({ type: 'tool-result', text: resultText(result['content']), ...(result['is_error'] === true && { error: true }) })
   const role = raw['User'] ? 'user' : raw['Agent'] ? 'assistant' : (roleOf(raw['role']) ?? 'system')
-  if (role === 'system' && parts.length === 0) parts.push({ type: 'unknown', kind: 'message', raw })
+  if (role === 'system' && parts.length === 0) parts.push(...unknownMessage(raw))
   const message = buildMessage(role, parts)
   if (raw['is_hidden'] === true) markInjected(message)
   return message
