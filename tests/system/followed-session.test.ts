@@ -14,6 +14,9 @@ const KEY = ['ghp', 'a1B2c3D4e5F6g7H8i9J0k1L2m3N4o5P6q7R8'].join('_')
 const slowly = { timeout: 60_000 }
 const calling = (tool: string, input: object, answer = 'Done.') => `call:${tool}\n${JSON.stringify(input)}\n${answer}`
 
+/** The home must lie outside it: opencode loses its database locks when its file search reads that database. */
+const projectOf = ({ machine }: ProcessNode) => ({ machine, cwd: join(machine.folder, 'project') })
+
 /** What the model is told after the user's agent has called one of VIVIM's tools. */
 async function throughMcp(user: ProcessNode, tool: string, input: object): Promise<string> {
   await user.machine.done(['setup', 'opencode', '--yes'])
@@ -21,7 +24,12 @@ async function throughMcp(user: ProcessNode, tool: string, input: object): Promi
   const settings = JSON.parse(await readFile(path, 'utf8'))
   settings.mcp.vivim.command.push('--circle', 'Team')
   await writeFile(path, JSON.stringify(settings))
-  const requests: { messages: { role: string }[] }[] = await ask(user, 'opencode', calling(`vivim_${tool}`, input), 'Look it up')
+  const requests: { messages: { role: string }[] }[] = await ask(
+    projectOf(user),
+    'opencode',
+    calling(`vivim_${tool}`, input),
+    'Look it up',
+  )
   return JSON.stringify(requests.flatMap(({ messages }) => messages.filter(({ role }) => role === 'tool')))
 }
 
@@ -47,20 +55,19 @@ it('follows a session for five turns, pauses on a key, and gives the reply and t
   await expect.poll(() => bo.call('circles.accept', { circle }).then(Boolean), slowly).toBe(true)
   await expect.poll(async () => (await ada.call('circles.get', { circle })).memberCount, slowly).toBe(2)
 
-  const cwd = ada.machine.folder
+  const { cwd } = projectOf(ada)
   const git = (...args: string[]) =>
-    execFileSync('git', args, { cwd, env: { PATH: process.env.PATH, HOME: join(cwd, 'home') } }).toString()
-  await mkdir(join(cwd, 'src'))
+    execFileSync('git', args, { cwd, env: { PATH: process.env.PATH, HOME: join(ada.machine.folder, 'home') } }).toString()
+  for (const user of [ada, bo]) await mkdir(join(projectOf(user).cwd, 'src'), { recursive: true })
   await writeFile(join(cwd, 'src/upload.ts'), 'export const timeout = 5\nexport const retries = 1\n')
   git('init', '-q')
   git('config', 'user.name', 'Test')
   git('config', 'user.email', 'test@example.org')
-  await writeFile(join(cwd, '.git/info/exclude'), '/*\n!/src\n')
-  const turn = (prompt: string, answer: string) => ask(ada, 'opencode', answer, '--continue', prompt)
+  const turn = (prompt: string, answer: string) => ask(projectOf(ada), 'opencode', answer, '--continue', prompt)
 
-  await ask(ada, 'opencode', 'They time out once and are never retried.', 'Why do uploads fail?')
+  await ask(projectOf(ada), 'opencode', 'They time out once and are never retried.', 'Why do uploads fail?')
   const { id } = (
-    await ada.machine.done(['share', '--last', '--circle', 'Team', '--include', 'tools', '--auto', '--yes', '--json'])
+    await ada.machine.done(['share', '--last', '--circle', 'Team', '--include', 'tools', '--auto', '--yes', '--json'], { cwd })
   ).json()
   const [author, friend] = [await pageOf(ada), await pageOf(bo)]
   await author.getByRole('button', { name: 'Following live' }).waitFor()
@@ -73,6 +80,7 @@ it('follows a session for five turns, pauses on a key, and gives the reply and t
   await turn(`Try it with ${KEY}`, 'The upload works.')
   await press(author, 'An update waits')
   await author.getByText('Paused for your review: a new redaction.').waitFor()
+  expect(await author.getByText('Following live').count()).toBe(0)
   expect(await friend.getByText('The upload works.').count()).toBe(0)
   await press(author, 'Add 1 new turn')
   const dialog = author.getByRole('dialog', { name: 'Update the post' })

@@ -27,6 +27,8 @@ export interface CommandResult {
 export interface RunOptions {
   /** Written to the command's standard input. */
   readonly input?: Uint8Array | string
+  /** A working folder to use instead of the machine's. */
+  readonly cwd?: string
   /** A data directory to use instead of the machine's. */
   readonly data?: string
   /** A passphrase file to use instead of the machine's, or null for none. */
@@ -132,7 +134,7 @@ export async function newMachine({
     options: RunOptions | undefined,
   ): ChildProcess & { stdout: Readable; stderr: Readable } {
     const [command = '', ...words] = place(line(args, options))
-    const child = spawn(command, words, { env: environment, cwd: folder, stdio: ['pipe', 'pipe', 'pipe'] })
+    const child = spawn(command, words, { env: environment, cwd: options?.cwd ?? folder, stdio: ['pipe', 'pipe', 'pipe'] })
     children.add(child)
     child.once('exit', () => children.delete(child))
     child.stdin.on('error', () => {}) // a command that does not read its input ends without it
