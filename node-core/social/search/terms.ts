@@ -7,7 +7,8 @@ const decoder = new TextDecoder()
 /** The distinct folded words of `text`, with a space before and after each. */
 export function termsOf(text: string): string {
   const terms = new Set<string>()
-  tokenizer.open(text)
+  // Decoding a term is the slow step, and a long post is indexed again with each update.
+  tokenizer.open([...new Set(text.split(' '))].join(' '))
   for (let count = tokenizer.fill(); count > 0; count = tokenizer.fill())
     for (let at = 0; at < count; at++) terms.add(decoder.decode(tokenizer.bytes.subarray(tokenizer.from[at], tokenizer.to[at])))
   return ` ${[...terms].join(' ')} `

@@ -60,7 +60,7 @@ function ShareProgress({
       <span className={css.soft}>
         <Link href={`/shares/${id}`}>{text(share.picked ? 'updates.shared.picked' : 'updates.shared', { audience })}</Link>
         {turns !== undefined && ` · ${text('updates.turns', { count: turns })}`}
-        {isFollowed && ` · ${text('updates.following')}`}
+        {isFollowed && ` · ${text(isBehind ? 'updates.waiting' : 'updates.following')}`}
         {!isBehind && (isFollowed || waiting) && ` · ${text('updates.current')}`}
         {isVivimError(preview.error, 'too-large') && ` · ${text('updates.ended.full')}`}
       </span>
