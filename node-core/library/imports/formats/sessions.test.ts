@@ -52,6 +52,8 @@ for (const { file, right, expect: wanted } of JSON.parse(readFileSync(join(folde
     for (const text of wanted.showHas ?? []) expect(shown).toContain(text)
     for (const text of [...(wanted.showLacks ?? []), 'Quillon']) expect(shown).not.toContain(text)
     for (const text of wanted.showOnce ?? []) expect(shown.split(text)).toHaveLength(2)
+    // `vivim show` also prints the names of tools.
+    for (const text of wanted.showLacks ?? []) expect(all).not.toContain(`"name":"${text}"`)
     expect((await importInto(store, join(folder, file))).report.conversations).toMatchObject({ imported: 0, updated: 0 })
   })
 

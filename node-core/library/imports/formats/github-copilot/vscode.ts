@@ -85,7 +85,7 @@ function responseParts(item: JsonObject): Part[] {
     return toolParts(item['toolId'], item['toolSpecificData'] ?? item['invocationMessage'], item['resultDetails'])
   if (kind === 'textEditGroup' || kind === 'notebookEditGroup' || kind === 'workspaceEdit') return toolParts('edit', item)
   if (kind === 'questionCarousel')
-    return toolParts(kind, { questions: item['questions'] ?? null }, { answers: item['data'] ?? {} })
+    return toolParts('question', { questions: item['questions'] ?? null }, { answers: item['data'] ?? {} })
   const reference = obj(item['inlineReference'])
   if (!reference) return [{ type: 'unknown', kind: kind ?? 'response', raw: item }]
   const name = text(item['name']) ?? text(reference['name']) ?? baseName(str((obj(reference['uri']) ?? reference)['path']) ?? '')

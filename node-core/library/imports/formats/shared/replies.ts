@@ -14,7 +14,7 @@ interface Reply {
   answer: string
 }
 
-const questionTool = /^(?:AskUser|AskUserQuestion|request_user_input|ask_user|ask_user_question|question|questionCarousel)$/
+const questionTool = /^(?:AskUser|AskUserQuestion|request_user_input|ask_user|ask_user_question|question)$/
 /** The words of Claude Code, opencode and Copilot CLI before the person's. */
 const refusal =
   /^(?:Error: )?(?:(?:The user doesn't want to proceed with this tool use|Permission for this tool use was denied)\.[^\n]{0,300} [Tt]he user said:|The user rejected [^\n]{0,80}?feedback:)\s/
