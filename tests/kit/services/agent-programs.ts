@@ -51,6 +51,8 @@ const variables = [
   'OPENCODE_DISABLE_MODELS_FETCH=1',
   'OPENCODE_DISABLE_AUTOUPDATE=1',
   'CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC=1',
+  // Like Codex, it otherwise leaves a slowly starting MCP server out of its first request.
+  'CLAUDE_CODE_MCP_STARTUP_WAIT_MS=60000',
   `ANTHROPIC_BASE_URL=${origin}`,
   'ANTHROPIC_API_KEY=made-up',
   `GOOGLE_GEMINI_BASE_URL=${origin}`,
