@@ -66,7 +66,7 @@ it('queues a post’s deliveries to followers in the same commit as the post', a
   expect(await feedIds(bo)).toContain(id)
 })
 
-it('deletes a short post’s stored content during storage cleanup only after the post is revoked', async () => {
+it('stores a short post’s package without padding, serves it with padding, and deletes it as soon as the post is revoked', async () => {
   const { blobs, reader, records, accountOf, keysOf } = ada.context
   const { id, link } = await post('Only with the link.', { link: true })
   const body = new Uint8Array(await (await fetch(`${ada.url}/s/${id}/package`)).arrayBuffer())
@@ -78,9 +78,13 @@ it('deletes a short post’s stored content during storage cleanup only after th
   )
   const { id: local } = accountOf(ada.did)
   const sweep = async () => blobs.sweep(ada.did, (await blobsInUse(reader, local, keysOf(local))) ?? new Set(), Infinity)
-  expect([await sweep(), await blobs.size(ada.did, blob)]).toEqual([0, size])
+  expect([await sweep(), await blobs.size(ada.did, blob)]).toEqual([0, 4096])
+  await ada.call('shares.edit', { share: id, policy: { maxViews: 5 } })
+  expect(await blobs.size(ada.did, blob)).toBe(size)
   const used = await blobs.used(ada.did)
   await ada.call('shares.revoke', { share: id })
-  expect([await sweep(), await blobs.size(ada.did, blob)]).toEqual([1, undefined])
-  expect(used - (await blobs.used(ada.did))).toBeGreaterThanOrEqual(size)
+  expect(await blobs.size(ada.did, blob)).toBeUndefined()
+  const freed = used - (await blobs.used(ada.did))
+  expect(freed).toBeGreaterThan(0)
+  expect(freed).toBeLessThan(400)
 })

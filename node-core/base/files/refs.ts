@@ -26,7 +26,16 @@ export async function releaseBlobRefs(tx: Transaction, account: number, chunk: n
     'DELETE FROM blob_ref WHERE account = ? AND chunk = ? RETURNING name, sealed',
     [account, chunk],
   )
-  for (const { name, sealed } of released) await orphanIfUnused(tx, account, name, sealed)
+  for (const { name, sealed } of released) {
+    await orphanIfUnused(tx, account, name, sealed)
+    // A small blob's row holds its key, which must not outlast the record.
+    const blob = [account, name]
+    await tx.run(`DELETE FROM small_blob WHERE account = ? AND name = ? AND NOT EXISTS (${selectUse})`, [
+      ...blob,
+      ...blob,
+      ...blob,
+    ])
+  }
 }
 
 const selectUse =

@@ -2,6 +2,7 @@
  * Blobs that are stored as a row, in the transaction of the record that refers to them. A file would cost two more disk syncs.
  * Readers, including other devices, cannot tell them from files.
  */
+
 import { hash } from 'node:crypto'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { BlobId, Did } from '../../contract/ids.ts'
@@ -10,6 +11,7 @@ import type { Blobs } from '../../ports/blobs.ts'
 import type { AccountKeys, KeysOf } from '../../ports/sealer.ts'
 import type { Query, Reader } from '../../ports/storage.ts'
 import { hexOf } from '../../util/bytes.ts'
+import { restoreBox, trimBox } from './padded-box.ts'
 import { blobName } from './rows.ts'
 
 interface SmallBlobDeps {
@@ -25,11 +27,16 @@ const removal = (account: number, name: Uint8Array): Query => ({
   parameters: [account, name],
 })
 
-/** The id of `bytes`, and the statements that store them and count them against the quota. */
-export function smallBlob(account: number, keys: AccountKeys, bytes: Uint8Array, now: number): { id: BlobId; queries: Query[] } {
+/** The id of a package that was encrypted with `key`, and the statements that store it and count it against the quota. */
+export function smallBlob(
+  account: number,
+  keys: AccountKeys,
+  { bytes, key }: { bytes: Uint8Array; key: Uint8Array },
+  now: number,
+): { id: BlobId; queries: Query[] } {
   const id = blobIdOf(hash('sha256', bytes, 'buffer'))
   const name = blobName(keys, id)
-  const sealed = keys.sealer.seal(placeOf(account, name), bytes)
+  const sealed = keys.sealer.seal(placeOf(account, name), trimBox(bytes, key))
   const queries = [
     {
       sql: 'INSERT INTO small_blob (account, name, stored, sealed) VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING',
@@ -50,7 +57,7 @@ export function withSmallBlobs(files: Blobs, { reader, keysOf, accountOf, write 
       name,
     ])
     try {
-      return row && keysOf(id).sealer.open(placeOf(id, name), row.sealed)
+      return row && restoreBox(keysOf(id).sealer.open(placeOf(id, name), row.sealed))
     } catch (cause) {
       throw isVivimError(cause, 'seal-broken') ? new VivimError('storage-corrupt', 'A stored file is damaged.', { cause }) : cause
     }

@@ -53,11 +53,11 @@ export async function smallPackage(
   contents: SharePackage,
 ): Promise<{ ref: PackageRef; queries: Query[] }> {
   const { accountOf, keysOf, random, clock } = deps.context
-  const key = newKey(deps)
+  const key = Buffer.from(random(32))
   const bytes = await sealPackage(id, key, contents, random(NONCE_BYTES), encryptGcm)
   const { id: local } = accountOf(account)
-  const { id: blob, queries } = smallBlob(local, keysOf(local), bytes, clock.now())
-  return { ref: { blob, size: bytes.length, key }, queries }
+  const { id: blob, queries } = smallBlob(local, keysOf(local), { bytes, key }, clock.now())
+  return { ref: { blob, size: bytes.length, key: key.toString('base64url') }, queries }
 }
 
 export const downloadOf = (bytes: Uint8Array, mime: string, filename: string): Download => ({
