@@ -83,8 +83,14 @@ export const tagOf = ({ buffer, byteOffset, length }: Uint8Array): string =>
 export const keyedHash =
   (key: KeyObject): KeyedHash =>
   (kind, text) => {
-    const digest = createHmac('sha256', key).update(`${kind}\0`).update(text).digest()
-    return new Uint8Array(digest.subarray(0, 16))
+    const hmac = createHmac('sha256', key)
+    if (typeof text === 'string') hmac.update(`${kind}\0${text}`)
+    else hmac.update(`${kind}\0`).update(text)
+    // A string, because allocating and collecting a buffer costs as much as the hash.
+    const digest = hmac.digest('binary')
+    const name = new Uint8Array(16)
+    for (let at = 0; at < name.length; at++) name[at] = digest.charCodeAt(at)
+    return name
   }
 
 /** Pools nonces, because requesting twelve random bytes costs more than encrypting a short row. */

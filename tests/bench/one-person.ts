@@ -69,7 +69,12 @@ const post = await withNode(async (node) => {
   const runs = []
   for (let round = 0; round < rounds; round++)
     runs.push({ ours: await oneAtATime(node, size, ourPost), pds: await oneAtATime(pds, size, () => pdsPost(pds, nextText())) })
-  return { ms: median(runs.map(({ ours }) => ours.ms)), pdsMs: median(runs.map((run) => run.pds.ms)) }
+  return {
+    ms: median(runs.map(({ ours }) => ours.ms)),
+    cpuMs: median(runs.map(({ ours }) => ours.cpuMs)),
+    pdsMs: median(runs.map((run) => run.pds.ms)),
+    pdsCpuMs: median(runs.map((run) => run.pds.cpuMs)),
+  }
 })
 const postBytes = Math.round(((await bytesIn(join(folder, 'node/data'))) - empty) / (size * rounds))
 

@@ -61,7 +61,7 @@ interface Row {
 const SLACK = 0.05
 const EVICTIONS_PER_COMMIT = 2000
 
-const sealedValue = 'v.name, (SELECT c.sealed FROM cached c WHERE c.account = v.account AND c.name = v.name) AS sealed'
+const sealedValue = '(SELECT c.sealed FROM cached c WHERE c.account = v.account AND c.name = v.name) AS sealed'
 const groupCount = '(SELECT count(*) FROM cached_group g WHERE g.account = v.account AND g.grouped = v.name) AS count'
 
 export function createCache<T>(
@@ -82,7 +82,7 @@ export function createCache<T>(
     parameters: [id, name],
   })
 
-  const open = (account: Did, row: Row): T[] => openCached(keysOf(idOf(account)), account, row)
+  const open = (account: Did, row: Omit<Row, 'sort'>): T[] => openCached(keysOf(idOf(account)), account, row)
 
   const listeners: ChangeListener<T>[] = []
   async function write(id: number, statements: readonly Statement[], key?: string, value?: T): Promise<void> {
@@ -178,8 +178,11 @@ export function createCache<T>(
     async getMany(account, keys) {
       const id = idOf(account)
       const names = keys.map((key) => nameOf(id, key))
-      const rows = await selectEach<Row | { sealed: null }>(reader, id, names, sealedValue)
-      return rows.map((row) => (row.sealed ? open(account, row)[0] : undefined))
+      const rows = await selectEach<{ sealed: Uint8Array | null }>(reader, id, names, sealedValue)
+      return names.map((name, n) => {
+        const sealed = rows[n]?.sealed
+        return sealed ? open(account, { name, sealed })[0] : undefined
+      })
     },
     async countMany(account, groups) {
       const id = idOf(account)

@@ -1,10 +1,12 @@
 /** Reads one account's records. */
+
 import { VivimError } from '../../contract/errors.ts'
 import type { PartOf } from '../../contract/events.ts'
 import { tagOf } from '../../crypto/seal.ts'
 import { decodeChunk, openChunk } from '../../log/encoding/chunk.ts'
 import type { AccountKeys } from '../../ports/sealer.ts'
 import type { Reader, Value } from '../../ports/storage.ts'
+import { compiled } from '../../util/compiled.ts'
 import { selectEach } from '../../util/select-each.ts'
 import { type Collection, groupName, recordName } from './collection.ts'
 
@@ -83,7 +85,7 @@ function mergeVersions<T>(
     if (!sealed) continue
     // The part was validated before it was stored.
     const { key, value } = decodeChunk(openChunk(account, digest, sealed, keys().sealer)) as PartOf<'social.recorded'>
-    const parsed = collection.schema.safeParse(value)
+    const parsed = compiled(collection.schema).safeParse(value)
     if (parsed.success)
       entry = { key, value: entry && collection.merge ? collection.merge(entry.value, parsed.data) : parsed.data }
   }

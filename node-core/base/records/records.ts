@@ -1,9 +1,11 @@
 /** Atomic updates of one account's records. */
+
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { VivimError } from '../../contract/errors.ts'
 import type { PartOf } from '../../contract/events.ts'
 import type { Change, ChangedRecord } from '../../log/append.ts'
 import type { Query } from '../../ports/storage.ts'
+import { compiled } from '../../util/compiled.ts'
 import { createLocks } from '../../util/lock.ts'
 import { currentAllowance } from '../allowance.ts'
 import { type Collection, recordName } from './collection.ts'
@@ -148,7 +150,7 @@ export async function assertAllIndexed(reader: RecordSource['reader'], accounts:
 }
 
 function partOf<T>(collection: Collection<T>, key: string, given: T): PartOf<'social.recorded'> {
-  const value = collection.schema.parse(given)
+  const value = compiled(collection.schema).parse(given)
   const indexes = { group: collection.group?.(value), sort: collection.sort?.(value), blobs: collection.blobs?.(value) }
   return encodable({ collection: collection.name, key, value, ...indexes }) as PartOf<'social.recorded'>
 }

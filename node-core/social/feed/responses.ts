@@ -69,23 +69,27 @@ export function createResponses(context: ContextWith<'clock' | 'records' | 'stor
     (await records(account).count(loggedResponses, `${post} ${kind}`)) +
     (await cache.count(account, { group: `${post} ${kind}` }))
 
-  /** Loads the responses shown on each post's card, in four queries. */
+  /** Loads the responses shown on each post's card, in at most four queries. */
   async function countsOf(account: Did, posts: readonly string[]): Promise<ResponseCounts[]> {
     const groups = posts.flatMap((post) => [`${post} reply`, `${post} like`, `${post} reshare`])
-    const ownIds = posts.flatMap((post) => [reactionId('like', post, account), reactionId('reshare', post, account)])
-    const [logged, cached, reported, own] = await Promise.all([
+    const [logged, cached, reported] = await Promise.all([
       records(account).countMany(loggedResponses, groups),
       cache.countMany(account, groups),
       totals.getMany(account, posts),
-      records(account).getMany(loggedResponses, ownIds),
     ])
+    // The account's own reactions are always in the log, so they are looked for only where it has some.
+    const ownIds = posts.flatMap((post, n) => [
+      ...(logged[3 * n + 1] ? [reactionId('like', post, account)] : []),
+      ...(logged[3 * n + 2] ? [reactionId('reshare', post, account)] : []),
+    ])
+    const own = new Set((await records(account).getMany(loggedResponses, ownIds)).map((found) => found && groupOf(found)))
     const counted = (n: number): number => (logged[n] ?? 0) + (cached[n] ?? 0)
-    return posts.map((_, n) => ({
+    return posts.map((post, n) => ({
       replies: counted(3 * n),
       likes: Math.max(counted(3 * n + 1), reported[n]?.likes ?? 0),
       reshares: Math.max(counted(3 * n + 2), reported[n]?.reshares ?? 0),
-      liked: own[2 * n]?.kind === 'like',
-      reshared: own[2 * n + 1]?.kind === 'reshare',
+      liked: own.has(`${post} like`),
+      reshared: own.has(`${post} reshare`),
     }))
   }
 
@@ -108,7 +112,9 @@ export function createResponses(context: ContextWith<'clock' | 'records' | 'stor
     get: async (account: Did, id: string) => (await records(account).get(loggedResponses, id)) ?? (await cache.get(account, id)),
     byUrl: async (account: Did, url: string) => (await cache.list(account, { group: `url ${url}`, limit: 1 })).items[0],
     hasReacted: async (account: Did, kind: ReactionKind, post: string): Promise<boolean> =>
-      (await records(account).get(loggedResponses, reactionId(kind, post, account)))?.kind === kind,
+      (await records(account).get(loggedResponses, reactionId(kind, post, account)))?.kind === kind &&
+      // Concurrent versions are counted by their last writer. This must agree with the post's card even then.
+      (await records(account).count(loggedResponses, `${post} ${kind}`)) > 0,
     /** `send` queues messages in the same batch. For a cached response they go first, so a crash can only repeat them. */
     async put(account: Did, post: StoredPost, value: Response, send?: (batch: RecordBatch) => Promise<void>): Promise<void> {
       const log = (): Promise<void> =>

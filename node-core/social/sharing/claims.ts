@@ -7,6 +7,7 @@ import { encodable } from '../../base/records/index.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
+import { compiled } from '../../util/compiled.ts'
 import { circleScope } from '../circles/index.ts'
 import { type Item, pairScope } from '../reconcile/index.ts'
 import type { SharingDeps } from './deps.ts'
@@ -36,7 +37,7 @@ export function digestOf(post: z.output<typeof wirePost>): string {
     extent: _extent,
     edits: _edits,
     ...same
-  } = wirePost.parse(post)
+  } = compiled(wirePost).parse(post)
   const { stepsNotShared: _steps, ...content } = same.content
   return scopedId('post-digest', hash('sha256', toBytes({ ...same, content })))
 }

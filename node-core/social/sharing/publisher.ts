@@ -33,6 +33,7 @@ async function askStakeholders(
   const { delivery } = deps
   const { account, share, progress } = access
   const { key, rule, snapshot, askedPolicy } = share
+  if (share.stakeholders.length + progress.asked.length === 0) return []
   const terms = termsOf(share)
   const reviewers = await reviewersOf(deps, access)
   const asked: Progress['asked'] = []
