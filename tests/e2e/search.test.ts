@@ -1,8 +1,10 @@
 /** Finding on the built product in a real browser: from the palette to the unit by keys, filters, and the way back. */
+
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { describe, expect, it } from 'vitest'
+import { warmUpSearch } from '../../node-core/contract/api/library/search.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { delayRequests } from '../kit/browser/intercept.ts'
 import { type SignedInBrowser, signedInBrowser } from '../kit/browser/signed-in.ts'
@@ -197,6 +199,16 @@ describe('the command palette', () => {
     release()
     await page.waitForURL(/\/c\/\w+\?unit=[\w-]+/)
     await page.getByRole('heading', { name: 'A trellis for beans' }).first().waitFor()
+    await page.close()
+  })
+
+  it('starts a search as soon as the palette or another search box gets the focus', async () => {
+    const page = await open('/search')
+    const warmsUp = (focus: () => Promise<void>) =>
+      Promise.all([page.waitForRequest((request) => new URL(request.url()).searchParams.get('q') === warmUpSearch.q), focus()])
+    await field(page).blur()
+    await warmsUp(() => field(page).focus())
+    await warmsUp(() => page.keyboard.press('Control+k'))
     await page.close()
   })
 

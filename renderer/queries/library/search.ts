@@ -1,5 +1,4 @@
 import { useInfiniteQuery } from '@tanstack/react-query'
-import { useEffect } from 'react'
 import type { z } from 'zod'
 import { search, warmUpSearch } from '../../../node-core/contract/api/library/search.ts'
 import type { Cursor } from '../../../node-core/contract/ids.ts'
@@ -33,10 +32,10 @@ export function useHits(input: SearchInput, limit: number) {
   })
 }
 
-/** Prepares the node for a search. A failure is left for the user's own search to report. */
-export function useWarmUpSearch(): void {
+/** A search box's `onFocus`, which prepares the node for a search. A failure is left for the user's own search to report. */
+export function useWarmUpSearch(): () => void {
   const { call } = useClient()
-  useEffect(() => void call(find, warmUpSearch).catch(() => undefined), [call])
+  return () => void call(find, warmUpSearch).catch(() => undefined)
 }
 
 /** The number of matches. */

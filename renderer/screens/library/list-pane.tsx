@@ -16,7 +16,7 @@ import { useWindowKey } from '../../components/hooks/use-window-key.ts'
 import { Loading } from '../../components/loading.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { useConversations } from '../../queries/library/conversations.ts'
-import { maxQueryLength, useHits } from '../../queries/library/search.ts'
+import { maxQueryLength, useHits, useWarmUpSearch } from '../../queries/library/search.ts'
 import { type StatusMessage, useActions } from './actions.tsx'
 import { ConversationList, type ListHandle } from './conversation-list.tsx'
 import { EmptyList } from './empty-states.tsx'
@@ -47,6 +47,7 @@ export function ListPane(props: { open: ConversationId | undefined; beside: bool
   const input = useMemo(() => filterInput(filters, now), [filters, now])
   const list = useConversations(input, order, () => handle.current?.visible() ?? 0)
   const byTitle = asked !== ''
+  const warmUp = useWarmUpSearch()
   const hits = useHits({ q: asked, kind: ['title'], ...input }, 50)
   const [status, tell] = useState<StatusMessage>()
   useEffect(() => {
@@ -147,6 +148,7 @@ export function ListPane(props: { open: ConversationId | undefined; beside: bool
           value={words}
           maxLength={maxQueryLength}
           change={(next) => change({ words: next })}
+          onFocus={warmUp}
           onKeyDown={(event) => {
             if (event.nativeEvent.isComposing) return
             if (event.key === 'ArrowDown' || (event.key === 'Enter' && entries?.length)) {

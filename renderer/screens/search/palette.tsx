@@ -65,7 +65,7 @@ export default function Palette({ close }: { close: () => void }) {
   const store = useDialogStore({ defaultOpen: true, setMounted: (mounted) => !mounted && close() })
   const [words, setWords] = useState('')
   const asked = useThrottled(words.trim(), throttleMs)
-  useWarmUpSearch()
+  const warmUp = useWarmUpSearch()
   const hits = useHits({ q: asked }, 20)
   const socialHits = useHits({ q: /(^|\s)-?tag:/i.test(asked) ? '' : asked, in: 'social' }, maxSocialResults)
   const recent = useRecentlyOpened()
@@ -160,7 +160,10 @@ export default function Palette({ close }: { close: () => void }) {
           <Combobox
             autoSelect="always"
             autoFocus
-            onFocus={takeHeld}
+            onFocus={() => {
+              warmUp()
+              takeHeld()
+            }}
             className={css.input}
             aria-label={text('search.palette.field')}
             placeholder={text('search.palette.field')}

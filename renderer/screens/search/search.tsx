@@ -47,7 +47,7 @@ export default function Search() {
   const field = useRef<HTMLInputElement>(null)
   const results = useRef<ResultsHandle>(null)
 
-  useWarmUpSearch()
+  const warmUp = useWarmUpSearch()
   useEffect(() => {
     const take = () => {
       const handed = takePendingQuery()
@@ -131,6 +131,7 @@ export default function Search() {
           maxLength={maxQueryLength}
           enterKeyHint="search"
           change={setWords}
+          onFocus={warmUp}
           onKeyDown={(event) => {
             if (event.nativeEvent.isComposing) return
             if (event.key === 'ArrowDown' || event.key === 'Enter') {

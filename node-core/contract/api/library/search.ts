@@ -57,8 +57,11 @@ const hit = z
   })
   .meta({ id: 'SearchHit' })
 
-/** A search box sends this when it opens, so that the node starts its search thread while the user types. */
-export const warmUpSearch = { q: 'the', prefix: false, limit: 5 } as const
+/**
+ * A search box sends this when it gets the focus, so that the node starts its search thread while the user types. Words of
+ * many languages begin with these letters, so the code for a whole page of hits has run once.
+ */
+export const warmUpSearch = { q: 'in', limit: 20 } as const
 
 export const search = defineMethods({
   'search.find': {
