@@ -1,0 +1,68 @@
+/** Runs every benchmark once at a tiny size, so that none breaks unnoticed. Targets mean nothing at these sizes. */
+
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { globSync } from 'node:fs'
+import { writeFile } from 'node:fs/promises'
+import { basename, join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { expect, it } from 'vitest'
+import { postgresPrograms } from '../../resources/cluster/postgres.ts'
+import { testFolder } from '../kit/cleanup.ts'
+import { leaveOut, type Requirement, requires, requiresPrograms } from '../kit/requires.ts'
+import { soak } from '../kit/soak.ts'
+
+const folder = join(import.meta.dirname, '../bench')
+const names = globSync('*.ts', { cwd: folder }).map((file) => basename(file, '.ts'))
+
+const DEFAULT_SIZE = 20
+/** Messages that a library needs to have rare words. */
+const LIBRARY = 5000
+const setups: Record<string, { size?: number; args?: string[]; needs?: Requirement[]; programs?: readonly string[] }> = {
+  'capture': { needs: ['chromium'] },
+  'chat-catch-up': { size: 200 },
+  'cluster': { programs: postgresPrograms },
+  'conversation': { size: 1000 },
+  'desktop-start': { size: LIBRARY, args: ['--import', '20000'], needs: ['desktop'] },
+  'doc': { size: 200 },
+  'feed': { size: 1000 },
+  'first-search': { size: LIBRARY },
+  'first-share': { needs: ['network', 'nat', 'kubo'] },
+  'idle-contacts': { size: 6 },
+  'mail': { size: 3, needs: ['mail', 'network'] },
+  'pds': { size: 1 },
+  'peer-crowd': { needs: ['network', 'nat', 'kubo'] },
+  'peer-start': { needs: ['network'] },
+  'peer-sync': { size: 200 },
+  'redact': { size: 32_000, needs: ['release'] },
+  'search': { size: 10 * LIBRARY },
+  'share-page': { size: 200, needs: ['chromium'] },
+  'social': { size: 1 },
+  'sync-initial': { size: 200 },
+  'sync-noop': { size: 1000 },
+  'ui': { size: LIBRARY, needs: ['chromium'] },
+}
+
+/** Stands in for the data sets of `search-quality`, which are not in the repository. */
+const dialogue = {
+  speaker_a: 'Ada',
+  session_1: [{ speaker: 'Ada', text: 'I sowed the fennel in May.' }],
+  qa: [{ question: 'When was the fennel sown?', category: 1, evidence: ['D1:1'] }],
+}
+
+it.for(names)('the benchmark %s runs to its end and prints its figures', async (name, test) => {
+  if (!soak) leaveOut(test, 'runs in the soak suite')
+  const { size = DEFAULT_SIZE, args = [], needs = [], programs = [] } = setups[name] ?? {}
+  for (const need of needs) await requires(test, need)
+  requiresPrograms(test, ...programs)
+  const data = testFolder()
+  await writeFile(join(data, 'dialogue.json'), JSON.stringify(dialogue))
+
+  const command = ['--expose-gc', join(folder, `${name}.ts`), '--size', String(size), '--rounds', '1', ...args]
+  const child = spawn(process.execPath, command, { env: { ...process.env, SEARCH_DATA: data }, signal: test.signal })
+  const [output, log, [code]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'exit')])
+  expect(output, log).toContain('"target"')
+  const figures = JSON.parse(output)
+  expect(figures.ours, log).toBeTypeOf('number')
+  expect(code, log).toBe(figures.ok ? 0 : 1)
+})
