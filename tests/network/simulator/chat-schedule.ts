@@ -121,6 +121,8 @@ export async function runChatSchedule({ group, images, phrases }: Prepared, seed
   async function heal(): Promise<void> {
     for (const machine of machines) Object.assign(machine, { skew: 0, crashIn: Infinity }, !isApart && { side: 0 })
     for (const machine of machines) if (!machine.node) await machine.start()
+    // A node that crashed right after its restore becomes the home node only now.
+    await world.quiet()
     const rounds = isApart ? 2 * DAYS_APART : 5
     for (let round = 1; ; round++) {
       if (round === 2 && isApart && absentee) await greet()
