@@ -10,6 +10,10 @@ export interface Job {
   fields: Field[]
   options: RedactOptions
 }
+interface Purpose {
+  /** The caller shows no list of finds, so those that change no text may be missing. */
+  textsOnly?: boolean | undefined
+}
 export type Answer = Redacted | { code: ErrorCode; detail: string | undefined }
 
 /** A post this short takes less time than starting the thread, and should not wait behind a long one. */
@@ -52,7 +56,7 @@ async function inThread(job: Job, timeLimit: number): Promise<Answer> {
 /** Errors: `too-large`, `too-many-requests`, `bad-request`; `unavailable` if a detector fails or takes too long. */
 export async function redactFields(
   given: readonly Field[],
-  options: RedactOptions,
+  { textsOnly, ...options }: RedactOptions & Purpose,
   timeLimit = TIME_LIMIT_MS,
 ): Promise<Redacted> {
   const fields = given.map((field) => ({ ...field }))
@@ -63,6 +67,12 @@ export async function redactFields(
     !fields.some(({ text, voice }) => mayHoldName.test(text) || (voice === 'user' && isAboutWriter.test(text)))
   )
     return (await import('./redact.ts')).redact(fields, { ...options, withoutLexicon: true })
+  if (size <= INLINE_CHARACTERS && textsOnly && !options.hidePersonal && !options.anonymous && !options.accept?.length) {
+    // With these options, a name is removed only if git's output gives it as an author's, which takes no list to see.
+    const known = { login: options.known?.login }
+    const result = await (await import('./redact.ts')).redact(fields, { ...options, known, withoutLexicon: true })
+    if (result.redactions.length === 0) return result
+  }
   if (waiting >= MAX_WAITING) throw new VivimError('too-many-requests')
   waiting++
   const answer = await exclusive(() => inThread({ fields, options }, timeLimit)).finally(() => waiting--)

@@ -77,6 +77,7 @@ export async function prepare(
   call: AccountCall,
   given: ShareSource,
   old?: Snapshot,
+  { textsOnly = false } = {},
 ): Promise<
   Composed & Pick<Snapshot, 'source' | 'selection'> & Pick<SharePreview, 'omitted' | 'parts' | 'steps' | 'notUnderstood'>
 > {
@@ -108,6 +109,7 @@ export async function prepare(
       stepsNotShared: pinned ? old?.content.stepsNotShared : selected.agentCalls.notShared || undefined,
       words: await wordsOf(deps, call.account),
       known: await knownNames(deps, call.account),
+      textsOnly,
       readBlob: (id) => readBlob(deps, call.account, id),
     },
     source,
@@ -196,7 +198,11 @@ async function takeSnapshot(
   given: ShareSource,
 ): Promise<TakenSnapshot> {
   if (share.snapshot && Object.keys(definedFields(given)).length === 0) return { snapshot: share.snapshot }
-  return snapshotOf(deps, open, call.account, share, await prepareEdit(deps, open, call, given, share))
+  // Only the update of a conversation reads a snapshot's finds.
+  const prepared = share.snapshot
+    ? await prepareEdit(deps, open, call, given, share)
+    : await prepare(deps, call, given, undefined, { textsOnly: !given.items?.length })
+  return snapshotOf(deps, open, call.account, share, prepared)
 }
 
 /** Stores prepared content as a package. See `excerptOf` for `unitBytes`. */

@@ -56,9 +56,11 @@ export function disjoint<One extends Span>(spans: readonly One[]): One[] {
 /** Every occurrence of `known`, in one pass however many there are. Strings under `shortest` characters are ignored. */
 export function occurrences(text: string, known: ReadonlySet<string>, kind: Span['kind'], shortest: 2 | 3 = 3): Span[] {
   if (known.size === 0) return []
+  // For a short text, filling a large table would take longer than the search.
+  const mask = text.length < 4096 ? 0xff : 0xffff
   const prefixAt = (within: string, at: number): number =>
-    (within.charCodeAt(at) * 1681 + within.charCodeAt(at + 1) * 41 + (shortest > 2 ? within.charCodeAt(at + 2) : 0)) & 0xffff
-  const lengths = new Array<Set<number> | undefined>(0x10000).fill(undefined)
+    (within.charCodeAt(at) * 1681 + within.charCodeAt(at + 1) * 41 + (shortest > 2 ? within.charCodeAt(at + 2) : 0)) & mask
+  const lengths = new Array<Set<number> | undefined>(mask + 1).fill(undefined)
   for (const one of known) {
     const prefix = prefixAt(one, 0)
     if (one.length >= shortest) lengths[prefix] = (lengths[prefix] ?? new Set()).add(one.length)

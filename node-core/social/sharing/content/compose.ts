@@ -21,6 +21,8 @@ interface Material {
   /** The account's always-redacted words. */
   words: readonly string[]
   known: KnownNames
+  /** Nobody reads the lists of finds, so they may be incomplete. */
+  textsOnly?: boolean
   readBlob(id: BlobId): Promise<Buffer | undefined>
 }
 
@@ -144,7 +146,7 @@ export async function recompose(
 
 async function assemble(
   { units, files, attached }: Awaited<ReturnType<typeof collect>>,
-  material: Pick<Material, 'title' | 'quote' | 'words' | 'known' | 'stepsNotShared'>,
+  material: Pick<Material, 'title' | 'quote' | 'words' | 'known' | 'stepsNotShared' | 'textsOnly'>,
   source: ShareSource,
 ): Promise<Composed> {
   const draft: PostContent = {
@@ -176,8 +178,8 @@ async function assemble(
     }),
   ]
   const { keep, accept, redact, region, hidePersonal, anonymous } = source
-  const { words, known } = material
-  const options = { keep, accept, redact, region, hidePersonal, anonymous, words, known }
+  const { words, known, textsOnly } = material
+  const options = { keep, accept, redact, region, hidePersonal, anonymous, words, known, textsOnly }
   const { texts, redactions, uncertain } = await redactFields(fields, options)
   for (const [index, field] of fields.entries()) field.text = texts[index] ?? ''
   draft.model = units.findLast(({ model }) => model)?.model
