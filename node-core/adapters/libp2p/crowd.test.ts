@@ -2,6 +2,7 @@
 import { generateKeyPairSync } from 'node:crypto'
 import { generateKeyPair } from '@libp2p/crypto/keys'
 import { identify } from '@libp2p/identify'
+import { type PeerDiscoveryEvents, TypedEventEmitter } from '@libp2p/interface'
 import type { KadDHT } from '@libp2p/kad-dht'
 import { noise } from '@libp2p/noise'
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
@@ -13,6 +14,7 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { barePeer, LOOPBACK } from '../../../tests/kit/network/bare-peer.ts'
 import type { KnownPeers } from '../../ports/p2p.ts'
 import { chooseAnnounced, relayOf } from './announce.ts'
+import { dropRepeatedPeers } from './ipfs.ts'
 import { createLookups } from './lookup.ts'
 import { keepPublicRelays } from './public-relays.ts'
 import type { Stack } from './stack.ts'
@@ -132,6 +134,18 @@ it.each([
   const holds = (slot: string): boolean => Number(slot.at(-1)) < held
   void keepPublicRelays(stack as unknown as Stack, { reserve: async () => {}, holds, remembered: [], stopped: stopping.signal })
   await eventually(() => walked).toEqual(walks)
+})
+
+it('passes on a discovered server once, and again when its addresses differ', async () => {
+  const id = peerIdFromPrivateKey(await generateKeyPair('Ed25519'))
+  const discovery = new TypedEventEmitter<PeerDiscoveryEvents>()
+  dropRepeatedPeers(discovery)
+  const passed: string[] = []
+  discovery.addEventListener('peer', ({ detail }) => passed.push(detail.multiaddrs.join()))
+  const addresses = ['/ip4/127.0.0.1/tcp/1', '/ip4/127.0.0.1/tcp/2']
+  for (const address of [...addresses, ...addresses])
+    discovery.safeDispatchEvent('peer', { detail: { id, multiaddrs: [multiaddr(address)] } })
+  expect(passed).toEqual(addresses)
 })
 
 it('reaches a friend at the last working address after a restart', async () => {

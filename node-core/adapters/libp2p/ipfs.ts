@@ -1,6 +1,9 @@
 /** Membership of the IPFS DHT, as a client that only looks for relays and for contacts' addresses. */
+import { hash } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
+import { type PeerDiscovery, peerDiscoverySymbol } from '@libp2p/interface'
 import { type KadDHT, type KadDHTComponents, kadDHT } from '@libp2p/kad-dht'
+import { LRUCache } from 'lru-cache'
 import { backoff } from '../../contract/backoff.ts'
 import { targetOf } from '../../contract/multiaddr.ts'
 import type { PeerTarget } from '../../ports/p2p.ts'
@@ -13,9 +16,21 @@ const ENOUGH_SERVERS = 4
 const OTHERS_PER_ATTEMPT = 12
 const RETRY_DELAYS = { first: 2000, most: 300_000 }
 const TICK_MS = 2000
+const REPEAT_MS = 60_000
 
-export const ipfsService = (components: KadDHTComponents): KadDHT =>
-  kadDHT({
+/** The answers of one walk name the same servers hundreds of times, and libp2p would rewrite a server's record each time. */
+export function dropRepeatedPeers(discovery: PeerDiscovery): void {
+  const seen = new LRUCache<string, true>({ max: 1024, ttl: REPEAT_MS })
+  discovery.addEventListener('peer', (event) => {
+    const { id, multiaddrs } = event.detail
+    const key = hash('sha256', Buffer.concat([id.toMultihash(), ...multiaddrs].map(({ bytes }) => bytes)))
+    if (seen.has(key)) event.stopImmediatePropagation()
+    else seen.set(key, true)
+  })
+}
+
+export function ipfsService(components: KadDHTComponents): KadDHT {
+  const dht = kadDHT({
     protocol: IPFS_DHT,
     clientMode: true,
     datastorePrefix: '/ipfs',
@@ -26,6 +41,9 @@ export const ipfsService = (components: KadDHTComponents): KadDHT =>
     peerInfoMapper: (peer) =>
       components.connectionManager.getConnections(peer.id).length > 0 ? peer : { ...peer, multiaddrs: [] },
   })(components)
+  dropRepeatedPeers(Reflect.get(dht, peerDiscoverySymbol))
+  return dht
+}
 
 interface Deps {
   readonly bootstrap: readonly string[]
