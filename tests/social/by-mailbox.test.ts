@@ -37,12 +37,12 @@ function noisyPicture(bytes: number) {
 }
 const uploadOf = (bytes: Uint8Array) => Readable.from([bytes])
 
-async function sharePicture(author: SocialNode, picture: Uint8Array, policy: object) {
+async function sharePicture(author: SocialNode, picture: Uint8Array, policy: object, stakeholders: string[] = []) {
   const { blob } = await author.client().upload('shares.add-picture', {}, uploadOf(picture))
-  return (await author.call('shares.create', { comment: 'Look', pictures: [{ blob }], policy })).id
+  return (await author.call('shares.create', { comment: 'Look', pictures: [{ blob }], policy, stakeholders })).id
 }
-const fileOf = async (node: SocialNode, post: string) =>
-  buffer((await node.client().download('posts.file', { post, index: 0 })).bytes)
+const fileOf = async (node: SocialNode, post: string, review = false) =>
+  buffer((await node.client().download('posts.file', { post, index: 0, review })).bytes)
 const storedAnswers = ({ context }: SocialNode) =>
   context.reader.all("SELECT 1 FROM cached WHERE collection = 'delivery.answer'", [])
 
@@ -67,6 +67,32 @@ it('uploads a share for two named people once', async () => {
   const { ada, bo, cy, visit, uploads } = world
   await visit(ada, () => sharePicture(ada, noisyPicture(MB), { people: [bo.did, cy.did] }))
   expect(uploads.filter(({ isParcel }) => isParcel).map(({ to }) => to.length)).toEqual([2, 2])
+})
+
+it('resumes an upload that lost its connection, so that members need not ask for the rest', async () => {
+  await using world = await friends()
+  const { ada, bo, circle, visit, uploads, limits } = world
+  const picture = noisyPicture(MB)
+  limits.uploads = 1
+  const id = await visit(ada, () => sharePicture(ada, picture, { circles: [circle] }))
+  limits.uploads = Infinity
+  await visit(ada)
+  expect(uploads.filter(({ isParcel }) => isParcel).map(({ to }) => to.length)).toEqual([2, 2])
+  expect((await visit(bo, () => fileOf(bo, id))).equals(picture)).toBe(true)
+})
+
+it('shows someone who is asked for consent the share’s files, and publishes it after their answer', async () => {
+  await using world = await friends()
+  const { ada, bo, cy, visit, uploads } = world
+  const picture = noisyPicture(MB)
+  const share = await visit(ada, () => sharePicture(ada, picture, { people: [cy.did] }, [bo.did]))
+  expect(uploads.flatMap(({ to }) => to)).not.toContain(cy.did)
+  await visit(bo, async () => {
+    expect((await fileOf(bo, share, true)).equals(picture)).toBe(true)
+    await bo.call('consents.answer', { share, answer: 'granted' })
+  })
+  await visit(ada)
+  expect((await visit(cy, () => fileOf(cy, share))).equals(picture)).toBe(true)
 })
 
 it('uploads nothing for a member who is left out of a share', async () => {

@@ -46,7 +46,7 @@ export interface Sending {
   readonly account: Did
   /** A receipt can wait a few seconds for other traffic. */
   readonly isReceipt?: boolean
-  /** A mailbox will take the envelope if this transport fails, so a slow connection is not worth waiting for. */
+  /** A mailbox has the message or will take it, so a slow connection is not worth waiting for. */
   readonly hasMailbox?: boolean
 }
 /** One way to reach other VIVIM nodes. It passes the envelopes that arrive to `TransportHost.receive`. */
@@ -203,6 +203,8 @@ export interface Messaging {
    * `request` or `requestEach` returns them. Repeated calls send nothing for hours. False unless both accounts have a mailbox.
    */
   requestLater<Body>(account: Did, to: ActorId, kind: RequestKind<Body, unknown>, bodies: readonly Body[]): Promise<boolean>
+  /** Whether the replies to all of these requests have come through a mailbox, so that `requestEach` needs no connection. */
+  hasReplies<Body>(account: Did, to: ActorId, kind: RequestKind<Body, unknown>, bodies: readonly Body[]): Promise<boolean>
   answer<Body, Reply>(kind: RequestKind<Body, Reply>, handler: (request: Incoming<Body>) => Reply | Promise<Reply>): void
   /**
    * Resolves `handle@host[:port]`, a DID, an invite link or an actor URL, and remembers the contact card. Never call it

@@ -32,6 +32,7 @@ export interface SharingServices {
     | 'publicUrl'
     | 'request'
     | 'requestEach'
+    | 'hasReplies'
     | 'requestLater'
     | 'send'
     | 'sign'

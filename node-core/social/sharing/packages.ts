@@ -90,10 +90,12 @@ export function createPackageReader(deps: SharingDeps, signal: AbortSignal): Ope
     const { blob, size } = ref
     if (author === account) throw new VivimError('blob-awaited')
     const getTicket = (): Promise<string> => deps.delivery.request(account, author, postTicket, { id, blob }, signal)
-    const streamed = size > PIECE_BYTES && (await deps.transfer.fetch(account, author, { id: blob, size }, getTicket, signal))
+    const requests = requestsFor(id, ref)
+    const mayStream = size > PIECE_BYTES && !(await deps.delivery.hasReplies(account, author, postPiece, requests))
+    const streamed = mayStream && (await deps.transfer.fetch(account, author, { id: blob, size }, getTicket, signal))
     if (streamed) return streamed
     const pieces: Uint8Array[] = []
-    for await (const { bytes } of deps.delivery.requestEach(account, author, postPiece, requestsFor(id, ref), signal)) {
+    for await (const { bytes } of deps.delivery.requestEach(account, author, postPiece, requests, signal)) {
       if (bytes.length !== Math.min(PIECE_BYTES, size - pieces.length * PIECE_BYTES)) throw new VivimError('package-invalid')
       pieces.push(bytes)
     }

@@ -11,7 +11,8 @@ import { createLocks } from '../../util/lock.ts'
 import { type Access, accessOf, loadAccess, postOf, reviewersOf, stateOf, termsOf } from './access.ts'
 import type { SharingDeps } from './deps.ts'
 import { fanOut, wholePostDue } from './fan-out.ts'
-import { consentAsk, consentCancel } from './messages.ts'
+import { consentAsk, consentCancel, piecesOf } from './messages.ts'
+import { needsPackage } from './packages.ts'
 import { dueShares, type Progress, progresses, type StoredShare, seenBlocks, seenEpochs } from './store.ts'
 
 const RETRY_DELAY = 60_000
@@ -53,7 +54,8 @@ async function askStakeholders(
     if (!snapshot || asked.some((earlier) => earlier.id === id)) continue
     const { content, truncated } = snapshot
     const body = { key, terms, revision, reason, rule, audience, content, truncated, package: snapshot.package }
-    asked.push({ id, terms, message: delivery.send(batch, account, consentAsk, body, [id]) })
+    const answers = needsPackage(snapshot) ? piecesOf(share.id, snapshot.package) : []
+    asked.push({ id, terms, message: delivery.send(batch, account, consentAsk, body, [id], { answers }) })
   }
   return asked
 }

@@ -1,5 +1,5 @@
 /** Mailboxes in memory, for tests of people who are never online together. A stopped node refuses direct connections. */
-import { isVivimError } from '../../../node-core/contract/errors.ts'
+import { isVivimError, VivimError } from '../../../node-core/contract/errors.ts'
 import type { Did } from '../../../node-core/contract/ids.ts'
 import type { SocialNode } from '../nodes/social-node.ts'
 
@@ -12,7 +12,10 @@ export function mailboxesFor(...nodes: SocialNode[]) {
   const waiting = new Map<Did, Mail[]>(nodes.map(({ did }) => [did, []]))
   const uploads: (Mail & { from: Did; to: Did[] })[] = []
   const waitingFor = ({ did }: { did: Did }): Mail[] => waiting.get(did) ?? []
+  /** Uploads fail once there have been this many. */
+  const limits = { uploads: Infinity }
   function upload(from: Did, to: Did[], mail: Mail): undefined {
+    if (uploads.length >= limits.uploads) throw new VivimError('peer-unreachable')
     uploads.push({ ...mail, from, to })
     for (const did of to) waitingFor({ did }).push(mail)
   }
@@ -45,6 +48,7 @@ export function mailboxesFor(...nodes: SocialNode[]) {
 
   return {
     uploads,
+    limits,
     waitingFor,
     collect,
     /** Starts the stopped node, collects its mail, runs `act`, and stops it once it has nothing left to do. */

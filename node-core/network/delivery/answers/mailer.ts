@@ -44,10 +44,10 @@ export function createAnswerMailer(context: ContextWith<'clock' | 'random' | 'st
   const { clock, random } = context
   /** The bytes of answers in each recipient's small mailbox, as far as this node knows. */
   const filled = new LRUCache<string, number>({ ...atMost(10_000), ttl: KEPT_MS })
-  /** When a list of answers was uploaded for a recipient. It spares a second upload after a restart, a retry or an edit. */
-  const uploaded = createCache<number>(context, {
+  /** How many of a list's answers were uploaded for a recipient. An upload resumes there after a restart, a retry or an edit. */
+  const uploaded = createCache<{ count: number; time: number }>(context, {
     name: 'delivery.uploaded',
-    time: (time) => time,
+    time: ({ time }) => time,
     limits: () => ({ items: 50_000, bytes: Infinity, age: KEPT_MS }),
   })
   const locked = createLocks()
@@ -81,8 +81,10 @@ export function createAnswerMailer(context: ContextWith<'clock' | 'random' | 'st
     for (const answer of answers) await send(account, to, mailbox, answer, signal)
   }
 
-  const wasUploaded = async (account: Did, who: ActorId, list: string): Promise<boolean> =>
-    ((await uploaded.get(account, `${who} ${list}`)) ?? -Infinity) > clock.now() - KEPT_MS
+  async function countUploaded(account: Did, who: ActorId, list: string): Promise<number> {
+    const progress = await uploaded.get(account, `${who} ${list}`)
+    return progress && progress.time > clock.now() - KEPT_MS ? progress.count : 0
+  }
 
   /** The card of `who`, if the mailbox reaches them and they may have the answer to `request`. */
   async function entitled(account: Did, who: ActorId, mailbox: Transport, request: EncodedRequest): Promise<Contact | undefined> {
@@ -98,29 +100,28 @@ export function createAnswerMailer(context: ContextWith<'clock' | 'random' | 'st
     const { requests, recipients } = ahead
     const last = requests.at(-1)
     const list = listName(requests)
-    if (!last || (await wasUploaded(account, to.account, list))) return
+    if (!last || (await countUploaded(account, to.account, list)) === requests.length) return
     await locked(account + list, async () => {
-      if (await wasUploaded(account, to.account, list)) return
-      const people = new Set([to.account, ...(await recipients())])
+      const start = await countUploaded(account, to.account, list)
+      if (start === requests.length) return
       const cards: Contact[] = []
-      for (const who of people) {
-        if (await wasUploaded(account, who, list)) continue
+      for (const who of new Set([to.account, ...(await recipients())])) {
+        if ((await countUploaded(account, who, list)) !== start) continue
         const card = await entitled(account, who, mailbox, last).catch(ignoreErrors())
         if (card) cards.push(card)
       }
       const [first] = cards
       if (!first) return
-      let parcels = 0
+      let count = start
       try {
-        for (const request of requests) {
+        for (const request of requests.slice(start)) {
           const signed = await deps.sign(account, answerMessage, await answerTo(account, first.account, request))
           await mailbox.sendToMany?.(account, cards, pad(signed), signal)
-          parcels++
+          count++
         }
       } finally {
-        // After a partial upload the recipients ask for the rest, so each of them does not start it again.
-        if (parcels === requests.length || (parcels > 0 && !signal.aborted))
-          for (const card of cards) await uploaded.put(account, `${card.account} ${list}`, clock.now())
+        if (count > start)
+          for (const card of cards) await uploaded.put(account, `${card.account} ${list}`, { count, time: clock.now() })
       }
     })
   }

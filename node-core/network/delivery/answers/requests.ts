@@ -34,7 +34,7 @@ const encoded = <Body>({ type, schema }: RequestKind<Body, unknown>, body: Body)
 export function createRequests(
   { clock, random }: ContextWith<'clock' | 'random'>,
   { identities, answers, sender, tasks }: RequestsDeps,
-): Pick<Delivery, 'request' | 'requestEach' | 'requestLater' | 'sendOnce'> {
+): Pick<Delivery, 'hasReplies' | 'request' | 'requestEach' | 'requestLater' | 'sendOnce'> {
   const taskOf = (account: Did, to: ActorId, requests: readonly EncodedRequest[]): string =>
     `ask ${account} ${to} ${listName(requests)}`
 
@@ -99,6 +99,10 @@ export function createRequests(
       if (kind.storable) for await (const reply of requestEach(account, to, kind, [body], signal)) return reply
       await identities.required(account)
       return fromCbor(kind.reply, await direct(account, to, encoded(kind, body), signal))
+    },
+    async hasReplies(account, to, kind, bodies) {
+      const requests = bodies.map((body) => encoded(kind, body))
+      return (await answers.missing(account, to, requests)).length === 0
     },
     async requestLater(account, to, kind, bodies) {
       if (!kind.storable || !(await sender.sharesMailboxes(account, to))) return false

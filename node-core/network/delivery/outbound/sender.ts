@@ -68,7 +68,8 @@ export function createSender({ clock }: ContextWith<'clock'>, deps: SenderDeps):
       .sort((a, b) => Number(a.mailbox ?? false) - Number(b.mailbox ?? false))
     if (usable.length === 0) throw new VivimError('peer-unreachable', 'The account has no address that this node can use.')
     const envelope = await sealEnvelope(await identities.signer(account), to, payload, clock.now())
-    const about = { account, isReceipt: payload.type === 'delivery.receipt', hasMailbox: usable.some(({ mailbox }) => mailbox) }
+    const hasMailbox = !payload.replyKey && mailboxOf(to) !== undefined
+    const about = { account, isReceipt: payload.type === 'delivery.receipt', hasMailbox }
     let failure: VivimError | undefined
     for (const transport of usable) {
       // The mailbox of a former home node would swallow the message.
