@@ -1,7 +1,7 @@
 /** The connections to one mailbox: an IMAP session that stays open, and an SMTP session while there is mail to send. */
 import type { ContextWith } from '../../base/feature.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
-import type { MailRelay } from '../../contract/api/mail.ts'
+import type { MailProblem, MailRelay } from '../../contract/api/mail.ts'
 import type { IceServer } from '../../contract/api/social/calls.ts'
 import { backoff } from '../../contract/backoff.ts'
 import { operatorPage } from '../../contract/mail.ts'
@@ -30,6 +30,7 @@ export function createLink({ clock }: ContextWith<'clock'>, first: Mailbox, deps
   const collecting = createHealth(notebook, `collect ${address}`, () => clock.now())
   const sending = createHealth(notebook, `send ${address}`, () => clock.now())
   let inbox: MailInbox | undefined
+  /** Undefined until a login works, and after one has failed. */
   let submission: MailSubmission | undefined
   /** Sessions that ended soon after they began. */
   let drops = 0
@@ -55,6 +56,7 @@ export function createLink({ clock }: ContextWith<'clock'>, first: Mailbox, deps
       inbox = await network.openInbox(first, { maxMailBytes: MAX_MAIL_BYTES, onMail: deps.onMail, onClose }, tasks.signal)
       collecting.worked()
       if (sending.problem() === 'unreachable') pausedUntil = 0
+      tasks.run('recheck', recheckSending)
     } catch (error) {
       if (tasks.signal.aborted) return
       collecting.failed(problemOf(failureOf(error)))
@@ -65,6 +67,25 @@ export function createLink({ clock }: ContextWith<'clock'>, first: Mailbox, deps
   }
   tasks.run('connect', connect)
 
+  function sendingFailed(problem: MailProblem): void {
+    sending.failed(problem)
+    const pause = backoff(SEND_DELAYS, sending.failures())
+    pausedUntil = clock.monotonic() + pause
+    tasks.later('recheck', pause, recheckSending)
+  }
+  /** Mail may go through the other relay from now on, so only this login shows that a failed connection works again. */
+  async function recheckSending(): Promise<void> {
+    if (!inbox || submission || !sending.problem()) return
+    try {
+      const session = await network.openSubmission(first, tasks.signal)
+      session.close()
+      sending.worked()
+      pausedUntil = 0
+    } catch (error) {
+      if (!tasks.signal.aborted) sendingFailed(problemOf(failureOf(error)))
+    }
+  }
+
   async function submit(to: readonly string[], mail: Uint8Array): Promise<void> {
     try {
       if (submission?.isOpen()) return await submission.send(to, mail)
@@ -72,6 +93,7 @@ export function createLink({ clock }: ContextWith<'clock'>, first: Mailbox, deps
       // The relay may have closed the old connection unnoticed.
       if (failureOf(error) !== 'unreachable') throw error
     }
+    submission = undefined
     submission = await network.openSubmission(first, tasks.signal)
     await submission.send(to, mail)
   }
@@ -87,6 +109,7 @@ export function createLink({ clock }: ContextWith<'clock'>, first: Mailbox, deps
       if (isStale) submission?.close()
       if (isStale) inbox?.close()
       tasks.run('connect', connect)
+      tasks.run('recheck', recheckSending)
     },
     /** Milliseconds until a mail of this size may be sent. Infinity if waiting for this relay makes no sense. */
     waitFor(size: number): number {
@@ -104,10 +127,7 @@ export function createLink({ clock }: ContextWith<'clock'>, first: Mailbox, deps
         const reason = failureOf(error)
         if (reason === 'no-recipient' || tasks.signal.aborted) throw error
         if (reason === 'size-limit') refusedSize = mail.length
-        else {
-          sending.failed(reason)
-          pausedUntil = clock.monotonic() + backoff(SEND_DELAYS, sending.failures())
-        }
+        else sendingFailed(reason)
         deps.onChange()
         throw error
       }
@@ -127,6 +147,7 @@ export function createLink({ clock }: ContextWith<'clock'>, first: Mailbox, deps
       problem: collecting.problem() ?? sending.problem() ?? (refusedSize < Infinity ? 'size-limit' : null),
       retired: link.mailbox.retired !== null,
     }),
+    idle: tasks.idle,
     stop: tasks.stop,
   }
   return link

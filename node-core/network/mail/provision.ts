@@ -37,6 +37,8 @@ interface ProvisionDeps {
   candidates(): Candidates
   /** Why a mailbox should be replaced, if it should. */
   lossOf(address: string): MailProblem | undefined
+  /** Tries the mailboxes that seem lost once more. */
+  retryLost(): Promise<void>
   onSetup(setup: Setup): void
   signal: AbortSignal
 }
@@ -110,8 +112,12 @@ export function createProvision(
 
     for (const host of named ? hosts : shuffled(hosts)) {
       const active = activeOf(setup)
-      if (active.filter(isGood).length >= MAILBOXES) break
-      if (active.some((one) => one.host === host && blocks(one)) || (notes.avoided[host]?.until ?? 0) > clock.now()) continue
+      const isNeeded = (): boolean =>
+        active.filter(isGood).length < MAILBOXES && !active.some((one) => one.host === host && blocks(one))
+      if (!isNeeded() || (notes.avoided[host]?.until ?? 0) > clock.now()) continue
+      // It may have been this computer that was offline.
+      await deps.retryLost()
+      if (!isNeeded()) continue
       const created = await signUp(host, accountKey)
       if (!created) continue
       // A mailbox stays on the card until another has taken its place.

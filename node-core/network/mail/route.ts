@@ -107,6 +107,11 @@ export async function openRoute(context: RouteContext, { account, network, deliv
     candidates,
     onSetup,
     signal: work.signal,
+    async retryLost() {
+      const lost = active().filter((link) => link.isLost())
+      for (const link of lost) link.retry(false)
+      await Promise.all(lost.map((link) => link.idle()))
+    },
     lossOf: (address) => (links.get(address)?.isLost() && links.get(address)?.status().problem) || undefined,
   })
   function review(): void {

@@ -16,6 +16,8 @@ import type { Uploader } from './uploader.ts'
 
 /** The pause between two mails to one recipient. It doubles for as long as messages keep coming. */
 const GAP_MS = { first: 250, most: 4000 }
+/** A burst ends this long after a pause. A busy computer hands over messages more slowly than the first pause lasts. */
+const BURST_ENDS_MS = 1000
 /** How long a receipt waits for a message to ride with. */
 const RIDE_MS = 5000
 /** After compression this stays near the 200 kB above which relays keep a mail for only a week. */
@@ -87,7 +89,7 @@ export async function openSpool(
     const spooled = keys.length > 0 ? await stored.getMany(account, keys) : []
     const items = [...spooled.flatMap((one) => one?.item ?? []), ...(last ? [last] : [])]
     if (items.length > 0) {
-      const isBurst = !last || clock.monotonic() < batch.quietAt
+      const isBurst = !last || clock.monotonic() < batch.quietAt + BURST_ENDS_MS
       batch.quietAt = 0
       await upload([batch.to], items, signal)
       batch.gap = isBurst ? Math.min(Math.max(2 * batch.gap, GAP_MS.first), GAP_MS.most) : GAP_MS.first

@@ -87,6 +87,7 @@ const DOWN_BEFORE_REPLACING_MS = DAY
 export function createHealth({ notes, changed }: Notebook, name: string, now: () => number): Health {
   let problem: MailProblem | undefined
   let failures = 0
+  let failedAt = 0
   return {
     problem: () => problem,
     failures: () => failures,
@@ -98,11 +99,12 @@ export function createHealth({ notes, changed }: Notebook, name: string, now: ()
     failed(given) {
       failures = given === problem ? failures + 1 : 1
       problem = given
-      notes.failingSince[name] ??= now()
+      failedAt = now()
+      notes.failingSince[name] ??= failedAt
       changed()
     },
     isLost: () =>
       failures >= FAILURES_BEFORE_REPLACING &&
-      (problem === 'login-refused' || now() - (notes.failingSince[name] ?? now()) >= DOWN_BEFORE_REPLACING_MS),
+      (problem === 'login-refused' || failedAt - (notes.failingSince[name] ?? failedAt) >= DOWN_BEFORE_REPLACING_MS),
   }
 }
