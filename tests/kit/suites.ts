@@ -34,6 +34,7 @@ export const variants: Readonly<Record<string, string>> = {
   'e2e/tabs': 'e2e/import',
   'e2e/uploads': 'e2e/import',
   'network/home-to-home': 'network/mail-homes',
+  'network/mail-actions': 'network/mail',
   'network/overlays': 'network/tor-routing',
   'network/phone-webtransport': 'e2e/phone-transports',
   'system/patroni': 'system/cluster-servers',

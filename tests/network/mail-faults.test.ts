@@ -10,13 +10,13 @@ import { overInternet } from '../../node-core/contract/api/network.ts'
 import { composeMail, withSender } from '../../node-core/network/mail/format.ts'
 import { forTest } from '../kit/cleanup.ts'
 import type { Mail } from '../kit/mail/filter.ts'
-import { connectedToMail, exchanged, mailNode, session, soon } from '../kit/mail/nodes.ts'
+import { connectedToMail, exchanged, mailNode, relaysOnly, session, soon } from '../kit/mail/nodes.ts'
 import { mailRelay, type RelayOptions, type TestRelay } from '../kit/mail/relay.ts'
 import { socksProxy } from '../kit/network/socks.ts'
 import { backUp, pairedWith } from '../kit/nodes/restores.ts'
 import { type SocialNode, type SocialOptions, socialNode } from '../kit/nodes/social-node.ts'
-import { setUpWith } from '../kit/requires.ts'
-import { sized } from '../kit/soak.ts'
+import { leaveOut, setUpWith } from '../kit/requires.ts'
+import { sized, soak } from '../kit/soak.ts'
 import { feedIds } from '../kit/social/feed.ts'
 import { withMessaging } from '../kit/social/messaging.ts'
 
@@ -27,6 +27,8 @@ const newRelay = async (options?: RelayOptions) => forTest(await mailRelay(optio
 const mailOf = (node: SocialNode) => node.call('mail.status', {})
 const problems = async (node: SocialNode) => (await mailOf(node)).relays.map(({ problem }) => problem)
 const addressesOf = async (node: SocialNode) => (await node.delivery.card(node.did)).mail?.addresses ?? []
+/** Ends the back-off for every relay. */
+const retry = (node: SocialNode) => node.call('mail.configure', {}).then(() => node.node.idle())
 const mailChecks = async (node: SocialNode) =>
   (await node.call('network.check', {})).checks.filter(({ route }) => route === 'mail')
 
@@ -86,7 +88,8 @@ it('names a 450 and a 523, keeps the messages, and sends them when the relay tak
   expect(await problems(ada)).toEqual([null])
 })
 
-it('sends small mail through a relay with a low size limit, and keeps large mail until another relay is named', async () => {
+it('sends small mail through a relay with a low size limit, and keeps large mail until another relay is named', async (test) => {
+  if (!soak) leaveOut(test, 'runs in the soak suite')
   const [small, usual] = [await newRelay({ maxMailBytes: 50_000 }), await newRelay()]
   const { ada, bo } = await pair([small], [usual])
   const large = randomBytes(100_000).toString('base64')
@@ -99,7 +102,8 @@ it('sends small mail through a relay with a low size limit, and keeps large mail
   await soon(() => bo.received).toEqual(['small', large])
 })
 
-it('stops at the day’s limit, says so, and sends the rest the next day', async () => {
+it('stops at the day’s limit, says so, and sends the rest the next day', async (test) => {
+  if (!soak) leaveOut(test, 'runs in the soak suite')
   const relay = await newRelay()
   const { ada, bo, advance } = await pair([relay], [relay], { settings: { mailDailyBytes: 250_000 } })
   const texts = [1, 2].map(() => randomBytes(80_000).toString('base64'))
@@ -115,7 +119,8 @@ it('stops at the day’s limit, says so, and sends the rest the next day', async
   await soon(() => bo.received).toEqual(texts)
 })
 
-it('records a bounce, and delivers when the address exists again', async () => {
+it('records a bounce, and delivers when the address exists again', async (test) => {
+  if (!soak) leaveOut(test, 'runs in the soak suite')
   const [first, second] = [await newRelay(), await newRelay()]
   const { ada, bo, advance } = await pair([first], [second])
   const [address] = await addressesOf(bo)
@@ -171,7 +176,8 @@ it('keeps mail on the relay until it is stored, and spooled messages across a re
   await soon(() => bo.received).toEqual(['one', 'two'])
 })
 
-it('holds an inviter’s post while the reply to the invite is lost, and asks again', async () => {
+it('holds an inviter’s post while the reply to the invite is lost, and asks again', async (test) => {
+  if (!soak) leaveOut(test, 'runs in the soak suite')
   const relay = await newRelay()
   const { ada, bo, advance } = await pair([relay], [relay])
   const { link } = await ada.call('invites.create', {})
@@ -237,18 +243,41 @@ it('replaces a relay that stays down for a day, and an address that is lost, and
   await soon(() => ada.received).toEqual(['while it is down'])
   expect(spare.accounts.size).toBe(0)
   advance(25 * HOUR)
-  await soon(knownToBo).toEqual([steady.ip, spare.ip])
+  await soon(() => retry(ada).then(knownToBo)).toEqual([steady.ip, spare.ip])
 
   const [, taken = ''] = await addressesOf(ada)
   spare.accounts.set(taken, 'somebody-else')
   await ada.stop()
   await ada.start()
   await soon(() => problems(ada)).toContain('login-refused')
+  await soon(() => retry(ada).then(() => addressesOf(ada))).not.toContain(taken)
   await soon(async () => (await bo.delivery.contact(bo.did, ada.did))?.mail?.addresses).not.toContain(taken)
   expect(await knownToBo()).toEqual([steady.ip, spare.ip])
 })
 
-it('reads the same mailbox after a restore on a new machine, where friends find the account again', async () => {
+it('keeps its mailboxes and shows no problem after this computer was offline for a day', async (test) => {
+  if (!soak) leaveOut(test, 'runs in the soak suite')
+  const [first, second, spare] = [await newRelay(), await newRelay(), await newRelay()]
+  let isOnline = true
+  const dial: Dialer = (target, signal) => (isOnline ? relaysOnly(target, signal) : Promise.reject(new Error('offline')))
+  const { ada, bo, advance } = await pair([first, second, spare], [first], { outbound: { dial } })
+  await ada.stop()
+  isOnline = false
+  await ada.start()
+  await ada.send('from the train', bo.did)
+  await soon(() => problems(ada)).toEqual(['unreachable', 'unreachable'])
+  advance(25 * HOUR)
+  // The third is the sign-up on the spare relay.
+  await soon(() => retry(ada).then(() => problems(ada))).toEqual(['unreachable', 'unreachable', 'unreachable'])
+  isOnline = true
+  await retry(ada)
+  await soon(() => bo.received).toEqual(['from the train'])
+  await soon(() => problems(ada)).toEqual([null, null])
+  expect(spare.accounts.size).toBe(0)
+})
+
+it('reads the same mailbox after a restore on a new machine, where friends find the account again', async (test) => {
+  if (!soak) leaveOut(test, 'runs in the soak suite')
   const relay = await newRelay()
   const { ada, bo } = await pair([relay], [relay])
   await ada.send('before', bo.did)

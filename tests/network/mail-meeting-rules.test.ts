@@ -4,6 +4,7 @@ import { meetingAnswer, meetingOffer } from '../../node-core/network/mail/meetin
 import { exchanged, mailNode, soon } from '../kit/mail/nodes.ts'
 import { mailRelay, type TestRelay } from '../kit/mail/relay.ts'
 import { LOOPBACK } from '../kit/network/bare-peer.ts'
+import { loopbackOnly } from '../kit/nodes/social-node.ts'
 import { setUpWith } from '../kit/requires.ts'
 
 let relays: [TestRelay]
@@ -14,7 +15,8 @@ setUpWith('mail', async (cleanup) => {
 it('answers a contact’s fresh offer, but not a stranger’s and not an old one', async () => {
   let behind = 0
   const clock = { now: () => Date.now() - behind, monotonic: () => performance.now() }
-  await using ada = await mailNode('ada', relays, { settings: { p2pListen: [LOOPBACK] } })
+  // Signals always go by mail. Ada's other requests use HTTP, because each would otherwise wait for a DHT timeout.
+  await using ada = await mailNode('ada', relays, { settings: { p2pListen: [LOOPBACK] }, outbound: { dial: loopbackOnly } })
   await using bo = await mailNode('bo', relays, { clock })
   await bo.delivery.resolve(bo.did, await ada.invite())
   const answered: string[] = []

@@ -5,9 +5,11 @@ import { expect, it } from 'vitest'
 import { cipherTextIn } from '../../node-core/network/mail/format.ts'
 import { connectedToMail, exchanged, mailNode, session, soon } from '../kit/mail/nodes.ts'
 import { mailRelay, type TestRelay } from '../kit/mail/relay.ts'
+import { LOOPBACK } from '../kit/network/bare-peer.ts'
 import { noisePicture } from '../kit/network/public-network.ts'
 import type { SocialNode } from '../kit/nodes/social-node.ts'
-import { setUpWith } from '../kit/requires.ts'
+import { leaveOut, setUpWith } from '../kit/requires.ts'
+import { soak } from '../kit/soak.ts'
 import { feedIds, replyTexts } from '../kit/social/feed.ts'
 import { withMessaging } from '../kit/social/messaging.ts'
 
@@ -66,7 +68,8 @@ it('connects two people from one invite in one round trip, and carries a post an
   expect(await Promise.all(relays.map((relay) => relay.refusals))).toEqual([[], []])
 })
 
-it('tells a second person by mail that the invite is used, and follows by a link for anyone', async () => {
+it('tells a second person by mail that the invite is used, and follows by a link for anyone', async (test) => {
+  if (!soak) leaveOut(test, 'runs in the soak suite')
   await using ada = await mailNode('ada', relays)
   await using bo = await mailNode('bo', relays)
   await using cy = await mailNode('cy', relays)
@@ -99,8 +102,8 @@ it('sends a burst of 100 messages in at most 10 mails and in order, lets receipt
 
   await bo.start()
   await soon(() => bo.received).toEqual(texts)
-  await soon(ada.status).toMatchObject({ pending: 0, onItsWay: 0, failed: 0 })
   await exchanged(bo, relays)
+  await soon(ada.status).toMatchObject({ pending: 0, onItsWay: 0, failed: 0 })
 
   const before = sentFrom(bos).length
   await ada.send('question', bo.did)
@@ -117,6 +120,29 @@ it('sends a burst of 100 messages in at most 10 mails and in order, lets receipt
     await exchanged(node, relays)
   }
   expect(sentFrom([...adas, ...bos])).toHaveLength(total)
+})
+
+it('opens a share that came by mail without dialling its author', async (test) => {
+  if (!soak) leaveOut(test, 'runs in the soak suite')
+  const settings = { p2pListen: [LOOPBACK] }
+  await using ada = await mailNode('ada', relays, { settings })
+  await using bo = await mailNode('bo', relays, { settings })
+  await bo.call('people.follow', { who: await ada.invite() })
+  await soon(() => bo.call('people.get', { person: ada.did })).toMatchObject({ following: 'accepted' })
+  await bo.stop()
+  const picture = noisePicture()
+  const { blob } = await ada.client().upload('shares.add-picture', {}, Readable.from([picture]))
+  const { id: post } = await ada.call('shares.create', { pictures: [{ blob }], policy: { people: [bo.did] } })
+  await soon(async () => (await ada.call('shares.get', { share: post })).delivery?.state).toBe('on-its-way')
+  await ada.stop()
+  for (const relay of [...relays, ...relays]) await relay.drained()
+
+  const sent: string[] = []
+  bo.onStart(({ delivery }) => delivery.extend({ filter: ({ direction, type }) => direction === 'in' || sent.push(type) > 0 }))
+  await bo.start()
+  await soon(() => feedIds(bo)).toEqual([post])
+  expect((await buffer((await bo.client().download('posts.file', { post, index: 0 })).bytes)).equals(picture)).toBe(true)
+  expect(sent.filter((type) => type.startsWith('post.'))).toEqual([])
 })
 
 it('uploads a file once for all recipients, and names none of them in the mail', async () => {

@@ -20,7 +20,7 @@ export async function until(isDone: () => Promise<boolean>, timeout = 60_000, de
 const stateOf = (node: Caller) => () => Promise.all([node.call('mail.status', {}), node.call('delivery.status', {})])
 
 /** Nodes listen on 127.0.0.1 and relays never do, so this cuts every direct path. */
-const relaysOnly: Dialer = (target, signal) =>
+export const relaysOnly: Dialer = (target, signal) =>
   target.addresses.every((address) => isLoopbackHost(address) && address !== '127.0.0.1')
     ? directDialer(target, signal)
     : Promise.reject(new Error('only mail relays can be reached'))

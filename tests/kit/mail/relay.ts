@@ -254,7 +254,7 @@ export async function mailRelay({ host, domain: name, maxMailBytes = 31_457_280,
     },
     /** Resolves once Postfix has no mail left to deliver, apart from mail for relays that are down. */
     async drained(): Promise<void> {
-      for (let quiet = 0; quiet < 2; await new Promise((resolve) => setTimeout(resolve, 50))) {
+      for (let quiet = 0; quiet < 2; await new Promise((resolve) => setTimeout(resolve, 10))) {
         const queued = await Promise.all(['incoming', 'active'].map((queue) => readdir(at('queue', queue))))
         quiet = queued.flat().length === 0 ? quiet + 1 : 0
       }

@@ -34,7 +34,7 @@ export interface SocialOptions {
 }
 export type SocialNode = Awaited<ReturnType<typeof socialNode>>
 
-const loopbackOnly: Dialer = (target, signal) =>
+export const loopbackOnly: Dialer = (target, signal) =>
   target.addresses.every(isLoopbackHost) ? directDialer(target, signal) : Promise.reject(new Error('tests dial only loopback'))
 const offline: OutboundAdapters = { dial: loopbackOnly, names: { addressesOf: async () => [] }, txt: async () => [] }
 
