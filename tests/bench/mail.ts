@@ -105,7 +105,7 @@ async function upload(): Promise<number> {
   return submitted().reduce((sum, mail) => sum + (before.has(mail) ? 0 : mail.text.length), 0) / picture.length
 }
 
-/** An author's memory when idle, and at its peak with a share of 29 MB: sent by mail, or else fetched directly by the friend. */
+/** An author's memory when idle, and at its peak while it sends a share of 29 MB, by mail or else directly. */
 async function memory(byMail: boolean): Promise<{ idle: number; peak: number }> {
   async function person(handle: string) {
     const machine = await mailMachine(relays)
@@ -120,10 +120,16 @@ async function memory(byMail: boolean): Promise<{ idle: number; peak: number }> 
   await author.call('network.check', {})
   await setTimeout(IDLE_MS)
   const idle = memoryOf(author.pid()).resident
-  if (byMail) await friend.stop()
+  await friend.stop()
+  for (const { rules } of relays) rules.refusal = '523 Encryption Needed'
   const pictures = []
   for (let index = 0; index < 4; index++) pictures.push(await author.upload('shares.add-picture', {}, noisePicture(4000)))
   const { id } = await author.call('shares.create', { pictures, policy: { people: [friend.did] } })
+  // Making the package takes far more memory than sending it, so a new process does the sending.
+  await author.stop()
+  for (const { rules } of relays) rules.refusal = undefined
+  if (!byMail) await friend.start()
+  await author.start()
   await until(
     async () => (await author.call('shares.get', { share: id })).delivery?.state === (byMail ? 'on-its-way' : 'delivered'),
     300_000,

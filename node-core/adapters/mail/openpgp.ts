@@ -25,6 +25,26 @@ const keyPacket = (publicKey: Uint8Array, privateKey?: Uint8Array): object => ({
   getFingerprintBytes: () => new Uint8Array(20),
 })
 
+/** RFC 9580, section 6.1. */
+function crc24(bytes: Uint8Array): Buffer {
+  let crc = 0xb704ce
+  for (let at = 0; at < bytes.length; at++) {
+    crc ^= (bytes[at] ?? 0) << 16
+    for (let bit = 0; bit < 8; bit++) crc = (crc << 1) ^ (-(crc >> 23) & 0x1864cfb)
+  }
+  return Buffer.of(crc >> 16, crc >> 8, crc)
+}
+
+/** The library's own armour needs much more memory. The relays' filter needs the optional checksum line. */
+function armour(bytes: Uint8Array): string {
+  const lines =
+    Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+      .toString('base64')
+      .match(/.{1,76}/g) ?? []
+  const checksum = crc24(bytes).toString('base64')
+  return `-----BEGIN PGP MESSAGE-----\r\n\r\n${lines.join('\r\n')}\r\n=${checksum}\r\n-----END PGP MESSAGE-----\r\n`
+}
+
 export const encrypt: MailNetwork['encrypt'] = async (plain, keys) => {
   const sessionKey = new Uint8Array(randomBytes(32))
   const packets = new openpgp.PacketList<openpgp.AnyPacket>()
@@ -50,8 +70,7 @@ export const encrypt: MailNetwork['encrypt'] = async (plain, keys) => {
     format: 'object',
   })
   packets.push(...encrypted.packets)
-  // The relays' filter refuses armour without the optional checksum line.
-  return openpgp.armor(enums.armor.message, packets.write(), undefined, undefined, undefined, true).replaceAll('\n', '\r\n')
+  return armour(packets.write())
 }
 
 /** No mail of ours has a compressed packet, so none is unpacked. */

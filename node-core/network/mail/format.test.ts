@@ -71,6 +71,12 @@ describe('a mail', () => {
     expect(await unpackItems((await decrypt(cipherTextOf(mail), keys.slice(-1))) ?? Buffer.of())).toHaveLength(1)
   })
 
+  it('has the checksum that the OpenPGP library computes', async () => {
+    const mail = await mailOf([{ kind: 'parcel', bytes: randomBytes(5000) }])
+    const armoured = openpgp.armor(openpgp.enums.armor.message, cipherTextOf(mail), undefined, undefined, undefined, true)
+    expect(mail.toString()).toContain(`\r\n${/^=\S{4}$/m.exec(armoured)?.[0]}\r\n-----END`)
+  })
+
   it('opens for nobody else, and does not name its recipient’s key', async () => {
     const binaryMessage = cipherTextOf(await mailOf(hello))
     expect(await decrypt(binaryMessage, [eve])).toBeUndefined()

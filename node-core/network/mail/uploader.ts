@@ -4,6 +4,7 @@ import type { ContextWith } from '../../base/feature.ts'
 import type { MailStatus } from '../../contract/api/mail.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { failureOf, MailError, type MailNetwork } from '../../ports/mail.ts'
+import { collect } from '../../util/collect.ts'
 import { createLock } from '../../util/lock.ts'
 import type { Mailboxes } from '../delivery/index.ts'
 import { composeMail, type Item, packItems } from './format.ts'
@@ -70,6 +71,8 @@ export function createUploader(
       let cause: unknown
       const failure = () => new VivimError('peer-unreachable', 'No mail relay takes the message now.', { cause })
       if (!via && !choose(0)) throw failure()
+      // A piece of a file leaves megabytes of dead buffers outside the heap, where V8 is slow to notice them.
+      if (items.some(({ bytes }) => bytes.length > LARGE.bytes)) collect('young')
       const packed = await packItems(items)
       assertRoom(packed.length)
       lastTime = Math.abs(clock.now() - lastTime) > 1000 ? clock.now() : Math.max(clock.now(), lastTime + 1)
