@@ -109,8 +109,9 @@ it('sends a burst of 100 messages in at most 10 mails and in order, lets receipt
   await ada.send('question', bo.did)
   await soon(async () => (await bo.call('mail.status', {})).waiting).toBe(1)
   await bo.send('answer', ada.did)
+  await soon(() => ada.received).toEqual(['answer'])
   await soon(ada.status).toMatchObject({ onItsWay: 0 })
-  expect([ada.received, sentFrom(bos).length - before]).toEqual([['answer'], 1])
+  expect(sentFrom(bos).length - before).toBe(1)
 
   for (const node of [ada, bo]) await exchanged(node, relays)
   const total = sentFrom([...adas, ...bos]).length

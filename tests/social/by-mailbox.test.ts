@@ -83,9 +83,9 @@ it('resumes an upload that lost its connection, so that members need not ask for
 
 it('shows someone who is asked for consent the share’s files, and publishes it after their answer', async () => {
   await using world = await friends()
-  const { ada, bo, cy, visit, uploads } = world
+  const { ada, bo, cy, circle, visit, uploads } = world
   const picture = noisyPicture(MB)
-  const share = await visit(ada, () => sharePicture(ada, picture, { people: [cy.did] }, [bo.did]))
+  const share = await visit(ada, () => sharePicture(ada, picture, { circles: [circle] }, [bo.did]))
   expect(uploads.flatMap(({ to }) => to)).not.toContain(cy.did)
   await visit(bo, async () => {
     expect((await fileOf(bo, share, true)).equals(picture)).toBe(true)
