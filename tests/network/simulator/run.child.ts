@@ -1,8 +1,8 @@
 /** Runs the schedules that `run.ts` sends, one at a time. */
 import { on } from 'node:events'
 import { runChatSchedule } from './chat-schedule.ts'
+import { reuseKeyAgreements } from './reuse-key-agreements.ts'
 import { runSchedule } from './schedule.ts'
-import { takeShortcuts } from './shortcuts.ts'
 import { type Prepared, prepare, prepareChats } from './world.ts'
 
 export interface Job {
@@ -17,7 +17,7 @@ export interface Result {
   megabytes: number
 }
 
-takeShortcuts()
+reuseKeyAgreements()
 using stores = new DisposableStack()
 let posts: Prepared | undefined
 let chats: Prepared | undefined
