@@ -18,7 +18,7 @@ const FOLLOWERS_ASKED = 100
 
 type Statement = z.output<typeof relationStatement.schema>
 
-/** By relation and signer. */
+/** Contacts' signed statements by relation and signer, kept to return after they lose their data. */
 const keptStatements = defineCollection({
   name: 'people.statement',
   schema: z.custom<Uint8Array>((value) => value instanceof Uint8Array),
@@ -94,7 +94,7 @@ export function recoverRelations(deps: PeopleDeps, directory: Directory): void {
       ].map(({ key }) => key),
     async update(account, peer, _theirs, signal) {
       const backup = reconcile.restoredFrom(account)
-      // Once only, so that a contact cannot undo a later unfollow.
+      // Statements are accepted once after each restore, so that a contact cannot undo a later unfollow.
       const step = `relations ${peer}`
       if (backup === undefined || !reconcile.needsRecovery(account, step)) return
       const returned = await delivery.request(account, peer, relationsRequest, {}, signal)

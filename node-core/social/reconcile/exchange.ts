@@ -109,7 +109,7 @@ export function createExchange(
       [...pairs.entries()].flatMap(([key, { problem }]) =>
         problem && key.startsWith(account) ? { ...problem, who: key.slice(account.length + 1) } : [],
       ),
-    /** Returns false if the peer did not answer or sent something invalid. The latter is kept as the pair's problem. */
+    /** Returns false if the peer did not answer or sent something invalid. That error is saved in `pair.problem`. */
     exchange: (account: Did, peer: Did, options: { isAnswer?: boolean; thorough?: boolean }): Promise<boolean> =>
       exclusive(`${account} ${peer}`, async () => {
         const pair = pairOf(account, peer)

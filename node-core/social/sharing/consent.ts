@@ -16,7 +16,7 @@ import { consentAsk, consentCancel, consentReply, consentStatement, postIdOf } f
 import { markDue, type Publish } from './publisher.ts'
 import { consentHistories, consentRequests, type ReceivedRequest, shares } from './store.ts'
 
-/** Fits one record at the largest statement size. */
+/** This many answers fit in one record, even if every signed statement has the maximum size. */
 const ANSWERS_KEPT = 12
 const noticeKinds = { granted: 'consent-given', objected: 'consent-objected', withdrawn: 'consent-withdrawn' } as const
 

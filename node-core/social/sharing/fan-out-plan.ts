@@ -27,7 +27,7 @@ export interface Situation extends Target {
   audience: readonly Recipient[]
   /** Whether the edition only adds turns to the one that was sent. */
   isExtension: boolean
-  /** The earlier recipients who cannot use an addition, and whether they must wait for this edition. */
+  /** Earlier recipients who need the whole post, not only the added turns. `postponesWholePost` delays their copy. */
   needWholePost: ReadonlySet<string>
   postponesWholePost: boolean
   /** The members of each circle in `before.scopes` that is no longer in `scopes`. */

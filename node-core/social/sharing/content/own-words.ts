@@ -18,7 +18,7 @@ function included(unit: Unit, { kind }: Injected, text: string, include: Include
   return output ? [{ ...plain, role: 'tool', kind: 'tool-result', text: output }] : []
 }
 
-/** The text to share in place of each unit of one message part. The part is scanned whole, because a block can span units. */
+/** Removes or labels a program's injected text in each unit of a message part. Such text can span several units. */
 export function separate(units: readonly Unit[], include: Include): Unit[][] {
   const [head] = units
   const isResult = head?.kind === 'tool-result'

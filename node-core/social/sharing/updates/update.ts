@@ -82,7 +82,7 @@ export async function prepareUpdate(
   const files = prepared.files.filter((file) => added.some(({ attachment }) => attachment === (file.attachment ?? -1)))
   const isFull = fullLists(prepared)
   const needsReview: Record<PauseReason, boolean> = {
-    // A full list may hide a new find.
+    // A list that reached its size limit may omit a new find, so it counts as having one.
     redaction: redactions.length > 0 || isFull.redactions,
     uncertain: uncertain.length > 0 || isFull.uncertain,
     file: files.length > 0,
