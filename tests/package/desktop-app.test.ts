@@ -32,7 +32,7 @@ describe('the packaged desktop app', () => {
       '.env': '',
       'out/main/secrets.env': '',
       'out/main/where.js': `'${join(import.meta.dirname, '../..')}'`,
-      'big.txt': 'x'.repeat(33 << 20),
+      'big.txt': 'x'.repeat(41 << 20),
     }
     for (const [path, text] of Object.entries(added)) writeFileSync(join(broken, path), text)
     for (const path of ['out/node/child.js', 'node_modules/better-sqlite3']) rmSync(join(broken, path), { recursive: true })
@@ -47,7 +47,7 @@ describe('the packaged desktop app', () => {
       '\n.env must not be packed',
       'out/main/secrets.env must not be packed',
       'contains a path from the build machine',
-      'more than 32',
+      'more than 40',
     ])
       expect(findings).toContain(expected)
     expect(findings).not.toContain('imports y,')
