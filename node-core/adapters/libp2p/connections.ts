@@ -81,7 +81,7 @@ export function manageConnections(stack: Stack, { maxConnections, isFriend, stop
 
   /**
    * A friend's lookup ends at these servers, so they must keep our addresses. kad-dht's own list of them never drops a server
-   * that has left, and loses its keep-alive tags for good when the machine is offline for a minute.
+   * that has left, and loses its keep-alive tags permanently when the machine is offline for a minute.
    */
   function nearestServers(): Set<Connection> {
     const distanceOf = ({ remotePeer }: Connection): number => dhts.get(`${remotePeer}`)?.distance ?? 0

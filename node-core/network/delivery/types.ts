@@ -257,10 +257,10 @@ export interface Network {
   accept<Body>(kind: MessageKind<Body>, message: Incoming<Body>, options?: { again: boolean }): Promise<boolean>
 }
 
-/** What features use. */
+/** The part of delivery that features use. */
 export interface Delivery extends Messaging, Cryptography, Network {}
 
-/** What transports and the node's network settings use as well. */
+/** The further members that transports and the node's network settings use. */
 export interface TransportHost extends Delivery {
   addTransport(transport: Transport): void
   /** The inbox. Resolves once the message is handled, with the encrypted reply if it was a request. Throws `VivimError`. */

@@ -23,7 +23,7 @@ interface ExchangeDeps {
   differs(account: Did, peer: Did): void
   stopping: AbortSignal
 }
-/** What an account remembers about its comparisons with one contact. */
+/** The state of an account's comparisons with one contact. */
 export interface Pair {
   /** When the two last compared, by the monotonic clock. */
   compared?: number

@@ -18,7 +18,7 @@ export interface Head {
 }
 export interface Item extends Head {
   readonly scope: string
-  /** What `ItemKind.provide` needs to pass the item on, such as its author's signature. */
+  /** Data that `ItemKind.provide` needs to pass the item on, such as its author's signature. */
   readonly proof?: Uint8Array | undefined
   /** When the row can be deleted. */
   readonly expires?: number | undefined

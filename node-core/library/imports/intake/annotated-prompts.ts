@@ -65,7 +65,7 @@ export function createPromptKeeper(deps: AnnotationDeps): (conversation: Convers
   }
 }
 
-/** What SpecStory writes into an answer beside the model's words. */
+/** Markup that SpecStory writes into an answer beside the model's words. */
 const markup = /^[ \t]*(?:<tool-use[ >]|<think>|<details>|Tool use: |Read file: |_\*\*)/gm
 const countMarkup = ({ parts }: Message): number =>
   parts.flatMap((part) => (part.type === 'text' && part.text.match(markup)) || []).length

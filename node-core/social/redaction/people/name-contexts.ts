@@ -67,7 +67,7 @@ export const precedesContact = followedBy(
 export const followsTopic = precededBy(
   `${words('why~(?:does|did) the about by like named called in at visit(?:ing)? read(?:ing)? watch(?:ed|ing)? using use suffers?~from recommend(?:s|ed)? grow plant soy~de (?:i.m|i~am|get)~from aus (?:fly|flying|driving|trip|travel|switch(?:ed)?|moved|moving)(?:~from~\\p{L}+)?~to (?:loves|likes|adore|encanta|gusta|mag|liebt) saint st\\.? san hurricane storm über im nach en sobre à sur dans')} `,
 )
-/** What a person does, and a product or a place does not. */
+/** Actions that suggest a person rather than a product or a place. */
 export const precedesAction = followedBy(
   ` (?:(?:just|still|always|never|has|had|is|was|will|won['’]t|didn['’]t|doesn['’]t|keeps) ){0,2}${words(`
     said(?!~about) reckons thinks laughs texted rang phoned forg[eo]t promised refus(?:es|ed) cheat(?:ed|ing) cr(?:ied|ying) yell(?:ed|ing|s) lied apologi[sz]ed complain(?:ed|s|ing) borrowed hates feels
