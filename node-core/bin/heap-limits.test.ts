@@ -3,27 +3,31 @@ import { promisify } from 'node:util'
 import { expect, it } from 'vitest'
 
 /** Keeps many new objects alive, and prints the young generation's size in MiB, for both halves. */
-const program = `
+const program = (limitAt: number) => `
   import { setImmediate } from 'node:timers/promises'
   import { getHeapSpaceStatistics } from 'node:v8'
   import { limitHeap } from ${JSON.stringify(new URL('./heap-limits.ts', import.meta.url).href)}
-  limitHeap()
   const kept = []
-  for (let n = 0; n < 1_000_000; n++) {
+  for (let n = 0; n < ${limitAt > 0 ? 8_000_000 : 1_000_000}; n++) {
+    if (n === ${limitAt}) limitHeap()
     kept[n % 50_000] = { n, list: [n] }
     if (n % 5000 === 0) await setImmediate()
   }
   console.log(getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space').space_size / 2 ** 20)`
 
-async function youngMebibytes(...flags: string[]): Promise<number> {
-  const { stdout } = await promisify(execFile)(process.execPath, [...flags, '--input-type=module', '--eval', program], {
+async function youngMebibytes(limitAt: number, ...flags: string[]): Promise<number> {
+  const { stdout } = await promisify(execFile)(process.execPath, [...flags, '--input-type=module', '--eval', program(limitAt)], {
     env: {},
   })
   return Number(stdout)
 }
 
 it('caps V8’s young generation at 16 MiB, unless the user passes --max-semi-space-size', async () => {
-  const [limited, chosen] = await Promise.all([youngMebibytes(), youngMebibytes('--max-semi-space-size=32')])
+  const [limited, chosen] = await Promise.all([youngMebibytes(0), youngMebibytes(0, '--max-semi-space-size=32')])
   expect(limited).toBe(16)
   expect(chosen).toBeGreaterThan(16)
+})
+
+it('shrinks a young generation that grew past the cap before the node was ready', async () => {
+  expect(await youngMebibytes(500_000)).toBeLessThanOrEqual(16)
 })

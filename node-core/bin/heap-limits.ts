@@ -4,6 +4,7 @@
  */
 import { PerformanceObserver } from 'node:perf_hooks'
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8'
+import { collect } from '../util/collect.ts'
 
 /** The main thread's young generation stops growing once each of its two halves has this size. */
 const SEMI_SPACE_MIB = 8
@@ -13,6 +14,8 @@ const THREAD_SEMI_SPACE_MIB = 16
 const OLD_GROWTH_PERCENT = 50
 /** One small buffer that survives keeps its whole pool alive until the next full collection. */
 const POOL_BYTES = 8192
+/** Starting grows the young generation past its limit. A node that stays busy shrinks it after this many collections. */
+const COLLECTIONS_BEFORE_SHRINKING = 10
 
 function semiSpaceBytes(): number {
   const young = getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space')
@@ -31,7 +34,9 @@ export function limitHeap(): void {
   setFlagsFromString('--no-maglev-destroy-on-background')
   Buffer.poolSize = POOL_BYTES
   let mayGrow: boolean | undefined
+  let collections = 0
   function adjust(): void {
+    if (++collections === COLLECTIONS_BEFORE_SHRINKING && semiSpaceBytes() > 1.5 * SEMI_SPACE_MIB * 2 ** 20) collect()
     const isSmall = semiSpaceBytes() < 0.75 * SEMI_SPACE_MIB * 2 ** 20
     if (isSmall !== mayGrow) setFlagsFromString(`--semi-space-growth-factor=${isSmall ? 2 : 1}`)
     mayGrow = isSmall
