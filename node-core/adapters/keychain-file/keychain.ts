@@ -26,17 +26,29 @@ export interface FileKeychainOptions {
   readonly random: RandomBytes
   /** KDF cost for a new file. An existing file stores its own. */
   readonly cost?: KdfCost
+  /** Called once another thread is deriving the key of an existing file, so that the caller can use the wait. */
+  readonly onDeriving?: (() => void) | undefined
 }
 
 /** Whether a keychain file exists, so the user must enter its passphrase instead of choosing one. */
 export const hasFileKeychain = async (directory: string): Promise<boolean> => (await readKeyFile(pathIn(directory))) !== undefined
 
 /** Opens the file, or prepares a new one. Errors: `keychain-wrong-passphrase`, `keychain-corrupt`, `keychain-unavailable`. */
-export async function openFileKeychain({ directory, passphrase, random, cost }: FileKeychainOptions): Promise<FileKeychain> {
+export async function openFileKeychain({
+  directory,
+  passphrase,
+  random,
+  cost,
+  onDeriving,
+}: FileKeychainOptions): Promise<FileKeychain> {
   try {
     const path = pathIn(directory)
     const text = await readKeyFile(path)
-    if (text !== undefined) return new FileKeychain({ path, random, text, ...(await unlock(text, passphrase)) })
+    if (text !== undefined) {
+      const unlocking = unlock(text, passphrase)
+      onDeriving?.()
+      return new FileKeychain({ path, random, text, ...(await unlocking) })
+    }
     if (passphrase.length === 0) throw new VivimError('bad-request', 'The passphrase is empty.')
     await makeFolder(directory)
     const kdf = newKdf(random, cost)

@@ -21,6 +21,8 @@ export interface OpenKeychainOptions {
   readonly recovering?: boolean
   /** The passphrase, if the user already entered it. */
   readonly typed?: Uint8Array
+  /** Called while another thread derives the key file's key. */
+  readonly onDeriving?: () => void
 }
 
 /** A store's keychain. Call `remember` after the node has opened, to record the backend. */
@@ -48,6 +50,8 @@ export interface Context {
   /** Like `open`, but also returns the keychain. */
   openWith(config: Config, wishes?: OpenKeychainOptions): Promise<{ node: VivimNode; keychain: StoreKeychain }>
 }
+
+const loadNode = () => Promise.all([import('../../app/node.ts'), import('./log.ts')])
 
 export function createContext(needs: {
   terminal: Terminal
@@ -81,7 +85,7 @@ export function createContext(needs: {
       const config = context.config()
       return connect(config, account, () => context.open(config, wishes))
     },
-    async keychain(config, { generate = false, recovering = false, typed } = {}) {
+    async keychain(config, { generate = false, recovering = false, typed, onDeriving } = {}) {
       const { dataDirectory, configDirectory, credentialsDirectory } = config
       if (config.databaseUrl !== undefined) throw new VivimError('bad-request', 'This command does not work in a cluster.')
       // The system trusts the app's executable with the keys. Any program can start it as the CLI, so that gets none.
@@ -101,6 +105,7 @@ export function createContext(needs: {
         passphraseFile: globals['passphrase-file'] ?? (environment['VIVIM_PASSPHRASE_FILE'] || undefined),
         generate,
         typed,
+        onDeriving,
         random,
         terminal,
         openOs,
@@ -117,14 +122,11 @@ export function createContext(needs: {
     },
     async open(config, wishes) {
       if (config.databaseUrl === undefined) return (await context.openWith(config, wishes)).node
-      const { createNode } = await import('../../app/node.ts')
-      const { openLog } = await import('./log.ts')
+      const [{ createNode }, { openLog }] = await loadNode()
       const page = findPage(folder)
       return await createNode(config, { logger: openLog(config), ...(page ? { page } : {}) })
     },
     async openWith(config, wishes) {
-      const { createNode } = await import('../../app/node.ts')
-      const { openLog } = await import('./log.ts')
       const { refuseLostStore, storeState } = await import('../secrets/lost-store.ts')
       const { applyStagedRestore } = await import('../../account/backup/staged-restore.ts')
       const { copyGenerated } = await import('../secrets/generated.ts')
@@ -133,7 +135,10 @@ export function createContext(needs: {
       if (aside !== undefined) terminal.say(`The restored library is now active. The previous one is in ${aside}.`)
       await refuseLostStore(dataDirectory)
       const isNew = (await storeState(dataDirectory)) === 'new'
-      const { keychain, remember } = await context.keychain(config, wishes)
+      // If the code fails to load, the second call throws.
+      const onDeriving = (): void => void loadNode().catch(() => undefined)
+      const { keychain, remember } = await context.keychain(config, { ...wishes, onDeriving })
+      const [{ createNode }, { openLog }] = await loadNode()
       const page = findPage(folder)
       const node = await createNode(config, {
         keychain,

@@ -31,6 +31,8 @@ export interface KeychainDeps {
   readonly typed?: Uint8Array | undefined
   /** Opens the OS keychain. Throws `keychain-unavailable` if there is none. */
   readonly openOs: () => Promise<Keychain>
+  /** Called while another thread derives the key file's key. */
+  readonly onDeriving?: (() => void) | undefined
 }
 export interface OpenKeychain {
   readonly keychain: Keychain
@@ -99,14 +101,14 @@ async function openOsBackend({ openOs, passphraseFile, terminal }: KeychainDeps)
 }
 
 async function openFileBackend(needs: KeychainDeps): Promise<Keychain> {
-  const { directory, configDirectory, random, terminal, typed } = needs
+  const { directory, configDirectory, random, terminal, typed, onDeriving } = needs
   if (!(await hasFileKeychain(directory))) {
     throw new VivimError(
       'keys-missing',
       'The key file keychain.json is missing from the data directory. Put it back, or run “vivim account recover”.',
     )
   }
-  const open = (passphrase: Uint8Array) => openFileKeychain({ directory, passphrase, random })
+  const open = (passphrase: Uint8Array) => openFileKeychain({ directory, passphrase, random, onDeriving })
   const given = await givenPassphrase(needs, terminal.say)
   if (given) return await open(given)
   if (typed) return await open(Uint8Array.from(typed))
