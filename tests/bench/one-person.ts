@@ -14,7 +14,7 @@ import { median, printFigures, rounded, say, timed } from './kit/figures.ts'
 import { openLoad, type Request } from './kit/load.ts'
 import { readOptions } from './kit/options.ts'
 import { type Served, serve } from './kit/served.ts'
-import { processorTime } from './kit/stored.ts'
+import { processorTime, quiet } from './kit/stored.ts'
 
 const PAGE = 20
 const targets = { post: 4, pageCpu: 0.5, start: 1 / 3, postBytes: 5000 }
@@ -82,7 +82,11 @@ let cursor = ''
 const read = (body: Buffer): void => {
   cursor = `&cursor=${encodeURIComponent(feedPage.parse(JSON.parse(body.toString())).next ?? '')}`
 }
-const page = await withNode((node) => oneAtATime(node, pages, () => ({ path: `/api/v1/feed?limit=${PAGE}${cursor}`, read })))
+const page = await withNode(async (node) => {
+  // The background work that follows a start is no part of reading a page.
+  await quiet(node)
+  return await oneAtATime(node, pages, () => ({ path: `/api/v1/feed?limit=${PAGE}${cursor}`, read }))
+})
 const list = await oneAtATime(pds, pages, () => pds.list)
 // The first start creates the account.
 const start = { ms: rounded(median(starts.slice(1))), pdsMs: rounded(pds.startMs) }
