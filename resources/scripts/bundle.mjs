@@ -5,6 +5,7 @@ import { copyFileSync, globSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { build as buildApp } from 'electron-vite'
 import { build, normalizePath } from 'vite'
+import { overviewText } from '../../node-core/bin/commands/overview.ts'
 import { styles } from '../../node-core/render/styles.ts'
 import { natives } from '../package/product.mjs'
 import { siteUrlOf } from '../site/addresses.mjs'
@@ -26,17 +27,20 @@ const input = Object.fromEntries(
 const source = (/** @type {string} */ path) => normalizePath(join(root, 'node-core', path))
 const chunkOf = startupChunks({
   entries: Object.values(input).map(normalizePath).sort(),
-  cli: source('bin/cli/main.ts'),
+  cli: ['cli/main', 'cli/run', 'commands/library/list', 'commands/library/show', 'commands/index'].map((name) =>
+    source(`bin/${name}.ts`),
+  ),
   node: source('app/node.ts'),
   features: source('app/features.ts'),
 })
 
-/** From source, this module reads the stylesheets. The bundle holds their text. */
-const inlineStyles = {
-  name: 'inline-styles',
-  /** @param {string} id */
-  load: (id) => (id.endsWith('/node-core/render/styles.ts') ? `export const styles = ${JSON.stringify(styles)}` : undefined),
-}
+/** From source, these modules compute their text. The bundle holds the result. */
+const computedModules = new Map([
+  [source('render/styles.ts'), `export const styles = ${JSON.stringify(styles)}`],
+  [source('bin/commands/overview.ts'), `export const overviewText = ${JSON.stringify(overviewText)}`],
+])
+/** @type {import('vite').Plugin} */
+const inlineText = { name: 'inline-text', load: (id) => computedModules.get(id) }
 
 /**
  * Importing a built-in module as ESM evaluates all its getters. For these two, that loads a second HTTP client and the root
@@ -77,7 +81,7 @@ await build({
   root,
   configFile: false,
   logLevel: 'warn',
-  plugins: [inlineStyles, lazyGetters, separateOpenPgp],
+  plugins: [inlineText, lazyGetters, separateOpenPgp],
   define,
   // Bundle everything except native modules, for faster startup.
   ssr: { noExternal: true, external: natives },

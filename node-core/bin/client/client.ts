@@ -1,8 +1,9 @@
 /** The node client used by commands, for both remote and in-process nodes. */
 import type { z } from 'zod'
-import { type Api, api } from '../../contract/api/index.ts'
+import type { Api } from '../../contract/api/index.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Kind, Method } from '../../contract/method.ts'
+import { loadMethod } from './methods.ts'
 
 /** The names of the methods of one kind. */
 export type Named<K extends Kind> = { [Name in keyof Api]: Api[Name]['kind'] extends K ? Name : never }[keyof Api]
@@ -31,8 +32,8 @@ export interface NodeClient extends AsyncDisposable {
 }
 
 /** Validates a response against the method's schema. Error: `internal`, typically when the node runs another version. */
-export function parseOutput<Name extends keyof Api>(name: Name, answer: unknown): OutputOf<Name> {
-  const method: Method = api[name]
+export async function parseOutput<Name extends keyof Api>(name: Name, answer: unknown): Promise<OutputOf<Name>> {
+  const method: Method = await loadMethod(name)
   const result = method.output.safeParse(answer)
   if (!result.success) {
     throw new VivimError('internal', 'Unexpected response: the node may be running another version. Restart it.', {

@@ -1,10 +1,11 @@
 /** Client for a node opened in this process. */
-import { type Api, api } from '../../contract/api/index.ts'
+import type { Api } from '../../contract/api/index.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type Download, Encoded, type Method, type UploadBody } from '../../contract/method.ts'
 import type { Caller, Dispatch } from '../../dispatch/dispatch.ts'
 import { type NodeClient, parseOutput } from './client.ts'
+import { loadMethod } from './methods.ts'
 
 /** The part of a node that the client uses. */
 export interface InProcessNode {
@@ -42,9 +43,12 @@ export function inProcessClient(node: InProcessNode, account: Did | undefined): 
 
 /** Selects the account as the socket transport does: the named one, otherwise the only one. */
 async function callerOf(dispatch: Dispatch, name: keyof Api, account: Did | undefined): Promise<Caller> {
-  const method: Method = api[name]
+  const method: Method = await loadMethod(name)
   if (method.scope === 'node') return { kind: 'local' }
-  const answer = parseOutput('accounts.list', await dispatch.call('accounts.list', {}, { kind: 'local' }, { signal: never }))
+  const answer = await parseOutput(
+    'accounts.list',
+    await dispatch.call('accounts.list', {}, { kind: 'local' }, { signal: never }),
+  )
   const dids = answer.items.map(({ did }) => did)
   if (account === undefined && dids.length > 1)
     throw new VivimError('bad-request', 'There are several accounts here; name one with --account DID.')

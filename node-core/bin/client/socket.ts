@@ -1,38 +1,44 @@
 /** Client for a node in another process, over its owner-only local socket. */
-import { type ClientRequest, request as httpRequest, type IncomingMessage } from 'node:http'
+import { type ClientRequest, request as httpRequest, type IncomingMessage, type RequestOptions } from 'node:http'
+import { connect } from 'node:net'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { z } from 'zod'
-import { api } from '../../contract/api/index.ts'
+import type { Api } from '../../contract/api/index.ts'
 import { catalogue, type ErrorCode, VivimError } from '../../contract/errors.ts'
-import { type PlainRequest, readEvents, toRequest } from '../../contract/http/request.ts'
+import { readEvents, toRequest } from '../../contract/http/request.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Method } from '../../contract/method.ts'
 import { readAtMost } from '../../util/bytes.ts'
 import { type NodeClient, parseOutput } from './client.ts'
+import { loadMethod } from './methods.ts'
 
 const problem = z.object({ code: z.string(), title: z.string(), detail: z.string().optional() })
 /** Maximum response size in bytes. No API method returns more. */
 const maxResponseBytes = 1 << 28
 
+/** One connection for each request. Node's agent would add nothing, and is slow on first use. */
+const connectionTo = (address: string): RequestOptions => ({ createConnection: () => connect({ path: address }) })
+
 /** Creates a client for the socket at `address`. `account` selects one of several hosted accounts. */
 export function socketClient(address: string, account: Did | undefined): NodeClient {
-  const ask = (
-    method: Method,
-    { verb, target, body }: PlainRequest,
+  async function ask(
+    name: keyof Api,
+    input: Readonly<Record<string, unknown>>,
     signal: AbortSignal | undefined,
     bytes?: AsyncIterable<Uint8Array>,
-  ) => {
+  ): Promise<IncomingMessage> {
+    const method: Method = await loadMethod(name)
+    const { verb, target, body } = toRequest(method, input)
     const headers: Record<string, string> = { host: 'localhost' }
     if (account && method.scope !== 'node') headers['vivim-account'] = account
     if (body !== undefined) headers['content-type'] = 'application/json'
     if (bytes) headers['content-type'] = 'application/octet-stream'
     const request = httpRequest({
-      socketPath: address,
+      ...connectionTo(address),
       method: verb,
       path: target,
       headers,
-      agent: false,
       ...(signal ? { signal } : {}),
     })
     return awaitResponse(request, signal, () => {
@@ -44,18 +50,18 @@ export function socketClient(address: string, account: Did | undefined): NodeCli
   return {
     remote: true,
     async call(name, input, signal) {
-      return parseOutput(name, await json(await ask(api[name], toRequest(api[name], input), signal), signal))
+      return parseOutput(name, await json(await ask(name, input, signal), signal))
     },
     async upload(name, input, bytes, signal) {
-      return parseOutput(name, await json(await ask(api[name], toRequest(api[name], input), signal, bytes), signal))
+      return parseOutput(name, await json(await ask(name, input, signal, bytes), signal))
     },
     async download(name, input, signal) {
-      const response = await ask(api[name], toRequest(api[name], input), signal)
+      const response = await ask(name, input, signal)
       const length = response.headers['content-length']
       return { size: length === undefined ? undefined : Number(length), bytes: readBody(response, signal) }
     },
     async *events(name, input, signal) {
-      const response = await ask(api[name], toRequest(api[name], input), signal)
+      const response = await ask(name, input, signal)
       for await (const { id, event, data } of readEvents(readBody(response, signal))) {
         const parsed: unknown = JSON.parse(data)
         if (event === 'error') throw problemOf(parsed)
@@ -69,13 +75,10 @@ export function socketClient(address: string, account: Did | undefined): NodeCli
 /** Checks whether a node responds at `address`. */
 export const isResponding = (address: string): Promise<boolean> =>
   new Promise((resolve) => {
-    const request = httpRequest(
-      { socketPath: address, path: '/healthz', headers: { host: 'localhost' }, agent: false },
-      (response) => {
-        response.resume()
-        resolve(response.statusCode === 200)
-      },
-    )
+    const request = httpRequest({ ...connectionTo(address), path: '/healthz', headers: { host: 'localhost' } }, (response) => {
+      response.resume()
+      resolve(response.statusCode === 200)
+    })
     request.once('error', () => resolve(false))
     request.end()
   })

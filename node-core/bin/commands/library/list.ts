@@ -1,5 +1,5 @@
 /** `vivim list`: lists conversations that match the filters. */
-import { api } from '../../../contract/api/index.ts'
+import { conversations } from '../../../contract/api/library/conversations.ts'
 import { parseInput } from '../../../dispatch/dispatch.ts'
 import { command } from '../../cli/arguments.ts'
 import { amountOf, filterOptions, filtersOf } from '../../cli/filters.ts'
@@ -34,7 +34,7 @@ export const listCommand = command({
       limit: _,
       cursor: from,
       ...rest
-    } = parseInput(api['conversations.list'].input, {
+    } = parseInput(conversations['conversations.list'].input, {
       ...filtersOf(values),
       ...(values.starred ? { starred: true } : {}),
       ...(values.archived ? { archived: true } : {}),

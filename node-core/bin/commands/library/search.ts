@@ -1,7 +1,6 @@
 /** `vivim search`: finds messages, titles and notes. */
 
-import { api } from '../../../contract/api/index.ts'
-import { searchScopes } from '../../../contract/api/library/search.ts'
+import { search, searchScopes } from '../../../contract/api/library/search.ts'
 import { parseInput } from '../../../dispatch/dispatch.ts'
 import { command } from '../../cli/arguments.ts'
 import { amountOf, filterOptions, filtersOf, nonEmptyLists } from '../../cli/filters.ts'
@@ -72,7 +71,7 @@ export const searchCommand = command({
       prefix: _,
       cursor: from,
       ...rest
-    } = parseInput(api['search.find'].input, {
+    } = parseInput(search['search.find'].input, {
       q: words.join(' '),
       ...filtersOf(values),
       ...(values.in === undefined ? {} : { in: values.in }),

@@ -1,6 +1,6 @@
 /** `vivim message`. */
-import { createReadStream, createWriteStream } from 'node:fs'
-import { stat } from 'node:fs/promises'
+import { createWriteStream } from 'node:fs'
+import { open, stat } from 'node:fs/promises'
 import { basename, resolve } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { did, targetId } from '../../../contract/api/fields.ts'
@@ -103,7 +103,7 @@ async function findChat(node: NodeClient, wanted: string, signal: AbortSignal): 
 async function upload(context: Context, node: NodeClient, path: string, yes: boolean) {
   const { terminal, signal } = context
   if (!(await stat(path).catch(() => undefined))?.isFile()) throw new VivimError('not-found', `There is no file “${path}”.`)
-  const { blob, mime, check } = await node.upload('chats.upload', {}, createReadStream(path), signal)
+  const { blob, mime, check } = await node.upload('chats.upload', {}, (await open(path)).createReadStream(), signal)
   const name = basename(path).slice(-200)
   const needsAnswer = check.status === 'unchecked' || check.secrets.length > 0
   const notes =
