@@ -155,7 +155,7 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
 
   function checkUpgrade(request: IncomingMessage): void {
     const { host, secure } = clientViewOf(request.headers, request.socket, trusted)
-    if (!needs.router?.isForwarded(request)) hosts.check(host, request.headers.origin, secure)
+    if (!needs.router?.isProxied(request)) hosts.check(host, request.headers.origin, secure)
   }
   const live = createLive({
     channels: needs.live ?? [],
@@ -225,7 +225,7 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
       // Health probes arrive under remapped ports and container addresses, and their responses reveal nothing.
       const isProbe = (request.url === '/healthz' || request.url === '/readyz') && request.headers.origin === undefined
       const origin = isExtensionRequest(request.url, request.headers.origin) ? undefined : request.headers.origin
-      if (!isProbe && !needs.router?.isForwarded(request.raw)) hostsOf(request).check(host, origin, secure)
+      if (!isProbe && !needs.router?.isProxied(request.raw)) hostsOf(request).check(host, origin, secure)
       if (isEarlyWrite(request.raw)) throw new VivimError('too-early')
       if (isLocal(request)) needs.assertUnlocked?.(request.headers['vivim-account'])
     } catch (error) {

@@ -152,7 +152,7 @@ export function createLive(context: ContextWith<'random' | 'scheduler'>, deps: L
           throw error
         })
         const items = method.kind === 'json' ? watch(first, read, signal) : (first as AsyncIterable<unknown>)
-        async function forward(): Promise<void> {
+        async function pump(): Promise<void> {
           for await (const item of items) if (!signal.aborted) queue.put({ event: 'item', data: { subscription, item } })
         }
         const end = (error?: unknown): void => {
@@ -161,7 +161,7 @@ export function createLive(context: ContextWith<'random' | 'scheduler'>, deps: L
           ending.abort()
         }
         queue.put({ event: 'opened', data: { subscription } })
-        forward().then(end, end)
+        pump().then(end, end)
         return {}
       },
       async 'live.unsubscribe'({ stream, subscription }, call) {

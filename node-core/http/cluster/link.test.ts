@@ -5,13 +5,13 @@ import { createServer } from 'node:http'
 import { type AddressInfo, connect } from 'node:net'
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
 import type { Did } from '../../contract/ids.ts'
-import { createLink, type Forwarding } from './link.ts'
+import { createLink, type Hop } from './link.ts'
 
 const key = randomBytes(32)
 const logger = { info() {}, error() {} }
 const [first, holder] = [createLink(key, logger), createLink(key, logger)]
 const front = createServer()
-const stranger: Forwarding = {
+const stranger: Hop = {
   remoteAddress: '192.0.2.1',
   localAddress: undefined,
   encrypted: false,
@@ -39,9 +39,9 @@ beforeAll(async () => {
     },
   })
   address = await holder.listen('127.0.0.1:0')
-  front.on('request', (request, response) => first.forward(address, request, response, stranger).catch(() => response.end()))
+  front.on('request', (request, response) => first.proxy(address, request, response, stranger).catch(() => response.end()))
   front.on('upgrade', (request, socket, head) =>
-    first.forwardUpgrade(address, request, socket, head, stranger).catch(() => socket.end('HTTP/1.1 400 Refused\r\n\r\n')),
+    first.proxyUpgrade(address, request, socket, head, stranger).catch(() => socket.end('HTTP/1.1 400 Refused\r\n\r\n')),
   )
   await once(front.listen(0, '127.0.0.1'), 'listening')
 })

@@ -1,6 +1,6 @@
 /**
  * HTTP between the processes of a cluster. Connections use TLS with a key derived from the master key, so only a member can
- * connect, and a member is trusted to describe the client of a request that it forwards.
+ * connect, and a member is trusted to describe the client of a request that it proxies.
  */
 import { once } from 'node:events'
 import type { ClientRequest, IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http'
@@ -16,7 +16,7 @@ import { listening } from '../listeners/listener.ts'
 import type { Logger } from '../problems.ts'
 
 /** A request's client, as the first process saw it. */
-export interface Forwarding {
+export interface Hop {
   readonly remoteAddress: string | undefined
   readonly localAddress: string | undefined
   readonly encrypted: boolean
@@ -29,8 +29,8 @@ export interface Forwarding {
   readonly hops: number
 }
 export interface LinkHandlers {
-  request(request: IncomingMessage, response: ServerResponse, forwarding: Forwarding): void
-  upgrade(request: IncomingMessage, socket: Duplex, head: Buffer, forwarding: Forwarding): void
+  request(request: IncomingMessage, response: ServerResponse, hop: Hop): void
+  upgrade(request: IncomingMessage, socket: Duplex, head: Buffer, hop: Hop): void
   task(request: IncomingMessage, response: ServerResponse): void
 }
 export type Link = ReturnType<typeof createLink>
@@ -44,7 +44,7 @@ const perConnection = ['connection', 'keep-alive', 'expect', 'upgrade']
 
 /**
  * Some versions of Node parse every header but report only the first thousand. A client could then hide a body's length, an
- * upgrade or the forwarding header, and have the holder read the client's bytes as a member's request.
+ * upgrade or the link's own header, and have the holder read the client's bytes as a member's request.
  */
 function assertFewHeaders({ rawHeaders }: IncomingMessage): void {
   if (rawHeaders.length > 2 * MAX_HEADERS) throw new VivimError('bad-request', 'The request has too many headers.')
@@ -94,7 +94,7 @@ export function createLink(key: Buffer, logger: Logger) {
 
   return {
     /** Proxies a request. `body` replaces one that was already read. Rejects with `unavailable` if nothing was sent back. */
-    async forward(address: string, from: IncomingMessage, to: ServerResponse, forwarding: Forwarding, body?: Buffer) {
+    async proxy(address: string, from: IncomingMessage, to: ServerResponse, hop: Hop, body?: Buffer) {
       assertFewHeaders(from)
       const headers = body
         ? { ...without(from.headers, [...perConnection, 'transfer-encoding']), 'content-length': body.length }
@@ -102,7 +102,7 @@ export function createLink(key: Buffer, logger: Logger) {
       const { request, response } = start(address, {
         method: from.method,
         path: from.url,
-        headers: { ...headers, [HEADER]: JSON.stringify(forwarding) },
+        headers: { ...headers, [HEADER]: JSON.stringify(hop) },
       })
       to.once('close', () => to.writableFinished || request.destroy())
       if (body) request.end(body)
@@ -116,11 +116,11 @@ export function createLink(key: Buffer, logger: Logger) {
     },
 
     /** Joins a client's socket to the holder, which answers the upgrade. */
-    async forwardUpgrade(address: string, from: IncomingMessage, socket: Duplex, head: Buffer, forwarding: Forwarding) {
+    async proxyUpgrade(address: string, from: IncomingMessage, socket: Duplex, head: Buffer, hop: Hop) {
       assertFewHeaders(from)
       const holder = track(connect({ ...hostAndPort(address), ...client }), address).setNoDelay()
       await once(holder, 'secureConnect').catch((error: unknown) => Promise.reject(holderAway(error)))
-      const headers = Object.entries({ ...from.headers, [HEADER]: JSON.stringify(forwarding) })
+      const headers = Object.entries({ ...from.headers, [HEADER]: JSON.stringify(hop) })
       holder.write(
         `${from.method} ${from.url} HTTP/1.1\r\n${headers.map(([name, value]) => `${name}: ${value}\r\n`).join('')}\r\n`,
         'latin1',
@@ -132,7 +132,7 @@ export function createLink(key: Buffer, logger: Logger) {
     /** Sends a request for the public URL to this process, which routes it. Errors: `peer-unreachable`, `too-large`. */
     async requestSelf(url: URL, { body, headers, limit, timeout = TIMEOUT_MS, signal }: HttpRequest): Promise<HttpResponse> {
       if (!own) throw new VivimError('peer-unreachable', 'The node is not listening.')
-      const forwarding: Forwarding = {
+      const hop: Hop = {
         remoteAddress: '0.0.0.0',
         localAddress: undefined,
         encrypted: url.protocol === 'https:',
@@ -145,7 +145,7 @@ export function createLink(key: Buffer, logger: Logger) {
       const { request, response } = start(own, {
         method: body === undefined ? 'GET' : 'POST',
         path: url.pathname + url.search,
-        headers: { ...given, host: url.host, [HEADER]: JSON.stringify(forwarding) },
+        headers: { ...given, host: url.host, [HEADER]: JSON.stringify(hop) },
         signal: AbortSignal.any([AbortSignal.timeout(timeout), ...(signal ? [signal] : [])]),
       })
       request.end(body)
@@ -176,16 +176,16 @@ export function createLink(key: Buffer, logger: Logger) {
     },
 
     serve(handlers: LinkHandlers): void {
-      const forwardingOf = ({ headers }: IncomingMessage): Forwarding | undefined =>
+      const hopOf = ({ headers }: IncomingMessage): Hop | undefined =>
         typeof headers[HEADER] === 'string' ? JSON.parse(headers[HEADER]) : undefined
       server.on('request', (request, response) => {
-        const forwarding = forwardingOf(request)
-        if (forwarding) handlers.request(request, response, forwarding)
+        const hop = hopOf(request)
+        if (hop) handlers.request(request, response, hop)
         else handlers.task(request, response)
       })
       server.on('upgrade', (request, socket, head) => {
-        const forwarding = forwardingOf(request)
-        if (forwarding) handlers.upgrade(request, socket, head, forwarding)
+        const hop = hopOf(request)
+        if (hop) handlers.upgrade(request, socket, head, hop)
         else socket.destroy()
       })
     },

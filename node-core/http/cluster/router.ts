@@ -12,7 +12,7 @@ import { tokenProtocol } from '../../contract/http/live.ts'
 import { asDid, type Did } from '../../contract/ids.ts'
 import { HeldElsewhere } from '../../ports/cluster.ts'
 import { commonHeaders } from '../headers.ts'
-import type { Forwarding, Link } from './link.ts'
+import type { Hop, Link } from './link.ts'
 
 export interface AnonymousRequest {
   /** The route's pattern. */
@@ -30,8 +30,8 @@ export interface Router {
   upgrades(accept: Upgrade, check: (request: IncomingMessage) => void): Upgrade
   /** Returns true if it has answered the failed request, because the failure only meant that its account has moved. */
   recover(error: unknown, request: FastifyRequest, reply: FastifyReply): boolean
-  /** Whether another process forwarded the request. That process has checked its host and origin. */
-  isForwarded(request: IncomingMessage): boolean
+  /** Whether another process proxied the request. That process has checked its host and origin. */
+  isProxied(request: IncomingMessage): boolean
   /** Whether an account of this cluster made the request. */
   isInternal(request: FastifyRequest): boolean
 }
@@ -63,14 +63,14 @@ const routeOf = ({ method, routeOptions }: FastifyRequest): string => `${method 
 
 export function createRouter(deps: RouterDeps): Router {
   const { link } = deps
-  const forwarded = new WeakMap<IncomingMessage, Forwarding>()
+  const proxied = new WeakMap<IncomingMessage, Hop>()
   const addressed = new WeakMap<IncomingMessage, Did>()
   let localSockets = new WeakSet<Socket>()
   let upgrade: Upgrade | undefined
 
-  function nextHop(request: IncomingMessage, { address }: HeldElsewhere, byContent: boolean): [string, Forwarding] {
+  function nextHop(request: IncomingMessage, { address }: HeldElsewhere, byContent: boolean): [string, Hop] {
     const { socket } = request
-    const before = forwarded.get(request)
+    const before = proxied.get(request)
     const hops = (before?.hops ?? 0) + 1
     if (address === null || hops > MAX_HOPS) throw new VivimError('unavailable', 'The account is moving to another process.')
     const { remoteAddress, localAddress } = socket
@@ -79,12 +79,12 @@ export function createRouter(deps: RouterDeps): Router {
     return [address, { ...client, byContent, hops }]
   }
 
-  /** Makes a forwarded request look as it did to the first process. A connection carries one request at a time. */
-  function restoreClient(request: IncomingMessage, forwarding: Forwarding): void {
-    forwarded.set(request, forwarding)
+  /** Makes a proxied request look as it did to the first process. A connection carries one request at a time. */
+  function restoreClient(request: IncomingMessage, hop: Hop): void {
+    proxied.set(request, hop)
     for (const name of ['remoteAddress', 'localAddress', 'encrypted'] as const)
-      Object.defineProperty(request.socket, name, { value: forwarding[name], configurable: true })
-    if (forwarding.local) localSockets.add(request.socket)
+      Object.defineProperty(request.socket, name, { value: hop[name], configurable: true })
+    if (hop.local) localSockets.add(request.socket)
     else localSockets.delete(request.socket)
   }
 
@@ -101,13 +101,13 @@ export function createRouter(deps: RouterDeps): Router {
     return undefined
   }
 
-  function forward(request: FastifyRequest, reply: FastifyReply, holder: HeldElsewhere, byContent: boolean): void {
+  function proxy(request: FastifyRequest, reply: FastifyReply, holder: HeldElsewhere, byContent: boolean): void {
     const { raw: response } = reply.hijack()
     const { body: parsed } = request
     const body = !byContent ? undefined : Buffer.isBuffer(parsed) ? parsed : Buffer.from(JSON.stringify(parsed) ?? '')
     const send = async (): Promise<void> => {
-      const [address, forwarding] = nextHop(request.raw, holder, byContent)
-      await link.forward(address, request.raw, response, forwarding, body)
+      const [address, hop] = nextHop(request.raw, holder, byContent)
+      await link.proxy(address, request.raw, response, hop, body)
     }
     send().catch((error: unknown) => refuse(response, error))
   }
@@ -116,7 +116,7 @@ export function createRouter(deps: RouterDeps): Router {
   async function place(request: FastifyRequest, reply: FastifyReply, account: Did | undefined, byContent: boolean) {
     if (!account) return true
     const holder = await hold(account, reply.raw, () => reply.raw.headersSent && reply.raw.destroy())
-    if (holder) forward(request, reply, holder, byContent)
+    if (holder) proxy(request, reply, holder, byContent)
     else if (deps.isServed(account)) addressed.set(request.raw, account)
     return !holder
   }
@@ -139,8 +139,8 @@ export function createRouter(deps: RouterDeps): Router {
       : asDid(URL.parse(request.url ?? '', 'http://node')?.searchParams.get('account'))
     const holder = account && (await hold(account, socket, () => socket.destroy()))
     if (!holder) return accept(request, socket, head)
-    const [address, forwarding] = nextHop(request, holder, false)
-    await link.forwardUpgrade(address, request, socket, head, forwarding)
+    const [address, hop] = nextHop(request, holder, false)
+    await link.proxyUpgrade(address, request, socket, head, hop)
   }
 
   async function answerTask(request: IncomingMessage): Promise<object> {
@@ -149,12 +149,12 @@ export function createRouter(deps: RouterDeps): Router {
   }
 
   return {
-    isForwarded: (request) => forwarded.has(request),
-    isInternal: ({ raw }) => forwarded.get(raw)?.internal === true,
+    isProxied: (request) => proxied.has(request),
+    isInternal: ({ raw }) => proxied.get(raw)?.internal === true,
     attach(app, sockets) {
       localSockets = sockets
       app.addHook('onRequest', (request, reply, done) => {
-        if (forwarded.get(request.raw)?.byContent) return done()
+        if (proxied.get(request.raw)?.byContent) return done()
         callerOf(request)
           .then((account) => place(request, reply, account, false))
           .then((here) => here && done(), done)
@@ -172,12 +172,12 @@ export function createRouter(deps: RouterDeps): Router {
         run().catch(done)
       })
       link.serve({
-        request(request, response, forwarding) {
-          restoreClient(request, forwarding)
+        request(request, response, hop) {
+          restoreClient(request, hop)
           app.routing(request, response)
         },
-        upgrade(request, socket, head, forwarding) {
-          restoreClient(request, forwarding)
+        upgrade(request, socket, head, hop) {
+          restoreClient(request, hop)
           upgrade?.(request, socket, head)
         },
         task: (request, response) =>
@@ -199,7 +199,7 @@ export function createRouter(deps: RouterDeps): Router {
     recover(error, request, reply) {
       if (reply.raw.headersSent) return false
       if (error instanceof HeldElsewhere && request.caller.kind !== 'session' && deps.nodeRoutes.has(routeOf(request))) {
-        forward(request, reply, error, true)
+        proxy(request, reply, error, true)
         return true
       }
       // Sessions leave memory when their account closes. That must not sign the client out.

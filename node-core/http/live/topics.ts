@@ -32,7 +32,7 @@ export function createSubscriptions(dispatch: Dispatch, caller: LiveCaller) {
     return open.get(topic) === subscription && open.delete(topic)
   }
 
-  async function forward(events: AsyncIterable<TopicEvent>, signal: AbortSignal, subscriber: Subscriber): Promise<void> {
+  async function pump(events: AsyncIterable<TopicEvent>, signal: AbortSignal, subscriber: Subscriber): Promise<void> {
     for await (const event of events) {
       if (signal.aborted) return
       const sending = subscriber.deliver(event)
@@ -58,7 +58,7 @@ export function createSubscriptions(dispatch: Dispatch, caller: LiveCaller) {
       try {
         const events = await dispatch.call(name, input, { kind: 'session', ...caller }, { signal })
         subscriber.ready()
-        forward(events as AsyncIterable<TopicEvent>, signal, subscriber).then(end, end)
+        pump(events as AsyncIterable<TopicEvent>, signal, subscriber).then(end, end)
       } catch (error) {
         remove(topic, subscription)
         throw error
