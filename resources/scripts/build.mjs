@@ -64,6 +64,8 @@ function replace(fresh) {
     if (builtFrom(out) !== builtFrom(fresh)) throw error
   }
   rmSync(old, { recursive: true, force: true })
+  // Node never removes entries from its compile cache, and each build has new file names.
+  rmSync(join(cache, 'compiled'), { recursive: true, force: true, maxRetries: 3 })
 }
 
 /** @param {string} folder */
