@@ -39,9 +39,11 @@ for (let round = 0; round < rounds; round++) {
   // A new node has no search thread, like one that has been idle.
   const node = await serve(folder)
   try {
-    await Promise.all([search(node, warmUpSearch), setTimeout(TYPING_MS)])
+    const warmUp = search(node, warmUpSearch)
+    await setTimeout(TYPING_MS)
     const times: number[] = []
-    for (let count = 0; count <= LATER_SEARCHES; count++) times.push(await search(node, { q: nextQuery('one').q }))
+    for (let count = 0; count <= LATER_SEARCHES; count++) times.push(await search(node, { q: nextQuery('one').q, nearest: true }))
+    await warmUp
     runs.push({
       first: times[0] ?? Number.NaN,
       later: median(times.slice(1)),

@@ -17,12 +17,14 @@ import { type Served, serve } from './kit/served.ts'
 import { processorTime, quiet } from './kit/stored.ts'
 
 const PAGE = 20
+const PDS_PAGE = 50
 const targets = { post: 4, pageCpu: 0.5, start: 1 / 3, postBytes: 5000 }
 const feedPage = z.object({ items: z.array(z.unknown()).length(PAGE), next: z.string().nullable() })
+const pdsPage = z.object({ records: z.array(z.unknown()).nonempty(), cursor: z.string() })
 
 const { size, rounds, has } = readOptions({ size: 400, seed: 1, rounds: 5 }, ['profile'])
-const pages = Math.floor((size * rounds) / PAGE)
-if (pages === 0) throw new RangeError(`A page needs ${PAGE} posts.`)
+const pages = Math.max(1, Math.floor((size * rounds) / PDS_PAGE))
+if (size * rounds < PAGE) throw new RangeError(`A page needs ${PAGE} posts.`)
 
 let written = 0
 const nextText = (): string => `Post ${written++}. `.padEnd(100, 'Ask the model for its sources, then read them. ')
@@ -78,22 +80,31 @@ const post = await withNode(async (node) => {
 })
 const postBytes = Math.round(((await bytesIn(join(folder, 'node/data'))) - empty) / (size * rounds))
 
-let cursor = ''
-const read = (body: Buffer): void => {
-  cursor = `&cursor=${encodeURIComponent(feedPage.parse(JSON.parse(body.toString())).next ?? '')}`
-}
-const page = await withNode(async (node) => {
+/** Follows a list's cursor on a server that has just started. Returns the CPU time for a page, in milliseconds. */
+async function scroll(server: Served | Pds, path: string, cursorOf: (page: unknown) => string | null): Promise<number> {
   // The background work that follows a start is no part of reading a page.
-  await quiet(node)
-  return await oneAtATime(node, pages, () => ({ path: `/api/v1/feed?limit=${PAGE}${cursor}`, read }))
-})
-const list = await oneAtATime(pds, pages, () => pds.list)
-// The first start creates the account.
-const start = { ms: rounded(median(starts.slice(1))), pdsMs: rounded(pds.startMs) }
+  await quiet(server)
+  let cursor = ''
+  const read = (body: Buffer): void => {
+    cursor = `&cursor=${encodeURIComponent(cursorOf(JSON.parse(body.toString())) ?? '')}`
+  }
+  return (await oneAtATime(server, pages, () => ({ path: path + cursor, read }))).cpuMs
+}
+
+const restarts: Record<'page' | 'pdsStart' | 'pdsPage', number>[] = []
+for (let round = 0; round < rounds; round++)
+  restarts.push({
+    page: await withNode((node) => scroll(node, `/api/v1/feed?limit=${PAGE}`, (body) => feedPage.parse(body).next)),
+    pdsStart: await pds.restart(),
+    pdsPage: await scroll(pds, pds.list, (body) => pdsPage.parse(body).cursor),
+  })
+const of = (figure: keyof (typeof restarts)[number]): number => rounded(median(restarts.map((one) => one[figure])))
+const page = { cpuMs: of('page'), pdsCpuMs: of('pdsPage') }
+const start = { ms: rounded(median(starts.slice(-rounds))), pdsMs: of('pdsStart') }
 
 const ratios = {
   post: rounded(post.pdsMs / post.ms),
-  pageCpu: rounded(page.cpuMs / list.cpuMs),
+  pageCpu: rounded(page.cpuMs / page.pdsCpuMs),
   start: rounded(start.ms / start.pdsMs),
 }
 printFigures({
@@ -108,5 +119,5 @@ printFigures({
     ratios.pageCpu <= targets.pageCpu &&
     ratios.start <= targets.start &&
     postBytes <= targets.postBytes,
-  details: { ratios, post, page, list, start, postBytes, pdsVersion },
+  details: { ratios, post, page, start, postBytes, pdsVersion },
 })

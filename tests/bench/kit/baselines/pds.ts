@@ -24,8 +24,8 @@ export interface Pds extends AsyncDisposable {
   pid: number
   token: string
   did: string
-  /** The time that the server took to start, without its directory of identities. */
-  startMs: number
+  /** Stops the server and starts it on the same data. Returns the milliseconds that the start took. */
+  restart(): Promise<number>
   /** The request that lists the newest 50 posts. */
   list: string
 }
@@ -72,8 +72,7 @@ export async function startPds(folder: string): Promise<Pds> {
   const plcPort = String(await freePort())
   running.adopt(await start('plc', { PORT: plcPort }), ended)
   const port = String(await freePort())
-  const before = performance.now()
-  const pds = await start('pds', {
+  const settings = {
     PDS_PORT: port,
     PDS_HOSTNAME: 'pds.test',
     PDS_INVITE_REQUIRED: 'false',
@@ -83,9 +82,9 @@ export async function startPds(folder: string): Promise<Pds> {
     PDS_PLC_ROTATION_KEY_K256_PRIVATE_KEY_HEX: secret(),
     PDS_ADMIN_PASSWORD: secret(),
     PDS_JWT_SECRET: secret(),
-  })
-  const startMs = performance.now() - before
-  running.adopt(pds, ended)
+  }
+  let pds = await start('pds', settings)
+  running.defer(() => ended(pds))
   const origin = `http://127.0.0.1:${port}`
   const response = await fetch(`${origin}/xrpc/com.atproto.server.createAccount`, {
     method: 'POST',
@@ -96,5 +95,20 @@ export async function startPds(folder: string): Promise<Pds> {
   const { did, accessJwt } = z.object({ did: z.string(), accessJwt: z.string() }).parse(await response.json())
   const started = running.move()
   const list = `/xrpc/com.atproto.repo.listRecords?repo=${did}&collection=${collection}&limit=50`
-  return { origin, pid: pds.pid ?? 0, token: accessJwt, did, startMs, list, [Symbol.asyncDispose]: () => started.disposeAsync() }
+  return {
+    origin,
+    get pid() {
+      return pds.pid ?? 0
+    },
+    token: accessJwt,
+    did,
+    list,
+    async restart() {
+      await ended(pds)
+      const before = performance.now()
+      pds = await start('pds', settings)
+      return performance.now() - before
+    },
+    [Symbol.asyncDispose]: () => started.disposeAsync(),
+  }
 }
