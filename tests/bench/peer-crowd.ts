@@ -1,6 +1,7 @@
 /**
  * An idle node among `--size` servers of the IPFS DHT, beside one that knows a single kubo. Each of `--rounds` is a minute of
- * measuring, after one minute to settle. Needs root, for network namespaces.
+ * measuring, after one minute to settle. The peer refreshes its nearest servers within every five minutes, so use at least five
+ * rounds. Needs root, for network namespaces.
  */
 import { setTimeout } from 'node:timers/promises'
 import { changeSettings } from '../../node-core/config/change-settings.ts'

@@ -2,7 +2,7 @@
  * Decides which connections stay open and which are pinged. At its connection limit libp2p refuses everyone, friends too, and
  * its own pruner never goes below that limit. Its own monitor pings every connection.
  */
-import { hash, randomBytes } from 'node:crypto'
+import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { type Connection, KEEP_ALIVE, type PeerId } from '@libp2p/interface'
 import { LRUCache } from 'lru-cache'
@@ -10,6 +10,7 @@ import { VivimError } from '../../contract/errors.ts'
 import { relayOf } from './announce.ts'
 import { VIVIM_DHT } from './dht.ts'
 import { IPFS_DHT } from './ipfs.ts'
+import { dhtDistance, NEAREST_SERVERS } from './nearest-servers.ts'
 import type { Stack } from './stack.ts'
 
 const CHECK_MS = 10_000
@@ -18,7 +19,6 @@ const PING_TIMEOUT_MS = 8000
 const IDLE_CHECKS = 2
 /** Connections are closed above this share of the limit, so that there is always room for a friend. */
 const CROWDED = 0.75
-const NEAREST_SERVERS = 20
 
 /** `needed`: friends and relays. `known`: other VIVIM nodes, and peers that the node has talked to. */
 type Role = 'stranger' | 'known' | 'needed'
@@ -30,6 +30,8 @@ export interface Connections {
   nodes(): string[]
   /** The direct connections to servers of the IPFS DHT. */
   ipfsServers(): Connection[]
+  /** The connected IPFS servers nearest to the peer's id, nearest first. */
+  nearestServers(): PeerId[]
 }
 interface Options {
   readonly maxConnections: number
@@ -38,23 +40,31 @@ interface Options {
   readonly checkMs?: number | undefined
 }
 
+async function pingOverStream(connection: Connection, signal: AbortSignal): Promise<void> {
+  const stream = await connection.newStream('/ipfs/ping/1.0.0', { signal, runOnLimitedConnection: true })
+  const sent = performance.now()
+  try {
+    stream.send(randomBytes(32))
+    const [event] = await Promise.race([once(stream, 'message', { signal }), once(stream, 'close', { signal })])
+    if (event.type === 'message') connection.rtt = Math.round(performance.now() - sent)
+    await stream.close({ signal })
+  } catch (error) {
+    stream.abort(new VivimError('peer-stalled'))
+    throw error
+  }
+}
+
 /** Returns false, and ends the connection, if it is dead. A peer that refuses the ping has answered too. */
 async function ping(connection: Connection): Promise<boolean> {
   const signal = AbortSignal.timeout(PING_TIMEOUT_MS)
+  // Yamux pings with one frame each way. QUIC and WebRTC have to open, negotiate and close a stream.
+  const muxer: { ping?(options: { signal: AbortSignal }): Promise<number> } | undefined = Reflect.get(connection, 'muxer')
   try {
-    const stream = await connection.newStream('/ipfs/ping/1.0.0', { signal, runOnLimitedConnection: true })
-    const sent = performance.now()
-    try {
-      stream.send(randomBytes(32))
-      const [event] = await Promise.race([once(stream, 'message', { signal }), once(stream, 'close', { signal })])
-      if (event.type === 'message') connection.rtt = Math.round(performance.now() - sent)
-      await stream.close({ signal })
-    } catch (error) {
-      stream.abort(new VivimError('peer-stalled'))
-      throw error
-    }
+    if (muxer?.ping) connection.rtt = await muxer.ping({ signal })
+    else await pingOverStream(connection, signal)
   } catch (cause) {
-    if (!signal.aborted && !(cause instanceof Error && cause.name === 'ConnectionClosedError')) return true
+    const isClosed = cause instanceof Error && ['ConnectionClosedError', 'MuxerClosedError'].includes(cause.name)
+    if (!signal.aborted && !isClosed) return true
     connection.abort(new VivimError('peer-unreachable', undefined, { cause }))
     return false
   }
@@ -63,8 +73,6 @@ async function ping(connection: Connection): Promise<boolean> {
 
 /** Gossip streams stay open for as long as their connection, so they show no use. */
 const isInUse = ({ streams }: Connection): boolean => streams.some(({ protocol }) => !/^\/(mesh|flood)sub\//.test(protocol))
-
-const dhtKeyOf = (id: PeerId): bigint => BigInt(`0x${hash('sha256', id.toMultihash().bytes)}`)
 
 function close(connection: Connection): void {
   connection.close({ signal: AbortSignal.timeout(1000) }).catch((error: Error) => connection.abort(error))
@@ -149,7 +157,7 @@ export function manageConnections(stack: Stack, { maxConnections, isFriend, stop
         dhts.set(`${peerId}`, {
           vivim: protocols.includes(VIVIM_DHT),
           ipfs: protocols.includes(IPFS_DHT),
-          distance: Number(dhtKeyOf(peerId) ^ dhtKeyOf(stack.peerId)),
+          distance: dhtDistance(peerId, stack.peerId),
         })
     },
     on,
@@ -161,5 +169,6 @@ export function manageConnections(stack: Stack, { maxConnections, isFriend, stop
     markKnown: (id) => void known.set(id, true),
     nodes: () => [...dhts].flatMap(([id, { vivim }]) => (vivim ? [id] : [])),
     ipfsServers,
+    nearestServers: () => [...nearestServers()].map(({ remotePeer }) => remotePeer),
   }
 }

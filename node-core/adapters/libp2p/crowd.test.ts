@@ -62,13 +62,16 @@ describe('connections', () => {
     await using peer = await barePeer({ checkConnectionsMs: 200 })
     await using node = await barePeer()
     const other = await stranger()
-    let pings = 0
-    await other.handle('/ipfs/ping/1.0.0', () => void pings++)
     await node.connect(peer.target)
     await eventually(() => peer.connections()[0]?.latency).toBeTypeOf('number')
     await other.dial(multiaddr(peer.addresses()[0]))
-    await eventually(() => other.getPeers()).toEqual([])
-    expect({ pings, connected: peer.connections().map(({ id }) => id) }).toEqual({ pings: 0, connected: [node.id] })
+    const pinged = new Set<string>()
+    await eventually(() => {
+      for (const { id, latency } of peer.connections()) if (latency !== null) pinged.add(id)
+      return other.getPeers()
+    }).toEqual([])
+    expect([...pinged]).toEqual([node.id])
+    expect(peer.connections().map(({ id }) => id)).toEqual([node.id])
   })
 
   it('keeps an idle connection to a nearby IPFS server that kad-dht has not tagged', async () => {
@@ -132,7 +135,13 @@ it.each([
   const stopping = new AbortController()
   onTestFinished(() => stopping.abort())
   const holds = (slot: string): boolean => Number(slot.at(-1)) < held
-  void keepPublicRelays(stack as unknown as Stack, { reserve: async () => {}, holds, remembered: [], stopped: stopping.signal })
+  void keepPublicRelays(stack as unknown as Stack, {
+    reserve: async () => {},
+    holds,
+    refreshNearest: async () => true,
+    remembered: [],
+    stopped: stopping.signal,
+  })
   await eventually(() => walked).toEqual(walks)
 })
 

@@ -17,6 +17,7 @@ const OTHERS_PER_ATTEMPT = 12
 const RETRY_DELAYS = { first: 2000, most: 300_000 }
 const TICK_MS = 2000
 const REPEAT_MS = 60_000
+const LONGEST_TIMER_MS = 2 ** 31 - 1
 
 /** The answers of one walk name the same servers hundreds of times, and libp2p would rewrite a server's record each time. */
 export function dropRepeatedPeers(discovery: PeerDiscovery): void {
@@ -37,6 +38,8 @@ export function ipfsService(components: KadDHTComponents): KadDHT {
     // The defaults ask up to 100 servers at once.
     alpha: 6,
     disjointPaths: 3,
+    // `keepPublicRelays` looks for the nearest servers. kad-dht's own query for them is cut off after 20 events.
+    querySelfInterval: LONGEST_TIMER_MS,
     // kad-dht dials every server that an answer mentions, unless it has no address. Those that a query needs are still dialled.
     peerInfoMapper: (peer) =>
       components.connectionManager.getConnections(peer.id).length > 0 ? peer : { ...peer, multiaddrs: [] },

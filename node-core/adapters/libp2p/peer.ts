@@ -15,6 +15,8 @@ import { createGossip } from './gossip.ts'
 import { stayInIpfs } from './ipfs.ts'
 import { loadPeerMemory } from './known-peers.ts'
 import { keepAddressesMapped } from './mapped-addresses.ts'
+import { refreshNearestServers } from './nearest-servers.ts'
+import { dialNeighbours } from './neighbours.ts'
 import { keepPublicRelays } from './public-relays.ts'
 import { acceptResumable, openResumable, RESUMABLE_PROTOCOL } from './resumable.ts'
 import { createStack, maxConnectionsOf } from './stack.ts'
@@ -23,8 +25,6 @@ import { createStack, maxConnectionsOf } from './stack.ts'
 const STOP_TIMEOUT_MS = 10_000
 const NEGOTIATION_TIMEOUT_MS = 10_000
 const LIMITED_OPEN_MS = 15_000
-/** Peers that mDNS finds are not dialled once this many are connected on the local network. */
-const ENOUGH_NEIGHBOURS = 64
 
 export async function startPeer(options: PeerOptions): Promise<Peer> {
   const memory = await loadPeerMemory(options.knownPeers)
@@ -48,13 +48,7 @@ export async function startPeer(options: PeerOptions): Promise<Peer> {
     : undefined
   const relayListeners = new Map<string, Listener | undefined>()
 
-  // mDNS only reports peers, so they are dialled here.
-  stack.services.mdns?.addEventListener('peer', ({ detail: { id, multiaddrs } }) => {
-    const addresses = multiaddrs.map(String).filter(policy.isLocal)
-    addresses.forEach(policy.addNeighbour)
-    const neighbours = stack.getConnections().filter(({ remoteAddr }) => policy.isLocal(`${remoteAddr}`))
-    if (addresses.length > 0 && neighbours.length < ENOUGH_NEIGHBOURS) dialer.connect({ id: `${id}`, addresses }).catch(() => {})
-  })
+  if (stack.services.mdns) dialNeighbours(stack.services.mdns, stack, policy, dialer.connect)
   const handlers = new Map<string, Parameters<Peer['handle']>[1]>()
   const handle: Peer['handle'] = (protocol, handler, maxInboundStreams = 32) =>
     stack.handle(
@@ -122,7 +116,8 @@ export async function startPeer(options: PeerOptions): Promise<Peer> {
 
   let ipfsAnswered = true
   if (options.ipfs) {
-    void keepPublicRelays(stack, { reserve, holds, remembered: memory.relays, stopped })
+    const refreshNearest = () => refreshNearestServers(stack, connections.nearestServers())
+    void keepPublicRelays(stack, { reserve, holds, refreshNearest, remembered: memory.relays, stopped })
     void stayInIpfs({
       bootstrap: options.ipfs.bootstrap,
       others: memory.entryPoints,

@@ -16,20 +16,25 @@ const WANTED = 3
 const RETRY_DELAYS = { first: 1000, most: 30_000 }
 const SEARCH_DELAYS = { first: 5000, most: 600_000 }
 const SEARCH_TIMEOUT_MS = 30_000
-/** How often the peer looks for the servers nearest to it, which change as servers come and go. */
-const ANNOUNCE_MS = 600_000
+/** How often the peer looks for the servers nearest to it, which change as servers come and go. It may be 30 s late. */
+const ANNOUNCE_MS = 270_000
 const REFUSAL_MS = 300_000
 
 interface Deps {
   /** Reserves on `relay` with the listener named `slot`. */
   reserve(relay: string, slot: string): Promise<void>
   holds(slot: string): boolean
+  /** Connects to new servers near the peer's id without a DHT walk. Returns false if that is not possible. */
+  refreshNearest(): Promise<boolean>
   /** Each slot's relay from the last run. It is kept up to date. */
   readonly remembered: string[]
   readonly stopped: AbortSignal
 }
 
-export async function keepPublicRelays(stack: Stack, { reserve, holds, remembered, stopped }: Deps): Promise<void> {
+export async function keepPublicRelays(
+  stack: Stack,
+  { reserve, holds, refreshNearest, remembered, stopped }: Deps,
+): Promise<void> {
   const slots = Array.from({ length: WANTED }, (_, index) => ({ name: `public ${index}`, relay: remembered[index] ?? '' }))
   const refused = new LRUCache<string, true>({ max: 1024, ttl: REFUSAL_MS })
   const idOf = (relay: string): string => relay.slice(relay.lastIndexOf('/') + 1)
@@ -79,6 +84,10 @@ export async function keepPublicRelays(stack: Stack, { reserve, holds, remembere
       // The next search tries again.
     }
   }
+  /** A lookup of this peer ends at the servers nearest to it, so they must know its addresses. */
+  async function announce(wasOffline: boolean): Promise<void> {
+    if (wasOffline || !(await refreshNearest())) await search(stack.peerId.toMultihash().bytes)
+  }
 
   let searches = 0
   let nextSearch = 0
@@ -98,10 +107,9 @@ export async function keepPublicRelays(stack: Stack, { reserve, holds, remembere
       nextSearch = performance.now() + backoff(SEARCH_DELAYS, ++searches)
       // The same key would lead to the same servers each time.
       if (held < WANTED) void search(randomBytes(32))
-      // A lookup of this peer ends at the servers nearest to it, so they must know its addresses.
       if (!isAnnounced) {
+        void announce(announced.until === 0)
         announced = { relays, until: performance.now() + ANNOUNCE_MS }
-        void search(stack.peerId.toMultihash().bytes)
       }
     }
     await Promise.race([woken, delay(held > 0 ? RETRY_DELAYS.most : backoff(RETRY_DELAYS, failures), undefined, { ref: false })])

@@ -136,7 +136,8 @@ export async function createStack(
     connectionEncrypters: [noise(crypto.getCiphers().includes('chacha20-poly1305') ? {} : { crypto: pureJsCrypto })],
     // A larger window would overflow the read buffer of a paused stream.
     // All resumable streams reopen at once on a new connection, and more than `maxEarlyStreams` would end it.
-    streamMuxers: [yamux({ maxEarlyStreams: 128, streamOptions: { maxStreamWindowSize: 1 << 20 } })],
+    // The keep-alive only has to beat TCP's idle timeout of two minutes, since friends and relays are pinged more often.
+    streamMuxers: [yamux({ keepAliveInterval: 90_000, maxEarlyStreams: 128, streamOptions: { maxStreamWindowSize: 1 << 20 } })],
     peerStore: { maxAddresses: 64 },
     connectionManager: {
       maxConnections: maxConnectionsOf(options),
