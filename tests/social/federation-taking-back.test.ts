@@ -134,6 +134,18 @@ it('shows a deleted post again only if its origin serves a later version, and re
   expect(await jellies()).toEqual([])
 })
 
+it.each(['Undo', 'Delete'])('removes a post when only its author sends %s of its Create, and refuses a replay', async (type) => {
+  const text = `Taken back by ${type}`
+  const create = author.activity('Create', author.note(text))
+  await author.send(node, create)
+  for (const other of [stranger, colleague])
+    expect(await other.send(node, other.activity(type, other.activity('Create', create.object)))).toBe(403)
+  expect(await textsOf(node)).toContain(text)
+  expect(await author.send(node, author.activity(type, create))).toBe(202)
+  expect(await author.send(node, create)).toBe(409)
+  expect(await textsOf(node)).not.toContain(text)
+})
+
 it('takes an edit by someone else on the post’s server from the origin, and an edit to a Tombstone as a deletion', async () => {
   const note = author.note('With a typo', { published: later(0) })
   await author.send(node, author.activity('Create', note))

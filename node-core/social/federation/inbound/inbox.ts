@@ -47,6 +47,7 @@ async function onUndo(received: Received): Promise<void> {
   if (!undone) return deps.notShown.count('unknown-object')
   if ((idOf(undone['actor']) ?? actor.id) !== actor.id) throw new VivimError('forbidden', 'Only its actor can undo an activity.')
   if (isRemoval(undone, actor.id)) return onRestore(received, requiredId(undone, 'object'))
+  if (hasType(undone, 'Create')) return onDelete(received)
   for (const [type, handle] of undoable) if (hasType(undone, type)) return handle({ ...received, activity: undone }, false)
   deps.notShown.count('unknown-object')
 }

@@ -6,7 +6,7 @@ import { replyDeleteMessage, reshareMessage } from '../../feed/index.ts'
 import { postDelete, postIdOf } from '../../sharing/index.ts'
 import { homeAccounts } from '../local.ts'
 import { Gone } from '../remote/client.ts'
-import { type Document, hasType, idOf, sameOrigin } from '../vocabulary.ts'
+import { type Document, documentsOf, hasType, idOf, sameOrigin } from '../vocabulary.ts'
 import { readPost } from './notes.ts'
 import { accept, acceptChange, forEachAccount, type Received, requiredId, type Sent } from './received.ts'
 import { forgetActor } from './relationships.ts'
@@ -58,11 +58,13 @@ async function withdraw(sent: Sent & Pick<Received, 'fetchPost'>, account: Did, 
 
 export async function onDelete(received: Received): Promise<void> {
   const { deps, actor, activity } = received
+  // A Delete or an Undo may hold the post's Create instead of the post.
+  const naming = documentsOf(activity['object']).find((object) => hasType(object, 'Create')) ?? activity
   if (actor.isGroup) {
     await onModeration(received, activity)
-    if (!sameOrigin(requiredId(activity, 'object'), actor.id)) return
+    if (!sameOrigin(requiredId(naming, 'object'), actor.id)) return
   }
-  const url = ownObjectId(received)
+  const url = ownObjectId({ ...received, activity: naming })
   if ((await deps.people.localFollowersOf(url)).length > 0) return confirmAccountDeletion(received, url)
   // Followers are included, because a Delete may overtake its Create.
   const accounts = [...(await holdersOf(deps, url)), ...(await deps.people.localFollowersOf(actor.id))]
