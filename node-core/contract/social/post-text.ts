@@ -1,7 +1,8 @@
 /** Finds hashtags and mentions in the text that a person wrote. */
 const MAX_MATCHES = 20
-const hashtag = /(?<![\p{L}\p{N}_/&#=])#([\p{L}\p{M}\p{N}_]{1,100})/gu
-const mention = /(?<![\p{L}\p{N}_/@.])@(\w(?:[\w.-]{0,126}\w)?(?:@[a-z\d](?:[a-z\d.-]{0,251}[a-z\d])?(?::\d{1,5})?)?)/giu
+// The sign comes before the lookbehind, which would otherwise run at every character.
+const hashtag = /#(?<![\p{L}\p{N}_/&#=]#)([\p{L}\p{M}\p{N}_]{1,100})/gu
+const mention = /@(?<![\p{L}\p{N}_/@.]@)(\w(?:[\w.-]{0,126}\w)?(?:@[a-z\d](?:[a-z\d.-]{0,251}[a-z\d])?(?::\d{1,5})?)?)/giu
 
 export const foldTag = (tag: string): string => tag.replace(/^#/, '').normalize('NFKC').toLowerCase()
 

@@ -55,7 +55,9 @@ export function webUrl(value: unknown): string | undefined {
 
 /** The URLs of references, embedded objects and Links. */
 export const idsOf = (value: unknown): string[] =>
-  listOf(value).flatMap((item) => webUrl(isDocument(item) ? (item['href'] ?? item['id']) : item) ?? [])
+  listOf(value)
+    .map((item) => webUrl(isDocument(item) ? (item['href'] ?? item['id']) : item))
+    .filter((url) => url !== undefined)
 export const idOf = (value: unknown): string | undefined => idsOf(value)[0]
 
 export const hasType = (document: Document, ...types: string[]): boolean =>
@@ -78,8 +80,16 @@ export function timeOf(value: unknown, now: number): number | undefined {
 export const isoTime = (time: number): string => new Date(time).toISOString()
 
 /** Every recipient, however many there are, with each spelling of Public as `PUBLIC`. */
-export const addressesOf = (document: Document, names = ['to', 'cc', 'bto', 'bcc', 'audience']): string[] =>
-  names.flatMap((name) => [document[name]].flat()).flatMap((to) => (to === 'as:Public' || to === 'Public' ? PUBLIC : idsOf(to)))
+export function addressesOf(document: Document, names = ['to', 'cc', 'bto', 'bcc', 'audience']): string[] {
+  const addresses: string[] = []
+  for (const name of names) {
+    const value = document[name] ?? []
+    for (const to of Array.isArray(value) ? value : [value])
+      if (to === PUBLIC || to === 'as:Public' || to === 'Public') addresses.push(PUBLIC)
+      else addresses.push(...idsOf(to))
+  }
+  return addresses
+}
 
 export const isPublic = (document: Document): boolean => addressesOf(document).includes(PUBLIC)
 

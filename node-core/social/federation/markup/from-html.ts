@@ -132,4 +132,4 @@ function convert(node: Element | string, to: MarkdownConverter): void {
 
 /** Escapes `]` rather than `[`, because the reader takes `\[` as the start of a formula. */
 const escapeText = (text: string): string =>
-  text.replace(/\s+/g, ' ').replace(/[\\`*\]<~|$]|&(?=#?\w{1,32};)|(?<![\p{L}\p{N}])_|_(?![\p{L}\p{N}])/gu, '\\$&')
+  text.replace(/\s{2,}|[^\S ]/g, ' ').replace(/[\\`*\]<~|$]|&(?=#?\w{1,32};)|_(?<![\p{L}\p{N}]_)|_(?![\p{L}\p{N}])/gu, '\\$&')

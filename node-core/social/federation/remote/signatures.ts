@@ -1,6 +1,6 @@
 /**
- * HTTP signatures: draft-cavage out, draft-cavage and RFC 9421 in. The library builds the signature base; this module
- * decides what a signature must cover. The key's type selects the algorithm, never the request's label.
+ * HTTP signatures: draft-cavage out, draft-cavage and RFC 9421 in. This module decides what a signature must cover.
+ * The key's type selects the algorithm, never the request's label.
  */
 import { hash, type KeyObject, sign, verify } from 'node:crypto'
 import { promisify } from 'node:util'
@@ -33,6 +33,7 @@ interface Candidate {
 }
 
 const MAX_SKEW_MS = 65 * 60_000
+const EXPIRY_GRACE_SECONDS = 300
 const signAsync = promisify(sign)
 export const badSignature = (detail: string, cause?: unknown): VivimError =>
   new VivimError('signature-invalid', detail, { cause })
@@ -62,7 +63,10 @@ export async function signRequest(
 /** Checks everything that needs no key, so that a bad request causes no fetch. Error: `signature-invalid`. */
 export async function readSignature(request: SignedRequest, now: number): Promise<Signature> {
   const standard = request.headers['signature-input'] !== undefined
-  const { keyId, base, value, created } = await firstSignature(request, standard)
+  if (request.headers['signature'] === undefined) throw badSignature('The request has no Signature header.')
+  const candidate = standard ? await parseStandard(request) : parseDraft(request, now)
+  if (!candidate) throw badSignature('The signature is malformed or has expired.')
+  const { keyId, base, value, created } = candidate
   const covered = new Map<string, string>()
   for (const line of base.toString().split('\n')) {
     const colon = line.indexOf(': ')
@@ -80,13 +84,45 @@ export async function readSignature(request: SignedRequest, now: number): Promis
   return { keyId, time, madeBy: (key) => verify(key.asymmetricKeyType === 'rsa' ? 'sha256' : null, base, key, value) }
 }
 
-async function firstSignature({ method, url, headers }: SignedRequest, standard: boolean): Promise<Candidate> {
-  if (headers['signature'] === undefined) throw badSignature('The request has no Signature header.')
+/** Reads a draft-cavage signature. Nearly every activity has one, and the library's parser costs more than the RSA check. */
+function parseDraft({ method, url, headers }: SignedRequest, now: number): Candidate | undefined {
+  const parameters = new Map<string, string>()
+  for (const part of String(headers['signature']).split(',')) {
+    const [, name = '', quoted, bare = ''] = /^([^=]*)=(?:"(.*)"|(.*))$/.exec(part.trim()) ?? []
+    if (parameters.has(name.toLowerCase())) return undefined
+    parameters.set(name.toLowerCase(), quoted ?? bare)
+  }
+  const [keyId, signature, created, expires] = ['keyid', 'signature', 'created', 'expires'].map((name) => parameters.get(name))
+  if (!keyId || !signature || (Number(expires) + EXPIRY_GRACE_SECONDS) * 1000 < now) return undefined
+  const { host, pathname, search } = new URL(url)
+  const derived = new Map([
+    ['(request-target)', `${method.toLowerCase()} ${pathname}${search}`],
+    ['(created)', created],
+    ['(expires)', expires],
+    // A proxy may rewrite Host, and a request signed for another server must not verify here.
+    ['host', host],
+  ])
+  const lines: string[] = []
+  for (const name of new Set(parameters.get('headers')?.toLowerCase().split(' '))) {
+    const value = derived.get(name) ?? headers[name]
+    if (typeof value !== 'string' || value.includes('\n')) return undefined
+    lines.push(`${name}: ${value.trim()}`)
+  }
+  return {
+    keyId,
+    base: Buffer.from(lines.join('\n')),
+    value: Buffer.from(signature, 'base64'),
+    created: created === undefined ? undefined : Number(created) * 1000,
+  }
+}
+
+/** Reads the first RFC 9421 signature. */
+async function parseStandard({ method, url, headers }: SignedRequest): Promise<Candidate | undefined> {
   const found: Candidate[] = []
   const config: VerifyConfig = {
     // The caller checks the creation time against the node's clock.
     notAfter: Number.MAX_SAFE_INTEGER,
-    tolerance: 300,
+    tolerance: EXPIRY_GRACE_SECONDS,
     keyLookup: async ({ keyid, created }) => ({
       async verify(base, value) {
         if (typeof keyid === 'string') found.push({ keyId: keyid, base, value, created: created?.getTime() })
@@ -94,13 +130,9 @@ async function firstSignature({ method, url, headers }: SignedRequest, standard:
       },
     }),
   }
-  // A proxy may rewrite Host, and a request signed for another server must not verify here.
+  // Host is replaced as in `parseDraft`.
   const message = { method, url, headers: { ...headers, host: new URL(url).host } as Record<string, string | string[]> }
-  const parsed = await (standard ? httpbis.verifyMessage(config, message) : cavage.verifyMessage(config, message)).catch(
-    () => false,
-  )
-  if (!parsed || !found[0]) throw badSignature('The signature is malformed or has expired.')
-  return found[0]
+  return (await httpbis.verifyMessage(config, message).catch(() => false)) ? found[0] : undefined
 }
 
 function checkDigest(header: string | undefined, body: Uint8Array): void {
