@@ -17,10 +17,10 @@ import { processorTime, quiet, storedNode } from './kit/stored.ts'
 
 const pageUnits = 50
 const connections = 32
-const perRound = 20_000
 const targets = { ratio: 0.5, cold: 800 }
 
 const { size, seed, rounds } = readOptions({ size: 2000, seed: 1, rounds: 5 })
+const perRound = Math.min(20_000, 50 * size)
 const store = await storedNode(await longExport(size, seed))
 const full = await fullPages()
 

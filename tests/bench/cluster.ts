@@ -19,13 +19,13 @@ import { mebibytes, median, printFigures, rounded, say, timed } from './kit/figu
 import { readOptions } from './kit/options.ts'
 import { type Served, serve } from './kit/served.ts'
 
-const ACCOUNTS = 100
 const CLIENTS = 32
-const WRITES_PER_ROUND = 600
 const STARTS = 3
 const targets = { writes: 0.5, idle: 1.2 }
 
-const { size, rounds } = readOptions({ size: 20_000, seed: 1, rounds: 5 })
+const { size, rounds, scaled } = readOptions({ size: 20_000, seed: 1, rounds: 5 })
+const ACCOUNTS = scaled(100, 4)
+const WRITES_PER_ROUND = scaled(600, CLIENTS)
 const folder = await runFolder('cluster')
 await using cleanup = new AsyncDisposableStack()
 cleanup.defer(() => rm(folder, { recursive: true, force: true }))

@@ -24,13 +24,12 @@ type FeedFigures = Awaited<ReturnType<typeof measureFeed>>
 const targets = { usable: 1000, keystroke: 100, opening: 300, task: 16, feed: 1.5 }
 /** Turns of the long conversation: some 5,000 units. */
 const turns = 1670
-/** An hour at a calm pace: one round of searching, reading and going back in twenty seconds. */
-const hour = 180
-
-const POSTS = 10_000
 
 // `--feed` measures only the feed.
-const { size, seed, rounds, has } = readOptions({ size: 100_000, seed: 1, rounds: 5 }, ['feed'])
+const { size, seed, rounds, has, scaled } = readOptions({ size: 100_000, seed: 1, rounds: 5 }, ['feed'])
+/** An hour at a calm pace: one round of searching, reading and going back in twenty seconds. */
+const hour = scaled(180, 4)
+const POSTS = scaled(10_000, 500)
 const folder = await mkdtemp(join(tmpdir(), 'vivim-bench-ui-'))
 try {
   const stored = await storedNode(await generatedExport(size, seed))

@@ -14,12 +14,12 @@ import { readOptions } from './kit/options.ts'
 import { type Served, serve } from './kit/served.ts'
 
 const SUBSCRIBERS = 200
-const IDLE_CLIENTS = 5000
 const CLIENTS_PER_TOKEN = 1000
 /** Changes that may be under way at once. */
 const WINDOW = 20
 const target = { ratio: 0.8, megabytes: 150 }
-const { size, rounds } = readOptions({ size: 1000, seed: 1, rounds: 5 })
+const { size, rounds, scaled } = readOptions({ size: 1000, seed: 1, rounds: 5 })
+const IDLE_CLIENTS = scaled(5000)
 
 async function newToken(node: Served): Promise<string> {
   return JSON.parse((await node.local('POST', '/api/v1/tokens', { name: 'bench', scopes: ['read', 'share'] })).body.toString())

@@ -14,7 +14,11 @@ export interface Options {
 export function readOptions<Switch extends string = never>(
   defaults: Options,
   switches: readonly Switch[] = [],
-): Options & { has(name: Switch): boolean } {
+): Options & {
+  has(name: Switch): boolean
+  /** Shrinks another count of the benchmark in proportion when `--size` is below its default. */
+  scaled(count: number, least?: number): number
+} {
   const own = Object.fromEntries(switches.map((name) => [name, { type: 'boolean' } as const]))
   const { values } = parseArgs({
     options: { ...own, size: { type: 'string' }, seed: { type: 'string' }, rounds: { type: 'string' } },
@@ -24,10 +28,12 @@ export function readOptions<Switch extends string = never>(
     if (!Number.isSafeInteger(number) || number < 1) throw new RangeError(`“${text}” is no whole number from 1 on.`)
     return number
   }
+  const size = numberOf(values.size, defaults.size)
   return {
-    size: numberOf(values.size, defaults.size),
+    size,
     seed: numberOf(values.seed, defaults.seed),
     rounds: numberOf(values.rounds, defaults.rounds),
     has: (name) => name in values,
+    scaled: (count, least = 1) => Math.max(least, Math.ceil(count * Math.min(1, size / defaults.size))),
   }
 }
