@@ -51,12 +51,20 @@ export function inspectStaged(folder) {
 }
 
 /**
+ * Imports by script text. Every system's package has the same scripts, and parsing them takes seconds.
+ * @type {Map<string, string[]>}
+ */
+const parsed = new Map()
+
+/**
  * The modules that a script imports or requires. It is parsed, because a tokenizer alone loses track of strings after some
  * regular expressions.
  * @param {string} path
  * @param {string} text
  */
 function importsOf(path, text) {
+  const known = parsed.get(text)
+  if (known) return known
   /** @type {string[]} */
   const found = []
   /** @param {ts.Node} node */
@@ -74,6 +82,7 @@ function importsOf(path, text) {
   visit(
     ts.createSourceFile(path, text, { languageVersion: ts.ScriptTarget.Latest, jsDocParsingMode: ts.JSDocParsingMode.ParseNone }),
   )
+  parsed.set(text, found)
   return found
 }
 

@@ -10,7 +10,9 @@ import { type FromNode, fromNode, type ToNode } from '../../node-core/contract/d
 import { testFolder } from '../kit/cleanup.ts'
 import { requires } from '../kit/requires.ts'
 
-const program = join(import.meta.dirname, 'desktop-node.child.ts')
+const program = join(import.meta.dirname, '../../out/node/child.js')
+const execArgv = ['--import', new URL('../electron/api/parent-port.mjs', import.meta.url).href]
+const env = { ...process.env, CREDENTIALS_DIRECTORY: undefined }
 let folder: string
 let data: string
 let passphraseFile: string
@@ -26,8 +28,8 @@ afterEach(async () => {
   children = []
 })
 
-function app(options: Omit<ToNode & { type: 'start' }, 'type'>, args: readonly string[] = []) {
-  const child = fork(program, [...args], { stdio: ['ignore', 'ignore', 'pipe', 'ipc'] })
+function app(options: Omit<ToNode & { type: 'start' }, 'type'>, parentPid = process.pid) {
+  const child = fork(program, [String(parentPid)], { execArgv, env, stdio: ['ignore', 'ignore', 'pipe', 'ipc'] })
   children.push(child)
   const received: FromNode[] = []
   const waiting = new Set<() => void>()
@@ -193,7 +195,7 @@ describe('the desktop app’s node', () => {
   it('exits when the parent app’s process has already ended before the node starts', async () => {
     const gone = spawn(process.execPath, ['-e', ''])
     await once(gone, 'exit')
-    const node = app({ port: 0 }, [String(gone.pid)])
+    const node = app({ port: 0 }, gone.pid)
     const code = await node.ended
     expect([0, 1]).toContain(code)
     // Closing the store may time out. The file then tells the next start that the shutdown was unclean.
@@ -203,11 +205,12 @@ describe('the desktop app’s node', () => {
   it('exits when the parent app’s process ends', async (test) => {
     await requires(test, 'posix')
     const script = `
-      const child = require('node:child_process').fork(process.argv[1], { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] })
+      const options = { execArgv: ${JSON.stringify(execArgv)}, stdio: ['ignore', 'inherit', 'inherit', 'ipc'] }
+      const child = require('node:child_process').fork(process.argv[1], [String(process.pid)], options)
       child.on('message', ({ type }) => type === 'session' && process.kill(process.pid, 'SIGKILL'))
       child.send(JSON.parse(process.argv[2]))`
     const start = JSON.stringify({ type: 'start', data, passphraseFile, port: 0 })
-    const parent = spawn(process.execPath, ['-e', script, program, start], { stdio: ['ignore', 'pipe', 'pipe'] })
+    const parent = spawn(process.execPath, ['-e', script, program, start], { env, stdio: ['ignore', 'pipe', 'pipe'] })
     children.push(parent)
     parent.stdout.resume()
     parent.stderr.resume()

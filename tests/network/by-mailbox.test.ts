@@ -3,21 +3,26 @@ import { randomBytes } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { expect, it } from 'vitest'
+import { systemClock } from '../../node-core/adapters/clock.ts'
 import { askMessage } from '../../node-core/network/delivery/answers/wire.ts'
 import { toCbor } from '../../node-core/network/delivery/wire/encoding.ts'
 import { memberReplyMessage, replyStatement } from '../../node-core/social/feed/messages.ts'
 import { piecesOf } from '../../node-core/social/sharing/messages.ts'
 import { shares } from '../../node-core/social/sharing/store.ts'
 import { image } from '../compat/scenario.ts'
+import { inlineWriter } from '../kit/nodes/inline-writer.ts'
 import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
 import { circleOf, feedIds, follow, publish, replyTexts, send } from '../kit/social/feed.ts'
 import { mailboxesFor } from '../kit/social/mailboxes.ts'
 
 const MB = 1_000_000
 
+/** Nodes restart at every visit, and a writer thread would take most of that time. */
+const nodeFor = (handle: string) => socialNode({ handle, startWriter: inlineWriter(systemClock) })
+
 async function friends(prepare?: (nodes: Record<'ada' | 'bo' | 'cy', SocialNode>, circle: string) => Promise<unknown>) {
   const stack = new AsyncDisposableStack()
-  const start = async (handle: string) => stack.use(await socialNode({ handle }))
+  const start = async (handle: string) => stack.use(await nodeFor(handle))
   const [ada, bo, cy] = [await start('ada'), await start('bo'), await start('cy')]
   const circle = await circleOf(ada, 'Friends', [bo, cy])
   await follow(bo, ada)
@@ -177,8 +182,8 @@ it('delivers a chat attachment of 6 MB', async () => {
 })
 
 it('learns a stranger’s name, then their picture, and sends no more mail afterwards', async () => {
-  await using ada = await socialNode({ handle: 'ada' })
-  await using bo = await socialNode({ handle: 'bo' })
+  await using ada = await nodeFor('ada')
+  await using bo = await nodeFor('bo')
   await ada.client().upload('profile.set-avatar', {}, uploadOf(image))
   await bo.delivery.learn(bo.did, (await ada.delivery.card(ada.did)).bytes)
   const { visit, uploads } = mailboxesFor(ada, bo)
@@ -201,8 +206,8 @@ it('learns a stranger’s name, then their picture, and sends no more mail after
 })
 
 it('stops answering strangers’ mailed requests after 5 MiB in a day', async () => {
-  await using ada = await socialNode({ handle: 'ada' })
-  await using bo = await socialNode({ handle: 'bo' })
+  await using ada = await nodeFor('ada')
+  await using bo = await nodeFor('bo')
   await bo.delivery.learn(bo.did, (await ada.delivery.card(ada.did)).bytes)
   const id = await sharePicture(ada, noisyPicture(7 * MB), { public: true })
   const ref = (await ada.context.records(ada.did).get(shares, id))?.snapshot?.package
@@ -246,9 +251,9 @@ it('mails no reply to a member who was left out of the post', async () => {
 })
 
 it('ignores a reply that a member sends directly when the post allows no replies', async () => {
-  await using ada = await socialNode({ handle: 'ada' })
-  await using bo = await socialNode({ handle: 'bo' })
-  await using cy = await socialNode({ handle: 'cy' })
+  await using ada = await nodeFor('ada')
+  await using bo = await nodeFor('bo')
+  await using cy = await nodeFor('cy')
   const circle = await circleOf(ada, 'Friends', [bo, cy])
   for (const [comment, expected] of [
     [false, []],

@@ -67,10 +67,13 @@ async function* eventsOf(texts: AsyncIterable<string>): AsyncGenerator<Event> {
   }
 }
 
+/** Fetched once, because a node takes half a second to generate it. */
+let document: Document | undefined
+
 /** Signs in with a link, and returns a client with that token. */
 export async function signIn(link: string): Promise<PlainHttp> {
   const url = new URL(link)
-  const document = (await (await fetch(`${url.origin}/api/v1/openapi.json`)).json()) as Document
+  document ??= (await (await fetch(`${url.origin}/api/v1/openapi.json`)).json()) as Document
   const operations = new Map<string, { path: string; verb: string; operation: Operation }>()
   for (const [path, verbs] of Object.entries(document.paths)) {
     for (const [verb, operation] of Object.entries(verbs)) operations.set(operation.operationId, { path, verb, operation })
