@@ -11,7 +11,8 @@ import type { LaunchedApp } from '../electron/launched.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { markOnboarded } from '../kit/desktop/onboarded.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
-import { setUpWith } from '../kit/requires.ts'
+import { leaveOut, setUpWith } from '../kit/requires.ts'
+import { soak } from '../kit/soak.ts'
 
 let app: LaunchedApp
 let page: Page
@@ -47,7 +48,8 @@ it('uses the system dialog to choose backup folders and watched folders', async 
   }
 })
 
-it('mentions no terminal command on any screen of the desktop app', async () => {
+it('mentions no terminal command on any screen of the desktop app', async (test) => {
+  if (!soak) leaveOut(test, 'runs in the soak suite')
   const seen = new Set<string>()
   const look = async (place: string) => {
     await page.locator('h1').first().waitFor()

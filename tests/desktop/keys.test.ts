@@ -13,7 +13,8 @@ import type { LaunchedApp } from '../electron/launched.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { findLeaks } from '../kit/desktop/leaks.ts'
 import { SessionBus } from '../kit/desktop/secret-service.ts'
-import { requires } from '../kit/requires.ts'
+import { leaveOut, requires } from '../kit/requires.ts'
+import { soak } from '../kit/soak.ts'
 
 const heading = (page: Page, name: string) => page.getByRole('heading', { level: 1, name })
 const library = (page: Page) => page.getByRole('navigation').first()
@@ -177,6 +178,7 @@ describe('the desktop app without a system keychain', () => {
   })
 
   it('opens the library with the recovery phrase when the key file is damaged, and keeps the damaged file renamed', async (test) => {
+    if (!soak) leaveOut(test, 'runs in the soak suite')
     await requires(test, 'no-keychain')
     await requires(test, 'desktop')
     await app.quit()

@@ -105,7 +105,8 @@ it('gives a fresh installation the backup’s account and conversations, but a n
   expect(await findLeaks(app, [Buffer.from(words)])).toEqual([])
 })
 
-it('asks before a restore replaces the library, and leaves the library unchanged when the backup is damaged', async () => {
+it('asks before a restore replaces the library, and leaves the library unchanged when the backup is damaged', async (test) => {
+  if (!soak) leaveOut(test, 'runs in the soak suite')
   const damaged = join(lost.folder, 'elsewhere.damaged')
   await lost.done(['backup', damaged])
   const file = await open(damaged, 'r+')
@@ -196,6 +197,7 @@ async function bringAccountBack(page: Page): Promise<void> {
 }
 
 it('recovers an account from the recovery phrase alone, and reopens the account after a restart with the system keyring', async (test) => {
+  if (!soak) leaveOut(test, 'runs in the soak suite')
   await requires(test, 'secret-service')
   const bus = await SessionBus.start()
   await using _ = { [Symbol.asyncDispose]: () => bus.stop() }
@@ -293,7 +295,8 @@ it('shows where the old library was moved at each start after an interrupted res
   }
 })
 
-it(`leaves either the old or the new library intact when the app is killed during a restore (VIVIM_TEST_SEED=${seed})`, async () => {
+it(`leaves either the old or the new library intact when the app is killed during a restore (VIVIM_TEST_SEED=${seed})`, async (test) => {
+  if (!soak) leaveOut(test, 'runs in the soak suite')
   await using first = await launchApp()
   const { folder } = first
   const page = await first.firstWindow()

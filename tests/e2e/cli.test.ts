@@ -11,7 +11,8 @@ import { localAddress } from '../../node-core/http/listeners/local.ts'
 import { fileFolder } from '../kit/cleanup.ts'
 import { compileCache } from '../kit/compile-cache.ts'
 import { writeQuickKeychain } from '../kit/nodes/quick-keychain.ts'
-import { requires } from '../kit/requires.ts'
+import { leaveOut, requires } from '../kit/requires.ts'
+import { soak } from '../kit/soak.ts'
 
 const root = join(import.meta.dirname, '../..')
 const program = join(root, 'out/node/vivim.js')
@@ -210,6 +211,7 @@ describe('commands on a data directory without a running node', () => {
   })
 
   it('stop an import on Ctrl-C, and complete that import with “imports resume”', async (test) => {
+    if (!soak) leaveOut(test, 'runs in the soak suite')
     await requires(test, 'posix')
     const { path, truth } = makeExport('large.json', '--format', 'chatgpt-json', '--conversations', '1500', '--seed', '6')
     const data = ['--data', join(folder, 'cancelled'), '--passphrase-file', passphrase]

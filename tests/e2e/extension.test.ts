@@ -10,7 +10,8 @@ import { newMachine } from '../kit/nodes/machine.ts'
 import { longPoll } from '../kit/nodes/paired-nodes.ts'
 import { type ProcessNode, userOn } from '../kit/nodes/process-node.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
-import { requires, requiresPrograms } from '../kit/requires.ts'
+import { leaveOut, requires, requiresPrograms } from '../kit/requires.ts'
+import { soak } from '../kit/soak.ts'
 
 const signInLink = async ({ machine }: ProcessNode) => /http\S+/.exec((await machine.done(['link'])).stdout)?.[0] ?? ''
 
@@ -92,6 +93,7 @@ it('the browser extension in Chromium saves chats from five sites, shares one wi
 })
 
 it('pairs the browser extension and captures a conversation in Firefox', { timeout: 240_000 }, async (context) => {
+  if (!soak) leaveOut(context, 'runs in the soak suite')
   await requires(context, 'firefox')
   await using cleanup = new AsyncDisposableStack()
   const sites = cleanup.use(await chatSites())

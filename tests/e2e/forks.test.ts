@@ -13,6 +13,8 @@ import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { followNode, longPoll } from '../kit/nodes/paired-nodes.ts'
 import { type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
 import { socketOf } from '../kit/nodes/socket-path.ts'
+import { leaveOut } from '../kit/requires.ts'
+import { soak } from '../kit/soak.ts'
 import { authorize, remoteDevice } from '../kit/sync/remote-device.ts'
 
 let first: Machine
@@ -98,7 +100,8 @@ describe('a machine that is restarted from an old copy of its data', () => {
     await same(b)
   }, 180_000)
 
-  it('switches to a new device key and loses no note when a peer node detects the machine’s conflicting events', async () => {
+  it('switches to a new device key and loses no note when a peer node detects the machine’s conflicting events', async (test) => {
+    if (!soak) leaveOut(test, 'runs in the soak suite')
     const words = join(first.folder, 'words')
     const { phrase } = await socketClient(socketOf(first), undefined).call('account.phrase', {})
     await writeFile(words, phrase, { mode: 0o600 })

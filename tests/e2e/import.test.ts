@@ -9,8 +9,8 @@ import { type SignedInBrowser, signedInBrowser } from '../kit/browser/signed-in.
 import { ownExport } from '../kit/exports/own-export.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
-import { setUpWith } from '../kit/requires.ts'
-import { sized } from '../kit/soak.ts'
+import { leaveOut, setUpWith } from '../kit/requires.ts'
+import { sized, soak } from '../kit/soak.ts'
 
 let here: SignedInBrowser
 let page: Page
@@ -212,7 +212,8 @@ describe('an import', () => {
     expect(report.conversations).toMatchObject({ imported: 1, unreadableTotal: 12 })
   })
 
-  it('shows the reasons and locations of its errors in the user’s language (German), with no English text', async () => {
+  it('shows the reasons and locations of its errors in the user’s language (German), with no English text', async (test) => {
+    if (!soak) leaveOut(test, 'runs in the soak suite')
     const message = (id: string, parent: string | null) => ({
       id,
       parent,

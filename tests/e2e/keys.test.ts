@@ -10,7 +10,8 @@ import { type Content, contentOf } from '../kit/nodes/account-content.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { signIn } from '../kit/nodes/plain-http.ts'
 import { atTerminal } from '../kit/nodes/terminal.ts'
-import { requires } from '../kit/requires.ts'
+import { leaveOut, requires } from '../kit/requires.ts'
+import { soak } from '../kit/soak.ts'
 import { lookInto } from '../kit/store/opened-store.ts'
 
 /** The 24 words of somebody else's account. */
@@ -78,6 +79,7 @@ describe('the recovery phrase', () => {
 
 describe('a missing key file', () => {
   it('makes commands exit with 1 and suggest “account recover”, without creating a new key or changing the store', async (test) => {
+    if (!soak) leaveOut(test, 'runs in the soak suite')
     await requires(test, 'terminal')
     await rename(keyFile(), join(machine.folder, 'aside.json'))
     const before = await readFile(join(machine.data, 'store.db'))
@@ -273,7 +275,8 @@ describe('the doctor command', () => {
     expect((await machine.vivim(['doctor', '--verify', '--json'], { data })).json().found[0].what).toMatch(/not on this node/)
   })
 
-  it('leaves the library’s content unchanged when it rebuilds the derived tables with --rebuild', async () => {
+  it('leaves the library’s content unchanged when it rebuilds the derived tables with --rebuild', async (test) => {
+    if (!soak) leaveOut(test, 'runs in the soak suite')
     await machine.done(['doctor', '--rebuild'])
     expect(await held(machine)).toEqual(content)
     expect((await machine.vivim(['doctor', '--rebuild', 'nonsense'])).stderr).toMatch(/nonsense/)
@@ -282,6 +285,7 @@ describe('the doctor command', () => {
 
 describe('a backup', () => {
   it('restores all content on an empty machine, and adds that machine to the account as a new device', async (test) => {
+    if (!soak) leaveOut(test, 'runs in the soak suite')
     await requires(test, 'terminal')
     const path = join(machine.folder, 'whole.backup')
     await machine.done(['backup', path])

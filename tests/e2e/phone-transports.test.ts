@@ -15,6 +15,7 @@ import { type Machine, newMachine } from '../kit/nodes/machine.ts'
 import { loopbackRelay } from '../kit/nodes/peer-nodes.ts'
 import { signIn } from '../kit/nodes/plain-http.ts'
 import { leaveOut, requires } from '../kit/requires.ts'
+import { soak } from '../kit/soak.ts'
 
 beforeEach((test) => requires(test, 'chromium'))
 
@@ -114,6 +115,7 @@ const withLoopbackWebRtc = (line: readonly string[]): string[] => [
 it.for(['directly', 'through a relay'])(
   'connects a phone to its restarted node over libp2p, by the route “%s”, when the node’s web address is unreachable',
   async (path, test) => {
+    if (!soak && path !== 'directly') leaveOut(test, 'runs in the soak suite')
     if (process.platform !== 'linux' || process.arch !== 'x64') leaveOut(test, 'needs the packaged Chromium')
     await using stack = new AsyncDisposableStack()
     const machine = stack.use(await newMachine())

@@ -6,7 +6,8 @@ import { makeDevice, noteOnFirst, openHeld, tagFirst } from '../kit/browser/phon
 import { importSamples, notesOn as notesOnIt, type SampleConversation } from '../kit/exports/sample-conversations.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
-import { setUpWith } from '../kit/requires.ts'
+import { leaveOut, setUpWith } from '../kit/requires.ts'
+import { soak } from '../kit/soak.ts'
 
 let machine: Machine
 let node: Serving
@@ -169,7 +170,8 @@ describe('a phone', () => {
       (page: Page) => page.evaluate(() => document.dispatchEvent(new Event('visibilitychange', { bubbles: true }))),
     ],
   ] as const)
-    it(`sends a note’s offline edits to the node after reconnecting, when the editor’s last state was “${way}”`, async () => {
+    it(`sends a note’s offline edits to the node after reconnecting, when the editor’s last state was “${way}”`, async (test) => {
+      if (!soak && way !== 'saved') leaveOut(test, 'runs in the soak suite')
       const page = await openHeld(context, node.origin, 2)
       const fetched = new Set<string>()
       page.on('response', (response) => fetched.add(new URL(response.url()).pathname))
@@ -315,7 +317,8 @@ describe('a phone', () => {
     await page.close()
   })
 
-  it('shows both notes in both tabs when two tabs each write a note offline, and sends the notes once online', async () => {
+  it('shows both notes in both tabs when two tabs each write a note offline, and sends the notes once online', async (test) => {
+    if (!soak) leaveOut(test, 'runs in the soak suite')
     const [one, two] = [await openHeld(context, node.origin, 2), await openHeld(context, node.origin, 2)]
     await context.setOffline(true)
     try {

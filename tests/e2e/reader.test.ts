@@ -6,7 +6,8 @@ import { launchChromium } from '../kit/browser/chromium.ts'
 import { delayRequests } from '../kit/browser/intercept.ts'
 import { writeOwnExport } from '../kit/exports/own-export.ts'
 import { newMachine, type Serving } from '../kit/nodes/machine.ts'
-import { setUpWith } from '../kit/requires.ts'
+import { leaveOut, setUpWith } from '../kit/requires.ts'
+import { soak } from '../kit/soak.ts'
 
 const text = (words: string): Message['parts'] => [{ type: 'text', text: words }]
 const message = (id: string, parent: string | null, role: Message['role'], words: string, time: number): Message => ({
@@ -499,7 +500,8 @@ describe('annotating and printing in the reader', () => {
     await page.getByText('Only the visible content').waitFor({ state: 'detached' })
   })
 
-  it('prints the whole of a long conversation when the user presses Ctrl+P before its messages have loaded', async () => {
+  it('prints the whole of a long conversation when the user presses Ctrl+P before its messages have loaded', async (test) => {
+    if (!soak) leaveOut(test, 'runs in the soak suite')
     const messages = Promise.withResolvers<void>()
     await page.route(/\/units(\?|$)/, (route) => messages.promise.then(() => route.continue()))
     await page.goto(`${node.origin}/c/${ids['long']}`)

@@ -14,6 +14,8 @@ import { type Machine, newMachine } from '../kit/nodes/machine.ts'
 import { followNode, longPoll } from '../kit/nodes/paired-nodes.ts'
 import { type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
 import { socketOf } from '../kit/nodes/socket-path.ts'
+import { leaveOut } from '../kit/requires.ts'
+import { soak } from '../kit/soak.ts'
 import { copyEvents } from '../kit/sync/copy-events.ts'
 
 let old: Machine
@@ -130,7 +132,8 @@ describe('a fresh installation', () => {
       expect((await machine.done(['doctor', '--verify', '--json'])).json()).toMatchObject({ problems: 0 })
   })
 
-  it('keeps data added after account recovery when it pairs with a node that has since replaced the account’s root key', async () => {
+  it('keeps data added after account recovery when it pairs with a node that has since replaced the account’s root key', async (test) => {
+    if (!soak) leaveOut(test, 'runs in the soak suite')
     await using third = await newMachine({ bare: true })
     await third.done(['account', 'recover', '--phrase-file', words])
     await third.done(['import', writeExport(third.folder, 'openwebui', { seed: 23, conversations: 2 }).path])

@@ -11,7 +11,8 @@ import { launchChromium } from '../kit/browser/chromium.ts'
 import { pushRoute } from '../kit/browser/push-route.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
-import { setUpWith } from '../kit/requires.ts'
+import { leaveOut, setUpWith } from '../kit/requires.ts'
+import { soak } from '../kit/soak.ts'
 
 let machine: Machine
 let node: Serving
@@ -47,7 +48,8 @@ describe('the settings screens', () => {
     await page.getByRole('link', { name: '8 conversations', exact: false }).waitFor()
   })
 
-  it('never make the whole document taller than the browser window, in any section', async () => {
+  it('never make the whole document taller than the browser window, in any section', async (test) => {
+    if (!soak) leaveOut(test, 'runs in the soak suite')
     for (const section of sectionIds) {
       await open(section)
       const longer = () => page.evaluate(() => document.documentElement.scrollHeight - innerHeight)

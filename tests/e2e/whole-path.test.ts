@@ -11,8 +11,12 @@ import { type ExportFormat, exportFormats, phraseIn, writeExport } from '../kit/
 import { type Content, contentOf } from '../kit/nodes/account-content.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { importEnds, type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
+import { leaveOut } from '../kit/requires.ts'
+import { soak } from '../kit/soak.ts'
 
 const formats = Object.keys(exportFormats) as ExportFormat[]
+/** Ordinary runs import only these, which have branches. Every format has tests of its own. */
+const branching: readonly ExportFormat[] = ['chatgpt', 'claude', 'openwebui', 'librechat', 'deepseek']
 const conversations = 8
 
 let machine: Machine
@@ -47,11 +51,12 @@ const wanted = (truth: Truth, reported: { conversations: number }) => ({
 
 describe('the end-to-end flow from import to export', () => {
   // A folder cannot be uploaded; of the others every second one is.
-  it.each(
+  it.for(
     formats.map((format, index) => [format, exportFormats[format] === 'dir' || index % 2 === 0 ? 'vivim' : 'HTTP'] as const),
   )(
     'finds and shows a message by a phrase in its text after an import in the format %s through the %s interface',
-    async (format, way) => {
+    async ([format, way], test) => {
+      if (!soak && !branching.includes(format)) leaveOut(test, 'runs in the soak suite')
       const { path, truth } = writeExport(machine.folder, format, { seed: 101 + formats.indexOf(format), conversations })
       const phrase = await phraseIn(path)
       // biome-ignore lint/suspicious/noExplicitAny: the report is untyped JSON.
@@ -97,9 +102,7 @@ describe('the end-to-end flow from import to export', () => {
     expect(byCommand.items).toEqual(byHttp.items)
 
     const branched = (await http.all('conversations.list')).filter(({ branches }) => branches > 0)
-    expect(new Set(branched.map(({ source }) => source))).toEqual(
-      new Set(['chatgpt', 'claude', 'openwebui', 'librechat', 'deepseek']),
-    )
+    expect(new Set(branched.map(({ source }) => source))).toEqual(new Set(branching))
     for (const { id, messages } of branched) {
       const { leaves } = await http.json('conversations.get', { conversation: id })
       expect(leaves.length).toBeGreaterThan(1)

@@ -5,10 +5,36 @@ import { join } from 'node:path'
 const root = join(import.meta.dirname, '../..')
 
 /** The browser tests of the quick suite. */
-const journeys: readonly string[] = ['tests/e2e/sharing.test.ts', 'tests/e2e/first-page.test.ts', 'tests/e2e/notes.test.ts']
+const journeys: readonly string[] = ['tests/e2e/social-journey.test.ts', 'tests/e2e/first-page.test.ts']
 
-/** The rest of the quick suite, which can share processes. */
+/** Tests that can share processes. They are in the quick suite unless they are {@link slow}. */
 const light = (file: string): boolean => !file.startsWith('tests/') || /^tests\/(social|compat|meta)\//.test(file)
+
+/** Files that their folder would put in the quick suite, but that take too long for it. The full suite runs them. */
+export const slow: readonly string[] = [
+  'node-core/account/backup/increments.test.ts',
+  'node-core/account/sync/fill.test.ts',
+  'node-core/library/conversations/projection/arrival.test.ts',
+  'node-core/library/conversations/projection/history.test.ts',
+  'node-core/library/export/archive.test.ts',
+  'node-core/library/imports/intake/gemini-windows.test.ts',
+  'node-core/library/imports/intake/intake.test.ts',
+  'node-core/library/imports/intake/later-exports.test.ts',
+  'tests/compat/releases.test.ts',
+  'tests/compat/social.test.ts',
+  'tests/social/capture.test.ts',
+  'tests/social/chat-everyday.test.ts',
+  'tests/social/chat-repair.test.ts',
+  'tests/social/chat-restore.test.ts',
+  'tests/social/demo.test.ts',
+  'tests/social/federation-taking-back.test.ts',
+  'tests/social/feed-cache.test.ts',
+  'tests/social/post-states.test.ts',
+  'tests/social/quota.test.ts',
+  'tests/social/recipient-crash.test.ts',
+  'tests/social/restored-audience.test.ts',
+  'tests/social/share-updates.test.ts',
+]
 
 /** Slow variants that only the soak suite runs, each with the test of the same kind that the full suite keeps. */
 export const variants: Readonly<Record<string, string>> = {
@@ -18,6 +44,7 @@ export const variants: Readonly<Record<string, string>> = {
   'desktop/kills': 'e2e/kill-and-resume',
   'desktop/network': 'e2e/local-network',
   'desktop/second-node': 'e2e/other-nodes',
+  'desktop/self-test': 'package/headless',
   'desktop/tray': 'desktop/life',
   'desktop/unseen': 'desktop/keys',
   'e2e/app-alone': 'desktop/alone',
@@ -29,18 +56,22 @@ export const variants: Readonly<Record<string, string>> = {
   'e2e/own-backups': 'e2e/backups',
   'e2e/page-whole-path': 'e2e/whole-path',
   'e2e/phone-turns': 'e2e/phone',
+  'e2e/reader-keys': 'e2e/reader',
   'e2e/revoked-node': 'e2e/devices',
   'e2e/succeeded': 'e2e/recovery',
   'e2e/tabs': 'e2e/import',
   'e2e/uploads': 'e2e/import',
+  'electron/launch-electron': 'electron/stand-in',
   'network/home-to-home': 'network/mail-homes',
   'network/mail-actions': 'network/mail',
   'network/overlays': 'network/tor-routing',
   'network/phone-webtransport': 'e2e/phone-transports',
+  'network/web-address': 'network/tunnel',
   'system/patroni': 'system/cluster-servers',
 }
 
 export function suiteOf(file: string): 'quick' | 'full' | 'soak' {
+  if (slow.includes(file)) return 'full'
   if (light(file) || journeys.includes(file)) return 'quick'
   return Object.hasOwn(variants, file.slice('tests/'.length, -'.test.ts'.length)) ? 'soak' : 'full'
 }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { sampled, sized } from '../kit/soak.ts'
-import { suiteOf, testFiles, variants } from '../kit/suites.ts'
+import { slow, suiteOf, testFiles, variants } from '../kit/suites.ts'
 
 const filesOf = (suite?: string): string[] => Object.values(testFiles(suite)).flat()
 
@@ -12,6 +12,10 @@ it('every test file belongs to exactly one of the “quick”, “full” and �
 it('assigns a test file to the quick or the full suite by its folder', () => {
   for (const folder of ['node-core/new', 'tests/social', 'tests/compat']) expect(suiteOf(`${folder}/a.test.ts`)).toBe('quick')
   for (const folder of ['tests/e2e', 'tests/network', 'tests/new']) expect(suiteOf(`${folder}/a.test.ts`)).toBe('full')
+})
+
+it('the full suite runs every file that is listed as too slow for the quick suite', () => {
+  expect(filesOf('full')).toEqual(expect.arrayContaining([...slow]))
 })
 
 it('the full suite keeps a test of the same kind for each variant that only the soak suite runs', () => {

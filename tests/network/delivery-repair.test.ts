@@ -3,12 +3,14 @@ import { randomBytes } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { crc32, deflateSync } from 'node:zlib'
-import { describe, expect, it, onTestFinished } from 'vitest'
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import { systemClock } from '../../node-core/adapters/clock.ts'
 import { inlineWriter } from '../kit/nodes/inline-writer.ts'
 import { loopbackRelay, peerSettings } from '../kit/nodes/peer-nodes.ts'
 import { backUp, recoverFromPhrase } from '../kit/nodes/restores.ts'
 import { type SocialOptions, settled, socialNode } from '../kit/nodes/social-node.ts'
+import { leaveOut } from '../kit/requires.ts'
+import { soak } from '../kit/soak.ts'
 import { type ChatNode, withChats } from '../kit/social/chats.ts'
 import { feedIds, replyTexts } from '../kit/social/feed.ts'
 
@@ -61,6 +63,10 @@ describe.each(['HTTPS', 'libp2p'] as const)('delivery over the transport %s', (t
   const hasMailbox = transport === 'libp2p'
   const hasRelay = (node: ChatNode) =>
     eventually(async () => (await node.call('network.status', {})).relays).toMatchObject(hasMailbox ? [{ mailbox: true }] : [])
+
+  beforeEach((test) => {
+    if (!soak && hasMailbox) leaveOut(test, 'runs in the soak suite')
+  })
 
   /** Over libp2p, the nodes share a relay with mailboxes and a directory. */
   async function start<const Handles extends string[]>(handles: Handles, options: Record<string, SocialOptions> = {}) {

@@ -11,7 +11,8 @@ import { peerSettings } from '../kit/nodes/peer-nodes.ts'
 import { type ProcessNode, userOn } from '../kit/nodes/process-node.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 import { socketOf } from '../kit/nodes/socket-path.ts'
-import { requires } from '../kit/requires.ts'
+import { leaveOut, requires } from '../kit/requires.ts'
+import { soak } from '../kit/soak.ts'
 
 async function join(machine: Machine, first: ProcessNode, by: 'link' | 'peerLink'): Promise<void> {
   const offer = (await first.machine.done(['pair', '--json'])).json()
@@ -29,6 +30,7 @@ it.for([
   'syncs new conversations both ways over libp2p between two paired nodes (case: nodes %s)',
   { timeout: 120_000 },
   async ([, by], test) => {
+    if (!soak && by === 'link') leaveOut(test, 'runs in the soak suite')
     await requires(test, 'network')
     await using internet = newInternet()
     const host = internet.publicHost()
