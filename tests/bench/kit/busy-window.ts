@@ -15,8 +15,9 @@ const queries = ['what about', 'they would', 'more than', 'which one']
 /** The actions, in order. Each fails if the window does not show the expected result. */
 const doings: Readonly<Record<string, (page: Page, round: number) => Promise<void>>> = {
   async 'following the import'(page) {
-    await click(page, 'nav a[href="/import"]')
-    await middleOf(page, 'nav a[href="/import"][aria-current]')
+    await click(page, 'nav a[href="/"]')
+    await click(page, 'main a[href="/import"]')
+    await middleOf(page, 'main:has(input[type=file])')
     await setTimeout(3000)
   },
   async 'watching the library grow'(page) {
@@ -34,7 +35,8 @@ const doings: Readonly<Record<string, (page: Page, round: number) => Promise<voi
   },
   async searching(page, round) {
     const query = queries[round % queries.length] ?? ''
-    await click(page, 'nav a[href="/search"]')
+    await click(page, 'button[aria-label="Profile and settings"]')
+    await click(page, '[popover] a[href="/search"]')
     await click(page, 'main input')
     await page.keyboard.press('ControlOrMeta+a')
     await page.keyboard.type(query, { delay: 150 })
@@ -64,6 +66,8 @@ export async function keepUsing(
   const seen = () => page.evaluate((): number[] => Reflect.get(globalThis, '__longTasks').splice(0))
   const tasks: LongTask[] = []
   await work.begin()
+  // The app may change the screen when the work begins.
+  await setTimeout(1000)
   for (let round = 0; ; round++) {
     for (const [doing, act] of Object.entries(doings)) {
       await act(page, round)
