@@ -34,6 +34,25 @@ it.each(['bo', 'ada'] as const)('delivers %s’s last message and deletion when 
   expect(await deliveryAt(leaver, chat, goodbye)).toMatchObject({ total: 2, delivered: 2 })
 })
 
+it('shows an edit and a deletion as pending until an absent member has them, whatever reactions follow', async () => {
+  await using world = await start()
+  const { ada, bo, cy, group: chat, say } = world
+  const [edited, regretted] = [await say(ada, chat, 'At five'), await say(ada, chat, 'regretted')]
+  await bo.stop()
+  await ada.call('chats.edit', { chat, message: edited, text: 'At seven' })
+  await ada.call('chats.delete-message', { chat, message: regretted, everyone: true })
+  await cy.call('chats.react', { chat, message: edited, emoji: '👍' })
+  await world.wait(1000)
+  const pendingAt = async ({ call }: Machine) =>
+    (await call('chats.messages', { chat })).items.flatMap(({ pendingChange }) => pendingChange ?? [])
+  const pending = { state: 'on-its-way', delivered: 1, outstanding: [{ person: { id: bo.did } }] }
+  expect(await pendingAt(ada)).toMatchObject([pending, pending])
+  expect(await pendingAt(cy)).toEqual([])
+  await world.visit(bo)
+  expect(await textsAt(bo, chat)).toEqual(['At seven', ''])
+  expect(await pendingAt(ada)).toEqual([])
+})
+
 it('deletes a message for a member who left after reading it and was added again', async () => {
   await using world = await start()
   const { ada, bo, cy, group: chat, say } = world

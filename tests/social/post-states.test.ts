@@ -88,6 +88,23 @@ it('shows the author’s reply to their own post as undelivered until the whole 
   expect(await delivery()).toMatchObject({ state: 'delivered', total: 2 })
 })
 
+it('counts every follower for the author’s reply under their public post, not only the person who is answered', async () => {
+  await using world = await startFriends()
+  const { ada, bo, cy, wait, visit } = world
+  const { id } = await ada.call('shares.create', { comment: 'Hello', policy: { public: true } })
+  await wait(1000)
+  const question = await cy.call('feed.reply', { id, text: 'Why?' })
+  await wait(1000)
+  await bo.stop()
+  for (const target of [id, question.id]) await ada.call('feed.reply', { id: target, text: 'Because' })
+  await wait(1000)
+  const states = async () => (await ada.call('feed.thread', { id })).replies.flatMap(({ delivery }) => delivery ?? [])
+  const waiting = { state: 'on-its-way', total: 3, outstanding: [{ person: { id: bo.did } }] }
+  expect(await states()).toMatchObject([waiting, waiting])
+  await visit(bo)
+  expect(await states()).toMatchObject([{ delivered: 3 }, { delivered: 3 }])
+})
+
 it('does not count a member who left while the circle’s owner was away as a recipient', async () => {
   await using world = await start()
   const { ada, bo, cy, circle } = world

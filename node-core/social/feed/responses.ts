@@ -25,6 +25,8 @@ const response = z.object({
   unverified: z.boolean().optional(),
   /** For an own reply: its message in the outbox. */
   queued: z.string().optional(),
+  /** For an own reply to an own post: the message that takes it to the post's audience. */
+  relayed: z.string().optional(),
 })
 export type Response = z.output<typeof response>
 export type StoredReply = Response & { body: ReplyBody }

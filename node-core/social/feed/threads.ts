@@ -108,10 +108,10 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     await responses.put(account, post, { ...reply, post: refOf(post) }, async (batch) => {
       send?.(batch)
       if (!isShareable(post, reply)) return
-      // The author's own reply to a private post travels only in this message, so it gives the reply's delivery state.
-      const tracked = reply.author === account && post.audience !== 'public'
-      const queued = await relay(batch, account, post, reply.author, { replies: [relayedForm(reply)] }, tracked)
-      if (tracked && queued) batch.put(loggedResponses, reply.id, { ...reply, post: refOf(post), queued })
+      const tracked = reply.author === account
+      const relayed = await relay(batch, account, post, reply.author, { replies: [relayedForm(reply)] }, tracked)
+      const stored = tracked && relayed && (await batch.get(loggedResponses, reply.id))
+      if (stored) batch.put(loggedResponses, reply.id, { ...stored, relayed })
     })
     // A stranger's public reply is only cached, and must not grow the ledger.
     if (reply.author === account || post.audience !== 'public' || (await people.isTrusted(account, reply.author)))

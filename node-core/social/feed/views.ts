@@ -135,7 +135,14 @@ export function createViews(deps: FeedDeps) {
     }
   }
 
-  const replyOf = async (account: Did, { id, post, body, unverified, queued }: StoredReply, author: Person): Promise<Reply> => ({
+  const deliveryOf = async (account: Did, messages: readonly string[]): Promise<Reply['delivery']> =>
+    messages.length > 0 ? deliveryStateOf(people, account, (await deps.delivery.recipients(account, messages)).states) : null
+
+  const replyOf = async (
+    account: Did,
+    { id, post, body, unverified, queued, relayed }: StoredReply,
+    author: Person,
+  ): Promise<Reply> => ({
     id,
     post: post.id,
     parent: body.parent?.id ?? null,
@@ -146,7 +153,7 @@ export function createViews(deps: FeedDeps) {
     published: Math.min(body.published, clock.now()),
     public: body.public,
     verified: !unverified,
-    delivery: queued ? await deliveryStateOf(people, account, (await deps.delivery.recipients(account, [queued])).states) : null,
+    delivery: await deliveryOf(account, [relayed ?? [], queued ?? []].flat()),
   })
 
   async function replies(account: Did, post: string): Promise<Reply[]> {

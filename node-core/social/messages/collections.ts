@@ -49,6 +49,8 @@ const messageSchema = content.omit({ body: true }).extend({
   reactions: z.array(z.object({ from: did, emoji: z.string(), time, order: time.optional() })).optional(),
   /** The order of the latest edit. */
   editOrder: time.optional(),
+  /** For an own message: the id of its latest edit, or of its deletion. */
+  lastChange: z.string().optional(),
   /** For an own edit or reaction: the order of the message that it changes. */
   targetOrder: time.optional(),
   /** The members whom the account had blocked when it wrote the message, or the one that it changes. */

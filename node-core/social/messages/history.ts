@@ -76,11 +76,12 @@ export function createHistory(deps: MessagesDeps) {
   }
 
   /** An edit keeps its text only while its target is missing, so that no earlier wording stays behind. */
-  async function putChange(batch: RecordBatch, message: StoredMessage, targetId: string): Promise<void> {
+  async function putChange(batch: RecordBatch, message: StoredMessage, targetId: string, isOwn = false): Promise<void> {
     const target = await batch.get(messageRecords, targetId)
     batch.put(messageRecords, message.id, target ? { ...message, text: '' } : message)
     const changed = target && applyChange(target, message)
-    if (changed && changed !== target) replace(batch, changed)
+    if (!changed || changed === target) return
+    replace(batch, isOwn && message.change?.kind !== 'react' ? { ...changed, lastChange: message.id } : changed)
   }
 
   async function putNumber(batch: RecordBatch, account: Did, { id, chat, from, series, number }: StoredMessage): Promise<void> {
@@ -93,7 +94,8 @@ export function createHistory(deps: MessagesDeps) {
   /** Returns the message as it is stored, with the changes that arrived before it. */
   async function put(batch: RecordBatch, account: Did, message: StoredMessage, unread: boolean): Promise<StoredMessage> {
     await putNumber(batch, account, message)
-    if (message.change) return await putChange(batch, message, message.change.target).then(() => message)
+    if (message.change)
+      return await putChange(batch, message, message.change.target, message.from === account).then(() => message)
     const { id, chat, time, order, from, files, event, deleted } = message
     batch.put(messageRecords, id, message)
     if (unread && from !== account && !event && !deleted) batch.put(unreadRecords, id, { chat, time, order })

@@ -78,6 +78,12 @@ export function createViews({ context: { records, clock }, people, delivery }: M
     return new Map(to.map((who, at) => [who, unsent[at] ? waiting : (states.get(who) ?? (message.number ? waiting : DELIVERED))]))
   }
 
+  async function pendingChangeOf(account: Did, chat: StoredChat | undefined, { lastChange }: StoredMessage) {
+    const change = lastChange && (await records(account).get(messageRecords, lastChange))
+    const state = change && (await deliveryStateOf(people, account, await statesOf(account, chat, change), 'not-found'))
+    return state && state.state !== 'delivered' ? { pendingChange: state } : {}
+  }
+
   async function messageViews(account: Did, messages: readonly StoredMessage[]): Promise<ChatMessage[]> {
     const chats = new Map<string, StoredChat | undefined>()
     for (const { chat } of messages) if (!chats.has(chat)) chats.set(chat, await history.chat(account, chat))
@@ -93,6 +99,7 @@ export function createViews({ context: { records, clock }, people, delivery }: M
         shared: message.shared ?? null,
         waiting: [...states.values()].filter(({ state }) => state === 'waiting').length,
         delivery: await deliveryStateOf(people, account, states, 'not-found'),
+        ...(await pendingChangeOf(account, chats.get(message.chat), message)),
       })
     }
     return views

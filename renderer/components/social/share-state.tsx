@@ -41,14 +41,13 @@ export function ShareState({ share }: { share: Share }) {
   )
 }
 
-/** Names a recipient who has not received the revocation, and counts the others. */
-export function NotTold({ share: { notTold } }: { share: Share }) {
+/** Names a recipient who has not received a revocation or deletion, and counts the others. */
+export function NotTold({ people, total }: NonNullable<Share['notTold']>) {
   const text = useText()
-  if (!notTold) return null
   return (
     <span className={css.state}>
       <Clock size={14} aria-hidden />
-      {text('places.state.not-told', { name: notTold.people[0]?.name ?? '', others: notTold.total - 1 })}
+      {text('places.state.not-told', { name: people[0]?.name ?? '', others: total - 1 })}
     </span>
   )
 }

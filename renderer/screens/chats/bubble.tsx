@@ -10,6 +10,7 @@ import { ErrorNotice } from '../../components/notice.tsx'
 import { downloadBlob } from '../../components/save-file.ts'
 import { Avatar } from '../../components/social/person.tsx'
 import { PostBody } from '../../components/social/post-body.tsx'
+import { NotTold } from '../../components/social/share-state.tsx'
 import social from '../../components/social/social.module.css'
 import { useImage } from '../../components/social/use-image.ts'
 import { useAccount } from '../../queries/account.ts'
@@ -37,7 +38,8 @@ export function Bubble({ message, chat, first, last, controls, reveal }: BubbleP
   const intl = useIntl()
   const self = useAccount().data?.did
   const [menuOpen, setMenuOpen] = useState(false)
-  const { id, own, from, time, shared, delivery, reply, edited, deleted } = message
+  const { id, own, from, time, shared, pendingChange, reply, edited, deleted } = message
+  const delivery = deleted ? null : (pendingChange ?? message.delivery)
   const inGroup = !own && chat.kind === 'group'
   return (
     <div className={css.message} data-own={own || undefined} data-first={first || undefined} data-last={last || undefined}>
@@ -90,10 +92,16 @@ export function Bubble({ message, chat, first, last, controls, reveal }: BubbleP
             <span className={css.stamp}>
               {edited && <span>{text('chat.edited')}</span>}
               <time dateTime={new Date(time).toISOString()}>{intl.formatTime(time, { timeStyle: 'short' })}</time>
-              {delivery && !deleted && <Ticks delivery={delivery} />}
+              {delivery && <Ticks delivery={delivery} />}
             </span>
           )}
         </div>
+        {deleted && pendingChange && (
+          <NotTold
+            total={pendingChange.total - pendingChange.delivered}
+            people={pendingChange.outstanding.map(({ person }) => person)}
+          />
+        )}
         <Reactions message={message} controls={controls} />
       </div>
       {controls && <MessageActions message={message} controls={controls} open={menuOpen} setOpen={setMenuOpen} />}

@@ -27,6 +27,7 @@ import { Composer } from './composer.tsx'
 import { Details } from './details.tsx'
 import { EventLine } from './event-line.tsx'
 import { type Composing, isEditable } from './message-actions.tsx'
+import { Undelivered } from './undelivered.tsx'
 import { useReveal } from './use-reveal.ts'
 
 /** Messages from one person within this time are drawn as one run. */
@@ -67,6 +68,7 @@ export function Thread({ id }: { id: string }) {
   if (!chat || !items) return <Pending error={error ?? listError} />
 
   const messages = items.toReversed()
+  const lastSent = items.find(({ delivery, deleted }) => delivery && !deleted)
   const controls =
     mayWrite && chat.state !== 'request' ? { active: chat.state === 'active', compose, run: change.mutate } : undefined
   const toLatest = (): void => scroller.current?.scrollTo({ top: 0 })
@@ -94,7 +96,9 @@ export function Thread({ id }: { id: string }) {
               {peer ? shortHandle(peer.handle) : intl.formatList([text('chat.you'), ...chat.members.map(({ name }) => name)])}
             </bdi>
           </span>
-          <LastHeard time={chat.lastHeard} />
+          <div className={css.heard}>
+            <LastHeard time={chat.lastHeard} />
+          </div>
         </div>
         {peer && chat.state === 'active' && mayWrite && <CallButtons id={peer.id} />}
         <IconButton label={text('chat.details')} onClick={() => setDetails(true)}>
@@ -135,6 +139,7 @@ export function Thread({ id }: { id: string }) {
                   last={!sameRun(message, messages[n + 1])}
                 />
               )}
+              {message === lastSent && message.delivery?.state !== 'delivered' && <Undelivered chat={chat} message={message} />}
             </Fragment>
           ))}
         </div>

@@ -3,8 +3,9 @@ import { useIntl } from 'react-intl'
 import type { DeliveryState } from '../../../node-core/contract/api/social/delivery.ts'
 import { useText } from '../../app/language/language.tsx'
 
-/** How far an own message has come. It says nothing about reading. A failure or a long delay is also spelled out. */
-export function Ticks({ delivery: { state, total, delivered, outstanding, overdue } }: { delivery: DeliveryState }) {
+/** How far an own message has come. It says nothing about reading. A failure or a long delay is always spelled out. */
+export function Ticks({ delivery, inWords = false }: { delivery: DeliveryState; inWords?: boolean }) {
+  const { state, total, delivered, outstanding, overdue } = delivery
   const text = useText()
   const intl = useIntl()
   const isPartial = delivered > 0 && state !== 'delivered'
@@ -14,7 +15,7 @@ export function Ticks({ delivery: { state, total, delivered, outstanding, overdu
   const label = isPartial
     ? text('chat.tick.some', { delivered, total })
     : text(`chat.tick.${overdue ? 'overdue' : state}`, { names })
-  if (state === 'failed' || overdue)
+  if (inWords || state === 'failed' || overdue)
     return (
       <>
         <span>{label}</span>

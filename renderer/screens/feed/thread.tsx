@@ -106,7 +106,7 @@ function Thread({ post, replies }: { post: FeedItem; replies: Reply[] }) {
 }
 
 function ReplyCard({ reply, post, current, justSent }: { reply: Reply; post: FeedItem; current: boolean; justSent: boolean }) {
-  const { id, author, parent, published, warning, verified } = reply
+  const { id, author, parent, published, warning, verified, delivery } = reply
   const text = useText()
   const [replying, setReplying] = useState(false)
   const card = useRef<HTMLElement>(null)
@@ -127,7 +127,7 @@ function ReplyCard({ reply, post, current, justSent }: { reply: Reply; post: Fee
       {post.audience === 'public' && !reply.public && <span className={css.badge}>{text('social.audience.direct')}</span>}
       {!verified && <span className={css.badge}>{text('social.unverified')}</span>}
       <TimeAgo time={published} />
-      {reply.delivery && reply.delivery.total > 0 && <Ticks delivery={reply.delivery} />}
+      {delivery?.state === 'delivered' && <Ticks delivery={delivery} />}
     </>
   )
   return (
@@ -140,6 +140,11 @@ function ReplyCard({ reply, post, current, justSent }: { reply: Reply; post: Fee
     >
       <Entry author={author} facts={facts}>
         {warning ? <Fold title={text('social.warning', { warning })}>{body}</Fold> : body}
+        {delivery && delivery.state !== 'delivered' && (
+          <span className={css.state}>
+            <Ticks delivery={delivery} inWords />
+          </span>
+        )}
         <div className={own.actions}>
           {post.permissions.comment && (
             <button type="button" className={own.action} aria-expanded={replying} onClick={() => setReplying(!replying)}>

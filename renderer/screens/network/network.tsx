@@ -107,10 +107,13 @@ function Deliveries() {
   const { data } = useRead(delivery['delivery.status'], {}, watched)
   const trouble = useOwnTrouble()
   if (!data?.home.device) return null
-  const { home, pending, failed, items } = data
+  const { home, failed, items } = data
+  const pending = data.pending + data.overdue
   const isEmpty = pending + failed === 0
-  function reasonOf(code: string | null | undefined): string {
+  function reasonOf({ state, nextAttempt, error: code }: (typeof items)[number]): string {
+    if (state === 'pending' && nextAttempt === null) return text('places.state.overdue.text')
     if (trouble && (!code || code === 'peer-unreachable')) return text('trouble.held-up')
+    if (state === 'pending' && code === 'peer-unreachable') return text('places.state.later')
     return code ? errorText(errorOf({ code, text: '' }), text) : text('places.state.waiting')
   }
   return (
@@ -121,7 +124,7 @@ function Deliveries() {
       {[...Map.groupBy(items, ({ to }) => to)].slice(0, 10).map(([to, [first]]) => (
         <div key={to} className={css.row}>
           <Contact id={to} />
-          <span className={css.soft}>{reasonOf(first?.error)}</span>
+          <span className={css.soft}>{first && reasonOf(first)}</span>
         </div>
       ))}
       {pending > 0 && (

@@ -95,7 +95,7 @@ function ShareFacts({ share }: { share: Share }) {
       <span className={css.soft}>
         <TimeAgo time={share.created} />
       </span>
-      <NotTold share={share} />
+      {share.notTold && <NotTold {...share.notTold} />}
     </div>
   )
 }
@@ -128,7 +128,7 @@ function ShareDetails({ id }: { id: string }) {
             />
             <ActionButton
               label={text(isDraft ? 'social.delete' : 'social.shares.revoke')}
-              warning={text(isDraft ? 'social.final' : 'social.share.keep')}
+              warning={text(isDraft ? 'social.final' : 'social.share.revoking')}
               action={async (call) => {
                 await call(shares['shares.revoke'], { share: id })
                 navigate('/shares')

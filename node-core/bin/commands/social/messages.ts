@@ -46,6 +46,7 @@ const messageLines = ({
   shared,
   event,
   delivery,
+  pendingChange,
   call,
   reply,
   reactions,
@@ -60,7 +61,9 @@ const messageLines = ({
     call && `(${call.seconds === undefined ? call.outcome : pluralize(call.seconds, 'second')})`,
     edited && '(edited)',
     deleted && '(deleted)',
-    delivery && delivery.state !== 'delivered' && `(${describeDelivery(delivery)})`,
+    pendingChange
+      ? `(${deleted ? 'deletion' : 'edit'}: ${describeDelivery(pendingChange)})`
+      : delivery && delivery.state !== 'delivered' && `(${describeDelivery(delivery)})`,
   ]
     .filter(Boolean)
     .join('  '),

@@ -48,6 +48,7 @@ const chatMessage = z
     deleted: z.literal(true).optional().describe('Its sender deleted it. It has no content.'),
     waiting: count.describe('For your own messages: the members to whom it has not gone out yet.'),
     delivery: deliveryState.nullable().describe('For your own messages.'),
+    pendingChange: deliveryState.optional().describe('Your latest edit or your deletion, until every member has it.'),
   })
   .meta({ id: 'ChatMessage' })
 export type ChatMessage = z.output<typeof chatMessage>
@@ -62,7 +63,10 @@ const chat = z
     owner: did.nullable().describe('The account that manages a group.'),
     manages: z.boolean().describe('Whether you may rename the group and change its members.'),
     unread: count,
-    last: chatMessage.omit({ shared: true, waiting: true, delivery: true }).nullable().describe('The latest message, shortened.'),
+    last: chatMessage
+      .omit({ shared: true, waiting: true, delivery: true, pendingChange: true })
+      .nullable()
+      .describe('The latest message, shortened.'),
     typing: z.array(did),
     lastHeard: time.nullable().describe('In a direct chat, on the home node: when the other person’s node was last heard from.'),
   })

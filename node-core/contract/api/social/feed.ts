@@ -50,7 +50,7 @@ const reply = z
     public: z.boolean(),
     likes: count.optional().describe('Complete only for your own replies.'),
     liked: z.boolean().optional(),
-    delivery: deliveryState.nullable().describe('For your own replies to other people’s posts, and to your private ones.'),
+    delivery: deliveryState.nullable().describe('For your own replies.'),
     verified: z.boolean().describe('False for a Fediverse reply that only the post’s author vouches for.'),
   })
   .meta({ id: 'Reply' })

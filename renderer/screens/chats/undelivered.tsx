@@ -1,0 +1,30 @@
+import type { Chat, ChatMessage } from '../../../node-core/contract/api/social/chats.ts'
+import { useNow } from '../../app/clock.tsx'
+import { useText } from '../../app/language/language.tsx'
+import { LastHeard } from '../../components/social/last-heard.tsx'
+import { WhyWaiting } from '../../components/social/why-waiting.tsx'
+import { useOwnTrouble } from '../../queries/connection.ts'
+import css from './chats.module.css'
+
+/** An ordinary delivery takes less, and needs no explanation. */
+const EXPLAIN_AFTER_MS = 5000
+
+/** Says who lacks an own message and what happens next. The chat's header reports trouble on this side. */
+export function Undelivered({ chat, message: { delivery, time } }: { chat: Chat; message: ChatMessage }) {
+  const text = useText()
+  const now = useNow(EXPLAIN_AFTER_MS)
+  const trouble = useOwnTrouble()
+  const [first, ...others] = delivery?.outstanding.filter(({ state }) => state !== 'failed') ?? []
+  if (!delivery || !first || trouble || now - time < EXPLAIN_AFTER_MS) return null
+  return (
+    <div className={css.note} aria-live="off">
+      <p>{text('places.state.waiting-for', { name: first.person.name, others: others.length })}</p>
+      <LastHeard time={chat.lastHeard} />
+      {delivery.overdue ? (
+        <p>{text('places.state.overdue.text')}</p>
+      ) : (
+        delivery.state === 'waiting' && <WhyWaiting since={time} inMailbox={false} />
+      )}
+    </div>
+  )
+}
