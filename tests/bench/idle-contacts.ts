@@ -1,79 +1,80 @@
 /**
- * The CPU time of an idle hour with 300 contacts, of whom 250 are offline, against one with 10 who are online. Each contact has a
- * chat, and a post waits in the mailbox of each who is offline. With `--no-mailbox` it waits on the node and is retried.
- * Time is simulated. The online contacts answer in this thread and start nothing, so the figure includes their answers.
+ * A node's CPU time in an idle hour with 300 contacts, of whom 250 are offline, against one with 10 who are online. Each contact
+ * has a chat, and a post waits in the mailbox of each who is offline. With `--no-mailbox` it waits on the node and is retried.
+ * The contacts run in another process, and those who are online both start and answer comparisons. Time is simulated and there
+ * are no sockets, so neither figure includes the cost of keeping connections open.
  */
-import { rmSync } from 'node:fs'
-import { VivimError } from '../../node-core/contract/errors.ts'
-import { timers } from '../kit/clock.ts'
-import { Machine, type Surroundings } from '../network/simulator/machine.ts'
-import { newFolder } from '../network/simulator/world.ts'
+import { fork } from 'node:child_process'
+import { once } from 'node:events'
 import { median, printFigures, rounded, say } from './kit/figures.ts'
+import { joinNetwork } from './kit/idle-network.ts'
 import { readOptions } from './kit/options.ts'
 
 const { size, rounds, has } = readOptions({ size: 300, seed: 1, rounds: 3 }, ['no-mailbox'])
 const FEW = 10
 const TARGET = 3
-const STEP_MS = 1000
+const HOUR = 3_600_000
+const ADDED_AT_ONCE = 10
+/** The contacts' timers run in long steps, which saves time that is not measured. */
+const CONTACTS_STEP_MS = HOUR / 4
 /** Retries have reached their longest interval by then. */
 const SETTLING_HOURS = 3
 
-async function idleHour(contacts: number, offline: number): Promise<number> {
+await using cleanup = new AsyncDisposableStack()
+
+/** Returns a function that lets an hour pass, and gives its CPU time. */
+async function nodeWith(contacts: number, offline: number): Promise<() => Promise<number>> {
   say(`Adding ${contacts} contacts…`)
-  const folder = newFolder()
-  const time = timers()
-  const machines: Machine[] = []
-  let now = Date.now()
-  const find = (did: string) => machines.find((machine) => machine.did === did)?.node
-  const connect: Surroundings['connect'] = (_, { delivery }) => {
-    delivery.setMode('lan')
-    delivery.addTransport({
-      name: 'direct',
-      reaches: () => true,
-      send: ({ account }, envelope) =>
-        find(account)?.delivery.receive(envelope) ?? Promise.reject(new VivimError('peer-unreachable')),
-    })
-    delivery.addTransport({ name: 'mailbox', mailbox: true, reaches: () => !has('no-mailbox'), send: async () => undefined })
-    delivery.extend({ resolve: async (did) => (await find(did)?.delivery.card(did))?.bytes })
+  const child = fork(new URL('kit/idle-contacts.child.ts', import.meta.url), { serialization: 'advanced' })
+  cleanup.defer(() => child.disconnect())
+  await once(child, 'message')
+  const network = cleanup.use(joinNetwork(child, !has('no-mailbox')))
+  const { local, remote } = network
+  const user = network.machineOf((await local.add('user')).did)
+  async function befriend(n: number) {
+    const { did, link } = await remote('add', `contact${n}`)
+    await local.follow(user.did, link)
+    await remote('follow', did, user.did)
+    return did
   }
-  async function start(handle: string, after: Surroundings['after']): Promise<Machine> {
-    const machine = new Machine(handle, { folder, now: () => now, after, connect })
-    machines.push(machine)
-    await machine.start()
-    await machine.call('profile.set', { handle })
-    return machine
+  async function deliverAll(): Promise<void> {
+    for (let turn = 0; turn < 4; turn++) await Promise.all([local.wait(0), remote('wait', 0)])
   }
-  const user = await start('user', time.after)
-  for (let n = 0; n < contacts; n++) {
-    const contact = await start(`contact${n}`, () => () => {})
-    await user.call('people.follow', { who: (await contact.call('delivery.invite', {})).link })
-    await contact.call('people.follow', { who: user.did })
-    await user.call('chats.send', { chat: (await user.call('chats.open', { who: contact.did })).id, text: 'Hello' })
-    for (let turn = 0; turn < 4; turn++) for (const { node } of [user, contact]) await node?.idle()
-    if (n < offline) await contact.stop()
+  for (let first = 0; first < contacts; first += ADDED_AT_ONCE) {
+    const added = await Promise.all(
+      Array.from({ length: Math.min(ADDED_AT_ONCE, contacts - first) }, (_, n) => befriend(first + n)),
+    )
+    await deliverAll()
+    for (const who of added) await user.call('chats.send', { chat: (await user.call('chats.open', { who })).id, text: 'Hello' })
+    await deliverAll()
+    for (const did of added.slice(0, Math.max(0, offline - first))) {
+      network.offline.add(did)
+      await remote('stop', did)
+    }
   }
   await user.call('shares.create', { comment: 'Hello, everyone', policy: { public: true } })
-
-  say('Idling…')
-  const hours: number[] = []
-  for (let hour = 0; hour < SETTLING_HOURS + rounds; hour++) {
+  return async () => {
     const before = process.cpuUsage()
-    for (let passed = 0; passed < 3_600_000; passed += STEP_MS) {
-      now += STEP_MS
-      time.advance(STEP_MS)
-      await user.node?.idle()
+    // Fixed steps would add the same cost to both figures, and so lower their ratio.
+    for (let passed = 0; passed < HOUR; ) {
+      const step = Math.min(Math.max(1, Math.ceil(network.untilNext())), CONTACTS_STEP_MS - (passed % CONTACTS_STEP_MS))
+      await local.wait(step)
+      passed += step
+      if (passed % CONTACTS_STEP_MS === 0) await remote('wait', 0)
     }
     const { user: own, system } = process.cpuUsage(before)
-    hours.push((own + system) / 1000)
+    return (own + system) / 1000
   }
-  for (const machine of machines) await machine.stop()
-  rmSync(folder, { recursive: true })
-  return median(hours.slice(SETTLING_HOURS))
 }
 
 const offline = Math.floor((size * 5) / 6)
-const limit = await idleHour(FEW, 0)
-const ours = await idleHour(size, offline)
+const few = await nodeWith(FEW, 0)
+const many = await nodeWith(size, offline)
+say('Idling…')
+const hours: { few: number; many: number }[] = []
+for (let hour = 0; hour < SETTLING_HOURS + rounds; hour++) hours.push({ few: await few(), many: await many() })
+const measured = hours.slice(SETTLING_HOURS)
+const [ours, limit] = [median(measured.map((hour) => hour.many)), median(measured.map((hour) => hour.few))]
 printFigures({
   name: 'idle-contacts',
   size,

@@ -43,6 +43,8 @@ export function timers() {
       waiting.add(one)
       return () => void waiting.delete(one)
     },
+    /** Milliseconds until the next timer is due. */
+    untilNext: (): number => Math.min(...[...waiting].map(({ at }) => at - now)),
     advance(milliseconds: number) {
       now += milliseconds
       for (const one of [...waiting].sort((a, b) => a.at - b.at)) if (one.at <= now && waiting.delete(one)) one.run()

@@ -53,6 +53,21 @@ it('shows an edit and a deletion as pending until an absent member has them, wha
   expect(await pendingAt(ada)).toEqual([])
 })
 
+it('sends a deletion after an unblock, although the chat was idle for hours before and during the block', async () => {
+  await using world = await start()
+  const { bo, cy, group: chat, say, wait } = world
+  const message = await say(bo, chat, 'regretted')
+  world.separate()
+  await wait(2 * HOUR)
+  await bo.call('people.block', { who: cy.did })
+  await bo.call('chats.delete-message', { chat, message, everyone: true })
+  await wait(2 * HOUR)
+  await bo.call('people.unblock', { who: cy.did })
+  await wait(2 * HOUR)
+  await world.visit(cy)
+  expect(await textsAt(cy, chat)).toEqual([''])
+})
+
 it('deletes a message for a member who left after reading it and was added again', async () => {
   await using world = await start()
   const { ada, bo, cy, group: chat, say } = world

@@ -4,7 +4,7 @@
  */
 import { chatId } from '../../contract/api/social/chats.ts'
 import type { Did } from '../../contract/ids.ts'
-import { allChats, isGroup, memberOf, othersIn } from './collections.ts'
+import { allChats, chatRecords, isGroup, memberOf, othersIn } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import type { History } from './history.ts'
 import { miss } from './missed.ts'
@@ -20,7 +20,12 @@ const UNKNOWN_GROUPS_PER_CONTACT = 20
 export function compareNumbers(deps: MessagesDeps, history: History, withChatLock: WithChatLock, advance: Advance): void {
   const { records, clock } = deps.context
   const { reconcile, people } = deps
-  const activeChats = async (account: Did) => (await allChats(records(account))).filter(({ state }) => state === 'active')
+  const activeChatsByPeer = (account: Did) =>
+    records(account).cached([chatRecords], 'by peer', async () => {
+      const active = (await allChats(records(account))).filter(({ state }) => state === 'active')
+      const pairs = active.flatMap((chat) => othersIn(chat, account).map((peer) => ({ peer, chat })))
+      return Map.groupBy(pairs, ({ peer }) => peer)
+    })
 
   async function totalFrom(account: Did, chat: string, sender: Did): Promise<number> {
     const seen = await history.numbersFrom(account, chat, sender)
@@ -29,10 +34,10 @@ export function compareNumbers(deps: MessagesDeps, history: History, withChatLoc
 
   reconcile.addTopic({
     name: 'chat-numbers',
-    peers: async (account) => (await activeChats(account)).flatMap((chat) => othersIn(chat, account)),
+    peers: async (account) => [...(await activeChatsByPeer(account)).keys()],
     async summarize(account, peer) {
       const summary = new Map<string, string>()
-      for (const chat of (await activeChats(account)).filter((one) => memberOf(one, peer)))
+      for (const { chat } of (await activeChatsByPeer(account)).get(peer) ?? [])
         for (const sender of [account, peer]) {
           const total = await totalFrom(account, chat.id, sender)
           // A restored member can be invited again only by the owner, who may never have written.

@@ -3,13 +3,14 @@
 import { createHomeTask } from '../../base/home-task.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { allChats, dueRecords, holderRecords, unsentRecords } from './collections.ts'
+import { allChats, dueRecords, holderRecords, othersIn, unsentGroup, unsentRecords } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import type { History } from './history.ts'
 import type { Advance } from './outgoing.ts'
 import type { Prekeys } from './prekeys.ts'
+import { isHeld } from './restored.ts'
 import type { Sessions } from './sessions.ts'
-import type { WithChatLock } from './turn.ts'
+import type { Turn, WithChatLock } from './turn.ts'
 
 const HOUR = 3_600_000
 const REQUEST_AGE_MS = 30 * 24 * HOUR
@@ -30,8 +31,8 @@ interface MaintenanceDeps {
 export function createMaintenance(deps: MessagesDeps, { history, sessions, prekeys, withChatLock, advance }: MaintenanceDeps) {
   const { records, clock, accountOf } = deps.context
   const { delivery, notifications } = deps
-  /** The last pass over all chats, while this node is the home node. */
-  const scans = new Map<Did, { device: Did; time: number }>()
+  /** The last pass over all chats, while this node is the home node. It skips the `settled` ones. */
+  const scans = new Map<Did, { device: Did; time: number; settled: Set<string> }>()
   const timers = new Map<Did, Map<string, number>>()
 
   /** Forgets a request, with its session. */
@@ -62,6 +63,15 @@ export function createMaintenance(deps: MessagesDeps, { history, sessions, preke
     return ids
   }
 
+  /** Whether all members have keys and nothing is missing or unsent. Only another turn can then give the chat work. */
+  async function isSettled({ account, chat, session: { group, asked, missed } }: Turn): Promise<boolean> {
+    if (!group || asked || Object.keys(missed).length > 0 || isHeld(deps, account, chat)) return false
+    for (const who of othersIn(chat, account))
+      if (!group.members.includes(who) || (await records(account).count(unsentRecords, unsentGroup(chat.id, who))) > 0)
+        return false
+    return true
+  }
+
   async function run(account: Did): Promise<number> {
     await records(account).assertIndexed()
     const now = clock.now()
@@ -69,14 +79,18 @@ export function createMaintenance(deps: MessagesDeps, { history, sessions, preke
     const last = scans.get(account)
     const scanning = last?.device !== device || Math.abs(now - last.time) >= HOUR
     const marked = new Set((await records(account).all(dueRecords)).map(({ key }) => key))
-    const due = new Set([...marked, ...(scanning ? await scan(account) : [])])
-    if (scanning) scans.set(account, { device, time: now })
+    const settled = last?.device === device ? last.settled : new Set<string>()
+    const due = new Set([...marked, ...(scanning ? await scan(account) : []).filter((chat) => !settled.has(chat))])
+    if (scanning) scans.set(account, { device, time: now, settled })
     const planned = timers.get(account) ?? new Map<string, number>()
     for (const [chat, at] of planned) if (at <= now && planned.delete(chat)) due.add(chat)
     for (const chat of due) {
       // The mark goes first, so that one which arrives during the turn stays. A failed turn is repeated by the next scan.
       if (marked.has(chat)) await records(account).update((batch) => batch.delete(dueRecords, chat))
-      await withChatLock(account, chat, (turn) => advance(turn)).catch((error: unknown) => {
+      await withChatLock(account, chat, async (turn) => {
+        await advance(turn)
+        if (scanning && !turn.changed && turn.writes.length === 0 && (await isSettled(turn))) settled.add(chat)
+      }).catch((error: unknown) => {
         if (!isVivimError(error, 'not-found')) deps.context.failed('maintaining a chat')(error)
       })
     }
@@ -97,6 +111,8 @@ export function createMaintenance(deps: MessagesDeps, { history, sessions, preke
   return {
     task,
     discard,
+    /** Includes a chat in the next pass again. */
+    unsettle: (account: Did, chat: string): void => void scans.get(account)?.settled.delete(chat),
     forget(account: Did): void {
       scans.delete(account)
       timers.delete(account)

@@ -50,6 +50,7 @@ export function createMessages(
   const withChatLock = createTurns(deps, {
     history,
     sessions,
+    began: (account, chat): void => maintenance.unsettle(account, chat),
     stored(account, chat, messages) {
       for (const { from } of messages) files.heardFrom(account, from)
       return live.announce(account, chat, messages)

@@ -65,6 +65,8 @@ export type WithChatLock = <T>(
 interface TurnDeps {
   history: History
   sessions: Sessions
+  /** Called at the start of each turn. */
+  began(account: Did, chat: string): void
   /** Called with the messages that a turn has stored. */
   stored(account: Did, chat: StoredChat, messages: readonly StoredMessage[]): Promise<void>
 }
@@ -74,7 +76,7 @@ export const RESEND_SCAN = 2000
 
 export const loadMls = () => import('./mls.ts')
 
-export function createTurns(deps: MessagesDeps, { history, sessions, stored }: TurnDeps): WithChatLock {
+export function createTurns(deps: MessagesDeps, { history, sessions, began, stored }: TurnDeps): WithChatLock {
   const { records, accountOf } = deps.context
   const { delivery } = deps
   const exclusive = createLocks()
@@ -187,6 +189,7 @@ export function createTurns(deps: MessagesDeps, { history, sessions, stored }: T
 
   return (account, id, work, create) =>
     exclusive(`${account} ${id}`, async () => {
+      began(account, id)
       await records(account).assertIndexed()
       const known = await history.chat(account, id)
       const chat = known ?? (await create?.())

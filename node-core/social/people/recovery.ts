@@ -82,16 +82,14 @@ export function recoverRelations(deps: PeopleDeps, directory: Directory): void {
 
   reconcile.addTopic({
     name: 'people',
-    peers: async (account) =>
-      [
-        ...(await records(account).all(following)),
-        // Followers pull on their own schedule, unless they have lost their data. A restored node asks all of them.
-        ...(
-          await records(account).list(followers, {
-            limit: reconcile.restoredFrom(account) === undefined ? FOLLOWERS_ASKED : 2 ** 30,
-          })
-        ).items,
-      ].map(({ key }) => key),
+    peers(account) {
+      // Followers pull on their own schedule, unless they have lost their data. A restored node asks all of them.
+      const limit = reconcile.restoredFrom(account) === undefined ? FOLLOWERS_ASKED : 2 ** 30
+      return records(account).cached([following, followers], `peers ${limit}`, async () => {
+        const { items } = await records(account).list(followers, { limit })
+        return [...(await records(account).all(following)), ...items].map(({ key }) => key)
+      })
+    },
     async update(account, peer, _theirs, signal) {
       const backup = reconcile.restoredFrom(account)
       // Statements are accepted once after each restore, so that a contact cannot undo a later unfollow.
