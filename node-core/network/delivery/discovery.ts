@@ -8,7 +8,7 @@ import type { Did } from '../../contract/ids.ts'
 import { findInvite } from '../../contract/social/invite-text.ts'
 import { isOverlayHost } from '../../contract/tunnel.ts'
 import { type HttpClient, isLoopbackHost, type TxtLookup } from '../../ports/web.ts'
-import { atMost } from '../../util/lru-limit.ts'
+import { entryLimit } from '../../util/lru-limit.ts'
 import type { Contacts } from './contacts.ts'
 import { responseError } from './outbound/failures.ts'
 import type { Resolved, Resolver } from './types.ts'
@@ -69,7 +69,7 @@ export type Discovery = ReturnType<typeof createDiscovery>
 
 export function createDiscovery({ clock, config }: ContextWith<'clock' | 'config'>, deps: DiscoveryDeps) {
   const { http, contacts, stopping } = deps
-  const confirmations = new LRUCache<string, Promise<boolean>>({ ...atMost(5000), ttl: MINUTE })
+  const confirmations = new LRUCache<string, Promise<boolean>>({ ...entryLimit(5000), ttl: MINUTE })
 
   function checked(who: Did, bytes: Uint8Array | undefined): Card {
     const card = bytes && verifyGrants(bytes, clock.now())

@@ -8,7 +8,7 @@ import type { Scheduler } from '../../base/scheduler.ts'
 import { ignoreErrors, isVivimError, toProblem, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { createLocks } from '../../util/lock.ts'
-import { atMost } from '../../util/lru-limit.ts'
+import { entryLimit } from '../../util/lru-limit.ts'
 import type { Contacts } from './contacts.ts'
 import type { Gate } from './gate.ts'
 import type { Identities } from './identities.ts'
@@ -80,7 +80,7 @@ export function createInbox(
   const responders = new Map<string, (request: Incoming<unknown>) => Promise<Uint8Array>>()
   const storable = new Map<string, RequestKind<unknown, unknown>>()
   const answered = new LRUCache<string, true>({ maxSize: 50_000, sizeCalculation: () => 1 })
-  const corrected = new LRUCache<string, true>(atMost(5000))
+  const corrected = new LRUCache<string, true>(entryLimit(5000))
   const locked = createLocks()
   const parking = createParking(context, {
     tasks: deps.tasks,

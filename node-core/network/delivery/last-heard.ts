@@ -4,7 +4,7 @@ import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
 import type { Did } from '../../contract/ids.ts'
-import { atMost } from '../../util/lru-limit.ts'
+import { entryLimit } from '../../util/lru-limit.ts'
 import { MINUTE } from './wire/encoding.ts'
 import type { ActorId } from './wire/message.ts'
 
@@ -22,7 +22,7 @@ export function createLastHeard(context: ContextWith<'accounts' | 'clock' | 'sto
     time: (time) => time,
     limits: () => ({ items: PEOPLE, bytes: Infinity }),
   })
-  const recent = new LRUCache<string, number>(atMost(PEOPLE))
+  const recent = new LRUCache<string, number>(entryLimit(PEOPLE))
   const unsaved = new Map<string, { account: Did; who: ActorId; time: number }>()
 
   async function get(account: Did, who: ActorId): Promise<number | undefined> {

@@ -8,7 +8,7 @@ import type { Scheduler } from '../../base/scheduler.ts'
 import { backoff } from '../../contract/backoff.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import { MailError, type MailInbox } from '../../ports/mail.ts'
-import { atMost } from '../../util/lru-limit.ts'
+import { entryLimit } from '../../util/lru-limit.ts'
 import {
   bouncedIn,
   cipherTextIn,
@@ -67,7 +67,7 @@ export function createCollector({ clock, failed }: ContextWith<'clock' | 'failed
   const { tasks } = deps
   const listings = new WeakMap<MailInbox, Listing>()
   /** Digests of finished mails, whose copies in the other mailbox need no download. */
-  const finished = new LRUCache<string, true>(atMost(5000))
+  const finished = new LRUCache<string, true>(entryLimit(5000))
   const wake = (): void => tasks.run('collect', collect)
 
   async function remove(inbox: MailInbox, uids: number[]): Promise<void> {

@@ -11,7 +11,7 @@ import { ignoreErrors } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import { peerIdOf } from '../../crypto/peer-id.ts'
 import type { IceServer, Peer } from '../../ports/p2p.ts'
-import { atMost } from '../../util/lru-limit.ts'
+import { entryLimit } from '../../util/lru-limit.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { type Contact, type Delivery, defineMessage, type Incoming, isDid } from '../delivery/index.ts'
 import { type PeerHost, targetOfContact } from '../p2p/index.ts'
@@ -48,7 +48,7 @@ export function createMeeting(context: ContextWith<'clock' | 'random' | 'schedul
   const maySignal = createRateLimiter(clock, SIGNALS_PER_HOUR)
   /** By account and contact. */
   const open = new LRUCache<string, { id: string; accept?: ((sdp: string) => void) | undefined }>({ max: 64, ttl: 60_000 })
-  const offered = new LRUCache<string, { count: number; again: number }>(atMost(10_000))
+  const offered = new LRUCache<string, { count: number; again: number }>(entryLimit(10_000))
   const isFresh = (time: number): boolean => Math.abs(clock.now() - time) < FRESH_MS
   const dial = (peer: Peer, card: Contact): void => void peer.connect(targetOfContact(card)).catch(ignoreErrors())
 

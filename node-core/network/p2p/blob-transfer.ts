@@ -4,7 +4,7 @@ import { LRUCache } from 'lru-cache'
 import type { ContextWith } from '../../base/feature.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type BlobId, type Did, toBase32 } from '../../contract/ids.ts'
-import { atMost } from '../../util/lru-limit.ts'
+import { entryLimit } from '../../util/lru-limit.ts'
 import type { Delivery } from '../delivery/index.ts'
 import { fetchBlob, serveBlobs } from './blob-stream.ts'
 import { targetOfContact } from './delivery-link.ts'
@@ -27,7 +27,7 @@ export interface BlobTransfer {
   ): Promise<Uint8Array | undefined>
 }
 
-const TICKET_LIMITS = { ...atMost(4096), ttl: 600_000 }
+const TICKET_LIMITS = { ...entryLimit(4096), ttl: 600_000 }
 
 export function createBlobTransfer(
   { blobs, random }: ContextWith<'blobs' | 'random'>,

@@ -10,7 +10,7 @@ import type { HostedAccount } from '../../contract/api/hosting.ts'
 import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { createLock } from '../../util/lock.ts'
-import { atMost } from '../../util/lru-limit.ts'
+import { entryLimit } from '../../util/lru-limit.ts'
 
 export interface AccountState {
   readonly state: HostedAccount['state']
@@ -42,7 +42,7 @@ export function createStates(
   }: ContextWith<'after' | 'clock' | 'failed' | 'host' | 'reader' | 'scheduler' | 'writer'>,
   { clustered, signOut, beforeDelete }: StateDeps,
 ) {
-  const cache = new LRUCache<Did, { read: number; value: Promise<AccountState> }>(atMost(10_000))
+  const cache = new LRUCache<Did, { read: number; value: Promise<AccountState> }>(entryLimit(10_000))
   const exclusive = createLock()
   const tasks = scheduler.scope('looking for suspended accounts')
 

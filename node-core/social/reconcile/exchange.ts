@@ -7,7 +7,7 @@ import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type Delivery, isDid } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
-import { atMost } from '../../util/lru-limit.ts'
+import { entryLimit } from '../../util/lru-limit.ts'
 import { MAX_SUMMARY_ENTRIES, summaryRequest } from './messages.ts'
 import type { Topic } from './types.ts'
 
@@ -48,7 +48,7 @@ export function createExchange(
   { clock, records }: ContextWith<'clock' | 'records'>,
   { delivery, topics, differs, stopping }: ExchangeDeps,
 ) {
-  const pairs = new LRUCache<`${Did} ${Did}`, Pair>(atMost(PAIRS))
+  const pairs = new LRUCache<`${Did} ${Did}`, Pair>(entryLimit(PAIRS))
   const exclusive = createLocks()
   function pairOf(account: Did, peer: Did): Pair {
     const pair = pairs.get(`${account} ${peer}`) ?? {}

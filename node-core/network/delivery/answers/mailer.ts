@@ -5,7 +5,7 @@ import type { ContextWith } from '../../../base/feature.ts'
 import { ignoreErrors, isVivimError, VivimError } from '../../../contract/errors.ts'
 import { type Did, toBase32 } from '../../../contract/ids.ts'
 import { createLocks } from '../../../util/lock.ts'
-import { atMost } from '../../../util/lru-limit.ts'
+import { entryLimit } from '../../../util/lru-limit.ts'
 import type { Contacts } from '../contacts.ts'
 import type { Gate } from '../gate.ts'
 import type { Identities } from '../identities.ts'
@@ -43,7 +43,7 @@ export type AnswerMailer = ReturnType<typeof createAnswerMailer>
 export function createAnswerMailer(context: ContextWith<'clock' | 'random' | 'storage'>, deps: MailerDeps) {
   const { clock, random } = context
   /** The bytes of answers in each recipient's small mailbox, as far as this node knows. */
-  const filled = new LRUCache<string, number>({ ...atMost(10_000), ttl: KEPT_MS })
+  const filled = new LRUCache<string, number>({ ...entryLimit(10_000), ttl: KEPT_MS })
   /** How many of a list's answers were uploaded for a recipient. An upload resumes there after a restart, a retry or an edit. */
   const uploaded = createCache<{ count: number; time: number }>(context, {
     name: 'delivery.uploaded',

@@ -4,7 +4,7 @@ import type { ContextWith } from '../../../base/feature.ts'
 import type { Scheduler } from '../../../base/scheduler.ts'
 import { ignoreErrors, VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
-import { atMost } from '../../../util/lru-limit.ts'
+import { entryLimit } from '../../../util/lru-limit.ts'
 import { createRateLimiter } from '../../../util/rate-limiter.ts'
 import type { Contacts } from '../contacts.ts'
 import type { Gate } from '../gate.ts'
@@ -39,7 +39,7 @@ export function answerMailedRequests({ clock }: ContextWith<'clock'>, deps: Resp
   })
   const limits = { contact: limitsOf('contact'), strangers: limitsOf('strangers') }
   /** When each request was answered. A node that was away finds the same request several times in its mailbox. */
-  const answered = new LRUCache<string, number>(atMost(10_000))
+  const answered = new LRUCache<string, number>(entryLimit(10_000))
 
   /** The answer, after those to the requests that it leads to. */
   async function* answersTo(account: Did, from: Did, request: EncodedRequest): AsyncIterable<Answer> {

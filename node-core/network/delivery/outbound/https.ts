@@ -3,7 +3,7 @@ import { LRUCache } from 'lru-cache'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { HttpClient } from '../../../ports/web.ts'
-import { atMost } from '../../../util/lru-limit.ts'
+import { entryLimit } from '../../../util/lru-limit.ts'
 import type { Handshake } from '../handshake.ts'
 import type { Transport } from '../types.ts'
 import { HOUR, MINUTE } from '../wire/encoding.ts'
@@ -16,7 +16,7 @@ function unreachable(cause: unknown): never {
 }
 
 export function httpsTransport(http: HttpClient, handshake: Handshake): Transport {
-  const instances = new LRUCache<string, Did>({ ...atMost(5000), ttl: HOUR })
+  const instances = new LRUCache<string, Did>({ ...entryLimit(5000), ttl: HOUR })
 
   async function post(origin: string, instance: Did, body: Uint8Array, signal: AbortSignal): Promise<Uint8Array | undefined> {
     if (instances.get(origin) !== instance) instances.set(origin, await handshake.initiate(origin, signal).catch(unreachable))

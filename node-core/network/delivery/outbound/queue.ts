@@ -10,7 +10,7 @@ import type { Scheduler } from '../../../base/scheduler.ts'
 import { isVivimError, toProblem } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { Statement, Value } from '../../../ports/storage.ts'
-import { atMost } from '../../../util/lru-limit.ts'
+import { entryLimit } from '../../../util/lru-limit.ts'
 import { createRateLimiter } from '../../../util/rate-limiter.ts'
 import { DORMANT, RETRY_FOR_MS } from '../tables.ts'
 import { DAY, fromCbor, HOUR, MINUTE, toCbor, toText } from '../wire/encoding.ts'
@@ -84,10 +84,10 @@ export function createQueue(
   const { reader, writer, clock, keysOf, accountOf } = context
   const lanes = new Set<string>()
   /** Hosts that were tried. `failures` is 0 for one that answers. */
-  const hosts = new LRUCache<string, { failures: number; until: number; error: string | null }>(atMost(10_000))
+  const hosts = new LRUCache<string, { failures: number; until: number; error: string | null }>(entryLimit(10_000))
   /** Recipients that could not be reached, so that a new stream waits with the others. */
-  const offline = new LRUCache<string, { until: number; error: string }>(atMost(50_000))
-  const refusals = new LRUCache<string, number>(atMost(10_000))
+  const offline = new LRUCache<string, { until: number; error: string }>(entryLimit(50_000))
+  const refusals = new LRUCache<string, number>(entryLimit(10_000))
   /** Limits how often a recipient is offered the messages that await their receipt. */
   const mayRemind = createRateLimiter(clock, 1, MINUTE)
   /** In a cluster, the queue also has the rows of accounts that other processes hold. */

@@ -2,7 +2,7 @@
 import { LRUCache } from 'lru-cache'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { Bridge, Outgoing } from '../../../network/delivery/index.ts'
-import { atMost } from '../../../util/lru-limit.ts'
+import { entryLimit } from '../../../util/lru-limit.ts'
 import type { BridgeDeps } from '../deps.ts'
 import { findAuthor, found } from '../local.ts'
 import { parseUrl } from '../urls.ts'
@@ -27,7 +27,7 @@ const undoneAt = (activity: Document): string | undefined =>
 export function createSender(deps: BridgeDeps): Bridge['deliver'] {
   const built = new LRUCache<string, Promise<Prepared | undefined>>({ max: 64 })
   // A public activity goes to each shared inbox once. After a restart it may go again, and the receiver deduplicates.
-  const posted = new LRUCache<string, Promise<void>>(atMost(10_000))
+  const posted = new LRUCache<string, Promise<void>>(entryLimit(10_000))
 
   async function prepare(translation: Translation, message: Outgoing, to: string, origin: string): Promise<Prepared | undefined> {
     const author = found(await findAuthor(deps, message.account, origin))

@@ -6,7 +6,7 @@ import { backoff } from '../../../contract/backoff.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { Clock } from '../../../ports/clock.ts'
-import { atMost } from '../../../util/lru-limit.ts'
+import { entryLimit } from '../../../util/lru-limit.ts'
 import type { RemoteProfile } from '../../people/index.ts'
 import { htmlToText } from '../markup/from-html.ts'
 import { type Document, documentsOf, hasType, idOf, idsOf, isDocument, listOf, sameOrigin, textOf } from '../vocabulary.ts'
@@ -45,7 +45,7 @@ export function createActors(client: Pick<Client, 'get'>, clock: Clock): Actors 
     sizeCalculation: (actor) => JSON.stringify([actor, ...actor.keys.keys()]).length,
   })
   // Kept apart, so that made-up actors cannot evict real ones.
-  const failures = new LRUCache<string, { until: number; count: number; error: unknown }>(atMost(MAX_FAILURES))
+  const failures = new LRUCache<string, { until: number; count: number; error: unknown }>(entryLimit(MAX_FAILURES))
   const pending = new Map<string, Promise<RemoteActor>>()
 
   async function keysOf(account: Did, id: string, document: Document): Promise<Map<string, KeyObject>> {
