@@ -65,7 +65,7 @@ async function measure(dead: number, messages: number) {
   await node.stop()
   for (const { server } of hosts) server.close().closeAllConnections()
   say(`${dead} dead: ${expected} deliveries in ${Math.round(milliseconds)} ms`)
-  return { milliseconds, perSecond: (expected / milliseconds) * 1000, growth: Math.max(...memory) - (memory[0] ?? 0) }
+  return { perSecond: (expected / milliseconds) * 1000, growth: Math.max(...memory) - (memory[0] ?? 0) }
 }
 
 await measure(0, 3)
@@ -75,20 +75,20 @@ for (let round = 0; round < rounds; round++) {
   healthy.push(await measure(0, Math.ceil(size / HOSTS)))
   degraded.push(await measure(20, Math.ceil(size / HOSTS)))
 }
-const middle = (runs: typeof healthy, figure: 'milliseconds' | 'perSecond'): number => median(runs.map((run) => run[figure]))
-const [ours, limit] = [middle(degraded, 'milliseconds'), middle(healthy, 'milliseconds')]
+const rateOf = (runs: typeof healthy): number => median(runs.map(({ perSecond }) => perSecond))
+const [ours, limit] = [1000 / rateOf(degraded), 1000 / rateOf(healthy)]
 const growth = Math.max(...[...healthy, ...degraded].map((run) => run.growth))
 printFigures({
   name: 'federate-out',
   size,
-  unit: 'ms',
+  unit: 'ms for each delivery',
   ours,
   limit,
-  target: `with 20 hosts dead, the rest take ≤ ${TARGET}× as long; live memory grows ≤ ${MAX_GROWTH_MIB} MiB after the first quarter`,
+  target: `with 20 hosts dead, a delivery to the rest takes ≤ ${TARGET}× as long; live memory grows ≤ ${MAX_GROWTH_MIB} MiB after the first quarter`,
   ok: ours <= TARGET * limit && growth <= MAX_GROWTH_MIB,
   details: {
-    perSecond: rounded(middle(healthy, 'perSecond')),
-    perSecondWithDeadHosts: rounded(middle(degraded, 'perSecond')),
+    perSecond: rounded(rateOf(healthy)),
+    perSecondWithDeadHosts: rounded(rateOf(degraded)),
     growthMiB: rounded(growth),
   },
 })
