@@ -1,5 +1,5 @@
 /** Searches for leaked secrets of the desktop app. */
-import { globSync, readFileSync, statSync } from 'node:fs'
+import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { LaunchedApp } from '../../electron/launched.ts'
 
@@ -11,7 +11,7 @@ const forms = (secret: Uint8Array): Buffer[] => {
 /** Finds secrets in processes' arguments and environment, in their output, and in files. */
 export async function findLeaks(app: LaunchedApp, secrets: readonly Uint8Array[]): Promise<string[]> {
   const places = new Map<string, Buffer>([['output', Buffer.from(app.output())]])
-  for (const name of globSync('**/*', { cwd: app.folder })) {
+  for (const name of readdirSync(app.folder, { recursive: true, encoding: 'utf8' })) {
     const path = join(app.folder, name)
     if (statSync(path, { throwIfNoEntry: false })?.isFile()) places.set(name, readFileSync(path))
   }
