@@ -9,7 +9,7 @@ import css from './chats.module.css'
 /** An ordinary delivery takes less, and needs no explanation. */
 const EXPLAIN_AFTER_MS = 5000
 
-/** Says who lacks an own message and what happens next. The chat's header reports trouble on this side. */
+/** Shows who has not received the user's message, and what happens next. The chat's header shows local connection problems. */
 export function Undelivered({ chat, message: { delivery, time } }: { chat: Chat; message: ChatMessage }) {
   const text = useText()
   const now = useNow(EXPLAIN_AFTER_MS)

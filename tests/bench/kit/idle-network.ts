@@ -9,7 +9,7 @@ import { newFolder } from '../../network/simulator/world.ts'
 
 type Channel = Pick<EventEmitter, 'on'> & { send?(message: object): unknown }
 type Bytes = Uint8Array | undefined
-/** What one process can ask of the other. */
+/** The calls that one benchmark process can make to the other. */
 interface Calls {
   /** Starts a node, and returns its account and invite link. */
   add(handle: string): Promise<{ did: Did; link: string }>
