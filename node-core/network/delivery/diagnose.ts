@@ -5,6 +5,7 @@ import type { delivery } from '../../contract/api/social/delivery.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Output } from '../../contract/method.ts'
 import type { HttpClient, HttpResponse } from '../../ports/web.ts'
+import { approximateDuration } from '../../text/duration.ts'
 import { parseAddress, webFinger, webFingerUrl } from './discovery.ts'
 import type { Handshake } from './handshake.ts'
 import { MINUTE, parseObject } from './wire/encoding.ts'
@@ -57,7 +58,7 @@ function checkClock({ headers: { date } }: HttpResponse, now: number): Check {
   if (Math.abs(skew) <= TOLERATED_SKEW_MS) return ok('clock', 'The clocks agree.')
   return failed(
     'clock',
-    `This node’s clock is ${Math.round(Math.abs(skew) / MINUTE)} minutes ${skew > 0 ? 'ahead of' : 'behind'} the host’s.`,
+    `This node’s clock is ${approximateDuration(skew)} ${skew > 0 ? 'ahead of' : 'behind'} the host’s.`,
     'Turn on automatic time (NTP) on the machine that is wrong.',
   )
 }

@@ -1,6 +1,8 @@
+import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
 import { delivery } from '../../../node-core/contract/api/social/delivery.ts'
 import { reconcile } from '../../../node-core/contract/api/social/reconcile.ts'
+import { approximateDuration } from '../../../node-core/text/duration.ts'
 import { Button } from '../../components/button.tsx'
 import { Notice } from '../../components/notice.tsx'
 import { useWrite } from '../../queries/api.ts'
@@ -11,15 +13,16 @@ import css from './new-devices.module.css'
 /** Says why nothing is being sent: a wrong clock, or a restored circle or group whose members have not answered. */
 export default function DeliveryWarnings() {
   const text = useText()
+  const { locale } = useIntl()
   const clock = useRead(delivery['delivery.status'], {}).data?.clock
   const [group] = useRead(reconcile['reconcile.status'], {}).data?.held ?? []
   const resume = useWrite(reconcile['reconcile.resume'])
   if (!clock && !group) return null
-  const minutes = Math.round(Math.abs(clock?.aheadMs ?? 0) / 60_000)
+  const difference = approximateDuration(clock?.aheadMs ?? 0, locale)
   return (
     <div className={css.news} role="status">
       <Notice kind="warning">
-        {clock && <p>{text(clock.aheadMs > 0 ? 'repair.clock.ahead' : 'repair.clock.behind', { minutes })}</p>}
+        {clock && <p>{text(clock.aheadMs > 0 ? 'repair.clock.ahead' : 'repair.clock.behind', { difference })}</p>}
         {group && (
           <>
             <p>{text('repair.held', { name: group.name, people: group.silent.map(({ name }) => name).join(', ') })}</p>

@@ -1,5 +1,6 @@
 /** `vivim delivery reconcile` and `delivery resume`, and the warnings that `delivery` and `doctor` share. */
 import { errorOf } from '../../../contract/errors.ts'
+import { approximateDuration } from '../../../text/duration.ts'
 import { command } from '../../cli/arguments.ts'
 import { number, oneLine } from '../../cli/format.ts'
 import type { NodeClient } from '../../client/client.ts'
@@ -19,8 +20,7 @@ export async function deliveryWarnings(node: NodeClient, signal: AbortSignal): P
     })),
   ]
   if (!clock) return warnings
-  const minutes = number(Math.round(Math.abs(clock.aheadMs) / 60_000))
-  const what = `This computer’s clock is ${minutes} minutes ${clock.aheadMs > 0 ? 'ahead of' : 'behind'} those of its contacts and relays.`
+  const what = `This computer’s clock is ${approximateDuration(clock.aheadMs)} ${clock.aheadMs > 0 ? 'ahead of' : 'behind'} those of its contacts and relays.`
   return [
     { what, remedy: 'Check the date, time and time zone. Messages wait until the clocks agree within an hour.' },
     ...warnings,
