@@ -152,3 +152,25 @@ it('delivers group chat messages between a browser, a paired phone and the comma
   await press(ada.page.getByRole('alertdialog'), 'Remove')
   await phone.page.getByText('You are no longer in this group.').waitFor()
 })
+
+it('fits a chat, the library and search results into the window below a warning banner, at both widths', async () => {
+  const { page, node } = ada
+  const [link = ''] = /http\S+/.exec((await ada.machine.done(['link'])).stdout) ?? []
+  await makeDevice(await browser.newContext(), node.origin, await signIn(link), ['read'])
+  const { id } = await ada.call('chats.open', { who: bo.address })
+  for (const [path, content] of [
+    [`/messages/${id}`, field(ada)],
+    ['/', page.locator('main a[href^="/c/"]').first()],
+    ['/search', page.locator('[data-results-for]')],
+  ] as const) {
+    await page.goto(node.origin + path)
+    if (path === '/search') await page.getByRole('searchbox').fill('Lisbon')
+    await content.waitFor()
+    await page.getByRole('link', { name: 'Review devices' }).waitFor()
+    for (const width of [375, 1100]) {
+      await page.setViewportSize({ width, height: 720 })
+      const hiddenHeight = () => page.getByRole('main').evaluate((main) => main.scrollHeight - main.clientHeight)
+      await expect.poll(hiddenHeight, { message: `${path} at ${width}px` }).toBe(0)
+    }
+  }
+})

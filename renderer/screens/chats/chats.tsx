@@ -35,7 +35,7 @@ export default function ChatsScreen({ id }: { id: string | undefined }) {
     </Button>
   )
   return (
-    <div className={css.screen} data-open={id || to ? '' : undefined}>
+    <div className={css.screen} data-full-height data-open={id || to ? '' : undefined}>
       <div className={css.list}>
         <header className={css.bar}>
           <h1>{text('chat.title')}</h1>

@@ -67,7 +67,7 @@ export function Library({ conversation }: { conversation?: string | undefined })
     </div>
   )
   return (
-    <div className={css.library} data-open={conversation !== undefined || undefined}>
+    <div className={css.library} data-full-height data-open={conversation !== undefined || undefined}>
       <div className={css.side}>
         <Deferred>
           <ListPane open={open} beside={conversation !== undefined} held={!empty} />

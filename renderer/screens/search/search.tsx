@@ -119,6 +119,7 @@ export default function Search() {
     <div
       ref={screen}
       className={css.search}
+      data-full-height
       data-results-for={asking && hits.data && !hits.isPlaceholderData ? asked : undefined}
     >
       <header className={css.head}>
