@@ -12,7 +12,8 @@ import { readOptions } from './kit/options.ts'
 const TARGET = 1.2
 const CALLERS = 16
 const GROWTH = 10
-const { size, rounds } = readOptions({ size: 1000, seed: 1, rounds: 5 })
+// V8's background threads stay busy for about five rounds after the bulk of posts, so the median needs many more.
+const { size, rounds } = readOptions({ size: 1000, seed: 1, rounds: 15 })
 const counts = { posts: 160, circles: 10, followers: 20 }
 
 await using node = await socialNode({ handle: 'writer' })
