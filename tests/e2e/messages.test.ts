@@ -88,6 +88,18 @@ it('shows one user’s edits, reactions, replies and deletions of chat messages 
   await shows(ada, 'This message was deleted.')
 })
 
+it('edits the message that was just sent when Up is pressed before the chat shows it', async () => {
+  const pressed = Promise.withResolvers<void>()
+  await ada.page.route('**/api/v1/chats/messages?*', (route) => pressed.promise.then(() => route.continue()))
+  await say(ada, 'At nooon')
+  await shows(bo, 'At nooon')
+  expect(await ada.page.getByRole('log').textContent()).not.toContain('At nooon')
+  await field(ada).press('ArrowUp')
+  pressed.resolve()
+  await expect.poll(() => field(ada).inputValue()).toBe('At nooon')
+  await field(ada).press('Escape')
+})
+
 it('delivers files and library conversations sent in a chat, without their text appearing in network traffic', async () => {
   const buffer = Buffer.from('marmalade recipe')
   const picture = { name: 'icon.png', mimeType: 'image/png', buffer: await readFile('resources/package/icons/32x32.png') }

@@ -1,6 +1,6 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { Check, LibraryBig, Paperclip, SendHorizontal, X } from 'lucide-react'
-import { useEffect, useRef, useState } from 'react'
+import { useEffect, useLayoutEffect, useRef, useState } from 'react'
 import { type ChatMessage, chatLimits, chats } from '../../../node-core/contract/api/social/chats.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useClock } from '../../app/clock.tsx'
@@ -11,7 +11,7 @@ import { ErrorNotice } from '../../components/notice.tsx'
 import { useAction } from '../../queries/social.ts'
 import { type Attachment, Attachments, toSend, useAttachments } from './attachments.tsx'
 import css from './chats.module.css'
-import type { Composing } from './message-actions.tsx'
+import { type Composing, isEditable } from './message-actions.tsx'
 import { SharePicker } from './share-picker.tsx'
 
 const TYPING_INTERVAL_MS = 3000
@@ -20,12 +20,12 @@ interface ComposerProps {
   chat: string
   composing: Composing | undefined
   compose(composing: Composing | undefined): void
-  /** The message that the Up arrow edits. */
-  lastOwn: ChatMessage | undefined
+  /** Newest first. The Up arrow edits the first that is editable. */
+  messages: readonly ChatMessage[]
   sent(): void
 }
 
-export function Composer({ chat, composing, compose, lastOwn, sent }: ComposerProps) {
+export function Composer({ chat, composing, compose, messages, sent }: ComposerProps) {
   const text = useText()
   const now = useClock()
   const { call } = useClient()
@@ -45,7 +45,7 @@ export function Composer({ chat, composing, compose, lastOwn, sent }: ComposerPr
   const [revised, setRevised] = useState('')
   const value = editing ? revised : draft
   const edit = useAction()
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (!composing) return
     setRevised(composing.message.text)
     // The closing menu first returns the focus to its button.
@@ -56,8 +56,8 @@ export function Composer({ chat, composing, compose, lastOwn, sent }: ComposerPr
   const send = useMutation({
     // One scope sends quickly typed messages in their order.
     scope: { id: place },
-    async mutationFn(message: { text: string; files: Attachment[]; composing: Composing | undefined }) {
-      await call(chats['chats.send'], {
+    mutationFn(message: { text: string; files: Attachment[]; composing: Composing | undefined }) {
+      return call(chats['chats.send'], {
         chat,
         text: message.text,
         files: toSend(message.files),
@@ -74,6 +74,21 @@ export function Composer({ chat, composing, compose, lastOwn, sent }: ComposerPr
       if (!composing) compose(message.composing)
     },
   })
+
+  // The Up arrow waits until the last message sent is listed. Otherwise it would edit the one before.
+  const [wantsEdit, setWantsEdit] = useState(false)
+  useEffect(() => {
+    if (messages.some(({ id }) => id === send.data?.id)) send.reset()
+  }, [messages, send.data, send.reset])
+  const awaitsListing = send.isPending || send.isSuccess
+  const isInUse = !!value || !!composing
+  useEffect(() => {
+    if (!wantsEdit || (awaitsListing && !isInUse)) return
+    setWantsEdit(false)
+    const message = messages.find(isEditable)
+    if (message && !isInUse) compose({ mode: 'edit', message })
+  }, [wantsEdit, awaitsListing, isInUse, messages, compose])
+
   function submit(): void {
     if (editing) {
       const input = { chat, message: editing.id, text: revised }
@@ -150,7 +165,7 @@ export function Composer({ chat, composing, compose, lastOwn, sent }: ComposerPr
             if (event.shiftKey || event.nativeEvent.isComposing) return
             if (event.key === 'Enter') submit()
             else if (event.key === 'Escape' && composing) compose(undefined)
-            else if (event.key === 'ArrowUp' && !value && !composing && lastOwn) compose({ mode: 'edit', message: lastOwn })
+            else if (event.key === 'ArrowUp' && !isInUse) setWantsEdit(true)
             else return
             event.preventDefault()
           }}

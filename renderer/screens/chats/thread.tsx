@@ -26,7 +26,7 @@ import css from './chats.module.css'
 import { Composer } from './composer.tsx'
 import { Details } from './details.tsx'
 import { EventLine } from './event-line.tsx'
-import { type Composing, isEditable } from './message-actions.tsx'
+import type { Composing } from './message-actions.tsx'
 import { Undelivered } from './undelivered.tsx'
 import { useReveal } from './use-reveal.ts'
 
@@ -152,7 +152,7 @@ export function Thread({ id }: { id: string }) {
       {change.error && <ErrorNotice error={change.error} />}
       <p className={css.typing}>{typing.length > 0 && `${intl.formatList(typing)}: ${text('chat.typing')}`}</p>
       {chat.state === 'active' && mayWrite && (
-        <Composer chat={id} composing={composing} compose={compose} lastOwn={items.find(isEditable)} sent={toLatest} />
+        <Composer chat={id} composing={composing} compose={compose} messages={items} sent={toLatest} />
       )}
       {chat.state === 'request' && <Request chat={chat} />}
       {(chat.state === 'left' || chat.state === 'removed') && <p className={css.footer}>{text('chat.ended')}</p>}
