@@ -78,6 +78,9 @@ it('follows a session for five turns, pauses on a key, and gives the reply and t
   await turn('Retry them', calling('edit', edit, 'They are retried now.'))
   await friend.getByText('They are retried now.').waitFor()
   await turn(`Try it with ${KEY}`, 'The upload works.')
+  // The prompt can be imported before its answer, and the node refuses an update that has grown since its preview.
+  const waitingText = async () => (await ada.call('shares.preview-update', { share: id })).content.units.map(({ text }) => text)
+  await expect.poll(waitingText, slowly).toContain('The upload works.')
   await press(author, 'An update waits')
   await author.getByText('Paused for your review: a new redaction.').waitFor()
   expect(await author.getByText('Following live').count()).toBe(0)
