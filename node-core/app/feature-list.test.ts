@@ -26,7 +26,7 @@ it('has only existing API resources and methods in the allowlist of calls for us
   expect([...hostedAccess].filter((name) => !known.has(name))).toEqual([])
 })
 
-it('matches the SQL of the four released database migrations against fixed hashes, so that none can be edited', () => {
-  const digests = migrations.slice(0, 4).map((step) => hash('sha256', 'sql' in step ? step.sql : '').slice(0, 16))
-  expect(digests).toEqual(['6f35de030047f60b', '81300666c2aa9eda', 'bf93fb4bb1b6cdf9', '5e613b3bcf206b4d'])
+it('matches the SQL of the released database migrations against fixed hashes, so that none can be edited', () => {
+  const digests = migrations.slice(0, 5).map((step) => hash('sha256', 'sql' in step ? step.sql : '').slice(0, 16))
+  expect(digests).toEqual(['6f35de030047f60b', '81300666c2aa9eda', 'bf93fb4bb1b6cdf9', '5e613b3bcf206b4d', '57387cdfa9c7466a'])
 })

@@ -2,7 +2,6 @@
  * Writes the compatibility fixtures of a release, from a built checkout of it. The accounts are throwaway ones.
  * Usage: `node tests/compat/make-fixtures.child.ts CHECKOUT tests/compat/VERSION`
  */
-import { execFileSync } from 'node:child_process'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { gzipSync } from 'node:zlib'
@@ -11,9 +10,10 @@ import type { ZodType } from 'zod'
 import { cardInInvite } from '../../node-core/network/delivery/wire/card.ts'
 import { toCbor } from '../../node-core/network/delivery/wire/encoding.ts'
 import { zipOf } from '../kit/exports/zip.ts'
-import { newMachine } from '../kit/nodes/machine.ts'
+import { type Machine, newMachine } from '../kit/nodes/machine.ts'
 import { type ProcessNode, userOn } from '../kit/nodes/process-node.ts'
-import { constructedSamples, delivered, fillStores, image, sendOtherKinds } from './scenario.ts'
+import { recordMail } from './mail-scenario.ts'
+import { constructedSamples, delivered, fillStores, image, saveStore, sendOtherKinds } from './scenario.ts'
 import { snapshot, socialSnapshot } from './snapshot.ts'
 import { type WireSamples, wireKinds } from './wire-kinds.ts'
 
@@ -25,11 +25,11 @@ const save = (name: string, content: string | Uint8Array): Promise<void> => writ
 const saveCompressed = (name: string, value: unknown): Promise<void> => save(name, gzipSync(JSON.stringify(value)))
 
 const program = join(checkout, 'out/node/vivim.js')
-async function recordingNode(handle: string): Promise<ProcessNode> {
+async function recordingMachine(): Promise<Machine> {
   const recorder = join(import.meta.dirname, 'record-wire.child.ts')
   const machine = await newMachine({ program, place: ([node = '', ...rest]) => [node, '--import', recorder, ...rest] })
   await machine.done(['config', 'set', 'deviceName', 'Fixture'])
-  return userOn(machine, handle)
+  return machine
 }
 async function recorded({ machine }: ProcessNode): Promise<{ part: string; type: string; bytes: string }[]> {
   const lines = await readFile(join(machine.folder, 'wire.jsonl'), 'utf8')
@@ -39,8 +39,8 @@ async function recorded({ machine }: ProcessNode): Promise<{ part: string; type:
     .map((line) => JSON.parse(line))
 }
 
-await using ada = await recordingNode('ada')
-await using bo = await recordingNode('bo')
+await using ada = await userOn(await recordingMachine(), 'ada')
+await using bo = await userOn(await recordingMachine(), 'bo')
 const { machine } = ada
 const json = async (...args: string[]) => (await machine.done([...args, '--json'])).json()
 
@@ -98,10 +98,8 @@ const adaShows = await socialSnapshot(ada)
 await json('backup', join(target, 'backup.vivim'))
 await json('export', join(target, 'export.zip'))
 await ada.stop()
-for (const [name, node] of Object.entries({ 'store.tar.gz': ada, 'friend-store.tar.gz': bo })) {
-  // The reserve is 4 MiB of random bytes, which a node writes again when it starts.
-  execFileSync('tar', ['-czf', join(target, name), '--numeric-owner', '--exclude=./reserve', '-C', node.machine.data, '.'])
-}
+saveStore(ada, join(target, 'store.tar.gz'))
+saveStore(bo, join(target, 'friend-store.tar.gz'))
 const time = Date.now()
 
 // Neither store has seen anything from here on.
@@ -122,8 +120,10 @@ await saveCompressed('social.json.gz', {
 })
 
 await sendOtherKinds(ada, bo, made)
+await using cleanup = new AsyncDisposableStack()
+const byMail = await recordMail(join(target, 'mail'), recordingMachine, cleanup)
 // The longest sample of each kind has the most optional fields.
-const all = [...(await recorded(ada)), ...(await recorded(bo))].sort((a, b) => b.bytes.length - a.bytes.length)
+const all = (await Promise.all([ada, bo, ...byMail].map(recorded))).flat().sort((a, b) => b.bytes.length - a.bytes.length)
 const find = (type: string, part: string): string | undefined => all.find((one) => one.type === type && one.part === part)?.bytes
 const constructed = constructedSamples(made, cardInInvite(await ada.invite()).bytes, (type) =>
   decode(Buffer.from(find(type, 'body') ?? '', 'base64')),

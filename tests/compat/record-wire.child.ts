@@ -9,15 +9,18 @@ const record = (part: string, type: string, bytes: Uint8Array): void =>
   appendFileSync('wire.jsonl', `${JSON.stringify({ part, type, bytes: Buffer.from(bytes).toString('base64') })}\n`)
 Object.assign(globalThis, { wire: { record, parsed: undefined } })
 
+/** Kinds share schemas, so each gets a copy that notes what it parsed. A body is parsed just before it is encoded. */
+const noting = `(define) => (...args) => {
+  const kind = define(...args)
+  const named = (schema, part) => Object.defineProperty(schema.clone(), 'parse', {
+    value(input) { const value = schema.parse(input); wire.parsed = { part, type: kind.type, value }; return value },
+  })
+  return { ...kind, schema: named(kind.schema, 'body'), ...(kind.reply && { reply: named(kind.reply, 'reply') }) }
+}`
+/** These are wrapped in place, because the rest of their file already calls them. */
+const definitions = /^(var define(?:Message|Request) = )(.*?^\}\));/gms
+
 const wrappers = {
-  // Kinds share schemas, so each gets a copy that notes what it parsed. A body is parsed just before it is encoded.
-  'var defineMessage =': `{
-    const named = (schema, part, type) => Object.defineProperty(schema.clone(), 'parse', {
-      value(input) { const value = schema.parse(input); wire.parsed = { part, type, value }; return value },
-    })
-    defineMessage = (type, schema, options) => ({ ...options, type, schema: named(schema, 'body', type) })
-    defineRequest = (type, schema, reply, options) => ({ ...defineMessage(type, schema, options), reply: named(reply, 'reply', type) })
-  }`,
   'var toCbor =': `{
     const encode = toCbor
     toCbor = (value) => {
@@ -36,7 +39,9 @@ registerHooks({
   load(url, context, next) {
     const loaded = next(url, context)
     if (!url.includes('/out/node/')) return loaded
-    const source = Buffer.from(loaded.source as Uint8Array).toString()
+    const source = Buffer.from(loaded.source as Uint8Array)
+      .toString()
+      .replace(definitions, `$1(${noting})($2);`)
     const added = Object.entries(wrappers).flatMap(([marker, code]) => (source.includes(marker) ? code : []))
     return { ...loaded, source: [source, ...added].join('\n;') }
   },

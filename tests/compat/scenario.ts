@@ -1,4 +1,5 @@
 /** The actions of Ada and Bo while a release's fixtures are recorded. */
+import { execFileSync } from 'node:child_process'
 import { setTimeout } from 'node:timers/promises'
 import type { ProcessNode } from '../kit/nodes/process-node.ts'
 
@@ -7,6 +8,11 @@ export const image = Buffer.from(
   'iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==',
   'base64',
 )
+
+/** Archives a stopped node's data folder. The reserve is 4 MiB of random bytes, which a node writes again when it starts. */
+export function saveStore({ machine }: ProcessNode, file: string): void {
+  execFileSync('tar', ['-czf', file, '--numeric-owner', '--exclude=./reserve', '-C', machine.data, '.'])
+}
 
 /** Waits for an action, then until neither node has anything left to deliver. */
 export async function delivered<T>(nodes: ProcessNode[], action: Promise<T>): Promise<T> {
@@ -96,6 +102,7 @@ export function constructedSamples(
 ): Record<string, { body: unknown; reply?: unknown }> {
   const bytes = (length: number): Uint8Array => new Uint8Array(length).fill(7)
   const { nonce } = sent('circle.invite')
+  const { post } = sent('feed.reply')
   const { epoch } = sent('post.group')
   const { package: ref } = sent('consent.ask')
   const { blob } = ref as { blob: string }
@@ -116,8 +123,17 @@ export function constructedSamples(
     'circle.key-wanted': { body: { circle, epoch } },
     'circle.refresh': { body: { circle } },
     'delivery.answer': { body: { request: 'A'.repeat(43), reply: bytes(200) } },
+    'delivery.ask': { body: { requests: [{ type: 'post.fetch', body: bytes(20) }] } },
+    'meeting.offer': { body: { id: 'meeting', sdp: 'v=0' } },
+    'meeting.answer': { body: { id: 'meeting', sdp: 'v=0' } },
     'delivery.card': { body: {} },
     'delivery.receipt': { body: { results: [{ id: chat }, { id: circle, error: 'forbidden' }] } },
+    'federation.account-delete': { body: {} },
+    'federation.forward': { body: { activity: '{"type":"Create"}' } },
+    'federation.quote-approved': { body: { key: 'key' } },
+    'feed.member-reply': { body: { post, proof: bytes(200) } },
+    'feed.member-reply-delete': { body: { post, key: 'key' } },
+    'post.knows-additions': { body: {}, reply: true },
     'federation.moved': { body: { from: 'https://old.example' } },
     'federation.quote-answer': { body: { post: circlePost, actor, quote: `${actor}/1`, request: `${actor}/2`, allowed: true } },
     'people.block': { body: { active: true } },

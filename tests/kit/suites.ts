@@ -20,6 +20,7 @@ export const slow: readonly string[] = [
   'node-core/library/imports/intake/gemini-windows.test.ts',
   'node-core/library/imports/intake/intake.test.ts',
   'node-core/library/imports/intake/later-exports.test.ts',
+  'tests/compat/mail.test.ts',
   'tests/compat/releases.test.ts',
   'tests/compat/social.test.ts',
   'tests/social/capture.test.ts',

@@ -10,6 +10,7 @@ import { type SocialNode, type SocialOptions, socialNode } from '../nodes/social
 import { mailAuthority, type TestRelay } from './relay.ts'
 
 type Caller = Pick<NodeClient, 'call'>
+type Visitor = Caller & Partial<Pick<SocialNode, 'node'>> & Record<'start' | 'stop', () => Promise<unknown>>
 export const soon = <T>(read: () => T) => expect.poll(read, { timeout: 60_000, interval: 100 })
 
 /** Like `soon`, also for benchmarks. `describe` explains a timeout. */
@@ -50,14 +51,18 @@ export async function mailNode(
 
 /** A machine that trusts `relays`, and has them in place of the public list. “Connect over the internet” then uses them. */
 export async function mailMachine(relays: readonly TestRelay[], host?: Host): Promise<Machine> {
-  const machine = await newMachine(host)
+  return trusting(relays, await newMachine(host))
+}
+
+/** Does the same for a machine that exists, such as one of a release. */
+export async function trusting(relays: readonly TestRelay[], machine: Machine): Promise<Machine> {
   machine.environment['NODE_EXTRA_CA_CERTS'] = (await mailAuthority()).file
   machine.environment['VIVIM_DEFAULT_MAIL_RELAYS'] = relays.map(({ name }) => name).join()
   return machine
 }
 
 /** Waits until the node has collected its mail and uploaded what it has to send, and the running `relays` have delivered that. */
-export async function exchanged(node: Caller & Partial<Pick<SocialNode, 'node'>>, relays: readonly TestRelay[]): Promise<void> {
+export async function exchanged(node: Omit<Visitor, 'start' | 'stop'>, relays: readonly TestRelay[]): Promise<void> {
   async function isQuiet(): Promise<boolean> {
     await node.node?.idle()
     for (const relay of [...relays, ...relays]) await relay.drained()
@@ -72,7 +77,7 @@ export async function exchanged(node: Caller & Partial<Pick<SocialNode, 'node'>>
 }
 
 /** Starts a stopped node, lets it exchange its mail before and after `work`, and stops it again. */
-export async function session(node: SocialNode, relays: readonly TestRelay[], work?: () => Promise<unknown>): Promise<void> {
+export async function session(node: Visitor, relays: readonly TestRelay[], work?: () => Promise<unknown>): Promise<void> {
   await node.start()
   await exchanged(node, relays)
   if (work) await work().then(() => exchanged(node, relays))

@@ -2,7 +2,7 @@
  * A chatmail relay made of Debian's Postfix and Dovecot. It runs on its own loopback address, or on a host of a test internet.
  * Its accounts and its filter are in the test's process, so a test can watch and disturb them. Needs `requires(context, 'mail')`.
  */
-import { execFile, spawn } from 'node:child_process'
+import { execFile, execFileSync, spawn } from 'node:child_process'
 import { createHmac, randomBytes, randomInt } from 'node:crypto'
 import { once } from 'node:events'
 import { rmSync } from 'node:fs'
@@ -48,25 +48,33 @@ export function mailAuthority() {
   return authority
 }
 
+interface RelaySnapshot {
+  ip: string
+  accounts: [string, string][]
+  /** The mailboxes as a tar archive, in base64. */
+  mail: string
+}
 export interface RelayOptions {
   /** A public host of a test internet. By default the relay takes a random loopback address. */
   host?: Host
   /** A domain to serve instead of the IP address. The test must resolve it, and other relays cannot. */
   domain?: string
+  /** Starts with the loopback address, accounts and mail of an earlier relay's `snapshot`. */
+  from?: RelaySnapshot
   maxMailBytes?: number
   /** Also runs coturn on port 3478, and offers it in the IMAP metadata. Needs `host`. */
   turn?: boolean
 }
 export type TestRelay = Awaited<ReturnType<typeof mailRelay>>
 
-export async function mailRelay({ host, domain: name, maxMailBytes = 31_457_280, turn = false }: RelayOptions = {}) {
-  const ip = host?.address ?? `127.${randomInt(1, 255)}.${randomInt(256)}.${randomInt(1, 255)}`
+export async function mailRelay({ host, domain: name, from, maxMailBytes = 31_457_280, turn = false }: RelayOptions = {}) {
+  const ip = host?.address ?? from?.ip ?? `127.${randomInt(1, 255)}.${randomInt(256)}.${randomInt(1, 255)}`
   const domain = name ?? `[${ip}]`
   const folder = await mkdtemp(join(tmpdir(), 'vivim-mail-'))
   const at = (...parts: string[]): string => join(folder, ...parts)
   const turnSecret = randomBytes(16).toString('hex')
   /** Passwords by address. */
-  const accounts = new Map<string, string>()
+  const accounts = new Map<string, string>(from?.accounts)
   /** The mails that users submitted and the filter accepted. */
   const submitted: Mail[] = []
   /** The replies with which the filter refused something. */
@@ -153,6 +161,7 @@ export async function mailRelay({ host, domain: name, maxMailBytes = 31_457_280,
     await mkdir(path, { recursive: true })
   await run('chown', ['postfix', at('postfix-data'), ...queues])
   await writeFile(at('logins'), '/^(.*)$/ $1\n')
+  if (from) execFileSync('tar', ['-x', '--numeric-owner', '-C', at('mail')], { input: Buffer.from(from.mail, 'base64') })
   await chmod(at('mail'), 0o777)
   const ca = await mailAuthority()
   const names = `subjectAltName=${name ? `DNS:${name}` : `IP:${ip}`}`
@@ -244,6 +253,11 @@ export async function mailRelay({ host, domain: name, maxMailBytes = 31_457_280,
       const paths = await readdir(at('mail'), { recursive: true })
       return paths.filter((path) => /\/(new|cur)\//.test(path) && path.startsWith(address?.slice(0, 9) ?? '')).length
     },
+    snapshot: (): RelaySnapshot => ({
+      ip,
+      accounts: [...accounts],
+      mail: execFileSync('tar', ['-c', '--numeric-owner', '-C', at('mail'), '.'], { maxBuffer: 2 ** 26 }).toString('base64'),
+    }),
     /** Writes mails straight into a mailbox that has been opened before. */
     async plant(address: string, texts: readonly string[]): Promise<void> {
       for (const text of texts)

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { type Machine, type MachineOptions, newMachine } from './machine.ts'
 
-const COMMIT = '4f3a13ca'
+const COMMIT = '625dfd63'
 const root = join(import.meta.dirname, '../../..')
 /** Inside `node_modules`, so that the bundle finds the installed native modules. */
 const cached = join(root, 'node_modules/.cache/vivim', `release-${COMMIT}`)
