@@ -1,5 +1,5 @@
 # A version tag builds the packages, runs each on its own system, and attaches them to a draft release.
-# Started by hand on a branch, it does everything but the draft. See docs/releasing.md.
+# Started by hand on a branch, it does everything but the draft. See docs/reference/releasing.md.
 name: Release
 on:
   push:

@@ -1,4 +1,4 @@
-/** The signed fields of an event and their encoding (docs/protocol.md, Events). Shared by nodes and browsers. */
+/** The signed fields of an event and their encoding (docs/reference/protocol.md, Events). Shared by nodes and browsers. */
 import { CID } from 'multiformats/cid'
 import * as Digest from 'multiformats/hashes/digest'
 import type { Did } from './ids.ts'
@@ -27,7 +27,7 @@ export interface Envelope {
   chunks: Uint8Array[]
 }
 
-/** Limits of docs/protocol.md. */
+/** Limits of docs/reference/protocol.md. */
 export const limits = { chunkBytes: 256 * 1024, chunks: 1000, deps: 1000, clockAheadMs: 5 * 60_000 } as const
 
 const DAG_CBOR = 0x71

@@ -1,5 +1,5 @@
 /**
- * The 24-word recovery phrase and its derived seeds (docs/protocol.md, Identity and keys): phrase → BIP-39 seed (no passphrase) →
+ * The 24-word recovery phrase and its derived seeds (docs/reference/protocol.md, Identity and keys): phrase → BIP-39 seed (no passphrase) →
  * HKDF-SHA256 (empty salt). The derivation must never change; `contract/vectors/keys.json` pins it.
  */
 import { hkdfSync, pbkdf2Sync } from 'node:crypto'

@@ -1,6 +1,6 @@
 /**
  * Computes which devices may sign for an account, and up to which event. The result is independent of arrival order
- * (docs/protocol.md, Identity and keys).
+ * (docs/reference/protocol.md, Identity and keys).
  * Grants form a tree: each depends on the issuer's event that announced it, up to a root key. Only ancestors can revoke a
  * device, so validity depends only on ancestors' events and two devices cannot revoke each other.
  */

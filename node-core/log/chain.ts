@@ -1,4 +1,4 @@
-/** Pure rules for accepting an event, given the events accepted so far (docs/protocol.md, Events). */
+/** Pure rules for accepting an event, given the events accepted so far (docs/reference/protocol.md, Events). */
 import { VivimError } from '../contract/errors.ts'
 import { capabilityFor, forkSchema, type Grant, grantSchema, revocationSchema, successionSchema } from '../contract/events.ts'
 import { type ChainId, chainIdOf, type Did } from '../contract/ids.ts'

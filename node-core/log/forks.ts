@@ -1,4 +1,4 @@
-/** Finds and reports forked chains, which arise when a device key is used in two places (docs/protocol.md, Events). */
+/** Finds and reports forked chains, which arise when a device key is used in two places (docs/reference/protocol.md, Events). */
 import type { Fork } from '../contract/events.ts'
 import { forkSchema } from '../contract/events.ts'
 import type { Did } from '../contract/ids.ts'

@@ -1,5 +1,5 @@
 /**
- * Re-signs events created while a clock was ahead (docs/protocol.md, Events). Timestamps increase along dependencies, so
+ * Re-signs events created while a clock was ahead (docs/reference/protocol.md, Events). Timestamps increase along dependencies, so
  * future-dated events form a suffix that can be removed safely. This device then appends them again at the current time.
  * Other devices' events are included, because no other node accepted them and their authors may never reconnect.
  */

@@ -1,5 +1,5 @@
 /**
- * Verifies one signature per run of consecutive events (docs/protocol.md, Events). Each event includes its predecessor's hash, so
+ * Verifies one signature per run of consecutive events (docs/reference/protocol.md, Events). Each event includes its predecessor's hash, so
  * the last signature authenticates the whole run. Unverified signatures are discarded.
  * Invariant: a device's last event in each {@link endOfPeriod period} keeps its signature, so a log truncated there is still
  * verifiable.

@@ -3,7 +3,7 @@ import { base58 } from '@scure/base'
 import type { Did } from '../../node-core/contract/ids.ts'
 import { toBase64url } from '../base64url.ts'
 
-/** Domain separation: a signature is valid for one purpose only (docs/protocol.md, Identity and keys). */
+/** Domain separation: a signature is valid for one purpose only (docs/reference/protocol.md, Identity and keys). */
 export type Purpose = 'event' | 'challenge' | 'pairing'
 
 /** Stored in IndexedDB. */

@@ -1,4 +1,4 @@
-/** Device sign-in: one proof of key, then single-use refresh tokens (docs/protocol.md, Signing in). */
+/** Device sign-in: one proof of key, then single-use refresh tokens (docs/reference/protocol.md, Signing in). */
 import { encode } from '@ipld/dag-cbor'
 import { auth, type DeviceToken } from '../../node-core/contract/api/auth.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'

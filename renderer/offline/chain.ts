@@ -1,5 +1,5 @@
 /**
- * Signs this device's event chain (docs/protocol.md, Events) with a non-extractable key. The encoding matches the node's and
+ * Signs this device's event chain (docs/reference/protocol.md, Events) with a non-extractable key. The encoding matches the node's and
  * shares its test vectors.
  */
 import { encode } from '@ipld/dag-cbor'

@@ -1,5 +1,5 @@
 /**
- * Applies deletions to this device's stored events (docs/protocol.md, Sync). Content is erased. Signed envelopes remain, so the
+ * Applies deletions to this device's stored events (docs/reference/protocol.md, Sync). Content is erased. Signed envelopes remain, so the
  * chain can be resent to a node that lost it.
  */
 import { notes } from '../../node-core/contract/api/library/notes.ts'

@@ -1,5 +1,5 @@
 /**
- * Syncs with the node (docs/protocol.md, Sync): sends pending events and marks cached conversations stale. The cache holds views,
+ * Syncs with the node (docs/reference/protocol.md, Sync): sends pending events and marks cached conversations stale. The cache holds views,
  * not the log, so after a long absence it skips to the latest events and refetches everything.
  */
 import { CID } from 'multiformats/cid'
@@ -222,7 +222,7 @@ async function signAll({ signer, now, random }: ExchangeDeps, from: SyncState, c
 }
 
 /**
- * Whether the node re-signed future-dated events (docs/protocol.md, Events): this browser has seen timestamps beyond both the
+ * Whether the node re-signed future-dated events (docs/reference/protocol.md, Events): this browser has seen timestamps beyond both the
  * node's clock and its newest event.
  */
 const wasRedated = ({ seen: [seen] }: SyncState, answer: SyncResponse): answer is SyncResponse & { newest: number } =>

@@ -78,7 +78,7 @@ const part = z.union([
   z.object({ note: bytes }),
 ])
 
-/** The tree hash of RFC 6962 over the newest event of each chain, as the node's `merkleRoot` (docs/protocol.md, Sync). */
+/** The tree hash of RFC 6962 over the newest event of each chain, as the node's `merkleRoot` (docs/reference/protocol.md, Sync). */
 export function rootOf({ heads, own }: SyncState, device: string): Uint8Array {
   const all = { ...heads, ...(own ? { [device]: own } : {}) }
   const leaves = Object.entries(all)

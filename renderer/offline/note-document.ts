@@ -1,4 +1,4 @@
-/** Pure helpers for a note's Yjs document, whose text field is `note` (docs/protocol.md, Events). */
+/** Pure helpers for a note's Yjs document, whose text field is `note` (docs/reference/protocol.md, Events). */
 import * as Y from 'yjs'
 import { textName } from '../../node-core/text/update.ts'
 

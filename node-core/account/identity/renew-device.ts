@@ -1,6 +1,6 @@
 /**
  * Replaces this node's device key when it is forked, revoked, or lacks the `grant` capability although the root key is
- * available (docs/protocol.md, Events). The root key or another node authorizes the new key.
+ * available (docs/reference/protocol.md, Events). The root key or another node authorizes the new key.
  * Invariant: the new keys are in the keychain and their grant is in the log before the store switches. An earlier
  * interruption leaves the old device in place.
  */

@@ -1,4 +1,4 @@
-/** Derives the original and successor root keys from a recovery phrase (docs/protocol.md, Identity and keys). */
+/** Derives the original and successor root keys from a recovery phrase (docs/reference/protocol.md, Identity and keys). */
 import type { KeyObject } from 'node:crypto'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Succession } from '../../contract/events.ts'

@@ -1,5 +1,5 @@
 /**
- * Detects clock skew from the times that devices report during sync (docs/protocol.md, Events). Peers reject future-dated events,
+ * Detects clock skew from the times that devices report during sync (docs/reference/protocol.md, Events). Peers reject future-dated events,
  * so these are re-signed once two nodes agree on the time.
  */
 import type { ClockReport } from '../../contract/api/sync.ts'

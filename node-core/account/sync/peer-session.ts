@@ -1,4 +1,4 @@
-/** Signs in to another node as a device and keeps the token fresh (docs/protocol.md, Signing in). */
+/** Signs in to another node as a device and keeps the token fresh (docs/reference/protocol.md, Signing in). */
 import type { KeyObject } from 'node:crypto'
 import { encode } from '@ipld/dag-cbor'
 import type { z } from 'zod'

@@ -5,7 +5,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { PeerLink } from '../../ports/peer-transport.ts'
 import { connectionError, trustOnly } from './authority.ts'
 
-/** These must match the server (docs/protocol.md, Live). */
+/** These must match the server (docs/reference/protocol.md, Live). */
 const PATH = '/ws'
 const PROTOCOL = 'vivim.v1.cbor'
 const MAX_MESSAGE_BYTES = 4 * 1024 * 1024

@@ -1,5 +1,5 @@
 /**
- * Authentication (docs/protocol.md). A device signs a challenge to get a session, then uses single-use refresh tokens. An
+ * Authentication (docs/reference/protocol.md). A device signs a challenge to get a session, then uses single-use refresh tokens. An
  * unpaired browser exchanges a one-time link for a session and renews it with a non-exportable session key. The two flows
  * sign different messages, so they use separate methods.
  */

@@ -1,5 +1,5 @@
 /**
- * Pairing adds a browser or machine as a device (docs/protocol.md, Signing in). An admin creates a pairing link or code, and the
+ * Pairing adds a browser or machine as a device (docs/reference/protocol.md, Signing in). An admin creates a pairing link or code, and the
  * new device claims it once with its keys. The admin compares the fingerprint on both screens and confirms.
  */
 

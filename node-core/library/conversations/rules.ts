@@ -1,5 +1,5 @@
 /**
- * Merge rules for a conversation's imports and edits across devices (docs/protocol.md, Merging). Pure.
+ * Merge rules for a conversation's imports and edits across devices (docs/reference/protocol.md, Merging). Pure.
  * Invariant: the state depends only on the set of contributions and edits, not on arrival order. Only `ordinal`,
  * `contribution` and array order are device-local.
  */

@@ -1,5 +1,5 @@
 /**
- * Validates and stores events signed by the account's other devices (see docs/protocol.md). Each rejected event gets an error
+ * Validates and stores events signed by the account's other devices (see docs/reference/protocol.md). Each rejected event gets an error
  * code.
  * Invariants:
  * - Every stored event extends its chain.

@@ -1,5 +1,5 @@
 /**
- * The signed envelope of an event (docs/protocol.md, Events). Pure functions over bytes.
+ * The signed envelope of an event (docs/reference/protocol.md, Events). Pure functions over bytes.
  *
  * Invariant: an envelope's bytes are canonical DAG-CBOR; its id is the digest of the bytes without `sig`; the
  * signature covers `"vivim/v1/event" 0x00` and those same bytes.

@@ -1,4 +1,4 @@
-/** Authenticated, encrypted, at-least-once messages between accounts. See docs/delivery.md. */
+/** Authenticated, encrypted, at-least-once messages between accounts. See docs/reference/delivery.md. */
 
 export { MAX_MAILED_FILE_BYTES } from './answers/mailer.ts'
 export { requestOrAsk } from './answers/request-or-ask.ts'

@@ -1,4 +1,4 @@
-/** What a mail looks like outside and inside its encryption. docs/protocol.md describes it. Pure. */
+/** What a mail looks like outside and inside its encryption. docs/reference/protocol.md describes it. Pure. */
 import { hash } from 'node:crypto'
 import { promisify } from 'node:util'
 import { deflateRaw, inflateRaw } from 'node:zlib'

@@ -1,2 +1,2 @@
-/** Mailboxes on chatmail relays. See docs/mail.md. */
+/** Mailboxes on chatmail relays. See docs/reference/mail.md. */
 export type { Mail } from './mail.ts'

@@ -1,4 +1,4 @@
-/** The libp2p peer, and the tools for adding a protocol to it. See docs/peer-to-peer.md. */
+/** The libp2p peer, and the tools for adding a protocol to it. See docs/reference/peer-to-peer.md. */
 export type { BlobTransfer } from './blob-transfer.ts'
 export { targetOfContact } from './delivery-link.ts'
 export { frame, readFrame } from './frames.ts'

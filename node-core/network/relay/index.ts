@@ -1,2 +1,2 @@
-/** The relay protocols that other features use. See docs/relay.md. */
+/** The relay protocols that other features use. See docs/operating/relay.md. */
 export { claimIngress, INGRESS_PROTOCOL, ingressHeader, MAX_INGRESS_STREAMS } from './protocol.ts'

@@ -1,4 +1,4 @@
-/** Assembles invites. See docs/invites.md. */
+/** Assembles invites. See docs/reference/invites.md. */
 
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { inviteLinks } from '../../contract/api/social/delivery.ts'

@@ -1,4 +1,4 @@
-/** Finds and removes secrets and personal details from whatever leaves the library. See docs/redaction.md. */
+/** Finds and removes secrets and personal details from whatever leaves the library. See docs/reference/redaction.md. */
 
 export { checkAttachment, prepareAttachment, prepareFile, stripEmbeddedImages } from './attachments.ts'
 export { isJson } from './is-json.ts'

@@ -1,4 +1,4 @@
-/** Assembles the sharing feature. See docs/sharing.md. */
+/** Assembles the sharing feature. See docs/reference/sharing.md. */
 
 import type { Feature } from '../../base/feature.ts'
 import { createHomeTask } from '../../base/home-task.ts'

@@ -1,4 +1,4 @@
-/** The client side of pairing with another node (docs/protocol.md, Signing in). */
+/** The client side of pairing with another node (docs/reference/protocol.md, Signing in). */
 import type { KeyObject } from 'node:crypto'
 import { encode } from '@ipld/dag-cbor'
 import { pairings } from '../../../contract/api/pairings.ts'

@@ -1,5 +1,5 @@
 /**
- * Short invite links: a DID and enough addresses to fetch its card. docs/invites.md has the format. Pure.
+ * Short invite links: a DID and enough addresses to fetch its card. docs/reference/invites.md has the format. Pure.
  * Only the DID is trusted: the addresses are hints, and whatever card they lead to is checked against it.
  */
 import { base58 } from '@scure/base'
