@@ -22,7 +22,11 @@ const NAME_LENGTH = 9
 /** An unreachable relay often means that this computer is offline, so it is tried again much sooner than one that said no. */
 const UNREACHABLE_DELAYS = { first: 10_000, most: HOUR }
 const REFUSAL_DELAYS = { first: HOUR, most: 7 * DAY }
-const REPLACED_MS = 7 * DAY
+/** For a relay that was replaced, or that refused an automatic sign-up. */
+const LEFT_ALONE_MS = 7 * DAY
+/** Delta Chat's convention. An operator opts out of automatic sign-ups by refusing passwords of that length. */
+const PASSWORD_LENGTH = { automatic: 23, named: 22 }
+const AUTOMATIC_RELAYS_PER_HOUR = 3
 
 export interface Candidates {
   readonly hosts: readonly string[]
@@ -31,7 +35,7 @@ export interface Candidates {
 }
 interface ProvisionDeps {
   account: Did
-  network: MailNetwork
+  network: Pick<MailNetwork, 'openInbox'>
   notebook: Notebook
   delivery: Pick<TransportHost, 'addressesChanged' | 'card'>
   candidates(): Candidates
@@ -64,18 +68,35 @@ export function createProvision(
     changed()
   }
 
-  async function signUp(host: string, accountKey: string): Promise<Mailbox | undefined> {
+  function mayAskAutomatically(host: string): boolean {
+    const others = Object.entries(notes.asked ?? {}).filter(([one, time]) => one !== host && Math.abs(clock.now() - time) < HOUR)
+    return others.length < AUTOMATIC_RELAYS_PER_HOUR
+  }
+  /** Only a relay that answered counts, so that a computer that was offline need not wait an hour. */
+  function noteAsked(host: string): void {
+    notes.asked = { ...notes.asked, [host]: clock.now() }
+    changed()
+  }
+
+  async function signUp(host: string, accountKey: string, named: boolean): Promise<Mailbox | undefined> {
     const address = addressOn(host, toBase32(random(16)).toLowerCase().slice(0, NAME_LENGTH))
-    const mailbox = { host, address, password: hexOf(random(16)), accountKey, retired: null }
+    const password = toBase32(random(16)).slice(0, PASSWORD_LENGTH[named ? 'named' : 'automatic'])
+    const mailbox = { host, address, password, accountKey, retired: null }
     try {
       const inbox = await network.openInbox(mailbox, { maxMailBytes: MAX_MAIL_BYTES, onMail() {}, onClose() {} }, deps.signal)
       inbox.close()
+      if (!named) noteAsked(host)
       if (delete notes.avoided[host]) changed()
       return mailbox
     } catch (error) {
       deps.signal.throwIfAborted()
       const reason = failureOf(error)
-      avoid(host, reason === 'login-refused' || reason === 'no-recipient' ? 'sign-up-refused' : reason)
+      if (reason !== 'login-refused' && reason !== 'no-recipient') avoid(host, reason)
+      else if (named) avoid(host, 'sign-up-refused')
+      else {
+        noteAsked(host)
+        avoid(host, 'sign-up-refused', LEFT_ALONE_MS)
+      }
       return undefined
     }
   }
@@ -115,15 +136,16 @@ export function createProvision(
       const isNeeded = (): boolean =>
         active.filter(isGood).length < MAILBOXES && !active.some((one) => one.host === host && blocks(one))
       if (!isNeeded() || (notes.avoided[host]?.until ?? 0) > clock.now()) continue
+      if (!named && !mayAskAutomatically(host)) continue
       // It may have been this computer that was offline.
       await deps.retryLost()
       if (!isNeeded()) continue
-      const created = await signUp(host, accountKey)
+      const created = await signUp(host, accountKey, named)
       if (!created) continue
       // A mailbox stays on the card until another has taken its place.
       const old = active.find((one) => one.host === host) ?? active.find((one) => !isGood(one))
       const loss = old && deps.lossOf(old.address)
-      if (old && loss && old.host !== host) avoid(old.host, loss, REPLACED_MS)
+      if (old && loss && old.host !== host) avoid(old.host, loss, LEFT_ALONE_MS)
       setup = await save({ ...setup, mailboxes: [...retire(setup, old ? [old] : []), created] })
     }
     const unwanted = activeOf(setup).filter(isUnwanted)

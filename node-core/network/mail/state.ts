@@ -50,6 +50,8 @@ export interface Notes {
   failingSince: Record<string, number>
   /** By host: relays that are left alone until a time. */
   avoided: Record<string, { problem: MailProblem; failures: number; until: number }>
+  /** By host: when it last answered an automatic sign-up. */
+  asked?: Record<string, number>
   bounces: MailStatus['bounces']
 }
 export interface Notebook {

@@ -82,6 +82,8 @@ export async function mailRelay({ host, domain: name, from, maxMailBytes = 31_45
   /** Change these at any time. */
   const rules = {
     signUps: true,
+    /** An operator opts out of automatic sign-ups by refusing passwords of 23 characters. */
+    automaticSignUps: true,
     /** Mails a minute from one address, and in one burst. */
     rate: { perMinute: 60, burst: 10 },
     /** Refuses every submitted mail with this reply. */
@@ -107,7 +109,11 @@ export async function mailRelay({ host, domain: name, from, maxMailBytes = 31_45
   function lookUp(key: string): string | undefined {
     const [, password = '', user = ''] = /^shared\/(?:passdb\/(.*)|userdb)\/(.*)$/.exec(key) ?? []
     const mayCreate =
-      rules.signUps && password.length >= 9 && /^[a-z\d]{9}$/.test(user.replace(`@${domain}`, '')) && user.includes('@')
+      rules.signUps &&
+      (rules.automaticSignUps || password.length !== 23) &&
+      password.length >= 9 &&
+      /^[a-z\d]{9}$/.test(user.replace(`@${domain}`, '')) &&
+      user.includes('@')
     if (!accounts.has(user) && mayCreate) accounts.set(user, password)
     if (password) return accounts.has(user) ? JSON.stringify({ password: accounts.get(user) }) : undefined
     if (user)
