@@ -9,7 +9,7 @@ import type { ComputerSettingsStore } from './settings.ts'
 export interface LifetimeDeps {
   /** Whether the app was launched hidden. */
   readonly unseen: boolean
-  readonly node: Pick<NodeProcess, 'stop'>
+  readonly node: Pick<NodeProcess, 'onMessage' | 'stop'>
   readonly choices: ComputerSettingsStore
   readonly words: () => Words
   /** Whether a system tray is available. */
@@ -95,6 +95,11 @@ export function createLifetime(parts: LifetimeDeps): Lifetime {
 
   let ending: 'closes' | 'closed' | undefined
   let shuttingDown = false
+  node.onMessage((message) => {
+    if (message.type !== 'unsent' || !ending || quiet() || !Notification.isSupported()) return
+    const say = words()
+    new Notification({ title: say('notice.unsent', { count: String(message.count) }), body: say('notice.unsent.text') }).show()
+  })
   askBeforeQuit(app, { mayStop: () => (shuttingDown ? undefined : mayStop()), stayed })
   app.on('will-quit', (event) => {
     if (ending === 'closed') return

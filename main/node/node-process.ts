@@ -53,7 +53,8 @@ export interface NodeProcessDeps {
   onCrash(crash: Crash): void
 }
 
-const stopTimeoutMs = 10_000
+/** The node first spends up to eight seconds on sending the messages that wait. */
+const stopTimeoutMs = 20_000
 /** Errors that need user action. Automatic retries would prompt the user repeatedly. */
 const needsUserAction: readonly ErrorCode[] = ['keychain-unavailable']
 const shouldRetry = ({ code, retryable }: VivimError): boolean => retryable && !needsUserAction.includes(code)

@@ -22,6 +22,7 @@ import { bearerTokens } from './bearer-tokens.ts'
 import { createCleanupStack } from './cleanup.ts'
 import { createFeatureContext } from './feature-context.ts'
 import { type Core, features, hostedAccess } from './features.ts'
+import { finishSending } from './finish-sending.ts'
 import { restrictHostedUsers } from './hosted-access.ts'
 import { migrations } from './migrations.ts'
 import { assertWritable, trackCalls } from './monitoring.ts'
@@ -66,6 +67,8 @@ export interface VivimNode extends AsyncDisposable {
   idle(): Promise<void>
   /** Names of all keychain entries the store may have created. */
   keychainEntries(): Promise<string[]>
+  /** Call it before `close`. Sends what waits for a few seconds, and returns the number of messages that are left. */
+  finishSending(): Promise<number>
   close(): Promise<void>
 }
 
@@ -203,6 +206,8 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
         const rows = await reader.all<{ device: Did }>('SELECT device FROM account ORDER BY id')
         return keychainEntries(rows.map(({ device }) => device))
       },
+      // In a cluster, another process takes over the queue.
+      finishSending: async () => (cluster ? 0 : await finishSending(hooks, store.scheduler)),
       close,
       [Symbol.asyncDispose]: close,
     }

@@ -76,6 +76,13 @@ export interface Listeners {
   rebind?: ((host: string, tls: Tls | undefined) => Promise<void>) | undefined
 }
 
+export interface Unsent {
+  /** Messages that have not left this computer. */
+  messages: number
+  /** Whether something is being sent, so that waiting can help. */
+  isSending: boolean
+}
+
 export interface FeatureHooks {
   /** Routes outside the contract, in their own Fastify scope. They are rate limited, and get no authentication. */
   readonly routes?: FastifyPluginAsync
@@ -102,6 +109,8 @@ export interface FeatureHooks {
   closeAccount?(account: OpenAccount): void | Promise<void>
   /** Called once the node is listening. Not called when a CLI command opens the store without serving it. */
   start?(listeners: Listeners): void | Promise<void>
+  /** Called repeatedly for a few seconds before a stop. Starts to send what waits, without waiting for the network. */
+  sendWaiting?(): Unsent | Promise<Unsent>
   /** Called at shutdown in reverse order, whether or not `start` was. */
   stop?(): void | Promise<void>
 }

@@ -55,12 +55,12 @@ it('draws two relays from the list only once the user turns mail on, and passes 
   expect(await mailOf(ada)).toMatchObject({ state: 'off', chosen: false })
   expect(relays.map(({ accounts }) => accounts.size)).toEqual([0, 0, 0])
 
-  for (const relay of relays.slice(1)) relay.rules.signUps = false
+  for (const relay of relays.slice(1)) relay.rules.automaticSignUps = false
   await ada.call('mail.configure', { enabled: true })
   await soon(async () => (await problems(ada)).toSorted()).toEqual([null, 'sign-up-refused', 'sign-up-refused'])
-  relays[2].rules.signUps = true
+  await ada.call('mail.configure', { relays: [relays[0].name, relays[2].name] })
   expect(await mailChecks(ada)).toMatchObject([{ status: 'ok' }, { status: 'ok' }])
-  expect(relays.map(({ accounts }) => accounts.size)).toEqual([1, 0, 1])
+  expect(relays.map(({ accounts }) => [...accounts.values()].map(({ length }) => length))).toEqual([[23], [], [22]])
 
   await ada.call('network.configure', { mode: 'off' })
   expect(await mailOf(ada)).toMatchObject({ state: 'paused', relays: [] })
@@ -364,4 +364,32 @@ it('reaches a relay only through Tor in Tor-only mode', async () => {
   const outbound = { dial: () => leak('a connection'), names: { addressesOf: leak } }
   await using _ada = await mailNode('ada', [relay], { settings: { torOnly: true, torSocks: tor.address }, outbound })
   expect([new Set(tor.connections.map(({ host }) => host)), leaks]).toEqual([new Set(['relay.test']), []])
+})
+
+it('shares without waiting for a dial that hangs, uploads the share before a stop, and counts what cannot leave', async () => {
+  const relay = await newRelay()
+  let hangs = false
+  const dial: Dialer = async (target, signal) => {
+    if (hangs && target.addresses.includes('127.0.0.1')) await once(signal, 'abort')
+    return relaysOnly(target, signal)
+  }
+  const ada = forTest(await mailNode('ada', [relay], { outbound: { dial } }))
+  const bo = forTest(await mailNode('bo', [relay]))
+  await bo.call('invites.accept', { text: (await ada.call('invites.create', {})).link })
+  await soon(() => bo.call('people.get', { person: ada.did })).toMatchObject({ following: 'accepted' })
+  for (const node of [ada, bo]) await node.stop()
+  const share = () => ada.call('shares.create', { comment: 'Just before quitting', policy: { people: [bo.did] } })
+
+  hangs = true
+  await ada.start()
+  const { id } = await share()
+  expect(await ada.node.finishSending()).toBe(0)
+  await ada.stop()
+  await session(bo, [relay], async () => expect(await feedIds(bo)).toEqual([id]))
+
+  hangs = false
+  await relay.stop()
+  await ada.start()
+  await share()
+  expect(await ada.node.finishSending()).toBeGreaterThan(0)
 })

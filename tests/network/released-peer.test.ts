@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { connectedToMail, mailMachine } from '../kit/mail/nodes.ts'
+import { connectedToMail, mailMachine, mailNode, soon, trusting } from '../kit/mail/nodes.ts'
 import { mailRelay } from '../kit/mail/relay.ts'
 import { LOOPBACK } from '../kit/network/bare-peer.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
@@ -14,8 +14,8 @@ import { claudeSession } from '../kit/social/sessions.ts'
 
 const transports = { https: ['--allow-loopback-peers'], libp2p: ['--p2p-listen', LOOPBACK] }
 
-const feedOf = async ({ call }: ProcessNode) => (await call('feed.list', {})).items.map(({ id }) => id)
-const messagesOf = async ({ call }: ProcessNode) => (await call('chats.messages', {})).items
+const feedOf = async ({ call }: Pick<ProcessNode, 'call'>) => (await call('feed.list', {})).items.map(({ id }) => id)
+const messagesOf = async ({ call }: Pick<ProcessNode, 'call'>) => (await call('chats.messages', {})).items
 
 async function shareInCircle(owner: ProcessNode, member: ProcessNode) {
   const { id: circle } = await owner.call('circles.create', { name: `Circle of ${owner.did.slice(-6)}` })
@@ -47,7 +47,7 @@ async function shareInCircle(owner: ProcessNode, member: ProcessNode) {
   }
 }
 
-/** The release gets a growing share as ordinary edits, and not every one of them. */
+/** A release before 0.2.0 gets a growing share as ordinary edits, and not every one of them. */
 async function growShare(author: ProcessNode, old: ProcessNode) {
   const session = claudeSession(join(author.machine.folder, 'home'))
   session.turn('Why are there tides?', 'The moon pulls. '.repeat(4000))
@@ -98,11 +98,15 @@ async function changeMessages(one: ProcessNode, other: ProcessNode, chat: string
   await expect.poll(latest).toMatchObject([{ id: message, text: '' }, { id: question }])
 }
 
-it.for(Object.entries(transports))(
-  'exchanges follows, shares, replies, revocations and chats with a node of the last release over the transport %s',
-  async ([transport, flags], context) => {
+it.for([
+  ['625dfd63', 'libp2p'],
+  ['4f3a13ca', 'https'],
+] as const)(
+  'exchanges follows, shares, replies, revocations and chats with a node of release %s over the transport %s',
+  async ([commit, transport], context) => {
+    const flags = transports[transport]
     await requires(context, 'release')
-    await using old = await userOn(await releasedMachine(), 'old', flags)
+    await using old = await userOn(await releasedMachine({}, commit), 'old', flags)
     await using current = await userOn(await newMachine(), 'current', flags)
 
     // The release must be able to read the invite that it is given.
@@ -121,7 +125,7 @@ it.for(Object.entries(transports))(
       await shareInCircle(one, other)
       await changeMessages(one, other, await chatInGroup(one, other))
     }
-    if (transport === 'https') await growShare(current, old)
+    if (commit === '4f3a13ca') await growShare(current, old)
     expect(await current.call('reconcile.run', {})).toEqual({ asked: 1, answered: 1 })
     expect((await current.call('reconcile.status', {})).problems).toEqual([])
     await expect
@@ -132,11 +136,11 @@ it.for(Object.entries(transports))(
   },
 )
 
-it('the release accepts an invite and a card that carry mail addresses', async (context) => {
+it('a release without mailboxes accepts an invite and a card that carry mail addresses', async (context) => {
   for (const requirement of ['release', 'mail'] as const) await requires(context, requirement)
   await using relay = await mailRelay()
   await using current = await userOn(await mailMachine([relay]), 'current', undefined, { mail: true })
-  await using released = await userOn(await releasedMachine(), 'released')
+  await using released = await userOn(await releasedMachine({}, '4f3a13ca'), 'released')
   await connectedToMail(current, 1)
   const { link } = await current.call('invites.create', {})
   expect(Buffer.from(link.slice('vivim://invite/'.length), 'base64url').toString()).toContain(`@[${relay.ip}]`)
@@ -145,3 +149,41 @@ it('the release accepts an invite and a card that carry mail addresses', async (
   await expect.poll(() => feedOf(released)).toContain(id)
   expect(relay.submitted).toEqual([])
 })
+
+it.for(['released', 'current'])(
+  'joins, shares, chats and revokes by mail alone when the %s node invites',
+  async (who, context) => {
+    for (const requirement of ['release', 'mail'] as const) await requires(context, requirement)
+    await using relay = await mailRelay()
+    // Neither address can be reached, so mail is the only route.
+    const settings = { mail: true, publicUrl: 'https://127.0.0.1:1' }
+    await using released = await userOn(await trusting([relay], await releasedMachine()), 'released', undefined, settings)
+    await using current = await mailNode('current', [relay], { settings: { publicUrl: 'https://127.0.0.1:2' } })
+    await connectedToMail(released, 1)
+    const [inviter, friend] = who === 'released' ? [released, current] : [current, released]
+    const { id: circle } = await inviter.call('circles.create', { name: 'Family' })
+    await friend.call('invites.accept', { text: (await inviter.call('invites.create', { circle })).link })
+    await soon(async () => (await friend.call('circles.list', {})).items).toMatchObject([{ state: 'active' }])
+
+    await Promise.all(
+      (
+        [
+          [inviter, friend],
+          [friend, inviter],
+        ] as const
+      ).map(async ([author, reader]) => {
+        const { id } = await author.call('shares.create', { comment: 'By mail', policy: { circles: [circle] } })
+        const { id: chat } = await author.call('chats.open', { who: reader.did })
+        const message = await author.call('chats.send', { chat, text: 'Hello' })
+        await soon(() => feedOf(reader)).toContain(id)
+        await reader.call('feed.reply', { id, text: 'Well put' })
+        await soon(() => author.call('feed.thread', { id })).toMatchObject({ replies: [{ text: 'Well put' }] })
+        await soon(() => messagesOf(reader)).toContainEqual(expect.objectContaining({ id: message.id }))
+        await author.call('shares.revoke', { share: id })
+        await soon(() => feedOf(reader)).not.toContain(id)
+      }),
+    )
+    for (const node of [released, current]) expect(await node.call('delivery.status', {})).toMatchObject({ failed: 0 })
+    expect(current.errors).toEqual([])
+  },
+)

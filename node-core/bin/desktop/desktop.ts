@@ -174,6 +174,8 @@ async function run(
     }
     const session = (until: AbortSignal) => keepSession(client, give, { now: () => Date.now(), onLook }, until)
     await Promise.all([stopped, lock.keep(session, () => port.postMessage({ type: 'locked' }), signal)])
+    const count = await node.finishSending()
+    if (count > 0) port.postMessage({ type: 'unsent', count })
   } finally {
     await removeAddress(config.dataDirectory)
     await node.close()

@@ -60,6 +60,8 @@ export const fromNode = z.discriminatedUnion('type', [
   z.object({ type: z.literal('network'), open: z.boolean(), failed: failedAnswer.optional() }),
   /** Startup failed for a reason that the user can fix. The process then exits. */
   z.object({ type: z.literal('failed'), code: z.string(), text: z.string() }),
+  /** The node is stopping with messages that it could not send. */
+  z.object({ type: z.literal('unsent'), count: z.int().positive() }),
   /** The answer to `busy`. */
   z.object({ type: z.literal('busy'), busy: z.boolean() }),
   ...keysFromNode,

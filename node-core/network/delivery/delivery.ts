@@ -28,7 +28,7 @@ import { remoteError } from './outbound/failures.ts'
 import { httpsTransport } from './outbound/https.ts'
 import { createOutbox } from './outbound/outbox.ts'
 import { createSender, type Sender } from './outbound/sender.ts'
-import { queueStatus } from './outbound/status.ts'
+import { queueStatus, unsentInQueue } from './outbound/status.ts'
 import { createPeerClocks } from './peer-clocks.ts'
 import { createReceipts, receiptMessage } from './receipts.ts'
 import { deliveryRoutes } from './routes.ts'
@@ -48,6 +48,8 @@ interface DeliveryFeature extends TransportHost, Feature<typeof methods> {
   describeInstance(): object
 }
 
+/** Before a stop, direct attempts get this long. */
+const DIRECT_BEFORE_STOP_MS = 2000
 const DOMAINS_POLL_MS = 10_000
 /** A new connection is compared with this many of each account's contacts. */
 const CONTACTS_MATCHED = 100
@@ -124,6 +126,7 @@ export async function createDelivery(
 
   const tasks = context.scheduler.scope('delivering messages')
   const stopping = tasks.signal
+  const mailOnly = new AbortController()
   const metrics = createDeliveryMetrics(context)
   const domains = await createDomains(context)
   const http = deps.createClient(permit)
@@ -165,6 +168,11 @@ export async function createDelivery(
     transports,
     bridges,
     reached,
+    lookUpLater: (account, who) =>
+      tasks.run(`look up ${account} ${who}`, async () => {
+        if (enabled() && (await discovery.refresh(account, who, [], stopping))) await outbox.queue.retryRecipient(account, who)
+      }),
+    mailOnly: mailOnly.signal,
   })
   const outbox = createOutbox(context, { identities, contacts, sender, tasks, grew })
   const maintenance = createMaintenance(context, { identities, contacts, outbox, lastHeard, tasks, tidy })
@@ -226,6 +234,8 @@ export async function createDelivery(
     recipients: outbox.recipients,
     confirm: outbox.confirm,
     lastHeard: lastHeard.get,
+    seemsOffline: async (account, who) =>
+      !lastHeard.isConnected(account, who) && (await contacts.get(account, who))?.mail !== undefined,
     unpark: inbox.parking.unpark,
     noteTime: clocks.note,
     onContact: (listener) => void contactListeners.push(listener),
@@ -293,6 +303,11 @@ export async function createDelivery(
     },
     closeAccount: ({ did }) => maintenance.forget(did),
     start: maintenance.start,
+    async sendWaiting() {
+      tasks.later('mail only', DIRECT_BEFORE_STOP_MS, async () => mailOnly.abort())
+      const { messages, isSending } = await unsentInQueue(context)
+      return { messages, isSending: isSending || sender.isConfirming() }
+    },
     async stop() {
       const stopped = tasks.stop()
       http.close()

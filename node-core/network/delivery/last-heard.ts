@@ -9,6 +9,7 @@ import { MINUTE } from './wire/encoding.ts'
 import type { ActorId } from './wire/message.ts'
 
 const PEOPLE = 20_000
+const CONNECTED_MS = 5 * MINUTE
 const SAVE_DELAY_MS = MINUTE
 /** Cannot be an actor id. */
 const RUNNING = 'running'
@@ -23,6 +24,8 @@ export function createLastHeard(context: ContextWith<'accounts' | 'clock' | 'sto
     limits: () => ({ items: PEOPLE, bytes: Infinity }),
   })
   const recent = new LRUCache<string, number>(entryLimit(PEOPLE))
+  /** When each contact last had a direct connection with this process. */
+  const direct = new LRUCache<string, number>(entryLimit(PEOPLE))
   const unsaved = new Map<string, { account: Did; who: ActorId; time: number }>()
 
   async function get(account: Did, who: ActorId): Promise<number | undefined> {
@@ -43,6 +46,7 @@ export function createLastHeard(context: ContextWith<'accounts' | 'clock' | 'sto
     note(account: Did, who: ActorId, claimed = Infinity): boolean {
       const time = Math.min(claimed, clock.now())
       const key = `${account} ${who}`
+      if (claimed === Infinity) direct.set(key, time)
       const before = recent.get(key) ?? 0
       if (time < before + MINUTE && before <= clock.now()) return false
       recent.set(key, time)
@@ -50,6 +54,7 @@ export function createLastHeard(context: ContextWith<'accounts' | 'clock' | 'sto
       tasks.later('last heard', SAVE_DELAY_MS, save)
       return true
     },
+    isConnected: (account: Did, who: ActorId): boolean => (direct.get(`${account} ${who}`) ?? 0) > clock.now() - CONNECTED_MS,
     noteRunning: (account: Did): Promise<unknown> => stored.put(account, RUNNING, clock.now()),
     /** The time since the last `noteRunning`. */
     absence: async (account: Did): Promise<number> => clock.now() - ((await stored.get(account, RUNNING)) ?? clock.now()),

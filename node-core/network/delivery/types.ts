@@ -174,6 +174,8 @@ export interface Messaging {
   recipients(account: Did, ids: readonly string[]): Promise<Recipients>
   /** Counts a failed or overdue message as delivered to `who` if `holds` finds that they got its content in another way. */
   confirm(account: Did, who: Did, holds: (message: Unconfirmed) => Promise<boolean>): Promise<void>
+  /** Whether `who` uses mailboxes and had no direct connection lately. A user's action must not wait for them. */
+  seemsOffline(account: Did, who: ActorId): Promise<boolean>
   /** When the home node last had a message or an answer from `who`, to the minute. */
   lastHeard(account: Did, who: ActorId): Promise<number | undefined>
   /** Handles again the messages whose handlers threw `Parked` with this reason. */

@@ -192,6 +192,10 @@ export function createMail(
       await review()
     },
     flush: async () => void (await Promise.all([...routes.values()].map(({ spool }) => spool.flush()))),
+    sendWaiting() {
+      const all = [...routes.values()].map((route) => route.sendWaiting())
+      return { messages: all.reduce((sum, { messages }) => sum + messages, 0), isSending: all.some((one) => one.isSending) }
+    },
     closeAccount: ({ did }) => exclusive(() => close(did)),
     async stop() {
       isServing = false

@@ -1,6 +1,6 @@
 /** The running mail route of one account. */
 import { setTimeout } from 'node:timers/promises'
-import type { ContextWith } from '../../base/feature.ts'
+import type { ContextWith, Unsent } from '../../base/feature.ts'
 import type { MailProblem, MailRelay, MailStatus } from '../../contract/api/mail.ts'
 import type { IceServer } from '../../contract/api/social/calls.ts'
 import { isVivimError } from '../../contract/errors.ts'
@@ -148,10 +148,13 @@ export async function openRoute(context: RouteContext, { account, network, deliv
     }
   }
 
-  /** Ends every back-off. A relay that was replaced is still left alone. */
+  /** Ends every back-off. A relay that was replaced is still left alone, and so is one that refused an automatic sign-up. */
   function retry(isStale = false): void {
-    for (const [host, avoided] of Object.entries(notes.avoided))
-      if (![...links.values()].some(({ mailbox }) => mailbox.host === host)) avoided.until = 0
+    for (const [host, avoided] of Object.entries(notes.avoided)) {
+      const { named, hosts } = candidates()
+      const hasOptedOut = avoided.problem === 'sign-up-refused' && !(named && hosts.includes(host))
+      if (!hasOptedOut && ![...links.values()].some(({ mailbox }) => mailbox.host === host)) avoided.until = 0
+    }
     for (const link of links.values()) link.retry(isStale)
     review()
   }
@@ -197,6 +200,12 @@ export async function openRoute(context: RouteContext, { account, network, deliv
       today: uploader.today(),
       bounces: notes.bounces.filter(({ time }) => time + BOUNCES.age > clock.now()),
     }),
+    sendWaiting(): Unsent {
+      quiet.run('flush', () => spool.flush())
+      const messages = spool.waiting()
+      const isSigningUp = isProvisioning && active().length === 0
+      return { messages, isSending: isSigningUp || (messages > 0 && active().some((link) => link.waitFor(0) < Infinity)) }
+    },
     /** Stops collecting, and gives the receipts and messages that wait a last chance to leave. */
     async stop(): Promise<void> {
       const stopped = work.stop()

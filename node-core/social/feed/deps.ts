@@ -13,7 +13,18 @@ import type { Timeline } from './timeline.ts'
 export interface FeedServices {
   delivery: Pick<
     Delivery,
-    'answer' | 'contact' | 'isHome' | 'learn' | 'on' | 'publicUrl' | 'recipients' | 'request' | 'send' | 'sign' | 'verify'
+    | 'answer'
+    | 'contact'
+    | 'isHome'
+    | 'learn'
+    | 'on'
+    | 'publicUrl'
+    | 'recipients'
+    | 'request'
+    | 'seemsOffline'
+    | 'send'
+    | 'sign'
+    | 'verify'
   >
   notifications: Notifications
   reconcile: Reconcile

@@ -75,6 +75,7 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
       .catch(context.failed('refreshing a thread'))
       .finally(() => pulls.delete(key))
     pulls.set(key, pulled)
+    if (await delivery.seemsOffline(account, post.author)) return
     await new Promise<void>((resolve) => void pulled.then(resolve).then(context.after(PULL_WAIT_MS, resolve)))
   }
 

@@ -11,6 +11,7 @@ export interface PeopleDeps {
     Delivery,
     | 'activate'
     | 'extend'
+    | 'seemsOffline'
     | 'answer'
     | 'http'
     | 'isHome'

@@ -33,7 +33,7 @@ interface Stored {
   checked: number
 }
 export interface DirectoryDeps {
-  delivery: Pick<Delivery, 'on' | 'request' | 'requestLater' | 'resolve' | 'isHome' | 'publicUrl'>
+  delivery: Pick<Delivery, 'on' | 'request' | 'requestLater' | 'resolve' | 'seemsOffline' | 'isHome' | 'publicUrl'>
   fediverse: {
     profile(account: Did, actor: string): Promise<RemoteProfile>
     addressHost(actor: string, handle: string): Promise<string>
@@ -167,6 +167,12 @@ export function createDirectory(
     await noteInviter(account, who)
     const found = await stored(account, id)
     if (!refresh && found.checked > 0) return id
+    // No action waits for a dial just to refresh a profile.
+    const isKnown = !refresh && who === id && (found.profile?.updated ?? 0) > 0
+    if (isDid(id) && !handle && (isKnown || (await delivery.seemsOffline(account, id)))) {
+      refreshLater(account, id)
+      return id
+    }
     // A VIVIM account may be asleep, but a URL without an actor document names nobody.
     if (isDid(id) || found.profile)
       return await download(account, id, handle).then(

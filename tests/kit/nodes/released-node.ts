@@ -1,4 +1,4 @@
-/** The last release as a peer: built once from git history, with the installed dependencies, and run as a real process. */
+/** A release as a peer: built once from git history, with the installed dependencies, and run as a real process. */
 import { execFile, spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { copyFile, mkdir, mkdtemp, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises'
@@ -7,26 +7,30 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { type Machine, type MachineOptions, newMachine } from './machine.ts'
 
+/** The current release. */
 const COMMIT = '625dfd63'
 const root = join(import.meta.dirname, '../../..')
 /** Inside `node_modules`, so that the bundle finds the installed native modules. */
-const cached = join(root, 'node_modules/.cache/vivim', `release-${COMMIT}`)
-const program = join(cached, 'out/node/vivim.js')
+const folderOf = (commit: string): string => join(root, 'node_modules/.cache/vivim', `release-${commit}`)
+const programOf = (commit: string): string => join(folderOf(commit), 'out/node/vivim.js')
 const run = promisify(execFile)
 
 /** Why the release cannot be built here, or undefined if it can. */
 export function releaseMissing(): string | undefined {
-  if (existsSync(program) || spawnSync('git', ['cat-file', '-e', `${COMMIT}^{commit}`], { cwd: root }).status === 0) return
+  if (existsSync(programOf(COMMIT)) || spawnSync('git', ['cat-file', '-e', `${COMMIT}^{commit}`], { cwd: root }).status === 0)
+    return
   return `this clone lacks the release commit ${COMMIT} (try git fetch --unshallow)`
 }
 
-async function build(): Promise<void> {
+async function build(commit: string): Promise<void> {
+  const [cached, program] = [folderOf(commit), programOf(commit)]
+  if (existsSync(program)) return
   await mkdir(join(cached, '..'), { recursive: true })
   // Vite treats sources under `node_modules` as dependencies, so they are unpacked elsewhere.
   const source = await mkdtemp(join(tmpdir(), 'vivim-release-'))
   const fresh = await mkdtemp(`${cached}-`)
   try {
-    await run('git', ['archive', '--output', join(source, 'source.tar'), COMMIT], { cwd: root })
+    await run('git', ['archive', '--output', join(source, 'source.tar'), commit], { cwd: root })
     await run('tar', ['-xf', 'source.tar'], { cwd: source })
     await symlink(join(root, 'node_modules'), join(source, 'node_modules'), 'junction')
     // A peer needs neither the desktop shell nor the UI, which take most of the build time.
@@ -43,11 +47,11 @@ async function build(): Promise<void> {
   }
 }
 
-let building: Promise<void> | undefined
+const building = new Map<string, Promise<void>>()
 
 /** A machine whose `vivim` command is the release. It has no UI. Call `requires(context, 'release')` first. */
-export async function releasedMachine(options: MachineOptions = {}): Promise<Machine> {
-  building ??= existsSync(program) ? Promise.resolve() : build()
-  await building
-  return newMachine({ ...options, program })
+export async function releasedMachine(options: MachineOptions = {}, commit = COMMIT): Promise<Machine> {
+  if (!building.has(commit)) building.set(commit, build(commit))
+  await building.get(commit)
+  return newMachine({ ...options, program: programOf(commit) })
 }

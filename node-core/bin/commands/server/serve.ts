@@ -5,6 +5,7 @@ import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import { command, type ExitCode } from '../../cli/arguments.ts'
 import { openInBrowser } from '../../cli/browser.ts'
 import type { Context } from '../../cli/context.ts'
+import { pluralize } from '../../cli/format.ts'
 import { validators } from '../../cli/values/validators.ts'
 import { readAddress, removeAddress, writeAddress } from '../../client/address.ts'
 import type { NodeClient } from '../../client/client.ts'
@@ -117,6 +118,11 @@ export const serveCommand = command({
       if (values.open) await openInBrowser(link ?? (await node.signInUrl(url, context.account)) ?? url, terminal, signal)
       if (!signal.aborted) await once(signal, 'abort')
       terminal.say('Stopping …')
+      const left = await node.finishSending()
+      if (left > 0)
+        terminal.say(
+          `${pluralize(left, 'message')} could not be sent yet. VIVIM tries again at the next start; see “vivim delivery”.`,
+        )
     } finally {
       await removeAddress(config.dataDirectory)
     }

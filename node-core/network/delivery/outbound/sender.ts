@@ -29,6 +29,10 @@ interface SenderDeps {
   bridges: readonly Bridge[]
   /** Called when a recipient's own node has answered. */
   reached(account: Did, who: ActorId): void
+  /** Looks for a newer card of the recipient in the background. */
+  lookUpLater(account: Did, who: Did): void
+  /** Aborts shortly before the node stops. Direct attempts then give way to the recipient's mailbox. */
+  mailOnly: AbortSignal
 }
 interface Route {
   mailbox: boolean | 'only'
@@ -44,11 +48,14 @@ export interface Sender {
   mailboxOf(to: Contact): Transport | undefined
   /** Whether each of the two accounts can leave mail for the other. */
   sharesMailboxes(account: Did, to: ActorId): Promise<boolean>
+  /** Whether a receipt is being sent. Receipts are not in the queue. */
+  isConfirming(): boolean
   transmit(account: Did, to: ActorId, payload: Payload, signal: AbortSignal, route?: Route): Promise<Sent>
 }
 
 export function createSender({ clock }: ContextWith<'clock'>, deps: SenderDeps): Sender {
   const { identities, contacts, discovery, gate } = deps
+  let confirming = 0
 
   async function counted<T>(transport: string, attempt: Promise<T>): Promise<T> {
     try {
@@ -76,7 +83,9 @@ export function createSender({ clock }: ContextWith<'clock'>, deps: SenderDeps):
       if (transport.mailbox && failure?.code === 'not-home') break
       try {
         if (transport.mailbox && route.ahead) await deps.mailer.sendAhead(account, to, transport, route.ahead, signal)
-        return { reply: await counted(transport.name, transport.send(to, envelope, signal, about)), mailed: transport.mailbox }
+        const until = hasMailbox && !transport.mailbox ? AbortSignal.any([signal, deps.mailOnly]) : signal
+        until.throwIfAborted()
+        return { reply: await counted(transport.name, transport.send(to, envelope, until, about)), mailed: transport.mailbox }
       } catch (cause) {
         if (isVivimError(cause, 'message-parked')) throw cause
         if (isFinal(cause)) throw remoteError(cause.code, cause.detail)
@@ -110,6 +119,11 @@ export function createSender({ clock }: ContextWith<'clock'>, deps: SenderDeps):
       return await viaTransports(account, card, payload, signal, route)
     } catch (error) {
       if (signal.aborted || !isVivimError(error, 'peer-unreachable', 'not-home')) throw error
+      // This message is in their mailbox already, and a look-up would delay the new ones behind it.
+      if (!route.mailbox && payload.receipt && error.code === 'peer-unreachable') {
+        deps.lookUpLater(account, to)
+        throw error
+      }
       // The account may have moved. Its former home node, if it still answers, knows where to.
       const moved = await discovery.refresh(account, to, card && error.code === 'not-home' ? card.urls : [], signal)
       if (!moved) throw error
@@ -117,8 +131,12 @@ export function createSender({ clock }: ContextWith<'clock'>, deps: SenderDeps):
     }
   }
 
-  const transmit: Sender['transmit'] = async (account, to, ...rest) => {
-    const sent = await viaAnyRoute(account, to, ...rest)
+  const transmit: Sender['transmit'] = async (account, to, payload, ...rest) => {
+    const receipts = Number(payload.type === 'delivery.receipt')
+    confirming += receipts
+    const sent = await viaAnyRoute(account, to, payload, ...rest).finally(() => {
+      confirming -= receipts
+    })
     if (!sent.mailed) deps.reached(account, to)
     return sent
   }
@@ -131,6 +149,7 @@ export function createSender({ clock }: ContextWith<'clock'>, deps: SenderDeps):
   return {
     transmit,
     mailboxOf,
+    isConfirming: () => confirming > 0,
     async sharesMailboxes(account, to) {
       const card = await contacts.get(account, to)
       if (!card || !mailboxOf(card) || !(await identities.isHome(account))) return false

@@ -1,6 +1,6 @@
 /** Reports an account's pending and failed deliveries. */
 
-import type { ContextWith } from '../../../base/feature.ts'
+import type { ContextWith, Unsent } from '../../../base/feature.ts'
 import type { delivery } from '../../../contract/api/social/delivery.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { Output } from '../../../contract/method.ts'
@@ -48,4 +48,12 @@ export async function queueStatus(
   status.onItsWay = (awaiting?.recipients ?? 0) - status.overdue
   // Messages have no rows until the home node has seen them.
   return { ...status, pending: Math.max(status.pending, unfinished - (awaiting?.messages ?? 0)) }
+}
+
+/** The messages of all accounts that neither their recipient nor a mailbox has taken. */
+export async function unsentInQueue({ reader, clock }: ContextWith<'clock' | 'reader'>): Promise<Unsent> {
+  const row = await reader.get<{ messages: number; next: number | null }>(
+    `SELECT count(*) AS messages, min(due) AS next FROM delivery_queue WHERE ${conditions.pending}`,
+  )
+  return { messages: row?.messages ?? 0, isSending: (row?.next ?? Infinity) <= clock.now() }
 }

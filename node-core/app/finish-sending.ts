@@ -1,0 +1,27 @@
+/** Gives waiting messages a last chance to leave before the node stops. */
+import { setTimeout } from 'node:timers/promises'
+import type { FeatureHooks } from '../base/feature.ts'
+import type { Scheduler } from '../base/scheduler.ts'
+
+/** Container engines kill a process ten seconds after they ask it to stop. */
+const LIMIT_MS = 8000
+/** Background tasks may be about to queue a message, but some of them run for minutes. */
+const TASKS_MS = 300
+const POLL_MS = 100
+
+/** Returns the number of messages that are still on this computer, counted once for each recipient. */
+export async function finishSending(hooks: readonly FeatureHooks[], scheduler: Pick<Scheduler, 'idle'>): Promise<number> {
+  const deadline = AbortSignal.timeout(LIMIT_MS)
+  for (;;) {
+    await Promise.race([scheduler.idle(), setTimeout(TASKS_MS, undefined, { ref: false })])
+    let [left, isSending] = [0, false]
+    // In order, because a message moves from the outbox to a transport, which is a later feature.
+    for (const feature of hooks) {
+      const unsent = await feature.sendWaiting?.()
+      left += unsent?.messages ?? 0
+      isSending ||= unsent?.isSending === true
+    }
+    if (!isSending || deadline.aborted) return left
+    await setTimeout(POLL_MS)
+  }
+}
