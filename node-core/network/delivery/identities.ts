@@ -11,6 +11,7 @@ import type { Addresses, Mailboxes, Prekey } from './types.ts'
 import { type CardFields, inviteLink, mailboxesSchema, parseCard, signCard } from './wire/card.ts'
 import { bytesOf, CLOCK_SKEW_MS, toText } from './wire/encoding.ts'
 import type { Signer } from './wire/proof.ts'
+import { supportedHere, supportsSchema } from './wire/support.ts'
 
 const homeSchema = z.object({
   device: did,
@@ -21,6 +22,8 @@ const homeSchema = z.object({
   urls: z.array(z.string()),
   relays: z.array(z.string()),
   mail: mailboxesSchema.optional(),
+  /** For the cards that the account's other nodes sign, which may run another version. */
+  supports: supportsSchema,
   /** The revocations that preceded the key: see `Credentials.epoch`. */
   epoch: z.string(),
 })
@@ -99,7 +102,17 @@ export function createIdentities(
     const { urls, relays } = await addresses()
     const term = nextTime(before?.term)
     const mail = mailField(await mailboxesOf(account))
-    batch.put(homes, HOME, { device, instance: instance.did, term, key, epoch, urls: [...urls], relays: [...relays], ...mail })
+    batch.put(homes, HOME, {
+      device,
+      instance: instance.did,
+      term,
+      key,
+      epoch,
+      urls: [...urls],
+      relays: [...relays],
+      supports: [...supportedHere],
+      ...mail,
+    })
     await writer.execute([
       { sql: 'INSERT INTO delivery_home (account, device) VALUES (?, ?) ON CONFLICT DO NOTHING', parameters: [id, device] },
     ])
@@ -151,6 +164,7 @@ export function createIdentities(
       peers: [...peers],
       relays: [...relays],
       ...mailField(mail),
+      supports: here ? [...supportedHere] : (home.supports ?? []),
       ...(prekey && { prekey: { key: new Uint8Array(prekey.key), until: prekey.until } }),
       sequence: here ? nextTime(before?.card.sequence) : 0,
     }

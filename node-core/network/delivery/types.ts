@@ -35,6 +35,8 @@ export interface Contact extends Addresses {
   readonly key: Uint8Array
   readonly prekey?: Prekey | undefined
   readonly mail?: Mailboxes | undefined
+  /** The additions to the protocol that the home node understands. Read it with `supports()`. */
+  readonly supports?: readonly string[] | undefined
   readonly sequence: number
   /** The signed card. */
   readonly bytes: Uint8Array

@@ -16,6 +16,7 @@ import { decodeChunk } from '../../../log/encoding/chunk.ts'
 import { parseEnvelope, verifyEnvelope } from '../../../log/encoding/envelope.ts'
 import type { Contact } from '../types.ts'
 import { anyBytes, bytesOf, CLOCK_SKEW_MS, fromCbor, fromText, sha256, toCbor, toText } from './encoding.ts'
+import { supportsSchema } from './support.ts'
 
 export const MAX_CARD_BYTES = 32 * 1024
 export const cardLimits = { urls: 4, peers: 16, relays: 4, revocations: 8, addressLength: 512 } as const
@@ -39,6 +40,7 @@ const fieldsSchema = z.object({
   relays: z.array(address).max(cardLimits.relays),
   /** Ignored if it is malformed, so that a later version can change it. */
   mail: mailboxesSchema.optional().catch(undefined),
+  supports: supportsSchema,
   device: did,
   grants: z.array(grantSchema).min(1).max(16),
   roots: accountRecordSchema.shape.roots,

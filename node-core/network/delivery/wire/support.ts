@@ -1,0 +1,17 @@
+/** Additions to the protocol that a contact card announces, so that senders can use the older steps with other nodes. Pure. */
+import { z } from 'zod'
+
+/** Each name is permanent. Release 0.2.0 announces none. */
+export const supportedHere = [
+  /** Keeps a circle's key, posts and group messages that arrive before a membership is confirmed. */
+  'early-join',
+] as const
+
+/** A malformed list is ignored, so that a later version can change it. */
+export const supportsSchema = z.array(z.string().max(32)).max(32).optional().catch(undefined)
+
+/** Whether the account's home node announces `name`. False if its card is unknown. */
+export const supports = (
+  contact: { readonly supports?: readonly string[] | undefined } | undefined,
+  name: (typeof supportedHere)[number],
+): boolean => contact?.supports?.includes(name) ?? false
