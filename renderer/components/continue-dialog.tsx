@@ -5,6 +5,7 @@ import { useAgentSetups } from '../queries/agents.ts'
 import { useSnapshot, useWrite } from '../queries/api.ts'
 import { Button } from './button.tsx'
 import { CodeLine } from './command.tsx'
+import { ContinueOnSite } from './continue-on-site.tsx'
 import { CopyButton } from './copy-button.tsx'
 import { copyText } from './copy-text.ts'
 import { agentNames } from './format/agent-names.ts'
@@ -26,10 +27,14 @@ export default function ContinueDialog({ id, leaf, isPost, close }: Props) {
   const toast = useToast()
   // Preparing a post saves it, so that waits for the user's choice.
   const loaded = useSnapshot('continuation', agents['continuations.prepare'], { id, leaf }, { enabled: !isPost })
-  const asked = useWrite(agents['continuations.prepare'], {
-    onSuccess: async ({ prompt }) => toast({ words: text((await copyText(prompt)) ? 'app.copied' : 'app.copy.refused') }),
-  })
+  const asked = useWrite(agents['continuations.prepare'])
   const prompt = isPost ? asked : loaded
+  const prepare = async (): Promise<string | undefined> =>
+    asked.isPending ? undefined : (prompt.data ?? (await asked.mutateAsync({ id, leaf }).catch(() => undefined)))?.prompt
+  async function copy(): Promise<void> {
+    const prepared = await prepare()
+    if (prepared !== undefined) toast({ words: text((await copyText(prepared)) ? 'app.copied' : 'app.copy.refused') })
+  }
   const session = useWrite(agents['agents.continue'])
   // Hosted users and limited devices may not write to the node's computer.
   const canWrite = useAgentSetups().isSuccess
@@ -37,9 +42,10 @@ export default function ContinueDialog({ id, leaf, isPost, close }: Props) {
     <Modal title={text('agents.continue.title')} close={close}>
       <p>{text('agents.continue.lead')}</p>
       {isPost && <HelpText>{text('agents.continue.saves')}</HelpText>}
+      {(isPost || prompt.data) && <ContinueOnSite prepare={prepare} />}
       {isPost && !asked.data && !asked.error ? (
         <Actions>
-          <Button aria-busy={asked.isPending} onClick={() => asked.isPending || asked.mutate({ id, leaf })}>
+          <Button aria-busy={asked.isPending} onClick={() => void copy()}>
             {text('agents.continue.prompt')}
           </Button>
         </Actions>

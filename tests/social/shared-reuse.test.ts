@@ -127,3 +127,17 @@ it('hides posts without a circle, from another circle, without the save permissi
     for (const name of ['read_post', 'list_replies'] as const)
       await expect(tool(bo, name, { post })).rejects.toMatchObject({ code: 'not-found' })
 })
+
+it('follows the posts that have all the words with the nearest ones, on pages of any size', async () => {
+  const ids = []
+  for (const text of ['rye loaf recipe', 'rye loaf', 'loaf tin']) ids.push(await publish(ada, text, { public: true }))
+  for (const limit of [1, 2, 3]) {
+    const input = { q: 'rye loaf recipe', in: 'posts', nearest: true, limit } as const
+    await expect.poll(async () => (await ada.call('search.find', { ...input, q: 'loaf' })).total).toBe(3)
+    const pages = [await ada.call('search.find', input)]
+    for (const { next: cursor } of pages) if (cursor) pages.push(await ada.call('search.find', { ...input, cursor }))
+    const hits = pages.flatMap(({ items }) => items.map(({ social, nearest = false }) => [social?.id, nearest]))
+    expect(hits).toEqual(ids.map((id, at) => [id, at > 0]))
+    expect(pages[0]?.total).toBe(1)
+  }
+})

@@ -52,7 +52,7 @@ export function createSharedTools(call: ApiCall, { circles = [], tags, projects 
     async search_shared({ query, limit, cursor }) {
       const filter = { in: 'posts', circle: circles, reusable: true } as const
       const page = await call('search.find', { q: query, prefix: false, nearest: true, limit, cursor, ...filter })
-      const items = page.items.flatMap(({ social, kind, snippet }) =>
+      const items = page.items.flatMap(({ social, kind, snippet, nearest }) =>
         social
           ? {
               post: social.post,
@@ -60,6 +60,7 @@ export function createSharedTools(call: ApiCall, { circles = [], tags, projects 
               kind,
               ...authorOf(social.person, social.own === true),
               text: plain(snippet.text),
+              nearest,
             }
           : [],
       )

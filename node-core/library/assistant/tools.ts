@@ -28,10 +28,10 @@ export function createTools(call: ApiCall, access: Access): Tools {
     async search({ query, limit, cursor }) {
       const page = await call('search.find', { q: query, prefix: false, nearest: true, limit, cursor, ...filters })
       const items: ToolResult[] = []
-      for (const { conversation, kind, unit, role, snippet } of page.items) {
+      for (const { conversation, kind, unit, role, snippet, nearest, corrected } of page.items) {
         // Checked again, because the query can hold filters of its own.
         const about = conversation ? await describe(conversation.id) : tags.length + projects.length === 0 && {}
-        if (about) items.push({ ...about, kind, unit, role, text: snippet.text })
+        if (about) items.push({ ...about, kind, unit, role, text: snippet.text, nearest, corrected })
       }
       const note = page.nearest && items.length > 0 && { note: 'Nothing has all the words. These are the nearest matches.' }
       return { ...note, items, next: page.next }

@@ -8,7 +8,8 @@ import type { Input, Output } from '../../contract/method.ts'
 import { documentRoles } from '../../ports/documents.ts'
 import type { MatchedDocument, MatchSource } from '../../ports/search-results.ts'
 import { byRank, type SearchAfter } from './matching/score.ts'
-import type { SearchIndex, SearchOptions } from './matching/search.ts'
+import type { Hit, SearchIndex, SearchOptions } from './matching/search.ts'
+import { MAX_EXACT_HITS, nearestConversations } from './nearest.ts'
 import { conversationFilter, tagHits } from './tags.ts'
 import { languageOf } from './text/languages.ts'
 import { parseQuery, type Query } from './text/query.ts'
@@ -31,6 +32,20 @@ const SNIPPET_FROM = 200_000
 const HITS_PER_BATCH = 25
 
 export function createFind({ indexOf, texts }: FindDeps): Find {
+  async function viewsOf(account: number, hits: readonly Hit[], query: Query, signal: AbortSignal): Promise<FindOutput['items']> {
+    const items: FindOutput['items'] = []
+    for (let first = 0; first < hits.length; first += HITS_PER_BATCH) {
+      if (first > 0) await setImmediate(undefined, { signal })
+      const batch = hits.slice(first, first + HITS_PER_BATCH)
+      const documents = await texts.documents(account, batch)
+      for (const [at, { score }] of batch.entries()) {
+        const document = documents[at]
+        if (document) items.push(hitView(document, query, score))
+      }
+    }
+    return items
+  }
+
   return async (account, { q, prefix, nearest, kind, role, model, from, to, order, cursor, limit, ...others }, signal) => {
     const wanted = wantedRoles(kind, role)
     const index = indexOf(account)
@@ -45,32 +60,38 @@ export function createFind({ indexOf, texts }: FindDeps): Find {
       ...(model ? { models: new Set(model) } : {}),
       ...(from !== undefined ? { from: Math.ceil(from / 1000) } : {}),
       ...(to !== undefined ? { to: Math.ceil(to / 1000) } : {}),
-      ...(cursor ? { after: parseCursor(cursor) } : {}),
     }
+    const position = cursor && parseCursor(cursor)
+    const after = typeof position === 'object' ? position : undefined
     const tagged = await tagHits(texts, account, query, options)
-    const exact = await index.search(query, options, signal)
-    const question = nearest && exact.estimatedTotal + tagged.length === 0 ? questionOf(typed, language) : undefined
-    const fallback = question && (await index.withStemForms(question, language))
-    const result = fallback ? await index.search(fallback, { ...options, nearest: true }, signal) : exact
-    const ranked = [...tagged.filter((hit) => !options.after || byRank(options.after, hit) < 0), ...result.hits].sort(byRank)
-    const hits = ranked.slice(0, limit)
-    const items: ReturnType<typeof hitView>[] = []
-    for (let first = 0; first < hits.length; first += HITS_PER_BATCH) {
-      if (first > 0) await setImmediate(undefined, { signal })
-      const batch = hits.slice(first, first + HITS_PER_BATCH)
-      const documents = await texts.documents(account, batch)
-      for (const [at, { score }] of batch.entries()) {
-        const document = documents[at]
-        if (document) items.push(hitView(document, fallback ?? query, score))
-      }
-    }
+    const exact = await index.search(query, { ...options, after }, signal)
+    const total = exact.estimatedTotal + tagged.length
+    const ranked = [...tagged.filter((hit) => !after || byRank(after, hit) < 0), ...exact.hits].sort(byRank)
+    const hits = typeof position === 'number' ? [] : ranked.slice(0, limit)
+    const items = await viewsOf(account, hits, query, signal)
     const last = hits.at(-1)
-    return {
-      items,
-      next: (result.more || ranked.length > limit) && last ? cursorOf(last) : null,
-      total: result.estimatedTotal + tagged.length,
-      ...(fallback && result.estimatedTotal > 0 && { nearest: true as const }),
+    if (last && (exact.more || ranked.length > limit)) return { items, next: cursorOf(last), total }
+
+    const asked = nearest && total <= MAX_EXACT_HITS && questionOf(typed, language)
+    if (!asked) return { items, next: null, total }
+    const question = await index.withStemForms(asked, language)
+    const nearestViews = async (found: readonly Hit[]): Promise<FindOutput['items']> =>
+      (await viewsOf(account, found, await index.withoutUnusedTypos(question), signal)).map((view) => ({
+        ...view,
+        nearest: true,
+      }))
+    if (total === 0) {
+      const loose = await index.search(question, { ...options, after, nearest: true }, signal)
+      const end = loose.more && loose.hits.at(-1)
+      const page = { items: await nearestViews(loose.hits), next: end ? cursorOf(end) : null, total: loose.estimatedTotal }
+      return page.total > 0 ? { ...page, nearest: true } : page
     }
+    const everyExact = cursor ? await index.search(query, { ...options, limit: MAX_EXACT_HITS }, signal) : exact
+    const following = await nearestConversations(index, question, options, [...tagged, ...everyExact.hits], signal)
+    const start = typeof position === 'number' ? position : 0
+    const end = start + limit - hits.length
+    items.push(...(await nearestViews(following.slice(start, end))))
+    return { items, next: end < following.length ? encodeCursor([end]) : null, total }
   }
 }
 
@@ -99,6 +120,7 @@ function hitView(document: MatchedDocument, query: Query, score: number) {
     time,
     snippet: { text: piece.text, marks: piece.marks.map(([from, to]): [number, number] => [from, to]) },
     score,
+    ...(piece.corrected && { corrected: piece.corrected }),
   }
 }
 
@@ -110,11 +132,13 @@ function excerptOf({ text, marks }: Snippet): string {
   return text.slice(start, end === -1 ? text.length : end).replace(/^…|…$/g, '')
 }
 
-const cursorOf = ({ score, conversation, ordinal }: SearchAfter): Cursor =>
-  Buffer.from(JSON.stringify([score, conversation, ordinal])).toString('base64url') as Cursor
-function parseCursor(cursor: Cursor): SearchAfter {
+const encodeCursor = (numbers: readonly number[]): Cursor => Buffer.from(JSON.stringify(numbers)).toString('base64url') as Cursor
+const cursorOf = ({ score, conversation, ordinal }: SearchAfter): Cursor => encodeCursor([score, conversation, ordinal])
+/** The last hit of the previous page. Past the exact hits, it is the number of nearest conversations that were listed. */
+function parseCursor(cursor: Cursor): SearchAfter | number {
   try {
     const [score, conversation, ordinal]: unknown[] = JSON.parse(Buffer.from(cursor, 'base64url').toString())
+    if (typeof score === 'number' && Number.isInteger(score) && score >= 0 && conversation === undefined) return score
     if (typeof score === 'number' && typeof conversation === 'number' && typeof ordinal === 'number')
       return { score, conversation, ordinal }
   } catch {

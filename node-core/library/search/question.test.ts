@@ -84,3 +84,35 @@ it('lists one search result from each matching conversation before a second resu
   expect(paged).toEqual(whole.items)
   expect(paged).toHaveLength(8)
 })
+
+it('follows the exact hits with one hit of each nearest conversation, on pages of any size', async () => {
+  await using store = await testStore()
+  await store.import([
+    chat('exact', 'sourdough in the oven', 'an oven for sourdough', 'a cold oven'),
+    chat('spread', 'my sourdough is flat', 'preheat the oven'),
+    chat('partial', 'clean the oven'),
+    chat('unrelated', 'a bicycle'),
+  ])
+  const whole = await ask(store, 'sourdough oven')
+  expect(whole.items.map(({ conversation }) => conversation?.id)).toEqual(
+    ['exact', 'exact', 'spread', 'partial'].map((key) => store.idOf(chat(key))),
+  )
+  expect(whole.items.map(({ nearest }) => nearest)).toEqual([undefined, undefined, true, true])
+  expect([whole.total, whole.nearest]).toEqual([2, undefined])
+  for (const limit of [1, 2, 3, 4]) {
+    const pages = [await ask(store, 'sourdough oven', { limit })]
+    for (const { next: cursor } of pages) if (cursor) pages.push(await ask(store, 'sourdough oven', { limit, cursor }))
+    expect(pages.flatMap(({ items }) => items)).toEqual(whole.items)
+  }
+  expect((await ask(store, 'sourdough oven', { nearest: false })).items).toHaveLength(2)
+  expect((await ask(store, 'sourdough oven', { conversation: store.idOf(chat('exact')) })).items).toHaveLength(2)
+})
+
+it('names a word that matched only as a typo, but not another form of it or a look-alike of a common word', async () => {
+  await using store = await testStore()
+  await store.import([chat('a', 'a coffee Break'), chat('b', 'painting', 'wall', 'wall', 'wall'), chat('c', 'a tea walk')])
+  const corrections = async (q: string) => (await ask(store, q)).items.flatMap(({ corrected = [] }) => corrected)
+  expect(await corrections('bread')).toEqual([{ typed: 'bread', found: 'break' }])
+  expect(await corrections('painted')).toEqual([])
+  expect(await corrections('tea wall')).toEqual([])
+})

@@ -1,5 +1,5 @@
 /** Finds one page of posts, replies, chat messages or people. */
-import type { search } from '../../contract/api/library/search.ts'
+import { NEAREST_AFTER_EXACT, type search } from '../../contract/api/library/search.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Input, Output } from '../../contract/method.ts'
 import { type Clause, matchesText, parseQuery, snippet } from '../../library/search/index.ts'
@@ -28,6 +28,11 @@ interface Candidate {
   group: Map<string, Indexed>
 }
 
+interface Scored extends Candidate {
+  score: number
+  place: Place
+}
+
 /** The documents within the input's dates and circles. */
 async function candidatesOf(account: Did, groups: Map<string, Indexed>[], input: Input<Find>): Promise<Candidate[]> {
   const { from = 0, to = Infinity, circle, reusable = false } = input
@@ -43,7 +48,7 @@ async function candidatesOf(account: Did, groups: Map<string, Indexed>[], input:
   return candidates
 }
 
-/** With `input.nearest`, gives the documents that have some of the words if none has all. */
+/** With `input.nearest`, documents that have some of the words follow those that have all. */
 export async function findSocial(
   indexer: Indexer,
   account: Did,
@@ -67,20 +72,22 @@ export async function findSocial(
     return found.includes(undefined) ? undefined : found[0]?.text
   }
 
-  async function pageOf({ query, scoreOf }: Ranking, nearest: boolean) {
-    const scored = candidates.flatMap((candidate) => {
+  const scoredBy = (scoreOf: Ranking['scoreOf']): Scored[] =>
+    candidates.flatMap((candidate) => {
       const { time, id, terms, part } = candidate.document
       const matched = scoreOf(terms)
       const score = matched + (part.source.kind === 'person' ? PERSON_BONUS : 0)
       const place: Place = [input.order === 'newest' ? 0 : score, time, id.slice(-PLACE_ID_LENGTH)]
       return matched > 0 ? { ...candidate, score, place } : []
     })
+
+  async function pageOf(scored: readonly Scored[], { query }: Ranking, nearest: boolean, limit = input.limit) {
     const remaining = scored.filter(({ place }) => !after || compare(after, place) < 0).sort((a, b) => compare(a.place, b.place))
     const hits: { hit: Hit; place: Place }[] = []
     let rejected = 0
     let last = after
     for (const { document, group, score, place } of remaining) {
-      if (hits.length === input.limit || rejected === MAX_REJECTED) break
+      if (hits.length === limit || rejected === MAX_REJECTED) break
       last = place
       const { part, id, time } = document
       const text = await part.text(account, document)
@@ -95,12 +102,19 @@ export async function findSocial(
       }
       const { text: excerpt, marks } = snippet(shown, query)
       const hit = { conversation: null, kind: part.source.kind, social, role: null, time: time || null, score }
-      hits.push({ hit: { ...hit, snippet: { text: excerpt, marks } }, place })
+      hits.push({ hit: { ...hit, snippet: { text: excerpt, marks }, ...(nearest && { nearest }) }, place })
     }
     return { hits, last, more: hits.length + rejected < remaining.length, total: scored.length - rejected, indexing, nearest }
   }
 
-  const exact = await pageOf(rankings.all, false)
-  const loose = input.nearest && exact.total === 0 && conditions.length === 0 ? await rankings.nearest() : undefined
-  return loose ? await pageOf(loose, true) : exact
+  const exact = await pageOf(scoredBy(rankings.all.scoreOf), rankings.all, false)
+  const loose = input.nearest && !exact.more && conditions.length === 0 ? await rankings.nearest() : undefined
+  if (!loose) return exact
+  if (exact.total === 0) return await pageOf(scoredBy(loose.scoreOf), loose, true)
+  // A negative rank puts these after every exact hit, so that one cursor serves both lists.
+  const others = scoredBy((terms) => (rankings.all.scoreOf(terms) > 0 ? 0 : loose.scoreOf(terms)))
+    .map((one): Scored => ({ ...one, place: [-1 / one.score, one.place[1], one.place[2]] }))
+    .sort((a, b) => compare(a.place, b.place))
+  const { hits, last, more } = await pageOf(others.slice(0, NEAREST_AFTER_EXACT), loose, true, input.limit - exact.hits.length)
+  return { ...exact, hits: [...exact.hits, ...hits], last: last === after ? exact.last : last, more }
 }

@@ -41,12 +41,13 @@ function parseCursor(cursor: string | undefined): Position {
   }
 }
 
-/** The two indexes' scores cannot be compared, so by rank their hits alternate. */
+/** The two indexes' scores cannot be compared, so by rank their hits alternate. Nearest matches come last. */
 function merge(library: readonly Hit[], social: readonly Hit[], { order, limit }: Input<Find>): Hit[] {
   const merged: Hit[] = []
   for (let [a, b] = [0, 0]; merged.length < limit; ) {
     const [first, second] = [library[a], social[b]]
-    const fromLibrary = first && (!second || (order === 'newest' ? (first.time ?? 0) >= (second.time ?? 0) : a <= b))
+    const fromLibrary =
+      first && (!second || (!first.nearest && (order === 'newest' ? (first.time ?? 0) >= (second.time ?? 0) : a <= b)))
     const next = fromLibrary ? library[a++] : social[b++]
     if (!next) break
     merged.push(next)
@@ -74,9 +75,9 @@ export function createSocialSearch(
     async function libraryPage(limit: number) {
       if (scope !== 'all' || start.library === null) return { items: [], next: null, total: start.libraryTotal ?? 0 }
       const cursor = start.library as Cursor | undefined
-      const page = await searchLibrary({ ...input, nearest: input.nearest && social.total === 0, cursor, limit }, call)
+      const page = await searchLibrary({ ...input, cursor, limit }, call)
       if (page instanceof Encoded) throw new TypeError('expected a plain page')
-      return page
+      return page.nearest && social.total > 0 ? { items: page.items, next: page.next, total: 0 } : page
     }
     const library = await libraryPage(input.limit)
     const items = merge(

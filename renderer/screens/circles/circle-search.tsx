@@ -17,6 +17,7 @@ export function CircleSearch({ circle, children }: { circle: string; children: R
   const { data, error, hasNextPage, fetchNextPage } = useHits({ q, in: 'posts', circle: [circle], nearest: true }, 20)
   const [first] = data?.pages ?? []
   const hits = data?.pages.flatMap(({ items }) => items) ?? []
+  const { exact, nearest } = Object.groupBy(hits, (hit) => (hit.nearest ? 'nearest' : 'exact'))
   const isSearching = words.trim() !== ''
   return (
     <>
@@ -37,7 +38,9 @@ export function CircleSearch({ circle, children }: { circle: string; children: R
           <p className={css.soft} role="status">
             {first && (first.nearest ? text('updates.search.nearest') : text('updates.search.count', { count: first.total }))}
           </p>
-          {hits.length > 0 && <SocialResults hits={hits} opened={() => {}} leave={() => field.current?.focus()} />}
+          {exact && <SocialResults hits={exact} opened={() => {}} leave={() => field.current?.focus()} />}
+          {exact && nearest && <h2 className={css.soft}>{text('search.nearest.heading')}</h2>}
+          {nearest && <SocialResults hits={nearest} opened={() => {}} leave={() => field.current?.focus()} />}
           {hasNextPage && <Button onClick={() => void fetchNextPage()}>{text('social.more')}</Button>}
         </>
       ) : (

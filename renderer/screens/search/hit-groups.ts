@@ -12,6 +12,8 @@ export interface HitGroup {
   readonly hits: readonly Hit[]
   /** Timestamp of the first hit. */
   readonly time: number | null
+  /** Present if no message has all the words. */
+  readonly nearest?: true | undefined
 }
 
 export function groupHits(hits: readonly Hit[]): HitGroup[] {
@@ -21,7 +23,7 @@ export function groupHits(hits: readonly Hit[]): HitGroup[] {
     const key = conversation?.id ?? `note ${hit.note}`
     let one = found.get(key)
     if (!one) {
-      one = { key, conversation, title: undefined, hits: [], time }
+      one = { key, conversation, title: undefined, hits: [], time, nearest: hit.nearest }
       found.set(key, one)
     }
     if (kind === 'title') found.set(key, { ...one, title: snippet })

@@ -11,6 +11,8 @@ import css from './search.module.css'
 interface ResultProps {
   readonly line: Line
   readonly at: number
+  /** Whether the exact hits end above this row. */
+  readonly startsNearest: boolean
   readonly now: number
   readonly active: boolean
   readonly expanded: boolean
@@ -20,7 +22,7 @@ interface ResultProps {
 }
 
 /** A search result with title, metadata and snippet. */
-export function Result({ line, at, now, active, expanded, expand, onFocus, opened }: ResultProps) {
+export function Result({ line, at, startsNearest, now, active, expanded, expand, onFocus, opened }: ResultProps) {
   const text = useText()
   const { found, hit, first } = line
   const { conversation } = found
@@ -48,6 +50,7 @@ export function Result({ line, at, now, active, expanded, expand, onFocus, opene
   const focus = { 'data-line': at, 'tabIndex': active ? 0 : -1, onFocus }
   return (
     <article data-first={first || undefined}>
+      {startsNearest && <h2 className={css.nearest}>{text('search.nearest.heading')}</h2>}
       {address ? (
         <Link href={address} className={css.hit} onClick={opened} {...focus}>
           {body}

@@ -52,6 +52,7 @@ export function Results({ found, name, more, loading, rest, opened, leave, befor
   const scroller = useRef<HTMLDivElement>(null)
   const virtual = useRef<VirtualizerHandle>(null)
   const lines = useMemo(() => linesOf(found, place.expanded), [found, place.expanded])
+  const firstNearest = lines.findIndex((line) => line.found.nearest)
   const at = Math.max(
     0,
     lines.findIndex(({ key }) => key === place.active),
@@ -151,6 +152,7 @@ export function Results({ found, name, more, loading, rest, opened, leave, befor
               key={line.key}
               line={line}
               at={index}
+              startsNearest={index === firstNearest && (index > 0 || Boolean(before))}
               now={now}
               active={index === at}
               expanded={place.expanded.includes(line.found.key)}

@@ -10,6 +10,7 @@ import { SearchField } from '../../components/forms/search-field.tsx'
 import { useThrottled } from '../../components/hooks/use-throttled.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { maxQueryLength, useHits, useWarmUpSearch } from '../../queries/library/search.ts'
+import { Corrections } from './corrections.tsx'
 import { groupHits } from './hit-groups.ts'
 import { NoHits } from './no-hits.tsx'
 import { onPendingQuery, takePendingQuery } from './pending-query.ts'
@@ -196,6 +197,7 @@ export default function Search() {
           )}
         </div>
         {inLibrary && <FilterChips filters={filters} defaults={searchDefaults} change={setFilters} />}
+        {asking && <Corrections hits={hits.data?.pages[0]?.items ?? []} />}
         {others.data?.pages[0]?.indexing && <p className={css.foot}>{text('search.indexing')}</p>}
       </header>
       {!asking && (

@@ -1,6 +1,6 @@
 /** `vivim search`: finds messages, titles and notes. */
 
-import { search, searchScopes } from '../../../contract/api/library/search.ts'
+import { correctionsIn, search, searchScopes } from '../../../contract/api/library/search.ts'
 import { parseInput } from '../../../dispatch/dispatch.ts'
 import { command } from '../../cli/arguments.ts'
 import { amountOf, filterOptions, filtersOf, nonEmptyLists } from '../../cli/filters.ts'
@@ -42,7 +42,7 @@ export const searchCommand = command({
       summary: 'only messages of user, assistant, system or tool',
     },
     'conversation': { type: 'string', value: 'ID', takes: validators.conversation, summary: 'only in this conversation' },
-    'all-words': { type: 'boolean', summary: 'finds nothing instead of the nearest matches when a word is missing' },
+    'all-words': { type: 'boolean', summary: 'leaves out the nearest matches, which have only some of the words' },
     'newest': { type: 'boolean', summary: 'sorts by date instead of relevance' },
     'limit': { type: 'string', value: 'N', takes: validators.amount, summary: 'maximum results (default: 20)' },
     'cursor': {
@@ -106,11 +106,17 @@ export const searchCommand = command({
     else {
       if (nearest) terminal.say('Nothing has all the words. Showing the nearest matches.')
       if (indexing) terminal.say('Older posts and messages are still being indexed.')
-      for (const hit of page.items) for (const line of linesOf(hit, terminal)) terminal.print(line)
+      for (const { typed, found } of correctionsIn(page.items))
+        terminal.say(`“${oneLine(typed)}” also matched a similar spelling: ${oneLine(found.join(', '))}.`)
+      const counted = page.items.filter((hit) => nearest || !hit.nearest).length
+      for (const [at, hit] of page.items.entries()) {
+        if (at === counted) terminal.print(terminal.bold('Nearest matches:'))
+        for (const line of linesOf(hit, terminal)) terminal.print(line)
+      }
       terminal.say(
         total === 0
           ? 'Nothing was found.'
-          : `${pluralize(page.items.length, 'hit')} of ${total}.${page.items.some(({ social }) => social) ? '' : ' “vivim show ID” shows one.'}`,
+          : `${pluralize(counted, 'hit')} of ${total}.${page.items.some(({ social }) => social) ? '' : ' “vivim show ID” shows one.'}`,
       )
     }
     return 0

@@ -54,8 +54,25 @@ const hit = z
       marks: z.array(z.tuple([count, count])).describe('[from, to) of each found word, in UTF-16 code units of `text`.'),
     }),
     score: z.number(),
+    nearest: z.literal(true).optional().describe('Present if the hit has only some of the words.'),
+    corrected: z
+      .array(z.object({ typed: z.string(), found: z.string() }))
+      .optional()
+      .describe('The words that matched only as typos.'),
   })
   .meta({ id: 'SearchHit' })
+
+/** At most this many nearest matches follow the exact hits. */
+export const NEAREST_AFTER_EXACT = 10
+
+/** Each word that was taken for a typo, with up to three of the spellings that it matched. */
+export function correctionsIn(hits: readonly Pick<z.output<typeof hit>, 'corrected'>[]): { typed: string; found: string[] }[] {
+  const byWord = Map.groupBy(
+    hits.flatMap(({ corrected = [] }) => corrected),
+    ({ typed }) => typed,
+  )
+  return [...byWord].map(([typed, all]) => ({ typed, found: [...new Set(all.map(({ found }) => found))].slice(0, 3) }))
+}
 
 /**
  * A search box sends this when it gets the focus, so that the node starts its search thread while the user types. Words of
@@ -84,7 +101,7 @@ export const search = defineMethods({
           'Defaults to `library`. `social` is posts, messages and people. Filters other than dates limit `all` to the library.',
         ),
       prefix: z.boolean().default(true).describe('Treat the last word as a prefix, for search as you type.'),
-      nearest: z.boolean().optional().describe('If nothing has all the words, return what has some of them.'),
+      nearest: z.boolean().optional().describe('After the hits that have all the words, return what has some of them.'),
       ...conversationFilters,
       kind: z.array(z.enum(kinds)).max(3).optional().describe('Result kinds. Defaults to all, or to messages if `role` is set.'),
       role: z.array(role).max(4).optional().describe('Message roles to match.'),
@@ -100,7 +117,9 @@ export const search = defineMethods({
       limit: limitOf(20),
     }),
     output: pageOf(hit).extend({
-      total: count.describe('The number of matches; estimated when large.'),
+      total: count.describe(
+        'The number of matches; estimated when large. Nearest matches count only if nothing has all the words.',
+      ),
       indexing: z.literal(true).optional().describe('Present while older posts or messages are still being indexed.'),
       nearest: z.literal(true).optional().describe('Present if the hits have only some of the words.'),
     }),

@@ -54,6 +54,8 @@ export interface SearchIndex {
   language(): Promise<Language | undefined>
   /** Adds the indexed words that share a stem with the query's unquoted words to their `forms`. */
   withStemForms(query: Query, language: Language): Promise<Query>
+  /** For snippets of nearest matches, which take a word for a typo only if the library has no form of it. */
+  withoutUnusedTypos(query: Query): Promise<Query>
   /** Frees all cached data. */
   release(): void
 }
@@ -77,6 +79,13 @@ export function searchIndex(parts: IndexDeps): SearchIndex {
     language: () => retried(async () => libraryLanguage(await segments.current())),
     withStemForms: (query, language) =>
       retried(async () => withStemForms(vocabularyOf(await segments.current()), query, language)),
+    withoutUnusedTypos: (query) =>
+      retried(async () => {
+        const current = await segments.current()
+        const strict = async (clause: Clause): Promise<Clause> =>
+          clause.kind === 'word' && !(await isUnknown(current, clause)) ? { ...clause, typos: 0 } : clause
+        return { ...query, required: await Promise.all(query.required.map(strict)) }
+      }),
     release() {
       segments.clear()
       parts.cache.clear()
@@ -213,8 +222,7 @@ async function resolve(segments: readonly OpenSegment[], { or, ...clause }: Clau
   const rare =
     clause.typos > 0 &&
     segments.length > 0 &&
-    !(nearest && forms.length > 0) &&
-    (await isRare(segments, clause, term, nearest ? 1 : fewDocuments))
+    (await (nearest ? isUnknown(segments, clause) : isRare(segments, clause, term, fewDocuments)))
   return {
     kind: 'word',
     term,
@@ -226,6 +234,11 @@ async function resolve(segments: readonly OpenSegment[], { or, ...clause }: Clau
 async function isIndexed(segments: readonly OpenSegment[], term: Uint8Array): Promise<boolean> {
   for (const segment of segments) if (await segment.find(term)) return true
   return false
+}
+
+async function isUnknown(segments: readonly OpenSegment[], word: Word): Promise<boolean> {
+  for (const form of word.forms ?? []) if (await isIndexed(segments, bytesOf(form))) return false
+  return await isRare(segments, word, bytesOf(word.term), 1)
 }
 
 async function isRare(segments: readonly OpenSegment[], { prefix }: Word, term: Uint8Array, few: number): Promise<boolean> {

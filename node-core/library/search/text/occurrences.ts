@@ -9,6 +9,8 @@ export interface Occurrence {
   start: number
   end: number
   clause: number
+  /** The query's word, if it matched only as a typo. */
+  typed?: string
 }
 
 /** A term to find: a word clause or one part of a phrase. */
@@ -143,6 +145,7 @@ const codePoints = (word: string): number[] => Array.from(word, (character) => c
 function findFuzzy(text: string, words: readonly { term: string; typos: number; index: number }[], found: Occurrence[]): void {
   const decoder = new TextDecoder()
   const wanted = words.map(({ term, typos, index }) => ({
+    term,
     letters: codePoints(term),
     typos,
     index,
@@ -151,11 +154,11 @@ function findFuzzy(text: string, words: readonly { term: string; typos: number; 
   walk(text, (token) => {
     const from = tokenizer.from[token]!
     const to = tokenizer.to[token]!
-    for (const { letters, typos, index, lead } of wanted) {
+    for (const { term, letters, typos, index, lead } of wanted) {
       if (tokenizer.bytes[from] !== lead || to - from < letters.length - typos) continue
       const other = codePoints(decoder.decode(tokenizer.bytes.subarray(from, to)))
       if (other[0] !== letters[0] || distance(other, other.length, letters, letters.length, typos) > typos) continue
-      found.push({ start: tokenizer.start[token]!, end: tokenizer.end[token]!, clause: index })
+      found.push({ start: tokenizer.start[token]!, end: tokenizer.end[token]!, clause: index, typed: term })
     }
     return found.length < MAX_OCCURRENCES
   })

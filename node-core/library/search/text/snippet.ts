@@ -9,6 +9,8 @@ export interface Snippet {
   text: string
   /** Sorted, non-overlapping ranges of `text` to highlight. */
   marks: [from: number, to: number][]
+  /** The words that the text has only in a similar spelling. */
+  corrected?: { typed: string; found: string }[]
 }
 
 /** Characters of context before the first highlight, if they fit. */
@@ -28,7 +30,9 @@ export function snippet(text: string, query: Query, { length = 160 }: { length?:
   if (start > 0) start = wordStart(text, start, Math.min(start + slack, first?.start ?? start))
   let end = Math.min(text.length, start + length)
   if (end < text.length) end = wordEnd(text, end, Math.max(start + 1, end - slack))
-  return { start, text: text.slice(start, end), marks: marksIn(occurrences, start, end) }
+  const typos = new Map(occurrences.flatMap((one) => (one.typed ? [[one.typed, text.slice(one.start, one.end)] as const] : [])))
+  const corrected = [...typos].map(([typed, found]) => ({ typed, found: found.toLowerCase() }))
+  return { start, text: text.slice(start, end), marks: marksIn(occurrences, start, end), ...(typos.size > 0 && { corrected }) }
 }
 
 /** The window covering the most clauses. Ties go to the most matches, then to the earliest. */
