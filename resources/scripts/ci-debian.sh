@@ -17,6 +17,8 @@ packages="$packages snac2 dnsmasq-base curl openssl"
 packages="$packages nftables coturn miniupnpd-nftables"
 # Tunnel providers, a test certificate authority and an HTTP/3 client.
 packages="$packages openssh-client openssh-server tor i2pd pebble ngtcp2-client"
+# A reverse proxy.
+packages="$packages nginx"
 # Mail relays.
 packages="$packages postfix dovecot-imapd dovecot-lmtpd"
 # The cluster.
@@ -36,6 +38,7 @@ from_conda() {
 }
 from_conda kubo ipfs
 from_conda caddy caddy
+from_conda traefik traefik
 from_conda seaweedfs weed
 from_conda kubernetes-server kube-apiserver
 from_conda kubernetes-client kubectl

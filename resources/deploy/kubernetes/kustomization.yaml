@@ -15,7 +15,7 @@ images:
   # No image is published. Push your own build, and name it here.
   - name: vivim
     newName: registry.example.org/vivim
-    newTag: 0.2.0
+    newTag: 0.3.0
 configMapGenerator:
   - name: vivim
     literals:
