@@ -16,6 +16,7 @@ export type {
   Outgoing,
   RecipientState,
   SendOptions,
+  Subject,
   TransportHost,
   Unconfirmed,
 } from './types.ts'

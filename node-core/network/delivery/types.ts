@@ -101,9 +101,17 @@ export interface InboxRequest {
   /** The parsed body, at most 32 levels deep. */
   readonly json: Record<string, unknown>
 }
+/** The thing whose state a bridged message sets, such as one post or one like. Order is kept only within a subject. */
+export interface Subject {
+  readonly name: string
+  /** The message makes the subject's earlier messages pointless. It does not wait for a refused one, and is never given up. */
+  readonly revokes: boolean
+}
 /** Another protocol, for people who have no DID. */
 export interface Bridge {
   reaches(to: ActorId): boolean
+  /** A message without a subject depends on no other. */
+  subjectOf?(message: Outgoing): Subject | undefined
   /** Sends to one actor URL, or returns at once if the type has no translation. Errors count as in {@link Transport}. */
   deliver(message: Outgoing, to: ActorId, signal: AbortSignal): Promise<void>
   /** Handles a POST to `/inbox` or `/actor/{did}/inbox` that is not a VIVIM envelope. Returning means 202. */

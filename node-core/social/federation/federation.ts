@@ -12,6 +12,7 @@ import type { Fediverse } from './fediverse.ts'
 import { createNotShown } from './inbound/not-shown.ts'
 import { createKnownIds } from './known-ids.ts'
 import { announceMove } from './moves.ts'
+import { subjectOf } from './outbound/subjects.ts'
 import { publicRoutes } from './site/routes.ts'
 
 type Methods = typeof methods
@@ -57,6 +58,7 @@ export function createFederation(
   delivery.extend({
     bridge: {
       reaches: (to) => URL.canParse(to),
+      subjectOf,
       deliver: async (message, to, signal) => (await bridge()).deliver(message, to, signal),
       receive: async (request) => (await bridge()).receive(request),
     },

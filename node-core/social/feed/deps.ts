@@ -14,6 +14,7 @@ export interface FeedServices {
   delivery: Pick<
     Delivery,
     | 'answer'
+    | 'cancel'
     | 'contact'
     | 'isHome'
     | 'learn'

@@ -140,8 +140,10 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
     const to = reply.author === account ? await recipients(account, reply.body) : []
     const post = reply.author === account ? (await posts.find(account, reply.post.id))?.post : undefined
     const tellMembers = await toMembers(account, post, reply, 'remove')
-    const send = (batch: RecordBatch): void => {
+    const send = async (batch: RecordBatch): Promise<void> => {
       tellMembers(batch)
+      // The deletion overtakes a copy that is being refused, which must not arrive after it.
+      if (reply.queued) await delivery.cancel(batch, reply.queued)
       if (to.length > 0) delivery.send(batch, account, replyDeleteMessage, { post: reply.post, key: reply.body.key }, to)
     }
     await withPost(account, reply.post.id, async () => {
@@ -150,7 +152,7 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
       // The post was evicted, but the user's own reply is still a record.
       await deps.context.records(account).update((batch) => {
         batch.delete(loggedResponses, id)
-        send(batch)
+        return send(batch)
       })
     })
   }

@@ -125,7 +125,7 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     post: StoredPost,
     { id, author }: Pick<Response, 'id' | 'author'>,
     actor: string,
-    send?: (batch: RecordBatch) => void,
+    send?: (batch: RecordBatch) => Promise<void>,
   ): Promise<void> {
     const before = await responses.get(account, id)
     if (before && (before.post.id !== post.id || before.kind === 'removed')) return
@@ -140,7 +140,7 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
       unverified: before?.unverified,
     }
     await responses.put(account, post, tombstone, async (batch) => {
-      send?.(batch)
+      await send?.(batch)
       if (before) await relay(batch, account, post, actor, { deleted: [id] })
     })
     if (await deps.reconcile.find(account, pairScope('replies', author, post.author), id)) noteReply(deps, account, tombstone)

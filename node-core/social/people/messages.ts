@@ -44,9 +44,11 @@ export const rejectMessage = defineMessage('people.reject', aboutFollow, { allow
 export const unfollowMessage = defineMessage('people.unfollow', aboutFollow, { allowance: 'protective', urgent: true })
 /** Sent only to Fediverse servers, which enforce blocks themselves. `active: false` undoes it. */
 export const blockMessage = defineMessage('people.block', z.object({ active: z.boolean() }), { allowance: 'protective' })
-export const profileMessage = defineMessage('people.profile', remoteProfile.extend({ proof: proof.optional() }))
+export const profileMessage = defineMessage('people.profile', remoteProfile.extend({ proof: proof.optional() }), {
+  stream: () => 'profile',
+})
 /** Addressed to the reported account, and shown to its node's operator. */
-export const reportMessage = defineMessage('people.report', z.object(reportFields))
+export const reportMessage = defineMessage('people.report', z.object(reportFields), { stream: () => 'report' })
 /** A Fediverse account moved. The bridge must have checked that `target` names the sender as an alias. */
 export const moveMessage = defineMessage('people.move', z.object({ target: actorId }))
 

@@ -60,6 +60,8 @@ export async function startFediverse({ open = false } = {}) {
   const documents = new Map<string, Json>()
   const requests: { url: string; headers: IncomingHttpHeaders; body: string }[] = []
   const received: Json[] = []
+  const refusals = new Map<string, number>()
+  const refused: Json[] = []
   const publicKeys = new Map<string, Json>()
 
   async function signerOf({ method, url, headers }: IncomingMessage, body: string): Promise<string | undefined> {
@@ -82,8 +84,10 @@ export async function startFediverse({ open = false } = {}) {
     if (body && !documents.has(url.href)) {
       const activity = JSON.parse(body)
       if ((await signerOf(request, body)) !== activity.actor) return response.writeHead(401).end()
-      received.push(activity)
-      return response.writeHead(202).end()
+      const status = refusals.get(activity.type)
+      if (status) refused.push(activity)
+      else received.push(activity)
+      return response.writeHead(status ?? 202).end()
     }
     const resource = url.searchParams.get('resource')
     const document = documents.get(resource ?? url.href)
@@ -158,6 +162,9 @@ export async function startFediverse({ open = false } = {}) {
     requests,
     /** The activities that arrived with their actor's valid signature. */
     received,
+    /** The HTTP status with which to refuse each type of activity. */
+    refusals,
+    refused,
     actor,
     close(): void {
       server.close()

@@ -17,7 +17,8 @@ import { CLOCK_SKEW_MS, encodeBody, toCbor } from '../wire/encoding.ts'
 import { type ActorId, isDid } from '../wire/message.ts'
 import { isFinal } from './failures.ts'
 import { confirmations, type Message, outboxMessages, outcomes } from './outbox-records.ts'
-import { type Attempt, createQueue, type Queue, type QueuedMessage, type QueueRow, type Target } from './queue.ts'
+import { type Attempt, createQueue, type Queue } from './queue.ts'
+import type { QueuedMessage, QueueRow, Target } from './rows.ts'
 import type { Sender } from './sender.ts'
 import { correctFailure, forgetResults, recipientsOf, saveResults } from './tracking.ts'
 
@@ -141,7 +142,10 @@ export function createOutbox(
       const url = isDid(to) ? (await contacts.get(account, to))?.urls[0] : to
       targets.push({ to, type, host: URL.parse(url ?? '')?.host ?? null })
     }
-    return { key, time, stream, urgent, lasting: urgent || message?.lasting === true, targets }
+    const revokes = message?.lasting === true
+    const bridged = recipients.find((to) => !isDid(to))
+    const subject = message && bridged ? sender.subjectOf(account, bridged, message) : undefined
+    return { key, time, stream, urgent, lasting: urgent || revokes, revokes, subject, targets }
   }
 
   function expanded(account: Did, messages: readonly QueuedMessage[]): void {

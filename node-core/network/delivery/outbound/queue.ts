@@ -2,9 +2,9 @@
  * The home node's delivery queue. Each host has a lane, so a slow or dead host delays nobody else.
  * Invariant: a recipient's waiting rows of one stream share their host and due time, which keeps their order. A row that
  * awaits its receipt is outside that order. So is a dormant row, whose `resend` is the earliest time for a mailbox.
+ * A revocation keeps its place until a row before it is refused, and then overtakes that row.
  */
 import { LRUCache } from 'lru-cache'
-import { z } from 'zod'
 import type { ContextWith } from '../../../base/feature.ts'
 import type { Scheduler } from '../../../base/scheduler.ts'
 import { isVivimError, toProblem } from '../../../contract/errors.ts'
@@ -13,9 +13,10 @@ import type { Statement, Value } from '../../../ports/storage.ts'
 import { entryLimit } from '../../../util/lru-limit.ts'
 import { createRateLimiter } from '../../../util/rate-limiter.ts'
 import { DORMANT, RETRY_FOR_MS } from '../tables.ts'
-import { DAY, fromCbor, HOUR, MINUTE, toCbor, toText } from '../wire/encoding.ts'
+import { DAY, HOUR, MINUTE, toText } from '../wire/encoding.ts'
 import { type ActorId, isDid } from '../wire/message.ts'
 import { isFinal, retryDelay } from './failures.ts'
+import { createRows, isRevocation, ofRow, pendingOf, type QueueRow, type Scope, waitingOf } from './rows.ts'
 
 const MAX_LANES = 128
 const RECIPIENTS_PER_LANE = 4
@@ -35,31 +36,11 @@ const connectionErrors = [
   'envelope-expired',
   'record-expired',
 ] as const
+/** One message can cause these too: a proxy may cut off a large one, or a server may crash on it. */
+const ambiguousErrors = ['peer-unreachable', 'peer-stalled', 'mailbox-full'] as const
+/** After this many such failures of a row, another is tried to tell an outage from a bad message. */
+const FAILURES_BEFORE_COMPARING = 2
 
-const targetSchema = z.object({ to: z.string(), type: z.string(), host: z.string().nullable() })
-export type Target = z.infer<typeof targetSchema>
-export interface QueueRow {
-  account: number
-  message: string
-  recipient: Uint8Array
-  host: Uint8Array
-  sealed: Uint8Array
-  created: number
-  due: number | null
-  attempts: number
-  error: string | null
-  stream: string
-  urgent: number
-  resend: number | null
-}
-export interface QueuedMessage {
-  key: string
-  time: number
-  stream: string
-  urgent: boolean
-  lasting: boolean
-  targets: readonly Target[]
-}
 /** `gone`: the message is no longer this node's to send. */
 export type Attempt = 'delivered' | 'on-its-way' | 'gone'
 interface QueueDeps {
@@ -71,23 +52,19 @@ interface QueueDeps {
 }
 export type Queue = ReturnType<typeof createQueue>
 
-const ofRow = 'account = ? AND message = ? AND recipient = ?'
-type Scope = 'host' | 'recipient' | 'stream'
-/** Without the range, SQLite prefers to scan all of the account's rows. */
-const pendingOf = (column: Scope): string => `account = ? AND ${column} = ? AND due >= 0`
-const waitingOf = (column: Scope): string => `${pendingOf(column)} AND resend IS NULL`
-
 export function createQueue(
   context: ContextWith<'accounts' | 'clock' | 'config' | 'failed' | 'random' | 'storage'>,
   { tasks, attempt, progressed }: QueueDeps,
 ) {
-  const { reader, writer, clock, keysOf, accountOf } = context
+  const { reader, writer, clock, accountOf } = context
   const lanes = new Set<string>()
   /** Hosts that were tried. `failures` is 0 for one that answers. */
   const hosts = new LRUCache<string, { failures: number; until: number; error: string | null }>(entryLimit(10_000))
   /** Recipients that could not be reached, so that a new stream waits with the others. */
   const offline = new LRUCache<string, { until: number; error: string }>(entryLimit(50_000))
   const refusals = new LRUCache<string, number>(entryLimit(10_000))
+  /** Rows that failed as if in an outage, while their recipient took another message. */
+  const failingAlone = new LRUCache<string, true>(entryLimit(10_000))
   /** Limits how often a recipient is offered the messages that await their receipt. */
   const mayRemind = createRateLimiter(clock, 1, MINUTE)
   /** In a cluster, the queue also has the rows of accounts that other processes hold. */
@@ -96,15 +73,10 @@ export function createQueue(
   let started = false
   let lastStart = 0
 
-  const recipientName = (account: Did, to: ActorId): Uint8Array => keysOf(accountOf(account).id).keyed('delivery-recipient', to)
-  const associatedData = (account: Did, message: string, recipient: Uint8Array): string =>
-    `delivery_queue/${account}/${message}/${toText(recipient)}`
-  const targetOf = (account: Did, row: QueueRow): Target =>
-    fromCbor(
-      targetSchema,
-      keysOf(row.account).sealer.open(associatedData(account, row.message, row.recipient), row.sealed),
-      'storage-corrupt',
-    )
+  const { recipientName, targetOf, insertions, dropOvertaken } = createRows(
+    context,
+    (recipient, host) => offline.get(recipient) ?? hosts.get(host),
+  )
   const wake = (delay = 0): void => {
     if (started) tasks.soon('queue', delay, startLanes)
   }
@@ -159,15 +131,16 @@ export function createQueue(
     const recipients = Map.groupBy(rows, ({ recipient }) => toText(recipient)).values()
     const work = async (): Promise<void> => {
       for (const ordered of recipients)
-        for (const row of ordered) if (tasks.signal.aborted || !(probing || isUp()) || !(await deliver(account, row))) break
+        for (const row of ordered)
+          if (tasks.signal.aborted || !(probing || isUp()) || (await deliver(account, row)) !== 'done') break
     }
     for (const result of await Promise.allSettled(Array.from({ length: RECIPIENTS_PER_LANE }, work)))
       if (result.status === 'rejected') throw result.reason
     return rows.length > 0
   }
 
-  /** Returns false if other rows were deferred, so that the recipient's remaining rows must be read again. */
-  async function deliver(account: Did, row: QueueRow): Promise<boolean> {
+  /** Unless the result is `done`, other rows have changed, and the recipient's remaining ones must be read again. */
+  async function deliver(account: Did, row: QueueRow, mayCompare = true): Promise<'done' | 'overtook' | 'deferred'> {
     const key = [row.account, row.message, row.recipient]
     // A receipt may finish the row during the attempt.
     const update = (changes: string, ...values: Value[]): Statement => ({
@@ -190,15 +163,37 @@ export function createQueue(
       if (result === 'gone') statement = { sql: `DELETE FROM delivery_queue WHERE ${ofRow}`, parameters: key }
       else statement = result === 'delivered' ? finish(null) : awaitReceipt()
     } catch (error) {
-      if (tasks.signal.aborted) return false
+      if (tasks.signal.aborted) return 'deferred'
       if (isFinal(error)) statement = finish(error.code === 'envelope-replayed' ? null : error.code)
-      else return await (inMailbox ? keepAwaiting(account, row, now) : defer(account, row, target.to, error)).then(() => false)
+      else {
+        if (inMailbox) await keepAwaiting(account, row, now)
+        else await defer(account, row, target.to, error, await isOwnFault(account, row, error, mayCompare))
+        return 'deferred'
+      }
     }
     hosts.set(toText(row.host), { failures: 0, until: 0, error: null })
     offline.delete(toText(row.recipient))
     refusals.delete(toText(row.recipient))
-    await writer.execute([statement])
-    progressed(account, row.message)
+    const others = (await writer.execute([statement, ...dropOvertaken(row, target.to)])).flatMap(({ rows }) => rows)
+    for (const { message } of [row, ...others]) progressed(account, String(message))
+    return others.length > 0 ? 'overtook' : 'done'
+  }
+
+  /** Whether an apparent outage concerns only this row. To find out, it sends a row that does not depend on this one. */
+  async function isOwnFault(account: Did, row: QueueRow, error: unknown, mayCompare: boolean): Promise<boolean> {
+    if (!isVivimError(error, ...ambiguousErrors)) return false
+    const name = row.message + toText(row.recipient)
+    if (failingAlone.has(name)) return true
+    if (!mayCompare || row.attempts + 1 < FAILURES_BEFORE_COMPARING) return false
+    const waiting = `FROM delivery_queue WHERE ${waitingOf('recipient')}`
+    const other = await reader.get<QueueRow>(
+      `SELECT * ${waiting} AND due <= ? AND message <> ?
+        AND (${isRevocation} OR (stream, created) IN (SELECT stream, min(created) ${waiting} GROUP BY stream))
+        ORDER BY attempts, lasting DESC, created LIMIT 1`,
+      [row.account, row.recipient, clock.now(), row.message, row.account, row.recipient],
+    )
+    if (!other || (await deliver(account, other, false)) === 'deferred') return false
+    failingAlone.set(name, true)
     return true
   }
 
@@ -215,20 +210,20 @@ export function createQueue(
       },
     ])
 
-  async function defer(account: Did, row: QueueRow, to: ActorId, cause: unknown): Promise<void> {
+  async function defer(account: Did, row: QueueRow, to: ActorId, cause: unknown, failsAlone: boolean): Promise<void> {
     if (!isVivimError(cause)) context.failed('delivering a message')(cause)
     const error = toProblem(cause).code
     const now = clock.now()
     const name = toText(row.recipient)
     const after = (failures: number): number => now + retryDelay(failures, context.random(1)[0] ?? 0, cause)
-    // Fediverse servers need their messages in order and often vanish, so old content for them is given up.
+    // Fediverse servers often vanish, so old content for them is given up.
     const resting = isDid(to) ? `CAST(${DORMANT} AS BIGINT)` : `CASE WHEN lasting = 1 THEN CAST(${DORMANT} AS BIGINT) END`
-    function postpone(column: Scope, until: number, failures: number, only = ''): Statement {
+    function postpone(column: Scope, until: number, failures: number, only = '', ...values: Value[]): Statement {
       const oldest = failures < FAILURES_BEFORE_RESTING ? 0 : now - RETRY_FOR_MS
       return {
         sql: `UPDATE delivery_queue SET due = CASE WHEN created >= ? THEN CAST(? AS BIGINT) ELSE ${resting} END,
           resend = CASE WHEN created < ? THEN 0 END, error = ? WHERE ${waitingOf(column)} ${only} AND due < ? RETURNING message`,
-        parameters: [oldest, until, oldest, error, row.account, row[column], until],
+        parameters: [oldest, until, oldest, error, row.account, row[column], ...values, until],
       }
     }
     const statements: Statement[] = [
@@ -240,7 +235,8 @@ export function createQueue(
     let until = 0
     const isThrottled = error === 'too-many-requests'
     // A Fediverse server limits whole hosts. A VIVIM node limits one sender, or refuses one kind of message.
-    if (isVivimError(cause, 'peer-unreachable', 'network-off') || (isThrottled && !isDid(to))) {
+    const stopsHost = !failsAlone && (isVivimError(cause, 'peer-unreachable', 'network-off') || (isThrottled && !isDid(to)))
+    if (stopsHost) {
       const before = hosts.get(toText(row.host))
       // Parallel attempts that fail together count once.
       const failures = before && before.until > now ? before.failures : (before?.failures ?? 0) + 1
@@ -250,13 +246,13 @@ export function createQueue(
     }
     // This recipient goes last, so that one broken address cannot starve the others on its host.
     until = Math.max(until + 1, after(row.attempts + 1))
-    if (!isDid(to) || isVivimError(cause, ...connectionErrors)) {
+    if (stopsHost || (!failsAlone && isVivimError(cause, ...connectionErrors))) {
       offline.set(name, { until, error })
       statements.push(postpone('recipient', until, row.attempts + 1))
     } else {
-      statements.push(postpone('stream', until, row.attempts + 1))
+      statements.push(postpone('stream', until, row.attempts + 1, `AND (message = ? OR NOT ${isRevocation})`, row.message))
       refusals.set(name, isThrottled ? (refusals.get(name) ?? 0) + 1 : 0)
-      if ((refusals.get(name) ?? 0) >= REFUSALS_BEFORE_PAUSE) statements.push(postpone('recipient', until, 0, 'AND urgent = 0'))
+      if ((refusals.get(name) ?? 0) >= REFUSALS_BEFORE_PAUSE) statements.push(postpone('recipient', until, 0, 'AND lasting = 0'))
     }
     await postponed(account, statements)
   }
@@ -299,31 +295,6 @@ export function createQueue(
   async function latestRecipients(account: Did, where: string): Promise<Set<ActorId>> {
     const sql = `SELECT * FROM delivery_queue WHERE account = ? AND ${where} ORDER BY created DESC LIMIT 500`
     return new Set((await reader.all<QueueRow>(sql, [accountOf(account).id])).map((row) => targetOf(account, row).to))
-  }
-
-  /** Statements that add the rows which do not exist yet. */
-  function insertions(account: Did, messages: readonly QueuedMessage[]): Statement[] {
-    const { id } = accountOf(account)
-    const { keyed, sealer } = keysOf(id)
-    const inherited = (column: string, where: string): string =>
-      `coalesce((SELECT ${column} FROM delivery_queue WHERE ${where} LIMIT 1), ?)`
-    const sql = `INSERT INTO delivery_queue (account, message, recipient, sealed, created, attempts, error, stream, urgent, lasting, host, due)
-        VALUES (?, ?, ?, ?, ?, 0, ?, ?, ?, ?, ${inherited('host', pendingOf('recipient'))}, ${inherited('due', `${waitingOf('recipient')} AND stream = ?`)})
-        ON CONFLICT DO NOTHING`
-    return messages.flatMap((message) =>
-      message.targets.map((target): Statement => {
-        const { key, time } = message
-        const recipient = recipientName(account, target.to)
-        const host = keyed('delivery-host', target.host ?? target.to)
-        // Other servers expect one order, for example a deletion after its post.
-        const urgent = message.urgent && isDid(target.to)
-        const stream = toText(keyed('delivery-stream', JSON.stringify([target.to, isDid(target.to) && message.stream, urgent])))
-        const { until = 0, error = null } = offline.get(toText(recipient)) ?? hosts.get(toText(host)) ?? {}
-        const sealed = sealer.seal(associatedData(account, key, recipient), toCbor(target))
-        const values = [id, key, recipient, sealed, time, error, stream, Number(urgent), Number(message.lasting)]
-        return { sql, parameters: [...values, id, recipient, host, id, recipient, stream, until] }
-      }),
-    )
   }
 
   return {

@@ -10,7 +10,7 @@ import type { Gate } from '../gate.ts'
 import type { Identities } from '../identities.ts'
 import type { Inbox } from '../inbox.ts'
 import type { DeliveryMetrics } from '../metrics.ts'
-import type { Bridge, Contact, Transport } from '../types.ts'
+import type { Bridge, Contact, Subject, Transport } from '../types.ts'
 import type { Card } from '../wire/card.ts'
 import { fromCbor } from '../wire/encoding.ts'
 import { type Payload, sealEnvelope } from '../wire/envelope.ts'
@@ -44,6 +44,8 @@ interface Sent {
   reply?: Uint8Array | undefined
 }
 export interface Sender {
+  /** What a message is about, according to the bridge that reaches `to`. */
+  subjectOf(account: Did, to: ActorId, message: Pick<Payload, 'id' | 'type' | 'time' | 'body'>): Subject | undefined
   /** The mailbox with the most room among those that reach `to`. */
   mailboxOf(to: Contact): Transport | undefined
   /** Whether each of the two accounts can leave mail for the other. */
@@ -148,6 +150,8 @@ export function createSender({ clock }: ContextWith<'clock'>, deps: SenderDeps):
 
   return {
     transmit,
+    subjectOf: (account, to, { id, type, time, body }) =>
+      deps.bridges.find((one) => one.reaches(to))?.subjectOf?.({ account, id, type, time, body: fromCbor(z.unknown(), body) }),
     mailboxOf,
     isConfirming: () => confirming > 0,
     async sharesMailboxes(account, to) {

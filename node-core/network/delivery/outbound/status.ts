@@ -6,7 +6,8 @@ import type { Did } from '../../../contract/ids.ts'
 import type { Output } from '../../../contract/method.ts'
 import { DORMANT, isDormant } from '../tables.ts'
 import { outboxMessages } from './outbox-records.ts'
-import type { Queue, QueueRow } from './queue.ts'
+import type { Queue } from './queue.ts'
+import type { QueueRow } from './rows.ts'
 
 type Status = Pick<Output<(typeof delivery)['delivery.status']>, 'pending' | 'onItsWay' | 'overdue' | 'failed' | 'items'>
 const conditions = {

@@ -4,7 +4,7 @@ import { isDormant } from '../tables.ts'
 import type { RecipientState, Recipients } from '../types.ts'
 import type { ActorId } from '../wire/message.ts'
 import { confirmations, type Message, outboxMessages, outcomes } from './outbox-records.ts'
-import type { QueueRow } from './queue.ts'
+import type { QueueRow } from './rows.ts'
 
 const DELIVERED: RecipientState = { state: 'delivered', error: null }
 
