@@ -66,6 +66,7 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'shares.create': 'share',
   'shares.list': 'read',
   'shares.of-conversations': 'read',
+  'shares.of-circle': 'read',
   'shares.get-words': 'share',
   'shares.set-words': 'share',
   'shares.get': 'read',

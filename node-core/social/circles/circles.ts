@@ -7,36 +7,32 @@ import type { anonymousPosts } from '../../contract/api/social/anonymous-posts.t
 import type { circles as methods } from '../../contract/api/social/circles.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
+import { Parked } from '../../network/delivery/index.ts'
 import type { PeerHost } from '../../network/p2p/index.ts'
 import { anonymousHandlers, receiveAnonymous } from './anonymous/author.ts'
 import { createIssuer } from './anonymous/issuer.ts'
 import { circleHandlers, resolveVivimAccount } from './handlers.ts'
+import { createLinks } from './links.ts'
 import { receiveFromOwners } from './member.ts'
 import { createOffers } from './offers.ts'
 import { createOwner } from './owner.ts'
 import { passOnRosters } from './passing-on.ts'
+import { rosterOf } from './roster.ts'
 import { activeMembers, can, findMember, type StoredCircle } from './rules.ts'
 import {
   type CirclesDeps,
+  circleScope,
   circles,
   epochKeys,
   epochName,
-  hasCurrentKey,
+  formerCircles,
   invitations,
   joinedCircle,
   joinedCircles,
 } from './store.ts'
 import { linkCircleTopics } from './topics.ts'
 import type { Circles, Roster } from './types.ts'
-
-const rosterOf = (circle: StoredCircle, isHeld: boolean): Roster => ({
-  id: circle.id,
-  name: circle.settings.name,
-  history: circle.settings.history,
-  version: circle.epoch.number,
-  members: new Map(activeMembers(circle.members).map((member) => [member.id, member])),
-  epoch: hasCurrentKey(circle) && !isHeld ? circle.epoch.id : undefined,
-})
+import { forgetFinished, receiveRemovals } from './waiting.ts'
 
 export function createCircles(
   context: ContextWith<'accounts' | 'clock' | 'failed' | 'onCommit' | 'random' | 'records' | 'scheduler' | 'storage'>,
@@ -49,10 +45,17 @@ export function createCircles(
   }
   const offers = createOffers(context, people, invitations)
   const owner = createOwner(context, deps, changed)
-  receiveFromOwners(context, deps, offers, changed)
+  const joining = receiveFromOwners(context, deps, offers, changed)
+  receiveRemovals(context, deps, joining, changed)
   const issuer = createIssuer(context, deps)
   deps.anonymousRoute.onRequest(issuer.accept)
-  receiveAnonymous(context, deps)
+  receiveAnonymous(context, deps, joining)
+
+  const rosterFor = (account: Did, circle: StoredCircle): Promise<Roster> =>
+    rosterOf(context.records(account), account, circle, {
+      isHeld: reconcile.isHeld(account, circle.id),
+      now: context.clock.now(),
+    })
 
   async function visibleCircle(account: Did, id: string, viewer: string | undefined): Promise<StoredCircle | undefined> {
     const circle = await context.records(account).get(circles, id)
@@ -68,22 +71,35 @@ export function createCircles(
         watches: ['circles.', 'delivery.home'],
         async run(account) {
           const nextRotation = await withAllowance('protective', () => owner.rotateDue(account))
+          await withAllowance('protective', () => context.records(account).update(forgetFinished))
+          await joining.applyAccepted(account)
           return (await issuer.issueDue(account)) ? context.clock.now() : nextRotation
         },
       }),
     ],
-    handlers: { ...circleHandlers(context, { ...deps, owner, offers, changed }), ...anonymousHandlers(context, deps, issuer) },
+    handlers: {
+      ...circleHandlers(context, { ...deps, owner, offers, joining, changed }),
+      ...anonymousHandlers(context, deps, issuer),
+    },
     ...passOnRosters(context, { ...deps, offers, changed, rotateDue: owner.rotateDue }),
+    ...createLinks(context, deps, owner, changed),
     onChange: (listener) => void listeners.push(listener),
     async roster(account, id) {
       const circle = await joinedCircle(context.records(account), account, id)
-      return circle && rosterOf(circle, reconcile.isHeld(account, id))
+      return circle && (await rosterFor(account, circle))
     },
     rosters: async (account) =>
-      (await joinedCircles(context.records(account), account)).map((circle) =>
-        rosterOf(circle, reconcile.isHeld(account, circle.id)),
-      ),
-    isJoining: async (account, id) => (await context.records(account).get(invitations, id))?.accepted ?? false,
+      Promise.all((await joinedCircles(context.records(account), account)).map((circle) => rosterFor(account, circle))),
+    async standing(account, id) {
+      const offer = await offers.get(account, id)
+      if (offer) return offer.accepted ? 'joining' : 'invited'
+      return (await context.records(account).get(formerCircles, id)) ? 'former' : 'unknown'
+    },
+    async parkWhileJoining(account, from) {
+      await joining.parkIfInvitedWith(account, from)
+      for (const { id, unconfirmed } of await feature.rosters(account))
+        if (unconfirmed.has(from)) throw new Parked(circleScope(id))
+    },
     epochKey: async (account, id, epoch) => (await context.records(account).get(epochKeys, epochName(id, epoch)))?.key,
     async view(account, id, viewer) {
       const circle = await visibleCircle(account, id, viewer)

@@ -1,7 +1,7 @@
 /** Handlers for `contract/api/social/circles.ts`. */
 
 import type { ContextWith } from '../../base/feature.ts'
-import type { RecordReader } from '../../base/records/index.ts'
+import type { RecordBatch, RecordReader } from '../../base/records/index.ts'
 import type { Circle, CircleDetail, circles as methods } from '../../contract/api/social/circles.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
@@ -9,21 +9,28 @@ import type { Handlers, Input } from '../../contract/method.ts'
 import { circleRoles, rolePermissions } from '../../contract/social/policy.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import type { People } from '../people/index.ts'
+import type { Joining } from './joining.ts'
 import { circleCommand, circleRemoved, joinStatement } from './messages.ts'
 import { type Offers, pageThrough } from './offers.ts'
 import type { Owner } from './owner.ts'
-import { activeMembers, applyCommand, type Command, can, findMember, type StoredCircle } from './rules.ts'
+import { invitedCountOf, openLinksOf } from './roster.ts'
+import { activeMembers, applyCommand, can, findMember, type MemberCommand, type StoredCircle } from './rules.ts'
 import {
   type CirclesDeps,
   circleIdOf,
   circleScope,
   forgetCircle,
+  formerCircles,
+  grantName,
+  grantPosts,
   type Invitation,
   invitations,
   joinedCircle,
   joinedCircles,
   ownedCircle,
+  postGrants,
 } from './store.ts'
+import { sendToOwner, waitingIn } from './waiting.ts'
 
 type Settings = StoredCircle['settings']
 const defaults: Settings = {
@@ -38,6 +45,7 @@ const defaults: Settings = {
 
 interface HandlerDeps extends CirclesDeps {
   owner: Owner
+  joining: Joining
   offers: Offers<Invitation>
   changed(account: Did): Promise<void>
 }
@@ -67,8 +75,8 @@ async function editedSettings(
 }
 
 export function circleHandlers(
-  context: ContextWith<'random' | 'records'>,
-  { delivery, people, owner, offers, changed, reconcile }: HandlerDeps,
+  context: ContextWith<'clock' | 'random' | 'records'>,
+  { delivery, people, owner, offers, joining, changed, reconcile }: HandlerDeps,
 ): Handlers<typeof methods> {
   async function find(account: Did, id: string): Promise<StoredCircle | Invitation> {
     const found = (await joinedCircle(context.records(account), account, id)) ?? (await offers.get(account, id))
@@ -88,20 +96,26 @@ export function circleHandlers(
         role,
         can: [],
         memberCount,
+        invitedCount: 0,
+        confirmed: false,
         epoch: 0,
         rotated: null,
       }
     }
     const { version: _version, ...settings } = found.settings
     const role = findMember(found, account)?.role ?? 'viewer'
+    const confirmed = can(findMember(found, account), 'view')
+    const self = confirmed ? 0 : 1
     return {
       id: found.id,
       ...settings,
       owner: await people.person(account, found.owner),
       state: 'active',
       role,
-      can: [...rolePermissions[role]],
-      memberCount: activeMembers(found.members).length,
+      can: rolePermissions[role].filter((action) => confirmed || rolePermissions.member.includes(action)),
+      confirmed,
+      memberCount: activeMembers(found.members).length + self,
+      invitedCount: Math.max(0, invitedCountOf(found, context.clock.now()) - self),
       epoch: found.epoch.number,
       rotated: found.epoch.created,
     }
@@ -110,16 +124,21 @@ export function circleHandlers(
   async function detail(account: Did, circle: string): Promise<CircleDetail> {
     const found = await find(account, circle)
     const members: CircleDetail['members'] = []
+    const waiting: CircleDetail['waiting'] = []
     if ('members' in found) {
-      const seesInvited = can(findMember(found, account), 'remove')
       for (const { id, role, state } of found.members)
-        if (state === 'active' || (state === 'invited' && seesInvited))
-          members.push({ person: await people.person(account, id), role, state })
+        if (state !== 'removed')
+          members.push({ person: await people.person(account, id), role, state: id === account ? 'active' : state })
+      for (const { by, command } of await waitingIn(context.records(account), found)) {
+        const { who, ...change } = command
+        waiting.push({ ...change, person: await people.person(account, who), by: await people.person(account, by) })
+      }
     }
     members.sort(
       (a, b) => circleRoles.indexOf(a.role) - circleRoles.indexOf(b.role) || a.person.name.localeCompare(b.person.name),
     )
-    return { ...(await summary(account, found)), members }
+    const openLinks = 'members' in found ? openLinksOf(found, context.clock.now()).length : 0
+    return { ...(await summary(account, found)), members, waiting, openLinks }
   }
 
   /** Members are matched locally first, so that one whose node is gone can still be removed. */
@@ -131,16 +150,38 @@ export function circleHandlers(
     return findMember(circle, who)?.id ?? resolveVivimAccount(people, account, who)
   }
 
-  async function manage(account: Did, id: string, who: string, commandFor: (who: Did) => Command): Promise<CircleDetail> {
+  /** An admin's invitation starts no epoch until the owner applies it, so the admin's own posts meanwhile need a grant too. */
+  async function grantOnInviting(
+    batch: RecordBatch,
+    account: Did,
+    circle: StoredCircle,
+    who: Did,
+    earlierPosts: boolean | undefined,
+  ): Promise<void> {
+    const name = grantName(circle.id, who)
+    if (earlierPosts === undefined && findMember(circle, who)?.state === 'invited') return
+    if (earlierPosts || circle.owner !== account) grantPosts(batch, circle, who, earlierPosts ? 0 : context.clock.now())
+    else if (await batch.get(postGrants, name)) batch.delete(postGrants, name)
+  }
+
+  async function manage(
+    account: Did,
+    id: string,
+    who: string,
+    commandFor: (who: Did) => MemberCommand,
+    earlierPosts?: boolean,
+  ): Promise<CircleDetail> {
     const circle = await find(account, id)
     if ('from' in circle) throw new VivimError('forbidden', 'You have not joined this circle.')
-    const target = await identify(account, circle, who)
-    const command = commandFor(target)
+    const records = context.records(account)
+    const command = commandFor(await identify(account, circle, who))
+    const isChange = applyCommand(circle, account, command) !== undefined
+    if (command.action === 'invite')
+      await records.update((batch) => grantOnInviting(batch, account, circle, command.who, earlierPosts))
     if (circle.owner === account) await owner.execute(account, id, account, command)
-    else if (applyCommand(circle, account, command)) {
-      const contact = command.action === 'invite' ? await delivery.contact(account, target) : undefined
-      const body = { circle: id, command, ...(contact && { card: contact.bytes }) }
-      await context.records(account).update((batch) => delivery.send(batch, account, circleCommand, body, [circle.owner]))
+    else if (isChange) {
+      await records.update((batch) => sendToOwner({ delivery, people }, batch, account, circle, command))
+      await changed(account)
     }
     return detail(account, id)
   }
@@ -190,8 +231,8 @@ export function circleHandlers(
       await changed(account)
       return {}
     },
-    'circles.invite': ({ circle, who, role }, { account }) =>
-      manage(account, circle, who, (id) => ({ action: 'invite', who: id, role })),
+    'circles.invite': ({ circle, who, role, earlierPosts }, { account }) =>
+      manage(account, circle, who, (id) => ({ action: 'invite', who: id, role }), earlierPosts),
     'circles.set-role': ({ circle, who, role }, { account }) =>
       manage(account, circle, who, (id) => ({ action: 'assign', who: id, role })),
     'circles.remove': ({ circle, who }, { account }) => manage(account, circle, who, (id) => ({ action: 'remove', who: id })),
@@ -203,6 +244,7 @@ export function circleHandlers(
         const proof = await delivery.sign(account, joinStatement, { circle })
         delivery.send(batch, account, circleCommand, { circle, command: { action: 'accept' }, proof }, [found.from])
       })
+      await joining.applyAccepted(account)
       return detail(account, circle)
     },
     async 'circles.leave'({ circle }, { account }) {
@@ -210,10 +252,14 @@ export function circleHandlers(
       const command = { action: 'leave' } as const
       if ('members' in found) applyCommand(found, account, command)
       await context.records(account).update(async (batch) => {
-        delivery.send(batch, account, circleCommand, { circle, command }, ['from' in found ? found.from : found.owner])
+        const to = 'from' in found ? found.from : found.owner
+        delivery.send(batch, account, circleCommand, { circle, command }, [to])
         await forgetCircle(batch, circle)
+        batch.put(formerCircles, circle, to)
       })
       await offers.delete(account, circle)
+      await joining.discard(account, circle)
+      delivery.unpark(account, circleScope(circle))
       reconcile.forgetScope(account, circleScope(circle))
       await changed(account)
       return {}

@@ -6,6 +6,7 @@ import type { RecordBatch } from '../../base/records/index.ts'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { isDid } from '../../network/delivery/index.ts'
+import { createJoining, type FromOwner, type Joining, type Update } from './joining.ts'
 import { circleCards, circleInvite, circleRefresh, circleRemoved, circleUpdate } from './messages.ts'
 import type { Offers } from './offers.ts'
 import { can, findMember, mergeCircles, type StoredCircle, storedCircle } from './rules.ts'
@@ -20,23 +21,35 @@ import {
   hasAccepted,
   hasCurrentKey,
   type Invitation,
+  invitations,
+  isParticipant,
   putReductions,
+  rememberName,
 } from './store.ts'
 
 export function receiveFromOwners(
-  context: ContextWith<'clock' | 'records'>,
+  context: ContextWith<'clock' | 'records' | 'storage'>,
   { delivery, people, notifications, reconcile }: CirclesDeps,
   offers: Offers<Invitation>,
   changed: (account: Did) => Promise<void>,
-): void {
+): Joining {
+  const joining = createJoining(context, people, offers, {
+    apply: (account, message) =>
+      'update' in message ? applyUpdate(account, message.from, message.update) : applyCards(account, message).then(() => false),
+    changed(account, id) {
+      delivery.unpark(account, circleScope(id))
+      return changed(account)
+    },
+  })
+
   /** The version of the account's own register, or 0. */
   async function knownVersion(account: Did, id: string): Promise<number> {
     const circle = await context.records(account).get(circles, id)
     return (circle && findMember(circle, account)?.version) ?? (await offers.get(account, id))?.version ?? 0
   }
   async function forget(account: Did, id: string): Promise<void> {
-    await offers.delete(account, id)
     await context.records(account).update((batch) => forgetCircle(batch, id))
+    await offers.delete(account, id)
     reconcile.forgetScope(account, circleScope(id))
     delivery.unpark(account, circleScope(id))
     await changed(account)
@@ -46,20 +59,33 @@ export function receiveFromOwners(
     if (!isDid(from) || (await people.isBlocked(account, from))) return
     const id = circleIdOf(from, body.nonce)
     if (body.version <= (await knownVersion(account, id)) || (await offers.get(account, id))?.accepted) return
+    const known = await context.records(account).get(circles, id)
+    // The account has accepted, and the owner had not heard of it yet.
+    if (known && findMember(known, account)?.state === 'invited') return
     // The invitation overtook the removal that came before it.
-    if (await context.records(account).get(circles, id)) await forget(account, id)
+    if (known) await forget(account, id)
     await offers.put(account, { ...body, id, from, time: context.clock.now(), accepted: false })
     await notifications.notify(account, { kind: 'circle-invite', from, subject: id, text: body.settings.name })
     notifications.refresh(account, 'circles')
   })
 
-  delivery.on(circleCards, async ({ account, from, body }) => {
-    if (!(await hasAccepted(context.records(account), circleIdOf(from, body.nonce)))) return
-    for (const card of body.cards) await delivery.learn(account, card).catch(ignoreErrors('record-invalid', 'record-expired'))
+  delivery.on(circleCards, async ({ account, from, id, time, body }) => {
+    if (isDid(from)) await joining.receive(account, { id, from, time, circle: circleIdOf(from, body.nonce), cards: body })
+  })
+  delivery.on(circleUpdate, async ({ account, from, id, time, body }) => {
+    if (isDid(from)) await joining.receive(account, { id, from, time, circle: circleIdOf(from, body.nonce), update: body })
   })
 
-  delivery.on(circleUpdate, async ({ account, from, body: { key, complete, signed, ...state } }) => {
-    if (!isDid(from)) return
+  async function applyCards(
+    account: Did,
+    { cards: { cards, names = [] } }: Extract<FromOwner, { cards: unknown }>,
+  ): Promise<void> {
+    for (const card of cards)
+      await delivery.learn(account, card).catch(ignoreErrors('record-invalid', 'record-expired', 'proof-invalid'))
+    for (const name of names) if (isDid(name.id) && name.id !== account) await rememberName(people, account, name)
+  }
+
+  async function applyUpdate(account: Did, from: Did, { key, complete, signed, ...state }: Update): Promise<boolean> {
     const records = context.records(account)
     const id = circleIdOf(from, state.nonce)
     const received = { ...state, id, owner: from }
@@ -69,28 +95,31 @@ export function receiveFromOwners(
         (complete && (state.epoch.number > known.epoch.number || (state.epoch.id === known.epoch.id && !hasCurrentKey(known))))
       return mergeCircles(replaces ? received : known, received)
     }
-    async function store(batch: RecordBatch): Promise<boolean> {
-      if (!(await hasAccepted(batch, id))) return false
-      const circle = merge(await batch.get(circles, id))
+    async function store(batch: RecordBatch): Promise<StoredCircle | undefined> {
+      if (!(await hasAccepted(batch, id))) return undefined
+      const known = await batch.get(circles, id)
+      const circle = merge(known)
+      // A list from an earlier membership must not pass for the answer to this invitation.
+      const own = findMember(circle, account)
+      if (!known && own?.state === 'active' && own.version <= ((await batch.get(invitations, id))?.version ?? 0)) return undefined
       if (!storedCircle.safeParse(circle).success) throw new VivimError('too-large')
       batch.put(circles, id, circle)
       batch.put(epochKeys, epochName(id, state.epoch.id), { circle: id, key, signed })
       if (!complete && !hasCurrentKey(circle)) delivery.send(batch, account, circleRefresh, { circle: id }, [from])
-      return can(findMember(circle, account), 'view')
+      return circle
     }
-    const joined = await storeMembership(
+    const stored = await storeMembership(
       () => records.update(store),
       async () => {
         if (await records.update((batch) => putReductions(batch, id, { epoch: state.epoch.id, key }, merge)))
           await changed(account)
       },
     )
-    if (!joined) return
-    await offers.delete(account, id)
+    if (!stored || !isParticipant(stored, account)) return false
+    if (can(findMember(stored, account), 'view')) await offers.delete(account, id)
     if (complete) await reconcile.confirmMembers(account, id, from)
-    delivery.unpark(account, circleScope(id))
-    await changed(account)
-  })
+    return true
+  }
 
   delivery.on(circleRemoved, async ({ account, from, body }) => {
     const id = circleIdOf(from, body.nonce)
@@ -99,7 +128,10 @@ export function receiveFromOwners(
     const circle = await context.records(account).get(circles, id)
     await notifications.retractAll(account, id)
     if (circle) await notifications.notify(account, { kind: 'circle-removed', from, subject: id, text: circle.settings.name })
+    await joining.discard(account, id)
     await forget(account, id)
     notifications.refresh(account, 'circles')
   })
+
+  return joining
 }

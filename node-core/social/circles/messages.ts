@@ -1,7 +1,8 @@
 /** Messages between a circle's owner and its members. Delivery encrypts each to its recipient with HPKE. */
 import { z } from 'zod'
-import { count } from '../../contract/api/fields.ts'
+import { count, did } from '../../contract/api/fields.ts'
 import { assignableRole } from '../../contract/api/social/circles.ts'
+import type { Person } from '../../contract/social/person.ts'
 import { circleId } from '../../contract/social/policy.ts'
 import { symmetricKey } from '../../contract/social/post.ts'
 import { defineMessage, defineRequest } from '../../network/delivery/index.ts'
@@ -10,6 +11,11 @@ import { circleState, command, storedSettings } from './rules.ts'
 export const CARDS_PER_MESSAGE = 20
 const card = z.custom<Uint8Array>((value) => value instanceof Uint8Array)
 export const statement = card.refine(({ length }) => length <= 64 * 1024)
+
+/** What the sender calls a person. It is shown until that person's own profile arrives. */
+const name = z.object({ id: z.string().max(128), handle: z.string().max(256), name: z.string().max(256) })
+export type Name = z.output<typeof name>
+export const nameOf = ({ id, handle, name: shown }: Person): Name => ({ id, handle: handle.replace(/@.*/, ''), name: shown })
 
 /** A circle's membership and keys are one stream, which overtakes posts. */
 const fromOwner = { stream: ({ nonce }: { nonce: string }) => nonce, urgent: true }
@@ -37,14 +43,24 @@ export const circleUpdate = defineMessage(
 /** Contact cards, with which members reach each other while the owner is offline. */
 export const circleCards = defineMessage(
   'circle.cards',
-  z.object({ nonce: circleId, cards: z.array(card).max(CARDS_PER_MESSAGE) }),
+  z.object({
+    nonce: circleId,
+    cards: z.array(card).max(CARDS_PER_MESSAGE),
+    names: z.array(name).max(CARDS_PER_MESSAGE).optional(),
+  }),
   fromOwner,
 )
 
 export const circleCommand = defineMessage(
   'circle.command',
-  z.object({ circle: circleId, command, card: card.optional(), proof: statement.optional() }),
+  z.object({ circle: circleId, command, card: card.optional(), name: name.optional(), proof: statement.optional() }),
   { ...toOwner, allowance: 'control' },
+)
+/** Tells members of a removal that waits for the owner. `epoch` and the register's `version` are the latest that the sender knew. */
+export const circleRemoving = defineMessage(
+  'circle.removing',
+  z.object({ circle: circleId, who: did, epoch: count, version: count }),
+  { ...toOwner, allowance: 'protective', optional: true },
 )
 /** Asks the owner for a complete update. */
 export const circleRefresh = defineMessage('circle.refresh', z.object({ circle: circleId }), toOwner)

@@ -5,7 +5,7 @@ import type { ContextWith } from '../../base/feature.ts'
 import type { RecordBatch } from '../../base/records/index.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
-import { isDid, Parked } from '../../network/delivery/index.ts'
+import { isDid, Parked, supports } from '../../network/delivery/index.ts'
 import {
   CARDS_PER_MESSAGE,
   circleCards,
@@ -14,15 +14,18 @@ import {
   circleRefresh,
   circleRemoved,
   circleUpdate,
+  nameOf,
   rosterStatement,
 } from './messages.ts'
+import { openLinksOf } from './roster.ts'
 import {
   activeMembers,
   applyCommand,
   type Command,
-  can,
   findMember,
+  invitedReaders,
   isReduction,
+  MAX_INVITED_READERS,
   type Member,
   mergeMembers,
   type StoredCircle,
@@ -38,18 +41,24 @@ import {
   joinProofs,
   keyHash,
   registersHash,
+  rememberName,
   rosterHash,
 } from './store.ts'
 
 const DAY = 86_400_000
 const idsOf = (members: readonly Member[]): Did[] => members.map(({ id }) => id)
-const othersIn = ({ members, owner }: StoredCircle): Member[] => activeMembers(members).filter(({ id }) => id !== owner)
+/** Everyone who gets the key from the owner. */
+const othersIn = (circle: StoredCircle): Member[] =>
+  [...activeMembers(circle.members), ...invitedReaders(circle)].filter(({ id }) => id !== circle.owner)
 const rotationTime = (circle: StoredCircle): number =>
   hasCurrentKey(circle) ? circle.epoch.created + circle.settings.rotateDays * DAY : 0
 
 export interface Owner {
   /** Stores the circle under a new key, and sends all of it to the members. */
   rotate(batch: RecordBatch, circle: Omit<StoredCircle, 'epoch'> & Partial<StoredCircle>): Promise<void>
+  /** Stores a changed register under a new key, and tells everyone concerned. */
+  saveMember(batch: RecordBatch, before: StoredCircle, member: Member): Promise<void>
+  sendInvitation(batch: RecordBatch, circle: StoredCircle, invited: Member): void
   /** Applies a command by `from`. Errors: those of `applyCommand`. */
   execute(account: Did, circle: string, from: string, command: Command, card?: Uint8Array, proof?: Uint8Array): Promise<void>
   /** Replaces keys that are too old or were made for other members. Returns when the next one is due. */
@@ -58,14 +67,36 @@ export interface Owner {
 
 export function createOwner(
   context: ContextWith<'clock' | 'random' | 'records'>,
-  { delivery, notifications, reconcile }: CirclesDeps,
+  { delivery, notifications, people, reconcile }: CirclesDeps,
   changed: (account: Did) => Promise<void>,
 ): Owner {
-  async function withNewEpoch(batch: RecordBatch, circle: Parameters<Owner['rotate']>[1]): Promise<StoredCircle> {
+  /** Whether an invited person gets the key is decided when they are invited. Release 0.2.0 would drop it, and refuse the posts. */
+  async function nextReaders({ owner, members, epoch }: Parameters<Owner['rotate']>[1], member?: Member): Promise<Member[]> {
+    const ids = new Set(idsOf(epoch?.invited ?? []))
+    const hasRoom = member?.began !== undefined && ids.size < MAX_INVITED_READERS
+    if (hasRoom && supports(await delivery.contact(owner, member.id), 'early-join')) ids.add(member.id)
+    return members.filter(({ id, state }) => state === 'invited' && ids.has(id))
+  }
+
+  async function withNewEpoch(
+    batch: RecordBatch,
+    circle: Parameters<Owner['rotate']>[1],
+    member?: Member,
+  ): Promise<StoredCircle> {
     const { owner, nonce, settings, members } = circle
     const key = Buffer.from(context.random(32)).toString('base64url')
     const number = (circle.epoch?.number ?? 0) + 1
-    const epoch = { id: toBase32(context.random(16)), number, created: context.clock.now(), roster: rosterHash(members) }
+    const created = context.clock.now()
+    const invited = await nextReaders(circle, member)
+    const links = openLinksOf(circle, created)
+    const epoch = {
+      id: toBase32(context.random(16)),
+      number,
+      created,
+      roster: rosterHash(members),
+      ...(invited.length > 0 && { invited }),
+      ...(links.length > 0 && { links }),
+    }
     const body = { nonce, settings, epoch, key: keyHash(key), members: registersHash(members) }
     const signed = await delivery.sign(owner, rosterStatement, body)
     batch.put(epochKeys, epochName(circle.id, epoch.id), { circle: circle.id, key, signed })
@@ -97,14 +128,12 @@ export function createOwner(
   ): Promise<void> {
     if (to.length === 0) return
     for (let at = 0; at < of.length; at += CARDS_PER_MESSAGE) {
-      const contacts = await Promise.all(of.slice(at, at + CARDS_PER_MESSAGE).map(({ id }) => delivery.contact(owner, id)))
-      delivery.send(
-        batch,
-        owner,
-        circleCards,
-        { nonce, cards: contacts.flatMap((contact) => (contact ? [contact.bytes] : [])) },
-        idsOf(to),
-      )
+      const ids = idsOf(of.slice(at, at + CARDS_PER_MESSAGE))
+      // The owner's card comes with the message itself.
+      const contacts = await Promise.all(ids.filter((id) => id !== owner).map((id) => delivery.contact(owner, id)))
+      const cards = contacts.flatMap((contact) => (contact ? [contact.bytes] : []))
+      const names = ids.map(await people.persons(owner, ids)).map(nameOf)
+      delivery.send(batch, owner, circleCards, { nonce, cards, names }, idsOf(to))
     }
   }
 
@@ -115,6 +144,18 @@ export function createOwner(
     await sendUpdate(batch, circle, othersIn(circle))
   }
 
+  function sendInvitation(batch: RecordBatch, circle: StoredCircle, { id, role, version }: Member): void {
+    const { owner, nonce, settings } = circle
+    const memberCount = activeMembers(circle.members).length
+    if (role !== 'owner') delivery.send(batch, owner, circleInvite, { nonce, settings, role, version, memberCount }, [id])
+  }
+
+  async function sendWhole(batch: RecordBatch, circle: StoredCircle, member: Member): Promise<void> {
+    const others = circle.members.filter(({ id, state }) => id !== member.id && state !== 'removed')
+    await sendCards(batch, circle, others, [member])
+    await sendUpdate(batch, circle, [member])
+  }
+
   async function saveMember(batch: RecordBatch, before: StoredCircle, member: Member): Promise<void> {
     const merged = { ...before, members: mergeMembers(before.members, [member]) }
     if (reconcile.isHeld(before.owner, before.id)) {
@@ -122,21 +163,16 @@ export function createOwner(
       batch.put(circles, merged.id, merged)
       return void delivery.send(batch, merged.owner, circleRemoved, { nonce: merged.nonce, version: member.version }, [member.id])
     }
-    const circle = hasCurrentKey(before) && hasCurrentKey(merged) ? merged : await withNewEpoch(batch, merged)
+    const circle = await withNewEpoch(batch, merged, member)
     batch.put(circles, circle.id, circle)
-    const { owner, nonce, settings } = circle
-    const { id, role, state, version } = member
-    const others = othersIn(circle).filter((other) => other.id !== id)
-    // Only members who can cancel an invitation need to hear of it.
-    const informed = circle === merged ? others.filter((other) => can(other, 'remove')) : others
-    if (state !== 'removed') await sendCards(batch, circle, [member], informed)
-    await sendUpdate(batch, circle, informed, member)
-    if (state === 'active') {
-      await sendCards(batch, circle, others, [member])
-      await sendUpdate(batch, circle, [member])
-    } else if (state === 'removed') delivery.send(batch, owner, circleRemoved, { nonce, version }, [id])
-    else if (role !== 'owner')
-      delivery.send(batch, owner, circleInvite, { nonce, settings, role, version, memberCount: others.length + 1 }, [id])
+    const { id, state, version } = member
+    const readers = othersIn(circle)
+    const others = readers.filter((other) => other.id !== id)
+    if (state === 'invited') sendInvitation(batch, circle, member)
+    if (state === 'removed') delivery.send(batch, circle.owner, circleRemoved, { nonce: circle.nonce, version }, [id])
+    else await sendCards(batch, circle, [member], others)
+    await sendUpdate(batch, circle, others, member)
+    if (idsOf(readers).includes(id)) await sendWhole(batch, circle, member)
   }
 
   /** Sends a member the whole circle, and tells a former member of their removal. */
@@ -145,8 +181,7 @@ export function createOwner(
     if (!member || member.state === 'invited') throw new VivimError('not-found')
     if (member.state === 'removed')
       return void delivery.send(batch, circle.owner, circleRemoved, { nonce: circle.nonce, version: member.version }, [who])
-    await sendCards(batch, circle, othersIn(circle), [member])
-    await sendUpdate(batch, circle, [member])
+    await sendWhole(batch, circle, member)
   }
 
   const apply: Owner['execute'] = async (account, id, from, command, card, proof) => {
@@ -162,12 +197,13 @@ export function createOwner(
       if (proof && command.action === 'accept') batch.put(joinProofs, `${id}/${from}`, { circle: id, proof })
       if (member?.state === 'removed') batch.delete(joinProofs, `${id}/${member.id}`)
       if (member) await saveMember(batch, circle, member)
-      // A member who accepts again has lost the circle.
+      // A member who accepts again may have lost the circle.
       else if (command.action === 'accept') await refresh(batch, circle, from)
       return circle
     })
     if (command.action === 'accept')
       await notifications.notify(account, { kind: 'circle-joined', from, subject: id, text: settings.name })
+    delivery.unpark(account, circleScope(id))
     await changed(account)
   }
 
@@ -187,6 +223,10 @@ export function createOwner(
   delivery.on(circleCommand, async ({ account, from, body }) => {
     const isLeaving = body.command.action === 'leave'
     if (!isLeaving) await parkIfHeld(account, body.circle)
+    const { command, name } = body
+    const circle = name && (await context.records(account).get(circles, body.circle))
+    if (name && circle && command.action === 'invite' && applyCommand(circle, from, command))
+      await rememberName(people, account, { ...name, id: command.who })
     await execute(account, body.circle, from, body.command, body.card, body.proof)
     // A former member never confirms the list, so the hold must not wait for them.
     if (isLeaving && isDid(from)) await reconcile.confirmMembers(account, body.circle, from)
@@ -203,6 +243,8 @@ export function createOwner(
   return {
     rotate,
     execute,
+    saveMember,
+    sendInvitation,
     async rotateDue(account) {
       const records = context.records(account)
       const owned = (await joinedCircles(records, account)).filter(

@@ -9,12 +9,28 @@ import { type CircleAction, circleId, circleRoles, outranks, rolePermissions } f
 /** These keep a whole circle within one record and one message. */
 const MAX_MEMBERS = 1000
 const MAX_REMOVED = 500
+/** Each epoch names the invited people who get its key. Any further ones get their posts once they have joined. */
+export const MAX_INVITED_READERS = 50
+const MAX_LINKS = 1000
 
 /** In order of precedence between concurrent changes. */
 const memberStates = ['removed', 'active', 'invited'] as const
-/** A last-writer-wins register. `since` is the number of the epoch in which `state` began. */
-export const member = z.object({ id: did, role: z.enum(circleRoles), state: z.enum(memberStates), version: count, since: count })
+/** A last-writer-wins register. */
+export const member = z.object({
+  id: did,
+  role: z.enum(circleRoles),
+  state: z.enum(memberStates),
+  version: count,
+  /** The number of the first epoch whose posts the person gets, or of the epoch in which they were removed. */
+  since: count,
+  /** The epoch in which `state` began. Release 0.2.0 omits it. Its invitations start no epoch, so their `since` means nothing. */
+  began: count.optional(),
+})
 export type Member = z.output<typeof member>
+
+/** An invite link that nobody has used. `since` is the epoch that it started. */
+const openLink = z.object({ since: count, expires: time })
+export type OpenLink = z.output<typeof openLink>
 
 export const storedSettings = circleSettings.extend({ anonymous: z.boolean().default(false) })
 
@@ -23,15 +39,27 @@ export const circleState = z.object({
   nonce: circleId,
   settings: storedSettings.extend({ version: count }),
   members: z.array(member).max(MAX_MEMBERS + MAX_REMOVED + 200),
-  /** `roster` is a hash of the active members that the key was made for. */
-  epoch: z.object({ id: circleId, number: count, created: time, roster: circleId }),
+  epoch: z.object({
+    id: circleId,
+    number: count,
+    created: time,
+    /** A hash of the active members that the key was made for. */
+    roster: circleId,
+    /** The invited people who also get the key. */
+    invited: z.array(member).max(MAX_INVITED_READERS).optional(),
+    links: z.array(openLink).max(MAX_LINKS).optional(),
+  }),
 })
 export const storedCircle = circleState.extend({ id: circleId, owner: did })
 export type StoredCircle = z.output<typeof storedCircle>
 
-export const command = z.discriminatedUnion('action', [
+export const memberCommand = z.discriminatedUnion('action', [
   z.object({ action: z.enum(['invite', 'assign']), who: did, role: assignableRole }),
   z.object({ action: z.literal('remove'), who: did }),
+])
+export type MemberCommand = z.output<typeof memberCommand>
+export const command = z.discriminatedUnion('action', [
+  ...memberCommand.options,
   z.object({ action: z.enum(['accept', 'leave']) }),
 ])
 export type Command = z.output<typeof command>
@@ -42,12 +70,39 @@ export const findMember = (circle: StoredCircle, who: string | undefined): Membe
 export const can = (who: Member | undefined, action: CircleAction): boolean =>
   who?.state === 'active' && rolePermissions[who.role].includes(action)
 
+/** The invited people who get the current key and the posts, apart from those whose invitation is known to have ended. */
+export const invitedReaders = (circle: StoredCircle): Member[] =>
+  (circle.epoch.invited ?? []).filter(({ id, version }) => {
+    const known = findMember(circle, id)
+    return !known || known.state === 'invited' || known.version < version
+  })
+
+/** The `since` that the next change gives a person. An open invitation keeps its own. */
+const nextSince = (circle: StoredCircle, one: Member | undefined): number =>
+  one?.state === 'invited' && one.began !== undefined ? one.since : circle.epoch.number + 1
+
+export const joinedFrom = (circle: StoredCircle, invited: Member): Member => ({
+  ...invited,
+  state: 'active',
+  version: invited.version + 1,
+  since: nextSince(circle, invited),
+  began: circle.epoch.number + 1,
+})
+const removedIn = (epoch: number, { id, role, version }: Member): Member => ({
+  id,
+  role,
+  state: 'removed',
+  version: version + 1,
+  since: epoch,
+})
+
 const compareText = (a: string, b: string): number => Number(a > b) - Number(a < b)
 const supersedes = (a: Member, b: Member): boolean =>
   (a.version - b.version ||
     memberStates.indexOf(b.state) - memberStates.indexOf(a.state) ||
     circleRoles.indexOf(a.role) - circleRoles.indexOf(b.role) ||
-    a.since - b.since) > 0
+    a.since - b.since ||
+    (a.began ?? 0) - (b.began ?? 0)) > 0
 
 /** The higher version wins. In a tie removal wins, then the lower role. Sorted by id. */
 export function mergeMembers(a: readonly Member[], b: readonly Member[]): Member[] {
@@ -79,13 +134,13 @@ export function mergeCircles(a: StoredCircle, b: StoredCircle): StoredCircle {
  */
 export function applyCommand(circle: StoredCircle, from: string, given: Command): Member | undefined {
   const actor = findMember(circle, from)
-  const since = circle.epoch.number + 1
-  const moved = (one: Member, state: Member['state']): Member | undefined =>
-    one.state === state ? undefined : { ...one, state, since, version: one.version + 1 }
+  const next = circle.epoch.number + 1
+  const removed = (one: Member): Member | undefined => (one.state === 'removed' ? undefined : removedIn(next, one))
   if (!actor || (actor.state === 'removed' && given.action !== 'leave')) throw new VivimError('not-found')
   if (!('who' in given)) {
     if (actor.role === 'owner') throw new VivimError('conflict', 'The owner cannot leave a circle. Delete it instead.')
-    return moved(actor, given.action === 'accept' ? 'active' : 'removed')
+    if (given.action === 'leave') return removed(actor)
+    return actor.state === 'active' ? undefined : joinedFrom(circle, actor)
   }
   const target = findMember(circle, given.who)
   const current = target?.state === 'removed' ? undefined : target
@@ -96,9 +151,10 @@ export function applyCommand(circle: StoredCircle, from: string, given: Command)
     if (current?.state === 'active') throw new VivimError('already-there', 'That person is a member.')
     if (!current && circle.members.filter(({ state }) => state !== 'removed').length >= MAX_MEMBERS)
       throw new VivimError('too-large', `A circle can have ${MAX_MEMBERS} members.`)
-    return { id: given.who, role: given.role, state: 'invited', since, version: (target?.version ?? 0) + 1 }
+    const version = (target?.version ?? 0) + 1
+    return { id: given.who, role: given.role, state: 'invited', version, since: nextSince(circle, target), began: next }
   }
-  if (given.action === 'remove' && target) return moved(target, 'removed')
+  if (given.action === 'remove' && target) return removed(target)
   if (given.action === 'remove' || !current) throw new VivimError('not-found', 'That person is not in the circle.')
   return current.role === given.role ? undefined : { ...current, role: given.role, version: current.version + 1 }
 }
@@ -107,15 +163,17 @@ export function applyCommand(circle: StoredCircle, from: string, given: Command)
 export const isReduction = (before: Member | undefined, after: Member): boolean =>
   after.state === 'removed' ? before?.state !== 'removed' : before?.state === after.state && outranks(before.role, after.role)
 
-/** `known` with the epoch of `next`, and only its removals and demotions of active members. Undefined if there are none. */
+/** `known` with the epoch of `next`, and only its removals and demotions. Undefined if there are none. */
 export function withReductions(known: StoredCircle, next: StoredCircle): StoredCircle | undefined {
   const listed = new Map(next.members.map((one) => [one.id, one]))
   const reduced = activeMembers(known.members).flatMap((one): Member[] => {
     const after = listed.get(one.id)
     if (after?.state === 'active') return isReduction(one, after) ? [after] : []
     // Someone who was removed and invited again is listed as invited.
-    return [{ ...one, state: 'removed', version: one.version + 1, since: next.epoch.number }]
+    return [removedIn(next.epoch.number, one)]
   })
+  for (const one of invitedReaders(known))
+    if ((listed.get(one.id)?.state ?? 'removed') === 'removed') reduced.push(removedIn(next.epoch.number, one))
   const byId = new Map(reduced.map((one) => [one.id, one]))
   return reduced.length > 0
     ? { ...known, epoch: next.epoch, members: known.members.map((one) => byId.get(one.id) ?? one) }
@@ -125,17 +183,25 @@ export function withReductions(known: StoredCircle, next: StoredCircle): StoredC
 /** A member list that the owner signed: the active members of one epoch. */
 export type SignedRoster = Pick<StoredCircle, 'settings' | 'epoch' | 'members'>
 
-/** Marks as removed whoever was a member by then and is missing from the list. */
-const removalsIn = (known: StoredCircle, { epoch, members }: SignedRoster): Member[] =>
-  activeMembers(known.members)
-    .filter(({ id, since }) => since <= epoch.number && !members.some((one) => one.id === id))
-    .map((one) => ({ ...one, state: 'removed', version: one.version + 1, since: epoch.number }))
+/** Everyone who got the key of the list's epoch. */
+const listedIn = ({ epoch, members }: SignedRoster): Member[] => [...members, ...(epoch.invited ?? [])]
+
+/** Marks as removed whoever had the key by then and is missing from the list. */
+function removalsIn(known: StoredCircle, roster: SignedRoster): Member[] {
+  const { epoch, members } = roster
+  const isIn = (list: readonly Member[], { id }: Member): boolean => list.some((one) => one.id === id)
+  const left = activeMembers(known.members).filter((one) => (one.began ?? one.since) <= epoch.number && !isIn(members, one))
+  const uninvited = invitedReaders(known).filter(
+    (one) => (one.began ?? one.since) <= epoch.number && !isIn(listedIn(roster), one),
+  )
+  return [...left, ...uninvited].map((one) => removedIn(epoch.number, one))
+}
 
 /** A member takes a newer list as it is. */
 export function withNewerRoster(known: StoredCircle, roster: SignedRoster): StoredCircle {
   const listed = new Set(roster.members.map(({ id }) => id))
   const others = known.members.filter(({ id, state }) => !listed.has(id) && state !== 'active')
-  return { ...known, ...roster, members: mergeMembers([...others, ...removalsIn(known, roster)], roster.members) }
+  return { ...known, ...roster, members: mergeMembers([...others, ...removalsIn(known, roster)], listedIn(roster)) }
 }
 
 /** An owner merges a list that it signed and then lost. Removals count from any such list, and additions only from a newer one. */
@@ -143,8 +209,8 @@ export function withLostRoster(known: StoredCircle, roster: SignedRoster): Store
   const members = mergeMembers(known.members, removalsIn(known, roster))
   if (roster.epoch.number <= known.epoch.number) return { ...known, members }
   // A removal that has no epoch yet was made after the restore, so it is later than anything in the list.
-  const removedSince = roster.members
+  const removedSince = listedIn(roster)
     .filter(({ id }) => known.members.some((one) => one.id === id && one.state === 'removed' && one.since > known.epoch.number))
-    .map((one): Member => ({ ...one, state: 'removed', version: one.version + 1, since: roster.epoch.number + 1 }))
-  return { ...known, ...roster, members: mergeMembers(members, [...roster.members, ...removedSince]) }
+    .map((one) => removedIn(roster.epoch.number + 1, one))
+  return { ...known, ...roster, members: mergeMembers(members, [...listedIn(roster), ...removedSince]) }
 }

@@ -1,7 +1,7 @@
 /** The records of circles, their keys and invitations. */
 import { z } from 'zod'
 import { defineCollection, type RecordBatch, type RecordReader } from '../../base/records/index.ts'
-import { did, time } from '../../contract/api/fields.ts'
+import { count, did, time } from '../../contract/api/fields.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { circleId } from '../../contract/social/policy.ts'
@@ -12,12 +12,14 @@ import type { Notifications } from '../notifications/index.ts'
 import type { People } from '../people/index.ts'
 import type { Reconcile } from '../reconcile/index.ts'
 import { forgetAnonymous } from './anonymous/store.ts'
-import { invitationBody, statement } from './messages.ts'
+import { invitationBody, type Name, statement } from './messages.ts'
 import {
   activeMembers,
   can,
   findMember,
+  invitedReaders,
   type Member,
+  memberCommand,
   mergeCircles,
   type StoredCircle,
   storedCircle,
@@ -57,7 +59,26 @@ const invitation = invitationBody.extend({ id: circleId, from: did, time, accept
 export type Invitation = z.output<typeof invitation>
 export const invitations = defineCollection({ name: 'circles.invitation', schema: invitation })
 
-/** By circle id: the owner of a circle that the account left or was removed from. */
+/** `epoch` and the register's `version` are the latest that the sender, `by`, knew. */
+const waitingChange = z.object({ circle: circleId, by: did, command: memberCommand, epoch: count, version: count })
+export type WaitingChange = z.output<typeof waitingChange>
+export const waitingChanges = defineCollection({ name: 'circles.waiting', schema: waitingChange, group: ({ circle }) => circle })
+
+/** Lets a person whom the account invited read its own posts from before their `since`: from a time, and up to an epoch. */
+export const postGrants = defineCollection({
+  name: 'circles.grant',
+  schema: z.object({ circle: circleId, who: did, from: time, lastEpoch: count }),
+  group: ({ circle }) => circle,
+})
+export const grantName = (circle: string, who: string): string => `${circle}/${who}`
+export const grantPosts = (batch: RecordBatch, { id, epoch }: StoredCircle, who: Did, from: number): void =>
+  batch.put(postGrants, grantName(id, who), { circle: id, who, from, lastEpoch: epoch.number })
+
+/** Every real profile is newer, so it replaces this name and is never replaced by it. */
+export const rememberName = (people: Pick<People, 'remember'>, account: Did, { id, handle, name }: Name): Promise<void> =>
+  people.remember(account, id, { handle, name, bio: '', updated: 0 })
+
+/** By circle id: the owner of a circle that the account declined, left or was removed from. */
 export const formerCircles = defineCollection({ name: 'circles.former', schema: did })
 
 export const circleIdOf = (owner: string, nonce: string): string => scopedId('circle', owner, nonce)
@@ -72,17 +93,22 @@ export const registersHash = (members: readonly Member[]): string =>
 /** Names a circle's posts in reconciliation, and is the reason for which its messages are parked. */
 export const circleScope = (id: string): string => `circle ${id}`
 /** False after concurrent changes on two of the owner's devices, or while a member lacks an update. */
-export const hasCurrentKey = ({ epoch, members }: StoredCircle): boolean => epoch.roster === rosterHash(members)
+export const hasCurrentKey = (circle: StoredCircle): boolean =>
+  circle.epoch.roster === rosterHash(circle.members) && invitedReaders(circle).length === (circle.epoch.invited?.length ?? 0)
 
 export const hasAccepted = async (records: RecordReader, id: string): Promise<boolean> =>
   Boolean((await records.get(invitations, id))?.accepted || (await records.get(circles, id)))
 
+/** A circle is stored only once the account has accepted, so an invited reader counts as having joined. */
+export const isParticipant = (circle: StoredCircle, account: Did): boolean =>
+  can(findMember(circle, account), 'view') || invitedReaders(circle).some(({ id }) => id === account)
+
 export async function joinedCircle(records: RecordReader, account: Did, id: string): Promise<StoredCircle | undefined> {
   const circle = await records.get(circles, id)
-  return circle && can(findMember(circle, account), 'view') ? circle : undefined
+  return circle && isParticipant(circle, account) ? circle : undefined
 }
 export const joinedCircles = async (records: RecordReader, account: Did): Promise<StoredCircle[]> =>
-  (await records.all(circles)).map(({ value }) => value).filter((circle) => can(findMember(circle, account), 'view'))
+  (await records.all(circles)).map(({ value }) => value).filter((circle) => isParticipant(circle, account))
 
 export async function ownedCircle(records: RecordReader, account: Did, id: string): Promise<StoredCircle> {
   const circle = await joinedCircle(records, account, id)
@@ -107,7 +133,7 @@ export async function putReductions(
 }
 
 export async function forgetCircle(batch: RecordBatch, id: string): Promise<void> {
-  const owner = (await batch.get(circles, id))?.owner
+  const owner = (await batch.get(circles, id))?.owner ?? (await batch.get(invitations, id))?.from
   if (owner) batch.put(formerCircles, id, owner)
   batch.delete(circles, id)
   batch.delete(invitations, id)

@@ -12,14 +12,33 @@ export interface AnonymousRoute {
   onRequest(handler: (request: Uint8Array) => Promise<void>): void
 }
 
-/** A circle that the account is an active member of. */
+interface Reader {
+  role: CircleRole
+  /** The first epoch whose posts the person gets: the one in which they were invited. */
+  since: number
+}
+
+/** A circle that the account has joined. */
 export interface Roster {
   id: string
   name: string
   history: boolean
-  /** The number of the current epoch. A member's `since` is its value when they joined. */
+  /** The number of the current epoch. */
   version: number
-  members: ReadonlyMap<string, { role: CircleRole; since: number }>
+  /** The account and the confirmed members. */
+  members: ReadonlyMap<string, Reader>
+  /** Invited people who already have the key. They get each post from its author only. */
+  invited: ReadonlyMap<string, Reader>
+  /** The first epoch whose posts someone outside `invited` will get after accepting or using a link. Infinity if there is nobody. */
+  awaitedSince: number
+  /** People whose removal waits for the owner. They are in neither `members` nor `invited`. */
+  removing: ReadonlySet<string>
+  /** People whose joining or removal the owner has yet to confirm. Their posts are parked. */
+  unconfirmed: ReadonlySet<string>
+  /** False from accepting until the owner's answer. The others do not count the account as a member yet. */
+  isConfirmed: boolean
+  /** Who may also read the account's own posts from before their `since`, if made from that time on and up to that epoch. */
+  grants: ReadonlyMap<string, { from: number; lastEpoch: number }>
   /** The current key's id. Absent while no key belongs to exactly these members, or a restored node awaits its members. */
   epoch: string | undefined
 }
@@ -27,8 +46,16 @@ export interface Roster {
 export interface Circles {
   roster(account: Did, circle: string): Promise<Roster | undefined>
   rosters(account: Did): Promise<Roster[]>
-  /** True if the account accepted an invitation and the owner's answer has not arrived. */
-  isJoining(account: Did, circle: string): Promise<boolean>
+  /** For a circle without a roster. `joining`: accepted, but the key has not arrived. `former`: declined, left or removed. */
+  standing(account: Did, circle: string): Promise<'invited' | 'joining' | 'former' | 'unknown'>
+  /** Throws `Parked` if the sender's posts may be parked, because the joining of either side is unfinished. */
+  parkWhileJoining(account: Did, from: string): Promise<void>
+  /** Starts the epoch of an invite link to an own circle. `earlierPosts` adds the account's earlier posts. Error: `not-found`. */
+  openLink(account: Did, circle: string, link: { id: string; expires: number; earlierPosts?: boolean | undefined }): Promise<void>
+  /** Does nothing for a link that is unknown or used. */
+  closeLink(account: Did, link: string): Promise<void>
+  /** Adds the person who used a link, and queues their posts. Errors: `not-found`, `already-there`, `too-large`, `members-awaited`. */
+  admit(account: Did, circle: string, who: Did, link: string): Promise<void>
   epochKey(account: Did, circle: string, epoch: string): Promise<string | undefined>
   /** Asks the sender of a post, and the owner, for an epoch that this node lacks. */
   askForKey(account: Did, circle: string, epoch: string, from: Did): Promise<void>

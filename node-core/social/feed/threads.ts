@@ -176,7 +176,10 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
       notifications.refresh(account, 'feed')
     })
 
-  delivery.on(threadMessage, ({ account, from, body }) => apply(account, from, body))
+  delivery.on(threadMessage, async ({ account, from, body }) => {
+    if (!(await posts.find(account, body.post))) await sharing.parkWhileJoining(account, from)
+    await apply(account, from, body)
+  })
 
   delivery.answer(threadRequest, async ({ account, from, body }) => {
     const post = (await posts.find(account, body.post))?.post

@@ -23,7 +23,7 @@ export interface InvitesDeps {
   >
   mail: Pick<Mail, 'introduce' | 'isReady' | 'onIntroduction' | 'status'>
   people: People
-  circles: Pick<Circles, 'inviteAs' | 'roster'>
+  circles: Pick<Circles, 'admit' | 'closeLink' | 'openLink' | 'roster'>
   /** Error: `not-found` until the circle's invitation has arrived. */
   acceptCircle(account: Did, circle: string): Promise<unknown>
   host: PeerHost

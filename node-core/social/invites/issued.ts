@@ -88,9 +88,10 @@ export function issueInvites(
       await people.remember(account, from, body.profile)
       await people.befriend(account, from)
       if (circle)
-        await circles.inviteAs(account, circle, account, from).catch((error: unknown) => {
+        await circles.admit(account, circle, from, id).catch(async (error: unknown) => {
           // The circle was deleted or is full, or the person is a member.
           if (!isVivimError(error, 'not-found', 'too-large', 'already-there')) throw error
+          await circles.closeLink(account, id)
           circle = null
         })
       await records(account).update((batch) => batch.put(issued, id, { ...invite, circle, welcomed: true }))
@@ -105,7 +106,7 @@ export function issueInvites(
       const { link: shortLink, ...rest } = await linkFor(account)
       return { link, shortLink, ...rest }
     },
-    async 'invites.create'({ circle = null, days }, { account }) {
+    async 'invites.create'({ circle = null, days, earlierPosts }, { account }) {
       await people.requireProfile(account)
       if (circle && (await circles.roster(account, circle))?.members.get(account)?.role !== 'owner')
         throw new VivimError('not-found', 'You own no such circle.')
@@ -121,6 +122,7 @@ export function issueInvites(
         for (const { key } of old) batch.delete(issued, key)
         batch.put(issued, idOf(secret), invite)
       })
+      if (circle) await circles.openLink(account, circle, { id: idOf(secret), expires, earlierPosts })
       return { ...(await view(account, idOf(secret), invite)), ...link }
     },
     async 'invites.list'(_, { account }) {
@@ -135,6 +137,7 @@ export function issueInvites(
         batch.put(issued, id, { ...invite, revoked: true })
         return { ...invite, revoked: true }
       })
+      await circles.closeLink(account, id)
       return await view(account, id, revoked)
     },
   } satisfies Partial<Handlers<typeof invites & typeof inviteLinks>>

@@ -31,6 +31,10 @@ export const termsOf = ({ snapshot, askedPolicy, rule }: StoredShare): string =>
 export const mayShareTo = (roster: Roster, who: string): boolean =>
   rolePermissions[roster.members.get(who)?.role ?? 'viewer'].includes('share')
 
+/** Everyone to whom an author sends a circle's posts. */
+export const readersOf = ({ members, invited }: Roster): string[] => [...members.keys(), ...invited.keys()]
+export const isReader = ({ members, invited }: Roster, who: string): boolean => members.has(who) || invited.has(who)
+
 export async function loadAccess(deps: SharingDeps, account: Did, id: string): Promise<Access | undefined> {
   const records = deps.context.records(account)
   // A partly rebuilt index may have the share, but not yet an objection or the view count.
@@ -70,9 +74,12 @@ export const viewerOf = async ({ people }: SharingDeps, access: Access, id: stri
   id === undefined ? {} : knownViewer(access, id, await people.isBlocked(access.account, id))
 
 export function knownViewer({ account, share, rosters }: Access, id: string, isBlocked: boolean): Viewer {
-  const memberships = rosters.flatMap(({ id: circle, members, history }) => {
-    const member = members.get(id)
-    return member ? { circle, role: member.role, joinedLater: !history && member.since > (share.epochs[circle] ?? 0) } : []
+  const memberships = rosters.flatMap(({ id: circle, members, invited, grants, history }) => {
+    const member = members.get(id) ?? invited.get(id)
+    const epoch = share.epochs[circle] ?? 0
+    const grant = grants.get(id)
+    const isGranted = grant !== undefined && share.created >= grant.from && epoch <= grant.lastEpoch
+    return member ? { circle, role: member.role, joinedLater: !history && member.since > epoch && !isGranted } : []
   })
   return { id, memberships, isOwner: id === account, isBlocked }
 }

@@ -3,7 +3,7 @@
 import { MAX_OUTSTANDING_LISTED, type ShareDelivery } from '../../contract/api/social/delivery.ts'
 import type { Share } from '../../contract/api/social/shares.ts'
 import { DELIVERED, deliveryStateOf, WAITING } from '../people/index.ts'
-import { type Access, stateOf } from './access.ts'
+import { type Access, readersOf, stateOf } from './access.ts'
 import type { SharingDeps } from './deps.ts'
 import { audienceOf, editionOf, sentTo } from './recipients.ts'
 
@@ -20,6 +20,18 @@ export async function deliveryOf(deps: SharingDeps, access: Access): Promise<Sha
   const state = await deliveryStateOf(deps.people, account, new Map(recipients.map((id) => [id, stateFor(id)])), 'not-a-member')
   const received = recipients.filter((id) => stateFor(id).state === 'delivered').slice(0, MAX_OUTSTANDING_LISTED)
   return state && { ...state, received: await Promise.all(received.map((id) => deps.people.person(account, id))) }
+}
+
+/** For a share without a delivery state. A link is an audience of its own, and so is a public page that others can open. */
+export async function noRecipientsOf(deps: SharingDeps, access: Access, isOnWeb: boolean): Promise<Share['noRecipients']> {
+  const { share, rosters, progress } = access
+  const { policy } = share
+  if (stateOf(access) !== 'active' || progress.returned || policy.link || (await audienceOf(deps, access, [])).length > 0)
+    return undefined
+  if (policy.public) return isOnWeb ? undefined : 'no-followers'
+  const isAwaited = rosters.some(({ id, awaitedSince }) => awaitedSince <= (share.epochs[id] ?? 0))
+  if (isAwaited || policy.circles.length + policy.people.length === 0) return 'invited'
+  return policy.people.length === 0 && rosters.every((roster) => readersOf(roster).length === 1) ? 'empty-circle' : 'excluded'
 }
 
 /** Recipients yet to confirm a revocation. That includes everyone who still counts as sent to, until the home node has acted. */

@@ -15,13 +15,13 @@ import { findStakeholders } from './audience.ts'
 import { clip } from './content/excerpt.ts'
 import { notUnderstoodIn } from './content/not-understood.ts'
 import type { AccountCall } from './content/select.ts'
-import { deliveryOf, notToldOf } from './delivery-state.ts'
+import { deliveryOf, noRecipientsOf, notToldOf } from './delivery-state.ts'
 import type { SharingDeps } from './deps.ts'
 import { previewOf, privateQuoteOf, revokeShare, type ShareChange, saveShare } from './editor.ts'
 import type { OpenPackage } from './packages.ts'
 import type { Publish } from './publisher.ts'
 import { decide, mapActions } from './rules.ts'
-import { consentHistories, conversationOf, type StoredShare, shares } from './store.ts'
+import { consentHistories, conversationOf, progresses, type StoredShare, shares } from './store.ts'
 import { linkFacts, webAddressOf } from './web-address.ts'
 import { hidesPersonal, setHidesPersonal, setWords, wordsOf } from './words.ts'
 
@@ -54,6 +54,7 @@ export function shareHandlers(
     const sent = state !== 'draft' && state !== 'revoked'
     const address = sent && (policy.link || policy.public) ? await webAddressOf(deps, account) : undefined
     const origin = address?.origin
+    const delivery = await deliveryOf(deps, access)
     return {
       id,
       created,
@@ -61,7 +62,8 @@ export function shareHandlers(
       rule,
       views: facts.views,
       state: state === 'active' && facts.views >= (policy.maxViews ?? Infinity) ? 'expired' : state,
-      delivery: await deliveryOf(deps, access),
+      delivery,
+      noRecipients: delivery ? undefined : await noRecipientsOf(deps, access, address !== undefined && address.state !== 'none'),
       notTold: await notToldOf(deps, access),
       title: snapshot?.content.title ?? share.revokedTitle ?? null,
       summary: snapshot ? clip(textOf({ ...snapshot.content, title: undefined }), 200) : '',
@@ -118,6 +120,11 @@ export function shareHandlers(
         if (value.snapshot?.source.items?.some((item) => wanted.has(item.slice(0, 26))))
           items.push(await viewOf(await find(account, key)))
       return { items: items.filter(({ state }) => ['active', 'pending', 'scheduled'].includes(state)), next: null }
+    },
+    async 'shares.of-circle'({ circle }, { account }) {
+      if (!(await deps.circles.roster(account, circle))) throw new VivimError('not-found')
+      const live = await deps.context.records(account).all(progresses, 'circle')
+      return { count: live.filter(({ value }) => value.circles.includes(circle)).length }
     },
     async 'shares.web-address'(_, { account }) {
       const { state, origin } = await webAddressOf(deps, account)

@@ -8,7 +8,7 @@ import type { RecordBatch } from '../../base/records/index.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
 import { createLocks } from '../../util/lock.ts'
-import { type Access, accessOf, loadAccess, postOf, reviewersOf, stateOf, termsOf } from './access.ts'
+import { type Access, accessOf, isReader, loadAccess, postOf, reviewersOf, stateOf, termsOf } from './access.ts'
 import type { SharingDeps } from './deps.ts'
 import { fanOut, wholePostDue } from './fan-out.ts'
 import { consentAsk, consentCancel, piecesOf } from './messages.ts'
@@ -154,7 +154,10 @@ export function createPublisher(deps: SharingDeps): Publish {
   async function markChangedCircles(account: Did): Promise<void> {
     const records = deps.context.records(account)
     const current = new Map(
-      (await deps.circles.rosters(account)).map(({ id, epoch, version }) => [id, epoch ?? `awaiting ${version}`]),
+      (await deps.circles.rosters(account)).map(({ id, epoch, version, removing }) => [
+        id,
+        [epoch ?? `awaiting ${version}`, ...removing].join(),
+      ]),
     )
     const seen = new Map((await records.all(seenEpochs)).map(({ key, value }) => [key, value]))
     const changed = new Set([...current.keys(), ...seen.keys()].filter((id) => current.get(id) !== seen.get(id)))
@@ -177,10 +180,10 @@ export function createPublisher(deps: SharingDeps): Publish {
     const before = (await records.get(seenBlocks, 'members')) ?? []
     if (blocked.length + before.length === 0) return
     const rosters = await deps.circles.rosters(account)
-    const current = blocked.filter((who) => rosters.some(({ members }) => members.has(who))).sort()
+    const current = blocked.filter((who) => rosters.some((roster) => isReader(roster, who))).sort()
     if (current.join() === before.join()) return
     const unblocked = before.filter((who) => !current.includes(who))
-    const changed = rosters.filter(({ members }) => unblocked.some((who) => members.has(who))).map(({ id }) => id)
+    const changed = rosters.filter((roster) => unblocked.some((who) => isReader(roster, who))).map(({ id }) => id)
     await records.update(async (batch) => {
       for (const { key, value } of changed.length > 0 ? await batch.all(progresses, 'circle') : [])
         if (value.circles.some((id) => changed.includes(id))) markDue(deps, batch, key)

@@ -61,7 +61,8 @@ export function receivePosts(deps: SharingDeps, downloads: Downloads): Receiver 
     for (const proof of isDid(author) ? proofs : []) {
       const { scope, state } = proof.claim
       const isCircle = scope !== 'public' && scope !== 'direct'
-      const isMember = isCircle && (await circles.roster(account, scope))?.members.has(author)
+      const roster = isCircle ? await circles.roster(account, scope) : undefined
+      const isMember = roster?.members.has(author) || roster?.unconfirmed.has(author)
       const isWelcome = isCircle ? isMember : isStored || (await deps.people.isTrusted(account, author))
       const item = itemOf(author, account, proof)
       // A fellow member's revocation may overtake its post, and this node may be the only one that can return it.
@@ -113,23 +114,41 @@ export function receivePosts(deps: SharingDeps, downloads: Downloads): Receiver 
     store(account, { ...receivedPost(from, body.post), audience: 'direct' }, body.proofs, body),
   )
 
-  delivery.on(postGroup, async ({ account, from, body: { circle, epoch, epochNumber, sealed, proofs, ...carried } }) => {
+  /** For a circle that the account does not have. Returns only if its key is worth asking for. */
+  async function checkJoining(account: Did, circle: string, from: string, wasParked = false): Promise<void> {
+    const standing = await circles.standing(account, circle)
+    if (standing === 'invited') throw new Parked(circleScope(circle))
     // A restored node may have joined after its backup.
-    const joining = (await circles.isJoining(account, circle)) || reconcile.isHeld(account, circle)
-    const roster = await circles.roster(account, circle)
-    const key = await circles.epochKey(account, circle, epoch)
-    const since = roster?.members.get(account)?.since ?? (joining ? 0 : Infinity)
+    if (standing === 'joining' || reconcile.isHeld(account, circle)) return
+    const isTrusted = await deps.people.isTrusted(account, from)
     // The author's member list may still name this account, if the owner is away.
-    if (since === Infinity) throw new VivimError('not-a-member')
-    if (epochNumber < since || !isDid(from)) throw new VivimError('not-found')
-    if (!roster || !key || epochNumber > roster.version) {
-      await circles.askForKey(account, circle, epoch, from)
-      throw new Parked(circleScope(circle))
-    }
-    if (!mayShareTo(roster, from)) throw new VivimError('not-found')
-    const post = receivedPost(from, parseJson(wirePost, await openBox(key, groupPurpose(circle, from), sealed)))
-    await store(account, { ...post, audience: 'circle', circle: { id: circle, name: roster.name } }, proofs, carried)
-  })
+    if (standing === 'former' || (wasParked && !isTrusted)) throw new VivimError('not-a-member')
+    // The post may have overtaken the invitation. A stranger has to send it again.
+    throw new Parked(circleScope(circle), isTrusted)
+  }
+
+  delivery.on(
+    postGroup,
+    async ({ account, from, wasParked, body: { circle, epoch, epochNumber, sealed, proofs, ...carried } }) => {
+      const roster = await circles.roster(account, circle)
+      // The circle may arrive between the two reads, so the second must not refuse a member's post.
+      if (!roster)
+        await checkJoining(account, circle, from, wasParked).catch(async (error: unknown) => {
+          throw (await circles.roster(account, circle)) ? new Parked(circleScope(circle)) : error
+        })
+      const key = await circles.epochKey(account, circle, epoch)
+      const since = roster?.members.get(account)?.since ?? 0
+      if (epochNumber < since || !isDid(from)) throw new VivimError('not-found')
+      if (!roster || !key || epochNumber > roster.version) {
+        await circles.askForKey(account, circle, epoch, from)
+        throw new Parked(circleScope(circle))
+      }
+      if (roster.unconfirmed.has(from)) throw new Parked(circleScope(circle))
+      if (!mayShareTo(roster, from)) throw new VivimError('not-found')
+      const post = receivedPost(from, parseJson(wirePost, await openBox(key, groupPurpose(circle, from), sealed)))
+      await store(account, { ...post, audience: 'circle', circle: { id: circle, name: roster.name } }, proofs, carried)
+    },
+  )
 
   delivery.on(postDelete, ({ account, from, body }) => withdraw(account, from, body.key, body.revision, body.proofs))
   return { store, withdraw }

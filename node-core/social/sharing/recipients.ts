@@ -3,8 +3,9 @@
 import type { RecordBatch, RecordReader } from '../../base/records/index.ts'
 import { actions, type Permissions } from '../../contract/social/policy.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
+import { supports } from '../../network/delivery/index.ts'
 import type { Roster } from '../circles/index.ts'
-import { type Access, ignoringViews, knownViewer, stateOf } from './access.ts'
+import { type Access, ignoringViews, isReader, knownViewer, readersOf, stateOf } from './access.ts'
 import { dayOf } from './claims.ts'
 import type { SharingDeps } from './deps.ts'
 import { canonicalPolicy, permissionsOf } from './rules.ts'
@@ -47,7 +48,7 @@ export async function audienceOf(deps: SharingDeps, access: Access, sent: Iterab
   const candidates = new Set<string>(
     share.policy.public
       ? [...(await deps.people.followers(account)), ...share.mentions, ...sent]
-      : [...share.policy.people, ...rosters.flatMap(({ members }) => [...members.keys()])],
+      : [...share.policy.people, ...rosters.flatMap(readersOf)],
   )
   candidates.delete(account)
   const audience: Recipient[] = []
@@ -55,15 +56,20 @@ export async function audienceOf(deps: SharingDeps, access: Access, sent: Iterab
   const facts = ignoringViews(access)
   for (const id of candidates) {
     const permissions = permissionsOf(facts, knownViewer(access, id, blocked.has(id)))
-    const roster = rosters.find(({ members }) => members.has(id))
-    if (permissions.view) audience.push({ id, roster, permissions })
+    if (!permissions.view) continue
+    // A person who is also named must not have to accept an invitation first.
+    const isNamed = share.policy.people.some((person) => person === id)
+    const roster = rosters.find(({ members }) => members.has(id)) ?? rosters.find(({ invited }) => !isNamed && invited.has(id))
+    // Release 0.2.0 refuses a post for good if the owner has not confirmed its author.
+    const mustWait = roster && !roster.isConfirmed && !supports(await deps.delivery.contact(account, id), 'early-join')
+    audience.push({ id, roster: mustWait ? { ...roster, epoch: undefined } : roster, permissions })
   }
   return audience
 }
 
 /**
  * The scopes in which others may pass the share on, each with its epoch. A member knows only the member list, so a circle
- * is left out if an exception, a view limit or a block narrows it.
+ * is left out if an exception, a view limit, a block or a removal that waits for the owner narrows it.
  */
 export async function scopesOf(deps: SharingDeps, access: Access, published: number): Promise<Record<string, number>> {
   const { account, share, rosters } = access
@@ -73,6 +79,11 @@ export async function scopesOf(deps: SharingDeps, access: Access, published: num
   const scopes: Record<string, number> = {}
   if (policy.except.length > 0 || policy.maxViews !== null || rosters.length === 0) return scopes
   const blocked = await deps.people.blocked(account)
-  for (const { id, members } of rosters) if (!blocked.some((who) => members.has(who))) scopes[id] = share.epochs[id] ?? 0
+  for (const roster of rosters) {
+    const { id, removing } = roster
+    // What was sent before the removal need not be sent again.
+    const wasSent = access.progress.scopes?.[id] !== undefined && access.progress.edition === editionOf(share)
+    if ((removing.size === 0 || wasSent) && !blocked.some((who) => isReader(roster, who))) scopes[id] = share.epochs[id] ?? 0
+  }
   return scopes
 }

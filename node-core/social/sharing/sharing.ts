@@ -93,6 +93,7 @@ export function createSharing(
       return allowed
     },
     fellowReaders: (account, post) => fellowReaders(deps, account, post),
+    parkWhileJoining: circles.parkWhileJoining,
     addReader: deps.readers.add,
     async revokeAll(account) {
       for (const { key } of await context.records(account).all(shares)) await revokeShare(deps, account, key)

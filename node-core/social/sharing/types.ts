@@ -40,6 +40,8 @@ export interface Sharing extends PostEvents {
   fellowReaders(account: Did, post: StoredPost): Promise<Map<ActorId, { mayReply: boolean }>>
   /** Notes that someone has a public share without being sent it, so that its edits and its withdrawal reach them. */
   addReader(account: Did, id: string, reader: ActorId): Promise<void>
+  /** For a message about an unknown post. Throws `Parked` if the post may itself be parked until someone has joined a circle. */
+  parkWhileJoining(account: Did, author: ActorId): Promise<void>
   /** Revokes every share, and queues the messages. */
   revokeAll(account: Did): Promise<void>
   /** A post's whole content and files, fetched from the author if necessary. */

@@ -5,6 +5,7 @@ import { type Command, command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
 import { oneLine, pluralize } from '../../cli/format.ts'
 import type { Values } from '../../cli/options.ts'
+import { chooseEarlierPosts, earlierPostsOption } from '../../cli/sharing/earlier-posts.ts'
 import { findCircle, nameOf, oneOf, pageLines, pageOptions, printResult, readPages } from '../../cli/social.ts'
 import { validators } from '../../cli/values/validators.ts'
 import type { NodeClient } from '../../client/client.ts'
@@ -12,9 +13,15 @@ import { anonymousPostCommands } from './anonymous-posts.ts'
 
 const lineOf = ({ id, name, state, role, memberCount }: Circle): string =>
   `${id}  ${oneLine(name)}  ${state === 'active' ? role : state}, ${pluralize(memberCount, 'member')}`
+const waitingVerbs = { invite: 'inviting', assign: 'changing the role of', remove: 'removing' } as const
 const detailLines = (circle: CircleDetail): string[] => [
   lineOf(circle),
   ...circle.members.map(({ person, role, state }) => `  ${nameOf(person)}  ${state === 'active' ? role : state}`),
+  ...(circle.openLinks > 0 ? [`  ${pluralize(circle.openLinks, 'unused invite link')}`] : []),
+  ...circle.waiting.map(({ action, person }) => `Waiting for the owner: ${waitingVerbs[action]} ${nameOf(person)}`),
+  ...(circle.state === 'active' && !circle.confirmed
+    ? ['You can read and post. The others see your posts after the owner has next opened VIVIM.']
+    : []),
 ]
 
 const withCircle = (
@@ -58,26 +65,14 @@ const simple = (verb: string, method: 'get' | 'accept' | 'leave' | 'rotate' | 'd
       withCircle(context, name, (node, circle, signal) => node.call(`circles.${method}`, { circle }, signal)),
   })
 
-const withRole = (verb: 'invite' | 'set-role', summary: string): Command =>
-  command({
-    name: `circle ${verb}`,
-    summary,
-    words: 'CIRCLE WHO',
-    least: 2,
-    options: {
-      role: {
-        type: 'string',
-        value: 'ROLE',
-        takes: oneOf(assignableRole.options),
-        summary: 'admin, moderator, member (default) or viewer',
-      },
-    },
-    examples: [[`circle ${verb} Family bo@example.org --role viewer`, 'WHO can also be a DID or an invite link']],
-    run: ({ words: [name = '', who = ''], values: { role = 'member' }, context }) =>
-      withCircle(context, name, (node, circle, signal) =>
-        node.call(`circles.${verb}`, { circle, who, role: assignableRole.parse(role) }, signal),
-      ),
-  })
+const roleOption = {
+  role: {
+    type: 'string',
+    value: 'ROLE',
+    takes: oneOf(assignableRole.options),
+    summary: 'admin, moderator, member (default) or viewer',
+  },
+} as const
 
 export const circleCommands: readonly Command[] = [
   command({
@@ -103,9 +98,33 @@ export const circleCommands: readonly Command[] = [
       ),
   }),
   simple('show', 'get', 'lists a circle’s members'),
-  withRole('invite', 'invites a person'),
+  command({
+    name: 'circle invite',
+    summary: 'invites a person',
+    words: 'CIRCLE WHO',
+    least: 2,
+    options: { ...roleOption, ...earlierPostsOption },
+    examples: [['circle invite Family bo@example.org --role viewer', 'WHO can also be a DID or an invite link']],
+    more: 'The person gets the member list and every post from now on, even before they accept.',
+    run: ({ words: [name = '', who = ''], values: { role = 'member', 'earlier-posts': withEarlier }, context }) =>
+      withCircle(context, name, async (node, circle, signal) => {
+        const earlierPosts = await chooseEarlierPosts(context, node, circle, withEarlier)
+        return node.call('circles.invite', { circle, who, role: assignableRole.parse(role), earlierPosts }, signal)
+      }),
+  }),
   simple('accept', 'accept', 'accepts an invitation'),
-  withRole('set-role', 'changes a member’s role'),
+  command({
+    name: 'circle set-role',
+    summary: 'changes a member’s role',
+    words: 'CIRCLE WHO',
+    least: 2,
+    options: roleOption,
+    examples: [['circle set-role Family bo@example.org --role viewer', 'WHO can also be a DID or an invite link']],
+    run: ({ words: [name = '', who = ''], values: { role = 'member' }, context }) =>
+      withCircle(context, name, (node, circle, signal) =>
+        node.call('circles.set-role', { circle, who, role: assignableRole.parse(role) }, signal),
+      ),
+  }),
   command({
     name: 'circle remove',
     summary: 'removes a member and replaces the circle’s key',

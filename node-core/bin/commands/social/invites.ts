@@ -4,6 +4,7 @@ import type { FriendInvite } from '../../../contract/api/social/invites.ts'
 import { findInvite } from '../../../contract/social/invite-text.ts'
 import { command } from '../../cli/arguments.ts'
 import { formatDateTime } from '../../cli/format.ts'
+import { chooseEarlierPosts, earlierPostsOption } from '../../cli/sharing/earlier-posts.ts'
 import { findCircle, nameOf, oneOf, pageLines, printResult, textUpTo } from '../../cli/social.ts'
 import { connectCommand, reachTexts } from './connect.ts'
 import { personLine } from './people.ts'
@@ -50,6 +51,7 @@ const invite = command({
   options: {
     once: { type: 'boolean', summary: 'for one person, for 7 days: you then follow each other' },
     circle: { type: 'string', value: 'CIRCLE', takes: textUpTo(200), summary: 'with --once: the person also joins this circle' },
+    ...earlierPostsOption,
     long: { type: 'boolean', summary: 'the long link, which older versions of VIVIM need' },
   },
   examples: [
@@ -57,14 +59,20 @@ const invite = command({
     ['invite', 'a link for anyone, which grants no access'],
   ],
   more: 'The link holds your DID, handle and addresses. The long link also holds your public key and this device’s name.',
-  async run({ values: { once, circle, long }, context: { terminal, signal, connect } }) {
+  async run({ values: { once, circle, long, 'earlier-posts': withEarlier }, context: { terminal, signal, connect } }) {
+    if (withEarlier && !circle) {
+      terminal.say('--earlier-posts needs --circle.')
+      return 2
+    }
     if ((circle && !once) || (long && once)) {
       terminal.say(long && once ? 'A one-time invite has no long form.' : '--circle needs --once.')
       return 2
     }
     await using node = await connect()
+    const id = circle && (await findCircle(node, circle, signal))
+    const earlierPosts = id ? await chooseEarlierPosts({ terminal, signal }, node, id, withEarlier) : undefined
     const result = once
-      ? await node.call('invites.create', { circle: circle && (await findCircle(node, circle, signal)) }, signal)
+      ? await node.call('invites.create', { circle: id, earlierPosts }, signal)
       : await node.call('delivery.invite', {}, signal)
     if (terminal.json) terminal.printJson(result)
     else terminal.print('shortLink' in result && !long ? result.shortLink : result.link)

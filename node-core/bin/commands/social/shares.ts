@@ -41,9 +41,17 @@ import type { NodeClient } from '../../client/client.ts'
 const CONFIRMATION_POLLS = 10
 const CONFIRMATION_POLL_MS = 150
 
-const shareLines = ({ id, state, title, summary, created, link, url, stakeholders }: Share): string[] => [
+const noRecipientsTexts: Record<NonNullable<Share['noRecipients']>, string> = {
+  'empty-circle': 'Nobody gets this, because the circle is empty. Run “vivim invite --once --circle NAME --earlier-posts”.',
+  'invited': 'Nobody has this yet. It is sent once your invite has been accepted.',
+  'no-followers': 'Nobody gets this yet, because you have no followers. Run “vivim invite --once”.',
+  'excluded': 'Nobody gets this. “vivim share view-as ID WHO” tells why a person is left out.',
+}
+
+const shareLines = ({ id, state, title, summary, created, link, url, stakeholders, noRecipients }: Share): string[] => [
   `${id}  ${state}  ${truncate(oneLine(title || summary || `Untitled share, ${formatDateTime(created)}`), 80)}`,
   ...[link, url].flatMap((address) => (address ? `  ${address}` : [])),
+  ...(noRecipients ? [`  ${noRecipientsTexts[noRecipients]}`] : []),
   ...stakeholders.map(({ person, answer }) => `  ${nameOf(person)}: ${answer ?? 'no answer yet'}`),
 ]
 

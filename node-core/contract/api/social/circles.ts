@@ -7,11 +7,16 @@ import { count, cursor, label, limitOf, nothing, pageOf, time } from '../fields.
 
 export const assignableRole = z.enum(circleRoles).exclude(['owner'])
 
+export const earlierPosts = z
+  .boolean()
+  .optional()
+  .describe('Lets the invited person read your own earlier posts in the circle. Those of other members follow `history`.')
+
 export const circleSettings = z.object({
   name: label,
   description: z.string().max(1000),
   visibility: circleVisibility,
-  history: z.boolean().describe('Whether members receive shares from before they joined.'),
+  history: z.boolean().describe('Whether members receive shares from before they were invited.'),
   anonymous: z.boolean().describe('Whether members may post as “a member of this circle”.'),
   rotateDays: z.int().min(1).max(365).describe('The key is replaced at this age.'),
 })
@@ -24,7 +29,11 @@ const circle = circleSettings
     state: z.enum(['invited', 'joining', 'active']).describe('`joining`: accepted, and waiting for the owner’s node.'),
     role: z.enum(circleRoles),
     can: z.array(z.enum(circleActions)).describe('The actions that your role allows.'),
+    confirmed: z
+      .boolean()
+      .describe('Whether the owner’s node has confirmed that you joined. Others see your posts from then on.'),
     memberCount: count,
+    invitedCount: count.describe('Open invitations and unused links. Those people also get what is shared now.'),
     epoch: count.describe('The number of the current key; 0 before joining.'),
     rotated: time.nullable(),
   })
@@ -32,7 +41,13 @@ const circle = circleSettings
 export type Circle = z.output<typeof circle>
 
 const circleDetail = circle
-  .extend({ members: z.array(z.object({ person, role: z.enum(circleRoles), state: z.enum(['invited', 'active']) })) })
+  .extend({
+    members: z.array(z.object({ person, role: z.enum(circleRoles), state: z.enum(['invited', 'active']) })),
+    openLinks: count.describe('Invite links that nobody has used yet.'),
+    waiting: z
+      .array(z.object({ action: z.enum(['invite', 'assign', 'remove']), person, by: person, role: assignableRole.optional() }))
+      .describe('Changes that wait for the owner’s node. A person who is being removed already gets nothing from you.'),
+  })
   .meta({ id: 'CircleDetail' })
 export type CircleDetail = z.output<typeof circleDetail>
 
@@ -99,7 +114,7 @@ export const circles = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'share',
-    input: z.strictObject({ circle: circleId, who, role: assignableRole.default('member') }),
+    input: z.strictObject({ circle: circleId, who, role: assignableRole.default('member'), earlierPosts }),
     output: circleDetail,
     errors: ['not-found', 'already-there', 'too-large', 'members-awaited'],
   },

@@ -5,6 +5,7 @@ import { MAX_PASTED_LENGTH } from '../../social/invite-text.ts'
 import { person } from '../../social/person.ts'
 import { did, nothing, time } from '../fields.ts'
 import { reach } from '../network.ts'
+import { earlierPosts } from './circles.ts'
 
 const id = z.string().min(1).max(64)
 const invite = z
@@ -42,6 +43,7 @@ export const invites = defineMethods({
     summary: 'Makes an invite for one person. Using it makes both people follow each other. The link is returned only once.',
     input: z.strictObject({
       circle: z.string().max(64).optional().describe('A circle that you own, which the person joins.'),
+      earlierPosts,
       days: z.int().min(1).max(30).default(7),
     }),
     output: invite.extend({ link: z.string(), reachable: z.boolean(), reach }),

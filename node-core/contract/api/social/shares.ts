@@ -173,6 +173,12 @@ export const share = z
     linkLostAt: time.optional().describe('Present if the node’s address has changed. Links sent before this time do not open.'),
     views: count.describe('Counted only while there is a view limit.'),
     delivery: shareDelivery.nullable().describe('Null unless the share is active and has recipients.'),
+    noRecipients: z
+      .enum(['empty-circle', 'invited', 'no-followers', 'excluded'])
+      .optional()
+      .describe(
+        'Why an active share is being sent to nobody. `invited`: it waits for someone to use an invite. `excluded`: its policy, a block or a later joining leaves everyone out.',
+      ),
     notTold: z
       .object({ total: count, people: z.array(person).describe('The first 20.') })
       .optional()
@@ -266,6 +272,16 @@ export const shares = defineMethods({
     input: z.strictObject({ conversations: z.array(conversationId).max(10_000) }),
     output: pageOf(share),
     errors: [],
+  },
+  'shares.of-circle': {
+    http: 'GET /api/v1/circles/{circle}/own-shares',
+    summary: 'Counts your live shares with a circle, which a person whom you invite gets only with `earlierPosts` or `history`.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'read',
+    input: z.strictObject({ circle: circleId }),
+    output: z.object({ count }),
+    errors: ['not-found'],
   },
   'shares.web-address': {
     http: 'GET /api/v1/web-address',

@@ -8,6 +8,7 @@ import { type Cursor, type Did, toBase32 } from '../../../contract/ids.ts'
 import type { Handlers } from '../../../contract/method.ts'
 import { NONCE_BYTES } from '../../../contract/social/share-package.ts'
 import { proveMembership, verifyCredential } from '../../../crypto/bbs.ts'
+import type { Joining } from '../joining.ts'
 import { can, findMember, type StoredCircle } from '../rules.ts'
 import {
   type CirclesDeps,
@@ -35,10 +36,15 @@ const refusals: Record<Exclude<State, 'ready'>, ConstructorParameters<typeof Viv
   'waiting': ['conflict', 'Your credential for the circle’s current key has not arrived yet.'],
 }
 
-export function receiveAnonymous(context: ContextWith<'clock' | 'records'>, { delivery }: CirclesDeps): void {
+export function receiveAnonymous(
+  context: ContextWith<'clock' | 'records'>,
+  { delivery }: CirclesDeps,
+  joining: Pick<Joining, 'parkIfInvited'>,
+): void {
   delivery.on(credentialMessage, async ({ account, from, body: { nonce, ...credential } }) => {
     const id = circleIdOf(from, nonce)
     const records = context.records(account)
+    await joining.parkIfInvited(account, id)
     if (!(await hasAccepted(records, id))) return
     // A bad credential would make this member's posts fail, which would identify them.
     if (!(await verifyCredential(credential, scopeOf(id, credential.epoch), account))) throw new VivimError('proof-invalid')
@@ -48,16 +54,17 @@ export function receiveAnonymous(context: ContextWith<'clock' | 'records'>, { de
     })
   })
 
-  delivery.on(postMessage, ({ account, from, body: { nonce, ...post } }) =>
-    context.records(account).update(async (batch) => {
-      const circle = circleIdOf(from, nonce)
+  delivery.on(postMessage, async ({ account, from, body: { nonce, ...post } }) => {
+    const circle = circleIdOf(from, nonce)
+    await joining.parkIfInvited(account, circle)
+    await context.records(account).update(async (batch) => {
       const name = postName(circle, post.id)
       const known = await batch.get(posts, name)
       if (!(await hasAccepted(batch, circle)) || (known && (post.text !== null || known.text === null))) return
       if (known) markProtective()
       batch.put(posts, name, { ...post, circle, time: Math.min(post.time, context.clock.now()) })
-    }),
-  )
+    })
+  })
 }
 
 export function anonymousHandlers(
@@ -75,6 +82,7 @@ export function anonymousHandlers(
   async function prepare(account: Did, circle: StoredCircle) {
     const records = context.records(account)
     if (!circle.settings.anonymous) return 'off'
+    if (findMember(circle, account)?.state === 'invited') return 'waiting'
     if (!can(findMember(circle, account), 'share')) return 'not-allowed'
     if (possibleAuthors(circle).length < MIN_POSSIBLE_AUTHORS) return 'too-few'
     const isVerifier = circle.owner === account && (await delivery.isHome(account))

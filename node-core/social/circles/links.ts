@@ -1,0 +1,85 @@
+/** Invite links to a circle. A link holds no key. Making it starts an epoch, from which its user gets the circle's posts. */
+
+import { z } from 'zod'
+import { withAllowance } from '../../base/allowance.ts'
+import type { ContextWith } from '../../base/feature.ts'
+import { defineCollection } from '../../base/records/index.ts'
+import { count, time } from '../../contract/api/fields.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { circleId } from '../../contract/social/policy.ts'
+import { supports } from '../../network/delivery/index.ts'
+import type { Owner } from './owner.ts'
+import { applyCommand, findMember, joinedFrom, type StoredCircle } from './rules.ts'
+import { type CirclesDeps, circles, grantPosts, ownedCircle } from './store.ts'
+import type { Circles } from './types.ts'
+
+/** A request that was mailed in time may be read long after the link has expired. */
+const KEEP_MS = 30 * 86_400_000
+
+/** By invite id. `since` is absent if the circle was on hold after a restore. `from` is as in `postGrants`. */
+const links = defineCollection({
+  name: 'circles.link',
+  schema: z.object({ circle: circleId, since: count.optional(), from: time, expires: time }),
+})
+
+const withoutLink = (circle: StoredCircle, since: number | undefined): StoredCircle => ({
+  ...circle,
+  epoch: { ...circle.epoch, links: circle.epoch.links?.filter((link) => link.since !== since) },
+})
+
+export function createLinks(
+  { records, clock }: ContextWith<'clock' | 'records'>,
+  { delivery, notifications, reconcile }: CirclesDeps,
+  owner: Owner,
+  changed: (account: Did) => Promise<void>,
+): Pick<Circles, 'openLink' | 'closeLink' | 'admit'> {
+  return {
+    openLink: (account, id, { id: link, expires, earlierPosts }) =>
+      records(account).update(async (batch) => {
+        const circle = await ownedCircle(batch, account, id)
+        for (const { key, value } of await batch.all(links)) if (value.expires + KEEP_MS < clock.now()) batch.delete(links, key)
+        const stored = { circle: id, expires, from: earlierPosts ? 0 : clock.now() }
+        if (reconcile.isHeld(account, id)) return batch.put(links, link, stored)
+        const { epoch } = circle
+        const since = epoch.number + 1
+        batch.put(links, link, { ...stored, since })
+        await owner.rotate(batch, { ...circle, epoch: { ...epoch, links: [...(epoch.links ?? []), { since, expires }] } })
+      }),
+
+    closeLink: (account, id) =>
+      withAllowance('protective', () =>
+        records(account).update(async (batch) => {
+          const link = await batch.get(links, id)
+          if (!link) return
+          batch.delete(links, id)
+          const circle = await batch.get(circles, link.circle)
+          if (circle && !reconcile.isHeld(account, circle.id)) await owner.rotate(batch, withoutLink(circle, link.since))
+        }),
+      ),
+
+    async admit(account, id, who, linkId) {
+      const joinsNow = supports(await delivery.contact(account, who), 'early-join')
+      const { settings } = await records(account).update(async (batch) => {
+        const circle = await ownedCircle(batch, account, id)
+        if (reconcile.isHeld(account, id)) throw new VivimError('members-awaited')
+        const link = await batch.get(links, linkId)
+        const before = findMember(circle, who)
+        const register = applyCommand(circle, account, { action: 'invite', who, role: 'member' })
+        if (!register) return circle
+        // A link from before a removal must not reveal what was posted after it.
+        const terms = before?.state === 'removed' && before.since > (link?.since ?? 0) ? undefined : link
+        const since = Math.min(register.since, terms?.since ?? Infinity)
+        const invited = { ...register, since }
+        if (terms && (terms.from === 0 || terms.since === undefined)) grantPosts(batch, circle, who, terms.from)
+        batch.delete(links, linkId)
+        // Using the link is consent. The person's node still takes the circle only through an invitation that it has accepted.
+        if (joinsNow) owner.sendInvitation(batch, circle, invited)
+        await owner.saveMember(batch, withoutLink(circle, link?.since), joinsNow ? joinedFrom(circle, invited) : invited)
+        return circle
+      })
+      if (joinsNow) await notifications.notify(account, { kind: 'circle-joined', from: who, subject: id, text: settings.name })
+      await changed(account)
+    },
+  }
+}

@@ -1,0 +1,50 @@
+/** Builds the view of a circle that other features use to choose recipients. */
+
+import type { RecordReader } from '../../base/records/index.ts'
+import type { Did } from '../../contract/ids.ts'
+import { activeMembers, can, findMember, invitedReaders, type Member, type OpenLink, type StoredCircle } from './rules.ts'
+import { hasCurrentKey, postGrants } from './store.ts'
+import type { Roster } from './types.ts'
+import { waitingIn } from './waiting.ts'
+
+const byId = (members: readonly Member[]): Map<string, Member> => new Map(members.map((one) => [one.id, one]))
+
+export const openLinksOf = ({ epoch }: Partial<StoredCircle>, now: number): OpenLink[] =>
+  epoch?.links?.filter(({ expires }) => expires > now) ?? []
+
+/** The people who are invited, and those who may still use a link. */
+export const invitedCountOf = (circle: StoredCircle, now: number): number =>
+  circle.members.filter(({ state }) => state === 'invited').length + openLinksOf(circle, now).length
+
+function awaitedSinceOf(circle: StoredCircle, now: number): number {
+  const hasKey = byId(invitedReaders(circle))
+  const people = circle.members.filter(({ id, state, began }) => state === 'invited' && began !== undefined && !hasKey.has(id))
+  return Math.min(...[...people, ...openLinksOf(circle, now)].map(({ since }) => (circle.settings.history ? 0 : since)))
+}
+
+export async function rosterOf(
+  records: RecordReader,
+  account: Did,
+  circle: StoredCircle,
+  { isHeld, now }: { isHeld: boolean; now: number },
+): Promise<Roster> {
+  const waiting = await waitingIn(records, circle)
+  const removing = new Set<string>(waiting.flatMap(({ command }) => (command.action === 'remove' ? command.who : [])))
+  const readers = [...activeMembers(circle.members), ...invitedReaders(circle)].filter(({ id }) => !removing.has(id))
+  const isMember = ({ id, state }: Member): boolean => state === 'active' || id === account
+  const invited = [...circle.members, ...readers].flatMap(({ id, state }) => (state === 'invited' ? id : []))
+  return {
+    id: circle.id,
+    name: circle.settings.name,
+    history: circle.settings.history,
+    version: circle.epoch.number,
+    members: byId(readers.filter(isMember)),
+    invited: byId(readers.filter((one) => !isMember(one))),
+    awaitedSince: awaitedSinceOf(circle, now),
+    removing,
+    unconfirmed: new Set([...invited, ...removing]),
+    isConfirmed: can(findMember(circle, account), 'view'),
+    grants: new Map((await records.all(postGrants, circle.id)).map(({ value }) => [value.who, value])),
+    epoch: hasCurrentKey(circle) && !isHeld ? circle.epoch.id : undefined,
+  }
+}
