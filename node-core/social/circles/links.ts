@@ -44,7 +44,10 @@ export function createLinks(
         const { epoch } = circle
         const since = epoch.number + 1
         batch.put(links, link, { ...stored, since })
-        await owner.rotate(batch, { ...circle, epoch: { ...epoch, links: [...(epoch.links ?? []), { since, expires }] } })
+        await owner.rotate(batch, {
+          ...circle,
+          epoch: { ...epoch, links: [...(epoch.links ?? []), { since, expires, earlierPosts }] },
+        })
       }),
 
     closeLink: (account, id) =>

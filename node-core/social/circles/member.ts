@@ -6,6 +6,7 @@ import type { RecordBatch } from '../../base/records/index.ts'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { isDid } from '../../network/delivery/index.ts'
+import { rememberNames } from '../people/index.ts'
 import { createJoining, type FromOwner, type Joining, type Update } from './joining.ts'
 import { circleCards, circleInvite, circleRefresh, circleRemoved, circleUpdate } from './messages.ts'
 import type { Offers } from './offers.ts'
@@ -24,7 +25,6 @@ import {
   invitations,
   isParticipant,
   putReductions,
-  rememberName,
 } from './store.ts'
 
 export function receiveFromOwners(
@@ -82,7 +82,7 @@ export function receiveFromOwners(
   ): Promise<void> {
     for (const card of cards)
       await delivery.learn(account, card).catch(ignoreErrors('record-invalid', 'record-expired', 'proof-invalid'))
-    for (const name of names) if (isDid(name.id) && name.id !== account) await rememberName(people, account, name)
+    await rememberNames(people, account, names)
   }
 
   async function applyUpdate(account: Did, from: Did, { key, complete, signed, ...state }: Update): Promise<boolean> {

@@ -2,20 +2,15 @@
 import { z } from 'zod'
 import { count, did } from '../../contract/api/fields.ts'
 import { assignableRole } from '../../contract/api/social/circles.ts'
-import type { Person } from '../../contract/social/person.ts'
 import { circleId } from '../../contract/social/policy.ts'
 import { symmetricKey } from '../../contract/social/post.ts'
 import { defineMessage, defineRequest } from '../../network/delivery/index.ts'
+import { givenName } from '../people/index.ts'
 import { circleState, command, storedSettings } from './rules.ts'
 
 export const CARDS_PER_MESSAGE = 20
 const card = z.custom<Uint8Array>((value) => value instanceof Uint8Array)
 export const statement = card.refine(({ length }) => length <= 64 * 1024)
-
-/** What the sender calls a person. It is shown until that person's own profile arrives. */
-const name = z.object({ id: z.string().max(128), handle: z.string().max(256), name: z.string().max(256) })
-export type Name = z.output<typeof name>
-export const nameOf = ({ id, handle, name: shown }: Person): Name => ({ id, handle: handle.replace(/@.*/, ''), name: shown })
 
 /** A circle's membership and keys are one stream, which overtakes posts. */
 const fromOwner = { stream: ({ nonce }: { nonce: string }) => nonce, urgent: true }
@@ -46,14 +41,14 @@ export const circleCards = defineMessage(
   z.object({
     nonce: circleId,
     cards: z.array(card).max(CARDS_PER_MESSAGE),
-    names: z.array(name).max(CARDS_PER_MESSAGE).optional(),
+    names: z.array(givenName).max(CARDS_PER_MESSAGE).optional(),
   }),
   fromOwner,
 )
 
 export const circleCommand = defineMessage(
   'circle.command',
-  z.object({ circle: circleId, command, card: card.optional(), name: name.optional(), proof: statement.optional() }),
+  z.object({ circle: circleId, command, card: card.optional(), name: givenName.optional(), proof: statement.optional() }),
   { ...toOwner, allowance: 'control' },
 )
 /** Tells members of a removal that waits for the owner. `epoch` and the register's `version` are the latest that the sender knew. */

@@ -6,6 +6,7 @@ import type { RecordBatch } from '../../base/records/index.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import { isDid, Parked, supports } from '../../network/delivery/index.ts'
+import { givenNames, rememberNames } from '../people/index.ts'
 import {
   CARDS_PER_MESSAGE,
   circleCards,
@@ -14,7 +15,6 @@ import {
   circleRefresh,
   circleRemoved,
   circleUpdate,
-  nameOf,
   rosterStatement,
 } from './messages.ts'
 import { openLinksOf } from './roster.ts'
@@ -41,7 +41,6 @@ import {
   joinProofs,
   keyHash,
   registersHash,
-  rememberName,
   rosterHash,
 } from './store.ts'
 
@@ -132,7 +131,7 @@ export function createOwner(
       // The owner's card comes with the message itself.
       const contacts = await Promise.all(ids.filter((id) => id !== owner).map((id) => delivery.contact(owner, id)))
       const cards = contacts.flatMap((contact) => (contact ? [contact.bytes] : []))
-      const names = ids.map(await people.persons(owner, ids)).map(nameOf)
+      const names = await givenNames(people, owner, ids)
       delivery.send(batch, owner, circleCards, { nonce, cards, names }, idsOf(to))
     }
   }
@@ -226,7 +225,7 @@ export function createOwner(
     const { command, name } = body
     const circle = name && (await context.records(account).get(circles, body.circle))
     if (name && circle && command.action === 'invite' && applyCommand(circle, from, command))
-      await rememberName(people, account, { ...name, id: command.who })
+      await rememberNames(people, account, [{ ...name, id: command.who }])
     await execute(account, body.circle, from, body.command, body.card, body.proof)
     // A former member never confirms the list, so the hold must not wait for them.
     if (isLeaving && isDid(from)) await reconcile.confirmMembers(account, body.circle, from)

@@ -16,10 +16,14 @@ export const openLinksOf = ({ epoch }: Partial<StoredCircle>, now: number): Open
 export const invitedCountOf = (circle: StoredCircle, now: number): number =>
   circle.members.filter(({ state }) => state === 'invited').length + openLinksOf(circle, now).length
 
-function awaitedSinceOf(circle: StoredCircle, now: number): number {
+function awaitedSinceOf(circle: StoredCircle, account: Did, grants: Roster['grants'], now: number): number {
   const hasKey = byId(invitedReaders(circle))
   const people = circle.members.filter(({ id, state, began }) => state === 'invited' && began !== undefined && !hasKey.has(id))
-  return Math.min(...[...people, ...openLinksOf(circle, now)].map(({ since }) => (circle.settings.history ? 0 : since)))
+  const firstEpoch = (since: number, hasEarlier = false): number => (hasEarlier || circle.settings.history ? 0 : since)
+  return Math.min(
+    ...people.map(({ id, since }) => firstEpoch(since, grants.get(id)?.from === 0)),
+    ...openLinksOf(circle, now).map(({ since, earlierPosts }) => firstEpoch(since, earlierPosts && circle.owner === account)),
+  )
 }
 
 export async function rosterOf(
@@ -28,6 +32,7 @@ export async function rosterOf(
   circle: StoredCircle,
   { isHeld, now }: { isHeld: boolean; now: number },
 ): Promise<Roster> {
+  const grants = new Map((await records.all(postGrants, circle.id)).map(({ value }) => [value.who, value]))
   const waiting = await waitingIn(records, circle)
   const removing = new Set<string>(waiting.flatMap(({ command }) => (command.action === 'remove' ? command.who : [])))
   const readers = [...activeMembers(circle.members), ...invitedReaders(circle)].filter(({ id }) => !removing.has(id))
@@ -40,11 +45,11 @@ export async function rosterOf(
     version: circle.epoch.number,
     members: byId(readers.filter(isMember)),
     invited: byId(readers.filter((one) => !isMember(one))),
-    awaitedSince: awaitedSinceOf(circle, now),
+    awaitedSince: awaitedSinceOf(circle, account, grants, now),
     removing,
     unconfirmed: new Set([...invited, ...removing]),
     isConfirmed: can(findMember(circle, account), 'view'),
-    grants: new Map((await records.all(postGrants, circle.id)).map(({ value }) => [value.who, value])),
+    grants,
     epoch: hasCurrentKey(circle) && !isHeld ? circle.epoch.id : undefined,
   }
 }

@@ -28,8 +28,8 @@ export const member = z.object({
 })
 export type Member = z.output<typeof member>
 
-/** An invite link that nobody has used. `since` is the epoch that it started. */
-const openLink = z.object({ since: count, expires: time })
+/** An invite link that nobody has used. `since` is the epoch that it started. `earlierPosts` are the owner's only. */
+const openLink = z.object({ since: count, expires: time, earlierPosts: z.boolean().optional() })
 export type OpenLink = z.output<typeof openLink>
 
 export const storedSettings = circleSettings.extend({ anonymous: z.boolean().default(false) })

@@ -12,7 +12,7 @@ import type { Notifications } from '../notifications/index.ts'
 import type { People } from '../people/index.ts'
 import type { Reconcile } from '../reconcile/index.ts'
 import { forgetAnonymous } from './anonymous/store.ts'
-import { invitationBody, type Name, statement } from './messages.ts'
+import { invitationBody, statement } from './messages.ts'
 import {
   activeMembers,
   can,
@@ -73,10 +73,6 @@ export const postGrants = defineCollection({
 export const grantName = (circle: string, who: string): string => `${circle}/${who}`
 export const grantPosts = (batch: RecordBatch, { id, epoch }: StoredCircle, who: Did, from: number): void =>
   batch.put(postGrants, grantName(id, who), { circle: id, who, from, lastEpoch: epoch.number })
-
-/** Every real profile is newer, so it replaces this name and is never replaced by it. */
-export const rememberName = (people: Pick<People, 'remember'>, account: Did, { id, handle, name }: Name): Promise<void> =>
-  people.remember(account, id, { handle, name, bio: '', updated: 0 })
 
 /** By circle id: the owner of a circle that the account declined, left or was removed from. */
 export const formerCircles = defineCollection({ name: 'circles.former', schema: did })

@@ -8,8 +8,9 @@ import type { RecordBatch, RecordReader } from '../../base/records/index.ts'
 import { attempt } from '../../contract/attempt.ts'
 import type { Did } from '../../contract/ids.ts'
 import { isDid, Parked } from '../../network/delivery/index.ts'
+import { givenNames } from '../people/index.ts'
 import type { Joining } from './joining.ts'
-import { circleCommand, circleRemoving, nameOf } from './messages.ts'
+import { circleCommand, circleRemoving } from './messages.ts'
 import { activeMembers, applyCommand, findMember, invitedReaders, type MemberCommand, type StoredCircle } from './rules.ts'
 import { type CirclesDeps, circleScope, circles, postGrants, type WaitingChange, waitingChanges } from './store.ts'
 
@@ -37,7 +38,7 @@ export async function sendToOwner(
 ): Promise<void> {
   const { action, who } = command
   const contact = action === 'invite' ? await delivery.contact(account, who) : undefined
-  const introduction = contact && { card: contact.bytes, name: nameOf(await people.person(account, who)) }
+  const introduction = contact && { card: contact.bytes, name: (await givenNames(people, account, [who]))[0] }
   delivery.send(batch, account, circleCommand, { circle: circle.id, command, ...introduction }, [circle.owner])
   const seen = { circle: circle.id, epoch: circle.epoch.number, version: findMember(circle, who)?.version ?? 0 }
   const change = { ...seen, command, by: account }

@@ -5,6 +5,7 @@ import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts
 import type { Did } from '../../contract/ids.ts'
 import { type Incoming, isDid, type MessageKind, Parked } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
+import { rememberNames } from '../people/index.ts'
 import { chatRecords, isGroup, isLive, memberOf, type StoredChat } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import type { History } from './history.ts'
@@ -186,6 +187,7 @@ export function receiveMessages(
       // Filling a group takes a commit for each member, so those are free.
       if (!body.commit || body.at.era !== turn.session.group?.era || turn.chat.state === 'request') spend(turn, from)
       if (roster ? !(await takeRoster(turn, roster)) : !isLive(turn.chat)) return
+      await rememberNames(people, account, body.names?.filter(({ id }) => memberOf(turn.chat, id)) ?? [])
       if (turn.chat.owner === from) await takeKeys(turn, body)
       await advance(turn)
     }
@@ -259,8 +261,11 @@ export function receiveMessages(
     const { account, from, body } = message
     async function take(turn: Turn): Promise<void> {
       const { chat, created } = turn
-      // A former owner's message still carries their roster, which no longer counts.
-      if (!memberOf(chat, from)) return await content.takeFirst(turn, message)
+      const isOwnGroup = isGroup(chat) && chat.owner === account
+      // A restored owner may have added the sender after its backup.
+      if (isOwnGroup && !memberOf(chat, from) && isHeld(deps, account, chat)) throw new Parked(chat.id)
+      // Only the owner's roster counts, and a former owner's message still carries theirs.
+      if (isOwnGroup || !memberOf(chat, from)) return await content.takeFirst(turn, message)
       if (isGroup(chat)) requireOwner(turn, from, body.roster)
       else if (body.roster) throw new VivimError('forbidden')
       if (created || (body.roster?.revision ?? 0) > chat.revision) {
@@ -269,7 +274,11 @@ export function receiveMessages(
       }
       await content.takeFirst(turn, message)
     }
-    await withChatLock(account, body.chat, take, chatFor(message))
+    const create = chatFor(message)
+    // The group may be newer than the backup that this node was restored from.
+    if (!create && deps.reconcile.isHeld(account, body.chat) && !(await history.chat(account, body.chat)))
+      throw new Parked(body.chat, false)
+    await withChatLock(account, body.chat, take, create)
   })
 
   on(wire.dataMessage, async (message) => {

@@ -3,6 +3,7 @@
  * a server. Members join, rejoin and refresh their keys the same way: they send the owner a new key package.
  */
 import type { Did } from '../../contract/ids.ts'
+import { givenNames } from '../people/index.ts'
 import { isGroup, memberOf, othersIn, rosterOf } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import type { History } from './history.ts'
@@ -20,13 +21,28 @@ export const groupName = (chat: string, era: number): string => `${chat}/${era}`
 
 export type Keys = ReturnType<typeof createKeys>
 
-export function createKeys({ context: { clock, accountOf }, delivery, reconcile }: MessagesDeps, history: History) {
+export function createKeys({ context: { clock, accountOf }, delivery, people, reconcile }: MessagesDeps, history: History) {
   const update = (turn: Turn, extra?: Partial<Update>): Update => ({
     chat: turn.chat.id,
     at: positionOf(turn),
     roster: rosterOf(turn.chat),
     ...extra,
   })
+  /** Sends an update to people who may not know everyone on its roster. */
+  function sendWithNames({ account, writes }: Turn, body: Update, to: readonly Did[], queued?: (id: string) => void): void {
+    if (to.length === 0) return
+    writes.push(async (batch) => {
+      const ids = body.roster?.members.map(({ id }) => id)
+      const id = delivery.send(
+        batch,
+        account,
+        updateMessage,
+        { ...body, names: ids && (await givenNames(people, account, ids)) },
+        to,
+      )
+      queued?.(id)
+    })
+  }
   function cancel(turn: Turn, message: string | undefined): void {
     if (message) turn.writes.push((batch) => delivery.cancel(batch, message))
   }
@@ -62,7 +78,7 @@ export function createKeys({ context: { clock, accountOf }, delivery, reconcile 
     const invited: (typeof turn.session.invited)[Did] = { time: clock.now() }
     turn.session.invited[who] = invited
     turn.changed = true
-    turn.send(updateMessage, update(turn), [who], (id) => {
+    sendWithNames(turn, update(turn), [who], (id) => {
       invited.message = id
     })
   }
@@ -112,9 +128,9 @@ export function createKeys({ context: { clock, accountOf }, delivery, reconcile 
         keyed: joining && !rejoined && remove.length === 0 ? before.keyed : clock.now(),
       }
       turn.changed = true
-      turn.send(updateMessage, update(turn, { commit }), staying)
+      sendWithNames(turn, update(turn, { commit }), staying)
       if (joining) turn.send(updateMessage, update(turn, { welcome, rejoined }), [joining.who])
-    } else if (announce) turn.send(updateMessage, update(turn), staying)
+    } else if (announce) sendWithNames(turn, update(turn), staying)
     for (const who of others) {
       const invited = session.invited[who]
       if (staying.includes(who) || who === joining?.who) delete session.invited[who]

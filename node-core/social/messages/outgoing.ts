@@ -1,6 +1,7 @@
 /** Encrypts the account's messages for the members who have keys, and keeps the rest until they do. */
 
 import type { Did } from '../../contract/ids.ts'
+import { supports } from '../../network/delivery/index.ts'
 import { toContent } from './changes.ts'
 import {
   isFor,
@@ -52,10 +53,15 @@ export function createAdvance(deps: MessagesDeps, { keys, prekeys, repair, sched
     return !waits[who] || compare(waits[who], positionOf(turn)) <= 0
   }
 
-  /** Whether `who` has yet to share keys with this account. In a group, only the owner knows that the roster is current. */
-  function isNewcomer({ account, chat, holder, session }: Turn, who: Did): boolean {
+  /**
+   * Whether `who` has yet to share keys with this account. In a group, only the owner knows that the roster is current, so a
+   * member writes to the owner alone. Release 0.2.0 refuses that.
+   */
+  async function isNewcomer({ account, chat, holder, session }: Turn, who: Did): Promise<boolean> {
     if (session.waits[who] || session.group?.members.includes(who)) return false
-    return chat.owner === account || (!isGroup(chat) && !holder?.era)
+    if (chat.owner === account) return true
+    if (holder?.era) return false
+    return !isGroup(chat) || (who === chat.owner && supports(await delivery.contact(account, who), 'early-join'))
   }
 
   /** Cancels the earlier copies for `to`, so that each member's state is that of their latest copy. */
@@ -77,7 +83,7 @@ export function createAdvance(deps: MessagesDeps, { keys, prekeys, repair, sched
     const header = { ...placeOf(message), chat: message.chat, at: positionOf(turn), id: message.id, time: message.time }
     const options = { answers: piecesOf(message), lasting: message.change?.kind === 'delete' }
     const queued = (id: string): void => void message.queued?.push(id)
-    const roster = isLive(turn.chat) ? rosterOf(turn.chat) : undefined
+    const roster = isLive(turn.chat) && turn.chat.owner === account ? rosterOf(turn.chat) : undefined
     await replaceCopies(turn, message, to)
     const joined: Did[] = []
     for (const who of to) {
@@ -137,7 +143,8 @@ export function createAdvance(deps: MessagesDeps, { keys, prekeys, repair, sched
       await (chat.owner === account ? keys.lead : keys.follow)(turn, fresh !== undefined)
       await repair.requestMissed(turn)
       for (const who of recipients) {
-        const prekey = isNewcomer(turn, who) && (fresh || (await hasUnsent(who))) ? await prekeys.of(account, who) : undefined
+        const prekey =
+          (await isNewcomer(turn, who)) && (fresh || (await hasUnsent(who))) ? await prekeys.of(account, who) : undefined
         if (prekey || canRead(turn, who)) ready.set(who, prekey)
       }
       await flush(turn, ready)

@@ -6,6 +6,7 @@ import type { Did } from '../../contract/ids.ts'
 import { postContent, symmetricKey } from '../../contract/social/post.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
 import { defineMessage, defineRequest } from '../../network/delivery/index.ts'
+import { givenName } from '../people/index.ts'
 import { messageNumber, numbers, seriesName } from './numbers.ts'
 
 export const PIECE_BYTES = 512 * 1024
@@ -101,6 +102,7 @@ export const updateMessage = defineMessage(
     chat: chatId,
     at: position,
     roster: roster.optional(),
+    names: z.array(givenName).max(chatLimits.members).optional(),
     commit: bytes.optional(),
     welcome: bytes.optional(),
     /** The welcome replaces an earlier leaf of the recipient. */
@@ -125,7 +127,7 @@ const header = place.extend({ chat: chatId, at: position, id: chatId, time })
 export type Header = z.output<typeof header>
 export const dataMessage = defineMessage('chats.data', header.extend({ mls: bytes }), { ...inChat, tracked: true })
 export type Data = z.output<typeof dataMessage.schema>
-/** Like `chats.data`, for a member without a leaf: `sealed` is encrypted to the prekey on their card. */
+/** Like `chats.data`, while either side has no leaf: `sealed` is encrypted to the prekey on the recipient's card. */
 export const firstMessage = defineMessage('chats.first', header.extend({ roster: roster.optional(), sealed: bytes }), {
   ...inChat,
   tracked: true,

@@ -2,6 +2,7 @@
 
 export { DELIVERED, deliveryStateOf, WAITING } from './delivery-state.ts'
 export { unreachable } from './directory.ts'
+export { givenName, givenNames, rememberNames } from './given-names.ts'
 export {
   acceptMessage,
   blockMessage,

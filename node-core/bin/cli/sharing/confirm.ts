@@ -5,7 +5,7 @@ import type { Context } from '../context.ts'
 import { oneLine } from '../format.ts'
 import { previewLines, warningLines } from './preview.ts'
 
-export const agrees = async ({ terminal, signal }: Context, question: string): Promise<boolean> =>
+export const agrees = async ({ terminal, signal }: Pick<Context, 'terminal' | 'signal'>, question: string): Promise<boolean> =>
   /^y(es)?$/i.test((await terminal.ask(`${question} [y/N] `, signal)).trim())
 
 /** Returns what to add to the request. Error: `cancelled`. */

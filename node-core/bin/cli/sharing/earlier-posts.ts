@@ -2,6 +2,7 @@
 import type { NodeClient } from '../../client/client.ts'
 import type { Context } from '../context.ts'
 import { pluralize } from '../format.ts'
+import { agrees } from './confirm.ts'
 
 export const earlierPostsOption = {
   'earlier-posts': { type: 'boolean', summary: 'lets the person read your earlier posts in the circle' },
@@ -19,7 +20,7 @@ export async function chooseEarlierPosts(
   const { count } = await node.call('shares.of-circle', { circle }, signal)
   if (count === 0 || (await node.call('circles.get', { circle }, signal)).history) return undefined
   const posts = `your ${pluralize(count, 'earlier post')} in this circle`
-  if (terminal.interactive) return await terminal.confirm(`May this person read ${posts}?`)
+  if (terminal.interactive) return await agrees({ terminal, signal }, `May this person read ${posts}?`)
   terminal.say(`This person will not get ${posts}. To allow that, invite them with --earlier-posts.`)
   return undefined
 }
