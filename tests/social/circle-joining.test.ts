@@ -146,6 +146,19 @@ it('gives the user of a link the posts since it was made, but none from the time
   expect(await feedIds(di)).toEqual([])
 })
 
+it('gives a new member the anonymous posts since their invitation', async () => {
+  await using world = await start(4)
+  const [ada, , , di] = world.machines
+  const post = (text: string) => world.settle().then(() => ada.call('anonymous-posts.create', { circle, text }))
+  await ada.call('circles.edit', { circle, anonymous: true })
+  await post('Before')
+  await ada.call('circles.invite', { circle, who: di.did })
+  await post('After')
+  await di.call('circles.accept', { circle })
+  await world.settle()
+  expect((await di.call('anonymous-posts.list', { circle })).items).toMatchObject([{ text: 'After' }])
+})
+
 it('says why a share reaches nobody', async () => {
   await using world = await start(4)
   const [ada, bo, cy] = world.machines

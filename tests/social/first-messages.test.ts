@@ -108,3 +108,20 @@ it('creates no chat when a blocked person sends a first direct message or adds t
   await visit(world, ada)
   for (const { id: chat } of chats) await expect(ada.call('chats.get', { chat })).rejects.toMatchObject({ code: 'not-found' })
 })
+
+it('sends a member’s first group message to the owner’s prekey alone, and to the others once they share keys', async () => {
+  await using world = await startTrio()
+  const { ada, bo, cy } = world
+  await bo.call('people.lookup', { who: cy.did })
+  separate(world)
+  const { id: chat } = await ada.call('chats.create', { name: 'Trip', members: [bo.did, cy.did] })
+  await world.wait(1000)
+  await visit(world, bo)
+  await bo.call('chats.send', { chat, text: 'first' })
+  await world.wait(1000)
+  for (const machine of [cy, ada]) await visit(world, machine)
+  expect([await textsOf(ada, chat), await textsOf(cy, chat)]).toEqual([['first'], []])
+  expect((await cy.call('chats.get', { chat })).members.map(({ name }) => name)).toEqual(expect.arrayContaining(['ada', 'bo']))
+  for (const machine of [bo, cy, ada]) await visit(world, machine)
+  expect([await textsOf(ada, chat), await textsOf(cy, chat)]).toEqual([['first'], ['first']])
+})

@@ -7,6 +7,7 @@ import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import { isDid, Parked, supports } from '../../network/delivery/index.ts'
 import { givenNames, rememberNames } from '../people/index.ts'
+import { anonymousPostsSince, postMessage } from './anonymous/store.ts'
 import {
   CARDS_PER_MESSAGE,
   circleCards,
@@ -172,6 +173,9 @@ export function createOwner(
     else await sendCards(batch, circle, [member], others)
     await sendUpdate(batch, circle, others, member)
     if (idsOf(readers).includes(id)) await sendWhole(batch, circle, member)
+    if (state === 'active' && findMember(before, id)?.state !== 'active')
+      for (const post of await anonymousPostsSince(batch, circle.id, member.since))
+        delivery.send(batch, circle.owner, postMessage, { ...post, nonce: circle.nonce }, [id])
   }
 
   /** Sends a member the whole circle, and tells a former member of their removal. */

@@ -18,8 +18,9 @@ export function useShareState(share: Share): readonly [words: string, icon: Luci
   if (!delivery?.total) {
     if (policy.link && reachable && linkLostAt) return [text('places.state.link.changed'), CircleAlert]
     if (policy.link) return reachable ? [text('places.state.link'), Check] : [text('places.state.link.closed'), CircleAlert]
+    if (share.noRecipients === 'invited') return [text('places.state.invited'), Clock]
     if (policy.public && !reachable) return [text('places.state.public.vivim'), Check]
-    return [text(policy.public ? 'places.state.public' : 'places.state.nobody'), policy.public ? Check : Minus]
+    return [text(policy.public ? 'places.state.public' : 'places.state.nobody'), policy.public ? Check : CircleAlert]
   }
   const { delivered, total, outstanding } = delivery
   if (delivered === total) return [text('places.state.all', { total }), CheckCheck]

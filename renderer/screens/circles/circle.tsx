@@ -8,7 +8,7 @@ import { useText } from '../../app/language/language.tsx'
 import { BackLink } from '../../components/back-link.tsx'
 import { Button } from '../../components/button.tsx'
 import { Empty } from '../../components/empty.tsx'
-import { ErrorNotice, ErrorSubject } from '../../components/notice.tsx'
+import { ErrorNotice, ErrorSubject, Notice } from '../../components/notice.tsx'
 import { ActionButton, Checkbox, Field, Form, Pending, Select, Tabs, TextArea } from '../../components/social/controls.tsx'
 import { Avatar, Monogram, PersonRow } from '../../components/social/person.tsx'
 import { PersonPicker } from '../../components/social/person-picker.tsx'
@@ -20,6 +20,7 @@ import { useAction, useRead } from '../../queries/social.ts'
 import { AddFriendButton } from '../network/add-friend.tsx'
 import { AnonymousPosts } from './anonymous-posts.tsx'
 import { CircleSearch } from './circle-search.tsx'
+import { EarlierPosts } from './earlier-posts.tsx'
 
 const MAX_FACES = 5
 
@@ -39,7 +40,7 @@ export default function CircleScreen({ id: circle }: { id: string }) {
 function CirclePage({ circle }: { circle: CircleDetail }) {
   const text = useText()
   const [, navigate] = useLocation()
-  const { id, name, description, members, memberCount, can } = circle
+  const { id, name, description, members, memberCount, invitedCount, openLinks, can } = circle
   const [tab, setTab] = useState<'posts' | 'members' | 'settings'>(members.length > 1 ? 'posts' : 'members')
   const ending = circle.role === 'owner' ? 'delete' : 'leave'
   return (
@@ -49,11 +50,13 @@ function CirclePage({ circle }: { circle: CircleDetail }) {
         <div>
           <h1 dir="auto">{name}</h1>
           <span className={css.soft}>
-            {text('places.circle.count', { count: memberCount })} · {text('places.circle.private')}
+            {text('places.circle.count', { count: memberCount })} ·{' '}
+            {invitedCount > 0 ? text('places.circle.invited-count', { count: invitedCount }) : text('places.circle.private')}
           </span>
         </div>
       </header>
       {description && <p dir="auto">{description}</p>}
+      <WaitingForOwner circle={circle} />
       <div className={css.row}>
         {can.includes('share') && <ShareButton kind="primary" label={text('social.feed.new')} source={{}} circle={id} />}
         {can.includes('invite') && <Button onClick={() => setTab('members')}>{text('social.circle.add')}</Button>}
@@ -83,14 +86,9 @@ function CirclePage({ circle }: { circle: CircleDetail }) {
       )}
       {tab === 'members' && (
         <>
-          {can.includes('invite') && (
-            <PersonPicker
-              label={text('social.invite')}
-              exclude={members.map(({ person }) => person.id)}
-              pick={({ id: who }, call) => call(circles['circles.invite'], { circle: id, who })}
-            />
-          )}
+          {can.includes('invite') && <InviteMember circle={circle} />}
           <Members circle={circle} />
+          {openLinks > 0 && <p className={css.soft}>{text('places.circle.links', { count: openLinks })}</p>}
           {circle.role === 'owner' && (
             <div>
               <AddFriendButton kind="plain" circle={id} />
@@ -118,7 +116,44 @@ function CirclePage({ circle }: { circle: CircleDetail }) {
   )
 }
 
-function Members({ circle: { id: circle, members, role: ownRole, can } }: { circle: CircleDetail }) {
+function WaitingForOwner({ circle: { state, confirmed, waiting, owner } }: { circle: CircleDetail }) {
+  const text = useText()
+  if (state !== 'active') return null
+  if (!confirmed) return <Notice>{text('places.circle.unconfirmed', { name: owner.name })}</Notice>
+  if (waiting.length === 0) return null
+  return (
+    <Notice>
+      <p>{text('places.circle.waiting', { name: owner.name })}</p>
+      {waiting.map(({ action, person, by, role = 'member' }) => (
+        <p key={action + person.id}>
+          {text(`places.circle.waiting.${action}`, { name: person.name, by: by.name, role: text(`social.role.${role}`) })}
+        </p>
+      ))}
+    </Notice>
+  )
+}
+
+function InviteMember({ circle }: { circle: CircleDetail }) {
+  const text = useText()
+  const [earlierPosts, setEarlierPosts] = useState(false)
+  return (
+    <>
+      <p className={css.soft}>{text('places.circle.invite-lead')}</p>
+      <EarlierPosts circle={circle} checked={earlierPosts} onChange={({ target }) => setEarlierPosts(target.checked)} />
+      <PersonPicker
+        label={text('social.invite')}
+        exclude={[...circle.members, ...circle.waiting].map(({ person }) => person.id)}
+        pick={async ({ id: who }, call) => {
+          await call(circles['circles.invite'], { circle: circle.id, who, earlierPosts })
+          setEarlierPosts(false)
+        }}
+      />
+    </>
+  )
+}
+
+function Members({ circle: { id: circle, members, waiting, role: ownRole, can } }: { circle: CircleDetail }) {
+  const isLeaving = (who: string): boolean => waiting.some(({ action, person }) => action === 'remove' && person.id === who)
   const text = useText()
   const { mutate, error } = useAction()
   const assign = (who: string, role: string): void =>
@@ -128,7 +163,9 @@ function Members({ circle: { id: circle, members, role: ownRole, can } }: { circ
       {members.map(({ person, role, state }) => (
         <PersonRow key={person.id} person={person}>
           {state === 'invited' && <span className={css.badge}>{text('places.circle.invited')}</span>}
-          {can.includes('assign') && outranks(ownRole, role) ? (
+          {isLeaving(person.id) ? (
+            <span className={css.badge}>{text('places.circle.removing')}</span>
+          ) : can.includes('assign') && outranks(ownRole, role) ? (
             <Select
               label=""
               aria-label={text('social.circle.role')}
@@ -141,7 +178,7 @@ function Members({ circle: { id: circle, members, role: ownRole, can } }: { circ
           ) : (
             <span className={css.badge}>{text(`social.role.${role}`)}</span>
           )}
-          {can.includes('remove') && outranks(ownRole, role) && (
+          {can.includes('remove') && !isLeaving(person.id) && outranks(ownRole, role) && (
             <ActionButton
               kind="quiet"
               label={text('social.remove')}

@@ -9,6 +9,7 @@ import { CopyButton } from '../../components/copy-button.tsx'
 import { ActionButton, Fold, Form, Pending, Select } from '../../components/social/controls.tsx'
 import css from '../../components/social/social.module.css'
 import { useItems, useProfile, useRead } from '../../queries/social.ts'
+import { EarlierPosts } from '../circles/earlier-posts.tsx'
 import { QrCode } from '../settings/devices/qr-code.tsx'
 import { useMailStatus } from './mail-consent.tsx'
 import own from './send-invite.module.css'
@@ -24,6 +25,8 @@ export function SendInvite({ circle, reach }: { circle: string | undefined; reac
   const isHome = useRead(delivery['delivery.status'], {}).data?.home.here !== false
   const hasMailbox = useMailStatus()?.state === 'ready'
   const [made, setMade] = useState<{ id: string; link: string; reachable: boolean }>()
+  const [chosenId, setChosenId] = useState(circle ?? '')
+  const chosen = owned.find(({ id }) => id === chosenId)
   const current = all.find(({ id }) => id === made?.id)
   const open = all.filter(({ state }) => state === 'open')
   /** An invite page says how to get VIVIM. */
@@ -44,17 +47,21 @@ export function SendInvite({ circle, reach }: { circle: string | undefined; reac
       ) : (
         <Form
           submit={text('friends.invite.create')}
-          action={async (call, field) => setMade(await call(invites['invites.create'], { circle: field('circle') || undefined }))}
+          action={async (call, _, data) =>
+            setMade(await call(invites['invites.create'], { circle: chosenId || undefined, earlierPosts: data.has('earlier') }))
+          }
         >
           <p>{text('friends.invite.about')}</p>
           {owned.length > 0 && (
             <Select
               label={text('friends.invite.circle')}
               name="circle"
-              defaultValue={circle}
+              value={chosenId}
+              onChange={({ target }) => setChosenId(target.value)}
               options={[['', text('friends.invite.no-circle')], ...owned.map(({ id, name }) => [id, name] as const)]}
             />
           )}
+          {chosen && <EarlierPosts key={chosen.id} circle={chosen} name="earlier" />}
         </Form>
       )}
       <div role="status">{current?.usedBy && text('friends.progress.connected', { name: current.usedBy.name })}</div>

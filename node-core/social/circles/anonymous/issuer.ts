@@ -57,8 +57,8 @@ export function createIssuer(context: ContextWith<'clock' | 'random' | 'records'
     return await storeIfRoom(() => records.update(store), 'incoming')
   }
 
-  const publish: Issuer['publish'] = (batch, { id, owner, nonce, members }, post) => {
-    batch.put(posts, postName(id, post.id), { ...post, circle: id })
+  const publish: Issuer['publish'] = (batch, { id, owner, nonce, members, epoch }, post) => {
+    batch.put(posts, postName(id, post.id), { ...post, circle: id, epoch: epoch.number })
     const to = activeMembers(members).flatMap((member) => (member.id === owner ? [] : member.id))
     if (to.length > 0) delivery.send(batch, owner, postMessage, { ...post, nonce }, to)
   }

@@ -29,7 +29,11 @@ export type Post = z.output<typeof post>
 const deletedIn = (circle: string): string => `${circle}/deleted`
 export const posts = defineCollection({
   name: 'circles.anonymous-post',
-  schema: post.extend({ circle: circleId }),
+  schema: post.extend({
+    circle: circleId,
+    /** Only the owner notes the epoch's number. */
+    epoch: count.optional(),
+  }),
   group: ({ circle, text }) => (text === null ? deletedIn(circle) : circle),
   sort: ({ time }) => time,
   merge: (a, b) => (a.text === null ? a : b),
@@ -39,6 +43,14 @@ export const postName = (circle: string, id: string): string => `${circle}/${id}
 export const credentialMessage = defineMessage('circle.credential', credential.extend({ nonce: circleId }))
 /** From the owner to the members: a post whose proof the owner has verified, or its deletion. */
 export const postMessage = defineMessage('circle.anonymous-post', post.extend({ nonce: circleId }))
+
+/** How many of the posts that were made during their invitation a new member is sent. */
+const MAX_SENT_ON_JOINING = 50
+
+export async function anonymousPostsSince(batch: RecordBatch, circle: string, since: number): Promise<Post[]> {
+  const { items } = await batch.list(posts, { group: circle, limit: MAX_SENT_ON_JOINING })
+  return items.map(({ value }) => value).filter(({ epoch = 0 }) => epoch >= since)
+}
 
 export async function forgetAnonymous(batch: RecordBatch, circle: string): Promise<void> {
   batch.delete(issuers, circle)
