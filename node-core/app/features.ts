@@ -171,12 +171,13 @@ export const features = featureList<Core>()
   })
   .add('invites', {
     hosted: ['invites', 'delivery.invite'],
-    create: async (context, { delivery, mail, people, circles, hosting, peer }) =>
+    create: async (context, { delivery, mail, people, notifications, circles, hosting, peer }) =>
       (await import('./network/invites.ts')).createInvitesFeature(context, {
         delivery,
         mail,
         people,
         circles,
+        notifications,
         hosting,
         host: peer.host,
       }),
@@ -227,15 +228,23 @@ export const features = featureList<Core>()
         posts,
         library: reads,
         findSession: (await import('../library/agents/session-source.ts')).createSessionFinder(context, jobs),
+        invites,
         invite: invites.handlers['delivery.invite'],
       })
     },
   })
   .add('messages', {
     hosted: ['chats', 'safety-numbers'],
-    async create(context, { delivery, reconcile, people, notifications, sharing }) {
+    async create(context, { delivery, reconcile, people, notifications, invites, sharing }) {
       const { createMessages } = await import('../social/messages/messages.ts')
-      return createMessages(context, { delivery, reconcile, people, notifications, preview: sharing.handlers['shares.preview'] })
+      return createMessages(context, {
+        delivery,
+        reconcile,
+        people,
+        notifications,
+        invites,
+        preview: sharing.handlers['shares.preview'],
+      })
     },
   })
   .add('feed', {

@@ -30,7 +30,7 @@ export const failureOf = (error: unknown): MailFailure => (error instanceof Mail
 /** An IMAP session on the inbox, which waits with IDLE between commands. A command that fails or stalls closes it. */
 export interface MailInbox {
   /** The mails whose UID is above `after`, lowest first, and at most `limit`. */
-  list(after: number, limit: number): Promise<{ uid: number; size: number }[]>
+  list(after: number, limit: number): Promise<ListedMail[]>
   /** The named header fields of each mail that still exists, cut to a few kilobytes. */
   headers(uids: readonly number[], names: readonly string[]): Promise<Map<number, string>>
   /** Undefined if the mail is gone. */
@@ -39,6 +39,13 @@ export interface MailInbox {
   /** A server entry of RFC 5464, if the server has it. */
   metadata(entry: string): Promise<string | undefined>
   close(): void
+}
+
+export interface ListedMail {
+  uid: number
+  size: number
+  /** When the relay stored the mail, by its own clock. A sender cannot set it. */
+  arrived?: number | undefined
 }
 
 /** An authenticated SMTP session. It sends one mail at a time, and a failure closes it. */

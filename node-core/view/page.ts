@@ -15,8 +15,8 @@ export interface BylineProps {
 export interface FrameProps {
   /** Makes the brand a link. */
   home?: string | undefined
-  /** The author's invite link. */
-  invite?: { name: string; link: string } | undefined
+  /** The author's invite link. `canReply`: it is for one person, and leads to this post. */
+  invite?: { name: string; link: string; canReply?: boolean } | undefined
   /** Says how to get VIVIM: from this site, or from the source if it is null. */
   site?: string | null | undefined
   children?: ReactNode
@@ -37,6 +37,12 @@ export function Frame({ home, invite, site, children }: FrameProps): ReactNode {
       site && h('p', null, h('a', { href: `${site}/`, rel: 'noreferrer' }, text('content.page.get'))),
       invite &&
         h('p', null, h('a', { href: invite.link, rel: 'noreferrer' }, text('content.page.invite', { name: invite.name }))),
+      invite?.canReply &&
+        h(
+          'p',
+          { 'data-from': encodeURIComponent(invite.name.toWellFormed()) },
+          text('content.page.reply', { name: invite.name }),
+        ),
     ),
   )
 }

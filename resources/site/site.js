@@ -6,6 +6,7 @@ const CHECKSUM_BYTES = 3
 const MAX_CARD_BYTES = 65_536
 /** Where a one-time invite has its expiry, in minutes since 1970. */
 const ONCE = { kind: 7, expiryAt: 78 }
+const PREKEY = { mark: [2, 1, 33], markAt: 82, bytes: 32 }
 
 const element = (/** @type {string} */ id) => /** @type {HTMLElement} */ (document.getElementById(id))
 /** @type {Record<string, Record<string, string>>} */
@@ -51,10 +52,12 @@ async function problemOf(payload) {
   const [kind = 0, length = 0] = bytes
   // A short invite starts with the block type that DEFLATE reserves.
   if ((kind & 6) !== 6) return (await inflates(bytes)) ? undefined : 'damaged'
-  if (bytes.length < length || length < 2 * CHECKSUM_BYTES) return 'damaged'
-  const end = length - CHECKSUM_BYTES
+  const hasPrekey = kind === ONCE.kind && PREKEY.mark.every((byte, index) => bytes[PREKEY.markAt + index] === byte)
+  const total = length + (hasPrekey ? PREKEY.bytes + CHECKSUM_BYTES : 0)
+  if (bytes.length < total || length < 2 * CHECKSUM_BYTES) return 'damaged'
+  const end = total - CHECKSUM_BYTES
   const digest = new Uint8Array(await crypto.subtle.digest('SHA-256', bytes.subarray(0, end)))
-  if (!bytes.subarray(end, length).every((byte, index) => byte === digest[index])) return 'damaged'
+  if (!bytes.subarray(end, total).every((byte, index) => byte === digest[index])) return 'damaged'
   return kind === ONCE.kind && new DataView(bytes.buffer).getUint32(ONCE.expiryAt) * 60_000 < Date.now() ? 'expired' : undefined
 }
 

@@ -1,10 +1,28 @@
 import { createHash } from 'node:crypto'
+import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { socketOf } from '../kit/nodes/socket-path.ts'
 import { atTerminal } from '../kit/nodes/terminal.ts'
 import { requires } from '../kit/requires.ts'
+
+it('“vivim follow FILE” connects with the author of a file from “share --invite”, and importing it does not', async () => {
+  await using ada = await newMachine()
+  await using bo = await newMachine()
+  for (const [handle, machine] of Object.entries({ ada, bo })) {
+    await machine.serve(['--allow-loopback-peers'])
+    await machine.done(['profile', 'set', '--handle', handle])
+  }
+  const file = join(ada.folder, 'flour.html')
+  const snippet = (await ada.done(['capture', 'Order rye', '--json'])).json()
+  const { id, link } = (await ada.done(['share', snippet.id, '--invite', '--file', file, '--json'])).json()
+  expect(link).toMatch(/^vivim:\/\/invite\//)
+  await bo.done(['import', file])
+  expect((await ada.done(['invite', 'list', '--json'])).json().items).toMatchObject([{ state: 'open', share: id }])
+  expect((await bo.done(['follow', file, '--json'])).json()).toMatchObject({ name: 'ada', post: id })
+  expect((await bo.done(['feed'])).stdout).toContain('Order rye')
+})
 
 it('“vivim share --circle” delivers a snippet to the feed of a circle member on another node', async () => {
   await using cleanup = new AsyncDisposableStack()

@@ -113,7 +113,7 @@ it('two users connect from one invite, and exchange a conversation with a 5 MB p
     await page.getByRole('button', { name: 'Copied' }).waitFor()
     return await page.evaluate(() => navigator.clipboard.readText())
   })
-  expect(message).toMatch(/ vivim:\/\/invite\/[\w-]{1,305}$/)
+  expect(message).toMatch(/ vivim:\/\/invite\/[\w-]{1,352}$/)
 
   await bo(async (page) => {
     await page.getByLabel('Display name').fill('Bo')

@@ -347,6 +347,7 @@ it('answers 404 for another account’s circles, chats, shares, posts and tokens
 
   const special: Record<string, Record<string, unknown>> = {
     'chats.send': { chat, text: 'taken' },
+    'shares.invite': { items: [ids.conversation] },
     'shares.file': { items: [ids.conversation] },
     'shares.create': { items: [ids.conversation], policy: { public: true } },
   }

@@ -1,7 +1,7 @@
 /** An inbox on imapflow. */
 import { addAbortListener } from 'node:events'
 import { ImapFlow } from 'imapflow'
-import { type InboxOptions, MailError, type MailInbox, type MailLogin } from '../../ports/mail.ts'
+import { type InboxOptions, type ListedMail, MailError, type MailInbox, type MailLogin } from '../../ports/mail.ts'
 import { isObject } from '../../util/is-object.ts'
 import type { Connect } from './tls.ts'
 
@@ -84,10 +84,12 @@ export async function openInbox(
     close,
     list: (after, limit) =>
       command(async () => {
-        const found: { uid: number; size: number }[] = []
+        const found: ListedMail[] = []
         // A range that ends in * includes the last mail, whatever its UID.
-        for await (const { uid, size = 0 } of client.fetch(`${after + 1}:*`, { size: true }, { uid: true }))
-          if (uid > after && found.length < limit) found.push({ uid, size })
+        const mails = client.fetch(`${after + 1}:*`, { size: true, internalDate: true }, { uid: true })
+        for await (const { uid, size = 0, internalDate = 0 } of mails)
+          if (uid > after && found.length < limit)
+            found.push({ uid, size, arrived: new Date(internalDate).getTime() || undefined })
         return found.sort((a, b) => a.uid - b.uid)
       }, DOWNLOAD_TIMEOUT_MS),
     headers: (uids, names) =>

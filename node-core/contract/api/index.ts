@@ -40,6 +40,7 @@ import { posts } from './social/posts.ts'
 import { presence } from './social/presence.ts'
 import { push } from './social/push.ts'
 import { reconcile } from './social/reconcile.ts'
+import { shareInvites } from './social/share-invites.ts'
 import { shareUpdates } from './social/share-updates.ts'
 import { shares } from './social/shares.ts'
 import { store } from './store.ts'
@@ -95,6 +96,7 @@ export const api = {
   ...posts,
   ...consents,
   ...shareUpdates,
+  ...shareInvites,
   ...tokens,
   ...assistant,
   ...capture,

@@ -32,7 +32,18 @@ import { queueStatus, unsentInQueue } from './outbound/status.ts'
 import { createPeerClocks } from './peer-clocks.ts'
 import { createReceipts, receiptMessage } from './receipts.ts'
 import { deliveryRoutes } from './routes.ts'
-import type { Addresses, Bridge, Delivery, Extension, Filter, NetworkMode, Resolver, Transport, TransportHost } from './types.ts'
+import type {
+  Addresses,
+  Bridge,
+  Carrier,
+  Delivery,
+  Extension,
+  Filter,
+  NetworkMode,
+  Resolver,
+  Transport,
+  TransportHost,
+} from './types.ts'
 import { cardLimits, verifyGrants } from './wire/card.ts'
 import { type ActorId, isDid } from './wire/message.ts'
 
@@ -76,6 +87,7 @@ export async function createDelivery(
   const providers: NonNullable<Extension['addresses']>[] = [() => ({ urls: [publicUrl() ?? []].flat() })]
   const prekeyProviders: NonNullable<Extension['prekey']>[] = []
   const bridges: Bridge[] = []
+  const carriers: Carrier[] = []
   const contactListeners: Parameters<Delivery['onContact']>[0][] = []
   let tunnelUrl: string | undefined
   let mode: NetworkMode = config.network ?? 'off'
@@ -106,6 +118,7 @@ export async function createDelivery(
     if (extension.resolve) resolvers.push(extension.resolve)
     if (extension.filter) filters.push(extension.filter)
     if (extension.prekey) prekeyProviders.push(extension.prekey)
+    if (extension.carrier) carriers.push(extension.carrier)
     if (extension.bridge) bridges.push(extension.bridge)
   }
   const grew = (account: Did, rows: number): void => maintenance.grew(account, rows)
@@ -166,6 +179,7 @@ export async function createDelivery(
     mailer,
     metrics,
     transports,
+    carriers,
     bridges,
     reached,
     lookUpLater: (account, who) =>
@@ -231,6 +245,7 @@ export async function createDelivery(
     isHome: identities.isHome,
     send: outbox.send,
     cancel: outbox.cancel,
+    failUnconfirmed: outbox.failUnconfirmed,
     recipients: outbox.recipients,
     confirm: outbox.confirm,
     lastHeard: lastHeard.get,
@@ -243,6 +258,7 @@ export async function createDelivery(
     answer: inbox.answer,
     receive: inbox.receive,
     receiveParcel: createParcelReceiver({ identities, contacts, gate, inbox, verify: cryptography.verify, heardFrom }),
+    receiveCarried: inbox.receiveCarried,
     accept: inbox.accept,
     resolve: discovery.resolve,
     contact: contacts.get,

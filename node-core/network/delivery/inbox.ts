@@ -26,6 +26,7 @@ import {
   type Payload,
   type Reply,
   sealReply,
+  unpackPayload,
   verifyEnvelope,
 } from './wire/envelope.ts'
 import { type ActorId, type Incoming, isDid, type MessageKind, type RequestKind } from './wire/message.ts'
@@ -45,7 +46,7 @@ interface InboxDeps {
   tasks: Scheduler
   stopping: AbortSignal
 }
-export interface Inbox extends Pick<TransportHost, 'on' | 'answer' | 'receive' | 'accept'> {
+export interface Inbox extends Pick<TransportHost, 'on' | 'answer' | 'receive' | 'receiveCarried' | 'accept'> {
   /** Like `receive`, for an envelope that is already parsed. */
   receiveJson(json: unknown, via?: 'mailbox'): Promise<Uint8Array | undefined>
   readonly parking: ReturnType<typeof createParking>
@@ -249,6 +250,16 @@ export function createInbox(
       if (envelope.length > MAX_ENVELOPE_BYTES) throw new VivimError('too-large')
       return await receiveJson(parseObject(envelope), via)
     },
+    receiveCarried: (account, from, bytes) =>
+      admitted(async () => {
+        const payload = unpackPayload(bytes)
+        const sender = await contacts.get(account, from)
+        if (!sender || payload.replyKey) throw new VivimError('envelope-invalid')
+        gate.count(sender)
+        await gate.checkHost(sender)
+        await gate.filter({ account, peer: from, direction: 'in', type: payload.type })
+        await dispatchMail(account, from, payload)
+      }),
     receiveLocal: (account, from, payload) =>
       admitted(async () => {
         await gate.filter({ account, peer: from, direction: 'in', type: payload.type })

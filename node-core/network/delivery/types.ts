@@ -1,6 +1,7 @@
 /** The interface of delivery: for features, for transports, and for the ActivityPub bridge. */
 import type { IncomingHttpHeaders } from 'node:http'
 import type { RecordBatch } from '../../base/records/index.ts'
+import type { ErrorCode } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { HttpClient } from '../../ports/web.ts'
 import type { ActorId, ExpectedRequest, Incoming, MessageKind, RequestKind } from './wire/message.ts'
@@ -118,12 +119,23 @@ export interface Bridge {
   receive(request: InboxRequest): Promise<void>
 }
 
+/**
+ * Takes over queued messages for someone who cannot take an envelope from the account yet, such as an inviter who has not
+ * answered. Returns undefined to leave a message to the transports, or else a function that puts it in their mailbox.
+ */
+export type Carrier = (
+  account: Did,
+  to: Did,
+  message: { type: string; body(): unknown },
+) => Promise<((payload: Uint8Array) => Promise<void>) | undefined>
+
 /** What a later feature can add to delivery, apart from a transport. */
 export interface Extension {
   /** Addresses for this node's cards. Call `addressesChanged` when the result changes. */
   readonly addresses?: () => Partial<Addresses> | Promise<Partial<Addresses>>
   readonly resolve?: Resolver
   readonly filter?: Filter
+  readonly carrier?: Carrier
   /** A prekey for the cards of a home node. Called for every signature, also inside batches. Only the first provider is used. */
   readonly prekey?: (account: Did) => Promise<Prekey | undefined>
   /** The first bridge also receives the inbox requests that are not envelopes. */
@@ -180,6 +192,8 @@ export interface Messaging {
   ): string
   /** Drops a message's undelivered copies and what is known about its recipients, or only those of `recipients`. */
   cancel(batch: RecordBatch, id: string, recipients?: readonly ActorId[]): Promise<void>
+  /** Fails every message that `who` has not confirmed. A later receipt from them still corrects that. */
+  failUnconfirmed(account: Did, who: Did, error: ErrorCode): Promise<void>
   /** What became of tracked messages. It reads the log, so it works on every node of the account. */
   recipients(account: Did, ids: readonly string[]): Promise<Recipients>
   /** Counts a failed or overdue message as delivered to `who` if `holds` finds that they got its content in another way. */
@@ -265,6 +279,8 @@ export interface Network {
   retryNow(instance?: Did): void
   /** Calls `listener` when a message arrives from someone, or a connection to a contact's node opens. `mailedAt`: when mail was sent. */
   onContact(listener: (account: Did, who: Did, mailedAt?: number) => void): void
+  /** Handles a payload that a {@link Carrier} brought. The caller has verified its sender, whose card must be known. */
+  receiveCarried(account: Did, from: Did, payload: Uint8Array): Promise<void>
   /** Filters, validates and handles a message that the bridge has verified. False for a known id, unless `again` is set. */
   accept<Body>(kind: MessageKind<Body>, message: Incoming<Body>, options?: { again: boolean }): Promise<boolean>
 }

@@ -39,6 +39,7 @@ const MAX_POSTPONED = 500
 interface Waiting {
   uid: number
   summary: Summary
+  arrived: number
   attempts: number
   due: number
 }
@@ -56,8 +57,8 @@ interface CollectorDeps {
   /** False once another node has become the home node. */
   mayCollect(): Promise<boolean>
   decrypt(cipherText: Uint8Array): Promise<Uint8Array | undefined>
-  /** Errors count as those of `Delivery.receive`. */
-  receive(item: Item): Promise<unknown>
+  /** Errors count as those of `Delivery.receive`. `arrived` is when the relay stored the mail. */
+  receive(item: Item, arrived: number): Promise<unknown>
   contactAddresses(): Promise<ReadonlySet<string>>
   onBounce(failures: ReturnType<typeof bouncedIn>): Promise<void>
 }
@@ -90,22 +91,22 @@ export function createCollector({ clock, failed }: ContextWith<'clock' | 'failed
       const page = found.slice(at, at + MAILS_PER_COMMAND)
       const readable = page.filter(({ size }) => size <= MAX_MAIL_BYTES).map(({ uid }) => uid)
       const headers = readable.length > 0 ? await inbox.headers(readable, HEADER_FIELDS) : undefined
-      for (const { uid } of page) {
+      for (const { uid, arrived = Infinity } of page) {
         const summary = summarize(headers?.get(uid) ?? '')
         if (summary.kind === 'junk' || (contacts && !isFrom(contacts, summary) && ++strangers > MAX_WAITING.strangers))
           junk.push(uid)
-        else waiting.set(uid, { uid, summary, attempts: 0, due: 0 })
+        else waiting.set(uid, { uid, summary, arrived: Math.min(arrived, clock.now()), attempts: 0, due: 0 })
         listing.lastUid = uid
       }
     }
     return room > 0 && found.length === room
   }
 
-  async function receiveAll(items: readonly Item[]): Promise<Outcome> {
+  async function receiveAll(items: readonly Item[], arrived: number): Promise<Outcome> {
     let outcome: Outcome = 'done'
     for (const item of items) {
       try {
-        await deps.receive(item)
+        await deps.receive(item, arrived)
       } catch (error) {
         if (!isVivimError(error)) failed('handling mail')(error)
         if (!isVivimError(error) || error.status >= 499 || error.code === 'too-many-requests') outcome = 'failed'
@@ -115,7 +116,7 @@ export function createCollector({ clock, failed }: ContextWith<'clock' | 'failed
     return outcome
   }
 
-  async function open(inbox: MailInbox, { uid, summary }: Waiting): Promise<Outcome> {
+  async function open(inbox: MailInbox, { uid, summary, arrived }: Waiting): Promise<Outcome> {
     if (summary.kind === 'mail' && finished.has(summary.digest)) return 'done'
     const mail = await inbox.download(uid)
     if (!mail) return 'done'
@@ -123,7 +124,7 @@ export function createCollector({ clock, failed }: ContextWith<'clock' | 'failed
     const cipherText = cipherTextIn(mail)
     if (!cipherText || digestOf(cipherText) !== summary.digest) return 'done'
     const packed = await deps.decrypt(cipherText)
-    const outcome = packed ? await receiveAll(await unpackItems(packed)) : 'done'
+    const outcome = packed ? await receiveAll(await unpackItems(packed), arrived) : 'done'
     if (outcome === 'done') finished.set(summary.digest, true)
     return outcome
   }

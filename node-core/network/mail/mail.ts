@@ -46,8 +46,11 @@ export interface Mail {
   iceServers(account: Did): Promise<IceServer[]>
   /** Mails a few bytes to someone whose contact card may be unknown. Nothing is sent again. Error: `peer-unreachable`. */
   introduce(account: Did, to: Mailboxes, bytes: Uint8Array): Promise<void>
-  /** Anyone can send an introduction, so `handler` must verify it. Errors count as those of a message's handler. */
-  onIntroduction(handler: (account: Did, bytes: Uint8Array) => Promise<void>): void
+  /**
+   * Anyone can send an introduction, so `handler` must verify it. `arrived` is when the account's own relay stored it. Errors
+   * count as those of a message's handler.
+   */
+  onIntroduction(handler: (account: Did, bytes: Uint8Array, arrived: number) => Promise<void>): void
   /** Sends a mail to oneself through each relay. */
   check(account: Did): Promise<Probe[]>
   status(account: Did): MailStatus
@@ -90,10 +93,10 @@ export function createMail(
   }
   applyMode()
 
-  async function receive(account: Did, { kind, bytes }: Item): Promise<void> {
+  async function receive(account: Did, { kind, bytes }: Item, arrived: number): Promise<void> {
     if (kind === 'envelope') await delivery.receive(bytes, 'mailbox')
     else if (kind === 'parcel') await delivery.receiveParcel(account, bytes)
-    else for (const handler of introductionHandlers) await handler(account, bytes)
+    else for (const handler of introductionHandlers) await handler(account, bytes, arrived)
   }
 
   async function close(account: Did): Promise<void> {
@@ -108,7 +111,13 @@ export function createMail(
         if (!(isServing && isOn() && mayUse(account) && (await delivery.isHome(account)))) await close(account)
         else if (route) route.review()
         else {
-          const deps = { account, network, delivery, candidates, receive: (item: Item) => receive(account, item) }
+          const deps = {
+            account,
+            network,
+            delivery,
+            candidates,
+            receive: (item: Item, arrived: number) => receive(account, item, arrived),
+          }
           routes.set(account, await openRoute(context, deps))
         }
       }

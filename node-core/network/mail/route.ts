@@ -29,7 +29,7 @@ export interface RouteDeps {
   network: MailNetwork
   delivery: Pick<TransportHost, 'addressesChanged' | 'card' | 'contacts' | 'isHome' | 'retryNow'>
   candidates(): Candidates
-  receive(item: Item): Promise<unknown>
+  receive(item: Item, arrived: number): Promise<unknown>
 }
 /** `lost`: the relay accepted the mail, but it did not arrive in time. */
 export type Probe = { host: string } & ({ milliseconds: number } | { problem: MailProblem | 'lost' | 'daily-limit' })
@@ -75,7 +75,8 @@ export async function openRoute(context: RouteContext, { account, network, deliv
     links: () => [...links.values()],
     mayCollect: () => delivery.isHome(account),
     decrypt: async (cipherText) => network.decrypt(cipherText, (await readSetup(records(account))).keys),
-    receive: async (item) => (item.kind === 'probe' ? probes.get(hexOf(item.bytes.subarray(0, 16)))?.() : receive(item)),
+    receive: async (item, arrived) =>
+      item.kind === 'probe' ? probes.get(hexOf(item.bytes.subarray(0, 16)))?.() : receive(item, arrived),
     contactAddresses: async () => new Set((await delivery.contacts(account)).flatMap(({ mail }) => mail?.addresses ?? [])),
     onBounce: noteBounces,
   })

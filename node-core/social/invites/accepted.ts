@@ -1,21 +1,22 @@
 /** The invited person's side. An accepted invite is stored first, so that connecting resumes when the inviter comes online. */
-import { z } from 'zod'
-import type { ContextWith, FeatureHooks } from '../../base/feature.ts'
+import type { ContextWith, FeatureHooks, Unsent } from '../../base/feature.ts'
 import { createHomeTask } from '../../base/home-task.ts'
-import { defineCollection } from '../../base/records/index.ts'
-import { time } from '../../contract/api/fields.ts'
-import { type FriendConnection, inviteFailures, type invites } from '../../contract/api/social/invites.ts'
+import type { FriendConnection, invites } from '../../contract/api/social/invites.ts'
 import { backoff } from '../../contract/backoff.ts'
-import { ignoreErrors, VivimError } from '../../contract/errors.ts'
+import { type ErrorCode, ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import { findInvite } from '../../contract/social/invite-text.ts'
 import { readShortInvite } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import { unreachable } from '../people/index.ts'
+import { type Accepted, accepted } from './accepted-records.ts'
 import type { InviteMail } from './by-mail.ts'
 import { DAY, type InvitesDeps, KEEP_MS } from './deps.ts'
+import { createEarlyMessages } from './early.ts'
 import { type Redeemed, redeemRequest } from './messages.ts'
+import { readInvite } from './read-invite.ts'
+import type { ShareListener } from './types.ts'
 
 const MAX_ACCEPTED = 200
 const ANSWER_WAIT_MS = 20_000
@@ -27,62 +28,76 @@ const MAIL_ANSWER_WAIT_MS = 3000
 /** The request is mailed again after a day, or sooner if the inviter has evidently answered it. */
 const MAIL_AGAIN_MS = { usual: DAY, answered: 600_000 }
 /** An inviter sends these before the reply in any case. */
-const PRECEDES_REPLY = /^(people|circles|delivery|invites)\./
+const PRECEDES_REPLY = /^(people|circles?|delivery|invites)\./
+/** Relays keep mail this long, so a request that was mailed in time can be answered after the invite has expired. */
+const MAIL_KEPT_MS = 20 * DAY
 const RETRY_DELAYS = { first: 2000, most: 60_000 }
-
-const schema = z.object({
-  created: time,
-  /** Present until the inviter has answered. */
-  link: z.string().nullable(),
-  /** The circle to join once its invitation arrives. */
-  circle: z.string().nullable(),
-  error: z.enum(inviteFailures).nullable(),
-  /** The link was for anyone, so the inviter does not follow back by itself. */
-  oneWay: z.boolean().optional(),
-  /** When a mail relay last took the request. */
-  mailed: time.optional(),
-})
-type Accepted = z.infer<typeof schema>
-/** Keyed by the inviter's DID. */
-const accepted = defineCollection({ name: 'invites.accepted', schema })
-
-function read(text: string) {
-  const found = findInvite(text)
-  if (!found) throw new VivimError('invite-missing')
-  return { link: found.link, short: readShortInvite(found) }
-}
 
 /** An invite that seems to have expired may have been used in time, with the reply still in the mailbox. */
 const awaitsReply = ({ link, error }: Accepted): boolean => link !== null || error === 'invite-expired'
 
 export function acceptInvites(
   context: ContextWith<'accounts' | 'after' | 'clock' | 'onCommit' | 'records' | 'scheduler'>,
-  { delivery, people, mail, acceptCircle }: InvitesDeps,
+  deps: InvitesDeps,
   inviteMail: InviteMail,
+  shareListeners: readonly ShareListener[],
 ) {
+  const { delivery, people, mail, acceptCircle } = deps
+  const early = createEarlyMessages(context, deps, inviteMail)
   const { records, clock } = context
   const tasks = context.scheduler.scope('connecting with a friend')
   const locked = createLocks()
+  const lastMails = new Map<string, 'sending' | 'tried'>()
   const attempts = new Map<string, { failures: number; next: number; running?: Promise<void> | undefined }>()
 
-  /** Errors: those of the network. */
-  async function contact(account: Did, inviter: Did, link: string): Promise<Partial<Accepted>> {
-    const once = read(link).short?.once
-    if (once && once.expires <= clock.now()) return { error: 'invite-expired' }
+  /** Asks the inviter directly. False if only a reply by mail can settle the invite. Errors: those of the network. */
+  async function contact(account: Did, inviter: Did, { link, created, mailed }: Accepted): Promise<boolean> {
+    if (!link) return true
+    const once = readInvite(link).short?.once
+    const settleWith = (reply: Redeemed | undefined) => settle(account, inviter, created, reply).then(() => true)
+    if (once && once.expires <= clock.now()) {
+      const mayBeAnswered = mailed !== undefined && clock.now() < once.expires + MAIL_KEPT_MS
+      return !mayBeAnswered && (await settleWith({ error: 'invite-expired' }))
+    }
     const signal = AbortSignal.any([tasks.signal, AbortSignal.timeout(ATTEMPT_TIMEOUT_MS)])
     await delivery.resolve(account, link, signal)
-    if (!once) return await connect(account, inviter, undefined)
-    const body = { secret: once.secret, profile: await people.introduction(account) }
-    return await connect(account, inviter, await delivery.request(account, inviter, redeemRequest, body, signal))
+    const body = once && { secret: once.secret, profile: await people.introduction(account) }
+    return await settleWith(body && (await delivery.request(account, inviter, redeemRequest, body, signal)))
   }
 
   /** `reply` is undefined for a link that anyone may use. */
-  async function connect(account: Did, inviter: Did, reply: Redeemed | undefined): Promise<Partial<Accepted>> {
+  async function connect(account: Did, inviter: Did, entry: Accepted, reply: Redeemed | undefined): Promise<Partial<Accepted>> {
     if (!reply) return await people.follow(account, await people.resolve(account, inviter)).then(() => ({}))
-    if ('error' in reply) return reply
+    if ('error' in reply) {
+      await early.abandon(account, inviter, entry, reply.error)
+      // Removing the post would also remove what the user wrote under it.
+      if (reply.isShareRevoked && entry.post?.hasReply === false)
+        for (const listener of shareListeners) await listener.withdraw(account, inviter, entry.post.id)
+      return { error: reply.error }
+    }
     await people.remember(account, inviter, reply.profile)
-    await people.befriend(account, inviter)
-    return { circle: reply.circle, error: null }
+    await people.befriend(account, inviter, { isAsked: entry.early?.follows === true })
+    return { circle: reply.circle ?? entry.circle, error: null, isStranger: false, early: { follows: false } }
+  }
+
+  /** Applies the answer to the invite that was accepted at `created`. It may come both directly and by mail. */
+  const settle = (account: Did, inviter: Did, created: number, reply: Redeemed | undefined): Promise<void> =>
+    locked(`answer ${account} ${inviter}`, async () => {
+      const entry = await records(account).get(accepted, inviter)
+      if (!entry || !awaitsReply(entry)) return
+      const isCurrent = entry.created === created
+      // An earlier invite from the same person still connects the two, whatever becomes of the latest.
+      if (!isCurrent && (!reply || 'error' in reply || !entry.early)) return
+      const changes = await connect(account, inviter, entry, reply)
+      await change(account, inviter, entry, isCurrent ? { ...changes, link: null } : changes)
+      if (isCurrent) attempts.delete(`${account} ${entry.link}`)
+      if (entry.early) delivery.retryNow()
+    })
+
+  async function forget(account: Did, inviter: Did, reason: ErrorCode): Promise<void> {
+    const entry = await records(account).get(accepted, inviter)
+    if (entry?.link) await early.abandon(account, inviter, entry, reason)
+    await records(account).update((batch) => batch.delete(accepted, inviter))
   }
 
   /** Applies `changes` unless the entry was dismissed or replaced meanwhile. */
@@ -96,25 +111,22 @@ export function acceptInvites(
   const requestByMail = (account: Did, inviter: Did, gap: number): Promise<void> =>
     locked(`${account} ${inviter}`, async () => {
       const entry = await records(account).get(accepted, inviter)
-      const short = entry?.link ? read(entry.link).short : undefined
+      const short = entry?.link ? readInvite(entry.link).short : undefined
       if (!entry || !short?.mail || !mail.isReady(account) || Math.abs(clock.now() - (entry.mailed ?? 0)) < gap) return
+      await early.begin(account, inviter)
       await inviteMail.request(account, short, entry.created)
       await change(account, inviter, entry, { mailed: clock.now() })
     }).catch(unreachable)
 
-  inviteMail.onReply(async (account, inviter, created, reply) => {
-    const entry = await records(account).get(accepted, inviter)
-    if (entry?.created !== created || !awaitsReply(entry)) return
-    await change(account, inviter, entry, { ...(await connect(account, inviter, reply)), link: null })
-    attempts.delete(`${account} ${entry.link}`)
-  })
+  inviteMail.onReply(settle)
 
-  // If the reply was lost or overtaken, the inviter's posts would be dropped as a stranger's. So they wait.
+  // Other mail from the inviter suggests that the reply was lost. It waits only if it would be dropped as a stranger's.
   delivery.extend({
     async filter({ account, peer, direction, type }) {
       const entry = direction === 'in' && !PRECEDES_REPLY.test(type) ? await records(account).get(accepted, peer) : undefined
-      if (!entry?.link || entry.mailed === undefined || !read(entry.link).short?.once) return true
+      if (!entry?.link || entry.mailed === undefined || !readInvite(entry.link).short?.once) return true
       tasks.run(`mail again ${account} ${peer}`, () => requestByMail(account, peer as Did, MAIL_AGAIN_MS.answered))
+      if (await people.isTrusted(account, peer)) return true
       throw new VivimError('unavailable')
     },
   })
@@ -129,14 +141,13 @@ export function acceptInvites(
       const byMailSoon = (): void =>
         tasks.later(`mail ${account} ${inviter}`, MAIL_AFTER_MS, () => byMail().then(() => state.running && byMailSoon()))
       byMailSoon()
-      const outcome = await contact(account, inviter, entry.link ?? '').catch(unreachable)
+      const isAnswered = await contact(account, inviter, entry).catch(unreachable)
       tasks.cancel(`mail ${account} ${inviter}`)
-      if (!outcome) {
+      if (!isAnswered) {
         state.failures++
+        await early.begin(account, inviter)
         return await byMail()
       }
-      // A reply by mail may have come meanwhile.
-      if ((await records(account).get(accepted, inviter))?.link) await change(account, inviter, entry, { ...outcome, link: null })
       attempts.delete(key)
     }
     state.running ??= run().finally(() => {
@@ -151,7 +162,7 @@ export function acceptInvites(
     let next = Infinity
     for (const { key, value: entry } of await records(account).all(accepted)) {
       const state = attempts.get(`${account} ${entry.link}`)
-      if (entry.created + KEEP_MS < clock.now()) await records(account).update((batch) => batch.delete(accepted, key))
+      if (entry.created + KEEP_MS < clock.now()) await forget(account, key as Did, 'invite-expired')
       else if (entry.link) {
         if (!state?.running && (state?.next ?? 0) <= clock.now())
           tasks.run(`${account} ${key}`, () => attempt(account, key as Did, entry))
@@ -165,20 +176,21 @@ export function acceptInvites(
     return next
   }
 
-  async function view(account: Did, id: Did, { link, error, oneWay, mailed }: Accepted): Promise<FriendConnection> {
+  async function view(account: Did, id: Did, { link, error, oneWay, mailed, post }: Accepted): Promise<FriendConnection> {
     const pending = mailed || attempts.get(`${account} ${link}`)?.failures ? 'waiting' : 'looking'
     return {
       id,
       person: await people.person(account, id),
       state: link ? pending : error ? 'failed' : 'connected',
       error,
+      post: post?.id,
       mailed: mailed !== undefined,
       oneWay: oneWay === true && !(await people.isFollower(account, id)),
     }
   }
 
-  async function accept(account: Did, text: string): Promise<FriendConnection> {
-    const { link, short } = read(text)
+  async function accept(account: Did, text: string, post?: string): Promise<FriendConnection> {
+    const { link, short } = readInvite(text)
     await people.requireProfile(account)
     const inviter = short?.account ?? ((await delivery.resolve(account, link)).id as Did)
     if (inviter === account) throw new VivimError('invite-own')
@@ -188,11 +200,21 @@ export function acceptInvites(
       throw new VivimError('network-off')
 
     await people.noteInviter(account, link)
-    const entry = { created: clock.now(), link, circle: null, error: null, oneWay: !short?.once }
+    const entry: Accepted = {
+      created: clock.now(),
+      link,
+      circle: null,
+      error: null,
+      oneWay: !short?.once,
+      isStranger: !(await delivery.contact(account, inviter)),
+      post: post === undefined ? undefined : { id: post, hasReply: false },
+    }
     const before = await records(account).update(async (batch) => {
       const old = await batch.get(accepted, inviter)
       if (!old && (await records(account).count(accepted)) >= MAX_ACCEPTED)
         throw new VivimError('too-large', `Up to ${MAX_ACCEPTED} invites can be accepted in 30 days.`)
+      if (old?.link) entry.early = old.early
+      if (old?.post && old.post.id === (post ?? old.post.id)) entry.post = old.post
       batch.put(accepted, inviter, entry)
       return old
     })
@@ -202,6 +224,7 @@ export function acceptInvites(
       timeout.resolve,
     )
     await Promise.race([attempt(account, inviter, entry), timeout.promise]).finally(cancel)
+    await early.begin(account, inviter)
     const after = (await records(account).get(accepted, inviter)) ?? entry
     if (!after.error) return await view(account, inviter, after)
     await records(account).update((batch) => (before ? batch.put(accepted, inviter, before) : batch.delete(accepted, inviter)))
@@ -214,6 +237,25 @@ export function acceptInvites(
       throw new VivimError('peer-unreachable', 'VIVIM keeps trying until the invite expires.')
   })
 
+  /** Mails the requests that a direct attempt still delays, each once. */
+  async function sendWaiting(): Promise<Unsent> {
+    const unsent = { messages: 0, isSending: false }
+    for (const { did: account } of context.accounts().filter(({ did }) => mail.status(did).enabled))
+      for (const { key, value } of await records(account).all(accepted)) {
+        if (!value.link || value.mailed !== undefined || !readInvite(value.link).short?.mail) continue
+        const name = `last mail ${account} ${key}`
+        if (mail.isReady(account) && !lastMails.has(name)) {
+          lastMails.set(name, 'sending')
+          tasks.run(name, () =>
+            requestByMail(account, key as Did, MAIL_AGAIN_MS.usual).finally(() => lastMails.set(name, 'tried')),
+          )
+        }
+        unsent.messages++
+        unsent.isSending ||= lastMails.get(name) === 'sending' || mail.status(account).state === 'connecting'
+      }
+    return unsent
+  }
+
   const handlers = {
     'invites.accept': ({ text }, { account }) => accept(account, text),
     async 'invites.connections'(_, { account }) {
@@ -221,10 +263,10 @@ export function acceptInvites(
       return { items: await Promise.all(all.map(({ key, value }) => view(account, key as Did, value))), next: null }
     },
     async 'invites.dismiss'({ id }, { account }) {
-      await records(account).update((batch) => batch.delete(accepted, id))
+      await forget(account, id, 'cancelled')
       return {}
     },
   } satisfies Partial<Handlers<typeof invites>>
   const task = createHomeTask(context, { name: 'resuming accepted invites', isHome: delivery.isHome, run: resume })
-  return { handlers, tasks: [task, { stop: tasks.stop }] satisfies FeatureHooks[] }
+  return { handlers, accept, sendWaiting, prekeyOf: early.prekeyOf, tasks: [task, { stop: tasks.stop }] satisfies FeatureHooks[] }
 }

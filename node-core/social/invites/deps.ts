@@ -3,6 +3,7 @@ import type { Delivery } from '../../network/delivery/index.ts'
 import type { Mail } from '../../network/mail/index.ts'
 import type { PeerHost } from '../../network/p2p/index.ts'
 import type { Circles } from '../circles/index.ts'
+import type { Notifications } from '../notifications/index.ts'
 import type { People } from '../people/index.ts'
 
 export interface InvitesDeps {
@@ -12,17 +13,21 @@ export interface InvitesDeps {
     | 'card'
     | 'contact'
     | 'extend'
+    | 'failUnconfirmed'
     | 'isHome'
     | 'longInvite'
     | 'mode'
     | 'publicUrl'
+    | 'receiveCarried'
     | 'request'
     | 'resolve'
+    | 'retryNow'
     | 'sign'
     | 'verify'
   >
   mail: Pick<Mail, 'introduce' | 'isReady' | 'onIntroduction' | 'status'>
   people: People
+  notifications: Pick<Notifications, 'notify'>
   circles: Pick<Circles, 'admit' | 'closeLink' | 'openLink' | 'roster'>
   /** Error: `not-found` until the circle's invitation has arrived. */
   acceptCircle(account: Did, circle: string): Promise<unknown>

@@ -6,7 +6,7 @@ import { defineCollection } from '../../base/records/index.ts'
 import { time } from '../../contract/api/fields.ts'
 import type { inviteLinks } from '../../contract/api/social/delivery.ts'
 import type { FriendInvite, invites } from '../../contract/api/social/invites.ts'
-import { isVivimError, VivimError } from '../../contract/errors.ts'
+import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import { siteInviteLink } from '../../contract/site.ts'
@@ -14,12 +14,16 @@ import { SECRET_BYTES, type ShortInvite, shortLink } from '../../network/deliver
 import { reachOf } from '../../network/p2p/index.ts'
 import { DAY, type InvitesDeps, KEEP_MS } from './deps.ts'
 import { type Redeem, redeemRequest } from './messages.ts'
+import { readInvite } from './read-invite.ts'
+import type { Invites, ShareListener } from './types.ts'
 
 const MAX_INVITES = 500
 const schema = z.object({
   created: time,
   expires: time,
   circle: z.string().nullable(),
+  /** The share that the invite leads to. With a circle, the person gets it as a member. */
+  share: z.string().optional(),
   usedBy: z.string().nullable(),
   revoked: z.boolean(),
   /** Whether the person who used it has been followed and invited to the circle. */
@@ -36,13 +40,20 @@ const idOf = (secret: Uint8Array): string => hash('sha256', secret).slice(0, 24)
 
 export function issueInvites(
   { records, clock, random, config: { siteUrl } }: ContextWith<'clock' | 'config' | 'random' | 'records'>,
-  { delivery, people, circles, host, mail }: InvitesDeps,
+  { delivery, people, circles, host, mail, notifications }: InvitesDeps,
+  shareListeners: readonly ShareListener[],
 ) {
-  const stateOf = ({ usedBy, revoked, expires }: Issued): FriendInvite['state'] =>
-    usedBy ? 'used' : revoked ? 'revoked' : expires <= clock.now() ? 'expired' : 'open'
+  const stateOf = ({ usedBy, revoked, expires }: Issued, at = clock.now()): FriendInvite['state'] =>
+    usedBy ? 'used' : revoked ? 'revoked' : expires <= at ? 'expired' : 'open'
+  const failureOf = ({ usedBy, revoked }: Issued) => (usedBy ? 'invite-used' : revoked ? 'invite-revoked' : 'invite-expired')
+  async function isShareRevoked(account: Did, invite: Issued | undefined): Promise<boolean> {
+    for (const listener of shareListeners) if (invite?.share && (await listener.isRevoked(account, invite.share))) return true
+    return false
+  }
   const view = async (account: Did, id: string, invite: Issued): Promise<FriendInvite> => ({
     id,
     state: stateOf(invite),
+    share: invite.share,
     created: invite.created,
     expires: invite.expires,
     circle: invite.circle,
@@ -50,7 +61,7 @@ export function issueInvites(
   })
 
   async function linkFor(account: Did, once?: ShortInvite['once']) {
-    const { instance, urls, peers, relays, mail: mailboxes } = await delivery.card(account)
+    const { instance, urls, peers, relays, mail: mailboxes, prekey } = await delivery.card(account)
     const profile = await people.profileOf(account)
     const circuits = relays.filter((relay) => !relay.endsWith(host.id)).map((relay) => `${relay}/p2p-circuit`)
     // The project's site is preferred to the node's own page, because it also opens while the node is offline.
@@ -61,7 +72,16 @@ export function issueInvites(
     const here = mail.isReady(account) ? 'internet' : reachOf(host, delivery.publicUrl())
     const reach = (await delivery.isHome(account)) ? here : lasting
     const link = shortLink(
-      { account, instance, urls, peers: [...circuits, ...peers], handle: profile?.handle, mail: mailboxes, once },
+      {
+        account,
+        instance,
+        urls,
+        peers: [...circuits, ...peers],
+        handle: profile?.handle,
+        mail: mailboxes,
+        once,
+        prekey: once && mailboxes && prekey && prekey.until > clock.now() ? prekey.key : undefined,
+      },
       page,
     )
     return {
@@ -71,22 +91,23 @@ export function issueInvites(
     }
   }
 
-  const redeem: Redeem = async (account, from, body) => {
+  const redeem: Redeem = async (account, from, body, arrived) => {
     const id = idOf(body.secret)
+    const known = await records(account).get(issued, id)
+    if (known?.usedBy !== from && (await isShareRevoked(account, known))) return { error: 'invite-revoked', isShareRevoked: true }
     const invite = await records(account).update(async (batch) => {
       const found = await batch.get(issued, id)
-      if (!found || stateOf(found) !== 'open') return found
+      if (!found || stateOf(found, arrived) !== 'open') return found
       batch.put(issued, id, { ...found, usedBy: from })
       return { ...found, usedBy: from }
     })
     if (!invite) return { error: 'invite-unknown' as const }
-    if (invite.usedBy !== from)
-      return { error: invite.usedBy ? 'invite-used' : invite.revoked ? 'invite-revoked' : 'invite-expired' } as const
+    if (invite.usedBy !== from) return { error: failureOf(invite) }
     let { circle } = invite
     // A second use must not undo a removal from the followers or the circle.
     if (!invite.welcomed) {
       await people.remember(account, from, body.profile)
-      await people.befriend(account, from)
+      await people.befriend(account, from, { hasAgreed: arrived !== undefined })
       if (circle)
         await circles.admit(account, circle, from, id).catch(async (error: unknown) => {
           // The circle was deleted or is full, or the person is a member.
@@ -94,11 +115,58 @@ export function issueInvites(
           await circles.closeLink(account, id)
           circle = null
         })
+      if (invite.share && !invite.circle) for (const listener of shareListeners) await listener.admit(account, invite.share, from)
+      await notifications.notify(account, { kind: 'follow', from })
       await records(account).update((batch) => batch.put(issued, id, { ...invite, circle, welcomed: true }))
     }
     return { profile: await people.introduction(account), circle }
   }
   delivery.answer(redeemRequest, ({ account, from, body }) => redeem(account, from as Did, body))
+
+  const create: Invites['create'] = async (account, { circle = null, days, earlierPosts, share }) => {
+    await people.requireProfile(account)
+    if (circle && (await circles.roster(account, circle))?.members.get(account)?.role !== 'owner')
+      throw new VivimError('not-found', 'You own no such circle.')
+    const [secret, created] = [random(SECRET_BYTES), clock.now()]
+    const expires = Math.ceil((created + days * DAY) / 60_000) * 60_000
+    const invite = { created, expires, circle, share, usedBy: null, revoked: false, welcomed: false }
+    const link = await linkFor(account, { secret, expires })
+    await records(account).update(async (batch) => {
+      const all = await batch.all(issued)
+      const old = all.filter(({ value }) => value.expires + KEEP_MS < created)
+      if (all.length - old.length >= MAX_INVITES)
+        throw new VivimError('too-large', `An account keeps up to ${MAX_INVITES} invites, until 30 days after they expire.`)
+      for (const { key } of old) batch.delete(issued, key)
+      batch.put(issued, idOf(secret), invite)
+    })
+    if (circle) await circles.openLink(account, circle, { id: idOf(secret), expires, earlierPosts })
+    return { ...(await view(account, idOf(secret), invite)), ...link }
+  }
+
+  async function revoke(account: Did, id: string): Promise<FriendInvite> {
+    const revoked = await records(account).update(async (batch) => {
+      const invite = await batch.get(issued, id)
+      if (!invite) throw new VivimError('not-found', 'There is no such invite.')
+      if (invite.usedBy) throw new VivimError('invite-used')
+      batch.put(issued, id, { ...invite, revoked: true })
+      return { ...invite, revoked: true }
+    })
+    await circles.closeLink(account, id)
+    return await view(account, id, revoked)
+  }
+
+  const revokeFor: Invites['revokeFor'] = async (account, share) => {
+    for (const { key, value } of await records(account).all(issued))
+      if (value.share === share && !value.usedBy && !value.revoked) await revoke(account, key).catch(ignoreErrors('invite-used'))
+  }
+
+  const shareOf: Invites['shareOf'] = async (account, link) => {
+    const secret = readInvite(link).short?.once?.secret
+    const invite = secret && (await records(account).get(issued, idOf(secret)))
+    if (!invite) throw new VivimError('not-found', 'There is no such invite.')
+    if (stateOf(invite) !== 'open') throw new VivimError(failureOf(invite))
+    return invite.share
+  }
 
   const handlers = {
     async 'delivery.invite'(_, { account }) {
@@ -106,40 +174,12 @@ export function issueInvites(
       const { link: shortLink, ...rest } = await linkFor(account)
       return { link, shortLink, ...rest }
     },
-    async 'invites.create'({ circle = null, days, earlierPosts }, { account }) {
-      await people.requireProfile(account)
-      if (circle && (await circles.roster(account, circle))?.members.get(account)?.role !== 'owner')
-        throw new VivimError('not-found', 'You own no such circle.')
-      const [secret, created] = [random(SECRET_BYTES), clock.now()]
-      const expires = Math.ceil((created + days * DAY) / 60_000) * 60_000
-      const invite = { created, expires, circle, usedBy: null, revoked: false, welcomed: false }
-      const link = await linkFor(account, { secret, expires })
-      await records(account).update(async (batch) => {
-        const all = await batch.all(issued)
-        const old = all.filter(({ value }) => value.expires + KEEP_MS < created)
-        if (all.length - old.length >= MAX_INVITES)
-          throw new VivimError('too-large', `An account keeps up to ${MAX_INVITES} invites, until 30 days after they expire.`)
-        for (const { key } of old) batch.delete(issued, key)
-        batch.put(issued, idOf(secret), invite)
-      })
-      if (circle) await circles.openLink(account, circle, { id: idOf(secret), expires, earlierPosts })
-      return { ...(await view(account, idOf(secret), invite)), ...link }
-    },
+    'invites.create': (options, { account }) => create(account, options),
     async 'invites.list'(_, { account }) {
       const all = (await records(account).all(issued)).sort((a, b) => b.value.created - a.value.created)
       return { items: await Promise.all(all.map(({ key, value }) => view(account, key, value))), next: null }
     },
-    async 'invites.revoke'({ id }, { account }) {
-      const revoked = await records(account).update(async (batch) => {
-        const invite = await batch.get(issued, id)
-        if (!invite) throw new VivimError('not-found', 'There is no such invite.')
-        if (invite.usedBy) throw new VivimError('invite-used')
-        batch.put(issued, id, { ...invite, revoked: true })
-        return { ...invite, revoked: true }
-      })
-      await circles.closeLink(account, id)
-      return await view(account, id, revoked)
-    },
+    'invites.revoke': ({ id }, { account }) => revoke(account, id),
   } satisfies Partial<Handlers<typeof invites & typeof inviteLinks>>
-  return { handlers, redeem }
+  return { handlers, redeem, create, revokeFor, shareOf }
 }

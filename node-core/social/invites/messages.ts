@@ -9,9 +9,10 @@ export const redeemRequest = defineRequest(
   'invites.redeem',
   z.object({ secret: z.instanceof(Uint8Array), profile: remoteProfile }),
   z.union([
-    z.object({ error: z.enum(inviteFailures) }),
+    z.object({ error: z.enum(inviteFailures), isShareRevoked: z.boolean().optional() }),
     z.object({ profile: remoteProfile, circle: z.string().max(64).nullable() }),
   ]),
 )
 export type Redeemed = z.output<typeof redeemRequest.reply>
-export type Redeem = (account: Did, from: Did, body: z.output<typeof redeemRequest.schema>) => Promise<Redeemed>
+/** `arrived` is when the account's relay stored a request that came by mail. */
+export type Redeem = (account: Did, from: Did, body: z.output<typeof redeemRequest.schema>, arrived?: number) => Promise<Redeemed>

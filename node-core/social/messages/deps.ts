@@ -2,6 +2,7 @@ import type { ContextWith } from '../../base/feature.ts'
 import type { shares } from '../../contract/api/social/shares.ts'
 import type { Handler } from '../../contract/method.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
+import type { Invites } from '../invites/index.ts'
 import type { Notifications } from '../notifications/index.ts'
 import type { People } from '../people/index.ts'
 import type { Reconcile } from '../reconcile/index.ts'
@@ -29,6 +30,7 @@ export interface MessagesDeps {
     | 'unpark'
     | 'verify'
   >
+  invites: Pick<Invites, 'addPrekeys' | 'prekeyOf'>
   people: People
   notifications: Notifications
   reconcile: Reconcile

@@ -68,8 +68,8 @@ export function createMessages(
   deps.people.onFollower(async (account, peer) => {
     if (!isDid(peer) || !(await deps.people.isTrusted(account, peer))) return
     const prepare = async (turn: Turn): Promise<void> => {
-      if (!turn.created) return
-      turn.changed = true
+      // An existing chat may have messages that waited for this person's card.
+      turn.changed ||= turn.created
       await advance(turn)
     }
     await withChatLock(account, directId(account, peer), prepare, async () => directChat(account, peer, 'active'))

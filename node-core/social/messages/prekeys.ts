@@ -24,7 +24,7 @@ export type Prekeys = ReturnType<typeof createPrekeys>
 
 const associatedData = ({ chat, from, to }: Route): string => `${chat} ${from} ${to}`
 
-export function createPrekeys({ context, delivery }: MessagesDeps, sessions: Sessions) {
+export function createPrekeys({ context, delivery, invites }: MessagesDeps, sessions: Sessions) {
   const { clock } = context
   const exclusive = createLocks()
   const loaded = new Map<Did, { device: Did; keys: StoredPrekey[]; checked: number; validMs: number }>()
@@ -61,13 +61,15 @@ export function createPrekeys({ context, delivery }: MessagesDeps, sessions: Ses
       return newest && { key: newest.publicKey, until: newest.created + USED_FOR_MS }
     },
   })
+  invites.addPrekeys(async (account) => (await keysOf(account)).map(({ privateKey }) => privateKey))
 
   return {
     forget: (account: Did): void => void loaded.delete(account),
-    /** The prekey on someone's card, if it is usable. A contact's bad key must not stop a message to the others. */
+    /** The prekey on someone's card or in their invite, if usable. A contact's bad key must not stop a message to the others. */
     async of(account: Did, who: Did): Promise<Uint8Array | undefined> {
-      const { key, until = 0 } = (await delivery.contact(account, who))?.prekey ?? {}
-      if (!key || until <= clock.now()) return undefined
+      const onCard = (await delivery.contact(account, who))?.prekey
+      const key = onCard && onCard.until > clock.now() ? onCard.key : await invites.prekeyOf(account, who)
+      if (!key) return undefined
       return (await hpkeSeal('first-message', '', new Uint8Array(), key).catch(() => undefined)) && key
     },
     seal: (route: Route, plain: Uint8Array, key: Uint8Array): Promise<Uint8Array> =>

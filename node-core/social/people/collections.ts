@@ -25,7 +25,12 @@ export const ownProfile = defineCollection<OwnProfile>({
 // The collections below are keyed by actor id. `follow` is the id of the follow message.
 export const following = defineCollection({
   name: 'people.following',
-  schema: z.object({ state: z.enum(['pending', 'accepted']), follow: z.string() }),
+  schema: z.object({
+    state: z.enum(['pending', 'accepted']),
+    follow: z.string(),
+    /** Accepted by using the account's invite. The signed acceptance is still to come. */
+    byInvite: z.boolean().optional(),
+  }),
   group: ({ state }) => state,
 })
 export const followers = defineCollection({ name: 'people.follower', schema: z.object({ follow: z.string() }) })

@@ -20,6 +20,7 @@ export interface PeopleDeps {
     | 'publicUrl'
     | 'request'
     | 'requestLater'
+    | 'cancel'
     | 'send'
     | 'sign'
     | 'verify'

@@ -157,6 +157,8 @@ export function createDirectory(
   async function resolve(account: Did, who: string, refresh = false): Promise<string> {
     const contact = await byName(account, who)
     if (contact) return contact
+    // An inviter who has not answered has no card to look up, and can be written to all the same.
+    if (!refresh && isDid(who) && (await records(account).get(following, who))?.state === 'pending') return who
     const { id, handle } = await delivery.resolve(account, who).catch(async (error: unknown) => {
       // A known address still works while its node is offline.
       const known = isVivimError(error, 'peer-unreachable') && (await byAddress(account, who))

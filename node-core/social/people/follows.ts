@@ -16,6 +16,7 @@ import { requireProfile } from './profile.ts'
 import { keepStatement, signRelation } from './recovery.ts'
 import type { Requests } from './requests.ts'
 import { publicProfile } from './rules.ts'
+import type { People } from './types.ts'
 
 /** Beyond either limit, follows wait for approval, so strangers cannot grow the log without bound. */
 export const followLimits = { perHour: 100, total: 20_000 } as const
@@ -74,10 +75,12 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
   }
 
   /** Follows `id`, and approves their follow whether it has arrived or not. */
-  const befriend = (account: Did, id: string): Promise<void> =>
+  const befriend: People['befriend'] = (account, id, { hasAgreed, isAsked } = {}) =>
     exclusive(`${account} ${id}`, async () => {
       await records(account).update(async (batch) => {
-        await follow(batch, account, id)
+        if (!isAsked || !(await batch.get(following, id))?.follow) await follow(batch, account, id)
+        const own = await batch.get(following, id)
+        if (hasAgreed && own?.state === 'pending') batch.put(following, id, { ...own, state: 'accepted', byInvite: true })
         if (!(await batch.get(followers, id))) batch.put(followers, id, { follow: '' })
       })
       const waiting = await queue.get(account, id, '')
@@ -85,6 +88,20 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
       await accept(account, id, waiting.follow, waiting.proof)
       await queue.withdraw(account, id, '')
     })
+
+  const followInviter: People['followInviter'] = async (batch, account, id, { send }) => {
+    if (await batch.get(following, id)) return false
+    if (send) await follow(batch, account, id)
+    else batch.put(following, id, { state: 'pending', follow: '' })
+    return true
+  }
+
+  const cancelFollow: People['cancelFollow'] = async (batch, id) => {
+    const current = await batch.get(following, id)
+    if (current?.state !== 'pending') return
+    if (current.follow) await delivery.cancel(batch, current.follow)
+    batch.delete(following, id)
+  }
 
   async function unfollow(batch: RecordBatch, account: Did, id: string): Promise<void> {
     const current = await batch.get(following, id)
@@ -152,15 +169,15 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
   delivery.on(acceptMessage, async ({ account, from, body }) => {
     const accepted = await records(account).update(async (batch) => {
       const current = await answered(batch, from, body.follow)
-      if (current?.state === 'pending') {
-        batch.put(following, from, { ...current, state: 'accepted' })
+      if (current?.state === 'pending' || current?.byInvite) {
+        batch.put(following, from, { follow: current.follow, state: 'accepted' })
         keepStatement(batch, 'follower', from, body.proof)
       }
       return current
     })
     if (!accepted) return
     if (body.profile) await directory.remember(account, from, body.profile)
-    await notifications.notify(account, { kind: 'follow-accepted', from })
+    if (!accepted.byInvite) await notifications.notify(account, { kind: 'follow-accepted', from })
   })
 
   delivery.on(rejectMessage, ({ account, from, body }) =>
@@ -191,6 +208,8 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
   return {
     follow,
     befriend,
+    followInviter,
+    cancelFollow,
     unfollow,
     removeFollower,
     isWaiting: async (account: Did, id: string): Promise<boolean> => (await queue.get(account, id, '')) !== undefined,

@@ -89,6 +89,12 @@ export function createPeople(
           })
     },
     befriend: follows.befriend,
+    followInviter: follows.followInviter,
+    cancelFollow: follows.cancelFollow,
+    async friends(account) {
+      const followed = await keysOf(account, following, 'accepted')
+      return (await unblocked(account, followers)).filter(isDid).filter((id) => followed.has(id))
+    },
     beforeFollow: (listener) => void followListeners.push(listener),
     introduction: async (account) => publicProfile(await requireProfile(records(account)), delivery.publicUrl()),
     onFollower: follows.onFollower,

@@ -104,8 +104,17 @@ export interface People {
   follow(account: Did, id: string): Promise<void>
   /** Ends the follows with VIVIM accounts, in both directions. */
   endVivimFollows(account: Did): Promise<void>
-  /** Follows `id`, and accepts them as a follower without asking the user. */
-  befriend(account: Did, id: string): Promise<void>
+  /**
+   * Follows `id`, and accepts them as a follower without asking the user. `hasAgreed`: they used the account's invite, so the
+   * follow counts as accepted. `isAsked`: a follow that `followInviter` sent is not sent again.
+   */
+  befriend(account: Did, id: string, options?: { hasAgreed?: boolean; isAsked?: boolean }): Promise<void>
+  /** Starts a pending follow. Without `send`, its message is left to `befriend`. False if there is a follow already. */
+  followInviter(batch: RecordBatch, account: Did, id: string, options: { send: boolean }): Promise<boolean>
+  /** Takes back a pending follow without telling the person. */
+  cancelFollow(batch: RecordBatch, id: string): Promise<void>
+  /** The VIVIM accounts with which the follow is mutual. */
+  friends(account: Did): Promise<Did[]>
   /** Calls `listener` with what the user typed, before `people.follow` resolves it. An error stops the follow. */
   beforeFollow(listener: (account: Did, who: string) => Promise<void>): void
   /** Calls `listener` after a follower is accepted. */

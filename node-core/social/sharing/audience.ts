@@ -1,5 +1,5 @@
 /** Turns the names in a request into a policy and a list of stakeholders. May use the network. */
-import type { PolicyInput, SharePreview, ShareSource } from '../../contract/api/social/shares.ts'
+import { MAX_NAMED_PEOPLE, type PolicyInput, type SharePreview, type ShareSource } from '../../contract/api/social/shares.ts'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { defaultPermissions, type Policy } from '../../contract/social/policy.ts'
@@ -37,7 +37,7 @@ export async function resolvePolicy(
 ): Promise<Policy> {
   const { public: isPublic = old.public, link = old.link, circles = old.circles } = given
   const { starts = old.starts, expires = old.expires, maxViews = old.maxViews } = given
-  if (isPublic && (given.circles?.length || given.people?.length))
+  if (isPublic && (given.circles?.length || given.people?.length || given.friends))
     throw new VivimError('bad-request', 'A public share cannot be limited to circles or people.')
   if (isPublic && maxViews !== null) throw new VivimError('bad-request', 'A public share cannot have a view limit.')
   if (expires !== null && expires !== old.expires && expires <= clock.now())
@@ -45,7 +45,12 @@ export async function resolvePolicy(
   if (expires !== null && starts !== null && expires <= starts)
     throw new VivimError('bad-request', 'The share would expire before it starts.')
   const named = given.people?.map((who) => old.people.find((id) => id === who) ?? resolveVivimAccount(people, account, who))
-  const recipients = named ? await Promise.all(named) : old.people
+  const friends = given.friends ? await people.friends(account) : []
+  if (given.friends && friends.length === 0)
+    throw new VivimError('bad-request', 'You have no friends on VIVIM yet. Invite someone to the share.')
+  const recipients = [...new Set([...(named ? await Promise.all(named) : old.people), ...friends])]
+  if (given.friends && recipients.length > MAX_NAMED_PEOPLE)
+    throw new VivimError('too-large', `A share can name ${MAX_NAMED_PEOPLE} people.`)
   const except = await Promise.all(
     (given.except ?? old.except).map((who) => (isDid(who) || old.except.includes(who) ? who : people.resolve(account, who))),
   )

@@ -7,6 +7,7 @@ import type { Delivery } from '../../network/delivery/index.ts'
 import type { BlobTransfer } from '../../network/p2p/index.ts'
 import type { Tunnel } from '../../network/tunnel/index.ts'
 import type { Circles } from '../circles/index.ts'
+import type { Invites } from '../invites/index.ts'
 import type { Notifications } from '../notifications/index.ts'
 import type { People } from '../people/index.ts'
 import type { Reconcile } from '../reconcile/index.ts'
@@ -50,6 +51,7 @@ export interface SharingServices {
   library: LibraryReads
   findSession: FindSession
   posts: StoredPosts
+  invites: Pick<Invites, 'accept' | 'create' | 'onShare' | 'revokeFor' | 'shareOf'>
   invite: Handlers<Api>['delivery.invite']
 }
 

@@ -37,6 +37,8 @@ export interface ShareChange extends ShareSource {
   rule?: ConsentRule | undefined
   digest?: string | undefined
   draft: boolean
+  /** An invite leads to the share, so its policy need not name anyone yet. */
+  hasInvite?: boolean
 }
 
 const definedFields = (source: ShareSource): ShareSource =>
@@ -276,9 +278,10 @@ function blankShare(deps: SharingDeps, account: Did): StoredShare {
   }
 }
 
-async function checkSendable(deps: SharingDeps, account: Did, policy: Policy): Promise<void> {
+async function checkSendable(deps: SharingDeps, account: Did, policy: Policy, hasInvite: boolean): Promise<void> {
   await deps.people.requireProfile(account)
-  if (!hasAudience(policy)) throw new VivimError('bad-request', 'Choose an audience: the public, a circle, a person or a link.')
+  if (!hasInvite && !hasAudience(policy))
+    throw new VivimError('bad-request', 'Choose an audience: the public, a circle, a person or a link.')
   if ((policy.expires ?? Infinity) <= deps.context.clock.now())
     throw new VivimError('bad-request', 'The expiry time is in the past.')
 }
@@ -296,14 +299,14 @@ export async function saveShare(
   taken?: TakenSnapshot,
 ): Promise<{ id: string; published?: Access | undefined }> {
   const { account } = call
-  const { policy: givenPolicy, rule: givenRule, digest, draft, ...source } = change
+  const { policy: givenPolicy, rule: givenRule, digest, draft, hasInvite = false, ...source } = change
   const records = deps.context.records(account)
   const old = existing ?? blankShare(deps, account)
   const { id } = old
   if (!existing && draft && (await records.count(shares, 'draft')) >= MAX_DRAFTS)
     throw new VivimError('too-large', `There are ${MAX_DRAFTS} drafts. Send or discard some.`)
   const policy = await resolvePolicy(deps, account, old.policy, givenPolicy)
-  if (old.draft && !draft) await checkSendable(deps, account, policy)
+  if (old.draft && !draft) await checkSendable(deps, account, policy, hasInvite)
   const epochs = await circleEpochs(deps, account, policy, old.draft ? {} : old.epochs)
   const { snapshot, queries = [] } = taken ?? (await takeSnapshot(deps, open, call, old, source))
   if (digest && digest !== snapshot.digest)

@@ -153,6 +153,7 @@ export function shareHandlers(
     async 'shares.revoke'({ share }, { account }) {
       await revokeShare(deps, account, share)
       await publish(account)
+      await deps.invites.revokeFor(account, share)
       return {}
     },
     async 'shares.list'({ drafts, cursor, limit }, { account }) {

@@ -4,6 +4,7 @@ import type { Feature } from '../../base/feature.ts'
 import { createHomeTask } from '../../base/home-task.ts'
 import type { consents } from '../../contract/api/social/consents.ts'
 import type { posts } from '../../contract/api/social/posts.ts'
+import type { shareInvites } from '../../contract/api/social/share-invites.ts'
 import type { shareUpdates } from '../../contract/api/social/share-updates.ts'
 import type { shares as methods } from '../../contract/api/social/shares.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -17,6 +18,7 @@ import { signEarlierShares } from './earlier-shares.ts'
 import { revokeShare } from './editor.ts'
 import { createPostEvents } from './events.ts'
 import { shareHandlers } from './handlers.ts'
+import { shareInviteHandlers } from './invited.ts'
 import { postFetch } from './messages.ts'
 import { createPackageReader, fileOf, readBlob } from './packages.ts'
 import { fellowReaders, reconcilePosts } from './passing-on.ts'
@@ -38,7 +40,7 @@ import { visiblePost } from './visible.ts'
 export function createSharing(
   context: SharingDeps['context'],
   services: SharingServices,
-): Sharing & Feature<typeof methods & typeof shareUpdates & typeof posts & typeof consents> {
+): Sharing & Feature<typeof methods & typeof shareUpdates & typeof shareInvites & typeof posts & typeof consents> {
   const { delivery, circles, people } = services
   const { announce, ...events } = createPostEvents()
   const additions = createAdditions({ context, delivery }, (account, blob) => readBlob({ context }, account, blob))
@@ -58,7 +60,9 @@ export function createSharing(
     run: publish,
   })
   const downloads = createDownloads(deps, openPackage, stopping.signal)
-  reconcilePosts(deps, receivePosts(deps, downloads), createTakeBack(deps, openPackage, publish))
+  const receiver = receivePosts(deps, downloads)
+  const invited = shareInviteHandlers(deps, { open: openPackage, publish, receiver, view: own.view })
+  reconcilePosts(deps, receiver, createTakeBack(deps, openPackage, publish))
   receiveAnswers(deps, publish)
   answerRequests(deps)
   circles.onChange(publish)
@@ -78,7 +82,7 @@ export function createSharing(
     ...reader,
     keepPackage: downloads.keepPackage,
     releasePackage: downloads.releasePackage,
-    handlers: { ...own.handlers, ...updates.handlers, ...consentHandlers(deps, requests), ...reader.handlers },
+    handlers: { ...own.handlers, ...invited, ...updates.handlers, ...consentHandlers(deps, requests), ...reader.handlers },
     routes: linkRoutes(deps),
     async authorize(account, id, actor, action) {
       const access = await loadAccess(deps, account, id)

@@ -18,6 +18,11 @@ export function checkFileOptions(values: ShareValues, editing: boolean): void {
     if (forFile) throw new VivimError('bad-request', '--encrypt, --encrypt-with, --with-name and --with-invite need --file.')
     return
   }
+  if (values.invite) {
+    if (values.starts ?? values['max-views'] ?? values.consent ?? (values.ask.length > 0 || values.deny.includes('view')))
+      throw new VivimError('bad-request', 'A file cannot wait for consent or a start time, or count views. Leave out --file.')
+    return
+  }
   const lists = [values.except, values.allow, values.deny, values.ask]
   const limited =
     values.starts ?? values.expires ?? values['max-views'] ?? values.consent ?? lists.some(({ length }) => length > 0)
@@ -38,6 +43,35 @@ async function passphraseIn(path: string): Promise<string> {
   return passphrase
 }
 
+export interface SavedFile {
+  file: string
+  bytes: number
+  /** Set if it was generated. */
+  passphrase: string | null
+}
+
+/** Checks the file's options before anything is shared. */
+export async function prepareFile(
+  values: ShareValues,
+): Promise<{ passphrase: string | undefined; save(html: string): Promise<SavedFile> }> {
+  const file = resolve(values.file ?? '')
+  await refuseExisting(file)
+  const own = values['encrypt-with'] === undefined ? undefined : await passphraseIn(values['encrypt-with'])
+  const generated = values.encrypt && !own ? await suggestPassphrase() : undefined
+  return {
+    passphrase: own ?? generated,
+    async save(html) {
+      await writeFile(file, html, { flag: 'wx' })
+      return { file, bytes: Buffer.byteLength(html), passphrase: generated ?? null }
+    },
+  }
+}
+
+export const savedLines = ({ file, passphrase }: SavedFile): string[] => [
+  `Saved ${file}. A file cannot be revoked once you have sent it.`,
+  ...(passphrase ? [`Passphrase: ${passphrase}`, 'Send the passphrase by another way than the file.'] : []),
+]
+
 /** `confirm` shows the preview, and returns what the user accepted. */
 export async function saveAsFile(
   context: Context,
@@ -45,21 +79,13 @@ export async function saveAsFile(
   source: ShareSource,
   confirm: (node: NodeClient) => ReturnType<typeof confirmContent>,
 ): Promise<0> {
-  const file = resolve(values.file ?? '')
-  await refuseExisting(file)
-  const own = values['encrypt-with'] === undefined ? undefined : await passphraseIn(values['encrypt-with'])
-  const generated = values.encrypt && !own ? await suggestPassphrase() : undefined
+  const { passphrase, save } = await prepareFile(values)
   return printResult(
     context,
     async (node, signal) => {
-      const options = { passphrase: own ?? generated, withName: values['with-name'], withInvite: values['with-invite'] }
-      const { html } = await node.call('shares.file', { ...source, ...options, ...(await confirm(node)) }, signal)
-      await writeFile(file, html, { flag: 'wx' })
-      return { file, bytes: Buffer.byteLength(html), passphrase: generated ?? null }
+      const options = { passphrase, withName: values['with-name'], withInvite: values['with-invite'] }
+      return await save((await node.call('shares.file', { ...source, ...options, ...(await confirm(node)) }, signal)).html)
     },
-    ({ passphrase }) => [
-      `Saved ${file}. A file cannot be revoked once you have sent it.`,
-      ...(passphrase ? [`Passphrase: ${passphrase}`, 'Send the passphrase by another way than the file.'] : []),
-    ],
+    savedLines,
   )
 }

@@ -14,6 +14,8 @@ export const shareOptions = {
   'public': { type: 'boolean', summary: 'shares with everyone, including the Fediverse' },
   'circle': { type: 'string', multiple: true, value: 'CIRCLE', takes: validators.name, summary: 'shares with a circle' },
   'to': { ...people, summary: 'shares with a person' },
+  'friends': { type: 'boolean', summary: 'shares with everyone who follows you and whom you follow now' },
+  'invite': { type: 'boolean', summary: 'makes a one-time invite for someone new; with --circle, they join it' },
   'link': { type: 'boolean', summary: 'creates a secret link that needs no account' },
   'file': { type: 'string', value: 'FILE', takes: textUpTo(4096), summary: 'saves one HTML file that opens without VIVIM' },
   'encrypt': { type: 'boolean', summary: 'protects the file with a generated passphrase' },
@@ -60,7 +62,7 @@ export type ShareValues = Values<typeof shareOptions>
 
 export const ifAny = <T>(items: readonly T[]): T[] | undefined => (items.length > 0 ? [...items] : undefined)
 export const namesAudience = (values: ShareValues): boolean =>
-  values.public || values.link || values.circle.length + values.to.length > 0
+  values.public || values.link || values.friends || values.circle.length + values.to.length > 0
 
 export function sourceOf(values: ShareValues): ShareSource {
   const { comment, title, warning, quote } = values
@@ -76,7 +78,7 @@ export function sourceOf(values: ShareValues): ShareSource {
     keep: ifAny(values.keep),
     accept: ifAny(values.accept),
     hidePersonal: values['hide-personal'] || undefined,
-    anonymous: (values.file !== undefined && !values['with-name'] && !values['with-invite']) || undefined,
+    anonymous: (values.file !== undefined && !values.invite && !values['with-name'] && !values['with-invite']) || undefined,
     stakeholders: ifAny(values.ask),
   }
 }
@@ -87,6 +89,7 @@ export async function policyOf(node: NodeClient, values: ShareValues, signal: Ab
   const circles = await Promise.all(values.circle.map((name) => findCircle(node, name, signal)))
   return {
     ...(namesAudience(values) && { public: values.public, link: values.link, circles, people: [...values.to] }),
+    ...(values.friends && { friends: true }),
     except: ifAny(values.except),
     starts: after(values.starts),
     expires: after(values.expires),

@@ -1,6 +1,9 @@
 /** `vivim connect`, `invite` and `follow`: from a fresh install to a connected friend. */
+import { createReadStream } from 'node:fs'
+import { stat } from 'node:fs/promises'
 import { did } from '../../../contract/api/fields.ts'
 import type { FriendInvite } from '../../../contract/api/social/invites.ts'
+import { VivimError } from '../../../contract/errors.ts'
 import { findInvite } from '../../../contract/social/invite-text.ts'
 import { command } from '../../cli/arguments.ts'
 import { formatDateTime } from '../../cli/format.ts'
@@ -102,6 +105,14 @@ const revoke = command({
     printResult(context, (node, signal) => node.call('invites.revoke', { id }, signal), inviteLine),
 })
 
+/** A file that happens to have a person's name is not meant. Error: `not-found` for a missing HTML file. */
+async function isFile(who: string): Promise<boolean> {
+  if (/^(https?|did):/.test(who) || !/[./\\]/.test(who)) return false
+  if ((await stat(who).catch(() => undefined))?.isFile()) return true
+  if (/\.html?$/i.test(who)) throw new VivimError('not-found', `There is no file ${who}.`)
+  return false
+}
+
 const follow = command({
   name: 'follow',
   summary: 'follows a person',
@@ -110,14 +121,18 @@ const follow = command({
   examples: [
     ['follow bob@example.org', 'by address or DID'],
     ['follow "PASTED MESSAGE"', 'by the invite link in it'],
+    ['follow shared.html', 'by the invite in a shared file, whose post enters your feed'],
   ],
   run: ({ words: [who = ''], context }) =>
     printResult(
       context,
       async (node, signal) => {
         const found = findInvite(who)
-        if (!found) return await node.call('people.follow', { who }, signal)
-        const { id, state, oneWay, mailed } = await node.call('invites.accept', { text: found.link }, signal)
+        if (!found && !(await isFile(who))) return await node.call('people.follow', { who }, signal)
+        const { id, state, oneWay, mailed, post } = await (found
+          ? node.call('invites.accept', { text: found.link }, signal)
+          : node.upload('shares.accept-file', {}, createReadStream(who), signal))
+        if (post) context.terminal.say(`The post ${post} is in your feed.`)
         if (state !== 'connected')
           context.terminal.say(
             mailed
@@ -125,7 +140,7 @@ const follow = command({
               : 'Waiting for your friend to come online. The node keeps trying.',
           )
         if (oneWay) context.terminal.say('This link works one way. To be friends, ask them to follow you back.')
-        return await node.call('people.get', { person: id }, signal)
+        return { ...(await node.call('people.get', { person: id }, signal)), post }
       },
       personLine,
     ),

@@ -13,6 +13,7 @@ import { formatDateTime, number, oneLine, pluralize, truncate } from '../../cli/
 import { importLastSession } from '../../cli/imports/last-session.ts'
 import { confirmContent } from '../../cli/sharing/confirm.ts'
 import { checkFileOptions, saveAsFile } from '../../cli/sharing/file.ts'
+import { checkInviteOptions, inviteLines, shareWithInvite } from '../../cli/sharing/invite.ts'
 import { ifAny, namesAudience, policyOf, type ShareValues, shareOptions, sourceOf } from '../../cli/sharing/options.ts'
 import { previewLines } from '../../cli/sharing/preview.ts'
 import {
@@ -91,20 +92,36 @@ function send(context: Context, values: ShareValues, source: ShareSource, share?
   const follows = values.follow || values.auto
   if (values.auto && (values.public || values.link))
     throw new VivimError('bad-request', '--auto works only with --circle and --to.')
-  if (follows && (values.file !== undefined || (!share && new Set(source.items?.map((id) => id.slice(0, 26))).size !== 1)))
+  const isOnlyFile = values.file !== undefined && !values.invite
+  if (follows && (isOnlyFile || (!share && new Set(source.items?.map((id) => id.slice(0, 26))).size !== 1)))
     throw new VivimError('bad-request', 'Only a post of one conversation can follow it.')
+  if (values.invite) checkInviteOptions(values, share !== undefined)
   checkFileOptions(values, share !== undefined)
   // Saving a file sends nothing, so a script needs no --yes.
-  if (values.file !== undefined) return saveAsFile(context, values, source, confirm)
-  if (!share && !namesAudience(values)) throw new VivimError('bad-request', 'Choose --public, --circle, --to, --link or --file.')
-  if (!values.yes && !terminal.interactive)
+  if (isOnlyFile) return saveAsFile(context, values, source, confirm)
+  if (!share && !namesAudience(values) && !values.invite)
+    throw new VivimError('bad-request', 'Choose --public, --circle, --to, --friends, --invite, --link or --file.')
+  // An invite alone sends nothing either, until the user passes it on.
+  if (!values.yes && !terminal.interactive && (!values.invite || namesAudience(values) || values.ask.length > 0))
     throw new VivimError('bad-request', 'Check the share with --preview, then confirm with --yes.')
 
-  async function save(node: NodeClient): Promise<Share> {
+  async function confirmedInput(node: NodeClient) {
     const { content, except } = await withEarlier(node)
     const policy = { ...(await policyOf(node, values, signal)), except }
     const { digest, ...chosen } = await confirm(node)
-    const input = { ...content, ...chosen, policy, digest, rule: consentRule.optional().parse(values.consent) }
+    return { ...content, ...chosen, policy, digest, rule: consentRule.optional().parse(values.consent) }
+  }
+  if (values.invite)
+    return printResult(
+      context,
+      async (node) =>
+        withFollowing(context, node, await shareWithInvite(context, node, values, await confirmedInput(node)), values),
+      (invited) => [...followedLines(invited), ...inviteLines(invited)],
+    )
+
+  async function save(node: NodeClient): Promise<Share> {
+    const input = await confirmedInput(node)
+    const { digest } = input
     if (!share) return node.call('shares.create', input, signal)
     const edited = await node.call('shares.edit', { share, ...input }, signal)
     return edited.state === 'draft' && namesAudience(values) ? node.call('shares.confirm', { share, digest }, signal) : edited
@@ -188,11 +205,12 @@ export const shareCommands: readonly Command[] = [
       ['share ID --circle Family --comment "Worth a read"', 'shows a preview and asks'],
       ['share --last --circle Team --follow', 'and keeps up with it'],
       ['share ID --link --expires 7d --yes', 'prints a secret link'],
+      ['share ID --invite --file out.html', 'for someone new, who can then reply'],
       ['share ID --file out.html', 'saves one page that opens anywhere'],
     ],
     async run({ words, values, context }) {
       const items = values.last ? [await lastSession(context, words)] : ifAny(words.map(parseTarget))
-      const again = values.preview || values.file !== undefined ? undefined : onlyConversation({ items })
+      const again = values.preview || values.invite || values.file !== undefined ? undefined : onlyConversation({ items })
       const earlier = again && (await chooseEarlierShare(context, again, !values.yes && context.terminal.interactive))
       return await (earlier ? update(context, earlier, values) : send(context, values, { items, ...sourceOf(values) }))
     },

@@ -15,6 +15,7 @@ const invite = z
     created: time,
     expires: time,
     circle: z.string().nullable(),
+    share: z.string().optional().describe('The share that the invite leads to.'),
     usedBy: person.nullable(),
   })
   .meta({ id: 'FriendInvite' })
@@ -27,6 +28,7 @@ const connection = z
     person,
     state: z.enum(['looking', 'waiting', 'connected', 'failed']).describe('waiting: the inviter is offline, and is tried again.'),
     error: z.enum(inviteFailures).nullable(),
+    post: z.string().optional().describe('The post that came in a file with the invite.'),
     oneWay: z.boolean().optional().describe('True if the link was for anyone, and the inviter does not follow you.'),
     mailed: z.boolean().describe('Whether a mail relay has taken the request, so that the two need not be online together.'),
   })

@@ -9,6 +9,7 @@ import { fileLanguages, MIN_FILE_PASSPHRASE } from '../../social/share-file.ts'
 import { blobId, conversationId, count, cursor, limitOf, messageId, nothing, pageOf, targetId, time, unitId } from '../fields.ts'
 import { shareDelivery } from './delivery.ts'
 
+export const MAX_NAMED_PEOPLE = 500
 export const MAX_PICTURES = 4
 export const MAX_PICTURE_BYTES = 7 * 1024 * 1024
 
@@ -66,7 +67,8 @@ export const policyInput = z
   .strictObject({
     ...policy.shape,
     circles: z.array(circleId).max(20),
-    people: z.array(who).max(100),
+    people: z.array(who).max(MAX_NAMED_PEOPLE),
+    friends: z.boolean().describe('True adds to `people` everyone with whom the follow is mutual now.'),
     except: z.array(who).max(100),
     permissions: z.strictObject(permissions.shape).partial(),
   })
@@ -111,7 +113,7 @@ export function widensQuote(quoted: z.output<typeof privateQuote> | undefined, p
   if (!quoted) return false
   const { circles = [], people = [] } = policy
   const isNew = circles.some((id) => !quoted.circles.includes(id)) || people.some((id) => !quoted.people.includes(id))
-  return Boolean(policy.public || policy.link || isNew)
+  return Boolean(policy.public || policy.link || policy.friends || isNew)
 }
 
 export const sharePreview = z
@@ -189,7 +191,7 @@ export const share = z
   .meta({ id: 'Share' })
 export type Share = z.output<typeof share>
 
-const shareInput = {
+export const shareInput = {
   ...shareSource.shape,
   policy: policyInput.optional(),
   rule: consentRule.optional(),

@@ -48,7 +48,7 @@ interface OutboxDeps {
   tasks: Scheduler
   grew(account: Did, rows: number): void
 }
-export interface Outbox extends Pick<Delivery, 'send' | 'cancel' | 'recipients' | 'confirm'> {
+export interface Outbox extends Pick<Delivery, 'send' | 'cancel' | 'failUnconfirmed' | 'recipients' | 'confirm'> {
   readonly queue: Queue
   /** Applies a recipient's receipt. */
   settle(account: Did, from: Did, results: readonly { id: string; error?: string | undefined }[]): Promise<void>
@@ -322,6 +322,11 @@ export function createOutbox(
       const open = items.filter(({ value }) => value.failed.some(([one]) => one === who) || value.overdue?.includes(who))
       for (const { value } of open.slice(0, CONFIRM_LIMITS.checked))
         if (await holds(value)) await settle(account, who, [{ id: value.id }])
+    },
+    async failUnconfirmed(account, who, error) {
+      const all = await context.records(account).all(outboxMessages)
+      const results = all.flatMap(({ value: { id, to } }) => (to.includes(who) ? { id, error } : []))
+      await settle(account, who, results)
     },
     async cancel(batch, id, recipients) {
       await forgetResults(batch, id, recipients)

@@ -10,10 +10,10 @@ import type { Gate } from '../gate.ts'
 import type { Identities } from '../identities.ts'
 import type { Inbox } from '../inbox.ts'
 import type { DeliveryMetrics } from '../metrics.ts'
-import type { Bridge, Contact, Subject, Transport } from '../types.ts'
+import type { Bridge, Carrier, Contact, Subject, Transport } from '../types.ts'
 import type { Card } from '../wire/card.ts'
 import { fromCbor } from '../wire/encoding.ts'
-import { type Payload, sealEnvelope } from '../wire/envelope.ts'
+import { type Payload, packPayload, sealEnvelope } from '../wire/envelope.ts'
 import { type ActorId, isDid } from '../wire/message.ts'
 import { isFinal, remoteError } from './failures.ts'
 
@@ -27,6 +27,7 @@ interface SenderDeps {
   metrics: DeliveryMetrics
   transports: readonly Transport[]
   bridges: readonly Bridge[]
+  carriers: readonly Carrier[]
   /** Called when a recipient's own node has answered. */
   reached(account: Did, who: ActorId): void
   /** Looks for a newer card of the recipient in the background. */
@@ -111,10 +112,23 @@ export function createSender({ clock }: ContextWith<'clock'>, deps: SenderDeps):
     return {}
   }
 
+  /** False if no carrier takes the message. */
+  async function viaCarrier(account: Did, to: Did, payload: Payload, route: Route): Promise<boolean> {
+    for (const carrier of deps.carriers) {
+      const carry = await carrier(account, to, { type: payload.type, body: () => fromCbor(z.unknown(), payload.body) })
+      if (!carry) continue
+      if (!route.mailbox) throw new VivimError('peer-unreachable')
+      await carry(packPayload(payload))
+      return true
+    }
+    return false
+  }
+
   const viaAnyRoute: Sender['transmit'] = async (account, to, payload, signal, route = { mailbox: !payload.replyKey }) => {
     await gate.filter({ account, peer: to, direction: 'out', type: payload.type })
     if (!isDid(to)) return viaBridge(account, to, payload, signal)
     if (await identities.isHome(to)) return { reply: await counted('local', deps.inbox.receiveLocal(to, account, payload)) }
+    if (payload.receipt && (await viaCarrier(account, to, payload, route))) return { mailed: true }
     const card = await contacts.get(account, to)
     try {
       if (!card) throw new VivimError('peer-unreachable', 'No address is known for that account.')

@@ -59,6 +59,9 @@ export function pad(bytes: Uint8Array): Buffer {
 export const unpad = (padded: Uint8Array): Uint8Array =>
   padded.length < 4 ? new Uint8Array() : padded.subarray(4, 4 + Buffer.from(padded.subarray(0, 4)).readUInt32BE())
 
+export const packPayload = (payload: Payload): Uint8Array => pad(toCbor(payload))
+export const unpackPayload = (bytes: Uint8Array): Payload => fromCbor(payloadSchema, unpad(bytes))
+
 /** HPKE, prefixed with the start of the public key so that the recipient can pick among its keys. */
 const sealTo = async (key: Uint8Array, associatedData: string, plain: Uint8Array): Promise<Uint8Array> =>
   Buffer.concat([key.subarray(0, KEY_HINT_BYTES), await hpkeSeal('envelope', associatedData, plain, key)])
@@ -83,7 +86,7 @@ export async function sealEnvelope(
 ): Promise<Uint8Array> {
   const actor = signer.card.account
   // Binding both accounts stops a third one from signing this ciphertext as its own.
-  const sealed = await sealTo(to.key, `${actor} ${to.account}`, pad(toCbor(payload)))
+  const sealed = await sealTo(to.key, `${actor} ${to.account}`, packPayload(payload))
   const activity = {
     '@context': context,
     'type': 'Create',
@@ -128,7 +131,7 @@ export function verifyEnvelope(json: unknown, now: number): VerifiedEnvelope {
       const sealed = fromText(data.object.content.slice(CONTENT_PREFIX.length))
       // Either the sender's card is outdated, or the key has not synced here yet.
       if (!keyFor(keys, sealed)) throw new VivimError('not-home', 'The encryption key is unknown.')
-      return fromCbor(payloadSchema, unpad(await openWith(keys, `${data.actor} ${to}`, sealed)))
+      return unpackPayload(await openWith(keys, `${data.actor} ${to}`, sealed))
     },
   }
 }

@@ -95,3 +95,15 @@ it('adds the mail key and addresses within 320 characters, and keeps the first a
   const link = invite && shortLink({ ...invite, mail: { key: new Uint8Array(32), addresses } })
   expect(read(link ?? '')?.mail?.addresses).toEqual(addresses.slice(0, 1))
 })
+
+it('carries a prekey in 47 more characters, and notices when it is cut off or changed', () =>
+  fc.assert(
+    fc.property(invites, bytes(32), fc.integer({ min: 2, max: 47 }), (invite, prekey, back) => {
+      const link = shortLink({ ...invite, prekey })
+      expect(link.length).toBeLessThanOrEqual(250 + 47)
+      expect(read(link)?.prekey).toEqual(prekey)
+      expect(() => read(link.slice(0, -back))).toThrow(expect.objectContaining({ code: 'invite-incomplete' }))
+      const altered = link.slice(0, -back) + (link.at(-back) === 'A' ? 'B' : 'A') + link.slice(1 - back)
+      expect(() => read(altered)).toThrow(expect.objectContaining({ code: 'invite-damaged' }))
+    }),
+  ))

@@ -15,6 +15,9 @@ export const MAX_LINK_LENGTH = 250
 const MAX_LENGTH_WITH_MAIL = 320
 /** Starts the entry with the mail key and the addresses. */
 const MAIL_MARK = '+'
+/** An entry that announces a prekey after the checksum, where release 0.2.0 ignores it and it takes no room from addresses. */
+const PREKEY_MARK = '!'
+const PREKEY_BYTES = 32
 export const SECRET_BYTES = 12
 const CHECKSUM_BYTES = 3
 /** No DEFLATE stream starts with these bytes, so a long link is never mistaken for a short one. */
@@ -37,8 +40,20 @@ export interface ShortInvite {
   readonly handle?: string | undefined
   /** Written as an origin too, and before everything else. A second address is left out if it does not fit. */
   readonly mail?: Mailboxes | undefined
+  /** Also announces that the inviter takes messages with the request. It adds 47 characters. */
+  readonly prekey?: Uint8Array | undefined
   /** `expires` is a whole minute. */
   readonly once?: { readonly secret: Uint8Array; readonly expires: number } | undefined
+}
+
+const withChecksum = (bytes: Buffer): Buffer => Buffer.concat([bytes, sha256(bytes).subarray(0, CHECKSUM_BYTES)])
+
+/** The first `length` bytes without the checksum that ends them. */
+function checked(all: Buffer, length: number): Buffer {
+  if (all.length < length) throw new VivimError('invite-incomplete')
+  const bytes = all.subarray(0, Math.max(0, length - CHECKSUM_BYTES))
+  if (!withChecksum(bytes).equals(all.subarray(0, length))) throw new VivimError('invite-damaged')
+  return bytes
 }
 
 function packAddress(address: string): Buffer | undefined {
@@ -64,7 +79,7 @@ function unpackMail(text: string): Mailboxes | undefined {
 }
 
 /** `page` is the URL of the inviter's invite page. It is used if the link still fits. */
-export function shortLink({ account, instance, peers, urls, handle, mail, once }: ShortInvite, page?: string): string {
+export function shortLink({ account, instance, peers, urls, handle, mail, once, prekey }: ShortInvite, page?: string): string {
   const expiry = Buffer.alloc(once ? 4 : 0)
   if (once) expiry.writeUInt32BE(once.expires / MINUTE)
   const head = [
@@ -73,6 +88,7 @@ export function shortLink({ account, instance, peers, urls, handle, mail, once }
     publicKeyOf(instance),
     once?.secret ?? Buffer.of(),
     expiry,
+    (prekey && packAddress(PREKEY_MARK)) ?? Buffer.of(),
   ]
   let bytes = Buffer.concat(head)
   const fits = (prefix: string, more = 0): boolean =>
@@ -81,13 +97,15 @@ export function shortLink({ account, instance, peers, urls, handle, mail, once }
   bytes = Buffer.concat([bytes, choices.find(({ length }) => fits(INVITE_PREFIX, length)) ?? Buffer.of()])
   const prefix = page && fits(`${page}#`) ? `${page}#` : INVITE_PREFIX
   const addresses = [...urls.filter((url) => !prefix.startsWith(`${url}/`)), ...peers]
-  if (handle) addresses.splice(ADDRESSES_BEFORE_HANDLE, 0, `@${handle}`)
+  // By mail the profile can take days to arrive, and the handle is the inviter's only name until then.
+  if (handle) addresses.splice(mail ? 0 : ADDRESSES_BEFORE_HANDLE, 0, `@${handle}`)
   for (const address of addresses) {
     const packed = packAddress(address)
     if (packed && fits(prefix, packed.length)) bytes = Buffer.concat([bytes, packed])
   }
   bytes[1] = bytes.length + CHECKSUM_BYTES
-  return prefix + toText(Buffer.concat([bytes, sha256(bytes).subarray(0, CHECKSUM_BYTES)]))
+  const main = withChecksum(bytes)
+  return prefix + toText(prekey ? withChecksum(Buffer.concat([main, prekey])) : main)
 }
 
 /** Undefined if `payload` belongs to a long link. Errors: `invite-incomplete`, `invite-damaged`. */
@@ -95,10 +113,7 @@ export function readShortInvite({ payload, origin }: { payload: string; origin: 
   const all = Buffer.from(fromText(payload))
   const [kind, length = Infinity] = all
   if (kind !== undefined && kind !== REUSABLE && kind !== ONCE && origin === undefined) return undefined
-  if (all.length < length) throw new VivimError('invite-incomplete')
-  const bytes = all.subarray(0, Math.max(0, length - CHECKSUM_BYTES))
-  if (!sha256(bytes).subarray(0, CHECKSUM_BYTES).equals(all.subarray(bytes.length, length)))
-    throw new VivimError('invite-damaged')
+  const bytes = checked(all, length)
 
   let at = 2
   function take(count: number): Buffer {
@@ -122,7 +137,9 @@ export function readShortInvite({ payload, origin }: { payload: string; origin: 
   const origins = urls.filter((url) => /^https?:/.test(url) && URL.parse(url)?.origin === url)
   const mail = unpackMail(urls.find((text) => text.startsWith(MAIL_MARK)) ?? '')
   const handle = urls.find((text) => text.startsWith('@'))?.slice(1)
-  return { account, instance, peers, once, urls: origins, handle, ...(mail && { mail }) }
+  const prekey =
+    urls.includes(PREKEY_MARK) && new Uint8Array(checked(all, length + PREKEY_BYTES + CHECKSUM_BYTES).subarray(length))
+  return { account, instance, peers, once, urls: origins, handle, ...(mail && { mail }), ...(prekey && { prekey }) }
 }
 
 /** Whom the short or long link in `text` names. Anyone can write a link, so the handle is only a hint. */

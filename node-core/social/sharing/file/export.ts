@@ -5,9 +5,11 @@ import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { Output } from '../../../contract/method.ts'
 import { decoded } from '../../../contract/method.ts'
+import type { PostContent } from '../../../contract/social/post.ts'
 import { MAX_FILE_BYTES } from '../../../contract/social/share-file.ts'
 import type { FileSigner } from '../../../library/share-file/index.ts'
 import { createCredentials } from '../../../network/delivery/index.ts'
+import type { PageLanguage } from '../../../render/language.ts'
 import type { AccountCall } from '../content/select.ts'
 import type { SharingDeps } from '../deps.ts'
 import { prepare } from '../editor.ts'
@@ -16,7 +18,7 @@ import { writeShareFile } from './plain.ts'
 
 type Method = (typeof shares)['shares.file']
 
-async function signerFor({ context }: SharingDeps, account: Did): Promise<FileSigner> {
+export async function signerFor({ context }: SharingDeps, account: Did): Promise<FileSigner> {
   const { chain } = await createCredentials(context)(account)
   if (!chain) throw new VivimError('forbidden', 'This node’s device may not share.')
   return { ...chain, account, key: context.accountOf(account).deviceKey }
@@ -49,6 +51,16 @@ export async function exportShare(
       invite: withInvite ? decoded(await deps.invite({}, call)).link : undefined,
     },
   )
+  return await finishFile(deps, plain, content, { passphrase, language })
+}
+
+/** Checks the size, encrypts the file if there is a passphrase, and names it. */
+export async function finishFile(
+  deps: SharingDeps,
+  plain: string,
+  content: PostContent,
+  { passphrase, language }: { passphrase: string | undefined; language: PageLanguage },
+): Promise<Output<Method>> {
   if (Buffer.byteLength(plain) > MAX_FILE_BYTES) throw new VivimError('too-large', 'A shared file can have 128 MiB.')
   const html = passphrase ? await encryptShareFile(plain, passphrase, language, deps.context.random) : plain
   // The name of an encrypted file must not give its title away.

@@ -8,7 +8,7 @@ import { VivimError } from '../../../contract/errors.ts'
 import { siteInviteLink } from '../../../contract/site.ts'
 import { postLimits } from '../../../contract/social/post.ts'
 import type { SharePackage } from '../../../contract/social/share-package.ts'
-import { DATA_BLOCK, type FileSigner, pageHash, signManifest } from '../../../library/share-file/index.ts'
+import { DATA_BLOCK, type FilePost, type FileSigner, pageHash, signManifest } from '../../../library/share-file/index.ts'
 import { isImage } from '../../../render/job.ts'
 import { type PageLanguage, pageMessages } from '../../../render/language.ts'
 import { renderPage } from '../../../render/render-page.ts'
@@ -18,6 +18,8 @@ interface FileOptions {
   language: PageLanguage
   signer?: FileSigner | undefined
   invite?: string | undefined
+  /** The live post that the invite leads to. */
+  post?: FilePost | undefined
   /** Where to get VIVIM. */
   site?: string | undefined
 }
@@ -25,7 +27,7 @@ interface FileOptions {
 /** Error: `too-large`. */
 export async function writeShareFile(
   { files, ...share }: SharePackage,
-  { language, signer, invite, site }: FileOptions,
+  { language, signer, invite, post, site }: FileOptions,
 ): Promise<string> {
   const { content, author, published } = share
   if (Buffer.byteLength(JSON.stringify(share)) > postLimits.packageBytes - 1024)
@@ -38,13 +40,16 @@ export async function writeShareFile(
   const body = await renderPage({
     language,
     site: site ?? null,
-    invite: name && invite ? { name, link: site ? siteInviteLink(site, invite, author) : invite } : undefined,
+    invite:
+      name && invite
+        ? { name, link: site ? siteInviteLink(site, invite, author) : invite, canReply: post !== undefined }
+        : undefined,
     blocks: [{ kind: 'article', content, files: urls, published, author: name ? { name, address: author.handle } : undefined }],
   })
   const head = fileHead(language, (!content.warning && content.title) || pageMessages[language]['content.page.shared'])
   // Control characters can drive a terminal that prints the file.
   const page = (head + body).replaceAll(/[^\P{Cc}\n\t]/gu, '')
-  const manifest = JSON.stringify({ version: 1, ...share, page: pageHash(page) })
+  const manifest = JSON.stringify({ version: 1, ...share, post, page: pageHash(page) })
   const data = (await promisify(gzip)(manifest)).toString('base64')
   return `${page}${DATA_BLOCK} data-signature="${signer ? signManifest(manifest, signer) : ''}">${data}</script></body></html>\n`
 }

@@ -1,0 +1,106 @@
+/** A live share as an HTML file with its one-time invite. The file holds no key of the share or of a circle. */
+import { hash } from 'node:crypto'
+import { z } from 'zod'
+import type { FriendConnection } from '../../../contract/api/social/invites.ts'
+import type { shareInvites } from '../../../contract/api/social/share-invites.ts'
+import { ignoreErrors, VivimError } from '../../../contract/errors.ts'
+import type { Did } from '../../../contract/ids.ts'
+import type { Input, Output } from '../../../contract/method.ts'
+import { findInvite } from '../../../contract/social/invite-text.ts'
+import { type PostContent, postContent } from '../../../contract/social/post.ts'
+import { inviteInFile, MAX_FILE_BYTES, shareFileKind } from '../../../contract/social/share-file.ts'
+import { NONCE_BYTES, sealPackage } from '../../../contract/social/share-package.ts'
+import { blobIdOf } from '../../../crypto/blob-id.ts'
+import { type FilePost, filePost, readShareFile } from '../../../library/share-file/index.ts'
+import { defineMessage, inviterIn } from '../../../network/delivery/index.ts'
+import { readAtMost } from '../../../util/bytes.ts'
+import { loadAccess, postOf, stateOf } from '../access.ts'
+import { excerptOf } from '../content/excerpt.ts'
+import type { SharingDeps } from '../deps.ts'
+import { postIdOf } from '../messages.ts'
+import { newKey, type OpenPackage } from '../packages.ts'
+import { type Receiver, receivedPost } from '../receive.ts'
+import { finishFile, signerFor } from './export.ts'
+import { writeShareFile } from './plain.ts'
+
+type Method = (typeof shareInvites)['shares.invite-file']
+
+/** Unlike the file's own signature, a statement is checked against the revoked devices that the reader knows of. */
+const fileStatement = defineMessage('post.file-statement', z.string())
+const digestOf = (key: string, content: PostContent): string => hash('sha256', JSON.stringify([key, postContent.parse(content)]))
+
+export async function writeInviteFile(
+  deps: SharingDeps,
+  open: OpenPackage,
+  account: Did,
+  { link, passphrase, language = 'en' }: Input<Method>,
+): Promise<Output<Method>> {
+  const id = await deps.invites.shareOf(account, link)
+  const access = id ? await loadAccess(deps, account, id) : undefined
+  if (!id || !access?.share.snapshot) throw new VivimError('not-found', 'The invite leads to no share.')
+  const { key, policy, snapshot } = access.share
+  if (stateOf(access) !== 'active' || policy.maxViews !== null || !policy.permissions.view)
+    throw new VivimError('conflict', 'A file cannot wait for consent or a start time, or count views. Send the link instead.')
+  const { content, files } = await open(account, { id, author: account }, snapshot.package)
+  const { name, handle } = await deps.people.requireProfile(account)
+  const statement = Buffer.from(await deps.delivery.sign(account, fileStatement, digestOf(key, content))).toString('base64')
+  const plain = await writeShareFile(
+    { content, files, author: { name, handle }, published: deps.context.clock.now() },
+    {
+      language,
+      site: deps.context.config.siteUrl,
+      signer: await signerFor(deps, account),
+      invite: findInvite(link)?.link,
+      post: filePost.parse({ ...postOf(access, snapshot, policy.permissions), statement }),
+    },
+  )
+  return await finishFile(deps, plain, content, { passphrase, language })
+}
+
+async function isFromCurrentDevice(
+  { delivery }: SharingDeps,
+  account: Did,
+  author: Did,
+  post: FilePost,
+  content: PostContent,
+): Promise<boolean> {
+  // No revocation is known of a stranger, who stays without a card until they have answered.
+  if (!(await delivery.contact(account, author))) return true
+  const signed = await delivery
+    .verify(account, fileStatement, Buffer.from(post.statement, 'base64'))
+    .catch(ignoreErrors('proof-invalid'))
+  return signed?.from === author && signed.body === digestOf(post.key, content)
+}
+
+export async function acceptInviteFile(
+  deps: SharingDeps,
+  receiver: Receiver,
+  account: Did,
+  upload: AsyncIterable<Uint8Array>,
+): Promise<FriendConnection> {
+  const tooLarge = (): VivimError => new VivimError('too-large', 'A shared file can have 128 MiB.')
+  const html = new TextDecoder().decode(await readAtMost(upload, MAX_FILE_BYTES, tooLarge))
+  const kind = shareFileKind(html)
+  if (kind !== 'plain') throw new VivimError(kind ? 'file-encrypted' : 'file-without-invite')
+  const file = readShareFile(html)
+  if (!file) throw new VivimError('file-altered')
+  const link = inviteInFile(html)?.link
+  if (!link) throw new VivimError('file-without-invite')
+  const { signer, post, ...contents } = file
+  if (!signer || inviterIn(link)?.account !== signer) throw new VivimError('file-altered')
+  if (!post) return await deps.invites.accept(account, link)
+  if (!(await isFromCurrentDevice(deps, account, signer, post, file.content))) throw new VivimError('file-altered')
+
+  const id = postIdOf(signer, post.key)
+  const key = newKey(deps)
+  const inline = await sealPackage(id, key, contents, deps.context.random(NONCE_BYTES))
+  const ref = { blob: blobIdOf(hash('sha256', inline, 'buffer')), size: inline.length, key }
+  const connection = await deps.invites.accept(account, link, id)
+  // The author's own profile is newer than this, and so is every revision and revocation that they send.
+  if (file.author) await deps.people.remember(account, signer, { ...file.author, bio: '', updated: 0 })
+  const { statement: _statement, ...fields } = post
+  const first = receivedPost(signer, { ...fields, ...excerptOf(file.content), audience: 'direct', revision: 0, package: ref })
+  await receiver.store(account, first, [], { inline })
+  const isStored = (await deps.posts.find(account, id)) !== undefined
+  return { ...connection, person: await deps.people.person(account, signer), post: isStored ? id : undefined }
+}

@@ -1,0 +1,64 @@
+/** Invites that lead to a share. */
+import type { shareInvites } from '../../contract/api/social/share-invites.ts'
+import type { Share } from '../../contract/api/social/shares.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Handlers } from '../../contract/method.ts'
+import type { SharingDeps } from './deps.ts'
+import { revokeShare, saveShare } from './editor.ts'
+import type { OpenPackage } from './packages.ts'
+import { markDue, type Publish } from './publisher.ts'
+import type { Receiver } from './receive.ts'
+import { canonicalPolicy, isWithin } from './rules.ts'
+import { shares } from './store.ts'
+
+interface Parts {
+  open: OpenPackage
+  publish: Publish
+  receiver: Receiver
+  view(account: Did, id: string): Promise<Share>
+}
+
+export function shareInviteHandlers(deps: SharingDeps, { open, publish, receiver, view }: Parts): Handlers<typeof shareInvites> {
+  const { records } = deps.context
+  const { invites } = deps
+
+  invites.onShare({
+    isRevoked: async (account, id) => !(await records(account).get(shares, id))?.snapshot,
+    async admit(account, id, who) {
+      await records(account).update(async (batch) => {
+        const share = await batch.get(shares, id)
+        if (!share?.snapshot) return
+        const policy = canonicalPolicy({ ...share.policy, people: [...share.policy.people, who] })
+        // As with any wider audience, stakeholders are asked again.
+        batch.put(shares, id, { ...share, policy, askedPolicy: isWithin(policy, share.askedPolicy) ? share.askedPolicy : policy })
+        markDue(deps, batch, id)
+      })
+      await publish(account)
+    },
+    withdraw: (account, author, id) => deps.announce.withdrawal(account, { id, author, revision: 0 }),
+  })
+
+  return {
+    async 'shares.invite'({ circle, days, earlierPosts, policy = {}, ...change }, call) {
+      const { account } = call
+      if (policy.public)
+        throw new VivimError('bad-request', 'A public share needs no invite. Invite the person as a friend instead.')
+      const circles = [...(policy.circles ?? []), ...(circle ? [circle] : [])]
+      // The share is a draft until the invite exists, because a new member gets only what was shared after their invite.
+      const { id } = await saveShare(deps, open, call, { ...change, policy: { ...policy, circles }, draft: true })
+      await using undo = new AsyncDisposableStack()
+      undo.defer(() => revokeShare(deps, account, id))
+      const invite = await invites.create(account, { circle, days, earlierPosts, share: id })
+      undo.defer(() => invites.revokeFor(account, id))
+      await saveShare(deps, open, call, { draft: false, hasInvite: true }, await records(account).get(shares, id))
+      undo.move()
+      await publish(account)
+      return { ...(await view(account, id)), invite }
+    },
+    'shares.invite-file': async (input, { account }) =>
+      (await import('./file/invite.ts')).writeInviteFile(deps, open, account, input),
+    'shares.accept-file': async (_, { account, body }) =>
+      (await import('./file/invite.ts')).acceptInviteFile(deps, receiver, account, body.bytes),
+  }
+}
