@@ -189,7 +189,8 @@ export class MarkdownConverter implements TokenizerCallbacks {
       this.#blocks.add('---')
     } else if (tag === 'ul' || tag === 'ol' || tag === 'blockquote') {
       this.#endBlock()
-      this.#blocks.open(tag, Number.parseInt(this.#attributes.get('start') ?? '', 10) || 1)
+      const start = Number.parseInt(this.#attributes.get('start') ?? '', 10)
+      this.#blocks.open(tag, Math.abs(start) < 1e9 ? start : 1)
     } else if (tag === 'li') {
       this.#endBlock()
       this.#blocks.item()

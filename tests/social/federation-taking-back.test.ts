@@ -262,10 +262,15 @@ it('after an address change, names earlier posts and likes by the ids that were 
 
   away.documents.set(`${away.origin}/inbox`, (response: ServerResponse) => response.writeHead(401).end())
   await mover.call('shares.revoke', { share: id })
-  await eventually(async () => expect((await mover.call('delivery.status', {})).items).toMatchObject([{ error: 'peer-failed' }]))
+  await eventually(async () =>
+    expect((await mover.call('delivery.status', {})).items).toMatchObject(
+      ['feed.reply-delete', 'post.delete'].map((type) => ({ type, error: 'peer-failed' })),
+    ),
+  )
   expect((await mover.call('shares.get', { share: id })).notTold).toMatchObject({ people: [{ id: loyal.id }] })
   away.documents.delete(`${away.origin}/inbox`)
-  expect(await next(away, 'Delete')).toMatchObject({ actor: before, object: { id: url } })
+  const deletions = [await next(away, 'Delete'), await next(away, 'Delete')]
+  expect(deletions.find(({ object }) => object.id === url)).toMatchObject({ actor: before })
   await settled(mover)
   expect(away.received.splice(0).map(({ type }) => type)).toEqual(expect.not.arrayContaining(['Update', 'Delete']))
 })
@@ -332,7 +337,10 @@ describe('threads on other servers', () => {
   })
 
   it('get a quote’s approval once its author, and nobody else, has answered the QuoteRequest', async () => {
-    const note = colleague.note('Quotable', { url: `${home.origin}/@colleague/1` })
+    const note = colleague.note('Quotable', {
+      url: `${home.origin}/@colleague/1`,
+      interactionPolicy: { canQuote: { automaticApproval: PUBLIC } },
+    })
     await colleague.send(node, colleague.activity('Create', note))
     const { url } = await share(node, 'Well said', { quote: (await itemWith(node, 'Quotable')).id })
     const request = await next(home, 'QuoteRequest')

@@ -98,7 +98,16 @@ export const unitEdits = z.object({ since: time, splices: z.array(z.tuple([time,
 export type UnitEdits = z.output<typeof unitEdits>
 
 /** A post as nodes store it. The highest `revision` wins; it is a time in milliseconds. */
-export const storedPost = post.extend({ revision: count, package: packageRef.optional(), edits: unitEdits.optional() })
+export const storedPost = post.extend({
+  revision: count,
+  package: packageRef.optional(),
+  edits: unitEdits.optional(),
+  /** For a Fediverse post: the interactions that count only once its author's server has approved them. */
+  needsApproval: z
+    .array(z.enum(['comment', 'quote']))
+    .max(2)
+    .optional(),
+})
 export type StoredPost = z.output<typeof storedPost>
 
 /** A post's title, comment and units as one text. */

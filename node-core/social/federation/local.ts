@@ -119,7 +119,7 @@ export async function replyView(deps: BridgeDeps, { account, view }: Author, rep
     id: objectUrl(view.actor, 'replies', replyId),
     url: `${view.url}/${replyId}`,
     title: '',
-    comment: reply.text,
+    comment: [await deps.feed.quotation(account, reply), reply.text].filter(Boolean).join('\n\n'),
     warning: reply.warning ?? '',
     units: [],
     files: [],

@@ -23,6 +23,8 @@ interface Approval {
 }
 /** The quoted author has approved the account's own share with this key, so its followers get it again with the approval. */
 export const quotedMessage = defineMessage('federation.quote-approved', z.object({ key: z.string() }))
+/** Asks the recipient to approve the quote in the account's own share with this key. */
+export const quoteRequestMessage = defineMessage('federation.quote-request', z.object({ key: z.string() }), { optional: true })
 /** After a share's id, this makes the id of its QuoteRequest. */
 export const QUOTE_REQUEST_PATH = '/quote-request'
 export const approvalName = (key: string, quoted: string): string => `quote ${key} ${quoted}`

@@ -10,6 +10,9 @@ interface ActorKey {
   readonly publicKeyPem: string
 }
 export type ActivityRef = { readonly id: string; readonly type: string; readonly actor: string; readonly object: string }
+/** What an own activity was, for an answer that names only its id. A Follow that was taken back has the type `Undo`. */
+export type SentActivity = Pick<ActivityRef, 'type' | 'object'>
+export const sentName = (message: string): string => `sent ${message}`
 type Direction = 'in' | 'out'
 
 export interface BridgeStore {

@@ -10,6 +10,7 @@ import { unreachable } from '../people/index.ts'
 import type { FeedDeps, FeedServices } from './deps.ts'
 import { exportPosts } from './export.ts'
 import { createPages } from './pages.ts'
+import { publicQuotation } from './passages.ts'
 import { createPosts } from './posts.ts'
 import { createReactions } from './reactions.ts'
 import { reconcileReplies } from './reconcile-replies.ts'
@@ -128,16 +129,34 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
       const entry = (await posts.find(account, name)) ?? (await timeline.scan(account, lists.url(name), undefined, 1))[0]?.entry
       if (entry) {
         const { post, via = [] } = entry
-        return { post: refOf(post), public: post.audience === 'public', revision: post.revision, published: post.published, via }
+        return {
+          post: refOf(post),
+          public: post.audience === 'public',
+          revision: post.revision,
+          published: post.published,
+          via,
+          approvesQuotes: post.needsApproval?.includes('quote'),
+        }
       }
       const reply = (await responses.get(account, name)) ?? (await responses.byUrl(account, name))
       if (!isReply(reply) || reply.unverified) return undefined
       const { post, body, revision } = reply
       const via = (await timeline.get(account, post.id))?.via ?? []
-      return { post, parent: refOf({ ...reply, key: body.key }), public: body.public, revision, published: body.published, via }
+      return {
+        post,
+        parent: refOf({ ...reply, key: body.key }),
+        public: body.public,
+        revision,
+        published: body.published,
+        via,
+        approvedBy: reply.approvedBy,
+      }
     },
     remoteAuthor: async (account, kind, url) => (await (kind === 'post' ? timeline : responses).byUrl(account, url))?.author,
     forgetRemoval: (account, kind, id) => (kind === 'post' ? posts.forgetRemoval : responses.discard)(account, id),
+    decideReply: replies.decide,
+    undoReaction: (account, kind, id) => toggle(kind, false)({ id }, { account }),
+    quotation: (account, reply) => publicQuotation(deps, account, reply),
     deleteOwnReplies: replies.removeOwn,
     async publicReplies(account, id) {
       const shown = (await responses.replies(account, id)).filter(({ body }) => body.public)

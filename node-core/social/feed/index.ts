@@ -1,4 +1,12 @@
 /** The feed: stored posts, replies, likes and reshares. */
 
-export { likeMessage, type PostRef, type ReplyBody, replyDeleteMessage, replyMessage, reshareMessage } from './messages.ts'
+export {
+  likeMessage,
+  type PostRef,
+  type ReplyBody,
+  replyDeleteMessage,
+  replyMessage,
+  replyUpdateMessage,
+  reshareMessage,
+} from './messages.ts'
 export type { Feed } from './types.ts'

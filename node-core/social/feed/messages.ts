@@ -43,7 +43,14 @@ export const replyStatement = defineMessage('feed.reply-statement', replyBody)
 const card = signedBytes.optional()
 /** Set by the bridge for a reply that it fetched: the followed account that led to it. */
 const via = actorId.optional()
-export const replyMessage = defineMessage('feed.reply', replyBody.extend({ proof: signedBytes.optional(), card, via }), {
+/** Set by the bridge: the date of a Fediverse reply's last edit or 0, and how its writer lets the account respond. */
+export const remoteFacts = z.object({
+  edited: time,
+  permissions: z.object({ comment: z.boolean(), react: z.boolean() }),
+  approvesReplies: z.boolean(),
+})
+const remote = remoteFacts.optional()
+export const replyMessage = defineMessage('feed.reply', replyBody.extend({ proof: signedBytes.optional(), card, via, remote }), {
   ...underPost,
   tracked: true,
 })
@@ -57,6 +64,8 @@ export const memberDeleteMessage = defineMessage('feed.member-reply-delete', z.o
   optional: true,
   allowance: 'protective',
 })
+/** Only for Fediverse servers, whose copy of a reply holds the passage that it quotes: that passage is gone. */
+export const replyUpdateMessage = defineMessage('feed.reply-update', replyBody, underPost)
 export const replyDeleteMessage = defineMessage('feed.reply-delete', z.object({ post: postRef, key: postKey }), {
   ...underPost,
   allowance: 'protective',

@@ -6,10 +6,11 @@ import type { Reply } from '../../contract/api/social/feed.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { PostUnit, StoredPost } from '../../contract/social/post.ts'
+import { fenceFor } from '../../text/html-to-markdown.ts'
 import { findPassage, quotableText } from '../../text/passages.ts'
 import { indexNow } from '../sharing/index.ts'
 import type { FeedDeps } from './deps.ts'
-import type { Anchor } from './messages.ts'
+import type { Anchor, ReplyBody } from './messages.ts'
 import type { StoredReply } from './responses.ts'
 import { storedContent } from './stored-content.ts'
 
@@ -25,15 +26,47 @@ export async function anchorOf(
   if (post.limited) throw new VivimError('bad-request', 'A post with a view limit cannot be quoted.')
   const { units } = post.truncated ? (await sharing.open(account, post)).content : post.content
   const place = findPassage(units, quote, unit)
+  if (!place && quotationFrom([post.content.comment, post.content.title], quote))
+    throw new VivimError('bad-request', 'Only the conversation can be quoted, not the post’s comment or title.')
   if (!place)
     throw new VivimError('bad-request', 'The quotation is not in the post. Quote from one paragraph, code block or diff.')
   return { ...place, edited: editedAt(post) }
 }
 
-function locate(post: StoredPost, units: readonly PostUnit[], { edited, unit, start, length }: Anchor): Reply['passage'] {
+const blockquote = (markdown: string): string => markdown.replace(/^/gm, '> ')
+
+/** A Fediverse post or reply has no units, so a passage of one of its `texts` becomes part of the reply. */
+export function quotationFrom(texts: readonly (string | undefined)[], quote: string): string | undefined {
+  const units = texts.map((text = '') => ({ kind: 'prose' as const, text }))
+  const place = findPassage(units, quote)
+  return place && blockquote(texts[place.unit]?.includes(quote) ? quote : quote.replace(/[\\`*_\]<~$]/g, '\\$&'))
+}
+
+/** A reply's passage as Markdown, for readers on other servers. Only a public post gives one. */
+export async function publicQuotation(
+  deps: FeedDeps,
+  account: Did,
+  { post: { id }, passage }: ReplyBody,
+): Promise<string | undefined> {
+  const post = passage && (await deps.timeline.find(account, id))
+  if (!passage || post?.audience !== 'public' || post.limited) return undefined
+  const units = (await storedContent(deps, account, post))?.units ?? []
+  const found = locate(post, units, passage)
+  if (!found) return undefined
+  const isCode = ['code', 'artifact', 'tool-call', 'tool-result'].includes(units[found.unit]?.kind ?? '')
+  const fence = fenceFor(found.text, 3)
+  return blockquote(isCode ? `${fence}\n${found.text}\n${fence}` : found.text)
+}
+
+/** Where the passage's unit is now, unless it was changed or removed. */
+export const unitOf = (post: StoredPost, { edited, unit }: Anchor): number | undefined =>
+  edited === editedAt(post) ? unit : post.edits && indexNow(post.edits, edited, unit)
+
+function locate(post: StoredPost, units: readonly PostUnit[], anchor: Anchor): Reply['passage'] {
+  const { edited, start, length } = anchor
   // The reply came before the version of the post that it quotes.
   if (edited > editedAt(post)) return undefined
-  const now = edited === editedAt(post) ? unit : post.edits && indexNow(post.edits, edited, unit)
+  const now = unitOf(post, anchor)
   const quoted = units[now ?? -1]
   const text = quoted && quotableText(quoted).slice(start, start + length)
   return text && now !== undefined ? { unit: now, text: text.toWellFormed() } : null

@@ -12,6 +12,7 @@ import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { unreachable } from '../people/index.ts'
 import type { FeedDeps } from './deps.ts'
 import { type PostRef, reshareMessage } from './messages.ts'
+import { correctCopies } from './reply-copies.ts'
 import { isExpired, mentionsHandle, refOf, summaryOf } from './rules.ts'
 import { belongsInLog, lists, type TimelineEntry } from './timeline.ts'
 import type { PostListener } from './types.ts'
@@ -72,6 +73,7 @@ export function createPosts(deps: FeedDeps) {
           await waiting.hold(account, { from: post.author, key: post.id, text: summaryOf(post), value: post })
         return false
       }
+      if (before) await correctCopies(deps, account, post.id, { before: before.post, after: post })
       // A date in the future must not pin a post to the top of the feed.
       // A post from an earlier release does not state its length.
       const had = before && (before.post.extent ?? (before.post.truncated ? undefined : extentOf(before.post.content.units)))
@@ -89,6 +91,11 @@ export function createPosts(deps: FeedDeps) {
       return post.audience !== 'public' && belongsInLog(account, post)
     })
 
+  async function removeThread(account: Did, id: string): Promise<void> {
+    await correctCopies(deps, account, id)
+    await responses.removeAll(account, id)
+  }
+
   /** The post goes last, so that a retry after a crash still finds it. */
   async function erase(account: Did, post: StoredPost): Promise<void> {
     if (await responses.hasReacted(account, 'reshare', post.id)) {
@@ -99,7 +106,7 @@ export function createPosts(deps: FeedDeps) {
         ),
       )
     }
-    if (post.author !== account) await responses.removeAll(account, post.id)
+    if (post.author !== account) await removeThread(account, post.id)
     await notifications.retractAll(account, post.id)
     if (post.package) await sharing.releasePackage(account, post.id)
     await timeline.remove(account, post)
@@ -120,7 +127,8 @@ export function createPosts(deps: FeedDeps) {
       if (author !== account) return
       // An own post that only pauses, for example to ask for consent again, keeps its thread.
       const { reason } = await sharing.authorize(account, id, undefined, 'view')
-      if (reason === 'revoked' || reason === 'expired') await responses.removeAll(account, id)
+      if (reason === 'revoked' || reason === 'expired') await removeThread(account, id)
+      else if (stored?.audience === 'public') await correctCopies(deps, account, id)
     })
 
   return {

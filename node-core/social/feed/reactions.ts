@@ -67,6 +67,8 @@ export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) 
   const likeReply = (account: Did, reply: StoredReply, active: boolean): Promise<void> =>
     withPost(account, reply.post.id, async () => {
       const { post } = await posts.require(account, reply.post.id, active ? 'react' : 'view')
+      if (active && reply.remote?.permissions.react === false)
+        throw new VivimError('forbidden', 'The writer of this reply does not accept likes from you.')
       if ((await responses.hasReacted(account, 'like', reply.id)) === active) return
       const ref = refOf({ ...reply, key: reply.body.key })
       const value = { id: reactionId('like', reply.id, account), post: ref, author: account, revision: clock.now() }

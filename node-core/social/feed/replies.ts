@@ -12,28 +12,26 @@ import { postIdOf } from '../sharing/index.ts'
 import type { FeedDeps } from './deps.ts'
 import { createMemberReplies } from './member-replies.ts'
 import { type ReplyBody, replyDeleteMessage, replyMessage, replyStatement } from './messages.ts'
-import { anchorOf } from './passages.ts'
+import { anchorOf, quotationFrom } from './passages.ts'
 import type { Posts } from './posts.ts'
+import { fediverseHolders, recipientsOf } from './reply-copies.ts'
 import { isReply, loggedResponses, type StoredReply } from './responses.ts'
 import { refOf } from './rules.ts'
 import { replyOf, type Threads } from './threads.ts'
+import type { Decision } from './types.ts'
 
 const REPLIES_PER_SENDER_AND_HOUR = 200
+
+const fediverseTexts = ({ author, content }: StoredPost, parent: StoredReply | undefined): (string | undefined)[] => [
+  ...(parent && !isDid(parent.author) ? [parent.body.text] : []),
+  ...(isDid(author) ? [] : [content.comment, content.title]),
+]
 
 export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
   const { clock, random } = deps.context
   const { delivery, people, timeline, responses, withPost } = deps
   const mayReply = createRateLimiter(clock, REPLIES_PER_SENDER_AND_HOUR)
   const toMembers = createMemberReplies(deps, posts, threads, mayReply)
-
-  /** A private reply goes to one person: the post's author, or the writer of a private Fediverse reply. */
-  async function recipients(account: Did, { post, parent, mentions = [], public: isPublic }: ReplyBody): Promise<string[]> {
-    const to = [!isPublic && parent && !isDid(parent.author) ? parent.author : post.author]
-    if (isPublic) to.push(parent?.author ?? account, ...mentions)
-    // Fediverse servers get no relayed replies, so they need the author's own additions directly.
-    const followers = isPublic && post.author === account ? (await people.followers(account)).filter((id) => !isDid(id)) : []
-    return [...new Set([...to, ...followers])].filter((id) => id !== account)
-  }
 
   async function resolveMentions(account: Did, text: string): Promise<string[]> {
     const addresses = mentionsIn(text).filter((name) => name.includes('@'))
@@ -51,6 +49,10 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
     const found = await responses.get(account, target)
     const parent = isReply(found) ? found : undefined
     const { post } = await posts.require(account, parent?.post.id ?? target, 'comment')
+    if (parent?.remote?.permissions.comment === false)
+      throw new VivimError('forbidden', 'The writer of this reply does not accept answers from you.')
+    const isReviewed = parent ? parent.remote?.approvesReplies : !isDid(post.author) && post.needsApproval?.includes('comment')
+    const quotation = quoted && quotationFrom(fediverseTexts(post, parent), quoted.quote)
     const isPublic = post.audience === 'public' && (parent?.body.public ?? true)
     // Fediverse servers expect a reply to keep the warning of what it answers.
     const warning = isDid((parent ?? post).author) ? undefined : (parent?.body ?? post.content).warning
@@ -59,18 +61,19 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
       key,
       post: refOf(post),
       ...(parent && { parent: refOf({ ...parent, key: parent.body.key }) }),
-      text: text.toWellFormed(),
+      text: (quotation ? `${quotation}\n\n${text}` : text).toWellFormed(),
       // Even looking up a name from a private reply would tell its host something.
       mentions: isPublic ? await resolveMentions(account, text) : [],
       published: clock.now(),
       public: isPublic,
       ...(isPublic && (post.unlisted || parent?.body.unlisted) && { unlisted: true }),
       ...(warning && { warning }),
-      ...(quoted && { passage: await anchorOf(deps, account, post, quoted) }),
+      ...(quoted && !quotation && { passage: await anchorOf(deps, account, post, quoted) }),
     }
     const proof = await delivery.sign(account, replyStatement, body, body.published)
-    const reply = { ...replyOf(account, body.published, replyStatement.schema.parse(body)), proof }
-    const to = await recipients(account, body)
+    const reply: StoredReply = { ...replyOf(account, body.published, replyStatement.schema.parse(body)), proof }
+    if (isReviewed) reply.approval = 'pending'
+    const to = await recipientsOf(deps, account, body)
     const card = body.mentions?.length ? (await delivery.contact(account, post.author))?.bytes : undefined
     await withPost(account, post.id, async () => {
       await posts.require(account, post.id, 'comment')
@@ -98,8 +101,8 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
   const isVouchedFor = async (account: Did, { author, post }: StoredReply, via: string | undefined): Promise<boolean> =>
     via !== undefined && !isDid(author) && !isDid(post.author) && (await people.isSubscribed(account, via))
 
-  delivery.on(replyMessage, async ({ account, from, time, body: { proof, card, via, ...body } }) => {
-    const reply = isDid(from) ? proof && (await threads.verified(account, proof)) : replyOf(from, time, body)
+  delivery.on(replyMessage, async ({ account, from, time, body: { proof, card, via, remote, ...body } }) => {
+    const reply = isDid(from) ? proof && (await threads.verified(account, proof)) : { ...replyOf(from, time, body), remote }
     if (reply?.author !== from) throw new VivimError('proof-invalid', 'The reply is not signed by its sender.')
     if (!mayReply(account, from)) throw new VivimError('too-many-requests')
     const { id } = reply.post
@@ -137,7 +140,10 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
     if (!isReply(reply)) throw new VivimError('not-found', 'There is no such reply.')
     if (reply.author !== account && reply.post.author !== account)
       throw new VivimError('forbidden', 'Only the writer of a reply or the author of the post can delete it.')
-    const to = reply.author === account ? await recipients(account, reply.body) : []
+    const to =
+      reply.author === account
+        ? [...(await recipientsOf(deps, account, reply.body)), ...(await fediverseHolders(deps, account, reply))]
+        : []
     const post = reply.author === account ? (await posts.find(account, reply.post.id))?.post : undefined
     const tellMembers = await toMembers(account, post, reply, 'remove')
     const send = async (batch: RecordBatch): Promise<void> => {
@@ -162,5 +168,18 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
       if (isReply(value) && value.author === account) await remove(account, value.id).catch(ignoreErrors('not-found'))
   }
 
-  return { write, remove, removeOwn, withdrawn }
+  /** A rejection is final, so that nobody can grow the log by changing their mind. */
+  async function decide(account: Did, id: string, { from, approval, approvedBy }: Decision): Promise<boolean> {
+    const isKnown = await deps.context.records(account).update(async (batch) => {
+      const reply = await batch.get(loggedResponses, id)
+      if (!isReply(reply) || reply.author !== account || (reply.body.parent ?? reply.post).author !== from) return false
+      if (reply.approval !== 'rejected' && reply.approval !== approval)
+        batch.put(loggedResponses, id, { ...reply, approval, approvedBy })
+      return true
+    })
+    if (isKnown) deps.notifications.refresh(account, 'feed')
+    return isKnown
+  }
+
+  return { decide, write, remove, removeOwn, withdrawn }
 }

@@ -5,12 +5,12 @@ import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import { defineCollection, type RecordBatch } from '../../base/records/index.ts'
 import { time } from '../../contract/api/fields.ts'
-import type { FeedItem } from '../../contract/api/social/feed.ts'
+import { type FeedItem, replyApproval } from '../../contract/api/social/feed.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import type { People } from '../people/index.ts'
-import { MAX_THREAD_REPLIES, postRef, type ReplyBody, replyBody, signedBytes } from './messages.ts'
+import { MAX_THREAD_REPLIES, postRef, type ReplyBody, remoteFacts, replyBody, signedBytes } from './messages.ts'
 
 const response = z.object({
   id: z.string(),
@@ -27,6 +27,10 @@ const response = z.object({
   queued: z.string().optional(),
   /** For an own reply to an own post: the message that takes it to the post's audience. */
   relayed: z.string().optional(),
+  remote: remoteFacts.optional(),
+  /** For an own reply to a Fediverse account: their decision, and the URL at which other servers can check an approval. */
+  approval: replyApproval.optional(),
+  approvedBy: z.string().optional(),
 })
 export type Response = z.output<typeof response>
 export type StoredReply = Response & { body: ReplyBody }

@@ -93,6 +93,7 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
   /** Stores an authorized reply. The caller holds the post's lock, here and in `remove`. */
   async function add(account: Did, post: StoredPost, reply: StoredReply, send?: (batch: RecordBatch) => void): Promise<void> {
     const before = await responses.get(account, reply.id)
+    if (before?.remote && reply.remote && before.remote.edited > reply.remote.edited) return
     // An unsigned copy never replaces or shadows the writer's own.
     const upgrade = before?.unverified && !reply.unverified
     if (

@@ -19,6 +19,16 @@ interface Located {
   readonly published: number
   /** The people who reshared `post` to the account. */
   readonly via: readonly string[]
+  /** Whether the post's server answers requests to quote it. */
+  readonly approvesQuotes?: boolean | undefined
+  /** For an own reply: the URL of its approval. */
+  readonly approvedBy?: string | undefined
+}
+
+export interface Decision {
+  readonly from: string
+  readonly approval: 'approved' | 'rejected'
+  readonly approvedBy?: string | undefined
 }
 
 export interface Feed {
@@ -29,6 +39,12 @@ export interface Feed {
   remoteAuthor(account: Did, kind: 'post' | 'reply', url: string): Promise<string | undefined>
   /** Lets a Fediverse post or reply that was removed be stored again. */
   forgetRemoval(account: Did, kind: 'post' | 'reply', id: string): Promise<void>
+  /** Records a Fediverse account's decision on an own reply. False unless that reply answers them. */
+  decideReply(account: Did, id: string, decision: Decision): Promise<boolean>
+  /** Takes back an own like or reshare of a post or reply. */
+  undoReaction(account: Did, kind: 'like' | 'reshare', id: string): Promise<unknown>
+  /** The passage of a public post that a reply quotes, as a Markdown quotation. */
+  quotation(account: Did, reply: ReplyBody): Promise<string | undefined>
   /** Deletes every reply that the account wrote, and tells its recipients. */
   deleteOwnReplies(account: Did): Promise<void>
   /** The public replies to one of the account's own posts, oldest first. */

@@ -87,7 +87,7 @@ export function createViews(deps: FeedDeps) {
     const copies = stats.flatMap(({ saved }) => saved ?? [])
     const [personOf, kept] = await Promise.all([people.persons(account, named), library.existing(accountOf(account), copies)])
     return shown.map(({ entry, resharer, quote, verified }, n) => {
-      const { key: _key, revision: _revision, package: _package, edits: _edits, ...post } = entry.post
+      const { key: _key, revision: _revision, package: _package, edits: _edits, needsApproval: _asks, ...post } = entry.post
       const { saved, ...counts } = stats[n] ?? missing()
       return {
         ...post,
@@ -140,7 +140,7 @@ export function createViews(deps: FeedDeps) {
 
   const replyOf = async (
     account: Did,
-    { id, post, body, unverified, queued, relayed }: StoredReply,
+    { id, post, body, unverified, queued, relayed, approval, remote }: StoredReply,
     author: Person,
   ): Promise<Reply> => ({
     id,
@@ -153,6 +153,8 @@ export function createViews(deps: FeedDeps) {
     published: Math.min(body.published, clock.now()),
     public: body.public,
     verified: !unverified,
+    approval,
+    permissions: remote?.permissions,
     delivery: await deliveryOf(account, [relayed ?? [], queued ?? []].flat()),
   })
 

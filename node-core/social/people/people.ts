@@ -64,6 +64,7 @@ export function createPeople(
     following: (account) => unblocked(account, following, 'accepted'),
     isFollower: async (account, id) => (await has(account, followers, id)) && !(await isBlocked(account, id)),
     isFollowing: async (account, id) => (await records(account).get(following, id))?.state === 'accepted',
+    followId: async (account, id) => (await records(account).get(following, id))?.follow,
     isSubscribed: (account, id) => has(account, following, id),
     isTrusted: async (account, id) =>
       ((await has(account, following, id)) || (await has(account, trusted, id))) && !(await isBlocked(account, id)),

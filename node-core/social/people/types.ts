@@ -80,6 +80,8 @@ export interface People {
   counts(account: Did): Promise<{ followers: number; following: number }>
   isFollower(account: Did, id: string): Promise<boolean>
   isFollowing(account: Did, id: string): Promise<boolean>
+  /** The message id of the account's pending or accepted follow of `id`. */
+  followId(account: Did, id: string): Promise<string | undefined>
   /** The accounts on this node that follow `id`, or asked to. */
   localFollowersOf(id: string): Promise<Did[]>
   /** Downloads a file through the guarded client, and caches it. */

@@ -107,7 +107,7 @@ export function consentHandlers(deps: SharingDeps, requests: Offers<ReceivedRequ
         const statement = await delivery.sign(account, consentStatement, { share, terms: request.terms, answer })
         await deps.context.records(account).update((batch) => {
           batch.put(consentRequests, share, { ...request, answer })
-          delivery.send(batch, account, consentReply, { statement }, [request.from])
+          delivery.send(batch, account, consentReply, { statement }, [request.from], { stream: share })
         })
         return viewOf(account, { ...request, answer })
       }),

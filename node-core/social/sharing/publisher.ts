@@ -146,8 +146,9 @@ export function createPublisher(deps: SharingDeps): Publish {
       if (advanced && advanced !== found) batch.put(progresses, id, advanced.progress)
       return advanced
     })
-    if (access && !access.progress.isPublic) await deps.readers.forget(account, id)
     if (access) await showInOwnFeed(deps, access)
+    // The feed needs the readers, to take back the author's replies.
+    if (access && !access.progress.isPublic) await deps.readers.forget(account, id)
     return access ? nextChange(access) : Infinity
   }
 

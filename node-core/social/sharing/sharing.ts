@@ -98,6 +98,7 @@ export function createSharing(
     },
     fellowReaders: (account, post) => fellowReaders(deps, account, post),
     parkWhileJoining: circles.parkWhileJoining,
+    readersOf: deps.readers.of,
     addReader: deps.readers.add,
     async revokeAll(account) {
       for (const { key } of await context.records(account).all(shares)) await revokeShare(deps, account, key)

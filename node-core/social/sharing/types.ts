@@ -42,6 +42,8 @@ export interface Sharing extends PostEvents {
   addReader(account: Did, id: string, reader: ActorId): Promise<void>
   /** For a message about an unknown post. Throws `Parked` if the post may itself be parked until someone has joined a circle. */
   parkWhileJoining(account: Did, author: ActorId): Promise<void>
+  /** Those whom `addReader` noted. */
+  readersOf(account: Did, id: string): Promise<ActorId[]>
   /** Revokes every share, and queues the messages. */
   revokeAll(account: Did): Promise<void>
   /** A post's whole content and files, fetched from the author if necessary. */

@@ -106,7 +106,7 @@ function Thread({ post, replies }: { post: FeedItem; replies: Reply[] }) {
 }
 
 function ReplyCard({ reply, post, current, justSent }: { reply: Reply; post: FeedItem; current: boolean; justSent: boolean }) {
-  const { id, author, parent, published, warning, verified, delivery } = reply
+  const { id, author, parent, published, warning, verified, delivery, approval } = reply
   const text = useText()
   const [replying, setReplying] = useState(false)
   const card = useRef<HTMLElement>(null)
@@ -145,8 +145,9 @@ function ReplyCard({ reply, post, current, justSent }: { reply: Reply; post: Fee
             <Ticks delivery={delivery} inWords />
           </span>
         )}
+        {approval && approval !== 'approved' && <span className={css.state}>{text(`social.approval.${approval}`)}</span>}
         <div className={own.actions}>
-          {post.permissions.comment && (
+          {post.permissions.comment && reply.permissions?.comment !== false && (
             <button type="button" className={own.action} aria-expanded={replying} onClick={() => setReplying(!replying)}>
               {text('social.action.comment')}
             </button>

@@ -34,13 +34,15 @@ function excerptOf({ id, limited, content, text }: FeedItem): string {
 
 /** `amongPublic`: the post is public, so a reply that is not needs a label. */
 function replyLines(
-  { id, author, parent, published, text, passage, verified, public: isPublic, likes }: Reply,
+  { id, author, parent, published, text, passage, verified, public: isPublic, likes, approval }: Reply,
   amongPublic = false,
 ): string[] {
   const facts = [
     parent && `answers ${parent}`,
     likes && pluralize(likes, 'like'),
     amongPublic && !isPublic && '(private)',
+    approval === 'pending' && '(awaiting approval)',
+    approval === 'rejected' && '(rejected by the author)',
     !verified && '(unverified)',
   ]
   const quoted =

@@ -33,6 +33,8 @@ const feedItem = post
   .meta({ id: 'FeedItem' })
 export type FeedItem = z.output<typeof feedItem>
 
+export const replyApproval = z.enum(['pending', 'approved', 'rejected'])
+
 const reply = z
   .object({
     id: postId,
@@ -51,6 +53,11 @@ const reply = z
     likes: count.optional().describe('Complete only for your own replies.'),
     liked: z.boolean().optional(),
     delivery: deliveryState.nullable().describe('For your own replies.'),
+    approval: replyApproval.optional().describe('For your own reply to a Fediverse account that reviews replies.'),
+    permissions: z
+      .object({ comment: z.boolean(), react: z.boolean() })
+      .optional()
+      .describe('For a Fediverse reply: whether its writer lets you answer and like it.'),
     verified: z.boolean().describe('False for a Fediverse reply that only the post’s author vouches for.'),
   })
   .meta({ id: 'Reply' })
@@ -106,7 +113,9 @@ export const feed = defineMethods({
         .min(1)
         .max(MAX_REPLY_LENGTH)
         .optional()
-        .describe('A passage of one of the post’s units to reply to.'),
+        .describe(
+          'A passage of one of the post’s units to reply to. A passage of a Fediverse post or reply is put before `text`.',
+        ),
       unit: count.optional().describe('The index of the unit to look in first.'),
     }),
     output: reply,

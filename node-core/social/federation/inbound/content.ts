@@ -4,11 +4,12 @@ import { foldTag, hashtagsIn } from '../../../contract/social/post-text.ts'
 import { htmlToText, imagesIn, MAX_HTML_LENGTH, remoteHtmlToMarkdown } from '../markup/from-html.ts'
 import { excerpt, type Markup, markup } from '../markup/html.ts'
 import { markdownToHtml } from '../markup/to-html.ts'
-import { type Document, documentsOf, hasType, idOf, isDocument, listOf, textOf } from '../vocabulary.ts'
+import { type Document, documentsOf, hasType, idOf, idsOf, isDocument, listOf, textOf } from '../vocabulary.ts'
 
 const MAX_TEXT_LENGTH = 50_000
 const MAX_ALT_LENGTH = 5000
 const MAX_ATTACHMENTS = 16
+const MAX_QUOTES = 4
 const MAX_HASHTAGS = 20
 const UNKNOWN_TYPE = 'application/octet-stream'
 const mediaKinds = ['image', 'audio', 'video'] as const
@@ -106,9 +107,26 @@ function additionsOf(object: Document, body: string, links: readonly Document[])
     const url = urlOf(link)
     return url && !body.includes(url) ? [markup`<p><a href="${url}">${url}</a></p>`] : []
   })
-  const quote = idOf(object['quote'] ?? object['quoteUrl'] ?? object['quoteUri'] ?? object['_misskey_quote'])
-  const quoted = quote && !body.includes('RE:') && markup`<p>RE: <a href="${quote}">${quote}</a></p>`
+  const quoted = quotesOf(object)
+    .filter((url) => !leadsTo(body, url))
+    .map((url) => markup`<p>RE: <a href="${url}">${url}</a></p>`)
   return markup`${options.length > 0 && markup`<ul>${options}</ul>`}${pages}${quoted}`
+}
+
+/** The quoted post that a property names, or else the objects that `tag` links to (FEP-e232). */
+function quotesOf(object: Document): string[] {
+  const named = idOf(['quote', 'quoteUrl', 'quoteUri', '_misskey_quote'].flatMap((name) => listOf(object[name])))
+  if (named) return [named]
+  const links = documentsOf(object['tag']).filter(
+    (tag) => hasType(tag, 'Link') && /^application\/(?:activity|ld)\+json/i.test(textOf(tag, 'mediaType', 100)),
+  )
+  return [...new Set(idsOf(links))].slice(0, MAX_QUOTES)
+}
+
+/** Whether the text links to the quoted post. A server's own "RE:" line may name the post's page instead of its id. */
+function leadsTo(body: string, quote: string): boolean {
+  const links = body.matchAll(/((?:^|>)\s{0,9}RE:(?:\s|<\/?(?:span|bdi)>){0,9})?<a\s[^<>]{0,300}?href=["']([^"'<>]{1,2048})/g)
+  return [...links].some(([, label, url = '']) => url === quote || (label && URL.parse(url)?.host === new URL(quote).host))
 }
 
 /** Appends the hashtags that only `tag` names. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { PUBLIC } from '../vocabulary.ts'
-import { permissionsOf, readFetched, readPost } from './notes.ts'
+import { readFetched, readPost, rulesOf } from './notes.ts'
 
 const host = 'https://good.example'
 const author = `${host}/users/ada`
@@ -86,7 +86,7 @@ describe('replying to a remote post', () => {
     ['anyone may after approval', only(PUBLIC, 'manualApproval'), [me], true],
     ['comments are off', { commentsEnabled: false }, [me], false],
   ])('is allowed only if the post’s reply policy permits the viewer to reply (case: %s)', (_name, fields, viewer, allowed) => {
-    expect(permissionsOf(note(fields), viewer)).toMatchObject({ comment: allowed, react: true })
+    expect(rulesOf(note(fields), viewer).permissions).toMatchObject({ comment: allowed, react: true })
   })
 })
 

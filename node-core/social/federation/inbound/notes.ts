@@ -2,7 +2,6 @@
 import { LRUCache } from 'lru-cache'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
-import type { Permissions } from '../../../contract/social/policy.ts'
 import type { StoredPost } from '../../../contract/social/post.ts'
 import type { Clock } from '../../../ports/clock.ts'
 import { postIdOf } from '../../sharing/index.ts'
@@ -35,6 +34,9 @@ export interface FetchPost {
   forget(url: string): void
 }
 
+const AUTOMATIC = ['automaticApproval', 'always']
+const MANUAL = ['manualApproval', 'approvalRequired']
+
 export const isPost = (object: Document): boolean =>
   hasType(object, 'Note', 'Article', 'Page', 'Question', 'Image', 'Video', 'Audio', 'Event', 'ChatMessage', 'Document')
 
@@ -61,27 +63,27 @@ export function readPost(object: Document, author: string, now: number): Omit<St
     published,
     ...(updated !== undefined && { updated }),
     revision: updated ?? published,
-    permissions: permissionsOf(object, []),
+    ...rulesOf(object, []),
     url: idOf(page ?? object['url']) ?? key,
     content: readContent(object),
   }
 }
 
 /**
- * The interactions that the author's server will accept, at once or after approval.
+ * The interactions that the author's server will accept, and those of them that it must approve.
  * @param viewer the viewer's actor URL, and the author's collections that contain the viewer
  */
-export function permissionsOf(object: Document, viewer: readonly string[]): Permissions {
+export function rulesOf(object: Document, viewer: readonly string[]): Pick<StoredPost, 'permissions' | 'needsApproval'> {
   const [policy = {}] = documentsOf(object['interactionPolicy'])
-  const allows = (name: string): boolean => {
+  const allows = (name: string, lists = [...AUTOMATIC, ...MANUAL], ids: readonly string[] = [PUBLIC, ...viewer]): boolean => {
     const [rule] = documentsOf(policy[name])
-    const allowed = rule && addressesOf(rule, ['automaticApproval', 'manualApproval', 'always', 'approvalRequired'])
-    return !allowed || allowed.some((id) => id === PUBLIC || viewer.includes(id))
+    const allowed = rule && addressesOf(rule, lists)
+    return !allowed || allowed.some((id) => ids.includes(id))
   }
   const open = isPublic(object)
   const isAddressed = addressesOf(object).some((id) => id === viewer[0])
   const isClosed = object['commentsEnabled'] === false || object['repliesModerationOption'] === 'closed'
-  return {
+  const permissions = {
     view: true,
     react: allows('canLike'),
     comment: !isClosed && (isAddressed || allows('canReply')),
@@ -89,6 +91,14 @@ export function permissionsOf(object: Document, viewer: readonly string[]): Perm
     quote: open && allows('canQuote'),
     save: true,
   }
+  // A rule that names the viewer outranks one for everybody.
+  const repliesAtOnce =
+    allows('canReply', AUTOMATIC, viewer) || (allows('canReply', AUTOMATIC) && !allows('canReply', MANUAL, viewer))
+  const needsApproval: StoredPost['needsApproval'] = []
+  if (!isAddressed && !repliesAtOnce) needsApproval.push('comment')
+  // Even an automatic approval of a quote has to be asked for. A server that publishes no rule does not know the request.
+  if (documentsOf(policy['canQuote']).length > 0) needsApproval.push('quote')
+  return { permissions, ...(policy['canReply'] || policy['canQuote'] ? { needsApproval } : {}) }
 }
 
 /** Reads an object that was fetched from its own id. Errors: `not-found` unless it is a public post; `forbidden`. */

@@ -6,7 +6,7 @@ import { postPublish, postUpdate } from '../../sharing/index.ts'
 import { ownersOf } from '../local.ts'
 import { actorUrl, parseUrl } from '../urls.ts'
 import { addressesOf, type Document, documentsOf, hasType, idOf, idsOf, isPublic, sameOrigin, textOf } from '../vocabulary.ts'
-import { isPost, permissionsOf, readPost } from './notes.ts'
+import { isPost, readPost, rulesOf } from './notes.ts'
 import { accept, acceptChange, forEachAccount, type Received, rememberForUndo, requiredId } from './received.ts'
 import { allowReturn, holdersOf, type Kind, ownObjectId, replaceAuthor } from './removals.ts'
 import { locate, replyBodyOf } from './threads.ts'
@@ -49,13 +49,14 @@ export async function onNote(given: Received, edit: boolean): Promise<void> {
 
 export async function deliverNote(received: Received, account: Did, note: Note): Promise<void> {
   const { deps, actor, threads } = received
-  const { object, post, edit } = note
+  const { object, edit } = note
+  const post = object['interactionPolicy'] ? { ...note.post, ...rulesOf(object, await viewerIds(received, account)) } : note.post
   const mentions = (await ownersOf(deps, namedBy(object))).filter((owner) => owner === account)
   const inReplyTo = idOf(object['inReplyTo'])
   const place = inReplyTo && (await locate(deps, account, inReplyTo))
   const reply = async (to: Parameters<typeof replyBodyOf>[1], via = note.via): Promise<void> =>
     accept(await replaceEarlier(received, account, 'reply', post), account, replyMessage, {
-      ...replyBodyOf(post, to),
+      ...replyBodyOf(post, to, edit),
       mentions,
       via,
     })
@@ -66,11 +67,9 @@ export async function deliverNote(received: Received, account: Did, note: Note):
   }
   // A reply in an unknown thread stands alone for the people it mentions, and so does a reshared one.
   else if (!inReplyTo || mentions.length > 0 || (edit && (await locate(deps, account, post.key)))) {
-    const permissions = object['interactionPolicy'] ? permissionsOf(object, await viewerIds(received, account)) : post.permissions
     const followersOnly = post.audience !== 'public' && addressesOf(object).includes(actor.followers ?? '')
     await accept(await replaceEarlier(received, account, 'post', post), account, edit ? postUpdate : postPublish, {
       ...post,
-      permissions,
       mentions,
       ...(followersOnly && { followersOnly }),
     })

@@ -2,7 +2,6 @@
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import {
-  acceptMessage,
   blockMessage,
   followMessage,
   moveMessage,
@@ -15,7 +14,7 @@ import type { BridgeDeps } from '../deps.ts'
 import { found, homeAccounts, ownersOf } from '../local.ts'
 import { RECHECK_MS } from '../remote/actors.ts'
 import { parseUrl } from '../urls.ts'
-import { documentsOf, hasType, idOf, idsOf, sameOrigin, textOf } from '../vocabulary.ts'
+import { documentsOf, idsOf, sameOrigin, textOf } from '../vocabulary.ts'
 import { accept, acceptChange, forEachAccount, type Received, rememberForUndo, requiredId } from './received.ts'
 
 /** An alias is usually added just before the move, so the target is fetched again. */
@@ -40,22 +39,6 @@ export async function onBlock(received: Received, active: boolean): Promise<void
   const account = await addressee(received)
   await acceptChange(received, account, { subject: 'block', active }, blockMessage, { active })
   if (active) await rememberForUndo(received, account, 'Block')
-}
-
-/** The Follow is either embedded or named by its id, which starts with the follower's URL. */
-export async function onAnswer(received: Received, accepted: boolean): Promise<void> {
-  const { deps, activity, actor } = received
-  const [embedded] = documentsOf(activity['object'])
-  if (embedded?.['type'] && !hasType(embedded, 'Follow')) return deps.notShown.count('unknown-object')
-  if ((idOf(embedded?.['object']) ?? actor.id) !== actor.id)
-    throw new VivimError('forbidden', 'The Follow was for another actor.')
-  const follower = idOf(embedded?.['actor']) ?? requiredId(activity, 'object').replace(/\/activities\/[\w-]+$/, '')
-  const account = found((await ownersOf(deps, [follower]))[0])
-  // Mastodon gives all its Accepts one id.
-  const answer = { ...received, id: `${received.id} ${idOf(activity['object'])}` }
-  const kind = accepted ? acceptMessage : rejectMessage
-  await acceptChange(answer, account, { subject: 'answer', active: accepted }, kind, { profile: actor.profile })
-  if (accepted) await rememberForUndo(received, account, 'Accept', follower)
 }
 
 export async function onFlag(received: Received): Promise<void> {

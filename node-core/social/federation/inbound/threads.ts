@@ -25,10 +25,15 @@ const WAIT_MS = 3_600_000
 export const locate = ({ feed }: BridgeDeps, account: Did, url: string): ReturnType<Feed['locate']> =>
   feed.locate(account, parseUrl(url)?.key ?? url)
 
-export function replyBodyOf(post: Omit<StoredPost, 'id' | 'author'>, { post: root, parent }: Place): ReplyBody {
-  const { key, published, content, audience, unlisted } = post
+export function replyBodyOf(post: Omit<StoredPost, 'id' | 'author'>, { post: root, parent }: Place, isEdit = false) {
+  const { key, published, content, audience, unlisted, permissions } = post
+  const remote = {
+    edited: isEdit || post.updated !== undefined ? post.revision : 0,
+    permissions: { comment: permissions.comment, react: permissions.react },
+    approvesReplies: post.needsApproval?.includes('comment') ?? false,
+  }
   const text = replyText(content)
-  return { post: root, parent, key, published, text, warning: content.warning, public: audience === 'public', unlisted }
+  return { post: root, parent, key, published, text, warning: content.warning, public: audience === 'public', unlisted, remote }
 }
 
 /** Replies have no attachments, so their files become links. */

@@ -17,7 +17,7 @@ export const MAX_HTML_LENGTH = 100_000
 const MAX_TAGS = 4000
 const MAX_IMAGES = 16
 const MAX_DEPTH = 12
-const dropped = new Set(['script', 'style', 'template', 'iframe', 'object', 'svg', 'head', 'title', 'textarea', 'noscript'])
+const dropped = new Set(['script', 'style', 'template', 'iframe', 'object', 'svg', 'head', 'title', 'textarea', 'noscript', 'rp'])
 const blocks = /^(?:p|div|h[1-6]|li|table|section|article|details|summary|figure|hr|dt|dd)$/
 const allowed = /^(?:strong|b|em|i|del|s|br|ul|ol|li|blockquote)$/
 
@@ -56,7 +56,7 @@ function parse(html: string): Element {
   new Parser({
     onopentag(name, attributes) {
       const parent = open.at(-1) ?? root
-      const element: Element = { name, attributes, children: [] }
+      const element: Element = { name: name === 'strike' ? 's' : name, attributes, children: [] }
       if (dropped.has(name)) open.push(element)
       else if (open.length > MAX_DEPTH) open.push(parent)
       else {
@@ -79,6 +79,7 @@ function parse(html: string): Element {
 
 function plain(node: Element | string): string {
   if (typeof node === 'string') return node
+  if (node.name === 'rt') return node.children.map(plain).join('').trim().replace(/.+/s, '($&)')
   return node.name === 'br' ? '\n' : node.children.map(plain).join('') + (blocks.test(node.name) ? '\n\n' : '')
 }
 
@@ -99,6 +100,24 @@ function texOf(node: Element | string): string | undefined {
   return isTex ? plain(node) : node.children.map(texOf).find(Boolean)
 }
 
+/** Markdown can only count up by one from zero or more. Any other list becomes paragraphs that start with their numbers. */
+function withLiteralNumbers({ attributes, children }: Element): Element | undefined {
+  const integer = (text = ''): number | undefined => (/^\s*[+-]?\d{1,9}\s*$/.test(text) ? Number(text) : undefined)
+  const isItem = (child: Element | string): child is Element => typeof child === 'object' && child.name === 'li'
+  const items = children.filter(isItem)
+  const step = 'reversed' in attributes ? -1 : 1
+  let next = integer(attributes['start']) ?? (step < 0 ? items.length : 1)
+  if (step > 0 && next >= 0 && items.every((item, n) => (integer(item.attributes['value']) ?? next + n) === next + n))
+    return undefined
+  const paragraphs = children.map((child) => {
+    if (!isItem(child)) return child
+    const number = integer(child.attributes['value']) ?? next
+    next = number + step
+    return { name: 'p', attributes: {}, children: [`${number}. `, ...child.children] }
+  })
+  return { name: 'div', attributes: {}, children: paragraphs }
+}
+
 /** Passes only the allowed tags to the converter, and escapes all text. */
 function convert(node: Element | string, to: MarkdownConverter): void {
   if (typeof node === 'string' || node.name === 'img') {
@@ -108,7 +127,9 @@ function convert(node: Element | string, to: MarkdownConverter): void {
   const { name, attributes, children } = node
   const url = name === 'a' && webUrl(attributes['href'])
   const tex = name === 'math' && texOf(node)
-  if (tex) convert({ name: 'code', attributes: {}, children: [tex] }, to)
+  const replacement = name === 'rt' ? plain(node) : name === 'ol' && withLiteralNumbers(node)
+  if (replacement) convert(replacement, to)
+  else if (tex) convert({ name: 'code', attributes: {}, children: [tex] }, to)
   else if (url) {
     to.open('a', new Map([['href', url.replaceAll('`', '%60')]]))
     to.write(escapeText(plain(node).trim() || url).replaceAll('[', '&#91;'))
@@ -122,7 +143,7 @@ function convert(node: Element | string, to: MarkdownConverter): void {
     to.close(name)
   } else {
     const tag = allowed.test(name) ? name : /^h[1-6]$/.test(name) ? 'h3' : blocks.test(name) ? 'p' : 'span'
-    to.open(tag)
+    to.open(tag, tag === 'ol' ? new Map([['start', attributes['start'] ?? '']]) : undefined)
     for (const child of children) convert(child, to)
     to.close(tag)
     if (name === 'td' || name === 'th') to.write(' ')

@@ -1,7 +1,7 @@
 /** Translates the features' messages to activities. Any other message has no translation and never leaves this way. */
 import { hash } from 'node:crypto'
 import type { MessageKind, Outgoing } from '../../../network/delivery/index.ts'
-import { likeMessage, replyDeleteMessage, replyMessage, reshareMessage } from '../../feed/index.ts'
+import { likeMessage, replyDeleteMessage, replyMessage, replyUpdateMessage, reshareMessage } from '../../feed/index.ts'
 import {
   acceptMessage,
   blockMessage,
@@ -16,10 +16,12 @@ import { accountDeleteMessage } from '../account-deletion.ts'
 import type { BridgeDeps } from '../deps.ts'
 import { type Author, urlOfActor, urlOfPost } from '../local.ts'
 import { movedMessage } from '../moves.ts'
-import { authorizationUrl, quoteAnswerMessage, quotedMessage } from '../quotes.ts'
+import { authorizationUrl, quoteAnswerMessage, quotedMessage, quoteRequestMessage } from '../quotes.ts'
+import { type SentActivity, sentName } from '../store.ts'
 import { actorUrl, type ObjectKind, objectUrl } from '../urls.ts'
 import { type Document, isoTime, webUrl } from '../vocabulary.ts'
 import { actorDocument, createActivity, postNote, replyNote, toEveryone } from './objects.ts'
+import { quoteRequest } from './quote-requests.ts'
 
 interface Draft {
   readonly deps: BridgeDeps
@@ -66,6 +68,9 @@ const deletion = (draft: Draft, kind: ObjectKind, key: string): Document =>
     type: 'Tombstone',
   })
 
+const noteSent = ({ deps, author }: Draft, id: string, sent: SentActivity): Promise<void> =>
+  deps.store.remember(author.account, 'out', sentName(id), sent)
+
 /** An activity or its Undo. Each repetition needs a new id, so the last one is stored for the Undo to name. */
 async function toggle(
   draft: Draft,
@@ -80,6 +85,7 @@ async function toggle(
   const fields = { type, actor: view.actor, object }
   if (active) {
     await draft.deps.store.remember(account, 'out', name, { id: activityId(draft), ...fields })
+    await noteSent(draft, draft.message.id, { type, object })
     return activity(draft, type, object, audience)
   }
   const undone = (await draft.deps.store.recall(account, 'out', name)) ?? {
@@ -90,10 +96,19 @@ async function toggle(
 }
 
 export const translations: ReadonlyMap<string, Translation> = new Map([
-  translation(followMessage, 'each', (_body, draft) => activity(draft, 'Follow', draft.to)),
-  translation(unfollowMessage, 'each', ({ follow = 'follow' }, draft) =>
-    activity(draft, 'Undo', { id: activityId(draft, follow), type: 'Follow', actor: draft.author.view.actor, object: draft.to }),
-  ),
+  translation(followMessage, 'each', async (_body, draft) => {
+    await noteSent(draft, draft.message.id, { type: 'Follow', object: draft.to })
+    return activity(draft, 'Follow', draft.to)
+  }),
+  translation(unfollowMessage, 'each', async ({ follow = 'follow' }, draft) => {
+    await noteSent(draft, follow, { type: 'Undo', object: draft.to })
+    return activity(draft, 'Undo', {
+      id: activityId(draft, follow),
+      type: 'Follow',
+      actor: draft.author.view.actor,
+      object: draft.to,
+    })
+  }),
   translation(acceptMessage, 'each', ({ follow }, draft) => answer(draft, 'Accept', follow)),
   translation(rejectMessage, 'each', ({ follow }, draft) => answer(draft, 'Reject', follow)),
   translation(blockMessage, 'each', ({ active }, draft) => toggle(draft, active, 'Block', draft.to)),
@@ -133,6 +148,11 @@ export const translations: ReadonlyMap<string, Translation> = new Map([
     if (!reply.public && to !== (reply.parent ?? reply.post).author) return undefined
     return createActivity(await replyNote(deps, author, reply))
   }),
+  translation(replyUpdateMessage, 'all', async (reply, draft) => {
+    const note = await replyNote(draft.deps, draft.author, reply)
+    return activity(draft, 'Update', { ...note, updated: isoTime(draft.message.time) }, { to: note['to'], cc: note['cc'] })
+  }),
+  translation(quoteRequestMessage, 'each', ({ key }, { deps, author, to }) => quoteRequest(deps, author, key, to)),
   translation(replyDeleteMessage, 'all', ({ key }, draft) => deletion(draft, 'replies', key)),
   translation(quoteAnswerMessage, 'each', ({ request, allowed, ...quote }, draft) => {
     const { deps, author } = draft

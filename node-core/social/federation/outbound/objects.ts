@@ -2,6 +2,7 @@
 
 import { isImage } from '../../../render/job.ts'
 import type { ReplyBody } from '../../feed/index.ts'
+import { postIdOf } from '../../sharing/index.ts'
 import type { BridgeDeps } from '../deps.ts'
 import { type Author, type OwnPost, postView, replyView, urlOfActor } from '../local.ts'
 import { excerpt } from '../markup/html.ts'
@@ -20,6 +21,7 @@ const policyTerms = [
   'interactionPolicy',
   'automaticApproval',
   'always',
+  'approvedBy',
   'interactingObject',
   'interactionTarget',
 ]
@@ -192,13 +194,15 @@ export async function postNote(deps: BridgeDeps, author: Author, post: OwnPost):
 /** Servers notify only the people that a reply mentions, so it mentions the author that it answers. */
 export async function replyNote(deps: BridgeDeps, author: Author, reply: ReplyBody): Promise<Document> {
   const mentioned = [(reply.parent ?? reply.post).author, ...(reply.public ? [reply.post.author, ...(reply.mentions ?? [])] : [])]
-  return note(
+  const { approvedBy } = (await deps.feed.locate(author.account, postIdOf(author.account, reply.key))) ?? {}
+  const document = await note(
     deps,
     author,
     await replyView(deps, author, reply),
     mentioned,
     !reply.public ? 'private' : reply.unlisted ? 'unlisted' : 'public',
   )
+  return { ...document, ...(approvedBy && { approvedBy }) }
 }
 
 export function createActivity(object: Document): Document {

@@ -1,6 +1,6 @@
 /** Chooses the addresses under which a message is sent: for a change, those under which the recipient knows the object. */
 import type { Outgoing } from '../../../network/delivery/index.ts'
-import { replyDeleteMessage, replyMessage } from '../../feed/index.ts'
+import { replyDeleteMessage, replyMessage, replyUpdateMessage } from '../../feed/index.ts'
 import { acceptMessage, rejectMessage } from '../../people/index.ts'
 import { postDelete, postIdOf, postPublish, postUpdate } from '../../sharing/index.ts'
 import type { BridgeDeps } from '../deps.ts'
@@ -9,7 +9,7 @@ import { movedMessage, originsOf } from '../moves.ts'
 import { quotedMessage } from '../quotes.ts'
 
 const creations = [postPublish.type, replyMessage.type]
-const changes = [postUpdate.type, postDelete.type, replyDeleteMessage.type, quotedMessage.type]
+const changes = [postUpdate.type, postDelete.type, replyUpdateMessage.type, replyDeleteMessage.type, quotedMessage.type]
 
 const objectOf = ({ account, body }: Outgoing): string => postIdOf(account, (body as { key: string }).key)
 

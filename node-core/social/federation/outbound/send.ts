@@ -11,7 +11,7 @@ import { type Translation, translations } from './activities.ts'
 import { forwardMessage } from './forward.ts'
 import { proved } from './objects.ts'
 import { introducedBy, originsFor } from './origins.ts'
-import { quoteRequestFor } from './quote-requests.ts'
+import { queueQuoteRequest } from './quote-requests.ts'
 
 interface Prepared {
   /** The address of the actor that signs the request. */
@@ -70,20 +70,15 @@ export function createSender(deps: BridgeDeps): Bridge['deliver'] {
     // An address that no longer answers must not keep the others from being tried.
     const results = await Promise.allSettled(
       (await originsFor(deps, message, to)).map(async (origin) => {
-        const key = `${origin} ${account} ${id} ${translation.scope === 'each' ? to : ''}`
-        const prepared = await once(built, key, () => prepare(translation, message, to, origin))
+        const build = (): Promise<Prepared | undefined> => prepare(translation, message, to, origin)
+        // A retry builds a reply or a request again, because what it quotes may have been taken back.
+        const prepared = await (translation.scope === 'each' ? build() : once(built, `${origin} ${account} ${id}`, build))
         if (prepared) await post(message, to, prepared, signal)
       }),
     )
     for (const result of results) if (result.status === 'rejected') throw result.reason
-    const request = await quoteRequestFor(deps, message, to)
-    if (request) await post(message, to, { origin: deps.origin(), body: request, open: false }, signal).catch(ignoreFinal)
+    await queueQuoteRequest(deps, message, to)
   }
-}
-
-/** The post has arrived, so a server that does not know quote requests has not failed. */
-function ignoreFinal(error: unknown): void {
-  if (!isVivimError(error) || error.retryable) throw error
 }
 
 /** Shares a running or successful call. A failed one is forgotten. */

@@ -1,6 +1,6 @@
 /** Says which messages to a Fediverse account depend on each other, so that a refused one holds up no others. */
 import type { MessageKind, Outgoing, Subject } from '../../../network/delivery/index.ts'
-import { likeMessage, replyDeleteMessage, replyMessage, reshareMessage } from '../../feed/index.ts'
+import { likeMessage, replyDeleteMessage, replyMessage, replyUpdateMessage, reshareMessage } from '../../feed/index.ts'
 import { acceptMessage, blockMessage, followMessage, profileMessage, rejectMessage, unfollowMessage } from '../../people/index.ts'
 import { postDelete, postPublish, postUpdate } from '../../sharing/index.ts'
 import { movedMessage } from '../moves.ts'
@@ -27,6 +27,7 @@ const rules = new Map([
   rule(quotedMessage, ({ key }) => sets(`post ${key}`)),
   rule(postDelete, ({ key }) => revokes(`post ${key}`)),
   rule(replyMessage, ({ key }) => sets(`reply ${key}`)),
+  rule(replyUpdateMessage, ({ key }) => sets(`reply ${key}`)),
   rule(replyDeleteMessage, ({ key }) => revokes(`reply ${key}`)),
   rule(likeMessage, ({ post, active }) => (active ? sets : revokes)(`like ${post.id}`)),
   rule(reshareMessage, ({ post, active }) => (active ? sets : revokes)(`reshare ${post.id}`)),
