@@ -19,7 +19,7 @@ export const PUBLIC_MAIL_RELAYS: readonly string[] = [
 ]
 export const MAX_NAMED_RELAYS = 8
 
-const isIpv4 = (text: string): boolean => z.ipv4().safeParse(text).success
+export const isIpv4 = (text: string): boolean => z.ipv4().safeParse(text).success
 const DOMAIN = /^([a-z\d]([a-z\d-]*[a-z\d])?\.)+[a-z]([a-z\d-]*[a-z\d])?$/
 const MAX_HOST_LENGTH = 64
 

@@ -9,6 +9,8 @@ export interface MailLogin {
 export type MailFailure =
   | 'unreachable'
   | 'certificate'
+  /** The relay is named by its IP address, and signed its own certificate. */
+  | 'self-signed'
   | 'forbidden'
   | 'login-refused'
   | 'rate-limited'
@@ -48,10 +50,16 @@ export interface ListedMail {
   arrived?: number | undefined
 }
 
+export interface RefusedRecipient {
+  readonly address: string
+  /** As in RFC 3463. One that starts with 4 is worth another try. */
+  readonly status: string
+}
+
 /** An authenticated SMTP session. It sends one mail at a time, and a failure closes it. */
 export interface MailSubmission {
-  /** Resolves when the relay has accepted the mail for at least one recipient. */
-  send(to: readonly string[], mail: Uint8Array): Promise<void>
+  /** Returns the recipients that the relay refused, which may be all. It has accepted the mail for the others. */
+  send(to: readonly string[], mail: Uint8Array): Promise<RefusedRecipient[]>
   isOpen(): boolean
   close(): void
 }

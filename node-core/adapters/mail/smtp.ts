@@ -1,7 +1,7 @@
 /** Mail submission on nodemailer's SMTP connection. */
 import { addAbortListener } from 'node:events'
 import SMTPConnection from 'nodemailer/lib/smtp-connection'
-import { MailError, type MailFailure, type MailLogin, type MailSubmission } from '../../ports/mail.ts'
+import { MailError, type MailFailure, type MailLogin, type MailSubmission, type RefusedRecipient } from '../../ports/mail.ts'
 import { isObject } from '../../util/is-object.ts'
 import type { Connect } from './tls.ts'
 
@@ -11,13 +11,27 @@ const SEND_TIMEOUT_MS = 300_000
 const QUIET_MS = 60_000
 
 function reasonOf(error: unknown): MailFailure {
-  const { code, command, responseCode: status, message } = isObject(error) ? error : ({} as Record<string, unknown>)
+  const { code, responseCode: status, message } = isObject(error) ? error : ({} as Record<string, unknown>)
   if (status === 552 || (code === 'EMESSAGE' && /larger than allowed/.test(String(message)))) return 'size-limit'
   if (typeof status !== 'number' || status === 421) return 'unreachable'
   if (code === 'EAUTH') return status === 535 ? 'login-refused' : 'unreachable'
-  if (status < 500) return 'rate-limited'
-  return command === 'RCPT TO' && (status === 550 || status === 501) ? 'no-recipient' : 'rejected'
+  return status < 500 ? 'rate-limited' : 'rejected'
 }
+
+/** The failed RCPT commands in nodemailer's result or error. */
+function refusalsIn(result: unknown): (RefusedRecipient & { code: number })[] {
+  const errors: unknown[] = isObject(result) && Array.isArray(result['rejectedErrors']) ? result['rejectedErrors'] : []
+  return errors.filter(isObject).map(({ recipient, response, responseCode }) => {
+    const code = Number(responseCode)
+    const [, detail = '0.0'] = /^\d{3}[ -][45]\.(\d{1,3}\.\d{1,3})\b/.exec(String(response)) ?? []
+    // Some servers say "too many recipients" with a permanent code.
+    return { address: String(recipient), code, status: `${code >= 500 && detail !== '5.3' ? 5 : 4}.${detail}` }
+  })
+}
+
+/** Postfix also reports a problem with the sender, such as its rate, in the answer to each RCPT. */
+const concernsRecipient = ({ code, status }: RefusedRecipient & { code: number }): boolean =>
+  [452, 501, 550, 551].includes(code) || /^.\.(?:1\.[0-6]|2\.\d+)$/.test(status) || (code === 552 && status !== '5.3.4')
 
 export async function openSubmission(
   connect: Connect,
@@ -68,13 +82,18 @@ export async function openSubmission(
   return {
     close: () => close(),
     isOpen: () => !socket.destroyed,
-    send: (to, mail) =>
-      command(SEND_TIMEOUT_MS, (done) =>
-        smtp.send(
-          { from: address, to: [...to], size: mail.length },
-          Buffer.from(mail.buffer, mail.byteOffset, mail.length),
-          done,
-        ),
-      ),
+    async send(to, mail) {
+      let refused: ReturnType<typeof refusalsIn> = []
+      const bytes = Buffer.from(mail.buffer, mail.byteOffset, mail.length)
+      await command(SEND_TIMEOUT_MS, (done) =>
+        smtp.send({ from: address, to: [...to], size: mail.length }, bytes, (error, info) => {
+          refused = refusalsIn(error ?? info)
+          done(error)
+        }),
+      ).catch((error: unknown) => {
+        if (refused.length < to.length || !refused.every(concernsRecipient)) throw error
+      })
+      return refused
+    },
   }
 }

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { isIP } from 'node:net'
 import { connect, type TLSSocket } from 'node:tls'
 import { isVivimError } from '../../contract/errors.ts'
-import { MailError } from '../../ports/mail.ts'
+import { failureOf, MailError } from '../../ports/mail.ts'
 import { PROXY_DELAY_MS, type Route, withDeadline } from '../web/connections.ts'
 
 export interface TlsDeps {
@@ -41,7 +41,9 @@ export function createConnect({ route, authorities }: TlsDeps): Connect {
         return secure
       } catch (cause) {
         secure.destroy()
-        throw secure.authorizationError ? new MailError('certificate', cause) : cause
+        if (!secure.authorizationError) throw cause
+        const isSelfSigned = isIP(host) && String(secure.authorizationError) === 'DEPTH_ZERO_SELF_SIGNED_CERT'
+        throw new MailError(isSelfSigned ? 'self-signed' : 'certificate', cause)
       }
     })
 
@@ -58,6 +60,7 @@ export function createConnect({ route, authorities }: TlsDeps): Connect {
         working.set(name, port)
         return socket
       } catch (cause) {
+        if (failureOf(cause) === 'self-signed') throw cause
         if (failure?.reason !== 'certificate') failure = cause instanceof MailError ? cause : new MailError('unreachable', cause)
       }
     }

@@ -5,10 +5,20 @@ import { defineMethods } from '../method.ts'
 import { did, time } from './fields.ts'
 
 export const mailProblem = z
-  .enum(['unreachable', 'certificate', 'forbidden', 'sign-up-refused', 'login-refused', 'rate-limited', 'rejected', 'size-limit'])
+  .enum([
+    'unreachable',
+    'certificate',
+    'forbidden',
+    'sign-up-refused',
+    'login-refused',
+    'rate-limited',
+    'rejected',
+    'size-limit',
+    'self-signed',
+  ])
   .describe(
     'forbidden: the relay has no public address. rejected: it refuses this node’s mail, for example with a 523. ' +
-      'size-limit: it does not take the largest mails.',
+      'size-limit: it does not take the largest mails. self-signed: it is named by IP address, and signed its own certificate.',
   )
 export type MailProblem = z.output<typeof mailProblem>
 
@@ -40,7 +50,9 @@ const mailStatus = z
       .describe('Uploads, by UTC day.'),
     bounces: z
       .array(z.object({ person: did, address: z.string(), status: z.string(), time }))
-      .describe('The contacts’ addresses that returned mail in the last week, with the RFC 3463 status. The outbox sends again.'),
+      .describe(
+        'The contacts’ addresses that refused or returned mail in the last week, with the RFC 3463 status. The outbox sends again.',
+      ),
   })
   .meta({ id: 'MailStatus' })
 export type MailStatus = z.output<typeof mailStatus>

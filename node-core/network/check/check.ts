@@ -25,6 +25,10 @@ const OTHER_RELAY = 'VIVIM replaces a relay that keeps failing. To choose one no
 const mailAdvice: Partial<Record<Problem, Advice>> = {
   'unreachable': ['does not answer, on its own ports or on 443.', `Check your internet connection. ${OTHER_RELAY}`],
   'certificate': ['has no valid certificate.', 'Check this computer’s date, and whether your network intercepts connections.'],
+  'self-signed': [
+    'has a self-signed certificate, which VIVIM cannot verify.',
+    'Name a relay that has a domain: vivim connect --mail-relay HOST',
+  ],
   'forbidden': ['has no public address.', 'Check the relay’s name.'],
   'sign-up-refused': ['gives out no new addresses now.', OTHER_RELAY],
   'login-refused': ['no longer accepts your login.', 'VIVIM signs up again, and tells your contacts.'],

@@ -5,7 +5,14 @@ import type { MailProblem, MailRelay } from '../../contract/api/mail.ts'
 import type { IceServer } from '../../contract/api/social/calls.ts'
 import { backoff } from '../../contract/backoff.ts'
 import { operatorPage } from '../../contract/mail.ts'
-import { failureOf, type MailFailure, type MailInbox, type MailNetwork, type MailSubmission } from '../../ports/mail.ts'
+import {
+  failureOf,
+  type MailFailure,
+  type MailInbox,
+  type MailNetwork,
+  type MailSubmission,
+  type RefusedRecipient,
+} from '../../ports/mail.ts'
 import { MAX_MAIL_BYTES, parseTurn, TURN_ENTRY, withSender } from './format.ts'
 import { createHealth, HOUR, type Mailbox, MINUTE, type Notebook } from './state.ts'
 
@@ -13,6 +20,9 @@ const RECONNECT_DELAYS = { first: 1000, most: 10 * MINUTE }
 const SEND_DELAYS = { first: 2000, most: 5 * MINUTE }
 /** A little below the relays' default of 60 mails a minute in bursts of 10. */
 const RATE = { burst: 9, gapMs: 1050 }
+const RECIPIENTS_ENTRY = '/shared/vendor/deltachat/maxsmtprecipients'
+/** What Delta Chat assumes of a relay that states no limit. */
+const DEFAULT_MAX_RECIPIENTS = 50
 
 interface LinkDeps {
   network: MailNetwork
@@ -36,6 +46,9 @@ export function createLink({ clock }: ContextWith<'clock'>, first: Mailbox, deps
   let drops = 0
   /** The smallest mail that was too large. */
   let refusedSize = Infinity
+  let maxRecipients = DEFAULT_MAX_RECIPIENTS
+  /** The session in which `maxRecipients` was read. */
+  let limitReadIn: MailInbox | undefined
   let pausedUntil = 0
   /** When the allowance of mails is whole again. */
   let restedAt = 0
@@ -86,7 +99,7 @@ export function createLink({ clock }: ContextWith<'clock'>, first: Mailbox, deps
     }
   }
 
-  async function submit(to: readonly string[], mail: Uint8Array): Promise<void> {
+  async function submit(to: readonly string[], mail: Uint8Array): Promise<RefusedRecipient[]> {
     try {
       if (submission?.isOpen()) return await submission.send(to, mail)
     } catch (error) {
@@ -95,7 +108,7 @@ export function createLink({ clock }: ContextWith<'clock'>, first: Mailbox, deps
     }
     submission = undefined
     submission = await network.openSubmission(first, tasks.signal)
-    await submission.send(to, mail)
+    return await submission.send(to, mail)
   }
 
   const link = {
@@ -117,12 +130,20 @@ export function createLink({ clock }: ContextWith<'clock'>, first: Mailbox, deps
       if (size >= refusedSize || (paused > 0 && sending.problem() !== 'rate-limited')) return Infinity
       return Math.max(0, paused, restedAt - (RATE.burst - 1) * RATE.gapMs - clock.monotonic())
     },
+    async maxRecipients(): Promise<number> {
+      if (!inbox || inbox === limitReadIn) return maxRecipients
+      limitReadIn = inbox
+      const stated = Number(await inbox.metadata(RECIPIENTS_ENTRY).catch(() => maxRecipients))
+      maxRecipients = Number.isInteger(stated) && stated > 0 ? stated : DEFAULT_MAX_RECIPIENTS
+      return maxRecipients
+    },
     /** One call at a time. Error: `MailError`. */
-    async send(to: readonly string[], mail: Uint8Array): Promise<void> {
+    async send(to: readonly string[], mail: Uint8Array): Promise<RefusedRecipient[]> {
       restedAt = Math.max(restedAt, clock.monotonic()) + RATE.gapMs
       try {
-        await submit(to, withSender(address, mail))
+        const refused = await submit(to, withSender(address, mail))
         sending.worked()
+        return refused
       } catch (error) {
         const reason = failureOf(error)
         if (reason === 'no-recipient' || tasks.signal.aborted) throw error

@@ -57,6 +57,8 @@ export async function openRoute(context: RouteContext, { account, network, deliv
   const uploader = createUploader(context, {
     network,
     notebook,
+    tasks: quiet,
+    onRefused: noteBounces,
     dailyBytes: context.config.mailDailyBytes,
     links: () => (prefersLast ? active().reverse() : active()),
   })

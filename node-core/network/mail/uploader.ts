@@ -1,9 +1,10 @@
 /** Encrypts mails and submits them one at a time, within the relays' rates and the day's limit. */
 import { setTimeout } from 'node:timers/promises'
 import type { ContextWith } from '../../base/feature.ts'
+import type { Scheduler } from '../../base/scheduler.ts'
 import type { MailStatus } from '../../contract/api/mail.ts'
-import { VivimError } from '../../contract/errors.ts'
-import { failureOf, MailError, type MailNetwork } from '../../ports/mail.ts'
+import { ignoreErrors, VivimError } from '../../contract/errors.ts'
+import { MailError, type MailNetwork, type RefusedRecipient } from '../../ports/mail.ts'
 import { collect } from '../../util/collect.ts'
 import { createLock } from '../../util/lock.ts'
 import type { Mailboxes } from '../delivery/index.ts'
@@ -16,6 +17,19 @@ const MAX_WAIT_MS = 20_000
 const MAX_ATTEMPTS = 6
 /** Larger mails may use only this part of the day's limit, so that files cannot hold up chats and revocations. */
 const LARGE = { bytes: 128 * 1024, share: 0.9 }
+const ADDRESSES_OF_ONE_PERSON = 3
+/** For mail that only some addresses took. After that, or after a restart, the outbox sends again for lack of a receipt. */
+const RETRIES = { delays: [2000, 60_000, 900_000], bytes: 8 * 1024 * 1024, mails: 50 }
+
+/** The addresses of one mail. */
+interface Progress {
+  remaining: string[]
+  deferred: string[]
+  accepted: string[]
+}
+const isTemporary = ({ status }: RefusedRecipient): boolean => status.startsWith('4')
+const failure = (cause?: unknown): VivimError =>
+  new VivimError('peer-unreachable', 'No mail relay takes the message now.', { cause })
 
 interface UploaderDeps {
   network: MailNetwork
@@ -23,18 +37,22 @@ interface UploaderDeps {
   /** The mailboxes to send from, the preferred one first. */
   links(): readonly Link[]
   dailyBytes: number
+  tasks: Pick<Scheduler, 'later' | 'signal'>
+  onRefused(recipients: RefusedRecipient[]): Promise<void>
 }
 export interface Uploader {
-  /** Resolves when a relay has accepted the mail. Errors: `peer-unreachable`; with `via`, a `MailError`. */
+  /** Resolves when a relay has accepted the mail for some address. Errors: `peer-unreachable`; with `via`, a `MailError`. */
   upload(to: readonly Mailboxes[], items: readonly Item[], signal: AbortSignal, via?: Link): Promise<void>
   today(): MailStatus['today']
 }
 
 export function createUploader(
   { clock }: ContextWith<'clock'>,
-  { network, notebook: { notes, changed }, links, dailyBytes }: UploaderDeps,
+  { network, notebook: { notes, changed }, links, dailyBytes, tasks, onRefused }: UploaderDeps,
 ): Uploader {
   const inTurn = createLock()
+  const held = { bytes: 0, mails: 0 }
+  let retries = 0
   let lastTime = 0
   let limitedOn: number | undefined
 
@@ -48,13 +66,29 @@ export function createUploader(
     limitedOn = usage().day
     throw new VivimError('peer-unreachable', 'Today’s limit for mail is used up.')
   }
-  async function sendThrough(link: Link, to: readonly string[], mail: Uint8Array, signal: AbortSignal): Promise<void> {
-    const wait = link.waitFor(mail.length)
-    if (wait > 0 && wait <= MAX_WAIT_MS) await setTimeout(wait, undefined, { signal })
-    await link.send(to, mail)
-    usage().mails++
-    usage().bytes += mail.length
-    changed()
+  /** Submits the mail for the remaining addresses, in as many parts as the relay needs. */
+  async function sendThrough(link: Link, progress: Progress, mail: Uint8Array, signal: AbortSignal): Promise<void> {
+    const { remaining, deferred, accepted } = progress
+    // Asking for the limit would make a chat message wait for a download.
+    const limit = remaining.length > ADDRESSES_OF_ONE_PERSON ? await link.maxRecipients() : remaining.length
+    while (remaining.length > 0) {
+      assertRoom(mail.length)
+      const wait = link.waitFor(mail.length)
+      if (wait > 0 && wait <= MAX_WAIT_MS) await setTimeout(wait, undefined, { signal })
+      const refused = await link.send(remaining.slice(0, limit), mail)
+      const taken = remaining.splice(0, limit).filter((one) => !refused.some(({ address }) => address === one))
+      accepted.push(...taken)
+      if (taken.length > 0) {
+        usage().mails++
+        usage().bytes += mail.length
+        changed()
+      }
+      // Beside accepted recipients, a temporary refusal usually means that there were too many.
+      const again = taken.length > 0 ? remaining : deferred
+      again.push(...refused.filter(isTemporary).map(({ address }) => address))
+      const permanent = refused.filter((one) => !isTemporary(one))
+      if (permanent.length > 0) await onRefused(permanent)
+    }
   }
 
   /** Stays with one relay while it is free, which keeps mails in order. */
@@ -65,11 +99,36 @@ export function createUploader(
       .sort((a, b) => cost(a) - cost(b))[0]
   }
 
+  async function sendThroughAny(progress: Progress, mail: Uint8Array, signal: AbortSignal): Promise<void> {
+    let cause: unknown
+    for (let attempts = 0; attempts < MAX_ATTEMPTS && !signal.aborted; attempts++) {
+      const link = choose(mail.length)
+      if (!link) break
+      try {
+        return await sendThrough(link, progress, mail, signal)
+      } catch (error) {
+        cause = error
+      }
+    }
+    throw failure(cause)
+  }
+
+  function retryLater(addresses: string[], mail: Uint8Array, [delay, ...later] = RETRIES.delays): void {
+    if (addresses.length === 0 || !delay || held.mails >= RETRIES.mails || held.bytes + mail.length > RETRIES.bytes) return
+    held.mails++
+    held.bytes += mail.length
+    tasks.later(`deferred ${retries++}`, delay, async () => {
+      const progress: Progress = { remaining: addresses, deferred: [], accepted: [] }
+      await inTurn(() => sendThroughAny(progress, mail, tasks.signal)).catch(ignoreErrors('peer-unreachable'))
+      held.mails--
+      held.bytes -= mail.length
+      retryLater([...progress.remaining, ...progress.deferred], mail, later)
+    })
+  }
+
   const upload: Uploader['upload'] = (to, items, signal, via) =>
     inTurn(async () => {
       signal.throwIfAborted()
-      let cause: unknown
-      const failure = () => new VivimError('peer-unreachable', 'No mail relay takes the message now.', { cause })
       if (!via && !choose(0)) throw failure()
       // A piece of a file leaves megabytes of dead buffers outside the heap, where V8 is slow to notice them.
       if (items.some(({ bytes }) => bytes.length > LARGE.bytes)) collect('young')
@@ -84,20 +143,11 @@ export function createUploader(
       assertRoom(mail.length)
       // Every address gets a copy, because the sender cannot tell that a recipient's relay has died.
       const addresses = [...new Set(to.flatMap((one) => one.addresses))]
-      if (via) return await sendThrough(via, addresses, mail, signal)
-      for (
-        let attempts = 0, link = choose(mail.length);
-        link && attempts < MAX_ATTEMPTS;
-        attempts++, link = choose(mail.length)
-      ) {
-        try {
-          return await sendThrough(link, addresses, mail, signal)
-        } catch (error) {
-          cause = error
-          if (signal.aborted || failureOf(error) === 'no-recipient') break
-        }
-      }
-      throw failure()
+      const progress: Progress = { remaining: addresses, deferred: [], accepted: [] }
+      await (via ? sendThrough(via, progress, mail, signal) : sendThroughAny(progress, mail, signal))
+      if (progress.accepted.length === 0) throw via ? new MailError('no-recipient') : failure()
+      // A full mailbox must not make everyone else get the mail again.
+      retryLater(progress.deferred, mail)
     })
 
   return {

@@ -54,6 +54,8 @@ export async function inject(path: string, { from, to, text }: Mail): Promise<vo
 interface FilterHooks {
   /** The reply to MAIL FROM, if it is a refusal. */
   sender?(from: string): string | undefined
+  /** The reply to RCPT TO, if it is a refusal. */
+  recipient?(to: string, mail: Mail): string | undefined
   /** The reply to the mail, if it is a refusal. */
   mail(mail: Mail): Promise<string | undefined>
 }
@@ -82,6 +84,8 @@ export async function serveFilter(path: string, hooks: FilterHooks): Promise<Ser
         mail = { from: address, to: [], text: '' }
         return reply(hooks.sender?.(address) ?? '250 OK')
       }
+      const refusal = text.startsWith('RCPT') && hooks.recipient?.(address, mail)
+      if (refusal) return reply(refusal)
       if (text.startsWith('RCPT')) mail.to.push(address)
       if (text.startsWith('DATA')) pieces = []
       reply(pieces ? '354 Go on' : '250 OK')

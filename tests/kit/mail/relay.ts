@@ -64,10 +64,19 @@ export interface RelayOptions {
   maxMailBytes?: number
   /** Also runs coturn on port 3478, and offers it in the IMAP metadata. Needs `host`. */
   turn?: boolean
+  /** As on a real relay without a domain. */
+  selfSigned?: boolean
 }
 export type TestRelay = Awaited<ReturnType<typeof mailRelay>>
 
-export async function mailRelay({ host, domain: name, from, maxMailBytes = 31_457_280, turn = false }: RelayOptions = {}) {
+export async function mailRelay({
+  host,
+  domain: name,
+  from,
+  maxMailBytes = 31_457_280,
+  turn = false,
+  selfSigned,
+}: RelayOptions = {}) {
   const ip = host?.address ?? from?.ip ?? `127.${randomInt(1, 255)}.${randomInt(256)}.${randomInt(1, 255)}`
   const domain = name ?? `[${ip}]`
   const folder = await mkdtemp(join(tmpdir(), 'vivim-mail-'))
@@ -88,6 +97,10 @@ export async function mailRelay({ host, domain: name, from, maxMailBytes = 31_45
     rate: { perMinute: 60, burst: 10 },
     /** Refuses every submitted mail with this reply. */
     refusal: undefined as string | undefined,
+    /** The reply with which to refuse one recipient, if any. */
+    recipient: (_to: string, _mail: Mail): string | undefined => undefined,
+    /** The limit that the IMAP metadata states. */
+    maxRecipients: undefined as string | undefined,
     /** Replaces a submitted mail with the mails to forward: none to lose it, two to double it. */
     forward: (mail: Mail): Mail[] => [mail],
   }
@@ -120,6 +133,7 @@ export async function mailRelay({ host, domain: name, from, maxMailBytes = 31_45
       return accounts.has(user)
         ? JSON.stringify({ uid: `${NOBODY}`, gid: `${NOBODY}`, home: at('mail', user.slice(0, 9)) })
         : undefined
+    if (key.endsWith('vendor/deltachat/maxsmtprecipients')) return rules.maxRecipients
     if (!turn || !key.endsWith('vendor/deltachat/turn')) return undefined
     const expiry = String(Math.floor(Date.now() / 1000) + TURN_SECONDS)
     return `${ip}:3478:${expiry}:${createHmac('sha1', turnSecret).update(expiry).digest('base64')}`
@@ -171,7 +185,13 @@ export async function mailRelay({ host, domain: name, from, maxMailBytes = 31_45
   await chmod(at('mail'), 0o777)
   const ca = await mailAuthority()
   const names = `subjectAltName=${name ? `DNS:${name}` : `IP:${ip}`}`
-  const files = ['-CA', ca.file, '-CAkey', ca.key, '-keyout', at('key.pem'), '-out', at('cert.pem')]
+  const files = [
+    ...(selfSigned ? ['-x509'] : ['-CA', ca.file, '-CAkey', ca.key]),
+    '-keyout',
+    at('key.pem'),
+    '-out',
+    at('cert.pem'),
+  ]
   await run('openssl', [
     'req',
     ...newKey,
@@ -193,7 +213,11 @@ export async function mailRelay({ host, domain: name, from, maxMailBytes = 31_45
   await once(dict.unref().listen({ path: at('dict.socket'), readableAll: true, writableAll: true }), 'listening')
   const servers = [
     dict,
-    await serveFilter(at('outgoing.socket'), { sender: checkRate, mail: outgoing }),
+    await serveFilter(at('outgoing.socket'), {
+      sender: checkRate,
+      recipient: (to, mail) => rules.recipient(to, mail),
+      mail: outgoing,
+    }),
     await serveFilter(at('incoming.socket'), { mail: incoming }),
   ]
   const turnArgs = [

@@ -3,7 +3,7 @@ import { setTimeout } from 'node:timers/promises'
 import type { MailStatus } from '../../../contract/api/mail.ts'
 import { type NetworkStatus, overInternet } from '../../../contract/api/network.ts'
 import { VivimError } from '../../../contract/errors.ts'
-import { MAX_NAMED_RELAYS, mailRelay } from '../../../contract/mail.ts'
+import { isIpv4, MAX_NAMED_RELAYS, mailRelay } from '../../../contract/mail.ts'
 import { command } from '../../cli/arguments.ts'
 import { printResult } from '../../cli/social.ts'
 import type { NodeClient } from '../../client/client.ts'
@@ -26,6 +26,18 @@ async function afterSignUp(node: NodeClient, signal: AbortSignal): Promise<MailS
     const status = await node.call('mail.status', {}, signal)
     if (status.state !== 'connecting' || performance.now() > deadline) return status
   }
+}
+
+/** A relay without a domain signs its own certificate, unless its operator has arranged for another. */
+function certificateWarnings({ enabled, relays, candidates }: MailStatus): string[] {
+  return candidates.flatMap(({ host }) => {
+    const tried = relays.find((relay) => relay.host === host)
+    if (tried?.problem === 'self-signed')
+      return `${host} cannot be used, because its certificate is self-signed. Name a relay that has a domain.`
+    return enabled && !tried && isIpv4(host)
+      ? `${host} will not work if its certificate is self-signed, as is usual for a relay without a domain.`
+      : []
+  })
 }
 
 function mailLines({ state, relays, candidates }: MailStatus): string[] {
@@ -84,6 +96,7 @@ export const connectCommand = command({
             ? 'Saved. “vivim serve” starts the node.'
             : 'Connecting. “vivim peers” shows when friends can reach you.',
         ...mailLines(mail),
+        ...certificateWarnings(mail),
       ],
     )
   },
