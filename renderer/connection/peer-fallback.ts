@@ -4,6 +4,7 @@ import type { Fetch } from '../client.ts'
 import type { PairedDevice } from '../device/key.ts'
 import { unlessAborted } from '../waiting.ts'
 import type { PeerLink } from './libp2p-link.ts'
+import { dialableHere } from './webrtc-direct.ts'
 
 const PROBE_TIMEOUT_MS = 3000
 /** How long to wait before probing HTTPS again while on libp2p, and before dialling again after a failure. */
@@ -24,8 +25,10 @@ export function createPeerFallback(
     if (!navigator.onLine || (await isHttpsUp(plain))) return undefined
     if (link?.instance === instance && link.isOpen()) return link
     if (!dialDue.aborted) return undefined
+    const addresses = await dialableHere(peerAddresses)
+    if (addresses.length === 0) return undefined
     try {
-      link = { ...(await (await import('./libp2p-link.ts')).dialNode(instance, peerAddresses)), instance }
+      link = { ...(await (await import('./libp2p-link.ts')).dialNode(instance, addresses)), instance }
       return link
     } catch {
       dialDue = AbortSignal.timeout(RETRY_MS)

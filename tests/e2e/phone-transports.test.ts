@@ -167,3 +167,27 @@ it.for(['directly', 'through a relay'])(
     await expect.poll(() => renameAndWait().then(() => connection(page).getByText('HTTPS', { exact: true }).count())).toBe(1)
   },
 )
+
+it('says so, and works from its cache without dialling, in a browser that forbids what webrtc-direct needs', async (test) => {
+  if (process.platform !== 'linux' || process.arch !== 'x64') leaveOut(test, 'needs the packaged Chromium')
+  await using stack = new AsyncDisposableStack()
+  const machine = stack.use(await newMachine())
+  await importSamples(machine)
+  const node = await machine.serve(['--p2p-listen', `/ip4/127.0.0.1/udp/${await freeUdpPort()}/webrtc-direct`])
+  const http = await signIn(node.link)
+  await expect.poll(async () => `${(await http.json('network.status')).addresses}`).toContain('/certhash/')
+  const proxy = stack.use(await recordingProxy(node.origin))
+  const strict = (line: readonly string[]) =>
+    withLoopbackWebRtc([...line, '--force-fieldtrials=WebRTC-NoSdpMangleUfrag/Enabled/'])
+  const context = await phoneContext(stack.adopt(await launchChromiumAt(machine.folder, strict), (one) => one.close()))
+  await makeDevice(context, proxy.origin, http)
+  const page = await openHeld(context, proxy.origin, 2)
+  await page.goto(`${proxy.origin}/settings/devices`)
+  await connection(page).getByText('This browser does not allow direct connections').waitFor()
+  const requested: string[] = []
+  page.on('request', (request) => void requested.push(request.url()))
+  proxy.fail()
+  await page.goto(proxy.origin)
+  await page.getByText('About bread').first().waitFor()
+  expect(requested.join()).not.toContain('/assets/libp2p-link-')
+})

@@ -1,4 +1,4 @@
-import { useState, useSyncExternalStore } from 'react'
+import { useEffect, useState, useSyncExternalStore } from 'react'
 import { auth } from '../../../node-core/contract/api/auth.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
@@ -6,6 +6,7 @@ import { useOffline } from '../../app/offline-context.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { Fact, Facts, PageSection } from '../../components/parts.tsx'
 import type { Connection } from '../../connection/connection.ts'
+import { dialableHere } from '../../connection/webrtc-direct.ts'
 import { offeredInstance } from '../../device/pairing.ts'
 import { Option } from './option.tsx'
 
@@ -21,6 +22,11 @@ function Settings({ connection }: { connection: Connection }) {
   const { device, route } = useSyncExternalStore(connection.subscribe, () => connection.state)
   const [unsupported, setUnsupported] = useState(false)
   const [failed, setFailed] = useState<unknown>()
+  const addresses = device?.peerAddresses
+  const [canDial, setCanDial] = useState(true)
+  useEffect(() => {
+    if (addresses?.length) void dialableHere(addresses).then(({ length }) => setCanDial(length > 0))
+  }, [addresses])
   if (!device) return null
   const encrypt = async (encrypted: boolean) => {
     setFailed(undefined)
@@ -51,7 +57,7 @@ function Settings({ connection }: { connection: Connection }) {
       )}
       <Option
         label={text('connection.peer')}
-        more={text(device.peerAddresses?.length ? 'connection.peer.more' : 'connection.peer.none')}
+        more={text(addresses?.length ? `connection.peer.${canDial ? 'more' : 'unsupported'}` : 'connection.peer.none')}
         checked={device.peerFallback !== false}
         change={(peerFallback) => void connection.change({ peerFallback }).catch(setFailed)}
       />
