@@ -250,7 +250,16 @@ export function createQueue(
       offline.set(name, { until, error })
       statements.push(postpone('recipient', until, row.attempts + 1))
     } else {
-      statements.push(postpone('stream', until, row.attempts + 1, `AND (message = ? OR NOT ${isRevocation})`, row.message))
+      statements.push(
+        postpone(
+          'recipient',
+          until,
+          row.attempts + 1,
+          `AND stream = ? AND (message = ? OR NOT ${isRevocation})`,
+          row.stream,
+          row.message,
+        ),
+      )
       refusals.set(name, isThrottled ? (refusals.get(name) ?? 0) + 1 : 0)
       if ((refusals.get(name) ?? 0) >= REFUSALS_BEFORE_PAUSE) statements.push(postpone('recipient', until, 0, 'AND lasting = 0'))
     }

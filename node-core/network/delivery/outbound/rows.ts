@@ -40,7 +40,7 @@ export interface QueuedMessage {
 type Outage = { until: number; error: string | null }
 
 export const ofRow = 'account = ? AND message = ? AND recipient = ?'
-export type Scope = 'host' | 'recipient' | 'stream'
+export type Scope = 'host' | 'recipient'
 /** Without the range, SQLite prefers to scan all of the account's rows. */
 export const pendingOf = (column: Scope): string => `account = ? AND ${column} = ? AND due >= 0`
 export const waitingOf = (column: Scope): string => `${pendingOf(column)} AND resend IS NULL`
@@ -77,12 +77,17 @@ export function createRows(
   function insertions(account: Did, messages: readonly QueuedMessage[]): Statement[] {
     const { id } = accountOf(account)
     const { keyed, sealer } = keysOf(id)
-    const sql = `INSERT INTO delivery_queue (account, message, recipient, sealed, created, attempts, error, stream, urgent, lasting, host, due)
+    const insert = (
+      lastInStream: string,
+    ): string => `INSERT INTO delivery_queue (account, message, recipient, sealed, created, attempts, error, stream, urgent, lasting, host, due)
       VALUES (?, ?, ?, ?, ?, 0, ?, ?, ?, ?,
         coalesce((SELECT host FROM delivery_queue WHERE ${pendingOf('recipient')} LIMIT 1), ?),
-        coalesce((SELECT due FROM delivery_queue WHERE ${waitingOf('recipient')} AND stream = ? ORDER BY due DESC LIMIT 1), ?))
+        coalesce((SELECT due FROM delivery_queue WHERE ${lastInStream} ORDER BY due DESC LIMIT 1), ?))
       ON CONFLICT (account, message, recipient) DO UPDATE SET stream = excluded.stream, lasting = excluded.lasting
         WHERE delivery_queue.stream <> excluded.stream`
+    // A chat is one long stream, and a Fediverse account has many short ones, so each uses another index.
+    const forNode = insert(`${waitingOf('recipient')} AND stream = ?`)
+    const forServer = insert('stream = ? AND due IS NOT NULL AND resend IS NULL')
     return messages.flatMap((message) =>
       message.targets.map((target): Statement => {
         const { key, time } = message
@@ -95,7 +100,8 @@ export function createRows(
         const skipsOutage = revokes && (urgent || !isDid(target.to)) && error !== 'too-many-requests'
         const sealed = sealer.seal(associatedData(account, key, recipient), toCbor(target))
         const values = [id, key, recipient, sealed, time, error, stream, Number(urgent), Number(lasting)]
-        const due = [id, recipient, revokes ? null : stream, skipsOutage ? 0 : until]
+        const [sql, scope] = isDid(target.to) ? [forNode, [id, recipient]] : [forServer, []]
+        const due = [...scope, revokes ? null : stream, skipsOutage ? 0 : until]
         return { sql, parameters: [...values, id, recipient, host, ...due] }
       }),
     )
