@@ -24,7 +24,7 @@ async function formCircle(owner: ProcessNode, member: ProcessNode, who: string):
   await owner.call('circles.invite', { circle, who })
   await eventually(() => member.call('circles.get', { circle })).toMatchObject({ state: 'invited' })
   await member.call('circles.accept', { circle })
-  await eventually(() => member.call('circles.get', { circle })).toMatchObject({ state: 'active' })
+  await eventually(() => member.call('circles.get', { circle })).toMatchObject({ confirmed: true })
   return circle
 }
 async function share(author: ProcessNode, circle: string, text: string): Promise<void> {

@@ -9,7 +9,9 @@ import { LOOPBACK } from '../kit/network/bare-peer.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { type ProcessNode, userOn } from '../kit/nodes/process-node.ts'
 import { releasedMachine } from '../kit/nodes/released-node.ts'
+import { settled, socialNode } from '../kit/nodes/social-node.ts'
 import { requires } from '../kit/requires.ts'
+import { publish } from '../kit/social/feed.ts'
 import { claudeSession } from '../kit/social/sessions.ts'
 
 const transports = { https: ['--allow-loopback-peers'], libp2p: ['--p2p-listen', LOOPBACK] }
@@ -187,3 +189,31 @@ it.for(['released', 'current'])(
     expect(current.errors).toEqual([])
   },
 )
+
+it('gives a released node the posts since its invitation after it joins, and a newcomer’s post after the owner confirms', async (context) => {
+  await requires(context, 'release')
+  await using old = await userOn(await releasedMachine(), 'old')
+  await using owner = await socialNode({ handle: 'owner' })
+  await using newcomer = await socialNode({ handle: 'newcomer' })
+  const { id: circle } = await owner.call('circles.create', { name: 'Family' })
+  const policy = { circles: [circle] }
+  await publish(owner, 'Before the invitation', policy)
+  await owner.call('circles.invite', { circle, who: await old.invite() })
+  const welcome = await publish(owner, 'Welcome', policy)
+  expect(await owner.call('shares.get', { share: welcome })).toMatchObject({ noRecipients: 'invited' })
+  await old.call('circles.accept', { circle })
+  await expect.poll(() => feedOf(old)).toEqual([welcome])
+
+  await owner.call('circles.invite', { circle, who: newcomer.address })
+  await settled(owner)
+  await owner.stop()
+  const { id: byOld } = await old.call('shares.create', { comment: 'Hello', policy })
+  await newcomer.call('circles.accept', { circle })
+  const { id: byNewcomer } = await newcomer.call('shares.create', { comment: 'Glad to be here', policy })
+  await newcomer.node.idle()
+  await owner.start()
+  await newcomer.call('delivery.retry', {})
+  await expect.poll(() => feedOf(old)).toEqual([byNewcomer, byOld, welcome])
+  await expect.poll(() => feedOf(newcomer)).toEqual([byNewcomer, byOld])
+  expect(await newcomer.call('delivery.status', {})).toMatchObject({ failed: 0 })
+})

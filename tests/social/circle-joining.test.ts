@@ -1,5 +1,6 @@
 /** Who gets a circle's posts while someone is joining or being removed. Ada owns the circle, Bo is its admin and Cy a member. */
 import { expect, it } from 'vitest'
+import { parkingLimits } from '../../node-core/network/delivery/parking.ts'
 import { circleRemoving } from '../../node-core/social/circles/messages.ts'
 import { circles, epochKeys } from '../../node-core/social/circles/store.ts'
 import { progresses } from '../../node-core/social/sharing/store.ts'
@@ -144,6 +145,34 @@ it('gives the user of a link the posts since it was made, but none from the time
   await world.settle().then(world.settle)
   expect(await di.call('circles.get', { circle })).toMatchObject({ state: 'active', openLinks: 0 })
   expect(await feedIds(di)).toEqual([])
+})
+
+it('sends the replies along with a post that a person gets later', async () => {
+  await using world = await apart()
+  const [ada, bo, , di] = world.machines
+  await bo.call('feed.reply', { id: adas, text: 'Well put' })
+  await world.visit(ada)
+  await ada.call('circles.invite', { circle, who: di.did, earlierPosts: true })
+  await world.visit(di)
+  await di.call('circles.accept', { circle })
+  await world.settle()
+  expect(await replyTexts(di, adas)).toEqual(['Well put'])
+})
+
+it('never lets the posts of an unanswered invitation fill the room for parked messages', async () => {
+  await using world = await apart()
+  const [ada, , , di] = world.machines
+  const { id } = await ada.call('circles.create', { name: 'Busy' })
+  await ada.call('circles.invite', { circle: id, who: di.did })
+  for (let n = 0; n <= parkingLimits.perSender; n++)
+    await ada.call('shares.create', { comment: `Post ${n}`, policy: { circles: [id] } })
+  await world.visit(di)
+  expect(di.mailbox).toEqual([])
+  await di.call('circles.accept', { circle: id })
+  await world.visit(ada)
+  await world.wait(2 * 86_400_000)
+  await world.visit(di, ada, di)
+  expect(await feedIds(di)).toHaveLength(parkingLimits.perSender + 1)
 })
 
 it('gives a new member the anonymous posts since their invitation', async () => {

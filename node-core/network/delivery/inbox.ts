@@ -150,7 +150,7 @@ export function createInbox(
       if (!(await handle(type, message))) throw new VivimError('envelope-replayed')
     } catch (error) {
       if (!(error instanceof Parked)) throw error
-      if (error.isKept) await parking.park(account, { from, reason: error.reason, payload })
+      if (error.isKept) await parking.park(account, { from, reason: error.reason, payload }, error.isKept === 'if-room')
       // A sender that takes no receipts would hold back all its later messages.
       if (payload.receipt) throw new VivimError('message-parked')
     }

@@ -12,15 +12,21 @@ import type { Payload } from './wire/envelope.ts'
 
 export const parkingLimits = { messages: 500, perSender: 100, age: 30 * DAY } as const
 
+/** The part of each limit that `if-room` messages may fill. */
+const LONG_WAIT_SHARE = 0.8
+
 /** The reason of messages that wait for room in the quota. The hourly maintenance tries them again. */
 export const NO_ROOM = 'quota'
 
 /** A handler throws this to be called again after `unpark` with the same reason. The sender gets no confirmation until then. */
 export class Parked extends VivimError {
   readonly reason: string
-  /** False if this copy is of no use, so that only a later one from the sender can be confirmed. */
-  readonly isKept: boolean
-  constructor(reason: string, isKept = true) {
+  /**
+   * False if this copy is of no use, so that only a later one from the sender can be confirmed. `if-room`: it may wait for
+   * weeks, so it is kept only while that leaves room for other messages.
+   */
+  readonly isKept: boolean | 'if-room'
+  constructor(reason: string, isKept: Parked['isKept'] = true) {
     super('message-parked')
     this.reason = reason
     this.isKept = isKept
@@ -72,13 +78,15 @@ export function createParking(context: ContextWith<'accounts' | 'clock' | 'stora
     unpark,
     trim: parked.trim,
     /** Error: `unavailable` if there is no room, so that the sender keeps the message. */
-    park: (account: Did, message: ParkedMessage): Promise<void> =>
+    park: (account: Did, message: ParkedMessage, onlyIfRoom = false): Promise<void> =>
       exclusive(account, async () => {
         if (await parked.get(account, keyOf(message))) return
-        if (
-          (await parked.count(account)) >= parkingLimits.messages ||
-          (await parked.count(account, { group: message.from })) >= parkingLimits.perSender
-        ) {
+        const used = Math.max(
+          (await parked.count(account)) / parkingLimits.messages,
+          (await parked.count(account, { group: message.from })) / parkingLimits.perSender,
+        )
+        if (onlyIfRoom && used >= LONG_WAIT_SHARE && message.payload.receipt) return
+        if (used >= 1) {
           // Its sender keeps it until the receipt, and sends it again.
           if (message.reason === NO_ROOM && message.payload.receipt) return
           throw new VivimError('unavailable')

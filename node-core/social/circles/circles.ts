@@ -95,10 +95,11 @@ export function createCircles(
       if (offer) return offer.accepted ? 'joining' : 'invited'
       return (await context.records(account).get(formerCircles, id)) ? 'former' : 'unknown'
     },
-    async parkWhileJoining(account, from) {
+    async parkWhileJoining(account, from, wasParked) {
       await joining.parkIfInvitedWith(account, from)
-      for (const { id, unconfirmed } of await feature.rosters(account))
-        if (unconfirmed.has(from)) throw new Parked(circleScope(id))
+      // Just after joining, the parked posts may not have been opened yet. Parking a member's message once puts it behind them.
+      for (const { id, members, unconfirmed } of await feature.rosters(account))
+        if (unconfirmed.has(from) || (members.has(from) && !wasParked)) throw new Parked(circleScope(id), 'if-room')
     },
     epochKey: async (account, id, epoch) => (await context.records(account).get(epochKeys, epochName(id, epoch)))?.key,
     async view(account, id, viewer) {

@@ -70,7 +70,7 @@ export function createJoining(
 
   async function parkIfInvited(account: Did, circle: string): Promise<void> {
     if ((await offers.get(account, circle)) && !(await records(account).get(circles, circle)))
-      throw new Parked(circleScope(circle))
+      throw new Parked(circleScope(circle), 'if-room')
   }
 
   return {

@@ -49,7 +49,7 @@ export interface Circles {
   /** For a circle without a roster. `joining`: accepted, but the key has not arrived. `former`: declined, left or removed. */
   standing(account: Did, circle: string): Promise<'invited' | 'joining' | 'former' | 'unknown'>
   /** Throws `Parked` if the sender's posts may be parked, because the joining of either side is unfinished. */
-  parkWhileJoining(account: Did, from: string): Promise<void>
+  parkWhileJoining(account: Did, from: string, wasParked?: boolean): Promise<void>
   /** Starts the epoch of an invite link to an own circle. `earlierPosts` adds the account's earlier posts. Error: `not-found`. */
   openLink(account: Did, circle: string, link: { id: string; expires: number; earlierPosts?: boolean | undefined }): Promise<void>
   /** Does nothing for a link that is unknown or used. */

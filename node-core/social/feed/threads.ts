@@ -28,6 +28,8 @@ import { mentionsHandle, refOf } from './rules.ts'
 /** Relaying writes to the log. Beyond this rate, readers get other people's public replies when they open the thread. */
 const PUBLIC_RELAYS_PER_HOUR = 60
 const ANSWER_BYTES = 400_000
+/** Of the replies that follow a post to a new reader, in one message. The rest come when the reader opens the thread. */
+const NEW_READER_BYTES = 150_000
 const ANSWER_REPLIES = 100
 /** No edit can outdate a deletion. */
 const FINAL = Number.MAX_SAFE_INTEGER
@@ -177,9 +179,30 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
       notifications.refresh(account, 'feed')
     })
 
-  delivery.on(threadMessage, async ({ account, from, body }) => {
-    if (!(await posts.find(account, body.post))) await sharing.parkWhileJoining(account, from)
+  delivery.on(threadMessage, async ({ account, from, body, wasParked }) => {
+    if (!(await posts.find(account, body.post))) await sharing.parkWhileJoining(account, from, wasParked)
     await apply(account, from, body)
+  })
+
+  sharing.onNewReaders(async (batch, account, id, readers) => {
+    const post = (await posts.find(account, id))?.post
+    if (!post) return
+    const replies: Relayed[] = []
+    let size = 0
+    for (const reply of await responses.replies(account, id)) {
+      if (!reply.proof || !isShareable(post, reply) || (await people.isBlocked(account, reply.author))) continue
+      size += reply.proof.length
+      if (size > NEW_READER_BYTES || replies.length === ANSWER_REPLIES) break
+      replies.push(relayedForm(reply))
+    }
+    if (replies.length > 0)
+      delivery.send(
+        batch,
+        account,
+        threadMessage,
+        { post: id, replies, deleted: [], ...(await responses.reactions(account, id)) },
+        readers,
+      )
   })
 
   delivery.answer(threadRequest, async ({ account, from, body }) => {

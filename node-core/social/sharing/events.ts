@@ -9,6 +9,7 @@ export interface Announcer {
   post(account: Did, post: StoredPost): Promise<void>
   /** Returns false if the post must still be announced with `post`. */
   newPost(batch: RecordBatch, account: Did, post: StoredPost): Promise<boolean>
+  newReaders(batch: RecordBatch, account: Did, id: string, readers: readonly string[]): Promise<void>
   withdrawal(account: Did, withdrawal: Withdrawal): Promise<void>
 }
 
@@ -16,7 +17,9 @@ export function createPostEvents(): PostEvents & { announce: Announcer } {
   const postListeners: Parameters<PostEvents['onPost']>[0][] = []
   const withdrawalListeners: Parameters<PostEvents['onWithdrawal']>[0][] = []
   const newPostListeners: Parameters<PostEvents['onNewPost']>[0][] = []
+  const readerListeners: Parameters<PostEvents['onNewReaders']>[0][] = []
   return {
+    onNewReaders: (listener) => void readerListeners.push(listener),
     onNewPost: (listener) => void newPostListeners.push(listener),
     onPost: (listener) => void postListeners.push(listener),
     onWithdrawal: (listener) => void withdrawalListeners.push(listener),
@@ -27,6 +30,9 @@ export function createPostEvents(): PostEvents & { announce: Announcer } {
       async newPost(batch, account, post) {
         const taken = await Promise.all(newPostListeners.map((listener) => listener(batch, account, post)))
         return taken.every(Boolean)
+      },
+      async newReaders(batch, account, id, readers) {
+        for (const listener of readerListeners) await listener(batch, account, id, readers)
       },
       async withdrawal(account, withdrawal) {
         for (const listener of withdrawalListeners) await listener(account, withdrawal)

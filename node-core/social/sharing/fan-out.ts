@@ -108,6 +108,9 @@ export async function fanOut(deps: SharingDeps, batch: RecordBatch, access: Acce
     const sending = { ...post, proofs: await prove(claims, post.to), inlineBytes }
     if (share.snapshot) progress.messages.push(await sendPost(deps, batch, next, share.snapshot, sending))
   }
+  const newReaders =
+    isPublic || before.published === undefined ? [] : [...plan.sent.keys()].filter((id) => !situation.sent.has(id))
+  if (newReaders.length > 0) await deps.announce.newReaders(batch, account, share.id, newReaders)
   progress.messages = progress.messages.slice(-MAX_TRACKED_MESSAGES)
   await (before.published === undefined ? addSent : saveSent)(batch, share.id, plan.sent)
   return progress

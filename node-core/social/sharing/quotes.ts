@@ -84,7 +84,7 @@ export function withQuoteRemoval(deps: SharingDeps, open: OpenPackage): Announce
   }
 
   return {
-    newPost: announce.newPost,
+    ...announce,
     async post(account, post) {
       const before = await deps.posts.find(account, post.id)
       if (before && before.revision < post.revision) {

@@ -117,14 +117,14 @@ export function receivePosts(deps: SharingDeps, downloads: Downloads): Receiver 
   /** For a circle that the account does not have. Returns only if its key is worth asking for. */
   async function checkJoining(account: Did, circle: string, from: string, wasParked = false): Promise<void> {
     const standing = await circles.standing(account, circle)
-    if (standing === 'invited') throw new Parked(circleScope(circle))
+    if (standing === 'invited') throw new Parked(circleScope(circle), 'if-room')
     // A restored node may have joined after its backup.
     if (standing === 'joining' || reconcile.isHeld(account, circle)) return
     const isTrusted = await deps.people.isTrusted(account, from)
     // The author's member list may still name this account, if the owner is away.
     if (standing === 'former' || (wasParked && !isTrusted)) throw new VivimError('not-a-member')
     // The post may have overtaken the invitation. A stranger has to send it again.
-    throw new Parked(circleScope(circle), isTrusted)
+    throw new Parked(circleScope(circle), isTrusted && 'if-room')
   }
 
   delivery.on(
@@ -143,7 +143,7 @@ export function receivePosts(deps: SharingDeps, downloads: Downloads): Receiver 
         await circles.askForKey(account, circle, epoch, from)
         throw new Parked(circleScope(circle))
       }
-      if (roster.unconfirmed.has(from)) throw new Parked(circleScope(circle))
+      if (roster.unconfirmed.has(from)) throw new Parked(circleScope(circle), 'if-room')
       if (!mayShareTo(roster, from)) throw new VivimError('not-found')
       const post = receivedPost(from, parseJson(wirePost, await openBox(key, groupPurpose(circle, from), sealed)))
       await store(account, { ...post, audience: 'circle', circle: { id: circle, name: roster.name } }, proofs, carried)

@@ -22,12 +22,14 @@ export interface Withdrawal {
   revision: number
 }
 
-/** Apart from `onNewPost`, listeners run outside record batches, at least once, and not in the order of revisions. */
+/** Apart from those that are given a batch, listeners run outside record batches, at least once, and not in the order of revisions. */
 export interface PostEvents {
   /** Calls `listener` with each own post, and with each received one once it is verified and decrypted. */
   onPost(listener: (account: Did, post: StoredPost) => Promise<unknown>): void
   /** Offers a new own post inside the batch that publishes it. Unless `listener` returns true, `onPost` follows. */
   onNewPost(listener: (batch: RecordBatch, account: Did, post: StoredPost) => Promise<boolean>): void
+  /** Calls `listener` inside the batch that sends an existing private post to people who did not have it. */
+  onNewReaders(listener: (batch: RecordBatch, account: Did, id: string, readers: readonly ActorId[]) => Promise<void>): void
   onWithdrawal(listener: (account: Did, withdrawal: Withdrawal) => Promise<void>): void
 }
 
@@ -41,7 +43,7 @@ export interface Sharing extends PostEvents {
   /** Notes that someone has a public share without being sent it, so that its edits and its withdrawal reach them. */
   addReader(account: Did, id: string, reader: ActorId): Promise<void>
   /** For a message about an unknown post. Throws `Parked` if the post may itself be parked until someone has joined a circle. */
-  parkWhileJoining(account: Did, author: ActorId): Promise<void>
+  parkWhileJoining(account: Did, author: ActorId, wasParked?: boolean): Promise<void>
   /** Those whom `addReader` noted. */
   readersOf(account: Did, id: string): Promise<ActorId[]>
   /** Revokes every share, and queues the messages. */

@@ -116,10 +116,10 @@ function CirclePage({ circle }: { circle: CircleDetail }) {
   )
 }
 
-function WaitingForOwner({ circle: { state, confirmed, waiting, owner } }: { circle: CircleDetail }) {
+function WaitingForOwner({ circle: { state, confirmed, waiting, owner, can } }: { circle: CircleDetail }) {
   const text = useText()
   if (state !== 'active') return null
-  if (!confirmed) return <Notice>{text('places.circle.unconfirmed', { name: owner.name })}</Notice>
+  if (!confirmed && can.includes('share')) return <Notice>{text('places.circle.unconfirmed', { name: owner.name })}</Notice>
   if (waiting.length === 0) return null
   return (
     <Notice>

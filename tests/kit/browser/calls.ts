@@ -54,7 +54,7 @@ export async function befriend(ada: NodeClient['call'], bo: NodeClient['call']):
   await ada('circles.invite', { circle, who: (await bo('delivery.invite', {})).link })
   await expect.poll(async () => (await bo('circles.list', {})).items, longPoll).toHaveLength(1)
   await bo('circles.accept', { circle })
-  await expect.poll(async () => (await bo('circles.list', {})).items[0]?.state, longPoll).toBe('active')
+  await expect.poll(async () => (await bo('circles.list', {})).items[0]?.confirmed, longPoll).toBe(true)
   return [(await ada('account.get', {})).did, (await bo('account.get', {})).did]
 }
 

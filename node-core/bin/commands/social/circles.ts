@@ -19,7 +19,7 @@ const detailLines = (circle: CircleDetail): string[] => [
   ...circle.members.map(({ person, role, state }) => `  ${nameOf(person)}  ${state === 'active' ? role : state}`),
   ...(circle.openLinks > 0 ? [`  ${pluralize(circle.openLinks, 'unused invite link')}`] : []),
   ...circle.waiting.map(({ action, person }) => `Waiting for the owner: ${waitingVerbs[action]} ${nameOf(person)}`),
-  ...(circle.state === 'active' && !circle.confirmed
+  ...(circle.can.includes('share') && !circle.confirmed
     ? ['You can read and post. The others see your posts after the owner has next opened VIVIM.']
     : []),
 ]

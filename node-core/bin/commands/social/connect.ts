@@ -21,7 +21,7 @@ const RELAYS_SEE =
   'A mail relay sees your IP address, which mailboxes write to each other, when, and how much. It gets no name and no content.'
 const SIGN_UP_WAIT_MS = 20_000
 
-async function afterSignUp(node: NodeClient, signal: AbortSignal): Promise<MailStatus> {
+export async function afterSignUp(node: NodeClient, signal: AbortSignal): Promise<MailStatus> {
   for (const deadline = performance.now() + SIGN_UP_WAIT_MS; ; await setTimeout(200, undefined, { signal })) {
     const status = await node.call('mail.status', {}, signal)
     if (status.state !== 'connecting' || performance.now() > deadline) return status

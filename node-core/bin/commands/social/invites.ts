@@ -9,7 +9,7 @@ import { command } from '../../cli/arguments.ts'
 import { formatDateTime } from '../../cli/format.ts'
 import { chooseEarlierPosts, earlierPostsOption } from '../../cli/sharing/earlier-posts.ts'
 import { findCircle, nameOf, oneOf, pageLines, printResult, textUpTo } from '../../cli/social.ts'
-import { connectCommand, reachTexts } from './connect.ts'
+import { afterSignUp, connectCommand, reachTexts } from './connect.ts'
 import { personLine } from './people.ts'
 
 const aDid = { what: 'a DID from “vivim connect help”', accepts: (text: string) => did.safeParse(text).success }
@@ -74,6 +74,8 @@ const invite = command({
     await using node = await connect()
     const id = circle && (await findCircle(node, circle, signal))
     const earlierPosts = id ? await chooseEarlierPosts({ terminal, signal }, node, id, withEarlier) : undefined
+    // Signing up starts with the first profile, and a link that is made before it ends names no mailbox.
+    await afterSignUp(node, signal)
     const result = once
       ? await node.call('invites.create', { circle: id, earlierPosts }, signal)
       : await node.call('delivery.invite', {}, signal)
