@@ -4,14 +4,18 @@
  * Invariant: nothing else in this process opens `lock.db` or `store.db` directly. On POSIX, closing any descriptor of a file
  * drops all of the process's locks on it.
  */
+
 import { open, rm } from 'node:fs/promises'
 import Database from 'better-sqlite3'
 import { VivimError } from '../../contract/errors.ts'
+import { allowSqliteUris } from '../../util/sqlite-uris.ts'
 import { syncFolder } from '../durable-file.ts'
 import { readIfThere } from '../optional-file.ts'
 import { toStorageError } from './errors.ts'
 import { makePrivateFile, storeFiles } from './files.ts'
 import { isDiskFull, releaseReserve } from './reserve.ts'
+
+allowSqliteUris()
 
 export interface DirectoryLock {
   /** Whether the last holder ended without a clean release. */

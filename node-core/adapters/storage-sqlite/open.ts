@@ -1,9 +1,13 @@
 /** Opens and configures SQLite connections. */
+
 import { existsSync } from 'node:fs'
 import Database from 'better-sqlite3'
 import { VivimError } from '../../contract/errors.ts'
+import { allowSqliteUris } from '../../util/sqlite-uris.ts'
 import { Connection } from './connection.ts'
 import { toStorageError } from './errors.ts'
+
+allowSqliteUris()
 
 /** ASCII `VIVM`. Identifies our database files. */
 export const applicationId = 0x5649564d

@@ -4,7 +4,7 @@
 const marker = /\ue200([^\ue200\ue201]*)\ue201|[\ue200-\ue206]/g
 const chatgptCitation = /\ue200(?:file)?cite[^\ue200\ue201]*\ue201/g
 /** Grok's are elements that name a card by its id. */
-const grokCard = /<grok:render [^<>]*>\s*(?:<argument [^<>]*>[^<]*<\/argument>\s*){0,20}<\/grok:render>/g
+export const grokCard = /<grok:render [^<>]*>\s*(?:<argument [^<>]*>[^<]*<\/argument>\s*){0,20}<\/grok:render>/g
 
 /** Removes the markers that mean nothing without the provider's data. */
 export const withoutCitationMarkers = (text: string): string => text.replace(chatgptCitation, '').replace(grokCard, '')

@@ -28,6 +28,8 @@ const companion = new RegExp(
 )
 /** Files without conversations that are listed by name. The rest are counted. */
 const UNUSED_NAMED = 50
+/** The findings that are held back while a format has found no message. */
+const MAX_HELD = 1000
 
 /** Errors: `import-unknown-format`, `import-empty`. */
 export async function routeFiles(source: ExportSource, signal: AbortSignal): Promise<Routes> {
@@ -88,10 +90,12 @@ export async function* readRoutes(
         },
       }),
     )
-    for await (const item of format.read({ name: source.name, files }, context)) {
+    const own = source.files.filter(({ path }) => source.files.length === 1 || owners.get(path) === format)
+    const items = format.read({ name: source.name, files }, context)
+    for await (const routed of withFallback(items, format, own, contextFor)) {
       // A format may open a file that it did not recognize. That counts only if something came of it.
-      if (item.ref.startsWith(reading)) used.add(reading)
-      yield { item, format }
+      if (routed.item.ref.startsWith(reading)) used.add(reading)
+      yield routed
     }
     // Formats select files by name, so a renamed file needs a run of its own.
     for (const file of format.name === 'vivim' ? [] : source.files)
@@ -103,6 +107,44 @@ export async function* readRoutes(
     ({ path, size }) => size > 2 && !used.has(path) && !owners.has(path) && !companion.test(path),
   )
   for await (const item of reportUnused(unused)) yield { item }
+}
+
+type Routed = { item: ImportItem; format: Format }
+
+const hasMessage = (item: ImportItem): boolean =>
+  item.type === 'conversation' && item.conversation.messages.some(({ parts }) => parts.some(({ type }) => type !== 'unknown'))
+
+/** Passes the items on once one has a message. If none has, it yields nothing and returns them. */
+async function* ifAnyMessage(items: AsyncIterable<ImportItem>, format: Format): AsyncGenerator<Routed, ImportItem[] | undefined> {
+  let held: ImportItem[] | undefined = []
+  for await (const item of items) {
+    if (held && held.length < MAX_HELD && !hasMessage(item)) held.push(item)
+    else {
+      for (const earlier of held ?? []) yield { item: earlier, format }
+      held = undefined
+      yield { item, format }
+    }
+  }
+  return held
+}
+
+/** If a format finds no message, each of its files goes to the next format that recognizes it and finds one. */
+async function* withFallback(
+  items: AsyncIterable<ImportItem>,
+  format: Format,
+  files: readonly ExportFile[],
+  contextFor: (format: Format) => FormatContext,
+): AsyncIterable<Routed> {
+  let held = yield* ifAnyMessage(items, format)
+  if (!held) return
+  // Our own formats are never mistaken, and a capture must not be read as anything else.
+  for (const file of format.source === 'vivim' || format.name === 'capture' ? [] : files)
+    for (const next of formats.slice(formats.indexOf(format) + 1)) {
+      if ((await next.detect(alone(file))) === 0 || (yield* ifAnyMessage(readAlone(next, file, contextFor(next)), next))) continue
+      held = held.filter(({ ref }) => !ref.startsWith(file.path))
+      break
+    }
+  for (const item of held) yield { item, format }
 }
 
 async function* readAlone(format: Format, file: ExportFile, context: FormatContext): AsyncIterable<ImportItem> {

@@ -1,13 +1,15 @@
 /** Runs an import: detects the format, validates the files and passes conversations to {@link Intake}. */
+
 import type { ImportFinding, ImportReport } from '../../contract/api/library/imports.ts'
 import { type Conversation, documentKindOf, type Json } from '../../contract/content.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import { type ImportReason, importReason } from '../../contract/library/import-reasons.ts'
-import { agentNameOf, type UnknownShape } from '../../contract/library/not-understood.ts'
+import { agentNameOf, doubtsIn, type UnknownShape } from '../../contract/library/not-understood.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { Intake } from '../../ports/intake.ts'
 import { readAccountHolder } from './account-holder.ts'
 import { linkContinuation } from './continuation.ts'
+import { noteDoubts } from './doubts.ts'
 import { findingOf } from './findings.ts'
 import type { ExportFile, ExportSource, Format, FormatContext } from './formats/format.ts'
 import { put } from './formats/message-builders.ts'
@@ -101,15 +103,17 @@ export async function runImport(
   const add = async (ref: string, conversation: Conversation, repaired: readonly ImportReason[] = []): Promise<void> => {
     const rejected = await rejectionReason(intake.add(conversation))
     if (rejected) return unreadable(ref, rejected)
-    for (const reason of repaired) warn(ref, reason)
+    for (const reason of [...repaired, ...doubtsIn(unknownIn(conversation))]) warn(ref, reason)
     if (isDocument(conversation)) return
     count(tally, conversation)
     progress.conversations++
     progress.messages += conversation.messages.length
   }
+  const productive = new Set<Format>()
   try {
     for await (const { item, format } of readRoutes(read, routes, contextFor)) {
       signal.throwIfAborted()
+      if (format && item.type === 'conversation') productive.add(format)
       if (item.type === 'unreadable') unreadable(item.ref, item.reason)
       else if (item.type === 'warning') {
         warn(item.ref, item.reason)
@@ -120,7 +124,10 @@ export async function runImport(
         if (format?.source !== 'vivim' && !isDocument(conversation)) await matchPositionalIds(conversation, intake.thread)
         const program = agentNameOf(format?.source ?? '')
         if (program) finishSession(item.ref, conversation, program)
-        if (format?.source !== 'vivim') linkContinuation(conversation)
+        if (format?.source !== 'vivim') {
+          linkContinuation(conversation)
+          noteDoubts(conversation)
+        }
         if (format?.titleFromPrompt && !conversation.title)
           put(
             conversation,
@@ -131,6 +138,8 @@ export async function runImport(
       }
       tell()
     }
+    if ([...productive].some((format) => !routes.formats.includes(format)))
+      onFormat([...productive].map(({ name }) => name).join(', '))
     await intake.flush()
   } catch (error) {
     // Wait for in-flight writes before reporting that the run ended.

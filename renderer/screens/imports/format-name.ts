@@ -6,7 +6,7 @@ export function formatName(format: string | null): string | undefined {
   return format
     ?.split(', ')
     .map((name) => {
-      const source = sources.find((one) => one === name.replace(/-(?:database|account)$/, ''))
+      const source = sources.find((one) => one === name.replace(/-(?:database|account|text|workspace)$/, ''))
       return source ? sourceNames[source] : name
     })
     .join(', ')

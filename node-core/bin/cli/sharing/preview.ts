@@ -1,5 +1,8 @@
 /** Prints everything that a share's recipients get, and then what was redacted or left out. */
+
 import type { FileCheck, Redaction, SharePreview } from '../../../contract/api/social/shares.ts'
+import { wordsOf } from '../../../contract/library/import-reasons.ts'
+import { doubtsIn } from '../../../contract/library/not-understood.ts'
 import type { PostUnit } from '../../../contract/social/post.ts'
 import { escapeControls, oneLine, pluralize, truncate } from '../format.ts'
 
@@ -19,7 +22,8 @@ function unitLines(
 }
 
 const notUnderstoodLines = ({ notUnderstood = [] }: SharePreview): string[] =>
-  notUnderstood.flatMap(({ program, records, missingHistory, newerTables }) => [
+  notUnderstood.flatMap(({ program, records, missingHistory, newerTables, ...doubts }) => [
+    ...doubtsIn(doubts).map((reason) => `This conversation has ${wordsOf(reason)}.`),
     ...(records > 0
       ? [`Written by a newer ${program}; ${pluralize(records, 'record was', 'records were')} not understood.`]
       : []),

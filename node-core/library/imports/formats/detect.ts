@@ -1,4 +1,6 @@
 /** Path helpers and cached file prefixes for format detection. */
+import { lines } from '../reading/lines.ts'
+import { isJsonLinesName } from '../reading/names.ts'
 import type { ExportFile, ExportSource } from './format.ts'
 
 /** Bytes read from a file to detect its format. */
@@ -29,7 +31,22 @@ export function headText(file: ExportFile, bytes = headBytes): Promise<string> {
   return head
 }
 
-const readHead = async (file: ExportFile, bytes: number) => decoder.decode(await file.head(bytes))
+/** The number of lines of a JSON Lines file that detection gets to see, however long the first ones are. */
+const headLines = 6
+
+async function readHead(file: ExportFile, bytes: number): Promise<string> {
+  const start = decoder.decode(await file.head(bytes))
+  if (!isJsonLinesName(file.path)) return start
+  // A crash can leave zero bytes in place of a record.
+  let head = start.split('\0').filter(Boolean).join('\n')
+  const seen = start.split('\n', headLines).length
+  if (file.size <= bytes || seen === headLines || !/^\s*(?:\{|$)/.test(head)) return head
+  for await (const line of lines(file, { limit: bytes })) {
+    if (line.number > seen && 'text' in line) head += `\n${line.text}`
+    if (line.number >= headLines) break
+  }
+  return head
+}
 
 /** Returns the `.json` files, or the source's only file regardless of its name. */
 export const jsonFiles = (source: ExportSource): readonly ExportFile[] =>

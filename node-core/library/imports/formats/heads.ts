@@ -18,11 +18,14 @@ export function candidates(source: ExportSource, ...endings: string[]): ExportFi
 }
 
 /** Tests the start of about 24 evenly spaced files. True if any passes. */
-export async function anyHead(files: readonly ExportFile[], test: (head: string) => boolean): Promise<boolean> {
+export async function anyHead(
+  files: readonly ExportFile[],
+  test: (head: string, file: ExportFile) => boolean | Promise<boolean>,
+): Promise<boolean> {
   const step = Math.max(1, Math.floor(files.length / 24))
   for (let at = 0; at < files.length; at += step) {
     const file = files[at]
-    if (file && test(await headText(file))) return true
+    if (file && (await test(await headText(file), file))) return true
   }
   return false
 }

@@ -10,6 +10,7 @@ import { capture, sharePage } from './capture/capture.ts'
 import { chatgpt } from './chatgpt/chatgpt.ts'
 import { claude } from './claude/claude.ts'
 import { claudeCode } from './claude-code/claude-code.ts'
+import { claudeCodeText } from './claude-code/text-export.ts'
 import { cline } from './cline/cline.ts'
 import { codex } from './codex/codex.ts'
 import { copilot } from './copilot/copilot.ts'
@@ -19,6 +20,7 @@ import { deepseek } from './deepseek/deepseek.ts'
 import { baseName, headText } from './detect.ts'
 import type { ExportSource, Format } from './format.ts'
 import { gemini } from './gemini/gemini.ts'
+import { geminiWorkspace } from './gemini/workspace.ts'
 import { geminiCli } from './gemini-cli/gemini-cli.ts'
 import { copilotCli } from './github-copilot/cli.ts'
 import { vscodeChat } from './github-copilot/vscode.ts'
@@ -49,6 +51,7 @@ export const formats: readonly Format[] = [
   chatgpt,
   claude,
   gemini,
+  geminiWorkspace,
   deepseek,
   qwenCode,
   claudeCode,
@@ -78,6 +81,7 @@ export const formats: readonly Format[] = [
   sharePage,
   perplexity,
   perplexityAccount,
+  claudeCodeText,
   markdown,
   plainMessages,
 ]

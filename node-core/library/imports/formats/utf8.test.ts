@@ -59,10 +59,11 @@ describe.each(Object.keys(exportFormats) as ExportFormat[])('the %s importer', (
     const output = read.unreadable.filter(({ reason }) => reason.includes(`not valid UTF-8, at byte ${place}`))
     expect(output).toHaveLength(1)
     expect(read.unreadable).toHaveLength(before.unreadable.length + 1)
-    // Gemini's log lists turns, so only the affected turn is skipped.
-    const expected = name === 'gemini' ? before.conversations.length : before.conversations.length - 1
+    // These formats list turns, so only the affected turn is skipped.
+    const listsTurns = ['gemini', 'claude-code', 'codex'].includes(name)
+    const expected = listsTurns ? before.conversations.length : before.conversations.length - 1
     expect(read.conversations).toHaveLength(expected)
-    if (name !== 'gemini') expect(read.conversations).toEqual(before.conversations.filter((one) => one !== victim))
+    if (!listsTurns) expect(read.conversations).toEqual(before.conversations.filter((one) => one !== victim))
     expect(JSON.stringify(read)).not.toContain('\ufffd')
   })
 })

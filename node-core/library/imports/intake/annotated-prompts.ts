@@ -3,6 +3,7 @@
  * it would move them to other text. Such a prompt keeps its stored parts. Sharing still leaves the injected text out.
  * An answer whose tool content is now set apart keeps one part for each of its stored units.
  */
+
 import type { Conversation, Message, Part } from '../../../contract/content.ts'
 import { findInjected } from '../../../text/injected.ts'
 import { hexOf } from '../../../util/bytes.ts'
@@ -16,13 +17,14 @@ import {
   unitsOf,
   visibleContributions,
 } from '../../conversations/index.ts'
+import { alignUnits } from './align-units.ts'
 import type { AnnotationDeps } from './annotations.ts'
 
 const selectAnnotated = `SELECT conversation FROM note WHERE account = ? AND deleted = 0 AND conversation > 0
   UNION SELECT conversation FROM tagging WHERE account = ? AND is_on = 1`
 
-/** The keys of the messages that have a note or tag on one of their units. */
-async function annotatedMessages({ account, reader, keys }: AnnotationDeps, local: number): Promise<Set<string>> {
+/** The indexes of the units that have a note or tag, by the key of their message. */
+async function annotatedMessages({ account, reader, keys }: AnnotationDeps, local: number): Promise<Map<string, number[]>> {
   const notes = await reader.all<{ name: Uint8Array; sealed: Uint8Array }>(
     'SELECT name, sealed FROM note WHERE account = ? AND conversation = ? AND deleted = 0 AND sealed IS NOT NULL',
     [account.id, local],
@@ -31,7 +33,11 @@ async function annotatedMessages({ account, reader, keys }: AnnotationDeps, loca
     ...notes.map(({ name, sealed }) => openNote(account.id, keys, name, sealed)),
     ...(await taggingsIn({ reader, keysOf: () => keys }, account, local)),
   ]
-  return new Set(annotations.flatMap(({ target }) => (target?.message && target.unit !== undefined ? hexOf(target.message) : [])))
+  const units = new Map<string, number[]>()
+  for (const { target } of annotations)
+    if (target?.message && target.unit !== undefined)
+      units.set(hexOf(target.message), [...(units.get(hexOf(target.message)) ?? []), target.unit])
+  return units
 }
 
 /** Whether `stored` holds injected text that `fresh` has set apart. */
@@ -60,7 +66,8 @@ export function createPromptKeeper(deps: AnnotationDeps): (conversation: Convers
     for (const [index, message] of messages.entries()) {
       const old = stored.get(message.id)
       if (old?.role === 'user' && wasSeparated(old, message)) messages[index] = withParts(message, old)
-      else if (old?.role === 'assistant') keepUnits(old, message, messages)
+      else if (old && !(old.role === 'assistant' && keepUnits(old, message, messages)))
+        alignUnits(old, message, marked.get(messageKeyFor(message.id)) ?? [])
     }
   }
 }
@@ -70,13 +77,13 @@ const markup = /^[ \t]*(?:<tool-use[ >]|<think>|<details>|Tool use: |Read file: 
 const countMarkup = ({ parts }: Message): number =>
   parts.flatMap((part) => (part.type === 'text' && part.text.match(markup)) || []).length
 
-/** Changes `fresh` in place if its units would differ from the stored ones. Text that it no longer holds becomes tool content. */
-function keepUnits(stored: Message, fresh: Message, messages: readonly Message[]): void {
+/** Gives `fresh` the stored units if it was split or held such markup, and says so. Text that it lacks becomes tool content. */
+function keepUnits(stored: Message, fresh: Message, messages: readonly Message[]): boolean {
   const rest = messages.filter(({ id }) => id.startsWith(`${fresh.id}-rest`))
   const heldMarkup = countMarkup(stored) > countMarkup(fresh)
   const texts = ({ parts }: Message): number => parts.filter(({ type }) => type === 'text').length
   const wasWhole = rest.length > 0 && texts(stored) > texts(fresh)
-  if (!wasWhole && !stored.extra?.['keptUnits'] && !heldMarkup) return
+  if (!wasWhole && !stored.extra?.['keptUnits'] && !heldMarkup) return false
   const own = [fresh, ...rest].flatMap(({ parts }) => parts.flatMap((part) => (part.type === 'text' ? part.text : []))).join('\n')
   fresh.parts = unitsOf(stored).flatMap(({ part, text }): Part | Part[] => {
     const whole = stored.parts[part]
@@ -85,6 +92,7 @@ function keepUnits(stored: Message, fresh: Message, messages: readonly Message[]
   })
   fresh.extra = { ...fresh.extra, keptUnits: true }
   for (const copy of wasWhole || heldMarkup ? rest : []) copy.hidden = true
+  return true
 }
 
 /** Leaves out `extra.injected`, so that the next import recognizes the prompt again. */

@@ -1,11 +1,15 @@
 /** Reads another program's SQLite database from one consistent snapshot, without changing it. */
+import { existsSync, realpathSync, statSync } from 'node:fs'
+import { pathToFileURL } from 'node:url'
 import Database from 'better-sqlite3'
 import { attempt } from '../../../contract/attempt.ts'
 import type { Json, JsonObject } from '../../../contract/content.ts'
 import { isVivimError } from '../../../contract/errors.ts'
 import { importReason } from '../../../contract/library/import-reasons.ts'
+import { allowSqliteUris } from '../../../util/sqlite-uris.ts'
 import type { ExportFile } from '../formats/format.ts'
 import { importError } from './errors.ts'
+import { copyWithLog, withLog } from './write-ahead-log.ts'
 
 /** A row. Blobs are buffers. */
 export type Row = Readonly<Record<string, string | number | Buffer | null | undefined>>
@@ -23,19 +27,21 @@ export interface Snapshot extends Disposable {
 const MEMORY_BYTES = 128 * 1024 * 1024
 /** Milliseconds to wait for the program's write to finish. */
 const BUSY_MS = 3000
+/** A log that changed within this many milliseconds is being written. */
+const WRITING_MS = 250
 
 export const looksLikeDatabase = async (file: ExportFile): Promise<boolean> =>
   Buffer.from(await file.head(16)).toString('latin1') === 'SQLite format 3\0'
 
 /**
- * A local file is read in place, in one transaction. An uploaded or archived one is read in memory, with its write-ahead log
+ * A local file is read in one transaction. An uploaded or archived one is read in memory, with its write-ahead log
  * `wal`, so that no unencrypted copy reaches the disk.
  * Errors: `import-damaged`, `import-too-large`, `database-locked`.
  */
 export async function openSnapshot(file: ExportFile, wal?: ExportFile): Promise<Snapshot> {
   let opened: Database.Database | undefined
   try {
-    const database = (file.local === undefined ? undefined : inPlace(file.local, file.size)) ?? (await inMemory(file, wal))
+    const database = file.local === undefined ? await inMemory(file, wal) : withoutLock(await openLocal(file.local), file.size)
     opened = database
     return snapshotOf(database, file)
   } catch (error) {
@@ -44,21 +50,51 @@ export async function openSnapshot(file: ExportFile, wal?: ExportFile): Promise<
   }
 }
 
+/**
+ * Opens another program's database in a read transaction, without writing to its `-shm` file. An ordinary reader that finds no
+ * lock on that file truncates it, which kills a program that has lost its lock but still maps the file. Throws SQLite's errors.
+ */
+export async function openLocal(given: string, timeout = BUSY_MS): Promise<Database.Database> {
+  const path = realpathSync(given)
+  const log = statSync(`${path}-wal`, { throwIfNoEntry: false })
+  const copied = async (): Promise<Database.Database | undefined> => {
+    const bytes = statSync(path).size + (log?.size ?? 0) <= MEMORY_BYTES ? await copyWithLog(path) : undefined
+    return bytes && fromBytes(bytes)
+  }
+  // Without the program's lock, SQLite reads the whole log again after each commit, and gives up only after ten seconds.
+  const isWriting = log !== undefined && Date.now() - log.mtimeMs < WRITING_MS
+  const database = (isWriting ? await copied() : undefined) ?? inPlace(path, timeout) ?? (await copied())
+  if (!database) throw new Database.SqliteError('The database cannot be read safely now.', 'SQLITE_BUSY')
+  return database
+}
+
 /** Undefined if SQLite cannot open the file where it is, as in a read-only folder. */
-function inPlace(path: string, size: number): Database.Database | undefined {
+function inPlace(path: string, timeout: number): Database.Database | undefined {
+  allowSqliteUris()
+  // Windows neither loses locks nor truncates a mapped file.
+  const needsGuard = process.platform !== 'win32' && existsSync(`${path}-shm`)
   let database: Database.Database | undefined
   try {
-    database = new Database(path, { readonly: true, fileMustExist: true, timeout: BUSY_MS })
-    database.exec('BEGIN; SELECT count(*) FROM sqlite_schema')
-    if (size > MEMORY_BYTES || database.pragma('journal_mode', { simple: true }) === 'wal') return database
-    // Without a write-ahead log, a reader blocks the program's writes, so hold the lock only for a copy.
-    const copy = new Database(database.serialize(), { readonly: true })
-    database.close()
-    return copy
+    database = new Database(needsGuard ? `${pathToFileURL(path)}?readonly_shm=1` : path, {
+      readonly: true,
+      fileMustExist: true,
+      timeout,
+    })
+    return database.exec('BEGIN; SELECT count(*) FROM sqlite_schema')
   } catch (error) {
     database?.close()
-    if (/^SQLITE_(?:CANTOPEN|READONLY_(?:DIRECTORY|CANTINIT))/.test(codeOf(error))) return undefined
+    if (/^SQLITE_(?:CANTOPEN|PROTOCOL|READONLY_(?:DIRECTORY|CANTINIT|RECOVERY))/.test(codeOf(error))) return undefined
     throw error
+  }
+}
+
+/** Without a write-ahead log, a reader blocks the program's writes, so hold the lock only for a copy. */
+function withoutLock(database: Database.Database, size: number): Database.Database {
+  if (database.memory || size > MEMORY_BYTES || database.pragma('journal_mode', { simple: true }) === 'wal') return database
+  try {
+    return fromBytes(database.serialize())
+  } finally {
+    database.close()
   }
 }
 
@@ -69,34 +105,13 @@ async function inMemory(file: ExportFile, wal: ExportFile | undefined): Promise<
     const { buffer, byteOffset, byteLength } = await one.bytes(MEMORY_BYTES)
     return Buffer.from(buffer, byteOffset, byteLength)
   }
-  const bytes = wal ? withLog(await load(file), await load(wal)) : await load(file)
+  return fromBytes(wal ? withLog(await load(file), await load(wal)) : await load(file))
+}
+
+function fromBytes(bytes: Buffer): Database.Database {
   // An in-memory database cannot be in WAL mode, which these two header bytes declare.
   if (bytes.length >= 20) bytes.fill(1, 18, 20)
   return new Database(bytes, { readonly: true })
-}
-
-const WAL_HEADER = 32
-const FRAME_HEADER = 24
-
-/** Applies the committed frames of a write-ahead log (sqlite.org/fileformat2.html, section 4). */
-function withLog(database: Buffer, log: Buffer): Buffer {
-  if (log.length < WAL_HEADER) return database
-  const pageSize = log.readUInt32BE(8)
-  const step = FRAME_HEADER + pageSize
-  const salt = log.subarray(16, 24)
-  let end = 0
-  let pages = 0
-  // Frames left from before the last checkpoint have another salt.
-  for (let at = WAL_HEADER; at + step <= log.length && salt.equals(log.subarray(at + 8, at + 16)); at += step)
-    if (log.readUInt32BE(at + 4) > 0) [end, pages] = [at + step, log.readUInt32BE(at + 4)]
-  if (end === 0) return database
-  const merged = Buffer.alloc(Math.min(pages * pageSize, database.length + log.length))
-  database.copy(merged)
-  for (let at = WAL_HEADER; at < end; at += step) {
-    const to = (log.readUInt32BE(at) - 1) * pageSize
-    if (to >= 0 && to < merged.length) log.copy(merged, to, at + FRAME_HEADER, at + step)
-  }
-  return merged
 }
 
 function snapshotOf(database: Database.Database, file: ExportFile): Snapshot {

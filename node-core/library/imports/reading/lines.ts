@@ -5,6 +5,7 @@ import { type ImportReason, importReason } from '../../../contract/library/impor
 import type { ExportFile } from '../formats/format.ts'
 import { importError } from './errors.ts'
 import { elementLimit } from './limits.ts'
+import { isJsonLinesName } from './names.ts'
 import { SpanBuffer } from './span-buffer.ts'
 import { decode } from './text.ts'
 import { endsMidCharacter, firstNotUtf8, notUtf8 } from './utf8.ts'
@@ -69,5 +70,9 @@ export function assertText(path: string, first: Uint8Array): void {
   const utf16 = (first[0] === 0xff && first[1] === 0xfe) || (first[0] === 0xfe && first[1] === 0xff)
   if (utf16) throw importError('import-damaged', path, importReason('utf16'))
   const zero = first.subarray(0, 4096).indexOf(0)
-  if (zero >= 0) throw importError('import-damaged', path, importReason('not-text', { byte: zero }))
+  if (zero < 0) return
+  // A crash can leave zero bytes in a session. They cost only the lines that they are in.
+  const isSession =
+    isJsonLinesName(path) && (/\{"\w+": ?/.test(Buffer.from(first).toString('latin1')) || first.every((byte) => byte === 0))
+  if (!isSession) throw importError('import-damaged', path, importReason('not-text', { byte: zero }))
 }

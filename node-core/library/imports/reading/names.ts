@@ -102,3 +102,5 @@ const databaseNames = [
 /** The program that gives its database this name. */
 export const databaseOwner = (path: string): string | undefined =>
   databaseNames.find(([, name]) => name.test(baseName(path)))?.[0]
+
+export const isJsonLinesName = (path: string): boolean => /\.(?:jsonl|ndjson)$/i.test(path)

@@ -95,7 +95,7 @@ async function recordOutcome(
   if (end === 'failed') await folder.remember(files, 'failed', code)
   else {
     const refs = record.report?.warnings
-      .filter(({ code }) => /^(?:records|table)-unknown$/.test(code ?? ''))
+      .filter(({ code }) => /^(?:records|table|markup)-unknown$/.test(code ?? ''))
       .map(({ ref }) => ref)
     const isPartly = ({ path }: PendingFile): boolean => refs?.some((ref) => ref.includes(basename(path))) ?? false
     await folder.remember(

@@ -18,8 +18,8 @@ const sessionIds: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 
 /** Reads only ids, and never waits for a lock. A database that cannot be read now counts as one session. */
 async function sessionsIn(path: string, program: string): Promise<number> {
-  const { default: Database } = await import('better-sqlite3')
-  const database = attempt(() => new Database(path, { readonly: true, fileMustExist: true, timeout: 0 }))
+  const { openLocal } = await import('../reading/database.ts')
+  const database = await openLocal(path, 0).catch(() => undefined)
   const count = attempt(() => {
     // A view would run the file's own SQL.
     const isTable = database?.prepare("SELECT 1 FROM sqlite_schema WHERE type = 'table' AND rootpage > 0 AND name = ?")

@@ -1,8 +1,8 @@
-/** Finds the agent sessions in a share that their importer did not understand whole. */
+/** Finds the conversations in a share that their importer did not understand whole. */
 import type { SharePreview, ShareSource } from '../../../contract/api/social/shares.ts'
 import { isVivimError } from '../../../contract/errors.ts'
 import type { ConversationId } from '../../../contract/ids.ts'
-import { agentNameOf, notUnderstood } from '../../../contract/library/not-understood.ts'
+import { agentNameOf, doubtsIn, notUnderstood, sumDoubts } from '../../../contract/library/not-understood.ts'
 import { decoded } from '../../../contract/method.ts'
 import type { AccountCall, LibraryReads } from './select.ts'
 
@@ -16,11 +16,12 @@ export async function notUnderstoodIn(
   for (const conversation of new Set(items.map((id) => id.slice(0, 26) as ConversationId))) {
     try {
       const { source, extra } = decoded(await library['conversations.get']({ conversation }, call))
-      const [program, found] = [agentNameOf(source), notUnderstood.safeParse(extra?.['notUnderstood']).data]
-      if (!program || !found) continue
+      const [program, found] = [agentNameOf(source) ?? source, notUnderstood.safeParse(extra?.['notUnderstood']).data]
+      if (!found) continue
       const known = programs.get(program)
       programs.set(program, {
         program,
+        ...sumDoubts(known, found),
         records: found.records + (known?.records ?? 0),
         missingHistory: found.missingHistory || Boolean(known?.missingHistory),
         newerTables: found.newerTables || Boolean(known?.newerTables),
@@ -34,4 +35,5 @@ export async function notUnderstoodIn(
 }
 
 export const countNotUnderstood = (programs: SharePreview['notUnderstood'] = []): number =>
-  programs.reduce((sum, one) => sum + one.records + Number(one.missingHistory) + Number(one.newerTables), 0)
+  programs.reduce((sum, one) => sum + one.records + Number(one.missingHistory) + Number(one.newerTables), 0) +
+  programs.flatMap(doubtsIn).reduce((sum, { params }) => sum + params.count, 0)

@@ -1,10 +1,12 @@
 /** Reads a conversation from a page's HTML or from copied text. Pages unmount old turns, so either may be incomplete. */
+
 import { Parser } from 'htmlparser2'
 import type { Role } from '../../../../contract/content.ts'
 import { importReason } from '../../../../contract/library/import-reasons.ts'
 import { htmlToMarkdown } from '../../../../text/html-to-markdown.ts'
 import { labelsToConfirm } from '../../../../text/speaker-labels.ts'
 import { fallbackTitle } from '../../titles.ts'
+import { claudeCodeText } from '../claude-code/text-export.ts'
 import { put } from '../message-builders.ts'
 import { buildMessage, linearConversation } from '../shared/linear.ts'
 import { markdownLines } from '../shared/markdown-lines.ts'
@@ -80,13 +82,17 @@ export const readText: Reader = async (captured, context) => {
   const conversation =
     captured.me && assistant
       ? transcriptOf(copiedTurns(markdownLines(text, { findsStray: true }), { user: captured.me, assistant }))
-      : (await importFile(markdown, 'pasted.md', text, context))?.conversation
+      : (
+          (await importFile(claudeCodeText, 'pasted.txt', text, context)) ??
+          (await importFile(markdown, 'pasted.md', text, context))
+        )?.conversation
   if (!conversation)
     return whole && labels
       ? { ...whole, warning: importReason('labels-unknown', { first: labels[0], second: labels[1] }) }
       : whole
   // The same text may be stored as one message. That becomes a branch, and keeps its notes.
   if (whole && (await context.find?.('transcript', whole.conversation.key))) {
+    conversation.source = whole.conversation.source
     conversation.key = whole.conversation.key
     put(conversation, 'title', conversation.title ?? fallbackTitle(conversation, undefined))
   }

@@ -5,6 +5,7 @@ import { type ImportReason, importReason } from '../../../../contract/library/im
 import { arr, copyUnmapped, type Fields, isBlank, nonEmptyObject, obj, str, text, time } from '../fields.ts'
 import { emptyMessage, put, putMicros } from '../message-builders.ts'
 import { orderTree, type TreeNode } from '../tree.ts'
+import { showAnswers } from './answers.ts'
 import { readMessage } from './message.ts'
 
 /** A conversation whose attachments have yet to be looked up among the export's files. */
@@ -59,6 +60,7 @@ export function readConversation(value: Json): UnresolvedConversation | { reason
   const conversation: Conversation = { source: 'chatgpt', key, messages: tree.messages }
   put(conversation, 'current', tree.current)
   applyMetadata(conversation, entry, model)
+  showAnswers(conversation)
   return { conversation, pending }
 }
 

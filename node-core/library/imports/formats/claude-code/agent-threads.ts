@@ -23,6 +23,11 @@ export interface AgentThreads {
   /** Messages that started subagents, by agent id (`starts`) and by prompt (`prompts`). */
   readonly starts: Map<string, Message>
   readonly prompts: Map<string, Message>
+  /**
+   * After a retried request, Claude Code links what follows the answer to the error record instead. Call this for each line, before
+   * `begin`, to move that link to the answer.
+   */
+  followRetry(line: JsonObject, strand: AgentThread): void
   /** Creates a message for `line` under its parent. `number` is the line number. */
   begin(number: number, line: JsonObject, role: Role, strand: AgentThread): Message
   /** Returns all messages, parents first, and the main thread's last message id. */
@@ -36,6 +41,12 @@ interface SubagentRoot {
   before: Message | undefined
 }
 
+/** Bounds the search for a turn's start, in messages. */
+const MAX_TURN_LENGTH = 5000
+
+const isInterruption = ({ parts: [part] }: Message): boolean =>
+  part?.type === 'text' && part.text.startsWith('[Request interrupted')
+
 export function createAgentThreads(): AgentThreads {
   const messages: Message[] = []
   /** Main-thread messages. */
@@ -46,6 +57,8 @@ export function createAgentThreads(): AgentThreads {
   const prompts = new Map<string, Message>()
   const beginnings: SubagentRoot[] = []
   const strands = new Map<string | undefined, AgentThread>()
+  /** The ids of error records and of the notes under them. */
+  const errors = new Set<string>()
   let linked = false
 
   const of = (agent: string | undefined): AgentThread => {
@@ -69,11 +82,31 @@ export function createAgentThreads(): AgentThreads {
       current,
     )
 
+  /** Whether `last` descends from `start` without a prompt between them. */
+  const isSameTurn = (start: Message | undefined, last: Message): boolean => {
+    let wanted: string | null = last.id
+    for (let at = messages.length - 1; at >= Math.max(0, messages.length - MAX_TURN_LENGTH); at--) {
+      const message = messages[at]
+      if (message?.id !== wanted) continue
+      if (message === start) return true
+      if (message.role === 'user' && !message.hidden && !isInterruption(message)) break
+      wanted = message.parent
+    }
+    return false
+  }
+
   return {
     of,
     byLine,
     starts,
     prompts,
+
+    followRetry({ type, subtype, uuid, parentUuid }, { last }) {
+      const parent = text(parentUuid) ?? ''
+      if (type === 'assistant' || (subtype !== 'api_error' && !errors.has(parent))) return
+      if (type !== 'user' && typeof uuid === 'string') errors.add(uuid)
+      if (last && errors.has(parent) && isSameTurn(byLine.get(parent), last)) byLine.set(parent, last)
+    },
 
     begin(number, line, role, strand) {
       const written = text(line['parentUuid']) ?? text(line['logicalParentUuid'])
@@ -82,7 +115,10 @@ export function createAgentThreads(): AgentThreads {
       // Fall back to file order if the parent line is lost or in another session.
       const linkedParent = known ?? (written === undefined ? undefined : strand.last)
       // A compaction's link can point to before an earlier compaction, which would cut off the turns in between.
-      const parent = line['subtype'] === 'compact_boundary' ? (strand.last ?? linkedParent) : linkedParent
+      const followsLast =
+        line['subtype'] === 'compact_boundary' ||
+        (line['subtype'] === 'api_error' && strand.last && isSameTurn(known, strand.last))
+      const parent = followsLast ? (strand.last ?? linkedParent) : linkedParent
       const message = emptyMessage(unique(text(line['uuid']) ?? `line-${number}`), parent?.id ?? null, role)
       put(message, 'time', time(line['timestamp']))
       if (line['isMeta'] === true) message.hidden = true

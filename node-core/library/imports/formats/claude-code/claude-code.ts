@@ -134,11 +134,11 @@ async function* readLines(
   try {
     for await (const line of jsonLines(file, context.signal)) {
       if ('value' in line) await session.add(line.number, line.value, agent)
-      // A killed session ends in a truncated line. Preserve its text.
-      else if (line.text !== undefined) {
-        session.keep({ file: baseName(file.path), line: line.number, text: line.text })
+      else {
+        // A killed session ends in a truncated line. Preserve its text.
+        if (line.text !== undefined) session.keep({ file: baseName(file.path), line: line.number, text: line.text })
         yield brokenLine(file, line)
-      } else return { type: 'unreadable', ref: `${file.path} line ${line.number}`, reason: line.error }
+      }
     }
     return undefined
   } catch (error) {

@@ -161,6 +161,7 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
         missingHistory ||= Boolean(link) && !leading.has(link)
         leading.add(uuid)
       }
+      strands.followRetry(line, strand)
       if (!isMessage) {
         if (!isKnownLine(line)) unknown.push(line)
         const above = byLine.get(text(line['parentUuid']) ?? '') ?? strand.last

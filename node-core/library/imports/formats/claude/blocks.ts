@@ -1,4 +1,5 @@
 /** The content blocks of Claude's messages as parts. */
+
 import type { Json, JsonObject, Message, Part } from '../../../../contract/content.ts'
 import {
   arr,
@@ -17,6 +18,7 @@ import {
 } from '../fields.ts'
 import { put } from '../message-builders.ts'
 import { kindOf, mimeOf } from '../mime.ts'
+import { Outputs } from './outputs.ts'
 
 export interface Blocks {
   parts: Part[]
@@ -120,6 +122,8 @@ function readCall(block: JsonObject, artifacts: ArtifactTexts): Part {
   const input = block['input'] ?? null
   const fields = obj(input)
   if (name === 'artifacts' && fields) return artifacts.read(fields)
+  const output = artifacts.outputs.read(block)
+  if (output) return output
   const part: Part = { type: 'tool-call', name, input }
   put(part, 'id', text(block['id']))
   return part
@@ -159,6 +163,11 @@ function readPicture(kind: 'image' | 'document', block: JsonObject): Part {
  */
 export class ArtifactTexts {
   #texts = new Map<string, { text: string; kind: string; title: string | undefined; language: string | undefined }>()
+  readonly outputs: Outputs
+
+  constructor(blocks: readonly JsonObject[] = []) {
+    this.outputs = new Outputs(blocks)
+  }
 
   /** Converts an `artifacts` tool call to a part, preserving the input in `raw`. */
   read(input: JsonObject): Part {

@@ -72,7 +72,7 @@ export function projectOf(entry: JsonObject, projects: ReadonlyMap<string, strin
 
 function nodesOf(list: readonly JsonObject[]): TreeNode[] {
   const unique = uniqueIds()
-  const artifacts = new ArtifactTexts()
+  const artifacts = new ArtifactTexts(list.flatMap((raw) => objects(raw['content'])))
   let previous: string | null = null
   return list.map((raw, index) => {
     const id = unique(text(raw['uuid']) ?? `message-${index + 1}`)

@@ -14,6 +14,7 @@ import type { ExportFile, ExportSource, Format, FormatContext, ImportItem } from
 import { anyHead, candidates, fileStem, lineShapes, shapeOf } from '../heads.ts'
 import { put } from '../message-builders.ts'
 import { type SessionLink, withSubagents } from '../shared/subagents.ts'
+import { addGoalPrompts } from './goals.ts'
 import { codexSession, type Rollout } from './session.ts'
 import { joinRollouts } from './thread.ts'
 
@@ -72,6 +73,7 @@ export const codex: Format = {
         const own = main ? [] : files.flatMap((file) => links.get(file) ?? [])
         const conversation = await joinRollouts(rollouts, await readAncestors(own, byId, context), main, context)
         if (conversation) put(conversation, 'title', titles.get(conversation.key))
+        if (conversation && !main) addGoalPrompts(conversation)
         return conversation
       },
       context,
@@ -153,13 +155,11 @@ async function* readFile(
   } else {
     for await (const line of jsonLines(file, context.signal)) {
       if ('value' in line) await session.add(line.number, line.value)
-      // A killed session ends in a truncated line. Preserve its text.
-      else if (line.text !== undefined) {
-        session.keep({ line: line.number, text: line.text })
+      else {
+        // A killed session ends in a truncated line. Preserve its text.
+        if (line.text !== undefined) session.keep({ line: line.number, text: line.text })
         yield brokenLine(file, line)
       }
-      // Skip the whole file to avoid a partial import.
-      else return void (yield { type: 'unreadable', ref: `${file.path} line ${line.number}`, reason: line.error })
     }
   }
   return session.finish()

@@ -27,6 +27,7 @@ import { keepLeftover } from '../leftover.ts'
 import { type ElementKeys, filesOf, someFile } from '../lists.ts'
 import { emptyMessage, put, putMicros, roleOf } from '../message-builders.ts'
 import { kindOf, mimeOf } from '../mime.ts'
+import { takeCitations } from '../shared/cited.ts'
 import { orderTree, repaired, type TreeNode } from '../tree.ts'
 
 const named = /^conversations(?:[-_]\d+)?\.json$/i
@@ -145,6 +146,8 @@ function readMessage(id: string, raw: JsonObject): Message {
     if (thinking) message.parts.push({ type: 'reasoning', text: thinking })
     if (body) message.parts.push({ type: 'text', text: body })
   }
+  const searches = [raw['search_results'], ...fragments.map((fragment) => fragment['results'])]
+  if (message.role === 'assistant') for (const part of message.parts) citeResults(part, searches.flatMap(objects))
   const files: Fields = {}
   for (const [index, file] of objects(raw['files']).entries()) {
     message.parts.push(attachment(file))
@@ -178,6 +181,18 @@ const fragmentFields = new Set(['type', 'content', 'results'])
 function citedPages(answer: JsonObject, fragments: readonly JsonObject[]): JsonObject[] {
   const cited = new Set(objects(answer['references']).map((reference) => reference['id']))
   return fragments.filter((fragment) => cited.has(fragment['id'])).flatMap((fragment) => objects([fragment['result'] ?? null]))
+}
+
+/** `[citation:N]` names the search result with that `cite_index`, or the Nth where results have none. */
+function citeResults(part: Part, results: readonly JsonObject[]): void {
+  if (part.type !== 'text') return
+  const isNumbered = results.some((result) => ident(result['cite_index']))
+  const pages = new Map(results.map((result, at) => [isNumbered ? ident(result['cite_index']) : String(at + 1), result]))
+  const { text: shown, citations } = takeCitations(part.text, /\[citation: ?\d[\d, ]{0,40}\]/, (marker) =>
+    marker.match(/\d+/g)?.flatMap((number) => pages.get(number) ?? []),
+  )
+  part.text = shown
+  if (citations.length > 0) part.citations = [...(part.citations ?? []), ...citations]
 }
 
 function fragmentParts(fragment: JsonObject, fragments: readonly JsonObject[]): Part[] {

@@ -1,10 +1,13 @@
 /** One of Grok's responses, `{response: {…}, share_link}`, as a message. */
+
 import type { Json, JsonObject, Message } from '../../../../contract/content.ts'
+import { grokCard } from '../../../../contract/library/inline-markers.ts'
 import { attachment } from '../embedded.ts'
 import { arr, ident, obj, objects, str, text, time, unmappedFields } from '../fields.ts'
 import type { ExportFile, FormatContext } from '../format.ts'
 import { keepLeftover } from '../leftover.ts'
-import { emptyMessage, put, putMicros, roleOf } from '../message-builders.ts'
+import { emptyMessage, parsedJson, put, putMicros, roleOf } from '../message-builders.ts'
+import { takeCitations } from '../shared/cited.ts'
 
 const responseFields = new Set([
   '_id',
@@ -49,11 +52,10 @@ export async function readResponse(
   }
   const thought = text(raw['thinking_trace'])
   if (thought) message.parts.push({ type: 'reasoning', text: thought })
-  const written = str(raw['message'])
-  const citations = arr(raw['cited_web_search_results'])
-  if (written || citations?.length) {
-    message.parts.push({ type: 'text', text: written ?? '', ...(citations?.length ? { citations } : {}) })
-  }
+  const { text: written, citations: cards } = withCitedCards(raw)
+  const citations = [...cards, ...(arr(raw['cited_web_search_results']) ?? [])]
+  if (written || citations.length > 0)
+    message.parts.push({ type: 'text', text: written, ...(citations.length > 0 && { citations }) })
   for (const file of arr(raw['file_attachments']) ?? []) await readFile(file, message, assets, context)
   for (const url of arr(raw['generated_image_urls']) ?? []) {
     const asset = assets.get(/([\da-f-]{36})/.exec(str(url) ?? '')?.[1] ?? '')
@@ -65,6 +67,17 @@ export async function readResponse(
   keepLeftover(message, raw, handledFields)
   putMicros(message, { time: obj(raw['create_time'])?.['$date'] ?? raw['create_time'] })
   return message
+}
+
+/** Each card is JSON text. It has the page's address, and the search results have its title. */
+function withCitedCards(raw: JsonObject): ReturnType<typeof takeCitations> {
+  const cards = objects([parsedJson(raw['card_attachments_json'])].flat().map(parsedJson))
+  const byId = new Map(cards.map((card) => [ident(card['id']), card]))
+  const titles = new Map(objects(raw['web_search_results']).map(({ url, title }) => [url, title]))
+  return takeCitations(str(raw['message']) ?? '', new RegExp(grokCard.source), (marker) => {
+    const card = byId.get(/card_id="([^"]*)"/.exec(marker)?.[1])
+    return card?.['url'] ? [{ title: titles.get(card['url']) ?? null, ...card }] : undefined
+  })
 }
 
 async function readFile(

@@ -1,6 +1,8 @@
 /** Builds formats whose files stand alone. */
+
 import type { Conversation, Json, JsonObject, Source } from '../../../../contract/content.ts'
 import { importReason } from '../../../../contract/library/import-reasons.ts'
+import { isJsonLinesName } from '../../reading/names.ts'
 import { headText } from '../detect.ts'
 import { brokenLine, damaged, documents, jsonLines } from '../documents.ts'
 import { obj, refOf } from '../fields.ts'
@@ -13,18 +15,32 @@ interface FileFormat {
   /** Extensions to look at when there are several files. */
   endings: readonly string[]
   matches(head: string): boolean
+  /** Whether a start that does not match is reason to test more of the file. */
+  readsFurther?(head: string): boolean
   /** An undefined item stands for a session without messages. */
   read(file: ExportFile, context: FormatContext, from: ExportSource): AsyncIterable<ImportItem | Conversation | undefined>
 }
 
-export const fileFormat = ({ source, name = source, endings, matches, read }: FileFormat): Format => ({
+const FURTHER_BYTES = 4 * 1024 * 1024
+
+async function isMatch(
+  file: ExportFile,
+  { matches, readsFurther }: Pick<FileFormat, 'matches' | 'readsFurther'>,
+): Promise<boolean> {
+  const head = await headText(file)
+  return (
+    matches(head) || (file.size > head.length && readsFurther?.(head) === true && matches(await headText(file, FURTHER_BYTES)))
+  )
+}
+
+export const fileFormat = ({ source, name = source, endings, read, ...tests }: FileFormat): Format => ({
   source,
   name,
   titleFromPrompt: true,
-  detect: async (from) => ((await anyHead(candidates(from, ...endings), matches)) ? 1 : 0),
+  detect: async (from) => ((await anyHead(candidates(from, ...endings), (_, file) => isMatch(file, tests))) ? 1 : 0),
   async *read(from, context) {
     for (const file of candidates(from, ...endings)) {
-      if (!matches(await headText(file))) continue
+      if (!(await isMatch(file, tests))) continue
       try {
         for await (const item of read(file, context, from))
           if (item) yield 'type' in item ? item : { type: 'conversation', ref: file.path, conversation: item }
@@ -45,7 +61,7 @@ export async function* recordsOf(
     return record ? { ref, record } : ({ type: 'unreadable', ref, reason: importReason('no-object') } as const)
   }
   const head = (await headText(file)).trimStart()
-  if (/\.(?:jsonl|ndjson)$/i.test(file.path) || /^\{.*\}[ \t\r]*\n\s*\{/.test(head))
+  if (isJsonLinesName(file.path) || /^\{.*\}[ \t\r]*\n\s*\{/.test(head))
     for await (const line of jsonLines(file, signal))
       yield 'value' in line
         ? checked(`${file.path} line ${line.number}`, Array.isArray(line.value) ? { messages: line.value } : line.value)

@@ -1,7 +1,13 @@
 /** Notices what an agent program wrote and its importer does not know, so that a changed format shows in reports and previews. */
 import { z } from 'zod'
 import type { Conversation, Json, JsonObject, Part } from '../../../../contract/content.ts'
-import { notUnderstood, type UnknownShape, unknownShape } from '../../../../contract/library/not-understood.ts'
+import {
+  doubtsIn,
+  notUnderstood,
+  sumDoubts,
+  type UnknownShape,
+  unknownShape,
+} from '../../../../contract/library/not-understood.ts'
 import { arr, obj } from '../fields.ts'
 
 const summary = notUnderstood.extend({ shapes: z.array(unknownShape) })
@@ -67,15 +73,15 @@ export const unknownIn = ({ extra }: { extra?: JsonObject }): Summary | undefine
 
 /** Adds to the conversation's summary. */
 export function addUnknown(conversation: Conversation, more: Partial<Summary> | undefined): void {
-  if (!more?.records && !more?.missingHistory && !more?.newerTables) return
+  if (!more || !(more.records || more.missingHistory || more.newerTables || doubtsIn(more).length > 0)) return
   const known = unknownIn(conversation)
-  const merged: Summary = {
+  const merged = {
     records: (known?.records ?? 0) + (more.records ?? 0),
     missingHistory: Boolean(known?.missingHistory || more.missingHistory),
     newerTables: Boolean(known?.newerTables || more.newerTables),
     shapes: mergeShapes([...(known?.shapes ?? []), ...(more.shapes ?? [])]),
   }
-  conversation.extra = { ...conversation.extra, notUnderstood: merged }
+  conversation.extra = { ...conversation.extra, notUnderstood: { ...merged, ...sumDoubts(known, more) } }
 }
 
 /** Counts the records that hold text. The importer keeps the records themselves. */

@@ -1,4 +1,5 @@
 /** Imports Markdown transcripts: those that label each speaker, and Perplexity's, where each question is a heading. */
+
 import type { Conversation, Message, Role } from '../../../../contract/content.ts'
 import { importReason } from '../../../../contract/library/import-reasons.ts'
 import { titleFromText } from '../../../../contract/library/title.ts'
@@ -12,7 +13,11 @@ import { separateInjected } from '../shared/injected.ts'
 import { buildMessage, linearConversation } from '../shared/linear.ts'
 import { type MarkdownLine, markdownLines, markdownText } from '../shared/markdown-lines.ts'
 import { showReplies } from '../shared/replies.ts'
+import { addUnknown } from '../shared/unknown.ts'
 import { copiedTurns, type Turn, withLabelsOnOwnLines, withoutControls } from './copied.ts'
+import { isBrowserExport, separateExported } from './exporters.ts'
+import { markQuotedLabels } from './fences.ts'
+import { isOpencodeExport } from './opencode.ts'
 import { separateBlocks, specStoryLines } from './specstory.ts'
 import { adoptStoredIds } from './stored-ids.ts'
 
@@ -21,15 +26,20 @@ const models = String.raw`(?:(?:chat)?gpt|claude|gemini|grok|deepseek|llama|mist
 const assistants = `assistant|agent|ai|bot|model|response|answer|(?:github )?copilot|cursor|perplexity|${models}`
 /** Labels that name a kind of text instead of a speaker. Answers use the same words as headings. */
 const genericLabel = /^\P{L}*(?:prompt|question|response|answer|model)/iu
-const speaker = String.raw`(?:\p{Extended_Pictographic}\S* )?(?:(${users})|${assistants}|(system))(?: said| asked| says)?(?: \([^)]{1,120}\))?`
+const speakerWith = (details: string): string =>
+  String.raw`(?:\p{Extended_Pictographic}\S* )?(?:(${users})|${assistants}|(system))(?: said| asked| says)?(?: \(${details}\))?`
 /** Label styles: `## User`, `**User**`, `**User:** text` and `User: text`. `Q` and `A` are styles of their own. */
-const labelStyles = [speaker, '(?:(q)|a)']
-  .flatMap((name) => [
-    String.raw`^#{1,6} +\*{0,2}${name}[:*\s]{0,8}$`,
-    String.raw`^_?\*\*${name}(?::\*\*|\*\*:|\*\*_?\s*$)`,
-    `^${name}:(?= |$)`,
-  ])
-  .map((pattern) => new RegExp(pattern, 'iu'))
+const stylesWith = (details: string): RegExp[] =>
+  [speakerWith(details), '(?:(q)|a)']
+    .flatMap((name) => [
+      String.raw`^#{1,6} +\*{0,2}${name}[:*\s]{0,8}$`,
+      String.raw`^_?\*\*${name}(?::\*\*|\*\*:|\*\*_?\s*$)`,
+      `^${name}:(?= |$)`,
+    ])
+    .map((pattern) => new RegExp(pattern, 'iu'))
+const labelStyles = stylesWith(String.raw`(?:[^()]|\([^()]{0,60}\)){1,160}`)
+/** Up to 0.2.0, a label with brackets in the model's name was missed. */
+const earlierStyles = stylesWith('[^)]{1,120}')
 
 interface Label {
   role: Role
@@ -88,10 +98,38 @@ function styleOf(lines: readonly MarkdownLine[]): RegExp | undefined {
     // SpecStory's label needs no answer, which may come only after a very long prompt.
     if (style && first.line.startsWith('_**User')) return style
     // A header such as `**User:** name` has no answer in its own style.
-    if (style && lines.some((line) => labelOf(line, style)?.role === 'assistant' && !/^\W*model\W*:/i.test(line.line)))
-      return style
+    if (style && withQuotedLabels(lines, style).lines.some((line) => isAnswerLabel(line, style))) return style
   }
-  return undefined
+  return styleFromOneSide(lines)
+}
+
+const isAnswerLabel = (line: MarkdownLine, style: RegExp): boolean =>
+  labelOf(line, style)?.role === 'assistant' && !/^\W*model\W*:/i.test(line.line)
+
+const withQuotedLabels = (lines: readonly MarkdownLine[], style: RegExp): ReturnType<typeof markQuotedLabels> =>
+  markQuotedLabels(
+    lines.map(({ line }) => line),
+    (line) => style.test(line),
+  )
+
+/** The export of a long chat may start with an answer. Under an exporter's header, the other side may be beyond the sampled text. */
+function styleFromOneSide(lines: readonly MarkdownLine[]): RegExp | undefined {
+  const start = lines.slice(0, PREAMBLE_LINES)
+  const header = start.map(({ line }) => line).join('\n')
+  const isExport = isOpencodeExport(header) || isBrowserExport(header) || /^_Exported on .* from Cursor/m.test(header)
+  return labelStyles.slice(0, 3).find((style) =>
+    start.some((line) => {
+      const label = labelOf(line, style)
+      if (!label || label.rest.trim()) return false
+      if (isExport) return true
+      // Documents have headings such as “Model” and “Agent” too.
+      if (label.role !== 'assistant' || /^\P{L}*(?:model|agent|ai)\b/iu.test(line.line) || copiedLabels(lines)) return false
+      return lines.some((later) => {
+        const other = labelOf(later, style)
+        return other?.role === 'user' && other.level === label.level && other.generic === label.generic
+      })
+    }),
+  )
 }
 
 /** Drops the rule that separates turns. */
@@ -160,11 +198,18 @@ async function readLabelled(
   context: FormatContext,
 ): Promise<Conversation | undefined> {
   const places = new Map<Message, number | undefined>()
-  const conversation = transcriptOf(turnsOf(lines, style), places)
+  const marked = isSpecStory(text) ? { lines, doubts: 0 } : withQuotedLabels(lines, style)
+  const conversation = transcriptOf(turnsOf(marked.lines, style), places)
   if (!conversation) return undefined
-  const earlier = transcriptOf(turnsOf(markdownLines(text), style), places)
-  if (earlier && earlier.current !== conversation.current) await adoptStoredIds(conversation, earlier, places, context)
-  if (!isSpecStory(text)) return conversation
+  const earlierStyle = earlierStyles[labelStyles.indexOf(style)] ?? style
+  const earlier = [markdownLines(text), lines].flatMap((reading) => transcriptOf(turnsOf(reading, earlierStyle), places) ?? [])
+  if (earlier.some(({ current }) => current !== conversation.current))
+    await adoptStoredIds(conversation, earlier, places, context)
+  addUnknown(conversation, { unclosedFences: marked.doubts })
+  if (!isSpecStory(text)) {
+    separateExported(conversation, text)
+    return conversation
+  }
   for (const message of conversation.messages) separateBlocks(message)
   showReplies(separateInjected(conversation))
   return conversation
@@ -183,6 +228,8 @@ export const markdown: Format = fileFormat({
   source: 'transcript',
   name: 'markdown',
   endings: ['.md', '.markdown', '.txt'],
+  // The second speaker may come only after a very long first turn.
+  readsFurther: (head) => head.split('\n', PREAMBLE_LINES).some((line) => labelStyles.some((style) => style.test(line))),
   matches(head) {
     const lines = linesOf(head)
     return (styleOf(lines) ?? copiedLabels(lines)) !== undefined

@@ -1,0 +1,93 @@
+/** Imports the text that Claude Code's `/export` writes: its screen, where a sign in the first column starts each entry. */
+import type { Message, Part } from '../../../../contract/content.ts'
+import type { Format } from '../format.ts'
+import { fileFormat } from '../shared/file-format.ts'
+import { separateInjected } from '../shared/injected.ts'
+import { buildMessage, digestOf, linearConversation } from '../shared/linear.ts'
+import { markdownText } from '../shared/markdown-lines.ts'
+
+interface Entry {
+  kind: 'prompt' | 'answer' | 'reasoning' | 'screen'
+  lines: string[]
+}
+
+const banner = /^ *[╭│▐▗].{0,40}(?:Claude Code v\d|Welcome to Claude Code)/m
+const result = /^ {1,4}⎿/
+/** Several calls in one line, such as “Read 2 files”. */
+const collapsed = /\(ctrl\+\w to expand\)$|^ {2}(?:Read|Ran|Listed|Searched for|Edited|Wrote|Recalled) \d+ [\w ,]+$/
+const call = /^(?:[A-Z]\w*(?: [A-Z]\w*)?|[\w:. -]+ \(MCP\))(?=\()/
+
+function isExport(head: string): boolean {
+  const start = head
+    .trimStart()
+    .split(/\r\n?|\n/, 6)
+    .join('\n')
+  if (banner.test(start)) return /^[❯>⏺●]\s/m.test(head) && !/^(?:#|\*\*|[{[])/.test(start)
+  return /^[❯>]\s/.test(start) && (/^⏺/m.test(head) || (/^● /m.test(head) && /^❯|^ +⎿/m.test(head)))
+}
+
+/** Undefined for a line that continues the entry. Some versions wrap lines without indenting them. */
+function kindOf(line: string, promptSign: string, afterBlank: boolean): Entry['kind'] | undefined {
+  if (line.startsWith(promptSign) && /^.\s/.test(line) && (afterBlank || promptSign === '❯')) return 'prompt'
+  if (/^[⏺●]/.test(line)) return 'answer'
+  if (/^[∴✻] (?:Thinking|Thought)/.test(line)) return 'reasoning'
+  return /^(?:[╭═─✻✽✶✳✢※]|! )/.test(line) || banner.test(line) || (afterBlank && collapsed.test(line)) ? 'screen' : undefined
+}
+
+/** Banners are dropped, because they can name the account. */
+function entriesOf(text: string): Entry[] {
+  const promptSign = /^❯\s/m.test(text) ? '❯' : '>'
+  const entries: Entry[] = []
+  let afterBlank = true
+  for (const padded of text.split('\n')) {
+    const line = padded.trimEnd()
+    const kind = kindOf(line, promptSign, afterBlank)
+    if (kind) entries.push({ kind, lines: [kind === 'screen' ? line : line.replace(/^.\ufe0f?\s?/, '')] })
+    else entries.at(-1)?.lines.push(line)
+    afterBlank = line === ''
+  }
+  const first = entries.findIndex(({ kind }) => kind !== 'screen')
+  return first < 0 ? [] : entries.slice(first).filter(({ kind, lines }) => kind !== 'screen' || !banner.test(lines.join('\n')))
+}
+
+const joined = (lines: readonly string[]): string =>
+  lines
+    .map((line) => line.replace(/^ {1,2}/, ''))
+    .join('\n')
+    .trim()
+
+function partsOf({ kind, lines }: Entry): Part[] {
+  if (kind === 'screen' || kind === 'reasoning') return [{ type: kind === 'screen' ? 'tool-result' : kind, text: joined(lines) }]
+  const at = lines.findIndex((line) => result.test(line))
+  const own = joined(at < 0 ? lines : lines.slice(0, at))
+  const output = at < 0 ? '' : joined(lines.slice(at).map((line) => line.replace(result, '')))
+  const name = own.endsWith(')') ? call.exec(own)?.[0] : undefined
+  // An answer can have a note under it too, about an interruption or a hook.
+  const hasToolOutput = at === 1 && !/[.!?:。]$/.test(own) && !/^(?:Interrupted|API Error|Stop)/.test(output)
+  const isCall = kind === 'answer' && (name || hasToolOutput || collapsed.test(lines[0] ?? ''))
+  const first: Part = isCall ? { type: 'tool-call', name: name ?? 'tool', input: own } : { type: 'text', text: own }
+  return output ? [first, { type: 'tool-result', text: output }] : [first]
+}
+
+/** Each entry is a message, so that a later export of the same session extends the conversation. */
+function messagesOf(entry: Entry): Message[] {
+  const parts = partsOf(entry)
+  if (entry.kind !== 'prompt') return [buildMessage(entry.kind === 'screen' ? 'tool' : 'assistant', parts)]
+  if (/^\/export\b/.test(entry.lines[0] ?? '')) return []
+  return parts.map((part) => buildMessage(part.type === 'text' ? 'user' : 'tool', [part]))
+}
+
+export const claudeCodeText: Format = fileFormat({
+  source: 'claude-code',
+  name: 'claude-code-text',
+  endings: ['.txt', '.md'],
+  matches: isExport,
+  async *read(file, { signal }) {
+    const messages = entriesOf(await markdownText(file, signal)).flatMap(messagesOf)
+    const conversation = linearConversation('claude-code', messages)
+    // Many sessions start with the same command and its output, so the first answer in words identifies one.
+    const answer = messages.find(({ role, parts }) => role === 'assistant' && parts[0]?.type === 'text')
+    if (conversation && answer) conversation.key = digestOf(answer.id)
+    yield separateInjected(conversation)
+  },
+})
