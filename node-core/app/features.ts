@@ -359,12 +359,13 @@ export const features = featureList<Core>()
       }),
   })
   .add('capture', {
-    hosted: ['captures', 'extension'],
-    async create(context, { imports: { jobs }, outbound, dispatch }) {
+    hosted: ['captures', 'extension', 'sources'],
+    async create(context, { imports: { jobs, stoppedFolders }, outbound, dispatch }) {
       const { createCapture } = await import('../library/capture/capture.ts')
       const { internalApi } = await import('./internal-api.ts')
       return createCapture(context, {
         jobs,
+        stoppedFolders,
         web: outbound.createClient(() => {}),
         importedBy: async (account, run) =>
           (await internalApi(dispatch(), account)('conversations.list', { import: run, unchanged: true })).items[0]?.id,

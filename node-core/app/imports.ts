@@ -1,4 +1,5 @@
 /** Wires up imports, watched folders, and the store's maintenance, which gives way to imports. */
+
 import { freeBytes } from '../adapters/storage-sqlite/free-disk.ts'
 import type { OpenAccount } from '../base/accounts.ts'
 import { archiveOf } from '../library/export/archive.ts'
@@ -7,6 +8,7 @@ import { countItems, isImportUndone } from '../library/imports/intake/reads.ts'
 import { createImportJobs } from '../library/imports/jobs.ts'
 import { changeWatcherFactory } from '../library/imports/watching/changes.ts'
 import { watchingHandlers } from '../library/imports/watching/handlers.ts'
+import { folderName } from '../library/imports/watching/suggestions.ts'
 import { createWatching } from '../library/imports/watching/watching.ts'
 import { createMaintenance } from '../operations/admin/maintenance.ts'
 import type { Blobs } from '../ports/blobs.ts'
@@ -102,6 +104,8 @@ export function createImports(
   return {
     jobs,
     idle: jobs.idle,
+    stoppedFolders: (account: OpenAccount['did']) =>
+      watching.stopped(accountOf(account)).map(({ path, code }) => ({ name: folderName(places, path), code })),
     handlers: {
       ...importHandlers({ jobs, reader, keysOf, accountOf, clock, pack: archiveOf }),
       ...watchingHandlers({ watching, reader, accountOf, dataDirectory, places }),

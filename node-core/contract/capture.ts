@@ -3,6 +3,10 @@
 export const chatSites = ['chatgpt', 'claude', 'gemini', 'deepseek', 'grok'] as const
 export type ChatSite = (typeof chatSites)[number]
 
+/** Why the extension stopped saving a site's chats automatically. `challenge` includes a rate limit. */
+export const stopReasons = ['challenge', 'signed-out', 'changed', 'site-failed'] as const
+export type StopReason = (typeof stopReasons)[number]
+
 /** One conversation as a site served it. It holds no cookies, request headers or query strings. */
 export interface Capture {
   /** `page` is a page's HTML, and `text` is copied text. */

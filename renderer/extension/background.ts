@@ -1,70 +1,38 @@
-/** Saves the tab that the popup names. The work runs here, so that closing the popup does not interrupt it. */
-import type { Captured } from '../../node-core/contract/api/library/capture.ts'
+/** Saves the tab that the popup names, or whose watcher asks. The work runs here, so that closing the popup does not interrupt it. */
+import { chatSites, valueAt } from '../../node-core/contract/capture.ts'
+import { noteOutcome, reportState, saveAutomatically, updateWatchers } from './automatic.ts'
 import { browser } from './browser.ts'
-import type { TabResult } from './content.ts'
-import { downloadFiles } from './files.ts'
-import { type Connection, callNode, savedConnection } from './node.ts'
-import type { SiteFault } from './sites.ts'
+import { showOnIcon, showOutcome } from './icon.ts'
+import { siteAt } from './pages.ts'
+import { captureTab, type Outcome } from './save.ts'
+import { settingOf } from './site-settings.ts'
 
-export type Outcome =
-  /** `changed`: the site's route failed, so the page's text was saved. `origins` would give access to more files. */
-  | { saved: Captured; changed?: true; origins: string[] }
-  | { fault: SiteFault | 'unpaired' | 'stopped' | 'unreadable' | 'too-large' | 'refused'; detail?: string }
-
-/** The hosts from which the sites serve files that their pages may show but not read. */
-const fileHosts = /^https:\/\/(?:[\w-]+\.(?:googleusercontent|oaiusercontent)\.com|assets\.grok\.com)$/
-
-async function readTab(tabId: number, mode: 'site' | 'page'): Promise<TabResult | undefined> {
-  try {
-    await browser.scripting.executeScript({ target: { tabId }, files: ['content.js'] })
-    const func = (wanted: string): Promise<TabResult> => Reflect.get(globalThis, 'vivimRead')(wanted)
-    return (await browser.scripting.executeScript({ target: { tabId }, func, args: [mode] }))[0]?.result
-  } catch {
-    // Browsers keep extensions out of their own pages.
-    return undefined
-  }
+async function saveOnClick(tab: number, url: string | undefined): Promise<Outcome> {
+  const outcome = await captureTab(tab)
+  const site = siteAt(url)
+  // Without a watcher, nothing would clear the icon when the tab moves to another conversation.
+  if (site && (await settingOf(site)).isOn) await Promise.all([noteOutcome(site, outcome), showOutcome(tab, outcome)])
+  return outcome
 }
 
-async function faultOf(response: Response | undefined): Promise<Outcome> {
-  if (!response) return { fault: 'stopped' }
-  if (response.status === 401) return { fault: 'unpaired' }
-  if (response.status === 413) return { fault: 'too-large' }
-  const { code, title, detail } = await response.json().catch(() => ({}))
-  return code === 'site-changed' ? { fault: 'changed' } : { fault: 'refused', detail: detail ?? title }
-}
-
-async function save(connection: Connection, tab: number, mode: 'site' | 'page'): Promise<Outcome> {
-  const read = await readTab(tab, mode)
-  if (!read) return { fault: 'unreadable' }
-  if ('fault' in read) return read
-  const { capture, blocked } = read
-  const origins: string[] = []
-  for (const [origin, links] of Map.groupBy(blocked, ({ url }) => new URL(url).origin)) {
-    if (!fileHosts.test(origin)) continue
-    if (await browser.permissions.contains({ origins: [`${origin}/*`] })) await downloadFiles(links, capture.files ?? [])
-    else origins.push(`${origin}/*`)
-  }
-  const response = await callNode(connection, '/captures', JSON.stringify(capture))
-  return response?.ok ? { saved: await response.json(), origins } : await faultOf(response)
-}
-
-async function captureTab(tab: number): Promise<Outcome> {
-  const connection = await savedConnection()
-  if (!connection) return { fault: 'unpaired' }
-  // Ask the site for nothing if it cannot be saved.
-  const checked = await callNode(connection, '/token')
-  if (!checked?.ok) return await faultOf(checked)
-  const outcome = await save(connection, tab, 'site')
-  if (!('fault' in outcome) || outcome.fault !== 'changed') return outcome
-  const fallback = await save(connection, tab, 'page')
-  return 'saved' in fallback ? { ...fallback, changed: true } : fallback
-}
-
-browser.runtime.onMessage.addListener(({ tab }, sender, reply) => {
-  if (sender.url !== browser.runtime.getURL('popup.html')) return false
-  captureTab(tab).then(reply, (error: unknown) => reply({ fault: 'refused', detail: String(error) }))
+browser.runtime.onMessage.addListener((message, { url, tab }, reply) => {
+  const site = siteAt(url)
+  if ('tab' in message) {
+    if (url !== browser.runtime.getURL('popup.html')) return false
+    saveOnClick(message.tab, message.url).then(reply, (error: unknown) => reply({ fault: 'refused', detail: String(error) }))
+  } else if (!site || !tab || tab.incognito) reply('off')
+  else if (message.watcher === 'left') void showOnIcon(tab.id, '', 'VIVIM').then(reply)
+  else saveAutomatically(site, tab.id).then(reply, () => reply('unchanged'))
   return true
 })
 browser.runtime.onInstalled.addListener(({ reason }) => {
   if (reason === 'install') void browser.runtime.openOptionsPage()
+  void updateWatchers()
 })
+browser.storage.onChanged.addListener((changes) => {
+  void updateWatchers()
+  for (const site of chatSites)
+    if (valueAt(changes, site, 'oldValue', 'stopped') !== valueAt(changes, site, 'newValue', 'stopped')) void reportState(site)
+})
+browser.permissions.onAdded.addListener(updateWatchers)
+browser.permissions.onRemoved.addListener(updateWatchers)

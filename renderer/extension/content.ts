@@ -1,9 +1,13 @@
-/** Injected into the tab after a click. It defines one function for the background script to call, and changes no page. */
+/** Injected into the tab for each save. It defines one function for the background script to call, and changes no page. */
+
 import type { Capture, CapturedFile } from '../../node-core/contract/capture.ts'
-import { downloadFiles, type FileLink } from './files.ts'
+import type { ReadMode } from './browser.ts'
+import { type Downloads, downloadFiles } from './files.ts'
+import { isTemporaryPage, openConversation } from './pages.ts'
+import { reasonToSkip } from './replies.ts'
 import { readSite, SiteError, type SiteFault } from './sites.ts'
 
-export type TabResult = { capture: Capture; blocked: FileLink[] } | { fault: SiteFault }
+export type TabResult = ({ capture: Capture } & Downloads) | { fault: SiteFault }
 
 /** Scripts, forms and most attributes can hold credentials, so only text and the marks of speakers are kept. */
 function readPage(): Capture {
@@ -22,13 +26,18 @@ function readPage(): Capture {
   return { site: 'page', url, title: document.title.slice(0, 200), replies: [copy.innerHTML] }
 }
 
-async function read(mode: 'site' | 'page'): Promise<TabResult> {
+async function read(mode: ReadMode): Promise<TabResult> {
+  // The tab may have moved on since its watcher asked.
+  if (mode === 'automatic' && !openConversation()) return { fault: 'no-conversation' }
+  if (mode === 'automatic' && isTemporaryPage()) return { fault: 'temporary' }
   try {
-    const found = mode === 'site' ? await readSite() : undefined
-    if (!found) return { capture: readPage(), blocked: [] }
+    const found = mode === 'page' ? undefined : await readSite()
+    if (!found) return { capture: readPage(), blocked: [], challenged: false }
+    const fault = mode === 'automatic' && reasonToSkip(found.capture)
+    if (fault) return { fault: found.challenged ? 'challenge' : fault }
     const files: CapturedFile[] = []
-    const blocked = await downloadFiles(found.links, files)
-    return { capture: { ...found.capture, files }, blocked }
+    const downloads = found.challenged ? { blocked: [], challenged: true } : await downloadFiles(found.links, files)
+    return { capture: { ...found.capture, files }, ...downloads }
   } catch (error) {
     return { fault: error instanceof SiteError ? error.fault : 'site-failed' }
   }

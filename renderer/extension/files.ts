@@ -6,6 +6,16 @@ export interface FileLink {
   url: string
 }
 
+export interface Downloads {
+  /** The files that the browser refused to fetch from here. */
+  blocked: FileLink[]
+  /** Whether a bot challenge or a rate limit ended the downloads. */
+  challenged: boolean
+}
+
+export const isChallenge = ({ status, headers }: Response): boolean =>
+  status === 429 || headers.has('cf-mitigated') || headers.has('x-amzn-waf-action')
+
 const base64Of = (blob: Blob): Promise<string> =>
   new Promise((resolve, reject) => {
     const reader = new FileReader()
@@ -14,13 +24,14 @@ const base64Of = (blob: Blob): Promise<string> =>
     reader.readAsDataURL(blob)
   })
 
-/** Adds the files to `into`, one at a time. Returns those that the browser refused to fetch from here. */
-export async function downloadFiles(links: readonly FileLink[], into: CapturedFile[]): Promise<FileLink[]> {
+/** Adds the files to `into`, one at a time. */
+export async function downloadFiles(links: readonly FileLink[], into: CapturedFile[]): Promise<Downloads> {
   const blocked: FileLink[] = []
   let room = captureLimits.fileBytes - into.reduce((sum, { base64 }) => sum + base64.length * 0.75, 0)
   for (const link of links.slice(0, captureLimits.files - into.length)) {
     try {
       const response = await fetch(link.url, { credentials: 'include' })
+      if (isChallenge(response)) return { blocked, challenged: true }
       if (!response.ok || Number(response.headers.get('content-length')) > room) {
         await response.body?.cancel()
         continue
@@ -33,5 +44,5 @@ export async function downloadFiles(links: readonly FileLink[], into: CapturedFi
       blocked.push(link)
     }
   }
-  return blocked
+  return { blocked, challenged: false }
 }

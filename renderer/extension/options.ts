@@ -1,8 +1,10 @@
 /** Pairing. The extension generates its token and shows the app only the token's hash, which the user confirms there. */
-import { pairingCodeOf } from '../../node-core/contract/capture.ts'
+import { chatSites, pairingCodeOf } from '../../node-core/contract/capture.ts'
 import { browser } from './browser.ts'
 import { type Connection, callNode, openApp, savedConnection } from './node.ts'
-import { element, showStatus, text } from './view.ts'
+import { showSwitches } from './site-switches.ts'
+import { text } from './text.ts'
+import { element, showStatus } from './view.ts'
 
 const DEFAULT_ADDRESS = 'http://127.0.0.1:4747'
 const field = element<HTMLInputElement>('#address')
@@ -49,6 +51,7 @@ element('form').addEventListener('submit', (event) => {
   event.preventDefault()
   void connect()
 })
+void showSwitches(chatSites)
 addEventListener('focus', check)
 field.value = DEFAULT_ADDRESS
 void savedConnection().then((saved) => {

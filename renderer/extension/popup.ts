@@ -1,8 +1,12 @@
 /** Opening the popup is the click that saves the conversation. Its button opens the share preview. */
-import type { Outcome } from './background.ts'
+
 import { browser } from './browser.ts'
 import { openApp, savedConnection } from './node.ts'
-import { element, type MessageName, showStatus, text } from './view.ts'
+import { siteAt } from './pages.ts'
+import type { Outcome } from './save.ts'
+import { showSwitches } from './site-switches.ts'
+import { type MessageName, text } from './text.ts'
+import { element, showStatus } from './view.ts'
 
 const actions = element('#actions')
 
@@ -15,7 +19,9 @@ async function capture(): Promise<void> {
   actions.replaceChildren()
   showStatus(text('saving'))
   const [tab] = await browser.tabs.query({ active: true, currentWindow: true })
-  const outcome: Outcome = tab ? await browser.runtime.sendMessage({ tab: tab.id }) : { fault: 'unreadable' }
+  const outcome: Outcome = tab ? await browser.runtime.sendMessage({ tab: tab.id, url: tab.url }) : { fault: 'unreadable' }
+  const site = siteAt(tab?.url)
+  if (site && !tab?.incognito) void showSwitches([site])
   if ('fault' in outcome) {
     showStatus(text(outcome.fault), outcome.detail)
     if (outcome.fault !== 'unpaired') addButton('again', capture)

@@ -4,6 +4,7 @@
  */
 import {
   type Capture,
+  type ChatSite,
   captureLimits,
   geminiFiles,
   geminiImages,
@@ -11,13 +12,15 @@ import {
   geminiResult,
   listAt,
   parseOrUndefined,
+  type StopReason,
   shareRequest,
   textAt,
   valueAt,
 } from '../../node-core/contract/capture.ts'
-import type { FileLink } from './files.ts'
+import { type FileLink, isChallenge } from './files.ts'
+import { openConversation, siteAt } from './pages.ts'
 
-export type SiteFault = 'signed-out' | 'challenge' | 'changed' | 'site-failed' | 'no-conversation'
+export type SiteFault = StopReason | 'no-conversation' | 'temporary' | 'unfinished'
 export class SiteError extends Error {
   readonly fault: SiteFault
   constructor(fault: SiteFault) {
@@ -25,7 +28,7 @@ export class SiteError extends Error {
     this.fault = fault
   }
 }
-type Read = Pick<Capture, 'replies' | 'title'> & { links: FileLink[] }
+type Read = Pick<Capture, 'replies' | 'title'> & { links: FileLink[]; challenged?: boolean }
 
 /** 20 turns each. A longer conversation is saved as incomplete. */
 const MAX_PAGES = 250
@@ -33,9 +36,9 @@ const MAX_PAGES = 250
 async function request(path: string, init?: RequestInit): Promise<string> {
   const response = await fetch(location.origin + path, init).catch(() => undefined)
   if (!response) throw new SiteError('site-failed')
-  const { status, headers } = response
+  const { status } = response
   const body = await response.text()
-  if (status === 429 || headers.has('cf-mitigated') || headers.has('x-amzn-waf-action')) throw new SiteError('challenge')
+  if (isChallenge(response)) throw new SiteError('challenge')
   if (status === 401 || status === 403) throw new SiteError('signed-out')
   if (status >= 500) throw new SiteError('site-failed')
   if (!response.ok || body.trimStart().startsWith('<')) throw new SiteError('changed')
@@ -74,7 +77,7 @@ async function chatgpt(id: string): Promise<Read> {
       const url = textAt(parseOrUndefined(reply), 'download_url')
       if (url) links.push({ pointer, url: new URL(url, location.origin).href })
     } catch (error) {
-      if (error instanceof SiteError && error.fault === 'challenge') break
+      if (error instanceof SiteError && error.fault === 'challenge') return { replies, links: [], challenged: true }
     }
   }
   return { replies, links }
@@ -139,29 +142,22 @@ async function grok(id: string): Promise<Read> {
   return { replies: [head, reply], links }
 }
 
-const sites = [
-  { site: 'chatgpt', host: 'chatgpt.com', path: /\/c\/([\w-]+)/, read: chatgpt },
-  { site: 'claude', host: 'claude.ai', path: /^\/chat\/([\w-]+)/, read: claude },
-  { site: 'gemini', host: 'gemini.google.com', path: /\/(?:app|gem\/[\w-]+)\/([\w-]+)/, read: gemini },
-  { site: 'deepseek', host: 'chat.deepseek.com', path: /\/chat\/s\/([\w-]+)/, read: deepseek },
-  { site: 'grok', host: 'grok.com', path: /^\/(?:c|chat)\/([\w-]+)/, read: grok },
-] as const
+const readers: Readonly<Record<ChatSite, (id: string) => Promise<Read>>> = { chatgpt, claude, gemini, deepseek, grok }
 
 /** Returns undefined on a site without a known route. Throws `SiteError`. */
-export async function readSite(): Promise<{ capture: Capture; links: FileLink[] } | undefined> {
-  const known = sites.find(({ host }) => host === location.hostname)
-  if (!known) return undefined
-  const { site, path, read } = known
+export async function readSite(): Promise<{ capture: Capture; links: FileLink[]; challenged?: boolean } | undefined> {
+  const site = siteAt(location.href)
+  if (!site) return undefined
   const share = /^\/(?:share(?:\/e)?|s)\/([\w%=-]+)/.exec(location.pathname)?.[1]
   if (share) return { capture: { site, id: share, shared: true, replies: [await readShare(site, share)] }, links: [] }
-  const id = path.exec(location.pathname)?.[1]
+  const id = openConversation()
   if (!id) throw new SiteError('no-conversation')
-  const { links, ...rest } = await read(id)
-  return { capture: { site, id, ...rest }, links }
+  const { links, challenged = false, ...rest } = await readers[site](id)
+  return { capture: { site, id, ...rest }, links, challenged }
 }
 
 /** ChatGPT's share page is requested without cookies, because a signed-in page embeds the session's token. */
-async function readShare(site: (typeof sites)[number]['site'], id: string): Promise<string> {
+async function readShare(site: ChatSite, id: string): Promise<string> {
   if (site === 'chatgpt') return await (await fetch(location.origin + location.pathname, { credentials: 'omit' })).text()
   const { path, form } = shareRequest(site, id)
   return await request(path, form ? { method: 'POST', body: form } : {})

@@ -1,15 +1,8 @@
-/** Text and status lines for the extension's two pages. */
-import messages from './messages.json' with { type: 'json' }
+/** The language and status lines of the extension's two pages. */
+import { language } from './text.ts'
 
-type Language = keyof typeof messages
-export type MessageName = keyof (typeof messages)['en']
-
-const language = navigator.languages.map((tag) => tag.slice(0, 2)).find((tag): tag is Language => tag in messages) ?? 'en'
 document.documentElement.lang = language
 document.documentElement.dir = language === 'ar' ? 'rtl' : 'ltr'
-
-export const text = (name: MessageName, value: string | number = ''): string =>
-  messages[language][name].replace('{value}', () => String(value))
 
 export function element<Found extends HTMLElement>(selector: string): Found {
   const found = document.querySelector<Found>(selector)

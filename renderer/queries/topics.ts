@@ -6,7 +6,7 @@ import { apiRoot, type Method } from '../../node-core/contract/method.ts'
 /** By the first part of a log event's type. */
 const logTopics: Readonly<Record<string, readonly string[]>> = {
   library: ['conversations', 'units', 'facets', 'notes', 'tags', 'status', 'search'],
-  imports: ['imports', 'conversations', 'facets', 'status', 'storage', 'search'],
+  imports: ['imports', 'sources', 'conversations', 'facets', 'status', 'storage', 'search'],
   social: ['social'],
   account: ['account', 'status'],
   device: ['account', 'devices'],

@@ -18,7 +18,7 @@ export async function bundleExtension(root, folder, browser) {
   // A fixed local time makes the file the same in every build.
   const add = (/** @type {string} */ name, /** @type {Buffer | string} */ content) =>
     zip.addBuffer(Buffer.from(content), name, { mtime: new Date(2000, 0, 1), forceDosTimestamp: true })
-  for (const name of ['background', 'content', 'options', 'popup']) {
+  for (const name of ['background', 'content', 'options', 'popup', 'watcher']) {
     const built = await build({
       root,
       configFile: false,

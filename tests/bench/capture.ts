@@ -1,6 +1,10 @@
-/** A capture in Chromium, from the click to the popup's result, beside an import of the same JSON. Rounds alternate. */
+/**
+ * A capture in Chromium, from the click to the popup's result, beside an import of the same JSON. Rounds alternate.
+ * It also counts the requests to the site of a click, of an automatic save and of an idle tab.
+ */
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { chatSites, chatUrls, siteReplies } from '../kit/browser/chat-sites.ts'
 import { extensionBrowser } from '../kit/browser/extension.ts'
@@ -39,6 +43,22 @@ for (let round = 0; round < rounds; round++) {
   imports.push(milliseconds)
   await empty()
 }
+
+const IDLE_MS = 30_000
+async function requestsOf(work: () => Promise<unknown>): Promise<number> {
+  sites.state.requests.length = 0
+  await work()
+  return sites.state.requests.length
+}
+const requests = {
+  click: await requestsOf(() => browser.click(confirmation)),
+  automatic: await requestsOf(async () => {
+    await browser.saveAutomatically('claude.ai')
+    for (let waited = 0; !/^\d/.test(await browser.badge(confirmation)); waited += await setTimeout(100, 100))
+      if (waited > IDLE_MS) throw new Error('The conversation was not saved automatically.')
+  }),
+  idle: await requestsOf(() => setTimeout(IDLE_MS)),
+}
 const ratio = median(captures) / median(imports)
 printFigures({
   name: 'capture',
@@ -46,7 +66,7 @@ printFigures({
   unit: 'ms',
   ours: median(captures),
   limit: median(imports),
-  target: 'ratio ≤ 2',
-  ok: ratio <= 2,
-  details: { captures: captures.map(rounded), imports: imports.map(rounded) },
+  target: 'ratio ≤ 2; requests: automatic ≤ click, idle 0',
+  ok: ratio <= 2 && requests.automatic <= requests.click && requests.idle === 0,
+  details: { requests, captures: captures.map(rounded), imports: imports.map(rounded) },
 })

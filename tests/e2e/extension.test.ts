@@ -92,6 +92,50 @@ it('the browser extension in Chromium saves chats from five sites, shares one wi
   expect((await capture(chatUrls.claude)).text).toContain('VIVIM is not running')
 })
 
+it('saves the open chat without a click where that is turned on, and stops at a rate limit', {
+  timeout: 240_000,
+}, async (context) => {
+  requiresPrograms(context, 'chromium', 'openssl')
+  await using sites = await chatSites()
+  await using ada = await userOn(await newMachine(), 'ada')
+  await using browser = await extensionBrowser(ada.machine.folder, ada.origin, sites.proxyPort)
+  const page = await browser.connect()
+  await ada.call('tokens.pair', { name: 'Extension', key: page.url().split('/').at(-1) ?? '' })
+  const badge = (text: string) => expect.poll(() => browser.badge(page), longPoll).toBe(text)
+  const stoppedSites = () => expect.poll(async () => (await ada.call('sources.list', {})).stoppedSites, longPoll)
+  // These tabs stay open throughout, and must cause no request.
+  for (const url of [chatUrls.grok, 'https://claude.ai/chat/other?incognito', 'https://claude.ai/share/share01'])
+    await (await browser.context.newPage()).goto(url)
+  await page.goto(chatUrls.claude)
+  await browser.options.getByText('forbid access by script').waitFor()
+  await browser.saveAutomatically('claude.ai')
+  await badge('7')
+  const oneSave = sites.state.requests.splice(0)
+
+  sites.state.count = 8
+  await page.evaluate(
+    `document.querySelector('main').insertAdjacentHTML('beforeend', '<p class="font-claude-response">More</p>')`,
+  )
+  await badge('9')
+  expect((await ada.call('search.find', { q: '"claude message 7"' })).items).toHaveLength(1)
+  expect(sites.state.requests.splice(0)).toEqual(oneSave)
+
+  sites.state.mode = 'rate-limit'
+  await page.reload()
+  await stoppedSites().toMatchObject([{ site: 'claude', reason: 'challenge' }])
+  await badge('!')
+  sites.state.mode = 'usual'
+  await page.goto(`${chatUrls.claude}?again`)
+  await badge('!')
+  expect(sites.state.requests.splice(0)).toHaveLength(1)
+
+  await browser.click(page)
+  await stoppedSites().toEqual([])
+  expect(sites.state.requests).toEqual(oneSave)
+  await browser.options.getByLabel('claude.ai').uncheck()
+  await expect.poll(() => browser.options.evaluate('chrome.scripting.getRegisteredContentScripts()'), longPoll).toEqual([])
+})
+
 it('pairs the browser extension and captures a conversation in Firefox', { timeout: 240_000 }, async (context) => {
   if (!soak) leaveOut(context, 'runs in the soak suite')
   await requires(context, 'firefox')

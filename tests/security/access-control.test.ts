@@ -116,6 +116,8 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'extension.info': 'anyone',
   'extension.check': 'write',
   'extension.capture': 'write',
+  'extension.report': 'write',
+  'sources.list': 'read',
   'tokens.list': 'admin',
   'tokens.revoke': 'admin',
   'assistant.call': 'own user',

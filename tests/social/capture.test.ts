@@ -37,6 +37,40 @@ async function importFile(name: string, content: string) {
   return await node.call('imports.report', { import: id })
 }
 
+describe('an automatic save', () => {
+  const chat = (uuid: string, count: number): Capture => ({
+    site: 'claude',
+    replies: [JSON.stringify({ ...siteReplies.claude(count), uuid })],
+  })
+  const save = (captured: Capture) =>
+    node.client().upload('extension.capture', { automatic: 'claude' }, bytes(JSON.stringify(captured)))
+
+  it('never restores a deleted conversation, although a click does', async () => {
+    const conversation = (await save(chat('deleted', 4))).id as ConversationId
+    await node.call('conversations.delete', { conversation })
+    expect(await save(chat('deleted', 6))).toMatchObject({ id: null, deleted: true })
+    await expect(node.call('conversations.get', { conversation })).rejects.toMatchObject({ code: 'not-found' })
+    expect(await capture(chat('deleted', 6))).toMatchObject({ id: conversation })
+  })
+
+  it('leaves one entry in the list of imports, and dates its source only if it brought something', async () => {
+    const started = Date.now()
+    await save(chat('repeated', 4))
+    const sources = await node.call('sources.list', {})
+    expect(sources.items[0]?.last).toBeGreaterThanOrEqual(started)
+    await node.call('extension.report', { site: 'claude', stopped: 'challenge' })
+    expect((await node.call('sources.list', {})).stoppedSites).toMatchObject([{ site: 'claude', reason: 'challenge' }])
+    expect(await save(chat('repeated', 4))).toMatchObject({ unchanged: true })
+    expect(await node.call('sources.list', {})).toEqual(sources)
+    expect((await node.call('imports.list', {})).items.filter(({ watched }) => watched)).toHaveLength(1)
+  })
+})
+
+it('warns in the share preview about markup that was not understood', async () => {
+  const { id } = await paste('## User\nHow hot?\n## Assistant\n<Gauge level="3"/>')
+  expect((await node.call('shares.preview', { items: [id ?? ''] })).notUnderstood).toMatchObject([{ unknownMarkup: 1 }])
+})
+
 describe('a conversation captured from a website', () => {
   it.each(siteNames)('gains the new messages, and is not duplicated, when captured again from the chat site %s', async (site) => {
     const first = await capture({ site, id: 'chat01', replies: repliesOf(site, 4) })
@@ -256,7 +290,7 @@ describe('a browser extension’s API token, which can only add conversations', 
       const { verb, path } = addressOf(method)
       if ((await send(token, path.replace(/\{\w+\}/g, 'x'), { method: verb })).status !== 403) allowed.push(name)
     }
-    expect(allowed).toEqual(['extension.check', 'extension.capture'])
+    expect(allowed).toEqual(['extension.check', 'extension.capture', 'extension.report'])
     expect((await send(token, '/mcp', { method: 'POST' })).status).toBe(403)
     await expect(node.call('tokens.create', { name: 'Both', scopes: ['add', 'read'] })).rejects.toMatchObject({
       code: 'bad-request',

@@ -1,5 +1,5 @@
 /** Decides which imports trigger a notification. */
 
-/** True for auto-imports of coding sessions. These repeat every minute during use, so they are not announced. */
+/** True for auto-imports of coding sessions and open chats. These repeat every minute during use, so they are not announced. */
 export const isWatchedSessionImport = ({ watched, format }: { watched?: true | undefined; format: string | null }): boolean =>
-  watched === true && ['claude-code', 'codex', 'gemini-cli', 'opencode'].includes(format ?? '')
+  watched === true && ['claude-code', 'codex', 'gemini-cli', 'opencode', 'capture'].includes(format ?? '')

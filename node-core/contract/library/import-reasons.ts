@@ -31,6 +31,7 @@ export const importReasons = {
   // a capture
   'capture-changed': 'it holds no conversation in a known shape',
   'capture-incomplete': 'messages may be missing',
+  'capture-deleted': 'skipped: you deleted this conversation',
   // a file
   'empty': 'it is empty',
   'blank': 'it contains only whitespace',

@@ -1,17 +1,20 @@
 /** Saves single conversations as imports, so that the import limits, reports and undo apply to them. */
+
 import { text as readText } from 'node:stream/consumers'
 import type { ContextWith, Feature } from '../../base/feature.ts'
-import type { Captured, capture } from '../../contract/api/library/capture.ts'
-import { captureLimits } from '../../contract/capture.ts'
+import type { Captured, capture, SourceList } from '../../contract/api/library/capture.ts'
+import { type ChatSite, captureLimits } from '../../contract/capture.ts'
 import { catalogue, type ErrorCode, VivimError } from '../../contract/errors.ts'
 import { type ConversationId, type Did, type ImportId, toBase32 } from '../../contract/ids.ts'
 import type { HttpClient } from '../../ports/web.ts'
 import { labelsToConfirm } from '../../text/speaker-labels.ts'
 import type { ImportJobs } from '../imports/index.ts'
 import { fetchShare, linkIn } from './share-links.ts'
+import { createSources } from './sources.ts'
 
 interface CaptureDeps {
-  jobs: Pick<ImportJobs, 'receive' | 'get' | 'changed' | 'counts'>
+  jobs: Pick<ImportJobs, 'receive' | 'get' | 'changed' | 'counts' | 'forgetEarlier'>
+  stoppedFolders(account: Did): SourceList['stoppedFolders']
   web: Pick<HttpClient, 'request'> & { close(): void }
   importedBy(account: Did, run: ImportId): Promise<ConversationId | undefined>
 }
@@ -31,31 +34,39 @@ async function* limited(bytes: Bytes): AsyncIterable<Uint8Array> {
 }
 
 /** The prefix fixes the import's format, so an add-only token cannot send an archive or another format's edits. */
-async function* wrapped(bytes: Bytes, time: number): AsyncIterable<Uint8Array> {
+async function* wrapped(bytes: Bytes, time: number, isAutomatic: boolean): AsyncIterable<Uint8Array> {
   yield Buffer.from('{"vivimCapture":')
   yield* limited(bytes)
-  yield Buffer.from(`,"time":${time}}`)
+  yield Buffer.from(`,"time":${time},"automatic":${isAutomatic}}`)
 }
 
 export function createCapture(
-  context: ContextWith<'accountOf' | 'after' | 'clock' | 'config'>,
-  { jobs, web, importedBy }: CaptureDeps,
+  context: ContextWith<'after' | 'clock' | 'config' | 'storage'>,
+  { jobs, web, importedBy, stoppedFolders }: CaptureDeps,
 ): Feature<typeof capture> {
-  async function save(account: Did, name: string, bytes: Bytes, signal: AbortSignal): Promise<Captured> {
+  const sources = createSources(context)
+
+  /** Of the `automatic` saves from one site, only the latest stays in the list of imports. */
+  async function save(account: Did, name: string, bytes: Bytes, signal: AbortSignal, automatic?: ChatSite): Promise<Captured> {
     const owner = context.accountOf(account)
     if (jobs.counts(owner).waiting >= MAX_WAITING) throw new VivimError('too-many-requests', 'Too many imports are waiting.')
-    const { id } = await jobs.receive(owner, name, wrapped(bytes, context.clock.now()))
+    const repeated = automatic && ({ watched: true, session: `extension ${automatic}` } as const)
+    const { id } = await jobs.receive(owner, name, wrapped(bytes, context.clock.now(), automatic !== undefined), repeated)
     const late = new AbortController()
     const cancelTimer = context.after(WAIT_MS, () => late.abort())
     const until = AbortSignal.any([signal, late.signal])
     while (await jobs.changed(id, until));
     cancelTimer()
     const { record } = await jobs.get(owner, id)
+    if (automatic) await jobs.forgetEarlier(owner, record)
     const run = toBase32(id) as ImportId
     const { error, report, state } = record
     if (error) throw new VivimError(error.code in catalogue ? (error.code as ErrorCode) : 'internal', error.detail)
     if (state === 'cancelled') throw new VivimError('cancelled')
-    if (state !== 'done' || !report) return { id: null, import: run, messages: 0, incomplete: false, missingFiles: 0 }
+    const unsaved = { id: null, import: run, messages: 0, incomplete: false, missingFiles: 0 }
+    if (state !== 'done' || !report) return unsaved
+    if (report.warnings.some(({ code }) => code === 'capture-deleted')) return { ...unsaved, deleted: true }
+    if (automatic) await sources.report(account, automatic, null)
     const conversation = await importedBy(account, run)
     if (!conversation) throw new VivimError('import-damaged', report.conversations.unreadable[0]?.reason)
     return {
@@ -64,6 +75,7 @@ export function createCapture(
       messages: report.messages.total,
       incomplete: report.warnings.some(({ code }) => code === 'capture-incomplete'),
       missingFiles: report.attachments.missing,
+      ...(automatic && record.conversations === 0 && { unchanged: true }),
     }
   }
 
@@ -72,7 +84,13 @@ export function createCapture(
     handlers: {
       'extension.info': async () => ({ desktop: context.config.deviceKind === 'desktop' }),
       'extension.check': async () => ({}),
-      'extension.capture': (_, { account, body, signal }) => save(account, 'Browser extension', body.bytes, signal),
+      'extension.capture': ({ automatic }, { account, body, signal }) =>
+        save(account, automatic ? `Browser extension (${automatic})` : 'Browser extension', body.bytes, signal, automatic),
+      async 'extension.report'({ site, stopped }, { account }) {
+        await sources.report(account, site, stopped)
+        return {}
+      },
+      'sources.list': async (_, { account }) => ({ ...(await sources.list(account)), stoppedFolders: stoppedFolders(account) }),
       async 'captures.paste'({ me }, { account, body, signal }) {
         const text = await readText(limited(body.bytes))
         if (text.trim() === '') throw new VivimError('import-empty')

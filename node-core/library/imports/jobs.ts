@@ -200,7 +200,11 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
     async forgetEarlier({ id: account }, { id, session, started }) {
       const earlier = (await listImports(reader, account, keysOf(account), RECENT_IMPORTS, 0)).filter(
         (one) =>
-          session && one.session === session && one.state === 'done' && one.started <= started && hexOf(one.id) !== hexOf(id),
+          session &&
+          one.session === session &&
+          (one.state === 'done' || one.state === 'failed') &&
+          one.started <= started &&
+          hexOf(one.id) !== hexOf(id),
       )
       if (earlier.length > 0) await write(earlier.map((one) => deleteQuery(account, keysOf(account), one)))
     },

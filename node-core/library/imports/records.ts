@@ -20,9 +20,9 @@ export interface ImportRecord {
   paths: string[]
   /** Base folder of `paths`. */
   within?: string
-  /** Set for auto-imports from a watched folder. */
+  /** Set for auto-imports from a watched folder, and for the extension's automatic saves. */
   watched?: true
-  /** Names the agent's session that was read again for a share. Only its latest such record is kept. */
+  /** Names what is read repeatedly: a shared agent session, or a site's open chats. Only its latest such record is kept. */
   session?: string
   format: string | null
   report: ImportReport | null

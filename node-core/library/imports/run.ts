@@ -83,6 +83,7 @@ export async function runImport(
     holding: (messages) => intake.holding(format.source, messages),
     find: intake.find,
     thread: intake.thread,
+    keepDeleted: intake.keepDeleted,
   })
   const unreadable = (ref: string, reason: ImportReason): void => {
     tally.unreadableTotal++

@@ -1,4 +1,5 @@
 /** The import screen. */
+
 import { useText } from '../../app/language/language.tsx'
 import { Deferred } from '../../components/deferred.tsx'
 import { DropArea } from '../../components/forms/drop-area.tsx'
@@ -6,6 +7,7 @@ import { Page, PageHead } from '../../components/page.tsx'
 import { SampleOffer } from '../../components/sample-offer.tsx'
 import { ServiceSteps } from '../../components/service-steps.tsx'
 import { useImports } from '../../queries/library/imports.ts'
+import { Sources } from '../library/sources.tsx'
 import { ActiveImports } from './active-imports.tsx'
 import css from './imports.module.css'
 import { OneConversation } from './one-conversation.tsx'
@@ -26,6 +28,7 @@ export default function Imports() {
       <OneConversation />
       <Deferred>
         <WatchedFolders />
+        <Sources />
         <PastImports />
         <section className={css.how}>
           <h2>{text('imports.how')}</h2>

@@ -40,7 +40,7 @@ function PastImport({ run: { id, name, state, format, started, conversations, wa
     intl.formatDate(started, { dateStyle: 'medium' }),
     // Failed imports store nothing.
     state !== 'failed' && text('imports.count', { conversations }),
-    watched && text('imports.watched'),
+    watched && text(format === 'capture' ? 'imports.automatic' : 'imports.watched'),
   ]
   return (
     <li>

@@ -15,6 +15,7 @@ import { type ImportState, useImports } from '../../queries/library/imports.ts'
 import { useStatus } from '../../queries/status.ts'
 import css from './home.module.css'
 import { useRecentlyOpened } from './recent.ts'
+import { Sources } from './sources.tsx'
 
 const minute = 60_000
 const mostImports = 3
@@ -59,6 +60,7 @@ export function Home() {
           </ul>
         </section>
       )}
+      <Sources />
       <NewestImports />
       <SampleOffer offer={false} />
       <section className={css.keys}>

@@ -23,6 +23,7 @@ import { EmptyList } from './empty-states.tsx'
 import { type Entry, entryOf, entryOfHit } from './entries.ts'
 import css from './library.module.css'
 import { useLibraryState } from './library-state.ts'
+import { StoppedSources } from './sources.tsx'
 import { Views } from './views.tsx'
 
 const bulkBar = lazyComponent(() => import('./bulk-bar.tsx'))
@@ -162,6 +163,7 @@ export function ListPane(props: { open: ConversationId | undefined; beside: bool
         />
         <FilterChips filters={filters} defaults={libraryDefaults} change={(next) => change({ filters: next })} />
       </header>
+      <StoppedSources />
       {error && (
         <div className={css.notice}>
           <ErrorNotice error={error} again={() => (byTitle ? void hits.refetch() : list.again())} />

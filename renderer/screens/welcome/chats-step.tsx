@@ -3,6 +3,7 @@ import { DropArea } from '../../components/forms/drop-area.tsx'
 import { SampleOffer } from '../../components/sample-offer.tsx'
 import { ServiceSteps } from '../../components/service-steps.tsx'
 import { ActiveImports } from '../imports/active-imports.tsx'
+import { KeepSessions } from '../imports/keep-sessions.tsx'
 import { OneConversation } from '../imports/one-conversation.tsx'
 import { PastImports } from '../imports/past-imports.tsx'
 import { WatchedFolders } from '../imports/watched-folders.tsx'
@@ -14,6 +15,7 @@ export function ChatsStep() {
   return (
     <div className={css.content}>
       <p className={css.lead}>{text('welcome.chats.text')}</p>
+      <KeepSessions />
       <div className={css.section}>
         <DropArea />
         <SampleOffer />

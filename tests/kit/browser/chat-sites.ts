@@ -134,7 +134,7 @@ const chatPage = (host: string): string => `<!doctype html><title>${host} title<
 <div data-message-author-role="user" data-key="${SITE_SECRET}"><p>Visible question</p></div>
 <div data-message-author-role="assistant"><p>Visible <b>answer</b></p><button>Copy</button></div></main>`
 
-type Mode = 'usual' | 'paged' | 'broken-page' | 'changed' | 'signed-out' | 'challenge' | 'no-token'
+type Mode = 'usual' | 'paged' | 'broken-page' | 'changed' | 'signed-out' | 'challenge' | 'rate-limit' | 'no-token'
 
 function publicReply({ host, pathname }: URL, count: number): unknown {
   if (pathname === '/share/share01' && host === 'chatgpt.com') return chatgptSharePage(siteReplies.chatgpt(count))
@@ -196,6 +196,7 @@ export async function chatSites() {
     }
     if (hosts.includes(url.host) && url.pathname !== '/favicon.ico') state.requests.push(url.host + url.pathname)
     if (state.mode === 'challenge') return response.writeHead(403, { 'cf-mitigated': 'challenge' }).end('<html>Just a moment')
+    if (state.mode === 'rate-limit') return response.writeHead(429).end('{}')
     if (url.host === 'g.co') return response.writeHead(302, { location: 'https://gemini.google.com/share/share01' }).end()
     if (url.host === 'assets.grok.com')
       return response

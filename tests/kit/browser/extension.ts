@@ -73,6 +73,19 @@ export async function extensionBrowser(folder: string, origin: string, proxyPort
     context,
     options,
     click,
+    /** Turns automatic saving on. A test cannot answer the browser's prompt, so it first allows the site in the browser's settings. */
+    async saveAutomatically(host: string): Promise<void> {
+      const settings = await context.newPage()
+      await settings.goto('chrome://extensions')
+      await settings.evaluate(`chrome.developerPrivate.addHostPermission('${id}', 'https://${host}/*')`)
+      await settings.close()
+      await options.getByLabel(host).check()
+    },
+    /** The badge on the icon, for the tab of a site that the extension may read. */
+    badge: (page: Page): Promise<string> =>
+      options.evaluate(
+        `chrome.tabs.query({ url: '${page.url()}' }).then(([tab]) => tab ? chrome.action.getBadgeText({ tabId: tab.id }) : '')`,
+      ),
     /** Connects from the extension's page, and returns the app's confirmation page. */
     async connect(): Promise<Page> {
       await options.getByLabel('Address of your VIVIM').fill(origin)

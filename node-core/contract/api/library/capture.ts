@@ -1,19 +1,35 @@
 /** Saving one conversation: from the browser extension, a share link or copied text. */
+
 import { z } from 'zod'
-import { extensionKeyPattern, extensionRoot } from '../../capture.ts'
+import { chatSites, extensionKeyPattern, extensionRoot, stopReasons } from '../../capture.ts'
+import { sources } from '../../content.ts'
 import { defineMethods } from '../../method.ts'
-import { conversationId, count, importId, label, nothing } from '../fields.ts'
+import { conversationId, count, importId, label, nothing, time } from '../fields.ts'
 
 const captured = z
   .object({
-    id: conversationId.nullable().describe('Null while the capture waits behind another import.'),
+    id: conversationId.nullable().describe('Null while the capture waits behind another import, and if `deleted`.'),
     import: importId,
     messages: count.describe('Messages in the capture, of all branches.'),
     incomplete: z.boolean().describe('True if messages may be missing.'),
     missingFiles: count.describe('Files that the conversation refers to and the capture lacks.'),
+    unchanged: z.literal(true).optional().describe('An automatic save brought nothing new.'),
+    deleted: z.literal(true).optional().describe('An automatic save was skipped, because the conversation was deleted.'),
   })
   .meta({ id: 'Captured' })
 export type Captured = z.output<typeof captured>
+
+const sourceList = z.object({
+  items: z.array(z.object({ source: z.enum(sources), last: time.describe('When it last added or changed a conversation.') })),
+  next: z.null(),
+  stoppedSites: z
+    .array(z.object({ site: z.enum(chatSites), reason: z.enum(stopReasons), at: time }))
+    .describe('Sites on which the browser extension no longer saves automatically.'),
+  stoppedFolders: z
+    .array(z.object({ name: z.string().describe('Its program’s name, or its own.'), code: z.string() }))
+    .describe('Watched folders that cannot be read, or whose newest session cannot be imported.'),
+})
+export type SourceList = z.output<typeof sourceList>
 
 const importErrors = ['site-changed', 'import-empty', 'too-large', 'storage-full', 'quota-exceeded'] as const
 
@@ -58,9 +74,35 @@ export const capture = defineMethods({
     callers: 'session',
     capability: 'write',
     addOnly: true,
-    input: z.strictObject({}),
+    input: z.strictObject({
+      automatic: z
+        .enum(chatSites)
+        .optional()
+        .describe('The site, for a save without a click. It never restores a deleted conversation.'),
+    }),
     output: captured,
     errors: importErrors,
+  },
+  'extension.report': {
+    http: `POST ${extensionRoot}/sites`,
+    summary: 'Reports that automatic saving has stopped on a site, or with null that it no longer has.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'write',
+    addOnly: true,
+    input: z.strictObject({ site: z.enum(chatSites), stopped: z.enum(stopReasons).nullable() }),
+    output: nothing,
+    errors: [],
+  },
+  'sources.list': {
+    http: 'GET /api/v1/sources',
+    summary: 'When each source last brought something, newest first, and the automatic ones that have stopped working.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'read',
+    input: z.strictObject({}),
+    output: sourceList,
+    errors: [],
   },
 })
 

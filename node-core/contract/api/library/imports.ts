@@ -53,7 +53,7 @@ const run = z
     conversations: count.describe('Conversations added or updated.'),
     messages: count,
     unreadable: count.optional().describe('Files and records that could not be read. Present only for a partial import.'),
-    watched: z.literal(true).optional().describe('True for an auto-import from a watched folder.'),
+    watched: z.literal(true).optional().describe('True for an auto-import from a watched folder or the browser extension.'),
     error: failure.optional(),
   })
   .meta({ id: 'Import' })

@@ -72,6 +72,7 @@ export interface FormatContext {
   find?: Intake['find']
   /** Looks up a stored conversation's messages. If absent, assume it is not there. */
   thread?: Intake['thread']
+  keepDeleted?: Intake['keepDeleted']
 }
 
 export interface Format {

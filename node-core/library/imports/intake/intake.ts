@@ -9,7 +9,13 @@ import type { PreparedDocuments } from '../../../ports/documents.ts'
 import type { Intake } from '../../../ports/intake.ts'
 import type { AccountKeys, Sealer } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
-import { type PrepareContext, prepareConversation, unvouchedParts } from '../../conversations/index.ts'
+import {
+  conversationHash,
+  conversationIdFor,
+  type PrepareContext,
+  prepareConversation,
+  unvouchedParts,
+} from '../../conversations/index.ts'
 import { documentBatches } from '../../search/index.ts'
 import { createPromptKeeper } from './annotated-prompts.ts'
 import { annotationChanges } from './annotations.ts'
@@ -57,6 +63,7 @@ export function createIntake(parts: IntakeDeps): Intake {
   const onWay = new Set<Promise<void>>()
   /** Keys of conversations that are batched or in flight but not yet stored. */
   const pending = new Set<string>()
+  const neverRestored = new Set<string>()
   const keepAnnotatedPrompts = createPromptKeeper(parts)
   let failed: { error: unknown } | undefined
 
@@ -77,8 +84,14 @@ export function createIntake(parts: IntakeDeps): Intake {
     },
   }
 
+  const isDeleted = async ({ source, key }: ConversationKey): Promise<boolean> =>
+    (await context.find(conversationHash(keys, conversationIdFor(account.did, source, key))))?.deleted ?? false
+
   async function compare(conversation: Conversation, collect?: IntakeDeps['collect']): Promise<ConversationDiff> {
     const { vouches, additions } = await retryOnConflict(() => prepareConversation({ ...context, collect }, conversation))
+    // A deletion after this check makes the write conflict, which leads here again.
+    if (neverRestored.has(keyOf(conversation)) && (await isDeleted(conversation)))
+      return { conversation, additions: undefined, vouched: [] }
     const foreign = vouches ? await unvouchedParts(reader, account.id, vouches.local, parts.import) : []
     return { conversation, additions, vouched: foreign.filter(({ n }) => vouches?.holds(n)).map(({ id, part }) => [id, part]) }
   }
@@ -151,6 +164,10 @@ export function createIntake(parts: IntakeDeps): Intake {
     holding: createThreadLookup(parts),
     find: (source, key) => findImported(reader, account, keys, source, key),
     thread: (source, key) => findThread(parts, source, key),
+    keepDeleted(source, key) {
+      neverRestored.add(keyOf({ source, key }))
+      return isDeleted({ source, key })
+    },
     flush: settle,
     counts: () => countItems(reader, account.id, parts.import),
     async abandon() {
@@ -171,4 +188,5 @@ async function retryOnConflict<T>(work: () => Promise<T>): Promise<T> {
   }
 }
 
-const keyOf = (conversation: Conversation): string => `${conversation.source}\0${conversation.key}`
+type ConversationKey = Pick<Conversation, 'source' | 'key'>
+const keyOf = (conversation: ConversationKey): string => `${conversation.source}\0${conversation.key}`

@@ -1,5 +1,6 @@
 /** Suggests local folders to watch. */
-import { type FolderSuggestion, watchedPrograms } from '../../../contract/api/library/watching.ts'
+import { basename } from 'node:path'
+import { type FolderSuggestion, programNames, watchedPrograms } from '../../../contract/api/library/watching.ts'
 import { scanFolder } from './scan.ts'
 import { countSessions } from './session-count.ts'
 
@@ -29,3 +30,9 @@ export async function suggestFolders(places: KnownFolders, watched: ReadonlySet<
 }
 
 const isSession = (path: string): boolean => /\.(?:jsonl?|db|vscdb)$/i.test(path) && !/(^|\/)agent-[^/]*$/i.test(path)
+
+/** The name of the program that keeps its sessions in a folder, or else the folder's own. */
+export function folderName(places: KnownFolders, path: string): string {
+  const program = watchedPrograms.find((one) => places[one].includes(path))
+  return program ? programNames[program] : basename(path)
+}

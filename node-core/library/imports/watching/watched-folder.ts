@@ -179,6 +179,12 @@ export function watchedFolder(parts: WatchedFolderDeps) {
       if (code === null) trouble = null
       else say(code)
     },
+    /** An old file that failed is no sign that new sessions are lost, but the newest one is. */
+    stoppedBy(): ErrorCode | undefined {
+      if (trouble || folder.kind !== 'sessions' || files.length === 0) return trouble?.code
+      const newest = files.reduce((a, b) => (b.modified > a.modified ? b : a))
+      return kept?.get(seen.get(newest.path)?.file ?? '')?.fault?.code
+    },
     currentState: () => ({
       looked,
       pending: ready.length + unsettled,

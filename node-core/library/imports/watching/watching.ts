@@ -53,6 +53,8 @@ export interface Watching {
   /** Error: `not-found`. */
   remove(account: ImportOwner, path: string): Promise<void>
   list(account: ImportOwner): WatchedFolderStatus[]
+  /** The folders that have stopped working, and why. */
+  stopped(account: ImportOwner): { path: string; code: ErrorCode }[]
   /** Stops scheduling imports. */
   stop(): void
   /** Stops scans and waits for pending work. Stop any running import first. */
@@ -202,6 +204,11 @@ export function createWatching(parts: WatchingDeps): Watching {
       await Promise.all(own.map(([, { folder }]) => folder.close()))
     },
     list: (account) => [...all.values()].filter((one) => one.account.id === account.id).map(statusOf),
+    stopped: ({ id }) =>
+      [...all.values()].flatMap(({ account, folder }) => {
+        const code = account.id === id && folder.stoppedBy()
+        return code ? { path: folder.path, code } : []
+      }),
     stop: () => void tasks.stop(),
     async close() {
       await Promise.all([tasks.stop(), ...[...all.values()].map(({ folder }) => folder.close())])

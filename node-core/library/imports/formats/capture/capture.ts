@@ -53,9 +53,11 @@ export const capture: Format = {
     for (const file of files) {
       if (!(await isCapture(file))) continue
       const json = decode(await file.bytes(captureLimits.bytes + 1024, context.signal))
-      const { data } = z.object({ vivimCapture: captureSchema, time: z.int() }).safeParse(parseOrUndefined(json))
+      const { data } = z
+        .object({ vivimCapture: captureSchema, time: z.int(), automatic: z.boolean().default(false) })
+        .safeParse(parseOrUndefined(json))
       if (!data) throw importError('import-damaged', file.path, importReason('not-of-export', { place: 'vivimCapture' }))
-      yield* itemsOf(file.path, data.vivimCapture, context, data.time)
+      yield* itemsOf(file.path, data.vivimCapture, context, data)
     }
   },
 }
@@ -76,10 +78,17 @@ export const sharePage: Format = fileFormat({
 })
 
 /** Throws `site-changed` instead of saving a conversation without content. */
-async function* itemsOf(ref: string, captured: Capture, context: FormatContext, time?: number): AsyncIterable<ImportItem> {
+async function* itemsOf(
+  ref: string,
+  captured: Capture,
+  context: FormatContext,
+  { time, automatic }: { time?: number; automatic?: boolean } = {},
+): AsyncIterable<ImportItem> {
   const parsed: Parsed | undefined = await readers[captured.site](captured, context)
   if (!parsed || !hasContent(parsed.conversation)) throw importError('site-changed', ref, importReason('capture-changed'))
   const { conversation, incomplete } = parsed
+  if (automatic && (await context.keepDeleted?.(conversation.source, conversation.key)))
+    return yield { type: 'warning', ref, reason: importReason('capture-deleted') }
   await attachFiles(conversation, captured, context)
   // Text has no date, and would be listed last in the library.
   if (time && conversation.source === 'transcript') conversation.updated ??= time

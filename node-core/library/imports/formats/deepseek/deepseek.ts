@@ -189,7 +189,7 @@ function citeResults(part: Part, results: readonly JsonObject[]): void {
   const isNumbered = results.some((result) => ident(result['cite_index']))
   const pages = new Map(results.map((result, at) => [isNumbered ? ident(result['cite_index']) : String(at + 1), result]))
   const { text: shown, citations } = takeCitations(part.text, /\[citation: ?\d[\d, ]{0,40}\]/, (marker) =>
-    marker.match(/\d+/g)?.flatMap((number) => pages.get(number) ?? []),
+    objects(marker.match(/\d+/g)?.map((number) => pages.get(number) ?? null)),
   )
   part.text = shown
   if (citations.length > 0) part.citations = [...(part.citations ?? []), ...citations]

@@ -1,0 +1,49 @@
+/** Says when each source last brought something, and which automatic ones have stopped working. */
+import { createCache } from '../../base/cache/index.ts'
+import type { ContextWith } from '../../base/feature.ts'
+import type { SourceList } from '../../contract/api/library/capture.ts'
+import { type ChatSite, chatSites, type StopReason } from '../../contract/capture.ts'
+import { sources } from '../../contract/content.ts'
+import type { Did } from '../../contract/ids.ts'
+import { states } from '../conversations/index.ts'
+
+/** The extension repeats its report whenever a chat is opened, so only the report of a removed or unused one expires. */
+const REPORT_MS = 14 * 24 * 3_600_000
+
+/** Outcomes 0 and 1 are `imported` and `updated`. */
+const selectLatest = `SELECT c.source, max(p.milliseconds) AS latest FROM contribution p
+  JOIN conversation c ON c.account = p.account AND c.id = p.conversation
+  JOIN import_item i ON i.account = p.account AND i.import = p.import AND i.conversation = p.conversation
+  WHERE p.account = ? AND c.state = ? AND i.outcome < 2
+    AND p.import NOT IN (SELECT u.import FROM undone_import u WHERE u.account = ?)
+  GROUP BY c.source ORDER BY latest DESC`
+
+export interface Sources {
+  list(account: Did): Promise<Omit<SourceList, 'stoppedFolders'>>
+  /** Null says that the site works again, or was turned off. */
+  report(account: Did, site: ChatSite, reason: StopReason | null): Promise<void>
+}
+
+export function createSources(context: ContextWith<'clock' | 'storage'>): Sources {
+  const stopped = createCache<SourceList['stoppedSites'][number]>(context, {
+    name: 'capture.stopped-site',
+    time: ({ at }) => at,
+    limits: () => ({ items: 100, bytes: 1024 * 1024 }),
+  })
+  return {
+    async list(account) {
+      const { id } = context.accountOf(account)
+      const rows = await context.reader.all<{ source: number; latest: number }>(selectLatest, [id, states.shown, id])
+      const reports = await stopped.getMany(account, chatSites)
+      return {
+        items: rows.map(({ source, latest }) => ({ source: sources[source] ?? 'transcript', last: Number(latest) })),
+        next: null,
+        stoppedSites: reports.flatMap((report) => (report && context.clock.now() - report.at < REPORT_MS ? report : [])),
+      }
+    },
+    async report(account, site, reason) {
+      if (reason) await stopped.put(account, site, { site, reason, at: context.clock.now() })
+      else if (await stopped.get(account, site)) await stopped.delete(account, site)
+    },
+  }
+}

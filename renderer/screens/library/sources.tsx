@@ -1,0 +1,56 @@
+/** When each source last brought something, and which ones have stopped working. */
+import { useIntl } from 'react-intl'
+import { Link } from 'wouter'
+import { useNow } from '../../app/clock.tsx'
+import { useText } from '../../app/language/language.tsx'
+import { formatWhen } from '../../components/format/day.ts'
+import { sourceNames } from '../../components/format/source-name.ts'
+import { Notice } from '../../components/notice.tsx'
+import { useSources } from '../../queries/library/sources.ts'
+import css from './sources.module.css'
+
+const minute = 60_000
+
+export function Sources() {
+  const text = useText()
+  const intl = useIntl()
+  const now = useNow(minute)
+  const items = useSources().data?.items ?? []
+  if (items.length === 0) return null
+  return (
+    <section>
+      <h2>{text('library.sources')}</h2>
+      <dl className={css.sources}>
+        {items.map(({ source, last }) => (
+          <div key={source}>
+            <dt>{sourceNames[source]}</dt>
+            <dd>{text('library.sources.last', { when: formatWhen(last, now, intl) })}</dd>
+          </div>
+        ))}
+      </dl>
+    </section>
+  )
+}
+
+export function StoppedSources() {
+  const text = useText()
+  const { stoppedSites = [], stoppedFolders = [] } = useSources().data ?? {}
+  if (stoppedSites.length + stoppedFolders.length === 0) return null
+  return (
+    <div className={css.stopped}>
+      <Notice kind="warning">
+        {stoppedSites.map(({ site, reason }) => (
+          <p key={site}>
+            <strong>{text('library.sources.stopped', { name: sourceNames[site] })}</strong> {text(`library.sources.${reason}`)}
+          </p>
+        ))}
+        {[...new Set(stoppedFolders.map(({ name }) => name))].map((name) => (
+          <p key={name}>
+            <strong>{text('library.sources.stopped', { name })}</strong>{' '}
+            <Link href="/import">{text('library.sources.folder')}</Link>
+          </p>
+        ))}
+      </Notice>
+    </div>
+  )
+}
