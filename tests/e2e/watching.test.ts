@@ -1,12 +1,14 @@
 /** Watched folders as people use them: from the command line, and across restarts. */
 
-import { appendFile, mkdir, utimes, writeFile } from 'node:fs/promises'
+import { appendFile, cp, mkdir, rm, utimes, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { launchChromium } from '../kit/browser/chromium.ts'
 import { goTo } from '../kit/browser/navigate.ts'
+import { signedInBrowser } from '../kit/browser/signed-in.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
+import { longPoll } from '../kit/nodes/paired-nodes.ts'
 import { signIn } from '../kit/nodes/plain-http.ts'
 import { requires } from '../kit/requires.ts'
 import { session, turn } from '../kit/store/folders.ts'
@@ -118,4 +120,33 @@ describe('automatic import from watched folders', () => {
     ] as const)
       expect((await page.ask(method, more)).status).toBe(403)
   })
+})
+
+it('keeps the sessions of all agents with one press at first run, and names a folder that has gone', async (context) => {
+  await requires(context, 'chromium')
+  await using fresh = await newMachine()
+  const [claude, codex] = [join(fresh.folder, 'home/.claude/projects'), join(fresh.folder, 'home/.codex/sessions')]
+  for (const [folder, name] of [
+    [claude, 'cc-retry.jsonl'],
+    [codex, 'codex-goal.jsonl'],
+  ] as const) {
+    await cp(join(import.meta.dirname, '../fixtures/formats', name), join(folder, name))
+    await utimes(join(folder, name), 1e9, 1e9)
+  }
+  await using browser = await signedInBrowser(fresh)
+  const { page } = browser
+  await page.getByRole('button', { name: 'Your chats' }).click()
+  await page.getByText('VIVIM found 2 sessions of Claude Code and Codex.').waitFor()
+  await page.getByText('delete their sessions after 30 days').waitFor()
+  await page.getByRole('button', { name: 'Keep my sessions' }).click()
+  await page.getByText('VIVIM imports the sessions of Claude Code and Codex').waitFor()
+  const api = await signIn((await fresh.done(['link', '--json'])).json().link)
+  const sources = () => expect.poll(() => api.json('sources.list', {}), longPoll)
+  await sources().toMatchObject({ items: [{}, {}], stoppedFolders: [] })
+  await rm(codex, { recursive: true })
+  await sources().toMatchObject({ stoppedFolders: [{ name: 'Codex' }] })
+  await page.goto(browser.node.origin)
+  await page.getByText('Saving from Codex has stopped.').waitFor()
+  expect(await page.getByText('Last added').count()).toBe(2)
+  expect(await axeFindings(page)).toEqual([])
 })

@@ -70,6 +70,10 @@ describe('Markdown exports', () => {
     ],
     ['two outputs that are cut inside a code block', opencode(tool('```\ndues'), 'Because.', tool('```\ndues', 'Error'))],
     ['output that is another export', opencode(tool(opencode(`${tool('x')}\n\ndues`, 'dues')), 'Because.')],
+    [
+      'output with zero bytes, under a label with no-break spaces',
+      opencode(tool('\0\0dues'), 'Because.').replace('## Assistant ', '##\u00a0Assistant\u00a0'),
+    ],
     ['reasoning before a tool', opencode(`_Thinking:_\n\nFirst.\n\ndues\n\n${tool('x')}`, 'Because.')],
     ['reasoning before the answer', opencode('_Thinking:_\n\nFirst.\n\ndues\n\n\nBecause.')],
     [

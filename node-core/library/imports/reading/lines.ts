@@ -72,7 +72,9 @@ export function assertText(path: string, first: Uint8Array): void {
   const zero = first.subarray(0, 4096).indexOf(0)
   if (zero < 0) return
   // A crash can leave zero bytes in a session. They cost only the lines that they are in.
-  const isSession =
-    isJsonLinesName(path) && (/\{"\w+": ?/.test(Buffer.from(first).toString('latin1')) || first.every((byte) => byte === 0))
+  const rest = Buffer.from(first).toString('latin1').replaceAll('\0', '')
+  const isSession = isJsonLinesName(path)
+    ? /^$|\{"\w+":/.test(rest)
+    : /\.(?:md|txt)$/i.test(path) && /\n.*\n/s.test(rest) && !/[^\t\n\r -\xff]/.test(rest)
   if (!isSession) throw importError('import-damaged', path, importReason('not-text', { byte: zero }))
 }

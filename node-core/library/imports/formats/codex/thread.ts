@@ -90,7 +90,8 @@ function continues({ meta }: Rollout): boolean {
 }
 
 function lastBefore(stored: readonly ExistingMessage[], { id, time = 0 }: Message): string | null {
-  const known = stored.find((other) => other.id === id)
+  // A goal's prompt is put before the message again later.
+  const known = stored.find((other) => other.id === `${id}-goal`) ?? stored.find((other) => other.id === id)
   if (known) return known.parent
   // A subagent's ids have a slash.
   const before = stored.filter((other) => (other.time ?? time) < time && !other.id.includes('/'))

@@ -1,5 +1,6 @@
 /** Imports Markdown transcripts: those that label each speaker, and Perplexity's, where each question is a heading. */
 
+import { stripVTControlCharacters } from 'node:util'
 import type { Conversation, Message, Role } from '../../../../contract/content.ts'
 import { importReason } from '../../../../contract/library/import-reasons.ts'
 import { titleFromText } from '../../../../contract/library/title.ts'
@@ -59,7 +60,16 @@ function utcTimeIn(text: string): number | undefined {
   return day ? time(`${day}T${hour}:${minute}:${second}Z`) : undefined
 }
 
-function labelOf({ line, fenced }: MarkdownLine, style: RegExp): Label | undefined {
+/** A heading without what copying from a page or a terminal adds to it, and without a remark after opencode's details. */
+function tidyHeading(line: string): string {
+  if (line.length > 300 || !(line.startsWith('#') || line.startsWith('\x1b'))) return line
+  return stripVTControlCharacters(line)
+    .replaceAll('\u00a0', ' ')
+    .replace(/^(## Assistant \(.* · .*\)).*/, '$1')
+}
+
+function labelOf({ line: written, fenced }: MarkdownLine, style: RegExp): Label | undefined {
+  const line = earlierStyles.includes(style) ? written : tidyHeading(written)
   const match = fenced ? null : style.exec(line)
   if (!match) return undefined
   const role = match[1] ? 'user' : match[2] ? 'system' : 'assistant'
@@ -109,7 +119,7 @@ const isAnswerLabel = (line: MarkdownLine, style: RegExp): boolean =>
 const withQuotedLabels = (lines: readonly MarkdownLine[], style: RegExp): ReturnType<typeof markQuotedLabels> =>
   markQuotedLabels(
     lines.map(({ line }) => line),
-    (line) => style.test(line),
+    (line) => style.test(tidyHeading(line)),
   )
 
 /** The export of a long chat may start with an answer. Under an exporter's header, the other side may be beyond the sampled text. */
@@ -242,6 +252,7 @@ export const markdown: Format = fileFormat({
     const conversation = style
       ? await readLabelled(text, lines, style, context)
       : labels && transcriptOf(copiedTurns(lines, labels))
+    if (conversation && !style) separateExported(conversation, text)
     if (conversation) addUnlabelledPrompt(conversation, lines)
     yield conversation ?? { type: 'unreadable', ref: file.path, reason: importReason('file-unknown') }
   },

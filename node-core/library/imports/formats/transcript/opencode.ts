@@ -1,7 +1,7 @@
 /** Sets apart the tool calls and reasoning in an answer of opencode's Markdown export. */
 import type { Part } from '../../../../contract/content.ts'
 import { parsedJson } from '../message-builders.ts'
-import { fencesIn } from '../shared/markdown-lines.ts'
+import { codePattern, fencesIn } from '../shared/markdown-lines.ts'
 import { leftOpen } from './fences.ts'
 
 export const isOpencodeExport = (text: string): boolean =>
@@ -15,9 +15,10 @@ const toolInput = /^\s*\*\*Input:\*\* *\n```json *\n([\s\S]*?)\n``` *$/m
 const toolOutput = /^\s*\*\*(Output|Error):\*\* *\n``` *\n/
 const selfTalk =
   /\bthe user\b|^(?:(?:now|so|ok|okay|but),? )?(?:let me(?! know)|i (?:should|need|must)|we need|wait\b|hmm|actually,|they )|用户|ユーザー/im
+const gapOrCode = new RegExp(`\\n{3,}|${codePattern}`, 'gm')
 const MAX_FENCES = 200
 
-const textPart = (text: string): Part[] => (text.trim() ? [{ type: 'text', text: text.trim() }] : [])
+const textPart = (text: string): Part[] => (text.trim() && text.trim() !== '---' ? [{ type: 'text', text: text.trim() }] : [])
 
 /** The output's own fences are not escaped. In doubt it ends at the last fence, so that none of it counts as the answer. */
 function outputEnd(lines: readonly string[]): number {
@@ -59,14 +60,20 @@ function toolParts(name: string, body: string): Part[] {
  */
 function reasoningParts(body: string, endsAnswer: boolean, onGuess: () => void): Part[] {
   const split = (at: number): Part[] => [{ type: 'reasoning', text: body.slice(0, at).trim() }, ...textPart(body.slice(at))]
-  const gap = /\n\n\n(?!\n|\*\*.+\*\*\n\nI)/.exec(body.split('```')[0] ?? '')
+  const gaps = [...body.matchAll(gapOrCode)].filter(([found]) => found.startsWith('\n'))
+  if (gaps.length > 1 && endsAnswer) onGuess()
+  const gap = gaps.at(-1)
   if (gap) return split(gap.index)
   const paragraphs = body.split(/(?<=\S *\n\n)/)
   if (!endsAnswer || paragraphs.length === 1) return split(body.length)
   if (paragraphs.length > 2) onGuess()
   const followsHeading = (at: number): boolean => /^\s*\*\*.+\*\*\s*$/.test(paragraphs[at - 1] ?? '')
+  // The answer has at least the last paragraph, and everything from its first heading.
   const last = paragraphs
-    .slice(0, -1)
+    .slice(
+      0,
+      paragraphs.findIndex((one, at) => at > 0 && /^#+ /.test(one)),
+    )
     .findLastIndex((one, at) => at === 0 || selfTalk.test(one) || (followsHeading(at) && (at === 1 || /^I\b/.test(one))))
   return split(paragraphs.slice(0, last + 1).join('').length)
 }

@@ -13,7 +13,13 @@ it.each([
     '{@body const all=[["A",["x","y"]]]}{#each all as [name,rows]}<title>{name}</title>{#each rows as r (r)}<checkbox onChange={v=>set(p=>v>p)}>{r}</checkbox>{/each}{/each}',
     '**A**\n\n- [ ] x\n\n- [ ] y',
   ],
-  ['the first state of a condition', '{@body const [on,set]=DIL.useState(false)}{#if on}Yes{:else}No{/if}', 'No'],
+  [
+    'each branch that the person could choose',
+    '{@body const [on,set]=DIL.useState(false)}{#if on}Yes{:else}No{/if}',
+    'Yes\n\nNo',
+  ],
+  ['the branch that the data chooses', '{#each [{a:1},{}] as x}{#if x.a}Yes{:else}No{/if}{/each}', 'Yes\n\nNo'],
+  ['a chart', '<Chart content={{chartType:"bar",series:[{label:"Heat"}],data:[{m:"May",v:3}]}}/>', 'Heat\n\n- May · 3'],
   [
     'indented Markdown and code',
     '<box gap=2>\n    - a\n      - b\n\n    ```js\n    <row>{x}</row>\n    ```\n</box>',

@@ -1,6 +1,6 @@
-/** Writes ChatGPT's components as Markdown, in the state in which the person first saw them. */
+/** Writes ChatGPT's components as Markdown. */
 import { attempt } from '../../../../../contract/attempt.ts'
-import { arr, lookUp } from '../../fields.ts'
+import { arr, lookUp, obj, objects } from '../../fields.ts'
 import { proseMatches } from '../../shared/markdown-lines.ts'
 import { kindsIn } from '../../shared/unknown.ts'
 import { type Element, expressionOf, type Piece, parseComponents } from './syntax.ts'
@@ -52,10 +52,16 @@ const link: Writer = (inside, attribute) =>
 const options: Writer = (inside, attribute) => listed(attribute('options')) + inside
 const codeBlock: Writer = (inside, attribute) =>
   block(`\`\`\`\`${shown(attribute('language'))}\n${shown(attribute('content', 'code', 'value')) || inside.trim()}\n\`\`\`\``)
+const chart: Writer = (_, attribute) => {
+  const { meta, series, data } = obj(attribute('content')) ?? {}
+  const names = objects(series ?? attribute('series')).map(({ label = null }) => label)
+  return block(wordsIn([meta ?? null, names]).join(' · ')) + listed(data ?? attribute(...dataAttributes))
+}
 
 const writers: Readonly<Record<string, Writer>> = {
   'Entity': (inside, attribute) => shown(attribute('value', 'name')) || inside,
   'Cite': (inside, attribute) => `${inside}\ue200cite\ue202${wordsIn(attribute('refs', 'ref')).join('\ue202')}\ue201`,
+  'Chart': chart,
   'Link': link,
   'a': link,
   'WritingBlock': (inside, attribute) => block(bold(shown(attribute('subject', 'title')))) + block(inside),
@@ -94,6 +100,8 @@ class Rendering {
   /** False if a component or a value was not understood. */
   isWhole = true
   #cost = 0
+  /** The names whose values the person could change. */
+  readonly #states: Scope = new Map()
 
   #spend(cost: number): void {
     this.#cost += cost + PIECE_COST
@@ -136,7 +144,10 @@ class Rendering {
     for (const statement of parsed.body.body)
       if (statement.type === 'FunctionDeclaration') bind(statement.id, undefined, scope)
       else if (statement.type === 'VariableDeclaration')
-        for (const { id, init } of statement.declarations) bind(id, valueIn(init, scope), scope)
+        for (const { id, init } of statement.declarations) {
+          bind(id, valueIn(init, scope), scope)
+          if (script.includes('useState')) bind(id, undefined, this.#states)
+        }
   }
 
   #loop({ script, children }: Element, scope: Scope): string {
@@ -161,14 +172,17 @@ class Rendering {
     return block(written.join(BREAK))
   }
 
-  /** A branch whose condition is unknown is shown, so that its words are not lost. */
+  /** A branch whose condition is unknown, or up to the person as with tabs, is shown so that its words are not lost. */
   #condition({ script, children }: Element, scope: Scope): string {
     const chosen: Piece[] = []
-    let test = valueIn(this.#parse(script), scope)
+    this.#spend(scope.size)
+    const fixed = new Map([...scope, ...this.#states])
+    let test = valueIn(this.#parse(script), fixed)
     for (const piece of children) {
       if (piece.type === 'element' && piece.name === ':else') {
         if (test) break
-        test = piece.script ? valueIn(this.#parse(piece.script.replace(/^if\b/, '')), scope) : true
+        if (chosen.length > 0) chosen.push({ type: 'text', text: BREAK })
+        test = piece.script ? valueIn(this.#parse(piece.script.replace(/^if\b/, '')), fixed) : true
       } else if (test || test === undefined) chosen.push(piece)
     }
     return this.pieces(chosen, scope)

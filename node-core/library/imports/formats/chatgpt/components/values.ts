@@ -42,11 +42,7 @@ function combined(operator: string, left: Value, right: Value): Value {
 /** A state's first value, and the formatting of a number or list. */
 function formatted(method: string, holder: Value, argument: Value): Value {
   if (method === 'useState') return argument === undefined ? undefined : [argument]
-  if (method === 'join')
-    return arr(holder)
-      ?.slice(0, 100)
-      .map(shown)
-      .join(shown(argument ?? ','))
+  if (method === 'join') return arr(holder) && wordsIn(holder).join(shown(argument ?? ',').slice(0, 10))
   if (typeof holder !== 'number') return undefined
   if (method === 'toFixed') return holder.toFixed(Math.min(20, Math.abs(Number(shown(argument)))))
   return method === 'toLocaleString' ? holder : undefined
@@ -123,8 +119,10 @@ export function bind(pattern: AnyNode | null | undefined, value: Value, scope: S
 export function wordsIn(value: Value): string[] {
   const words: string[] = []
   const waiting = [value]
-  for (let steps = 0; waiting.length > 0 && steps < MAX_WORDS; steps++) {
+  let length = 0
+  for (let steps = 0; waiting.length > 0 && length < MAX_TEXT_LENGTH && steps < MAX_WORDS; steps++) {
     const next = waiting.pop()
+    length += shown(next).length
     if (next && typeof next === 'object')
       waiting.push(
         ...Object.values(next)
