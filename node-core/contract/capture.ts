@@ -36,7 +36,8 @@ export const captureLimits = { bytes: 64 * 1024 * 1024, fileBytes: 32 * 1024 * 1
 /** The only routes that accept a browser extension's origin. */
 export const extensionRoot = '/api/v1/extension'
 export const isExtensionRequest = (path: string, origin: string | undefined): boolean =>
-  /^\/api\/v1\/extension(?:\/[a-z]+)?$/.test(path) && /^(?:chrome|moz)-extension:\/\/[a-z0-9-]+$/.test(origin ?? '')
+  /^\/api\/v1\/extension(?:\/[a-z]+)?(?:\?automatic=[a-z]+)?$/.test(path) &&
+  /^(?:chrome|moz)-extension:\/\/[a-z0-9-]+$/.test(origin ?? '')
 
 /** The SHA-256 of an extension's token, in hexadecimal. */
 export const extensionKeyPattern = /^[0-9a-f]{64}$/
