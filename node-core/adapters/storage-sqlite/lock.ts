@@ -8,12 +8,12 @@
 import { open, rm } from 'node:fs/promises'
 import Database from 'better-sqlite3'
 import { VivimError } from '../../contract/errors.ts'
-import { allowSqliteUris } from '../../util/sqlite-uris.ts'
 import { syncFolder } from '../durable-file.ts'
 import { readIfThere } from '../optional-file.ts'
 import { toStorageError } from './errors.ts'
 import { makePrivateFile, storeFiles } from './files.ts'
 import { isDiskFull, releaseReserve } from './reserve.ts'
+import { allowSqliteUris } from './uris.ts'
 
 allowSqliteUris()
 

@@ -3,9 +3,9 @@
 import { existsSync } from 'node:fs'
 import Database from 'better-sqlite3'
 import { VivimError } from '../../contract/errors.ts'
-import { allowSqliteUris } from '../../util/sqlite-uris.ts'
 import { Connection } from './connection.ts'
 import { toStorageError } from './errors.ts'
+import { allowSqliteUris } from './uris.ts'
 
 allowSqliteUris()
 

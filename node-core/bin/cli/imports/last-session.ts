@@ -1,7 +1,9 @@
 /** Imports the newest agent session of the current folder. */
+
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
+import { allowSqliteUris } from '../../../adapters/storage-sqlite/uris.ts'
 import type { AgentClient } from '../../../contract/api/library/agents.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { ConversationId } from '../../../contract/ids.ts'
@@ -22,6 +24,7 @@ interface Candidate {
 async function opencodeSession({ agentFolders }: AgentHost, folder: string): Promise<Candidate | undefined> {
   const path = join(agentFolders.opencodeData, 'opencode.db')
   if (!existsSync(path)) return undefined
+  allowSqliteUris()
   const { exportedSession, newestSession } = await import('../../../library/imports/formats/opencode/one-session.ts')
   const found = await newestSession(path, folder)
   if (!found) return undefined

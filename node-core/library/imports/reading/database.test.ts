@@ -3,14 +3,14 @@ import { join } from 'node:path'
 import Database from 'better-sqlite3'
 import { expect, it } from 'vitest'
 import { testFolder } from '../../../../tests/kit/cleanup.ts'
-import { allowSqliteUris } from '../../../util/sqlite-uris.ts'
+import { allowSqliteUris } from '../../../adapters/storage-sqlite/uris.ts'
 import { openLocal } from './database.ts'
 
 // SQLite reads process.env once, so this file needs a process of its own.
 allowSqliteUris()
 
 /** The files of a running program with two commits in its log, without its locks. */
-function unlockedDatabase(secondsSinceWrite: number): string {
+function unlockedDatabase(): string {
   const folder = testFolder()
   const [own, path] = [join(folder, 'own.db'), join(folder, 'a #1 100%.db')]
   const program = new Database(own).exec(
@@ -18,32 +18,31 @@ function unlockedDatabase(secondsSinceWrite: number): string {
   )
   for (const ending of ['', '-wal', '-shm']) copyFileSync(own + ending, path + ending)
   program.close()
-  const written = Date.now() / 1000 - secondsSinceWrite
-  utimesSync(`${path}-wal`, written, written)
   return path
 }
 
-async function read(path: string) {
-  const database = await openLocal(path)
+async function read(path: string, isWriting: boolean) {
+  const opening = openLocal(path)
+  if (isWriting) utimesSync(`${path}-wal`, 1, 1)
+  const database = await opening
   const found = { rows: database.prepare('SELECT n FROM t').pluck().all(), isCopy: database.memory }
   database.close()
   return found
 }
 
 it.skipIf(process.platform === 'win32').each([
-  ['idle', 60, false],
-  ['writing', -60, true],
-])('leaves the -shm file of a program that lost its lock unchanged while that program is %s', async (_, seconds, isCopy) => {
-  const path = unlockedDatabase(seconds)
+  ['idle', false],
+  ['writing', true],
+])('leaves the -shm file of a program that lost its lock unchanged while that program is %s', async (_, isWriting) => {
+  const path = unlockedDatabase()
   const before = readFileSync(`${path}-shm`)
-  expect(await read(path)).toEqual({ rows: [1, 2], isCopy })
+  expect(await read(path, isWriting)).toEqual({ rows: [1, 2], isCopy: isWriting })
   expect(readFileSync(`${path}-shm`).equals(before)).toBe(true)
 })
 
 it('leaves a half-written commit out of a copy', async () => {
-  const path = unlockedDatabase(0)
+  const path = unlockedDatabase()
   const log = readFileSync(`${path}-wal`)
   writeFileSync(`${path}-wal`, log.fill(7, log.length - 100))
-  utimesSync(`${path}-wal`, new Date(), new Date(Date.now() + 60_000))
-  expect(await read(path)).toEqual({ rows: [1], isCopy: true })
+  expect(await read(path, true)).toEqual({ rows: [1], isCopy: true })
 })

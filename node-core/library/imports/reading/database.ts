@@ -1,12 +1,12 @@
 /** Reads another program's SQLite database from one consistent snapshot, without changing it. */
-import { existsSync, realpathSync, statSync } from 'node:fs'
+import { existsSync, realpathSync, type Stats, statSync } from 'node:fs'
+import { setTimeout } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import Database from 'better-sqlite3'
 import { attempt } from '../../../contract/attempt.ts'
 import type { Json, JsonObject } from '../../../contract/content.ts'
 import { isVivimError } from '../../../contract/errors.ts'
 import { importReason } from '../../../contract/library/import-reasons.ts'
-import { allowSqliteUris } from '../../../util/sqlite-uris.ts'
 import type { ExportFile } from '../formats/format.ts'
 import { importError } from './errors.ts'
 import { copyWithLog, withLog } from './write-ahead-log.ts'
@@ -27,8 +27,8 @@ export interface Snapshot extends Disposable {
 const MEMORY_BYTES = 128 * 1024 * 1024
 /** Milliseconds to wait for the program's write to finish. */
 const BUSY_MS = 3000
-/** A log that changed within this many milliseconds is being written. */
-const WRITING_MS = 250
+/** A log that changes within this many milliseconds is being written. */
+const WRITING_MS = 30
 
 export const looksLikeDatabase = async (file: ExportFile): Promise<boolean> =>
   Buffer.from(await file.head(16)).toString('latin1') === 'SQLite format 3\0'
@@ -56,21 +56,21 @@ export async function openSnapshot(file: ExportFile, wal?: ExportFile): Promise<
  */
 export async function openLocal(given: string, timeout = BUSY_MS): Promise<Database.Database> {
   const path = realpathSync(given)
-  const log = statSync(`${path}-wal`, { throwIfNoEntry: false })
+  const statLog = (): Stats | undefined => statSync(`${path}-wal`, { throwIfNoEntry: false })
+  const log = statLog()
   const copied = async (): Promise<Database.Database | undefined> => {
     const bytes = statSync(path).size + (log?.size ?? 0) <= MEMORY_BYTES ? await copyWithLog(path) : undefined
     return bytes && fromBytes(bytes)
   }
   // Without the program's lock, SQLite reads the whole log again after each commit, and gives up only after ten seconds.
-  const isWriting = log !== undefined && Date.now() - log.mtimeMs < WRITING_MS
+  const isWriting = log?.size && (await setTimeout(WRITING_MS).then(statLog))?.mtimeMs !== log.mtimeMs
   const database = (isWriting ? await copied() : undefined) ?? inPlace(path, timeout) ?? (await copied())
   if (!database) throw new Database.SqliteError('The database cannot be read safely now.', 'SQLITE_BUSY')
   return database
 }
 
-/** Undefined if SQLite cannot open the file where it is, as in a read-only folder. */
+/** Undefined if SQLite cannot open the file where it is, as in a read-only folder or without `allowSqliteUris`. */
 function inPlace(path: string, timeout: number): Database.Database | undefined {
-  allowSqliteUris()
   // Windows neither loses locks nor truncates a mapped file.
   const needsGuard = process.platform !== 'win32' && existsSync(`${path}-shm`)
   let database: Database.Database | undefined
