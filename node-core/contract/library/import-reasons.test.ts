@@ -16,7 +16,7 @@ describe('messages that explain an import problem', () => {
   })
 
   it('each have a code that appears in at least one non-test source file', () => {
-    const sources = globSync('{library,app}/**/*.ts', { cwd: root })
+    const sources = globSync(['{library,app}/**/*.ts', 'contract/library/not-understood.ts'], { cwd: root })
       .filter((path) => !path.endsWith('.test.ts'))
       .map((path) => readFileSync(join(root, path), 'utf8'))
       .join()
