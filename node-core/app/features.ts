@@ -192,6 +192,11 @@ export const features = featureList<Core>()
       posts: (await import('../social/feed/timeline.ts')).createTimeline(context, people.keep),
     }),
   })
+  .add('models', {
+    hosted: ['models.list'],
+    create: async (context, { hosting, outbound }) =>
+      (await import('../social/redaction/model/models.ts')).createModels(context, { hosting, openWeb: outbound.hubClient }),
+  })
   .add('sharing', {
     hosted: ['shares', 'posts', 'consents'],
     async create(
@@ -210,6 +215,7 @@ export const features = featureList<Core>()
         notes,
         imports: { jobs },
         timeline: { posts },
+        models: { readNames },
       },
     ) {
       const { createSharing } = await import('../social/sharing/sharing.ts')
@@ -226,6 +232,7 @@ export const features = featureList<Core>()
         transfer,
         tunnel,
         posts,
+        readNames,
         library: reads,
         findSession: (await import('../library/agents/session-source.ts')).createSessionFinder(context, jobs),
         invites,

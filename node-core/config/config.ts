@@ -67,6 +67,13 @@ export const settings = z.strictObject({
     .default(64 * 1024 ** 3)
     .describe('Maximum size of an uploaded export, in bytes.'),
   deviceName: z.string().min(1).max(200).optional().describe('What this node is called on other devices.'),
+  modelsDir: z
+    .string()
+    .min(1)
+    .max(4096)
+    .optional()
+    .describe('The folder for local models, instead of “models” in the data directory.'),
+  modelsHub: originText.default('https://huggingface.co').describe('Where models are downloaded from.'),
   databaseUrl: urlText(/^postgres(ql)?:$/)
     .optional()
     .describe('PostgreSQL instead of SQLite. Makes the node part of a cluster.'),
@@ -190,6 +197,8 @@ export const settingExpectations: Readonly<Record<keyof Settings, string>> = {
   metricsToken: 'a token of at least 16 characters',
   uploadLimit: 'a whole number of bytes from 1',
   deviceName: 'a name of 1 to 200 characters',
+  modelsDir: 'the name of a folder',
+  modelsHub: 'an address without a path, like https://huggingface.co',
   databaseUrl: 'an address like postgresql://vivim@db.example.org/vivim',
   databaseReplicaUrl: 'an address like postgresql://vivim@replica.example.org/vivim',
   masterKeyFile: 'the name of a file',

@@ -29,6 +29,11 @@ export const catalogue = {
   'connection-behind': entry(503, 'The connection did not keep up with what was sent, and was closed. Nothing was lost.', true),
   'unavailable': entry(503, 'The node is starting or stopping.', true),
   'certificate-unknown': entry(502, 'The other node’s certificate is not trusted.'),
+  // the name model
+  'model-damaged': entry(422, 'A file of the name model failed its check, and was not used.'),
+  'model-unreachable': entry(502, 'The name model could not be downloaded. Another attempt resumes the download.', true),
+  'model-failed': entry(500, 'The name model failed.', true),
+  'names-unread': entry(422, 'Nothing was sent, because names that are to be hidden may have been missed.'),
   // capturing
   'site-changed': entry(422, 'No conversation was found in the site’s reply. The site may have changed. Nothing was saved.'),
   'site-challenge': entry(

@@ -71,6 +71,18 @@ const separateOpenPgp = {
   },
 }
 
+/**
+ * ONNX Runtime finds its WebAssembly beside its own file, so these files are copied and not bundled.
+ * @type {import('vite').Plugin}
+ */
+const onnxRuntimeFiles = {
+  name: 'onnx-runtime-files',
+  writeBundle() {
+    for (const file of ['ort-wasm-simd-threaded.mjs', 'ort-wasm-simd-threaded.wasm'])
+      copyFileSync(join(root, 'node_modules/onnxruntime-web/dist', file), join(out, 'node', file))
+  },
+}
+
 const define = { VIVIM_SITE_URL: JSON.stringify(siteUrlOf(process.env) ?? '') }
 
 await buildApp({ root, logLevel: 'warn', define, build: { outDir: out } })
@@ -81,7 +93,7 @@ await build({
   root,
   configFile: false,
   logLevel: 'warn',
-  plugins: [inlineText, lazyGetters, separateOpenPgp],
+  plugins: [inlineText, lazyGetters, separateOpenPgp, onnxRuntimeFiles],
   define,
   // Bundle everything except native modules, for faster startup.
   ssr: { noExternal: true, external: natives },

@@ -1,7 +1,9 @@
 /**
  * Redacts 2 million characters of several kinds, against the two libraries that release 3a448a35 ran on plain text.
  * Prose is also compared with release 4f3a13ca, which looked for no people. That needs the git history.
+ * If VIVIM_MODELS_DIR names a folder with the name model, previews with the model are measured too.
  */
+
 import { execFileSync } from 'node:child_process'
 import { mkdtempDisposableSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -15,6 +17,7 @@ import { redact } from '../../node-core/social/redaction/redact.ts'
 import { redactFields } from '../../node-core/social/redaction/redactor.ts'
 import { score, scoreChats } from '../kit/redaction/corpus.ts'
 import { median, printFigures, rounded } from './kit/figures.ts'
+import { measureNameModel } from './kit/name-model.ts'
 import { readOptions } from './kit/options.ts'
 
 const TARGET = 2
@@ -123,6 +126,9 @@ const unseen = {
   earlyLookAlikes: rate(await scoreChats('early-look-alikes.txt', 1)),
 }
 
+const modelsDir = process.env['VIVIM_MODELS_DIR']
+const nameModel = modelsDir ? await measureNameModel(modelsDir, rounds) : undefined
+
 const [ours, limit] = [Math.max(...results.map(({ ms }) => ms)), timeOf('baseline')]
 printFigures({
   name: 'redact',
@@ -132,8 +138,9 @@ printFigures({
   limit,
   target: `≤ ${TARGET}× secretlint and libphonenumber on plain text, ≤ ${TARGET}× release 4f3a13ca on prose, and ≤ ${GROWTH}× a quarter of the text`,
   ok:
+    nameModel?.ok !== false &&
     ours <= TARGET * limit &&
     Math.max(...Object.values(timesRelease)) <= TARGET &&
     Math.max(...results.map(({ growth }) => growth), ...hostileGrowth) <= GROWTH,
-  details: { results, timesRelease, hostileGrowth, unseen, longestMainThreadPauseMs: rounded(delay.max / 1e6) },
+  details: { results, timesRelease, hostileGrowth, unseen, nameModel, longestMainThreadPauseMs: rounded(delay.max / 1e6) },
 })

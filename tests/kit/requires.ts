@@ -2,6 +2,7 @@
  * System requirements of tests. A test calls `requires(context, …)` first. If the requirement is missing, the test is
  * skipped with the reason, or fails if CI=true.
  */
+
 import { spawnSync } from 'node:child_process'
 import { afterAll, beforeAll, beforeEach, type TestContext } from 'vitest'
 import { chromiumMissing } from './browser/chromium.ts'
@@ -13,6 +14,7 @@ import { networkMissing } from './network/network.ts'
 import { releaseMissing } from './nodes/released-node.ts'
 import { terminalMissing } from './nodes/terminal.ts'
 import { findProgram } from './programs.ts'
+import { nameModelMissing } from './redaction/name-model.ts'
 
 const has = (program: string): boolean => !spawnSync(program, ['--version'], { stdio: 'ignore' }).error
 
@@ -43,6 +45,7 @@ const requirements = {
         ? undefined
         : 'no Postfix or Dovecot on this machine',
   'kubo': async () => (has(kuboProgram) ? undefined : 'no kubo on this machine'),
+  'name-model': nameModelMissing,
   'release': async () => releaseMissing(),
   'terminal': async () => terminalMissing(),
   'posix': async () => (process.platform === 'win32' ? 'tests POSIX permissions and signals' : undefined),

@@ -28,6 +28,8 @@ export interface GuardedDeps {
   proxies?: Pick<Proxies, 'dialerFor'>
   /** Permits HTTP and HTTPS to `localhost` and to loopback IP addresses, but not to other names that resolve to them. */
   loopback?: boolean
+  /** A host from the operator's own settings, which may have a private address, as a company's mirror does. */
+  configuredHost?: string
   /** Throws to refuse a URL. Called for every redirect too. */
   permit?(url: URL): void
   userAgent?: string
@@ -42,7 +44,7 @@ const redirectStatuses = new Set([301, 302, 303, 307, 308])
 
 /** The address guard. It rejects a host if any of its addresses is disallowed. Errors: `forbidden`, `peer-unreachable`. */
 export function createRouter(
-  deps: Pick<GuardedDeps, 'names' | 'dial' | 'proxies' | 'loopback'>,
+  deps: Pick<GuardedDeps, 'names' | 'dial' | 'proxies' | 'loopback' | 'configuredHost'>,
 ): (host: string) => Promise<Route> {
   const { names, dial = directDialer, loopback = false } = deps
   const { dialerFor } = deps.proxies ?? createProxies({ torOnly: false })
@@ -51,7 +53,8 @@ export function createRouter(
     const proxy = dialerFor(host)
     const addresses = isIP(host) ? [host] : proxy ? [] : await names.addressesOf(host).catch(() => [])
     if (addresses.length === 0 && !proxy) throw new VivimError('peer-unreachable', 'The host name could not be resolved.')
-    if (!addresses.every(isPublicAddress)) throw new VivimError('forbidden', 'That address is not on the public internet.')
+    if (host !== deps.configuredHost && !addresses.every(isPublicAddress))
+      throw new VivimError('forbidden', 'That address is not on the public internet.')
     return { addresses, dial: proxy ?? dial, proxied: proxy !== undefined }
   }
 }

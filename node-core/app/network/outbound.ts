@@ -13,6 +13,8 @@ export type OutboundAdapters = Partial<Pick<GuardedDeps, 'names' | 'dial' | 'aut
 export interface Outbound extends DeliveryDeps {
   readonly proxies: Proxies
   readonly mail: MailNetwork
+  /** A client for the hub that models come from. Its redirects to other hosts are guarded like any address. */
+  hubClient(): ReturnType<typeof createGuardedWeb>
   /** A client that uses only Tor, on circuits that no other `circuit` name shares. */
   isolatedClient(circuit: string): ReturnType<DeliveryDeps['createClient']>
 }
@@ -34,6 +36,13 @@ export function createOutbound(
     // Tor cannot look up TXT records, and a direct query would reveal the name.
     txt: async (name) => (proxies.dialerFor(name) ? [] : await txt(name)),
     createClient: (permit) => createGuardedWeb({ ...common, proxies, permit, loopback: config.allowLoopbackPeers }),
+    hubClient: () =>
+      createGuardedWeb({
+        ...common,
+        proxies,
+        loopback: config.allowLoopbackPeers,
+        configuredHost: new URL(config.modelsHub).hostname,
+      }),
     isolatedClient: (circuit) => createGuardedWeb({ ...common, proxies: proxies.isolated(circuit) }),
   }
 }

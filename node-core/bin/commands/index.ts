@@ -40,6 +40,7 @@ import { domainCommands } from './social/domains.ts'
 import { feedCommands } from './social/feed.ts'
 import { inviteCommands } from './social/invites.ts'
 import { messageCommands } from './social/messages.ts'
+import { modelCommands } from './social/models.ts'
 import { peopleCommands } from './social/people.ts'
 import { shareCommands } from './social/shares.ts'
 
@@ -50,7 +51,7 @@ const everyday = [...shareCommands, ...inviteCommands, ...feedCommands].filter(i
 
 export const topics: readonly Topic[] = [
   { title: 'Start here', commands: [serveCommand, importCommand, searchCommand, ...everyday] },
-  { title: 'Shares and posts', commands: others([...shareCommands, ...feedCommands]) },
+  { title: 'Shares and posts', commands: others([...shareCommands, ...feedCommands, ...modelCommands]) },
   {
     title: 'Friends, circles and messages',
     commands: [...others(inviteCommands), ...peopleCommands, ...circleCommands, ...messageCommands],

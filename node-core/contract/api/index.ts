@@ -18,6 +18,7 @@ import { snippets } from './library/snippets.ts'
 import { watching } from './library/watching.ts'
 import { live } from './live.ts'
 import { mail } from './mail.ts'
+import { models } from './models.ts'
 import { network } from './network.ts'
 import { networkCheck } from './network-check.ts'
 import { nodes } from './nodes.ts'
@@ -88,6 +89,7 @@ export const api = {
   ...calls,
   ...feed,
   ...drafts,
+  ...models,
   ...activities,
   ...circles,
   ...chats,

@@ -1,4 +1,5 @@
 /** The methods that change chats. They work on any of the account's nodes. */
+import { requireNamesRead } from '../../contract/api/models.ts'
 import { chatLimits, type chats } from '../../contract/api/social/chats.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
@@ -98,6 +99,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
     if (!share) return undefined
     const preview = await deps.preview({ ...share, attachments: false }, call)
     if (preview instanceof Encoded) throw new TypeError('expected a plain preview')
+    requireNamesRead(preview)
     if (digest !== undefined && digest !== preview.digest)
       throw new VivimError('conflict', 'The content has changed since the preview.')
     if (Buffer.byteLength(JSON.stringify(preview.content)) > chatLimits.sharedBytes)

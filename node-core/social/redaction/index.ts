@@ -1,9 +1,10 @@
 /** Finds and removes secrets and personal details from whatever leaves the library. See docs/reference/redaction.md. */
 
 export { checkAttachment, prepareAttachment, prepareFile, stripEmbeddedImages } from './attachments.ts'
+export type { Field } from './field.ts'
 export { isJson } from './is-json.ts'
 export { fullLists } from './limits.ts'
 export { mentionAddress } from './mentions.ts'
+export type { ReadNames } from './model/reader.ts'
 export type { KnownNames } from './people/persons.ts'
-export type { Field } from './redact.ts'
 export { redactFields } from './redactor.ts'

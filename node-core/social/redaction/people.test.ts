@@ -99,7 +99,13 @@ it.each([
   'options.apiKey = words[++at];',
   'git config user.email "actions@github.com"',
 ])('neither removes nor lists anything in the tool output “%s”', async (text) => {
-  expect(await redact([{ text, voice: 'tool' }], {})).toEqual({ texts: [text], redactions: [], uncertain: [] })
+  expect(await redact([{ text, voice: 'tool' }], {})).toEqual({
+    texts: [text],
+    redactions: [],
+    uncertain: [],
+    otherWords: [],
+    names: [],
+  })
 })
 
 it('returns no text when detection takes too long or crashes, and works again afterwards', async () => {

@@ -1,59 +1,47 @@
 /** Redacts all texts of a share together, so that a secret is found even if it spans units or recurs without context. */
-import { type Redaction, redaction, type SharePreview, type ShareSource } from '../../contract/api/social/shares.ts'
+
+import {
+  type Redaction,
+  type RememberedName,
+  redaction,
+  type SharePreview,
+  type ShareSource,
+} from '../../contract/api/social/shares.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
-import { countUpTo, type Range } from './detect/decode.ts'
+import { countUpTo } from './detect/decode.ts'
 import { type DetectOptions, detect } from './detect/detect.ts'
 import { disjoint, type Span } from './detect/spans.ts'
+import type { Field } from './field.ts'
 import { isJson } from './is-json.ts'
-import { listedFinds } from './limits.ts'
-import type { Voice } from './people/context.ts'
+import { listedFinds, MAX_OTHER_WORDS } from './limits.ts'
+import { fold, lexiconFor } from './people/lexicon.ts'
+import { modelNames, type ScoredPassage } from './people/model-names.ts'
+import { titleStart } from './people/name-forms.ts'
+import { otherWordsIn } from './people/other-words.ts'
+import type { Candidates } from './people/people.ts'
+import { passagesOf } from './prose.ts'
+import { type Replacement, replaceInFields } from './replace.ts'
+import { createStandIns } from './stand-ins.ts'
 
-export interface Field {
-  text: string
-  /** Continues the previous field, as the units of one message do. */
-  continues?: boolean | undefined
-  /** Repeats another field, so neither its size nor its redactions are counted. */
-  isCopy?: boolean | undefined
-  /** `@name@host` is a deliberate mention here, and not an email address. */
-  hasMentions?: boolean | undefined
-  /** Who wrote it. Default: `user`. */
-  voice?: Voice | undefined
-  /** Its place in the conversation. Stand-ins are numbered in this order, so that later messages do not change them. */
-  order?: number | undefined
+export interface RedactOptions extends DetectOptions, Pick<ShareSource, 'keep' | 'accept' | 'hidePersonal'> {
+  /** What the name model has read. */
+  scored?: readonly ScoredPassage[] | undefined
+  /** Skips the lists of names, for a text that has no use for them. */
+  withoutLexicon?: boolean | undefined
 }
-export type RedactOptions = DetectOptions & Pick<ShareSource, 'keep' | 'accept' | 'hidePersonal'>
-export interface Redacted extends Pick<SharePreview, 'redactions' | 'uncertain'> {
+export interface Redacted extends Pick<SharePreview, 'redactions' | 'uncertain' | 'otherWords' | 'moreWords' | 'otherLanguage'> {
   /** One for each field. */
   texts: string[]
+  /** To be given as `names` when the share is built again. */
+  names: RememberedName[]
 }
-type Replacement = Range & { text: string }
 
 type List = keyof typeof listedFinds
 const MAX_FORMS = 10
 
 const listOf = ({ kind, isListed }: Span): List => (kind === 'uncertain' ? 'secrets' : isListed ? 'personal' : 'redactions')
-const standInNames: Partial<Record<Span['kind'], string>> = {
-  birth: 'birth date',
-  health: 'health detail',
-  money: 'money detail',
-}
-
-/** Gives each person, account and address its own number, so that the text still makes sense. */
-function createStandIns(): (span: Span, original: string) => string {
-  const seen = new Map<string, Map<string, number>>()
-  return ({ kind, identity }, original) => {
-    if (kind === 'custom') return '[redacted]'
-    if (kind === 'uncertain') return '[redacted secret]'
-    if (['secret', 'email', 'phone', 'model'].includes(kind)) return `[redacted ${kind}]`
-    const series = kind === 'home' ? 'user' : kind
-    const numbers = seen.get(series) ?? new Map<string, number>()
-    const key = (identity ?? original).toLowerCase()
-    const number = numbers.get(key) ?? numbers.size + 1
-    seen.set(series, numbers.set(key, number))
-    if (kind === 'home') return number === 1 ? '~' : `~user${number}`
-    return kind === 'user' ? `user${number === 1 ? '' : number}` : `[redacted ${standInNames[kind] ?? kind} ${number}]`
-  }
-}
+const idOf = (kind: Span['kind'], thing: string): string => scopedId('redaction', kind, thing).slice(0, 12)
+const wordId = (word: string): string => idOf('word', fold(word))
 
 function kindOf({ kind }: Span): Pick<Redaction, 'kind' | 'detail' | 'personal'> {
   if (kind === 'email' || kind === 'phone' || kind === 'custom' || kind === 'secret') return { kind }
@@ -64,35 +52,6 @@ function kindOf({ kind }: Span): Pick<Redaction, 'kind' | 'detail' | 'personal'>
 
 /** These kinds have one entry for a person or thing, however it is spelled. */
 const grouped = new Set<Span['kind']>(redaction.shape.personal.unwrap().options)
-
-/** Confines replacements to the strings and numbers of a JSON document, so that it stays valid. */
-function withinJson(json: string, replacements: readonly Replacement[]): Replacement[] {
-  const confined: Replacement[] = []
-  let next = 0
-  for (const { 0: token, index } of json.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g)) {
-    const quote = token[0] === '"' ? 1 : 0
-    const [start, end] = [index + quote, index + token.length - quote]
-    while ((replacements[next]?.end ?? Infinity) <= start) next++
-    for (let at = next, one = replacements[at]; one && one.start < end; one = replacements[++at]) {
-      if (!quote) {
-        confined.push({ start, end, text: JSON.stringify(one.text) })
-        break
-      }
-      confined.push({ start: Math.max(start, one.start), end: Math.min(end, one.end), text: one.text })
-    }
-  }
-  return confined
-}
-
-function replaced(text: string, replacements: readonly Replacement[]): string {
-  let result = ''
-  let at = 0
-  for (const replacement of replacements) {
-    result += text.slice(at, Math.max(0, replacement.start)) + replacement.text
-    at = replacement.end
-  }
-  return result + text.slice(at)
-}
 
 /** `spans` are disjoint and in order. */
 function coveredBy(spans: readonly Span[]): (span: Span) => boolean {
@@ -108,6 +67,44 @@ function addForm(entry: Redaction, form: string): void {
   entry.forms = [...forms, form.length > text.length ? text : form]
 }
 
+async function candidatesIn(
+  fields: readonly Field[],
+  { withoutLexicon, scored = [], names = [], accept = [] }: RedactOptions,
+): Promise<Candidates & { hasOtherLanguage: boolean }> {
+  const lexicon = await lexiconFor(!withoutLexicon)
+  const { people, employers, others } = modelNames(scored, lexicon)
+  const { words, hasOtherLanguage } = otherWordsIn(passagesOf(fields), others, lexicon)
+  const earlier = names.flatMap(({ kind, spellings }) => (kind === 'word' ? spellings : []))
+  const otherWords = [...new Map([...words, ...earlier].map((word) => [fold(word), word])).values()]
+  const hiddenWords = accept.length > 0 ? otherWords.filter((word) => accept.includes(wordId(word))) : []
+  return { lexicon, people, employers, otherWords, hiddenWords, hasOtherLanguage }
+}
+
+/** The second list. `unlisted` are the mentions that no entry of another list covers. */
+function listWords(
+  { otherWords, hiddenWords }: Candidates,
+  unlisted: readonly Span[],
+): Pick<Redacted, 'otherWords' | 'moreWords'> {
+  const open = new Set(unlisted.map(({ identity }) => identity))
+  const hidden = new Set(hiddenWords)
+  const all = otherWords.filter((word) => open.has(word) || hidden.has(word))
+  const shown = all.filter((word, at) => at < MAX_OTHER_WORDS || hidden.has(word))
+  return {
+    otherWords: shown.map((word) => ({ id: wordId(word), text: word, applied: hidden.has(word) })),
+    moreWords: all.length - shown.length || undefined,
+  }
+}
+
+/**
+ * A choice holds for a person under any of their spellings, because the model or a later turn can change which one is found
+ * first. Release 0.2.0 did not compose accents.
+ */
+function chosenId({ kind, spellings = [] }: Span, thing: string, { accept = [], keep = [] }: RedactOptions): string {
+  const things = accept.length + keep.length > 0 ? new Set([thing, thing.normalize('NFD'), ...spellings]) : []
+  const ids = [...things].map((one) => idOf(kind, one))
+  return ids.find((id) => accept.includes(id)) ?? ids.find((id) => keep.includes(id)) ?? idOf(kind, thing)
+}
+
 /** Error: `bad-request` for an unknown region. */
 export async function redact(fields: readonly Field[], options: RedactOptions): Promise<Redacted> {
   let text = ''
@@ -120,17 +117,19 @@ export async function redact(fields: readonly Field[], options: RedactOptions): 
   const isMention = ({ kind, start }: Span): boolean =>
     kind === 'email' && text[start - 1] === '@' && !!fieldAt(start)?.hasMentions
   const documents = placed.filter(({ json }) => json)
-  const found = await detect(text, documents, (at) => fieldAt(at)?.voice ?? 'user', options)
+  const candidates = await candidatesIn(fields, options)
+  const found = await detect(text, documents, (at) => fieldAt(at)?.voice ?? 'user', candidates, options)
   const mentions = disjoint(found.filter(isMention))
   const isInMention = coveredBy(mentions)
   const {
     custom = [],
+    word: words = [],
     secrets = [],
     personal = [],
     redactions = [],
   } = Object.groupBy(
-    found.filter((span) => !isMention(span) && !(span.kind === 'name' && isInMention(span))),
-    (span) => (span.kind === 'custom' ? 'custom' : listOf(span)),
+    found.filter((span) => !isMention(span) && !((span.kind === 'name' || span.kind === 'word') && isInMention(span))),
+    (span) => (span.kind === 'custom' || span.kind === 'word' ? span.kind : listOf(span)),
   )
   const certain = disjoint(redactions)
   const isCovered = coveredBy(certain)
@@ -142,7 +141,7 @@ export async function redact(fields: readonly Field[], options: RedactOptions): 
     .map((span) => ({ span, order: orderOf(span) }))
     .sort((a, b) => Number(!!a.span.recurs) - Number(!!b.span.recurs) || a.order - b.order || a.span.start - b.span.start)
 
-  const standIn = createStandIns()
+  const { standIn, names } = createStandIns(options.names ?? [])
   const lists: Record<List, Map<string, Redaction>> = { redactions: new Map(), secrets: new Map(), personal: new Map() }
   const byDefault: Record<List, boolean> = { redactions: true, secrets: false, personal: !!options.hidePersonal }
   const applied: (Span & Replacement)[] = []
@@ -153,8 +152,9 @@ export async function redact(fields: readonly Field[], options: RedactOptions): 
     const thing = (grouped.has(span.kind) && span.identity) || original
     const key = `${span.kind} ${thing}`
     let entry = lists[list].get(key)
-    if (!entry && lists[list].size < listedFinds[list]) {
-      const id = scopedId('redaction', span.kind, thing).slice(0, 12)
+    // A find that the user accepted stays listed when others have filled the list.
+    if (!entry && (lists[list].size < listedFinds[list] || options.accept?.includes(chosenId(span, thing, options)))) {
+      const id = chosenId(span, thing, options)
       const isAccepted = list !== 'redactions' && !!options.accept?.includes(id)
       const isApplied = isAccepted || (byDefault[list] && !options.keep?.includes(id))
       entry = { id, ...kindOf(span), text: original, replacement, count: 0, applied: isApplied }
@@ -166,15 +166,28 @@ export async function redact(fields: readonly Field[], options: RedactOptions): 
       applied.push({ kind: span.kind, start: span.start, end: span.end, text: replacement })
   }
 
-  const spans = disjoint(applied)
-  let next = 0
-  const texts = placed.map(({ start, end, json }) => {
-    while ((spans[next]?.end ?? Infinity) <= start) next++
-    const own: Replacement[] = []
-    for (let at = next, span = spans[at]; span && span.start < end; span = spans[++at])
-      own.push({ start: span.start - start, end: span.end - start, text: span.text })
-    const whole = text.slice(start, end)
-    return replaced(whole, json && own.length > 0 ? withinJson(whole, own) : own)
-  })
-  return { texts, redactions: [...lists.redactions.values()], uncertain: [...lists.secrets.values(), ...lists.personal.values()] }
+  // A name that a hidden person shares with someone else, or that lies within another find, is hidden too.
+  const isAccepted = (kind: Span['kind'], identity: string): boolean =>
+    !!options.accept?.length && options.accept.includes(idOf(kind, identity))
+  const isHidden = coveredBy(disjoint(applied))
+  for (const span of personal.filter((one) => !isHidden(one))) {
+    const { kind, identity = '', namesakes = [] } = span
+    const entry = [identity, ...namesakes].map((one) => lists.personal.get(`${kind} ${one}`)).find((one) => one?.applied)
+    if (entry || isAccepted(kind, identity)) applied.push({ ...span, text: entry?.replacement ?? standIn(span, identity) })
+  }
+  for (const span of applied) if (span.kind === 'name') span.start = titleStart(text, span.start)
+  const hiddenWords = new Set(candidates.hiddenWords)
+  for (const span of words) if (hiddenWords.has(span.identity ?? '')) applied.push({ ...span, text: standIn(span, '') })
+  const isListed = coveredBy(disjoint(ordered.map(({ span }) => span)))
+  return {
+    texts: replaceInFields(text, placed, disjoint(applied)),
+    redactions: [...lists.redactions.values()],
+    uncertain: [...lists.secrets.values(), ...lists.personal.values()],
+    ...listWords(
+      candidates,
+      words.filter((span) => !isListed(span)),
+    ),
+    otherLanguage: candidates.hasOtherLanguage || undefined,
+    names: names(),
+  }
 }

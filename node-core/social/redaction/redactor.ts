@@ -1,10 +1,9 @@
 /** Runs redaction in a thread, which starts on demand and ends when it has been idle. */
-import { once } from 'node:events'
-import { Worker } from 'node:worker_threads'
-import { type ErrorCode, VivimError } from '../../contract/errors.ts'
+import { VivimError } from '../../contract/errors.ts'
 import { postLimits } from '../../contract/social/post.ts'
-import { createLock } from '../../util/lock.ts'
-import type { Field, Redacted, RedactOptions } from './redact.ts'
+import type { Field } from './field.ts'
+import { createJobWorker } from './job-worker.ts'
+import type { Redacted, RedactOptions } from './redact.ts'
 
 export interface Job {
   fields: Field[]
@@ -14,57 +13,41 @@ interface Purpose {
   /** The caller shows no list of finds, so those that change no text may be missing. */
   textsOnly?: boolean | undefined
 }
-export type Answer = Redacted | { code: ErrorCode; detail: string | undefined }
 
 /** A post this short takes less time than starting the thread, and should not wait behind a long one. */
 const INLINE_CHARACTERS = 2000
 /** A capital after the first word, or a script without capitals. Such text needs the lists of names, which only the thread loads. */
 const mayHoldName = /\P{L}\p{Lu}[\p{L}'’]|\p{Lo}|\bmy |\bi'?m /u
-/** So does a conversation in which the writer appears, because a name may be its first word or have no capital. */
+/** So does a conversation in which the writer or any capital appears, because a name may be its first word or have no capital. */
 const isAboutWriter = /\b(?:i|me|we|our|ich|mi(?:ch|r|s)?|meine?|je|ma|mon)\b/i
-const MAX_WAITING = 32
-const IDLE_MS = 30_000
-const TIME_LIMIT_MS = 120_000
 const entry = new URL(import.meta.url.endsWith('.ts') ? './redact-thread.ts' : './redact-thread.js', import.meta.url)
 
-const exclusive = createLock()
-let waiting = 0
-let idle: { worker: Worker; timer: NodeJS.Timeout } | undefined
-
-async function inThread(job: Job, timeLimit: number): Promise<Answer> {
-  clearTimeout(idle?.timer)
-  const worker = idle?.worker ?? new Worker(entry, { name: 'redact', execArgv: [] })
-  idle = undefined
-  worker.ref()
-  worker.postMessage(job)
-  const end = (): void => {
-    idle = undefined
-    void worker.terminate()
-  }
-  // After a crash or a timeout, the next job starts a new thread.
-  const [answer] = await once(worker, 'message', { signal: AbortSignal.timeout(timeLimit) }).catch((cause: unknown) => {
-    end()
-    throw new VivimError('unavailable', 'The text could not be checked, so nothing was sent. Try again, or share less.', {
-      cause,
-    })
-  })
-  worker.unref()
-  idle = { worker, timer: setTimeout(end, IDLE_MS).unref() }
-  return answer
-}
+const worker = createJobWorker<Job, Redacted>(
+  'redact',
+  entry,
+  (cause) =>
+    new VivimError('unavailable', 'The text could not be checked, so nothing was sent. Try again, or share less.', { cause }),
+)
 
 /** Errors: `too-large`, `too-many-requests`, `bad-request`; `unavailable` if a detector fails or takes too long. */
 export async function redactFields(
   given: readonly Field[],
   { textsOnly, ...options }: RedactOptions & Purpose,
-  timeLimit = TIME_LIMIT_MS,
+  timeLimit?: number,
 ): Promise<Redacted> {
   const fields = given.map((field) => ({ ...field }))
   const size = fields.reduce((sum, { text, isCopy }) => sum + (isCopy ? 0 : text.length), 0)
   if (size > postLimits.text) throw new VivimError('too-large', 'A share can hold 2 million characters, including text files.')
   if (
     size <= INLINE_CHARACTERS &&
-    !fields.some(({ text, voice }) => mayHoldName.test(text) || (voice === 'user' && isAboutWriter.test(text)))
+    !options.scored?.length &&
+    !options.names?.length &&
+    !options.accept?.length &&
+    !fields.some(
+      ({ text, voice }) =>
+        mayHoldName.test(text) ||
+        (voice === 'user' && (isAboutWriter.test(text) || fields.some((one) => /\p{Lu}/u.test(one.text)))),
+    )
   )
     return (await import('./redact.ts')).redact(fields, { ...options, withoutLexicon: true })
   if (size <= INLINE_CHARACTERS && textsOnly && !options.hidePersonal && !options.anonymous && !options.accept?.length) {
@@ -73,9 +56,5 @@ export async function redactFields(
     const result = await (await import('./redact.ts')).redact(fields, { ...options, known, withoutLexicon: true })
     if (result.redactions.length === 0) return result
   }
-  if (waiting >= MAX_WAITING) throw new VivimError('too-many-requests')
-  waiting++
-  const answer = await exclusive(() => inThread({ fields, options }, timeLimit)).finally(() => waiting--)
-  if ('code' in answer) throw new VivimError(answer.code, answer.detail)
-  return answer
+  return await worker.run({ fields, options }, timeLimit)
 }

@@ -11,6 +11,7 @@ import type { Invites } from '../invites/index.ts'
 import type { Notifications } from '../notifications/index.ts'
 import type { People } from '../people/index.ts'
 import type { Reconcile } from '../reconcile/index.ts'
+import type { ReadNames } from '../redaction/index.ts'
 import type { LibraryReads } from './content/select.ts'
 import type { Announcer } from './events.ts'
 import type { Readers } from './readers.ts'
@@ -42,6 +43,7 @@ export interface SharingServices {
   hosting: { isActive(account: Did): Promise<boolean> }
   /** The user's login name, and their names and email addresses outside VIVIM. */
   identityOf(account: Did): Promise<{ login: string | undefined; names: string[] }>
+  readNames: ReadNames
   people: People
   notifications: Notifications
   reconcile: Reconcile

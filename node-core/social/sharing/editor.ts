@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util'
 import type { RecordBatch } from '../../base/records/index.ts'
+import { requireNamesRead } from '../../contract/api/models.ts'
 import type { PolicyInput, Redaction, SharePreview, ShareSource } from '../../contract/api/social/shares.ts'
 import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
@@ -13,6 +14,7 @@ import { isDid } from '../../network/delivery/index.ts'
 import type { Query } from '../../ports/storage.ts'
 import type { Access } from './access.ts'
 import { circleEpochs, findStakeholders, hasAudience, ownerOnly, resolvePolicy } from './audience.ts'
+import { checksFor } from './content/check.ts'
 import { type Composed, compose, recompose } from './content/compose.ts'
 import { creditedPost } from './content/credit.ts'
 import { excerptOf, quotedText } from './content/excerpt.ts'
@@ -20,7 +22,6 @@ import { countNotUnderstood, notUnderstoodIn } from './content/not-understood.ts
 import { ownTitle } from './content/own-words.ts'
 import { type AccountCall, selectUnits, type Unit } from './content/select.ts'
 import type { SharingDeps } from './deps.ts'
-import { knownNames } from './known-names.ts'
 import { postIdOf } from './messages.ts'
 import { needsPackage, newKey, type OpenPackage, readBlob, smallPackage, storePackage } from './packages.ts'
 import { markDue, publishNew } from './publisher.ts'
@@ -28,7 +29,7 @@ import { removeWiderQuotes } from './quotes.ts'
 import { isWithin } from './rules.ts'
 import { asRevoked, editsOf, type Snapshot, type StoredShare, shares } from './store.ts'
 import { withEdit } from './unit-edits.ts'
-import { hidesPersonal, wordsOf } from './words.ts'
+import { hidesPersonal } from './words.ts'
 
 const MAX_DRAFTS = 200
 
@@ -41,7 +42,8 @@ export interface ShareChange extends ShareSource {
   hasInvite?: boolean
 }
 
-const definedFields = (source: ShareSource): ShareSource =>
+/** How long to wait for the name model is a choice for one request, so it is no change and is never stored. */
+const definedFields = ({ nameModel: _wait, ...source }: ShareSource): ShareSource =>
   Object.fromEntries(Object.entries(source).filter(([, value]) => value !== undefined))
 
 const hashOf = (units: readonly Unit[]): string =>
@@ -109,8 +111,7 @@ export async function prepare(
       title: title && ownTitle(title, [...units, ...selected.removed], shared),
       quote,
       stepsNotShared: pinned ? old?.content.stepsNotShared : selected.agentCalls.notShared || undefined,
-      words: await wordsOf(deps, call.account),
-      known: await knownNames(deps, call.account),
+      ...(await checksFor(deps, call, given.nameModel)),
       textsOnly,
       readBlob: (id) => readBlob(deps, call.account, id),
     },
@@ -120,7 +121,6 @@ export async function prepare(
   const count = new Set(shared.flatMap(({ id, file }) => (file ? [] : id))).size + attached
   return {
     ...composed,
-    source,
     selection: {
       count: units.length,
       hash,
@@ -160,11 +160,11 @@ async function prepareEdit(
     const stored = await open(call.account, { id: share.id, author: call.account }, old.package)
     const composed = await recompose(
       stored,
-      { quote: stored.content.quote, words: await wordsOf(deps, call.account), known: await knownNames(deps, call.account) },
+      { quote: stored.content.quote, ...(await checksFor(deps, call, given.nameModel)) },
       source,
     )
     const count = composed.content.units.length
-    return { ...composed, source, selection: old.selection, omitted: 0, parts: { shared: count, total: count } }
+    return { ...composed, selection: old.selection, omitted: 0, parts: { shared: count, total: count } }
   }
 }
 
@@ -183,7 +183,17 @@ export async function previewOf(
   if (rebuilt?.digest === old.digest) return rebuilt
   const { content } = old.truncated ? await open(call.account, { id: share.id, author: call.account }, old.package) : old
   const parts = { shared: content.units.length, total: content.units.length }
-  return { content, digest: old.digest, source: old.source, redactions: [], uncertain: [], files: [], omitted: 0, parts }
+  return {
+    content,
+    digest: old.digest,
+    source: old.source,
+    redactions: [],
+    uncertain: [],
+    otherWords: [],
+    files: [],
+    omitted: 0,
+    parts,
+  }
 }
 
 /** `queries` must be committed with the snapshot. */
@@ -213,9 +223,10 @@ export async function snapshotOf(
   open: OpenPackage,
   account: Did,
   { id, created, snapshot: old }: StoredShare,
-  { content, bodies, digest, source, selection, redactions, uncertain }: Awaited<ReturnType<typeof prepare>>,
+  { content, bodies, digest, source, selection, redactions, uncertain, nameModel }: Awaited<ReturnType<typeof prepare>>,
   unitBytes?: number,
 ): Promise<TakenSnapshot> {
+  requireNamesRead({ nameModel })
   if (content.units.length + content.attachments.length === 0 && !content.comment)
     throw new VivimError('bad-request', 'There is nothing to share.')
   if (old?.digest === digest) return { snapshot: { ...old, source, selection } }

@@ -101,17 +101,13 @@ export function shareHandlers(
   const handlers: Handlers<typeof methods> = {
     async 'shares.preview'({ share, ...given }, call) {
       const old = share ? await editable(call.account, share) : undefined
-      const { content, digest, redactions, uncertain, files, omitted, parts, steps, source } = await previewOf(
-        deps,
-        open,
-        call,
-        given,
-        old,
-      )
+      const { content, digest, files, omitted, parts, steps, source, ...found } = await previewOf(deps, open, call, given, old)
       const stakeholders = await findStakeholders(deps, call.account, source, content, { lookUp: !old?.draft })
       const privateQuote = content.quote && (await privateQuoteOf(deps, call.account, content.quote.id))
       const notUnderstood = await notUnderstoodIn(deps.library, call, source)
-      return { content, digest, redactions, uncertain, files, omitted, parts, steps, privateQuote, stakeholders, notUnderstood }
+      const { redactions, uncertain, otherWords, moreWords, otherLanguage, nameModel } = found
+      const finds = { redactions, uncertain, otherWords, moreWords, otherLanguage, nameModel }
+      return { content, digest, ...finds, files, omitted, parts, steps, privateQuote, stakeholders, notUnderstood }
     },
     async 'shares.of-conversations'({ conversations }, { account }) {
       const wanted = new Set<string>(conversations)

@@ -13,13 +13,15 @@ const kinds = ['name', 'organization', 'health', 'money'] as const
 
 interface Props {
   finds: readonly Redaction[]
+  /** How many words of the second list are not hidden. */
+  wordsToCheck: number
   source: ShareSource
   change(changes: ShareSource): void
   /** Scrolls the list into view, because what leaves cannot be taken back. */
   reveal: boolean
 }
 
-export function PersonalFinds({ finds, source, change, reveal }: Props) {
+export function PersonalFinds({ finds, wordsToCheck, source, change, reveal }: Props) {
   const text = useText()
   const box = useRef<HTMLElement>(null)
   const { isRemembered } = useHideByDefault()
@@ -42,7 +44,10 @@ export function PersonalFinds({ finds, source, change, reveal }: Props) {
   return (
     <Notice kind={areAllHidden ? 'note' : 'warning'}>
       <section ref={box} className={own.finds} aria-label={text('redaction.personal')}>
-        <p role="status">{text(areAllHidden ? 'redaction.personal.hidden' : 'redaction.personal.found')}</p>
+        <p role="status">
+          {text(areAllHidden ? 'redaction.personal.hidden' : 'redaction.personal.found')}
+          {areAllHidden && wordsToCheck > 0 && <b> {text('redaction.other.remaining', { count: wordsToCheck })}</b>}
+        </p>
         <Button onClick={() => set(all, !areAllHidden, !areAllHidden)}>
           {text(areAllHidden ? 'redaction.personal.show' : 'redaction.personal.hide')}
         </Button>

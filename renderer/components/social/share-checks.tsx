@@ -1,4 +1,5 @@
 /** Checks before sharing: personal details, possible secrets, files that cannot be checked, and a quote that would reach new people. */
+
 import {
   type PolicyInput,
   type SharePreview,
@@ -6,20 +7,26 @@ import {
   widensQuote,
 } from '../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../app/language/language.tsx'
+import type { NameSearch } from '../../queries/share-preview.ts'
 import { Notice } from '../notice.tsx'
 import { Checkbox } from './controls.tsx'
 import { fileNote } from './file-notes.ts'
+import { NameModelNotice } from './name-model.tsx'
 import { NotUnderstood } from './not-understood.tsx'
+import { OtherWords } from './other-words.tsx'
 import { PersonalFinds } from './personal-finds.tsx'
 import { toggled } from './share-policy.tsx'
+import css from './social.module.css'
 
 export function ShareChecks({
-  preview: { uncertain, privateQuote, files, notUnderstood },
+  search,
+  preview: { uncertain, otherWords, moreWords, otherLanguage, nameModel, privateQuote, files, notUnderstood },
   source,
   change,
   policy,
   isFile = false,
 }: {
+  search: NameSearch
   preview: SharePreview
   source: ShareSource
   change(changes: ShareSource): void
@@ -31,6 +38,10 @@ export function ShareChecks({
   const secrets = uncertain.filter((find) => !find.personal)
   const unchecked = files.filter(({ status }) => status === 'unchecked')
   const ticked = source.unchecked ?? unchecked.map(({ unit }) => unit)
+  // A plain post is short, and the user has only just chosen its words.
+  const isLibraryContent = nameModel !== undefined
+  const words = isLibraryContent ? otherWords : []
+  const wordsToCheck = words.filter(({ id }) => !source.accept?.includes(id)).length + (moreWords ?? 0)
   return (
     <>
       {unchecked.length > 0 && (
@@ -49,8 +60,17 @@ export function ShareChecks({
         </Notice>
       )}
       {personal.length > 0 && (
-        <PersonalFinds finds={personal} source={source} change={change} reveal={isFile || !!policy.public} />
+        <PersonalFinds
+          finds={personal}
+          wordsToCheck={wordsToCheck}
+          source={source}
+          change={change}
+          reveal={isFile || !!policy.public}
+        />
       )}
+      {words.length > 0 && <OtherWords otherWords={words} moreWords={moreWords} accept={source.accept} change={change} />}
+      {isLibraryContent && otherLanguage && <p className={css.soft}>{text('redaction.language')}</p>}
+      <NameModelNotice search={search} />
       {secrets.length > 0 && (
         <Notice kind="warning">
           <section aria-label={text('redaction.uncertain')}>

@@ -6,7 +6,8 @@ import { type PolicyInput, type Share, type ShareSource, shares } from '../../..
 import { consentRule } from '../../../node-core/contract/social/policy.ts'
 import { useText } from '../../app/language/language.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
-import { type Action, useProfile, useRead, useSnapshot } from '../../queries/social.ts'
+import { usePreview } from '../../queries/share-preview.ts'
+import { type Action, useProfile, useRead } from '../../queries/social.ts'
 import { useWebAddress } from '../../queries/web-address.ts'
 import { Button } from '../button.tsx'
 import { useReturnFocus } from '../hooks/use-return-focus.ts'
@@ -82,7 +83,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
   // A quote is shown, with its warning, before anything is typed.
   const enabled = isWritten || Boolean(source.quote)
   const request = { ...previewed, share: share?.id }
-  const preview = useSnapshot('share-preview', shares['shares.preview'], request, { enabled, keepPrevious: true })
+  const preview = usePreview('share-preview', shares['shares.preview'], request, enabled)
   const shown = enabled ? preview.data : undefined
   // Only a preview shows that this is an agent's session. The remembered choice applies from then on.
   const [{ sharedSteps }] = usePreference()
@@ -93,11 +94,11 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
   const rule = draft.rule ?? share?.rule ?? (canWait || source.stakeholders?.length ? 'unanimous' : 'author')
   const hasAudience = policy.public || policy.link || policy.circles?.length || policy.people?.length
   const isEmpty = hasItems && shown?.parts.shared === 0 && !source.comment?.trim()
-  const isCurrent = isWritten && !isEmpty && preview.isSuccess && !preview.isPlaceholderData && previewed === changes
+  const isCurrent = isWritten && !isEmpty && preview.isReady && previewed === changes
   const [follow, setFollow] = useState<FollowMode>('off')
   const toast = useToast()
   const send: Action = async (call) => {
-    const input = { ...changes, policy, rule, digest: preview.data?.digest }
+    const input = { ...changes, policy, rule, digest: preview.data?.digest, nameModel: preview.nameModel }
     const saved = await (share
       ? call(shares['shares.edit'], { share: share.id, ...input })
       : call(shares['shares.create'], input))
@@ -149,7 +150,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
           {conversation && source.items?.includes(conversation) && (
             <FollowChoice mode={follow} change={setFollow} policy={policy} />
           )}
-          {shown && <ShareChecks preview={shown} source={source} change={change} policy={policy} />}
+          {shown && <ShareChecks search={preview.search} preview={shown} source={source} change={change} policy={policy} />}
         </div>
         <div className={`${css.stack} ${own.side}`}>
           {preview.error && <ErrorNotice error={preview.error} />}
@@ -185,7 +186,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
       </div>
       <div className={`${dialog.actions} ${css.footer}`}>
         <p className={css.soft} role="status">
-          {text(hint)}
+          {text(preview.search.isUnfinished && !preview.search.isSkipped ? 'redaction.model.waiting' : hint)}
         </p>
         {hasDraft && (
           <Button

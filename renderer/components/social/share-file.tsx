@@ -1,10 +1,12 @@
 /** "As a file": saves a share as one HTML file. It needs no profile and no network. */
+
 import { FileDown } from 'lucide-react'
 import { useState } from 'react'
 import { useIntl } from 'react-intl'
 import { type ShareSource, shares } from '../../../node-core/contract/api/social/shares.ts'
 import { fileLanguages, MIN_FILE_PASSPHRASE, suggestPassphrase } from '../../../node-core/contract/social/share-file.ts'
 import { useText } from '../../app/language/language.tsx'
+import { usePreview } from '../../queries/share-preview.ts'
 import { type Action, useProfile, useSnapshot } from '../../queries/social.ts'
 import { Button } from '../button.tsx'
 import { CopyButton } from '../copy-button.tsx'
@@ -59,13 +61,14 @@ function FileForm({ initial, close }: { initial: ShareSource; close: () => void 
   const [passphrase, setPassphrase] = useState('')
   const [saved, setSaved] = useState<string>()
   const previewed = useThrottled(source, 400)
-  const preview = useSnapshot('share-file-preview', shares['shares.preview'], previewed, { keepPrevious: true })
+  const preview = usePreview('share-file-preview', shares['shares.preview'], previewed)
   const tooShort = encrypt && passphrase.trim().length < MIN_FILE_PASSPHRASE
-  const ready = preview.isSuccess && !preview.isPlaceholderData && previewed === source && !tooShort
+  const ready = preview.isReady && previewed === source && !tooShort
   const save: Action = async (call) => {
     const { name, html } = await call(shares['shares.file'], {
       ...source,
       digest: preview.data?.digest,
+      nameModel: preview.nameModel,
       passphrase: encrypt ? passphrase : undefined,
       withName,
       withInvite: withName && withInvite,
@@ -119,7 +122,16 @@ function FileForm({ initial, close }: { initial: ShareSource; close: () => void 
           </div>
         </>
       )}
-      {preview.data && <ShareChecks preview={preview.data} source={source} change={change} policy={{ link: true }} isFile />}
+      {preview.data && (
+        <ShareChecks
+          search={preview.search}
+          preview={preview.data}
+          source={source}
+          change={change}
+          policy={{ link: true }}
+          isFile
+        />
+      )}
       {preview.data && <Preview preview={preview.data} source={source} change={change} />}
       {!preview.isSuccess && <Pending error={preview.error} />}
       <div className={`${dialog.actions} ${css.footer}`}>

@@ -80,8 +80,14 @@ export function Preview({
           )}
         </div>
       )}
-      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, so the keyboard must reach it. */}
-      <section ref={box} className={`${css.card} ${own.preview}`} tabIndex={0} aria-label={text('social.share.preview')}>
+      <section
+        data-preview
+        ref={box}
+        className={`${css.card} ${own.preview}`}
+        // biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, so the keyboard must reach it.
+        tabIndex={0}
+        aria-label={text('social.share.preview')}
+      >
         <PostBody content={content} loadFile={loadFile} expanded />
       </section>
       <div>

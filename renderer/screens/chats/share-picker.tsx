@@ -1,4 +1,5 @@
 /** Picks library content, shows it as the members will see it, and sends it. */
+
 import { useState } from 'react'
 import { conversations } from '../../../node-core/contract/api/library/conversations.ts'
 import { search } from '../../../node-core/contract/api/library/search.ts'
@@ -15,6 +16,7 @@ import { ShareChecks } from '../../components/social/share-checks.tsx'
 import { ShareParts } from '../../components/social/share-parts.tsx'
 import { Preview } from '../../components/social/share-preview.tsx'
 import social from '../../components/social/social.module.css'
+import { usePreview } from '../../queries/share-preview.ts'
 import { useSnapshot } from '../../queries/social.ts'
 import css from './chats.module.css'
 
@@ -75,13 +77,13 @@ function Confirmation({ chat, conversation, close }: { chat: string; conversatio
   const share = { items, omit, keep, accept, hidePersonal, redact, region }
   const enabled = Boolean(items?.length)
   const request = { ...share, attachments: false }
-  const preview = useSnapshot('chat-share-preview', shares['shares.preview'], request, { enabled, keepPrevious: true })
+  const preview = usePreview('chat-share-preview', shares['shares.preview'], request, enabled)
   const shown = enabled ? preview.data : undefined
   return (
     <>
       <ShareParts conversation={conversation} parts={shown?.parts} source={share} change={change} />
       {preview.error && <ErrorNotice error={preview.error} />}
-      {shown && <ShareChecks preview={shown} source={source} change={change} policy={{}} />}
+      {shown && <ShareChecks search={preview.search} preview={shown} source={source} change={change} policy={{}} />}
       {shown && <Preview preview={shown} source={source} change={change} />}
       <p className={social.soft}>{text('chat.share.copy')}</p>
       <div className={`${dialog.actions} ${social.footer}`}>
@@ -89,9 +91,13 @@ function Confirmation({ chat, conversation, close }: { chat: string; conversatio
         <ActionButton
           kind="primary"
           label={text('chat.send')}
-          disabled={!shown?.content.units.length || !preview.isSuccess || preview.isPlaceholderData}
+          disabled={!shown?.content.units.length || !preview.isReady}
           action={async (call) => {
-            await call(chats['chats.send'], { chat, share, digest: preview.data?.digest })
+            await call(chats['chats.send'], {
+              chat,
+              share: { ...share, nameModel: preview.nameModel },
+              digest: preview.data?.digest,
+            })
             close()
           }}
         />

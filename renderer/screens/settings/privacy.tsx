@@ -3,6 +3,7 @@ import { useText } from '../../app/language/language.tsx'
 import { useOfflineState } from '../../app/offline-context.tsx'
 import { useSession } from '../../app/session/session-context.tsx'
 import { Page, PageSection } from '../../components/parts.tsx'
+import { NameModelSettings } from '../../components/social/name-model.tsx'
 import { useDevices } from '../../queries/devices.ts'
 import { useStatus } from '../../queries/status.ts'
 import css from './privacy.module.css'
@@ -19,6 +20,7 @@ export function PrivacySection() {
   return (
     <Page title={text('settings.privacy')} lead={text('settings.privacy.lead')}>
       <RedactedWords />
+      <NameModelSettings />
       <PageSection title={text('settings.privacy.leaves')}>
         {others === 0 && <p>{text('settings.privacy.leaves.text')}</p>}
         {others !== undefined && others > 0 && (

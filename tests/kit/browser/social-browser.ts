@@ -5,11 +5,17 @@ import { type AddressInfo, connect, createServer } from 'node:net'
 import { pipeline } from 'node:stream'
 import type { Browser, Locator, Page } from 'playwright-core'
 import { socketClient } from '../../../node-core/bin/client/socket.ts'
+import { changeSettings } from '../../../node-core/config/change-settings.ts'
 import { newMachine } from '../nodes/machine.ts'
 import { socketOf } from '../nodes/socket-path.ts'
 import { goTo } from './navigate.ts'
 
-export async function socialUser(cleanup: AsyncDisposableStack, browser: Browser, handle: string) {
+export async function socialUser(
+  cleanup: AsyncDisposableStack,
+  browser: Browser,
+  handle: string,
+  settings: Record<string, unknown> = {},
+) {
   const captured: Buffer[] = []
   const proxy = createServer((client) => {
     const upstream = connect(Number(new URL(node.origin).port), '127.0.0.1')
@@ -20,6 +26,7 @@ export async function socialUser(cleanup: AsyncDisposableStack, browser: Browser
   cleanup.defer(() => void proxy.close())
   const host = `127.0.0.1:${(proxy.address() as AddressInfo).port}`
   const machine = cleanup.use(await newMachine())
+  if (Object.keys(settings).length > 0) await changeSettings(machine.data, settings)
   const node = await machine.serve(['--allow-loopback-peers', '--public-url', `http://${host}`])
   const page = await (await browser.newContext()).newPage()
   await page.goto(node.link)

@@ -50,9 +50,10 @@ export const shareOptions = {
     multiple: true,
     value: 'ID',
     takes: textUpTo(32),
-    summary: 'redacts a possible secret or personal detail',
+    summary: 'redacts a possible secret, personal detail or other word',
   },
   'hide-personal': { type: 'boolean', summary: 'redacts all names, employers, schools, health and money details' },
+  'skip-name-model': { type: 'boolean', summary: 'does not wait for the name model, so names may be missed' },
   'follow': { type: 'boolean', summary: 'watches the conversation; new turns wait for “share update”' },
   'auto': { type: 'boolean', summary: 'follows, and sends new turns that need no review; never to the public' },
   'preview': { type: 'boolean', summary: 'shows what recipients would get, and sends nothing' },
@@ -79,6 +80,7 @@ export function sourceOf(values: ShareValues): ShareSource {
     accept: ifAny(values.accept),
     hidePersonal: values['hide-personal'] || undefined,
     anonymous: (values.file !== undefined && !values.invite && !values['with-name'] && !values['with-invite']) || undefined,
+    nameModel: values['skip-name-model'] ? 'skip' : undefined,
     stakeholders: ifAny(values.ask),
   }
 }

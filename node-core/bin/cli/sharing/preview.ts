@@ -1,5 +1,6 @@
 /** Prints everything that a share's recipients get, and then what was redacted or left out. */
 
+import { whyUnread } from '../../../contract/api/models.ts'
 import type { FileCheck, Redaction, SharePreview } from '../../../contract/api/social/shares.ts'
 import { wordsOf } from '../../../contract/library/import-reasons.ts'
 import { doubtsIn } from '../../../contract/library/not-understood.ts'
@@ -52,6 +53,26 @@ function findLines({ uncertain }: SharePreview): string[] {
   ]
 }
 
+const WORDS_IN_WARNING = 10
+
+/** Up to `limit` words of the second list, and why names may have been missed. */
+function nameLines({ otherWords = [], moreWords = 0, otherLanguage, nameModel }: SharePreview, limit = Infinity): string[] {
+  const sent = otherWords.filter(({ applied }) => !applied)
+  const shown = sent.slice(0, limit).map(({ id, text }) => `${oneLine(text)} (${id})`)
+  const more = sent.length + moreWords - shown.length
+  const unread = whyUnread(nameModel)
+  const consequence = nameModel?.blocksSharing ? 'Add --skip-name-model to share anyway.' : 'Names may have been missed.'
+  return [
+    ...(shown.length > 0
+      ? [
+          `Other words that may be names will be sent (redact with --accept ID): ${shown.join(', ')}${more > 0 ? ` and ${more} more` : ''}`,
+        ]
+      : []),
+    ...(otherLanguage ? ['Some of the text is not in English, where fewer names are found.'] : []),
+    ...(unread ? [`${unread} ${consequence}`] : []),
+  ]
+}
+
 /** What was and was not checked in a picture or in a file that cannot be read. */
 export function describeUnread({ status, metadata }: Pick<FileCheck, 'status' | 'metadata'>): string {
   if (status === 'stripped') return 'hidden details removed; what it shows was not checked'
@@ -67,6 +88,7 @@ function fileLine({ name, status, metadata, attachment }: SharePreview['files'][
 /** What someone who skips the preview must still hear of. */
 export const warningLines = (preview: SharePreview): string[] => [
   ...findLines(preview),
+  ...(preview.nameModel ? nameLines(preview, WORDS_IN_WARNING) : []),
   ...notUnderstoodLines(preview),
   ...preview.files.filter(({ status }) => status === 'unchecked' || status === 'unsupported').map(fileLine),
 ]
@@ -91,6 +113,7 @@ export function previewLines(preview: SharePreview): string[] {
           `Redacted ${personal ?? detail ?? kind} “${truncate(oneLine(text), 8)}” (undo with --keep ${id})`,
       ),
     ...findLines(preview),
+    ...nameLines(preview),
     ...files.map(fileLine),
     ...notUnderstoodLines(preview),
     ...(privateQuote ? ['Warning: the quoted post is private. Everyone who gets this share can read the quote.'] : []),

@@ -1,6 +1,6 @@
 /** Previews and sends an update of a share, and describes following. */
 
-import type { Following, PauseReason, UpdatePreview } from '../../../contract/api/social/share-updates.ts'
+import type { Following, PauseReason, UpdateChoices, UpdatePreview } from '../../../contract/api/social/share-updates.ts'
 import type { Share } from '../../../contract/api/social/shares.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { ConversationId } from '../../../contract/ids.ts'
@@ -11,9 +11,12 @@ import { agrees } from './confirm.ts'
 import { ifAny, type ShareValues } from './options.ts'
 import { previewLines, warningLines } from './preview.ts'
 
-export type UpdateValues = Pick<ShareValues, 'redact' | 'keep' | 'accept' | 'yes'> & { replace?: boolean }
+export type UpdateValues = Pick<ShareValues, 'redact' | 'keep' | 'accept' | 'yes'> &
+  Partial<Pick<ShareValues, 'hide-personal' | 'skip-name-model'>> & { replace?: boolean }
 
-export const choicesOf = ({ redact, keep, accept }: UpdateValues) => ({
+export const choicesOf = ({ redact, keep, accept, ...values }: UpdateValues): UpdateChoices => ({
+  hidePersonal: values['hide-personal'] || undefined,
+  nameModel: values['skip-name-model'] ? 'skip' : undefined,
   redact: ifAny(redact),
   keep: ifAny(keep),
   accept: ifAny(accept),
@@ -102,7 +105,7 @@ export function describeFollowing({ id, automatic, waiting, ended }: Following):
   const why =
     automatic && waiting.reasons.length > 0 ? ` Paused for ${waiting.reasons.map((one) => reasons[one]).join(', ')}.` : ''
   const what = waiting.turns > 0 ? pluralize(waiting.turns, 'new turn') : 'the change'
-  return `${state}${why} Review ${what} with “vivim share update ${id}”.`
+  return `${state}${waiting.namesUnread ? ` Paused. ${waiting.namesUnread}` : why} Review ${what} with “vivim share update ${id}”.`
 }
 
 export async function startFollowing(

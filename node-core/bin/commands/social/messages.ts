@@ -155,6 +155,7 @@ export const messageCommands: readonly Command[] = [
       keep: shareOptions.keep,
       accept: shareOptions.accept,
       'hide-personal': shareOptions['hide-personal'],
+      'skip-name-model': shareOptions['skip-name-model'],
       yes: shareOptions.yes,
       reply: { type: 'string', value: 'MESSAGE', takes: textUpTo(200), summary: 'answers a message from “vivim message list”' },
     },
@@ -176,6 +177,7 @@ export const messageCommands: readonly Command[] = [
             redact: ifAny(values.redact),
             keep: ifAny(values.keep),
             accept: ifAny(values.accept),
+            nameModel: values['skip-name-model'] ? ('skip' as const) : undefined,
             hidePersonal: values['hide-personal'] || undefined,
           }
           const preview = () => node.call('shares.preview', { ...share, attachments: false }, signal)

@@ -224,6 +224,8 @@ export const shareCommands: readonly Command[] = [
       redact: shareOptions.redact,
       keep: shareOptions.keep,
       accept: shareOptions.accept,
+      'hide-personal': shareOptions['hide-personal'],
+      'skip-name-model': shareOptions['skip-name-model'],
       replace: { type: 'boolean', summary: 'with --yes, also removes turns that were undone or changed' },
       preview: shareOptions.preview,
       yes: shareOptions.yes,

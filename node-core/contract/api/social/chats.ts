@@ -222,6 +222,7 @@ export const chats = defineMethods({
             keep: true,
             accept: true,
             hidePersonal: true,
+            nameModel: true,
             redact: true,
             region: true,
           }).shape,

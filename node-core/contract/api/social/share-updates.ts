@@ -20,6 +20,7 @@ export const followingState = z.object({
       turns: count,
       removedTurns: count,
       reasons: z.array(pauseReason),
+      namesUnread: z.string().optional().describe('Why the name model could not read it, in English.'),
       digest: z.string().optional().describe('For `shares.update`, to send exactly this.'),
     })
     .nullable()
@@ -46,7 +47,8 @@ export type UpdatePreview = z.output<typeof updatePreview>
 
 const one = z.strictObject({ share: postId })
 const choices = one.extend({
-  ...shareSource.pick({ keep: true, accept: true, redact: true, omit: true, alt: true, hidePersonal: true }).shape,
+  ...shareSource.pick({ keep: true, accept: true, redact: true, omit: true, alt: true, hidePersonal: true, nameModel: true })
+    .shape,
   refresh: z.boolean().optional().describe('First imports the agent’s session again, if it is on this computer.'),
 })
 export type UpdateChoices = Omit<z.output<typeof choices>, 'share' | 'refresh'>
@@ -70,7 +72,7 @@ export const shareUpdates = defineMethods({
       replace: z.boolean().optional().describe('Also takes out the preview’s `removed`. Without it, those are a `conflict`.'),
     }),
     output: share,
-    errors: ['not-found', 'conflict', 'too-large'],
+    errors: ['not-found', 'conflict', 'too-large', 'names-unread'],
   },
   'shares.follow': {
     ...method,

@@ -1,4 +1,5 @@
 /** The account's shares and their policies. */
+
 import { z } from 'zod'
 import { notUnderstood } from '../../library/not-understood.ts'
 import { defineMethods } from '../../method.ts'
@@ -7,11 +8,20 @@ import { actions, circleId, consentAnswer, consentRule, decision, permissions, p
 import { postContent, postId, postLimits } from '../../social/post.ts'
 import { fileLanguages, MIN_FILE_PASSPHRASE } from '../../social/share-file.ts'
 import { blobId, conversationId, count, cursor, limitOf, messageId, nothing, pageOf, targetId, time, unitId } from '../fields.ts'
+import { modelProgress, modelWait } from '../models.ts'
 import { shareDelivery } from './delivery.ts'
 
 export const MAX_NAMED_PEOPLE = 500
 export const MAX_PICTURES = 4
 export const MAX_PICTURE_BYTES = 7 * 1024 * 1024
+
+export const MAX_REMEMBERED_NAMES = 2000
+const rememberedName = z.object({
+  kind: z.enum(['name', 'organization', 'word']),
+  spellings: z.array(z.string().min(1).max(1000)).max(200),
+  number: z.int().min(1).describe('The number in its stand-in.'),
+})
+export type RememberedName = z.output<typeof rememberedName>
 
 export const shareSource = z.object({
   items: z.array(targetId).max(2000).optional().describe('The conversations, messages or units to share.'),
@@ -42,7 +52,13 @@ export const shareSource = z.object({
   warning: z.string().max(500).optional(),
   quote: postId.optional(),
   keep: z.array(z.string().max(32)).max(500).optional().describe('Ids of redactions to undo.'),
-  accept: z.array(z.string().max(32)).max(500).optional().describe('Ids of uncertain finds to redact.'),
+  accept: z.array(z.string().max(32)).max(500).optional().describe('Ids of uncertain finds and of other words to redact.'),
+  nameModel: modelWait.optional(),
+  names: z
+    .array(rememberedName)
+    .max(MAX_REMEMBERED_NAMES)
+    .optional()
+    .describe('Set by the node: the names found so far, which edits and updates find again without the name model.'),
   hidePersonal: z
     .boolean()
     .optional()
@@ -124,6 +140,12 @@ export const sharePreview = z
     uncertain: z
       .array(redaction)
       .describe('Up to 100 possible secrets, then up to 400 `personal` details. They are sent unless `accept` lists them.'),
+    otherWords: z
+      .array(redaction.pick({ id: true, text: true, applied: true }))
+      .describe('Up to 300 other words that may be names, likeliest first. Only `accept` hides them.'),
+    moreWords: count.optional().describe('How many less likely words are not listed.'),
+    otherLanguage: z.boolean().optional().describe('True if some prose is not English, so that fewer names are found.'),
+    nameModel: modelProgress.optional().describe('Present for library content.'),
     parts: z
       .object({ shared: count, total: count })
       .describe('The units in the share, and those on the same branches of its conversations.'),
@@ -228,7 +250,7 @@ export const shares = defineMethods({
       language: z.enum(fileLanguages).optional().describe('Of the page’s own text. Default: English.'),
     }),
     output: z.object({ name: z.string().describe('A suggested file name.'), html: z.string() }),
-    errors: ['not-found', 'conflict', 'too-large', 'profile-needed'],
+    errors: ['not-found', 'conflict', 'too-large', 'profile-needed', 'names-unread'],
   },
   'shares.add-picture': {
     http: 'POST /api/v1/shares/pictures',
@@ -249,7 +271,7 @@ export const shares = defineMethods({
     capability: 'share',
     input: z.strictObject({ ...shareInput, draft: z.boolean().optional() }),
     output: share,
-    errors: ['not-found', 'conflict', 'too-large'],
+    errors: ['not-found', 'conflict', 'too-large', 'names-unread'],
   },
   'shares.list': {
     http: 'GET /api/v1/shares',
@@ -344,7 +366,7 @@ export const shares = defineMethods({
     capability: 'share',
     input: z.strictObject({ share: postId, ...shareInput }),
     output: share,
-    errors: ['not-found', 'conflict', 'too-large'],
+    errors: ['not-found', 'conflict', 'too-large', 'names-unread'],
   },
   'shares.confirm': {
     http: 'POST /api/v1/shares/{share}/confirm',

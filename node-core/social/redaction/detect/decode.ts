@@ -66,14 +66,14 @@ export const decodeJson = (text: string, ranges: readonly Range[]): Decoded =>
   decode(unquoteBlocks(text, ranges), ranges, /\\(?:u.{4}|.)/g, (found) => JSON.parse(`"${found}"`))
 
 const escapes =
-  /'\\''|'"'"'|\\\r?\n|\\{1,8}(?:u[\da-fA-F]{4}|x[\da-fA-F]{2}|[nrt"'/_*.#!$@&+~`|()[\]<>-])|%(?:25)?[0-7][\da-fA-F]|&(?:#\d{2,3}|#x[\da-fA-F]{2}|quot|apos|amp|lt|gt);|[\u00ad\u200b-\u200d\u2060\ufeff\u00a0]|(?![\t\n\r])\p{Cc}\[[\d;]{0,20}m/gu
+  /'\\''|'"'"'|\\\r?\n|\\{1,8}(?:u[\da-fA-F]{4}|x[\da-fA-F]{2}|[nrt"'/_*.#!$@&+~`|()[\]<>-])|%(?:[cC][3-9a-fA-F]|[dD][\da-fA-F]|[eE][1-9a-cA-C]%[89abAB][\da-fA-F])%[89abAB][\da-fA-F]|%(?:25)?[0-7][\da-fA-F]|&(?:#\d{2,3}|#x[\da-fA-F]{2}|quot|apos|amp|lt|gt);|[\u00ad\u200b-\u200d\u2060\ufeff\u00a0]|(?![\t\n\r])\p{Cc}\[[\d;]{0,20}m/gu
 const named: Record<string, string> = { n: '\n', r: '\r', t: '\t', quot: '"', apos: "'", amp: '&', lt: '<', gt: '>' }
 const hexCharacter = (digits: string): string => String.fromCharCode(Number.parseInt(digits, 16))
 
 function unescapeAny(found: string): string {
   // A quote inside a shell string must not end the string.
   if (found[0] === "'") return '’'
-  if (found[0] === '%') return hexCharacter(found.slice(-2))
+  if (found[0] === '%') return found.length > 5 ? decodeURIComponent(found) : hexCharacter(found.slice(-2))
   if (found[0] === '&') {
     const name = found.slice(1, -1)
     return named[name] ?? (name[1] === 'x' ? hexCharacter(name.slice(2)) : String.fromCharCode(Number(name.slice(1))))
@@ -84,8 +84,24 @@ function unescapeAny(found: string): string {
   return rest.length > 1 ? hexCharacter(rest.slice(1)) : (named[rest] ?? rest)
 }
 
-/** Decodes string, shell, Markdown, URL and HTML escapes, joins continued lines, and drops invisible characters. */
-export const decodeEscapes = (text: string): Decoded => decode(text, [{ start: 0, end: text.length }], escapes, unescapeAny)
+/** A letter with separate accents, or a Korean syllable in parts, as in file names from macOS. */
+const decomposed = /\p{L}\p{M}{1,3}|[\u1100-\u1112][\u1161-\u11c2]{1,2}/gu
+
+/** Decodes string, shell, Markdown, URL and HTML escapes, joins continued lines, drops invisible characters and composes accents. */
+export function decodeEscapes(text: string): Decoded {
+  const plain = decode(text, [{ start: 0, end: text.length }], escapes, unescapeAny)
+  if (!/\p{M}|[\u1161-\u11c2]/u.test(plain.text)) return plain
+  const composed = decode(plain.text, [{ start: 0, end: plain.text.length }], decomposed, (found) => {
+    // An accent that has no composed form is dropped.
+    const letter = found.normalize().replaceAll(/[\u0300-\u036f]/g, '')
+    return letter.length === 1 ? letter : found
+  })
+  return {
+    text: composed.text,
+    source: (span) => plain.source(composed.source(span)),
+    position: (at) => plain.position(composed.position(at)),
+  }
+}
 
 /** Replaces Arabic, Persian and full-width digits. Positions stay the same. */
 export const withAsciiDigits = (text: string): string =>

@@ -1,8 +1,9 @@
 /** Runs every rule on what a reader would see, and returns spans of the original text. */
+
 import { isSupportedCountry } from 'libphonenumber-js'
 import { VivimError } from '../../../contract/errors.ts'
 import { createReading, type Voice } from '../people/context.ts'
-import { findPeople, type PeopleOptions } from '../people/people.ts'
+import { type Candidates, findPeople, type PeopleOptions } from '../people/people.ts'
 import { findAddresses } from './addresses.ts'
 import { findEmails, findMentions, findPhones } from './contacts.ts'
 import { findCredentials, findInUrls } from './credentials.ts'
@@ -11,7 +12,8 @@ import { findDetails } from './details.ts'
 import { findLabelled } from './labelled.ts'
 import { findPasswords } from './passwords.ts'
 import { findAuthors, findHomes, findNumbers } from './personal.ts'
-import { literal, matchSpans, occurrences, type Span } from './spans.ts'
+import { literal, matchSpans, occurrences, type Span, withRecurrences } from './spans.ts'
+import { findSpokenSecrets } from './spoken-secrets.ts'
 import { findPhrases, findRandomStrings, findVendorTokens, lintSecrets, unwrapped } from './tokens.ts'
 
 export interface DetectOptions extends PeopleOptions {
@@ -25,7 +27,7 @@ export interface DetectOptions extends PeopleOptions {
 
 const systemCountry = new Intl.Locale(new Intl.DateTimeFormat().resolvedOptions().locale).region ?? 'US'
 
-const phraseSource = (phrase: string): string => literal(phrase).replaceAll(/\s+/g, '\\s+')
+const phraseSource = (phrase: string): string => literal(phrase.normalize()).replaceAll(/\s+/g, '\\s+')
 const wordSource = (word: string): string => (/^\w{1,3}$/.test(word) ? `(?<![a-z])${word}(?![a-z])` : phraseSource(word))
 
 /** A secret also counts where it recurs without its label. A password that is a short word would blank out prose. */
@@ -43,6 +45,7 @@ export async function detect(
   source: string,
   json: readonly Range[],
   voiceAt: (at: number) => Voice,
+  candidates: Candidates,
   options: DetectOptions,
 ): Promise<Span[]> {
   const { region, redact = [], words = [] } = options
@@ -59,7 +62,14 @@ export async function detect(
     ...phrases.flatMap((pattern) => matchSpans(form, pattern, 'custom')),
   ]
 
-  const labelled = [...findLabelled(text), ...findCredentials(text), ...findPasswords(text), ...findRandomStrings(text)]
+  const spoken = findSpokenSecrets(text)
+  const labelled = [
+    ...findLabelled(text),
+    ...findCredentials(text),
+    ...findPasswords(text),
+    ...spoken,
+    ...findRandomStrings(text),
+  ]
   const secrets = [...(await lintSecrets(text)), ...findVendorTokens(text), ...labelled]
   let covered = 0
   const whole = secrets
@@ -73,11 +83,12 @@ export async function detect(
   const spans = [
     ...whole,
     ...recurrences(text, secrets),
+    ...withRecurrences(text, spoken, (found) => [found.replace(/^[#*]|[#*!]$/g, '')]),
     ...findPhrases(text),
     ...findNumbers(text),
     ...findDetails(reading),
     ...addresses,
-    ...(await findPeople(reading, { authors: findAuthors(text), addresses }, options)),
+    ...findPeople(reading, { authors: findAuthors(text), addresses }, candidates, options),
     ...findEmails(text),
     ...findPhones(text, isSupportedCountry(country) ? country : undefined),
     ...inBothForms(text),

@@ -105,15 +105,16 @@ function isIban(written: string): boolean {
   return iban.length >= 15 && rest === 1
 }
 
+const accountShape = /^[A-Z]{2}\d\d[A-Z]{0,4}\d{8,}(?:[A-Z]\d+)?$/
+
 function findIbans(text: string): Span[] {
-  return matchSpans(
-    text,
-    /\b(?:[A-Z]{2}\d\d(?:[ -]?[A-Z\d]{4}){2,7}(?:[ -]?[A-Z\d]{1,3})?|(?<=iban:? )[a-z]{2}\d\d(?: ?\d){11,30})\b/g,
-    'iban',
-  ).flatMap((span) => {
-    // The last group may be the next word, such as "BIC".
-    const found = text.slice(span.start, span.end)
-    const iban = [found, found.replace(/ \w+$/, '')].find(isIban)
+  return matchSpans(text, /\b[A-Z]{2}\d\d(?:[ -]?[A-Z\d]{4}){2,7}(?:[ -]?[A-Z\d]{1,3})?\b/gi, 'iban').flatMap((span) => {
+    // The last groups may be the next words, such as "BIC".
+    const groups = text.slice(span.start, span.end).split(' ')
+    // One hexadecimal id in 97 has a valid checksum, so lower case also needs the shape of an account.
+    const iban = groups
+      .map((_, dropped) => groups.slice(0, groups.length - dropped).join(' '))
+      .find((one) => isIban(one) && (one === one.toUpperCase() || accountShape.test(compact(one))))
     return iban ? { ...span, end: span.start + iban.length, identity: compact(iban) } : []
   })
 }
@@ -125,11 +126,23 @@ const testCard =
 function isCard(written: string): boolean {
   const digits = compact(written)
   if (testCard.test(digits)) return false
-  if (!/^(?:(?:4\d|5[1-5]|2[2-7]|35|6[0245])\d{14}|3[47]\d{13}|3[068]\d{12})$/.test(digits)) return false
+  if (!/^(?:(?:4\d|5[1-5]|2[2-7]|35|6[0245])\d{14}|4\d{12}|(?:4\d|5[06-8]|35|6\d)\d{17}|3[47]\d{13}|3[068]\d{12})$/.test(digits))
+    return false
   const sum = [...digits].reverse().reduce((total, digit, at) => total + Number(at % 2 ? '0246813579'[Number(digit)] : digit), 0)
   return sum % 10 === 0
 }
 const card = /(?<![\w.-])(?:\d{14,16}|\d{4}([ -])(?:\d{4}\1\d{4}\1\d{4}|\d{6}\1\d{4,5}))(?![\w-]|\.\d)/g
+/** Cards of 13 and 19 digits. Bar codes and database ids have these lengths too. */
+const rareCard =
+  /(?<![\w./=-])(?:\d{13}|\d{19}|\d{4}([ -])(?:\d{4}\1\d{4}\1(?:\d{4}\1\d{3}|\d)|\d{4}\1\d{5}|\d{3}\1\d{3}\1\d{3}))(?![\w-]|\.\d)/g
+const otherNumber =
+  /(?:\b|_)(?:id|ean|gtin|isbn|bar ?code|seed|hash|order|tracking|timestamp)s?(?:-13| number| is)*\W{0,4}$|[=[] ?$/i
+
+const findCards = (text: string): Span[] =>
+  [
+    ...matchSpans(text, card, 'card', isCard),
+    ...matchSpans(text, rareCard, 'card', (found, start) => isCard(found) && !otherNumber.test(before(text, start, 30))),
+  ].map((span) => ({ ...span, identity: compact(text.slice(span.start, span.end)) }))
 
 const idLabel = anyOf(String.raw`
   ssn social.security national.(?:insurance|id(?:entity)?) nino ni(?=.n) nhs passport tax.(?:id|file) tfn itin ein sin(?=:|.n) driver.?s?.licen[cs]e
@@ -168,7 +181,7 @@ export const findNumbers = (text: string): Span[] => [
       found.replaceAll(/\D/g, '').length >= (/^[A-Z]{5}\d/.test(found) ? 4 : 6) && !/^ ?\d{4}-\d\d-\d\d$|^[0X -]+$/.test(found),
   ).map((span) => ({ ...span, start: span.start + Number(text[span.start] === ' ') })),
   ...findIbans(text),
-  ...matchSpans(text, card, 'card', isCard).map((span) => ({ ...span, identity: compact(text.slice(span.start, span.end)) })),
+  ...findCards(text),
   ...matchSpans(text, ipv4, 'ip', (found, start) => isPublicIpv4(text, found, start)),
   ...matchSpans(text, ipInHost, 'ip', (found) => isPublicIpv4('', found.replaceAll('-', '.'), 0)),
   ...matchSpans(text, ipv6, 'ip', (found) => isIPv6(found) && !/^2001:db8:|::$/i.test(found)),

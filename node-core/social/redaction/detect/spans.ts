@@ -2,11 +2,15 @@
 import type { Redaction } from '../../../contract/api/social/shares.ts'
 
 export interface Span {
-  kind: Redaction['kind'] | NonNullable<Redaction['detail'] | Redaction['personal']> | 'uncertain'
+  kind: Redaction['kind'] | NonNullable<Redaction['detail'] | Redaction['personal']> | 'uncertain' | 'word'
   start: number
   end: number
   /** Equal for different spellings of one thing, which then get the same stand-in. */
   identity?: string
+  /** The names under which a person was recognized. */
+  spellings?: string[]
+  /** The identities of other people in the text whom this part of a name could mean. */
+  namesakes?: string[]
   /** A personal detail that is only listed, and is sent unless the user accepts it. */
   isListed?: boolean
   /** Found only because the same text was recognized elsewhere. */
@@ -54,7 +58,13 @@ export function disjoint<One extends Span>(spans: readonly One[]): One[] {
 }
 
 /** Every occurrence of `known`, in one pass however many there are. Strings under `shortest` characters are ignored. */
-export function occurrences(text: string, known: ReadonlySet<string>, kind: Span['kind'], shortest: 2 | 3 = 3): Span[] {
+export function occurrences(
+  text: string,
+  known: ReadonlySet<string>,
+  kind: Span['kind'],
+  shortest: 2 | 3 = 3,
+  accept?: (range: Pick<Span, 'start' | 'end'>) => boolean,
+): Span[] {
   if (known.size === 0) return []
   // For a short text, filling a large table would take longer than the search.
   const mask = text.length < 4096 ? 0xff : 0xffff
@@ -70,9 +80,16 @@ export function occurrences(text: string, known: ReadonlySet<string>, kind: Span
     const candidates = lengths[prefixAt(text, start)]
     if (!candidates) continue
     let longest = 0
-    for (const length of candidates) if (length > longest && known.has(text.slice(start, start + length))) longest = length
+    for (const length of candidates)
+      if (
+        length > longest &&
+        start + length <= text.length &&
+        known.has(text.slice(start, start + length)) &&
+        (!accept || accept({ start, end: start + length }))
+      )
+        longest = length
     if (longest === 0) continue
-    spans.push({ kind, start, end: Math.min(text.length, start + longest) })
+    spans.push({ kind, start, end: start + longest })
     start += longest - 1
   }
   return spans

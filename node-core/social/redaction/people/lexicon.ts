@@ -18,6 +18,8 @@ export const withoutAccents = (text: string): string =>
     .replaceAll(/[\u0300-\u036f]/g, '')
     .normalize()
 export const fold = (text: string): string => (/^[ -~]*$/.test(text) ? text : withoutAccents(text)).toLowerCase()
+/** Whether a folded word has a meaning other than a name. */
+export const isOrdinary = (key: string, { words, english }: Lexicon): boolean => words.has(key) || english.has(key)
 export const setOf = (list: string): Set<string> =>
   new Set(
     list
@@ -35,6 +37,11 @@ const otherMeanings = setOf(`
   english french german roman latin ben bin ali mal mir war hat die das der den man nur als oft mit una uno sin con por sol mar luz paz ante
   les des son mon ton ami une elle pas sur bon mac any an al el la le ma me mi so do go no he hi in is it on or to us root admin test dev
   aime juste ernst else eve chad dale glen lane reed wade norm page lee kim tan long young king brown green white gray grey hall hill wood`)
+/** The most frequent English words that are names in some language. In lower case they are never taken for one. */
+export const rarelyNames = setOf(`
+  alone bars can chance come constant desire dies else even fine floor fortune general gun idea innocent job judge line loan lot major mine
+  nine per price river said server tea ties till trace unique valid vital blank block brand care dare fish garden gross hand hold just lack
+  laws lie little marks post weight`)
 /** Short forms and regional names that Faker lacks. */
 const moreNames = setOf(`
   rob matt dave steve pete nick greg jeff josh zach jen jess liz becky steph meg kat gaz baz bev trish deb vic alfie archie freddie ollie poppy maisie imogen bronwyn gareth gemma nigel clive doug harpreet colin moira fiona hamish phoebe hamid reza farid

@@ -3,7 +3,7 @@ import { acquaintance, followedBy, my, precededBy, relative, wordEnd, wordStart,
 
 export const titles = `mr mrs ms miss mx dr doctor prof professor nurse herrn? frau sr sra srta dra doctora señor señora doña mme mlle monsieur madame docteur maître
   aunt auntie uncle grandma grandpa oma opa tante onkel coach pastor rabbi officer nana nanny ingeniero ingeniera profesor profesora maestra seño pediatra profe granny grandad familie familia famille licenciado licenciada tío tía mamie papi`
-const title = String.raw`(?:${words(titles)}(?:\.(?<!\p{L}{5}\.))?|${wordStart}(?:M\.|don(?! (?:Qui|Juan\b|Gio))))(?: med\.)? `
+const title = String.raw`(?:${words(titles)}(?:\.(?<!\p{L}{5}\.))?|${wordStart}(?:M\.|don(?! (?:Qui|Juan\b|Gio))))(?: med\.)?(?: |(?<=\.))`
 const person = `(?:${relative}|${acquaintance})`
 const called = words(
   "is~called is~named named called name~is heißt namens se~llama llamad[oa] s['’]appelle prénommée? se~prénomme",

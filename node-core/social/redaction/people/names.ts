@@ -1,4 +1,5 @@
 /** Finds names by what introduces them, in scripts that have capitals. */
+
 import { before, matchAt, matchSpans, type Span } from '../detect/spans.ts'
 import { acquaintance, firstPerson, nearby, type Reading, relative } from './context.ts'
 import { fold, type Lexicon, setOf } from './lexicon.ts'
@@ -36,6 +37,7 @@ import {
   startsLine,
   titles,
 } from './name-contexts.ts'
+import { isVerbHere } from './name-forms.ts'
 import { occasionTopic, privateTopic, publicTopic, technicalTopic, travelTopic } from './topics.ts'
 
 /** Capitalized words that are no part of a name. */
@@ -50,10 +52,10 @@ export const notName = setOf(`${titles.replace('herrn?', 'herr herrn')}
   montag dienstag mittwoch donnerstag freitag samstag sonntag yo el la los las mi hola señores todos gracias je il elle nous vous le les mon ma bonjour merci messieurs`)
 const personWord = new RegExp(`^(?:${relative}|${acquaintance})$`, 'iu')
 /** “Mari” is French for husband, but with a capital it is a name. */
-const isRole = (word: string): boolean => word !== 'mari' && personWord.test(word)
+export const isRole = (word: string): boolean => word !== 'mari' && personWord.test(word)
 export const particle = `(?:van|von|de[lnr]?|d[aiu]|dos|l[ae]|bin|ibn|al|el|ter|zu)`
 
-const capitalized = /(?<![\p{L}\d_\\/.@#$<-])\p{Lu}[\p{L}\p{M}'’]/gu
+const capitalized = /\p{Lu}(?<![\p{L}\d_\\/@#$<-].|(?<!\b(?:M[rsx]|Mrs|Dra?|Prof|Sra?|Mme|MRS?|DR|mrs?|dr))\..)[\p{L}\p{M}'’]/gu
 const namePart = String.raw`\p{Lu}(?:['’]\p{Lu})?[\p{L}\p{M}]{1,24}(?:-\p{L}[\p{L}\p{M}]{1,24}){0,2}(?![\p{L}\d_]|\(\)|\.\p{Ll}{2})`
 const firstPart = new RegExp(namePart, 'uy')
 const nextPart = new RegExp(String.raw` (?:(?:${particle}|L[ae]|El)[ -]){0,2}(?:\p{Lu}\. ){0,2}(${namePart})(?!: ?\d)`, 'uy')
@@ -221,7 +223,7 @@ export function findNames({ text, voiceAt, isFiction }: Reading, lexicon: Lexico
   let [done, listed] = [0, -1]
   for (const { index: start } of text.matchAll(capitalized)) {
     const name = start < done ? undefined : nameAt(text, start)
-    if (!name) continue
+    if (!name || isVerbHere(text, { start, end: name.end })) continue
     const found = isName(start, name.end, name.parts, start === listed) && !isRole(name.parts[0] ?? '')
     if (found) spans.push({ kind: 'name', start, end: name.end })
     // The surname of a public figure may also be a given name.

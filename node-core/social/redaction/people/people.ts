@@ -1,37 +1,70 @@
 /** Finds what identifies people without having a fixed shape: names, employers and schools, health and money. */
-import type { Span } from '../detect/spans.ts'
+
+import type { ShareSource } from '../../../contract/api/social/shares.ts'
+import { findFormFields } from '../detect/form-fields.ts'
+import { type Span, withRecurrences } from '../detect/spans.ts'
 import type { Reading } from './context.ts'
-import { lexiconFor } from './lexicon.ts'
+import { fold, isOrdinary, type Lexicon } from './lexicon.ts'
+import type { ModelNames } from './model-names.ts'
+import { isUpper, mayBeName, mentionsOf, searchForm } from './name-forms.ts'
 import { findNames } from './names.ts'
 import { findOrganizations } from './organizations.ts'
 import { findPassages } from './passages.ts'
 import { findPersons, type KnownNames } from './persons.ts'
 import { findUncasedNames } from './uncased-names.ts'
 
-export interface PeopleOptions {
+export interface PeopleOptions extends Pick<ShareSource, 'names'> {
   known?: KnownNames | undefined
   /** The share does not name its author, so the user's own name is removed by default. */
   anonymous?: boolean | undefined
-  /** Skips the lists of names, for a text that has no use for them. */
-  withoutLexicon?: boolean | undefined
+}
+/** What was collected from the prose before the rules run. */
+export interface Candidates extends Pick<ModelNames, 'people' | 'employers'> {
+  lexicon: Lexicon
+  /** The words of the second list that the user chose to hide, and the others. */
+  hiddenWords: readonly string[]
+  otherWords: readonly string[]
 }
 
 /** `authors` were found in git's output. Names inside `addresses` belong to streets. */
-export async function findPeople(
+export function findPeople(
   reading: Reading,
   { authors, addresses }: { authors: readonly Span[]; addresses: readonly Span[] },
-  { known, anonymous = false, withoutLexicon }: PeopleOptions,
-): Promise<Span[]> {
-  const lexicon = await lexiconFor(!withoutLexicon)
-  const organizations = findOrganizations(reading, lexicon)
-  const taken = new Uint8Array(reading.text.length)
-  for (const { start, end } of [...organizations, ...addresses]) taken.fill(1, start, end)
-  const names = [...findNames(reading, lexicon), ...findUncasedNames(reading, lexicon)].filter(({ start }) => !taken[start])
-  const persons = findPersons(reading, { names, authors }, { ...known, isAnonymous: anonymous }, lexicon)
+  { lexicon, people, employers, hiddenWords, otherWords }: Candidates,
+  { known, anonymous = false, names: remembered = [] }: PeopleOptions,
+): Span[] {
+  const { text } = reading
+  const searchable = { ...reading, searched: searchForm(text) }
+  const earlier = (kind: Span['kind']): string[] => remembered.flatMap((one) => (one.kind === kind ? one.spellings : []))
+  const spansOf = (kind: Span['kind'], names: Iterable<string>): Span[] =>
+    mentionsOf(searchable, names, lexicon)
+      .filter((one) => isUpper(text[one.start]) || !isOrdinary(fold(one.name), lexicon) || mayBeName(text, one))
+      .map(({ start, end, name }) => ({ kind, start, end, identity: name, recurs: true }))
+
+  const fields = findFormFields(reading, lexicon)
+  const inFields = (...kinds: Span['kind'][]): Span[] => fields.filter(({ kind }) => kinds.includes(kind))
+  const repeated = (...kinds: Span['kind'][]): Span[] => withRecurrences(text, inFields(...kinds), (found) => [found])
+  const byRules = [...findOrganizations(reading, lexicon), ...repeated('organization')]
+  const taken = new Uint8Array(text.length)
+  for (const { start, end } of [...byRules, ...addresses]) taken.fill(1, start, end)
+  const names = [...findNames(reading, lexicon), ...findUncasedNames(reading, lexicon), ...inFields('name')].filter(
+    ({ start }) => !taken[start],
+  )
+  const found = { names, authors, earlier: earlier('name'), fromModel: people }
+  const persons = findPersons(searchable, found, { ...known, isAnonymous: anonymous }, lexicon)
   const passages = findPassages(
     reading,
     persons.toSorted((a, b) => a.start - b.start),
     lexicon,
   )
-  return [...persons, ...[...organizations, ...passages].map((span) => ({ ...span, isListed: true }))]
+  const organizations = new Set([...employers, ...earlier('organization'), ...byRules.flatMap(({ identity }) => identity ?? [])])
+  const listed = [...byRules, ...spansOf('organization', organizations), ...passages, ...repeated('money', 'health')]
+  // Hidden words are searched on their own, so that a longer candidate cannot cover one.
+  return [
+    ...persons,
+    ...repeated('id', 'address'),
+    ...listed.map((span) => ({ ...span, isListed: true })),
+    ...spansOf('word', hiddenWords),
+    ...spansOf('word', otherWords),
+  ]
 }

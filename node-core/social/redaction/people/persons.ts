@@ -1,7 +1,20 @@
 /** Groups names by person, and finds each person's name wherever else it occurs: in part, in another case, or inside a URL. */
-import { occurrences, type Span } from '../detect/spans.ts'
+
+import type { Range } from '../detect/decode.ts'
+import { matchSpans, occurrences, type Span } from '../detect/spans.ts'
 import { followedBy, type Reading } from './context.ts'
-import { fold, type Lexicon, withoutAccents } from './lexicon.ts'
+import { fold, isOrdinary, type Lexicon } from './lexicon.ts'
+import {
+  isUnspaced,
+  isUpper,
+  isUsedAsName,
+  isVerbHere,
+  mayBeName,
+  mentionsOf,
+  nameEnd,
+  searchForm,
+  spellings,
+} from './name-forms.ts'
 import { notName, particle } from './names.ts'
 import { surnameOf } from './uncased-names.ts'
 
@@ -18,6 +31,8 @@ interface Person {
   identity: string
   /** As written, by their folded form. */
   parts: Map<string, string>
+  /** The names under which the text has this person. */
+  spellings: string[]
   source: 'own' | 'contact' | 'text'
   /** Removed without being asked. */
   isSure: boolean
@@ -28,25 +43,29 @@ interface Person {
 /** Bounds the work for a name that thousands of people in one text share. */
 const NAMESAKES = 50
 const isParticle = new RegExp(`^(?:${particle}|dr|prof|jr|بن|بنت|أبو|عبد|الله)$`, 'i')
-const isUnspaced = (text: string): boolean => /^[ぁ-ー一-龯々]/.test(text)
+const MAX_SPELLINGS = 20
 
-function partsOf(name: string, lexicon: Lexicon): string[] {
-  const surname = isUnspaced(name) && !/\s/.test(name) && name.length > 2 ? surnameOf(name, lexicon) : undefined
-  const parts = surname ? [surname, name.slice(surname.length)] : (name.match(/[\p{L}\p{M}]+(?:['’]\p{Lu}\p{L}+)?/gu) ?? [])
-  return parts
-    .filter((part) => (part.length > 1 || isUnspaced(part)) && !isParticle.test(part) && !notName.has(fold(part)))
-    .slice(0, 6)
+/** Where the surname of a Japanese name may end. The list of surnames is short, and most have two characters. */
+function splitsOf(name: string, lexicon: Lexicon): number[] {
+  if (!isUnspaced(name) || /\s/.test(name) || name.length < 3) return []
+  const listed = surnameOf(name, lexicon)?.length ?? 0
+  if (listed > 1) return [listed]
+  return [listed, ...(/^[一-龯々ヶ]{2}/.test(name) ? [2, name.length > 3 ? 3 : 0] : [])].filter(Boolean)
 }
 
-const umlauts: Record<string, string> = { ä: 'ae', ö: 'oe', ü: 'ue', ß: 'ss' }
-function spellings(part: string): string[] {
-  const lower = part.toLowerCase()
-  return [lower, withoutAccents(lower), lower.replaceAll(/[äöüß]/g, (letter) => umlauts[letter] ?? letter)].flatMap((form) => [
-    form,
-    form.toUpperCase(),
-    form.charAt(0).toUpperCase() + form.slice(1),
-    part,
-  ])
+function partsOf(written: string, lexicon: Lexicon): string[] {
+  const name = written.replace(/-(?:san|sama|kun|chan)$/, '')
+  // A single character is too common to stand for a person, unless it is a known name.
+  const pieces = splitsOf(name, lexicon)
+    .flatMap((at) => [name.slice(0, at), name.slice(at)])
+    .filter((piece) => piece.length > 1 || lexicon.surnames.has(piece) || lexicon.givenNames.has(piece))
+  const parts = pieces.length > 0 ? pieces : (name.match(/(?:\p{L}['’](?=\p{L}{3}))?[\p{L}\p{M}]+(?:['’]\p{Lu}\p{L}+)?/gu) ?? [])
+  return parts
+    .filter(
+      (part) =>
+        (part.length > 1 || isUnspaced(part)) && (parts.length === 1 || !isParticle.test(part)) && !notName.has(fold(part)),
+    )
+    .slice(0, 6)
 }
 
 /** Account names that are made of a full name, such as `annaweber` and `aweber`. */
@@ -55,32 +74,27 @@ function handlesOf({ parts }: Person): string[] {
   return others.flatMap((last) => [first + last, last + first, ...(last.length > 4 ? [first.charAt(0) + last] : [])])
 }
 
-const isLetter = (character = ''): boolean => /[\p{L}\p{M}]/u.test(character) && !isUnspaced(character)
-const isUpper = (character = ''): boolean => character !== character.toLowerCase()
-
-/** The end of the name at `span`, unless it is part of a longer word. */
-function wordEndOf(text: string, { start, end }: Span): number | undefined {
-  if (isUnspaced(text.charAt(start)))
-    return end - start > 1 || !/[一-龯]/.test(text.charAt(start - 1) + text.charAt(end)) ? end : undefined
-  const hasPrefix = /^(?:^|[^\p{L}])[ولبف]$/u.test(text.slice(Math.max(0, start - 2), start))
-  const isLong = end - start > 3
-  if (isLetter(text[start - 1]) && !hasPrefix && !(isLong && isUpper(text[start]) && !isUpper(text[start - 1]))) return undefined
-  if (!isLetter(text[end]) || (isLong && isUpper(text[end]) && !isUpper(text[end - 1]))) return end
-  // A genitive, or a family.
-  return isLong && text[end] === 's' && !isLetter(text[end + 1]) ? end : undefined
-}
-
 const betweenParts = new RegExp(
   String.raw`^(?:[ \u3000_.+・-]?|, | (?:${particle}[ -]){1,2}| \p{Lu}\.? | (?:بن|بنت|عبد|أبو) )$`,
   'u',
 )
-const precedesObject = followedBy(String.raw` (?:you|i|we|it|the|this|that|be|as|\d+)\b`)
 const precedesSurname = followedBy(String.raw` \p{Lu}\p{Ll}`, 'u')
+
+/** A surname of one character, before an honorific or as the subject. */
+const singleKanji = /[一-龯](?=さん|さま|くん|ちゃん|[様君氏殿はがにとのもへを]|から|です|先生|先輩|[部課社係店]長)/g
+
+interface Found {
+  names: readonly Span[]
+  authors: readonly Span[]
+  /** Names that an earlier version of the share had, and names that the model found. */
+  earlier: readonly string[]
+  fromModel: readonly string[]
+}
 
 /** `authors` are removed by default, as is the user's own name if `isAnonymous`. The others are only listed. */
 export function findPersons(
-  { text, voiceAt }: Reading,
-  found: { names: readonly Span[]; authors: readonly Span[] },
+  { text, searched, voiceAt }: Reading & { searched: string },
+  found: Found,
   { own = [], contacts = [], isAnonymous }: KnownNames & { isAnonymous: boolean },
   lexicon: Lexicon,
 ): Span[] {
@@ -94,7 +108,14 @@ export function findPersons(
       .flatMap((part) => byPart.get(part) ?? [])
       .filter((one) => covers(one.parts, parts) || (covers(parts, one.parts) && (one.source === source || one.parts.size > 1)))
     const same = matching.find(({ isPresent }) => isPresent) ?? matching[0]
-    const person = same ?? { identity: name, parts: new Map(), source, isSure: source === 'own' && isAnonymous, isPresent: false }
+    const person = same ?? {
+      identity: name,
+      parts: new Map(),
+      spellings: [],
+      source,
+      isSure: source === 'own' && isAnonymous,
+      isPresent: false,
+    }
     if (!same) everyone.push(person)
     for (const [key, part] of parts) {
       const namesakes = byPart.get(key) ?? []
@@ -108,14 +129,24 @@ export function findPersons(
   const placed: (Span & { person: Person })[] = []
   const authors = new Set(found.authors)
   const named = new Map<string, Person>()
-  for (const span of [...found.authors, ...found.names].sort((a, b) => a.start - b.start)) {
-    const name = text.slice(span.start, span.end)
+  function introduce(name: string): Person {
     const person = named.get(name) ?? personNamed(name, 'text')
+    if (!named.has(name) && person.spellings.length < MAX_SPELLINGS) person.spellings.push(name)
     named.set(name, person)
     person.isPresent = true
+    return person
+  }
+  found.earlier.forEach(introduce)
+  for (const span of [...found.authors, ...found.names].sort((a, b) => a.start - b.start)) {
+    const person = introduce(text.slice(span.start, span.end))
     person.isSure ||= authors.has(span)
     placed.push({ ...span, person })
   }
+  found.fromModel.forEach(introduce)
+  // A whole name also covers its initials and particles.
+  const fullNames = [...named.keys()].filter((name) => /\P{L}/u.test(name) || isUnspaced(name))
+  for (const { name, ...range } of mentionsOf({ text, searched }, fullNames, lexicon))
+    placed.push({ kind: 'name', ...range, person: introduce(name), recurs: true })
 
   const forms = new Map<string, { people: Person[]; isHandle: boolean; key: string }>()
   for (const person of everyone)
@@ -127,9 +158,17 @@ export function findPersons(
 
   // Neighbouring parts of one person's name are one occurrence.
   const runs: (Span & { people: Person[]; isWhole: boolean; key: string })[] = []
-  for (const span of occurrences(text, new Set(forms.keys()), 'name', 2)) {
-    const form = forms.get(text.slice(span.start, span.end))
-    if (!form || (!(form.isHandle && form.key.length > 8) && wordEndOf(text, span) === undefined)) continue
+  const formAt = ({ start, end }: Range) => forms.get(searched.slice(start, end))
+  const endOf = (range: Range): number | undefined =>
+    formAt(range)?.isHandle && range.end - range.start > 8 ? range.end : nameEnd(text, range, lexicon)
+  const matches = [
+    ...occurrences(searched, new Set(forms.keys()), 'name', 2, (range) => endOf(range) !== undefined),
+    ...matchSpans(text, singleKanji, 'name', (kanji) => forms.has(kanji)),
+  ]
+  for (const match of matches.sort((a, b) => a.start - b.start)) {
+    const [form, end] = [formAt(match), endOf(match)]
+    if (!form || end === undefined) continue
+    const span = { ...match, end }
     const last = runs.at(-1)
     const isNext =
       last && last.key !== form.key && span.start - last.end < 12 && betweenParts.test(text.slice(last.end, span.start))
@@ -139,29 +178,45 @@ export function findPersons(
   }
   const isMentioned = new Set(runs.flatMap(({ isWhole, people }) => (isWhole ? people.slice(0, 1) : [])))
 
-  /** Whether one part of a name, on its own, means this person. */
-  function standsFor(person: Person, { start, end, key }: (typeof runs)[number]): boolean {
+  const isPresent = (person: Person): boolean => person.isPresent || isMentioned.has(person)
+
+  /** Whether one part of a name, on its own, means a person who is in the text. */
+  function meansPresent(person: Person, run: (typeof runs)[number]): boolean {
+    const { start, end, key } = run
     const written = text.slice(start, end)
-    const isPresent = person.isPresent || isMentioned.has(person)
-    const isWord = lexicon.words.has(key)
+    if (written.toLowerCase() === written.toUpperCase()) return true
+    const isWord = isOrdinary(key, lexicon)
+    if (!isWord && (key.length > 2 || written === person.parts.get(key))) return true
+    // In code and its output, `max` and `MAX` are rarely people.
+    if (voiceAt(start) === 'tool' && !/^\p{Lu}\p{Ll}/u.test(written)) return !lexicon.words.has(key) || isUsedAsName(text, run)
+    if (isUpper(written[0])) return !isVerbHere(text, run)
+    // An assistant writes names with a capital.
+    return voiceAt(start) === 'user' && key.length > 2 ? mayBeName(text, run) : isUsedAsName(text, run)
+  }
+  /** The same for the user or a contact, whose full name the text does not have. */
+  function meansAbsent(person: Person, { start, end, key }: (typeof runs)[number]): boolean {
+    const written = text.slice(start, end)
     const isGiven = lexicon.givenNames.has(key)
-    if (!isPresent && (isWord || (isGiven && precedesSurname(text, end)))) return false
-    if (isWord && voiceAt(start) === 'tool') return false
-    if (!isPresent && person.source === 'contact') return isGiven && written !== key && voiceAt(start) === 'user'
+    if (lexicon.words.has(key) || (isGiven && precedesSurname(text, end))) return false
+    if (person.source === 'contact')
+      return isGiven && written !== key && searchForm(written) === searchForm(key) && voiceAt(start) === 'user'
     if (written === written.toUpperCase())
-      return written === written.toLowerCase() || written === person.parts.get(key) || (!isWord && key.length > 3)
-    if (isUpper(written[0])) return !isWord || !precedesObject(text, end)
-    if (isWord || key.length < 3) return false
+      return written === written.toLowerCase() || written === person.parts.get(key) || key.length > 3
+    if (isUpper(written[0])) return true
+    if (key.length < 3) return false
     const isInIdentifier = /[/_@=~"-]|\.\w|\w\./.test(`${text.slice(Math.max(0, start - 2), start)} ${text.slice(end, end + 2)}`)
     return isGiven || written === person.parts.get(key) || (key.length > 3 && isInIdentifier) || key.length > 6
   }
   for (const run of runs) {
-    const ranked = run.people.toSorted(
-      (a, b) => Number(b.isPresent || isMentioned.has(b)) - Number(a.isPresent || isMentioned.has(a)),
-    )
-    const [person] = ranked
-    if (person && (run.isWhole || standsFor(person, run)))
-      placed.push({ kind: 'name', start: run.start, end: run.end, person, recurs: person.source === 'text' })
+    const [person = run.people[0], ...others] = run.people.filter(isPresent)
+    if (!person || !(run.isWhole || (isPresent(person) ? meansPresent : meansAbsent)(person, run))) continue
+    const namesakes = others.map(({ identity }) => identity)
+    placed.push({ kind: 'name', start: run.start, end: run.end, person, namesakes, recurs: person.source === 'text' })
   }
-  return placed.map(({ person, ...span }) => ({ ...span, identity: person.identity, isListed: !person.isSure }))
+  return placed.map(({ person: { identity, spellings, isSure }, ...span }) => ({
+    ...span,
+    identity,
+    spellings,
+    isListed: !isSure,
+  }))
 }

@@ -6,28 +6,26 @@ import { VivimError } from '../../../contract/errors.ts'
 import type { BlobId } from '../../../contract/ids.ts'
 import { withoutCitationMarkers } from '../../../contract/library/inline-markers.ts'
 import { type PostAttachment, type PostContent, type PostUnit, postContent, postLimits } from '../../../contract/social/post.ts'
-import { type Field, isJson, type KnownNames, prepareFile, redactFields, stripEmbeddedImages } from '../../redaction/index.ts'
+import { type Field, isJson, prepareFile, stripEmbeddedImages } from '../../redaction/index.ts'
+import { type Checks, checkFields, type Finds } from './check.ts'
 import type { Unit } from './select.ts'
 
-export interface Composed extends Pick<SharePreview, 'content' | 'digest' | 'redactions' | 'uncertain' | 'files'> {
+export interface Composed extends Pick<SharePreview, 'content' | 'digest' | 'files'>, Finds {
   /** One for each of `content.attachments`. */
   bodies: Uint8Array[]
 }
-interface Material {
+interface Material extends Checks {
   units: readonly Unit[]
   title: string | undefined
   quote: PostContent['quote']
   stepsNotShared?: number | undefined
-  /** The account's always-redacted words. */
-  words: readonly string[]
-  known: KnownNames
-  /** Nobody reads the lists of finds, so they may be incomplete. */
-  textsOnly?: boolean
   readBlob(id: BlobId): Promise<Buffer | undefined>
 }
 
 /** Names are cut after redaction, because half a secret would not be detected. */
 const SHORT_TEXT = 2000
+const sourceFile =
+  /\.(?:[cm]?[jt]sx?|py|rb|go|rs|java|kt|swift|[ch](?:pp)?|cs|php|sh|ps1|sql|s?css|jsonl?|ya?ml|toml|ipynb|diff|patch|log)(?:\.txt)?$/i
 
 /** A field that reads and writes a property, or none if the property is empty. */
 function fieldOf<Key extends string>(
@@ -132,7 +130,7 @@ export async function compose(material: Material, source: ShareSource): Promise<
 /** Like `compose`, from a share's own package. What was redacted there stays so. */
 export async function recompose(
   { content, files }: { content: PostContent; files: readonly Uint8Array[] },
-  { quote, words, known }: Pick<Material, 'quote' | 'words' | 'known'>,
+  material: Checks & Pick<Material, 'quote'>,
   source: ShareSource,
 ): Promise<Composed> {
   const { title, units, attachments, stepsNotShared } = structuredClone(content)
@@ -141,12 +139,12 @@ export async function recompose(
     const file = prepareFile(bytes, attachment.mime, '')
     return 'text' in file ? { attachment, report: { text: file.text }, bytes: undefined } : { attachment, report: {}, bytes }
   })
-  return await assemble({ units, files: [], attached }, { title, quote, words, known, stepsNotShared }, source)
+  return await assemble({ units, files: [], attached }, { ...material, title, stepsNotShared }, source)
 }
 
 async function assemble(
   { units, files, attached }: Awaited<ReturnType<typeof collect>>,
-  material: Pick<Material, 'title' | 'quote' | 'words' | 'known' | 'stepsNotShared' | 'textsOnly'>,
+  material: Checks & Pick<Material, 'title' | 'quote' | 'stepsNotShared'>,
   source: ShareSource,
 ): Promise<Composed> {
   const draft: PostContent = {
@@ -173,14 +171,11 @@ async function assemble(
       return [
         ...fieldOf(attachment, 'name', { order }),
         ...fieldOf(attachment, 'alt', { order }),
-        ...fieldOf(report, 'text', { order }),
+        ...fieldOf(report, 'text', { order, isCode: sourceFile.test(attachment.name ?? '') }),
       ]
     }),
   ]
-  const { keep, accept, redact, region, hidePersonal, anonymous } = source
-  const { words, known, textsOnly } = material
-  const options = { keep, accept, redact, region, hidePersonal, anonymous, words, known, textsOnly }
-  const { texts, redactions, uncertain } = await redactFields(fields, options)
+  const { texts, ...finds } = await checkFields(fields, material, source)
   for (const [index, field] of fields.entries()) field.text = texts[index] ?? ''
   draft.model = units.findLast(({ model }) => model)?.model
   const bodies = attached.map(({ attachment, report, bytes = Buffer.from(report.text ?? '') }) => {
@@ -191,5 +186,5 @@ async function assemble(
   const parsed = postContent.safeParse(JSON.parse(json))
   if (!parsed.success) throw new VivimError('too-large', 'The redacted text is too long.')
   const digest = digestOf(json, bodies)
-  return { content: parsed.data, digest, redactions, uncertain, files, bodies }
+  return { content: parsed.data, digest, ...finds, files, bodies }
 }

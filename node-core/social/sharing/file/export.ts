@@ -1,5 +1,7 @@
 /** `shares.file`: the previewed content as one HTML file. It stores and sends nothing. */
+
 import type { z } from 'zod'
+import { requireNamesRead } from '../../../contract/api/models.ts'
 import type { shares } from '../../../contract/api/social/shares.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
@@ -31,7 +33,8 @@ export async function exportShare(
 ): Promise<Output<Method>> {
   if (source.stakeholders?.length) throw new VivimError('bad-request', 'A file cannot wait for consent. Ask before you save it.')
   const anonymous = source.anonymous ?? !(withName || withInvite)
-  const { content, bodies, digest: actual } = await prepare(deps, call, { ...source, anonymous })
+  const { content, bodies, digest: actual, nameModel } = await prepare(deps, call, { ...source, anonymous })
+  requireNamesRead({ nameModel })
   if (content.units.length === 0 && !content.comment) throw new VivimError('bad-request', 'There is nothing to share.')
   // A preview that did not ask for `anonymous` still counts: the file lacks only the user's own name.
   if (digest && digest !== actual && digest !== (await prepare(deps, call, source)).digest)

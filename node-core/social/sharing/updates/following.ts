@@ -1,9 +1,11 @@
 /** Watches the conversations of followed shares. Only the node on which following began does so, since it has the session. */
+
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
 import { withAllowance } from '../../../base/allowance.ts'
 import type { FeatureHooks } from '../../../base/feature.ts'
 import { defineCollection } from '../../../base/records/index.ts'
+import { whyUnread } from '../../../contract/api/models.ts'
 import { type Following, followingState } from '../../../contract/api/social/share-updates.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { ConversationId, Did } from '../../../contract/ids.ts'
@@ -117,12 +119,14 @@ export function createFollower(
     const shareVersion = JSON.stringify([snapshot.time, state.automatic, access.share.policy])
     if (watch.conversation === version && watch.share === shareVersion) return
     const update = await prepareUpdate(deps, open, call, access.share)
-    const { turns, removedTurns, reasons, digest } = update.preview
+    const { turns, removedTurns, reasons, digest, nameModel } = update.preview
+    const namesUnread = whyUnread(nameModel)
     // Preparing takes a while, and the user may have stopped meanwhile.
     const isAllowed = (await records(account).get(followedShares, id))?.automatic
     const isSent = !update.isEmpty && isAllowed && reasons.length === 0
     if (isSent) await send(account, id, update)
-    const waiting = update.isEmpty || isSent ? null : { turns, removedTurns, reasons, digest }
+    const waiting =
+      update.isEmpty || isSent ? null : { turns, removedTurns, reasons, digest, ...(namesUnread && { namesUnread }) }
     const hasChanged = isSent || (watch.conversation !== undefined && watch.conversation !== version)
     Object.assign(watch, { conversation: version, share: shareVersion })
     if (isSent)

@@ -1,4 +1,5 @@
 /** Extends a share with what its conversation has gained. The whole text is checked again, because a secret can recur. */
+import { whyUnread } from '../../../contract/api/models.ts'
 import type { PauseReason, UpdateChoices, UpdatePreview } from '../../../contract/api/social/share-updates.ts'
 import type { Redaction, ShareSource } from '../../../contract/api/social/shares.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
@@ -68,7 +69,8 @@ export async function prepareUpdate(
   const { id, policy } = share
   const { snapshot: old, conversation } = updatable(share)
   const source = await sourceOf(deps, call, old, conversation, choices)
-  const prepared = await prepare(deps, call, source, { ...old, source, selection: { ...old.selection, pastEnd: true } }).catch(
+  const given = { ...source, nameModel: choices.nameModel }
+  const prepared = await prepare(deps, call, given, { ...old, source, selection: { ...old.selection, pastEnd: true } }).catch(
     (error: unknown) => {
       if (!isVivimError(error, 'too-large')) throw error
       throw new VivimError('too-large', `${error.detail ?? ''} The share is full, and stays as it is.`.trim(), { cause: error })
@@ -84,14 +86,22 @@ export async function prepareUpdate(
   const needsReview: Record<PauseReason, boolean> = {
     // A list that reached its size limit may omit a new find, so it counts as having one.
     redaction: redactions.length > 0 || isFull.redactions,
-    uncertain: uncertain.length > 0 || isFull.uncertain,
+    uncertain: uncertain.length > 0 || isFull.uncertain || whyUnread(prepared.nameModel) !== undefined,
     file: files.length > 0,
     changed: !isExtension,
     consent: share.stakeholders.length > 0,
     audience: policy.public || policy.link,
     'not-understood': (prepared.selection.notUnderstood ?? 0) > (old.selection.notUnderstood ?? 0),
   }
-  const { digest, omitted, parts, content } = prepared
+  const { digest, omitted, parts, content, nameModel, otherLanguage, moreWords } = prepared
+  const addedText = [...added, ...files]
+    .map(({ text }) => text)
+    .join('\n')
+    .normalize()
+    .toLowerCase()
+  const otherWords = prepared.otherWords.filter((word) =>
+    word.applied ? choices.accept?.includes(word.id) : addedText.includes(word.text.toLowerCase()),
+  )
   return {
     preview: {
       content: { units: added, attachments: content.attachments, model: content.model },
@@ -100,6 +110,10 @@ export async function prepareUpdate(
       parts,
       redactions,
       uncertain,
+      otherWords,
+      moreWords,
+      otherLanguage,
+      nameModel,
       files,
       notUnderstood: needsReview['not-understood'] ? prepared.notUnderstood : undefined,
       removed,

@@ -51,7 +51,12 @@ function ShareProgress({
   // The node compares a followed share itself.
   const isFollowed = following !== undefined && !following.ended
   const version = `update ${share.updated} ${latest?.updated} ${latest?.leaves[0]?.message}`
-  const preview = useSnapshot(version, shareUpdates['shares.preview-update'], { share: id }, { enabled: !!latest && !isFollowed })
+  const preview = useSnapshot(
+    version,
+    shareUpdates['shares.preview-update'],
+    { share: id, nameModel: 'skip' },
+    { enabled: !!latest && !isFollowed },
+  )
   const waiting = isFollowed ? following.waiting : preview.data
   const isBehind = waiting && (waiting.turns + waiting.removedTurns > 0 || waiting.reasons.includes('not-understood'))
   const ready = following && isReady(following) ? following : undefined
@@ -114,6 +119,7 @@ export function KeepUp({ share }: { share: Share }) {
       {reasons.length > 0 && (
         <p>{text('updates.paused', { reasons: intl.formatList(reasons.map((one) => text(`updates.reason.${one}`))) })}</p>
       )}
+      {reasons.length > 0 && following?.waiting?.namesUnread && <p>{text('redaction.model.waiting')}</p>}
       {following?.ended && (
         <div className={css.row}>
           <span>

@@ -3,7 +3,7 @@ import { useState } from 'react'
 import { shareUpdates, type UpdateChoices } from '../../../../node-core/contract/api/social/share-updates.ts'
 import type { Share, ShareSource } from '../../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../../app/language/language.tsx'
-import { useSnapshot } from '../../../queries/social.ts'
+import { usePreview } from '../../../queries/share-preview.ts'
 import { Button } from '../../button.tsx'
 import { useThrottled } from '../../hooks/use-throttled.ts'
 import { Notice } from '../../notice.tsx'
@@ -21,9 +21,7 @@ export default function UpdateDialog({ share, close, sent }: { share: Share; clo
   const [choices, setChoices] = useState<UpdateChoices>({})
   const previewed = useThrottled(choices, 400)
   const input = { share: share.id, ...previewed }
-  const { data, error, isPlaceholderData, refetch } = useSnapshot('update', shareUpdates['shares.preview-update'], input, {
-    keepPrevious: true,
-  })
+  const { data, error, isReady, refetch, search, nameModel } = usePreview('update', shareUpdates['shares.preview-update'], input)
   function change(changes: ShareSource): void {
     const { keep, accept, redact, alt, hidePersonal, unchecked } = { ...choices, ...changes }
     // The share's own list of such files names the earlier ones, so a new one is left out as a unit.
@@ -46,7 +44,7 @@ export default function UpdateDialog({ share, close, sent }: { share: Share; clo
               <PostBody content={{ units: data.removed, attachments: [] }} limit={20} loadFile={async () => new Blob()} />
             </div>
           )}
-          <ShareChecks preview={data} source={choices} change={change} policy={share.policy} />
+          <ShareChecks search={search} preview={data} source={choices} change={change} policy={share.policy} />
           {data.turns > 0 ? (
             <Preview preview={data} source={choices} change={change} />
           ) : (
@@ -60,11 +58,11 @@ export default function UpdateDialog({ share, close, sent }: { share: Share; clo
         <Button onClick={close}>{text('app.cancel')}</Button>
         <ActionButton
           kind="primary"
-          disabled={!data || isPlaceholderData || previewed !== choices || (data.turns === 0 && !removes && !data.notUnderstood)}
+          disabled={!data || !isReady || previewed !== choices || (data.turns === 0 && !removes && !data.notUnderstood)}
           label={removes || !data?.turns ? text('updates.title') : text('updates.add', { count: data.turns })}
           action={async (call) => {
             try {
-              await call(shareUpdates['shares.update'], { ...input, digest: data?.digest, replace: removes })
+              await call(shareUpdates['shares.update'], { ...input, nameModel, digest: data?.digest, replace: removes })
             } catch (cause) {
               // The conversation may have grown since the preview.
               void refetch()

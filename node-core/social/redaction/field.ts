@@ -1,0 +1,18 @@
+import type { Voice } from './people/context.ts'
+
+/** One text of a share. */
+export interface Field {
+  text: string
+  /** Continues the previous field, as the units of one message do. */
+  continues?: boolean | undefined
+  /** Repeats another field, so neither its size nor its redactions are counted. */
+  isCopy?: boolean | undefined
+  /** `@name@host` is a deliberate mention here, and not an email address. */
+  hasMentions?: boolean | undefined
+  /** An attached source file. */
+  isCode?: boolean | undefined
+  /** Who wrote it. Default: `user`. */
+  voice?: Voice | undefined
+  /** Its place in the conversation. Stand-ins are numbered in this order, so that later messages do not change them. */
+  order?: number | undefined
+}

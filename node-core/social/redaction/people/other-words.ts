@@ -1,0 +1,45 @@
+/** Collects the words that may be names although nothing recognized them: capitalized words that the dictionary lacks. */
+import { languagesOf } from '../prose.ts'
+import { fold, isOrdinary, type Lexicon } from './lexicon.ts'
+import { followsDeterminer, followsGreeting, followsTitle, isInSentence } from './name-contexts.ts'
+import { notName } from './names.ts'
+
+const capitalized = /(?<![\p{Cased}\p{M}\d_\\])\p{Lu}(?:['’]\p{Lu})?[\p{Ll}\p{Lu}\p{M}]{1,30}(?![\p{Cased}\d_]|['’]t\b|\(\))/gu
+const MAX_CANDIDATES = 5000
+
+/** How much a word looks like a name in this place, or undefined for an ordinary word. */
+function likelihood(word: string, passage: string, at: number, isEnglish: boolean, lexicon: Lexicon): number | undefined {
+  const key = fold(word)
+  if (notName.has(key)) return undefined
+  const isListed = lexicon.givenNames.has(key) || lexicon.surnames.has(key)
+  const isCapitals = word === word.toUpperCase()
+  if (lexicon.english.has(key)) return lexicon.givenNames.has(key) && !isCapitals && isInSentence(passage, at) ? 1 : undefined
+  const hasArticle = followsDeterminer(passage, at)
+  // Only English has a dictionary. Elsewhere, a capital means little at the start of a sentence or after an article.
+  if (!isEnglish && !isListed && (hasArticle || !isInSentence(passage, at) || isOrdinary(key, lexicon))) return undefined
+  const isAddressed = followsTitle(passage, at) || followsGreeting(passage, at)
+  const signs = [isListed, isListed, isAddressed, isAddressed, !hasArticle, !isCapitals, word.length > 3]
+  return signs.filter(Boolean).length - 3 * Number(lexicon.words.has(key))
+}
+
+/** Each word once, likeliest first. `fromModel` are the model's less certain finds. */
+export function otherWordsIn(
+  passages: Iterable<string>,
+  fromModel: readonly string[],
+  lexicon: Lexicon,
+): { words: string[]; hasOtherLanguage: boolean } {
+  const found = new Map<string, { word: string; score: number }>()
+  let hasOtherLanguage = false
+  for (const passage of passages) {
+    const { isEnglish, hasOther } = languagesOf(passage)
+    hasOtherLanguage ||= hasOther
+    if (lexicon.english.size === 0 || found.size > MAX_CANDIDATES) continue
+    for (const { 0: word, index } of passage.matchAll(capitalized)) {
+      const score = likelihood(word, passage, index, isEnglish, lexicon)
+      if (score !== undefined && score > (found.get(fold(word))?.score ?? -Infinity))
+        found.set(fold(word), { word: word.normalize(), score })
+    }
+  }
+  for (const word of new Set(fromModel)) found.set(fold(word), { word, score: (found.get(fold(word))?.score ?? 1) + 1 })
+  return { words: [...found.values()].sort((a, b) => b.score - a.score).map(({ word }) => word), hasOtherLanguage }
+}

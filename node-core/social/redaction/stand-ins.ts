@@ -1,0 +1,53 @@
+/** The texts that replace finds, and the names that a share remembers so that its updates hide them in the same way. */
+import type { RememberedName } from '../../contract/api/social/shares.ts'
+import type { Span } from './detect/spans.ts'
+
+const labels: Partial<Record<Span['kind'], string>> = { birth: 'birth date', health: 'health detail', money: 'money detail' }
+
+interface Series {
+  numbers: Map<string, number>
+  used: Set<number>
+  next: number
+}
+interface StandIns {
+  /** Gives each person, account and address its own number, so that the text still makes sense. */
+  standIn(span: Span, original: string): string
+  /** The earlier names, and those that have been given a stand-in since. */
+  names(): RememberedName[]
+}
+
+export function createStandIns(earlier: readonly RememberedName[]): StandIns {
+  const allSeries = new Map<string, Series>()
+  const names = new Map<string, RememberedName>()
+
+  function numberOf(kind: string, spellings: readonly string[], given?: number): number {
+    const series: Series = allSeries.get(kind) ?? { numbers: new Map(), used: new Set(), next: 1 }
+    allSeries.set(kind, series)
+    while (series.used.has(series.next)) series.next++
+    const keys = spellings.map((spelling) => spelling.toLowerCase())
+    const number = given ?? keys.map((key) => series.numbers.get(key)).find(Boolean) ?? series.next
+    for (const key of keys) series.numbers.set(key, number)
+    series.used.add(number)
+    return number
+  }
+  function remember({ kind, number, spellings }: RememberedName): void {
+    const known = names.get(`${kind} ${number}`)?.spellings ?? []
+    if (spellings.some((spelling) => !known.includes(spelling)))
+      names.set(`${kind} ${number}`, { kind, number, spellings: [...new Set([...known, ...spellings])] })
+  }
+  for (const name of earlier) remember({ ...name, number: numberOf(name.kind, name.spellings, name.number) })
+
+  return {
+    names: () => [...names.values()],
+    standIn({ kind, identity, spellings }, original) {
+      if (kind === 'custom') return '[redacted]'
+      if (kind === 'uncertain') return '[redacted secret]'
+      if (['secret', 'email', 'phone', 'model'].includes(kind)) return `[redacted ${kind}]`
+      const number = numberOf(kind === 'home' ? 'user' : kind, [identity ?? original, ...(spellings ?? [])])
+      if (kind === 'name' || kind === 'organization' || kind === 'word')
+        remember({ kind, number, spellings: spellings ?? [identity ?? original] })
+      if (kind === 'home') return number === 1 ? '~' : `~user${number}`
+      return kind === 'user' ? `user${number === 1 ? '' : number}` : `[redacted ${labels[kind] ?? kind} ${number}]`
+    },
+  }
+}

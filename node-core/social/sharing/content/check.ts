@@ -1,0 +1,58 @@
+/** Checks a share's texts with the name model and the rules. */
+import { type ModelWait, whyUnread } from '../../../contract/api/models.ts'
+import { MAX_REMEMBERED_NAMES, type SharePreview, type ShareSource } from '../../../contract/api/social/shares.ts'
+import { VivimError } from '../../../contract/errors.ts'
+import { type Field, type KnownNames, type ReadNames, redactFields } from '../../redaction/index.ts'
+import type { SharingDeps } from '../deps.ts'
+import { knownNames } from '../known-names.ts'
+import { wordsOf } from '../words.ts'
+import type { AccountCall } from './select.ts'
+
+export interface Checks {
+  /** The account's always-redacted words. */
+  words: readonly string[]
+  known: KnownNames
+  /** Nobody reads the lists of finds, so they may be incomplete. */
+  textsOnly?: boolean
+  wait: ModelWait
+  readNames(fields: readonly Field[]): ReturnType<ReadNames>
+}
+export interface Finds
+  extends Pick<SharePreview, 'redactions' | 'uncertain' | 'otherWords' | 'moreWords' | 'otherLanguage' | 'nameModel'> {
+  /** The given source, with the names to remember. */
+  source: ShareSource
+}
+
+export const checksFor = async (deps: SharingDeps, call: AccountCall, wait: ModelWait = 'wait'): Promise<Checks> => ({
+  words: await wordsOf(deps, call.account),
+  known: await knownNames(deps, call.account),
+  wait,
+  readNames: (fields) => deps.readNames(call, fields, wait),
+})
+
+/** Returns one redacted text for each field. Only library content is given to the model. Error: `too-large`. */
+export async function checkFields(
+  fields: readonly Field[],
+  { words, known, textsOnly, wait, readNames }: Checks,
+  source: ShareSource,
+): Promise<Finds & { texts: string[] }> {
+  const { progress, scored } = source.items?.length ? await readNames(fields) : {}
+  const { keep, accept = [], redact, region, hidePersonal, anonymous } = source
+  const options = { keep, accept, redact, region, hidePersonal, anonymous, words, known, textsOnly, scored, names: source.names }
+  const { names, ...finds } = await redactFields(fields, options)
+  if (!progress) return { ...finds, source }
+
+  const listed = new Set([...finds.uncertain, ...finds.otherWords].map(({ id }) => id))
+  const needsModel = hidePersonal || accept.some((id) => !listed.has(id))
+  const blocksSharing = (needsModel && wait !== 'skip' && whyUnread(progress) !== undefined) || undefined
+  // People who stay visible are remembered too, because a hidden health detail may be found only through its person.
+  const remembers = names.length > 0 && (hidePersonal || accept.length > 0)
+  // The rules find their names again by themselves, but the model may be gone by the next update.
+  if (remembers && scored?.length && names.length > MAX_REMEMBERED_NAMES)
+    throw new VivimError('too-large', 'With the name model, a share can hide 2,000 different names.')
+  return {
+    ...finds,
+    nameModel: { ...progress, blocksSharing },
+    source: remembers ? { ...source, names: names.slice(0, MAX_REMEMBERED_NAMES) } : source,
+  }
+}
