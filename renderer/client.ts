@@ -179,5 +179,7 @@ const problem = z.object({ code: z.string().refine(isCode), detail: z.string().o
 function problemOf(body: unknown, status: number): VivimError {
   const answer = problem.safeParse(body)
   if (answer.success) return new VivimError(answer.data.code, answer.data.detail)
-  return new VivimError(status >= 502 && status <= 504 ? 'unavailable' : 'internal', `The node answered ${status}.`)
+  // Cloudflare answers 520 to 530 for a computer that is off.
+  const isFromProxy = (status >= 502 && status <= 504) || (status >= 520 && status <= 530)
+  return new VivimError(isFromProxy ? 'unavailable' : 'internal', `The node answered ${status}.`)
 }

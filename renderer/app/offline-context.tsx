@@ -22,3 +22,10 @@ export function useOfflineState(): OfflineState {
   const held = useOffline()
   return useSyncExternalStore(held?.offline.subscribe ?? never, () => held?.offline.currentState ?? nothing)
 }
+
+/** Whether this is a paired device that cannot reach its computer. */
+export function useIsAway(): boolean {
+  const held = useOffline()
+  const isAway = (): boolean => held?.offline.currentState.figures?.away === true
+  return useSyncExternalStore(held?.offline.subscribe ?? never, isAway, isAway)
+}

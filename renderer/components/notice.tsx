@@ -1,6 +1,7 @@
 import { createContext, type ReactNode, useContext } from 'react'
 import { type ErrorCode, isVivimError } from '../../node-core/contract/errors.ts'
 import { type Text, useText } from '../app/language/language.tsx'
+import { useIsAway } from '../app/offline-context.tsx'
 import type { MessageId } from '../messages/shape.ts'
 import { Button } from './button.tsx'
 import css from './notice.module.css'
@@ -49,6 +50,12 @@ export function errorText(error: unknown, text: Text, subject?: Subject): string
 export function ErrorNotice({ error, again }: { error: unknown; again?: () => void }) {
   const text = useText()
   const subject = useContext(ErrorSubject)
+  if (useIsAway() && isVivimError(error, 'unavailable'))
+    return (
+      <Notice>
+        <p role="status">{text('phone.needs-computer')}</p>
+      </Notice>
+    )
   // `unavailable` has no useful detail.
   const detail = isVivimError(error) && error.code !== 'unavailable' ? error.detail : undefined
   return (

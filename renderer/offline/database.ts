@@ -3,7 +3,7 @@ import { Dexie, type Table } from 'dexie'
 import type { ConversationId } from '../../node-core/contract/ids.ts'
 import { newSealingKey, type Sealer, sealerOf } from './seal.ts'
 
-/** An encrypted record, keyed `c/<conversation>/<part>` or, if global, `g/<name>`. */
+/** An encrypted record, keyed `c/<conversation>/<part>`, `g/<name>` if global, or `s/<hash>` for a social copy. */
 export interface PieceRow {
   readonly id: string
   readonly conversation: string
@@ -33,12 +33,34 @@ export interface RefusedRow {
   readonly id?: number
   readonly sealed: Uint8Array
 }
+/** Describes a copy of a social answer. Its content is the piece with the same id. */
+export interface CopyRow {
+  readonly id: string
+  readonly size: number
+  /** The highest rank is evicted first. */
+  readonly rank: number
+  /** Ids, times and counts that change when the copy is out of date. */
+  readonly version?: string
+  /** The post that it belongs to. */
+  readonly post?: string
+  readonly expires?: number | undefined
+  /** For a list: when the first of its items expires. */
+  readonly itemExpires?: number
+}
+/** An API call that waits for the node. */
+interface ActionRow {
+  readonly seq?: number
+  readonly id: string
+  readonly sealed: Uint8Array
+}
 
 export interface Database {
   readonly pieces: Table<PieceRow, string>
   readonly held: Table<CacheRow, ConversationId>
   readonly chain: Table<ChainRow, number>
   readonly refused: Table<RefusedRow, number>
+  readonly copies: Table<CopyRow, string>
+  readonly actions: Table<ActionRow, number>
   readonly sealer: Sealer
   /** True if the database was just created. */
   readonly fresh: boolean
@@ -60,6 +82,7 @@ export async function openDatabase(random: (length: number) => Uint8Array<ArrayB
     refused: '++id',
     keys: 'id',
   })
+  database.version(2).stores({ copies: 'id', actions: '++seq, &id' })
   await database.open()
   const keys: Table<{ id: string; key: CryptoKey }, string> = database.table('keys')
   const made = await newSealingKey()
@@ -70,18 +93,24 @@ export async function openDatabase(random: (length: number) => Uint8Array<ArrayB
     await keys.put({ id: 'seal', key: made })
     return { key: made, fresh: true }
   })
-  const tables = ['pieces', 'held', 'chain', 'refused'] as const
+  const tables = ['pieces', 'held', 'chain', 'refused', 'copies', 'actions'] as const
   return {
     pieces: database.table('pieces'),
     held: database.table('held'),
     chain: database.table('chain'),
     refused: database.table('refused'),
+    copies: database.table('copies'),
+    actions: database.table('actions'),
     sealer: sealerOf(key, random),
     fresh,
     write: (work) => database.transaction('rw', [...tables], async () => void (await work())),
     close: () => database.close(),
   }
 }
+
+/** Whether a write failed because the browser's storage is full. */
+export const isFull = (error: unknown): boolean =>
+  error instanceof Error && /QuotaExceeded/.test(`${error.name} ${error.message}`)
 
 /** Deletes the database, including its key. */
 export const removeDatabase = (): Promise<void> => Dexie.delete(databaseName)

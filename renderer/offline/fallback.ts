@@ -8,7 +8,7 @@ import type { Method, Output } from '../../node-core/contract/method.ts'
 import type { Client } from '../client.ts'
 import type { OfflineCache } from './cache.ts'
 import { streamCachedNote } from './cached-note.ts'
-import type { OfflineHandler } from './reads.ts'
+import { notCached, type OfflineHandler } from './reads.ts'
 import { withTimeout } from './timeout.ts'
 
 export interface FallbackDeps {
@@ -23,7 +23,7 @@ export interface FallbackDeps {
   /** Called when the change stream connects. */
   readonly listening: () => void
   /** Called for each change event. */
-  readonly changed: () => void
+  readonly changed: (change: Extract<LiveEvent, { event: 'changed' }>['data']) => void
 }
 
 /** Milliseconds to wait for the node before using the cache. */
@@ -36,6 +36,8 @@ export function withFallback({ base, held, here, isAway, ...callbacks }: Fallbac
       // The cast is safe: handlers return the method's output type.
       const local = here.get(method) as ((input: unknown) => Promise<Output<M>>) | undefined
       if (local && isAway()) return await local(input)
+      // A request to a sleeping computer hangs. Every read is repeated when the node is back.
+      if (isAway() && method.http.startsWith('GET ')) throw notCached()
       try {
         const ask = (limited?: AbortSignal) => base.call(method, input, limited)
         const answer = await (local ? withTimeout(fallbackTimeoutMs, signal, ask) : ask(signal))
@@ -67,10 +69,12 @@ export function withFallback({ base, held, here, isAway, ...callbacks }: Fallbac
       }
       try {
         for await (const event of base.listen(method, input, AbortSignal.any([late.signal, signal]), onAnswer)) {
-          if (isChanges && isLogChange(event)) callbacks.changed()
+          const known = event as LiveEvent
+          if (isChanges && known.event === 'changed') callbacks.changed(known.data)
           yield event
         }
       } catch (error) {
+        if (isChanges && !answered && isVivimError(error, 'unavailable')) callbacks.missed()
         if (!note || answered || signal.aborted || !(late.signal.aborted || isVivimError(error, 'unavailable'))) throw error
         callbacks.missed()
         yield* fromHere(note)
@@ -79,9 +83,4 @@ export function withFallback({ base, held, here, isAway, ...callbacks }: Fallbac
       }
     },
   }
-}
-
-function isLogChange(event: unknown): boolean {
-  const known = event as LiveEvent
-  return known.event === 'changed' && known.data.types.length > 0
 }

@@ -5,7 +5,6 @@ import { accounts } from '../../node-core/contract/api/account.ts'
 import { conversations } from '../../node-core/contract/api/library/conversations.ts'
 import { imports } from '../../node-core/contract/api/library/imports.ts'
 import { notes } from '../../node-core/contract/api/library/notes.ts'
-import { feed } from '../../node-core/contract/api/social/feed.ts'
 import { people } from '../../node-core/contract/api/social/people.ts'
 import { sync } from '../../node-core/contract/api/sync.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
@@ -25,7 +24,6 @@ const methods: Readonly<Record<string, Method>> = {
   ...notes,
   ...sync,
   ...people,
-  ...feed,
 }
 const random = (length: number) => crypto.getRandomValues(new Uint8Array(length))
 
@@ -43,7 +41,7 @@ beforeEach(async () => {
   meanwhile = () => {}
   layer = await open()
   layer.retry()
-  await until(() => asked.includes('feed.list'))
+  await until(() => asked.includes('imports.list'))
 })
 afterEach(async () => {
   layer.close()
@@ -71,7 +69,7 @@ async function open() {
     await meanwhile(name, signal)
     if (name in sync) return await ask(name as SyncMethod, input)
     // The layer caches these answers without reading them.
-    return name in { ...accounts, ...imports, ...people, ...feed } ? {} : await store.call(name as 'notes.get', input as never)
+    return name in { ...accounts, ...imports, ...people } ? {} : await store.call(name as 'notes.get', input as never)
   }
   const base = { call, listen: async function* () {} } as unknown as Client
   const storage = { estimate: async () => ({}), persisted: async () => true, persist: async () => true }
@@ -152,7 +150,7 @@ it('resumes syncing from its saved cursor, without asking the node again for the
   for (let times = 0; times < 2; times++) {
     asked = []
     layer.retry()
-    await until(() => asked.includes('feed.list'))
+    await until(() => asked.includes('imports.list'))
     expect(asked).toContain('sync.exchange')
     expect(asked).not.toContain('sync.heads')
   }
@@ -202,7 +200,7 @@ it('refetches the note list only when it may be outdated, such as after an inter
   const brought = async () => {
     asked = []
     layer.retry()
-    await until(() => asked.includes('feed.list'))
+    await until(() => asked.includes('imports.list'))
     return asked.includes('notes.list')
   }
   expect(await brought()).toBe(false)

@@ -14,14 +14,15 @@ import type { Client } from '../client.ts'
 import { type PairedDevice, sign } from '../device/key.ts'
 import { append } from './append.ts'
 import { createOfflineCache } from './cache.ts'
-import { type ChangeSummary, type Intent, isChange, type Signer } from './chain.ts'
+import { type Intent, isChange, type Signer } from './chain.ts'
 import { openDatabase } from './database.ts'
 import { cacheChannel, exchange, exchangeLock } from './exchange.ts'
 import { fallbackTimeoutMs, withFallback } from './fallback.ts'
 import { createOutbox, type RejectedChange } from './outbox.ts'
 import { cachedVerbatim, createReadHandlers, isFirstPage } from './reads.ts'
 import { refreshCache } from './refresh.ts'
-import { budgetOf, type CacheStats, readCacheStats } from './stats.ts'
+import { createSocial } from './social/social.ts'
+import { budgetOf, type CacheStats, readCacheStats, socialBudgetOf } from './stats.ts'
 import { createSyncScheduler } from './sync-scheduler.ts'
 import { withRequestTimeout } from './timeout.ts'
 import { createWriteHandlers } from './writes.ts'
@@ -49,8 +50,11 @@ export interface Layer {
   /** Gives a refused change another try. */
   again(refused: RejectedChange): Promise<void>
   forget(refused: RejectedChange): Promise<void>
+  /** Gives a refused message, reply or other action another try. */
+  resend(action: string): Promise<void>
+  discard(action: string): Promise<void>
   /** Changes that exist only in this browser. */
-  unsent(): Promise<ChangeSummary[]>
+  unsent(): Promise<{ text: string }[]>
   /** Requests persistent storage. */
   persist(): Promise<void>
   close(): void
@@ -58,6 +62,8 @@ export interface Layer {
 
 /** Ensures that one tab refreshes the cache at a time. */
 const refreshLock = 'vivim-held-keep'
+/** The time of the last contact is stored at most this often, in milliseconds. */
+const contactPrecisionMs = 30_000
 
 export async function openLayer(parts: LayerDeps): Promise<Layer> {
   const { base, device, now, random, storage, locks, sendLater, before, onStats } = parts
@@ -74,10 +80,19 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
   let reachable = false
   /** Whether standalone notes may be stale. Assumed at startup. */
   let notesOld = true
+  const capabilities = capabilitiesOf(device)
+  let lastContact = (await held.global('contact')) as number | undefined
+  const noteContact = () => {
+    if (Math.abs(now() - (lastContact ?? 0)) < contactPrecisionMs) return
+    lastContact = now()
+    void held.setGlobal('contact', lastContact).catch(() => {})
+  }
+  const withChanges = async () => new Set((await outbox.waiting()).map(({ shown }) => shown.conversation))
 
-  const tell = async (content: boolean) => {
+  const tell = async (content: boolean): Promise<void> => {
     if (closing.signal.aborted) return
-    onStats({ ...(await readCacheStats(held, outbox, storage)), away, evicted: before && database.fresh }, content)
+    const figures = await readCacheStats(held, outbox, storage, await social.stats())
+    onStats({ ...figures, away, lastContact, capabilities, evicted: before && database.fresh }, content)
   }
   const tellAll = async (content: boolean) => {
     if (!closing.signal.aborted) channel.postMessage(content)
@@ -110,7 +125,7 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
   }
   /** Refreshes the cache. */
   const keep = async (signal: AbortSignal) => {
-    const kept = new Set((await outbox.waiting()).map(({ shown }) => shown.conversation))
+    const kept = await withChanges()
     const readNow = new Map(read)
     const notes = notesOld
     notesOld = false
@@ -138,15 +153,30 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
     for (const [id, at] of readNow) if (read.get(id) === at) read.delete(id)
     for (const [method, name] of cachedVerbatim) await held.setGlobal(name, await call(method, {}, signal))
   }
+  /** Whether social changes may have gone unannounced since the copies were last checked. */
+  let mayHaveMissed = true
+  const syncSocial = async (signal: AbortSignal): Promise<boolean> => {
+    const allSent = await social.send(signal)
+    if (mayHaveMissed) social.refreshAll()
+    mayHaveMissed = false
+    return allSent
+  }
   const attempt = async (asked: AbortSignal): Promise<boolean> => {
     const signal = AbortSignal.any([closing.signal, asked])
     try {
       // A sync blocks local writes, so first check that the node responds.
       if (!reachable) await call(accounts['account.get'], {}, signal)
+      mayHaveMissed ||= !reachable
       reachable = true
-      await meet(signal)
+      noteContact()
+      await meet(signal).catch(async (error: unknown) => {
+        // A library that cannot sync must not hold up messages or revocations.
+        if (!signal.aborted && !isVivimError(error, 'unavailable')) await syncSocial(signal)
+        throw error
+      })
+      const allSent = await syncSocial(signal)
       await keep(signal)
-      return true
+      return allSent
     } catch (error) {
       if (isVivimError(error, 'unavailable')) {
         leave()
@@ -170,27 +200,52 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
     void tell(false)
   }
 
+  const queued = (): void => {
+    // The node may have come back during the write.
+    if (!away) attempts.now()
+    sendLater()
+    // Protect unsynced changes from eviction. Most browsers do not prompt for this.
+    void storage.persist().catch(() => false)
+  }
+  const social = createSocial({
+    base,
+    database,
+    held,
+    locks,
+    capabilities,
+    now,
+    random,
+    queued,
+    closing: closing.signal,
+    budget: () => socialBudgetOf(storage),
+    isAway: () => away,
+    missed: leave,
+    tell: tellAll,
+    async shrinkLibrary() {
+      const size = (await held.rows()).reduce((sum, row) => sum + row.size, 0)
+      return (await held.makeRoom(size / 2, await withChanges())).length > 0
+    },
+  })
+
+  const add: typeof outbox.add = (...event) => social.withRoom(() => outbox.add(...event))
   const appendNext = (intents: readonly Intent[]) => {
     // If a stalled sync holds the lock, abort it and restart after this write.
     const waited = setTimeout(attempts.now, fallbackTimeoutMs)
-    return locked(exchangeLock, closing.signal, () => append({ outbox, signer, now, random }, intents)).finally(() =>
-      clearTimeout(waited),
-    )
+    return locked(exchangeLock, closing.signal, () =>
+      append({ outbox: { ...outbox, add }, signer, now, random }, intents),
+    ).finally(() => clearTimeout(waited))
   }
   const here = new Map(createReadHandlers(held))
-  if (mayWrite(device))
+  if (capabilities.includes('write'))
     for (const [method, write] of createWriteHandlers({ account: device.account, held, append: appendNext, now, random }))
       here.set(method, async (input) => {
         const answer = await write(input)
-        // The node came back while this write waited for the lock, so trigger its sync.
-        if (!away) attempts.now()
-        sendLater()
-        // Protect unsynced changes from eviction. Most browsers do not prompt for this.
-        void storage.persist().catch(() => false)
+        queued()
         await tellAll(true)
         return answer
       })
   const answered = (method: Method, input: unknown, answer: unknown) => {
+    noteContact()
     const name = cachedVerbatim.get(method)
     if (name && isFirstPage(input)) void held.setGlobal(name, answer).catch(() => {})
     if (method !== conversations['conversations.get']) return
@@ -201,19 +256,27 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
     void held.use(id, now())
     if (fresh) attempts.whenQuiet()
   }
+  await social.start()
   await tell(false)
   attempts.soon()
   return {
-    client: withFallback({
-      base,
-      held,
-      here,
-      answered,
-      isAway: () => away,
-      missed: leave,
-      listening: () => away && attempts.now(),
-      changed: attempts.whenQuiet,
-    }),
+    client: social.wrap(
+      withFallback({
+        base,
+        held,
+        here,
+        answered,
+        isAway: () => away,
+        missed: leave,
+        listening: () => (away ? attempts.now() : social.refreshAll()),
+        changed({ types, topics }) {
+          if (types.length > 0) attempts.whenQuiet()
+          social.changed(topics)
+        },
+      }),
+    ),
+    resend: social.resend,
+    discard: social.discard,
     device: device.did,
     retry: attempts.now,
     async again({ id, intent }) {
@@ -228,7 +291,8 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
     },
     async unsent() {
       const [waiting, refused] = [await outbox.waiting(), await outbox.refused()]
-      return [...waiting, ...refused].filter(isChange).map(({ shown }) => shown)
+      const written = (await social.stats()).unsent.filter(({ text }) => text !== '')
+      return [...[...waiting, ...refused].filter(isChange).map(({ shown }) => shown), ...written]
     },
     async persist() {
       await storage.persist()
@@ -245,8 +309,7 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
 
 const granted = z.looseObject({ capabilities: z.array(z.string()) })
 
-/** Whether the device's grant allows writes. The node has the final say. */
-function mayWrite({ grant }: PairedDevice): boolean {
-  if (grant === undefined) return true
-  return granted.safeParse(decode(fromBase64url(grant))).data?.capabilities.includes('write') ?? false
+function capabilitiesOf({ grant }: PairedDevice): readonly string[] {
+  if (grant === undefined) return ['read', 'write', 'share']
+  return granted.safeParse(decode(fromBase64url(grant))).data?.capabilities ?? []
 }

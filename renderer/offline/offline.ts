@@ -6,7 +6,6 @@ import type { Did } from '../../node-core/contract/ids.ts'
 import type { Client } from '../client.ts'
 import type { PairedDevice } from '../device/key.ts'
 import type { StoredValue } from '../stored-value.ts'
-import type { ChangeSummary } from './chain.ts'
 import type { Layer } from './layer.ts'
 import type { RejectedChange } from './outbox.ts'
 import type { CacheStats } from './stats.ts'
@@ -18,7 +17,7 @@ export interface OfflineState {
   /** Incremented when displayed data may have changed. */
   readonly version: number
   /** Changes that were unsent when this device was revoked. Kept only in memory. */
-  readonly lost: readonly ChangeSummary[]
+  readonly lost: readonly { readonly text: string }[]
 }
 
 export interface Offline {
@@ -32,7 +31,7 @@ export interface Offline {
   remove(lost: boolean): Promise<void>
   readonly layer: () => Promise<Layer | undefined>
 }
-export type { CacheStats, ChangeSummary, RejectedChange }
+export type { CacheStats, RejectedChange }
 
 export interface OfflineDeps {
   readonly base: Client
@@ -65,8 +64,8 @@ export function createOffline({ base, device, wanted, load, install, erase }: Of
       async *listen(method, input, signal, opened) {
         yield* (await through()).listen(method, input, signal, opened)
       },
-      download: base.download,
-      upload: base.upload,
+      download: async (method, input, signal) => await (await through()).download(method, input, signal),
+      upload: async (method, input, body, upload) => await (await through()).upload(method, input, body, upload),
     },
     get currentState() {
       return currentState

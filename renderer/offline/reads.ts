@@ -6,7 +6,6 @@ import { conversations } from '../../node-core/contract/api/library/conversation
 import { imports } from '../../node-core/contract/api/library/imports.ts'
 import { notes } from '../../node-core/contract/api/library/notes.ts'
 import { search } from '../../node-core/contract/api/library/search.ts'
-import { feed } from '../../node-core/contract/api/social/feed.ts'
 import { people } from '../../node-core/contract/api/social/people.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import type { ConversationId, MessageId } from '../../node-core/contract/ids.ts'
@@ -22,9 +21,8 @@ export type OfflineHandler = (input: unknown) => Promise<unknown>
 export const cachedVerbatim: ReadonlyMap<Method, string> = new Map<Method, string>([
   [accounts['account.get'], 'account'],
   [accounts['status.get'], 'status'],
-  [imports['imports.list'], 'imports'],
   [people['profile.get'], 'profile'],
-  [feed['feed.list'], 'feed'],
+  [imports['imports.list'], 'imports'],
 ])
 
 export const notCached = (): VivimError => new VivimError('unavailable', 'That is not held here.')
@@ -91,11 +89,9 @@ export function createReadHandlers(held: OfflineCache): ReadonlyMap<Method, Offl
   return answers
 }
 
-/** Whether the input has no cursor and no feed filter. */
+/** Whether the input has no cursor. */
 export const isFirstPage = (input: unknown): boolean =>
-  typeof input !== 'object' ||
-  input === null ||
-  ['cursor', 'person', 'circle', 'tag'].every((field) => Reflect.get(input, field) === undefined)
+  typeof input !== 'object' || input === null || Reflect.get(input, 'cursor') === undefined
 
 /** Extracts the conversation id from a message or unit id. */
 export const conversationOf = (id: string): ConversationId => id.slice(0, 26) as ConversationId

@@ -17,6 +17,7 @@ import {
   standaloneKey,
   type Unit,
 } from './cache.ts'
+import { isFull } from './database.ts'
 import { mergeNoteUpdates } from './note-document.ts'
 import { requestTimeoutMs, withTimeout } from './timeout.ts'
 
@@ -86,7 +87,6 @@ async function refreshStandaloneNotes(parts: FetchDeps): Promise<void> {
 
 /** Fraction of the cache to keep after a quota error. */
 const retainedFraction = 0.75
-const isFull = (error: unknown): boolean => error instanceof Error && /QuotaExceeded/.test(`${error.name} ${error.message}`)
 
 async function differs(held: OfflineCache, summary: Summary): Promise<boolean> {
   const head = await held.part(summary.id, 'head')

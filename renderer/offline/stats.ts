@@ -3,11 +3,17 @@
 import type { OfflineCache } from './cache.ts'
 import { isChange } from './chain.ts'
 import type { Outbox, RejectedChange } from './outbox.ts'
+import type { SocialStats } from './social/social.ts'
 
 export interface CacheStats {
   /** Whether responses come from the cache. */
   readonly away: boolean
-  /** Changes that the node does not have yet. */
+  /** When the node last answered (Unix ms). */
+  readonly lastContact: number | undefined
+  /** What the device's grant allows. The node has the final say. */
+  readonly capabilities: readonly string[]
+  readonly social: SocialStats
+  /** Changes that the node does not have yet, including all of `social.unsent`. */
   readonly waiting: number
   readonly refused: readonly RejectedChange[]
   readonly conversations: number
@@ -28,15 +34,20 @@ const share = 0.5
 export const budgetOf = async (storage: StorageManager): Promise<number> =>
   Math.min(maxCacheBytes, ((await storage.estimate()).quota ?? maxCacheBytes) * share)
 
+/** The limit for posts, chats and their pictures, which comes on top of the library's. */
+export const socialBudgetOf = async (storage: StorageManager): Promise<number> => (await budgetOf(storage)) / 4
+
 /** Reads the current statistics. */
 export async function readCacheStats(
   held: OfflineCache,
   outbox: Outbox,
   storage: StorageManager,
-): Promise<Omit<CacheStats, 'away' | 'evicted'>> {
+  social: SocialStats,
+): Promise<Omit<CacheStats, 'away' | 'evicted' | 'lastContact' | 'capabilities'>> {
   const rows = await held.rows()
   return {
-    waiting: (await outbox.waiting()).filter(isChange).length,
+    waiting: (await outbox.waiting()).filter(isChange).length + social.unsent.length,
+    social,
     refused: await outbox.refused(),
     conversations: rows.length,
     size: rows.reduce((sum, row) => sum + row.size, 0),

@@ -1,4 +1,4 @@
-/** Syncs the outbox with the device key while no tab is open. */
+/** Syncs the outbox and sends queued actions with the device key while no tab is open. */
 import { createClient, type Fetch } from '../client.ts'
 import { createEncryptedFetch } from '../connection/encrypted-fetch.ts'
 import { type PairedDevice, sign } from '../device/key.ts'
@@ -7,6 +7,8 @@ import { createOfflineCache } from '../offline/cache.ts'
 import { openDatabase } from '../offline/database.ts'
 import { cacheChannel, exchange, exchangeLock } from '../offline/exchange.ts'
 import { createOutbox } from '../offline/outbox.ts'
+import { isDue } from '../offline/social/actions.ts'
+import { createQueue, sendActions, sendLock } from '../offline/social/queue.ts'
 import { withRequestTimeout } from '../offline/timeout.ts'
 import { storeInIndexedDb } from '../stored-value.ts'
 
@@ -26,17 +28,17 @@ export async function syncOutbox({ fetch: plain, now, random }: SyncOutboxDeps):
   try {
     const held = createOfflineCache(database)
     const outbox = createOutbox(database, held)
-    if ((await outbox.waiting()).length === 0) return
+    const queue = createQueue(database)
+    if ((await outbox.waiting()).length === 0 && !(await queue.all()).some(isDue)) return
     const token = (await signInDevice(fetch, device))?.accessToken
     if (token === undefined) return
     const access = { token: () => token, renew: async () => false }
-    const { call } = createClient(fetch, access, () => {
-      throw new TypeError('A service worker uploads nothing.')
-    })
+    const client = createClient(fetch, access, () => undefined)
+    const { signal } = new AbortController()
+    await navigator.locks.request(sendLock, async () => sendActions(queue, client, await queue.all(), signal))
     await navigator.locks.request(exchangeLock, async () => {
       const signer = { ...device, sign: (bytes: Uint8Array) => sign(device, 'event', bytes) }
-      const { signal } = new AbortController()
-      await exchange({ call: withRequestTimeout(call), held, outbox, signer, now, random, signal })
+      await exchange({ call: withRequestTimeout(client.call), held, outbox, signer, now, random, signal })
     })
     const channel = new BroadcastChannel(cacheChannel)
     channel.postMessage(true)

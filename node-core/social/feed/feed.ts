@@ -188,13 +188,16 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
         if (!count || !query.person) return await pageOf(account, query)
         return { ...(await views.list(account, query)), total: await timeline.count(account, lists.person(query.person)) }
       },
-      async 'feed.thread'({ id }, { account }) {
+      async 'feed.thread'({ id, stored }, { account }) {
         const { post } = await posts.require(account, (await responses.get(account, id))?.post.id ?? id, 'view')
-        await refreshThread(account, post)
+        if (!stored) await refreshThread(account, post)
         return { post: await itemOf(account, post.id), replies: await views.replies(account, post.id) }
       },
-      'feed.reply': async ({ id, text, quote, unit }, { account }) =>
-        await views.reply(account, await replies.write(account, id, text, quote === undefined ? undefined : { quote, unit })),
+      'feed.reply': async ({ id, text, quote, unit, key }, { account }) =>
+        await views.reply(
+          account,
+          await replies.write(account, id, text, quote === undefined ? undefined : { quote, unit }, key),
+        ),
       async 'feed.delete-reply'({ id }, { account }) {
         await replies.remove(account, id)
         return {}

@@ -5,6 +5,7 @@ import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
 import { mentionsIn } from '../../contract/social/post-text.ts'
+import { scopedId } from '../../crypto/scoped-id.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { unreachable } from '../people/index.ts'
@@ -39,13 +40,24 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
     return ids.filter((id) => id !== undefined)
   }
 
+  /** The reply that an earlier attempt wrote. A retry must not bring back one that was deleted since. */
+  async function writtenBefore(account: Did, key: string): Promise<StoredReply | undefined> {
+    const earlier = await responses.get(account, postIdOf(account, key))
+    if (!earlier || isReply(earlier)) return earlier
+    throw new VivimError('already-there', 'This reply was sent and then deleted.')
+  }
+
   async function write(
     account: Did,
     target: string,
     text: string,
     quoted?: Parameters<typeof anchorOf>[3],
+    retryKey?: string,
   ): Promise<StoredReply> {
     await people.requireProfile(account)
+    const key = retryKey ? scopedId('reply-key', target, retryKey) : toBase32(random(16))
+    const earlier = retryKey && (await writtenBefore(account, key))
+    if (earlier) return earlier
     const found = await responses.get(account, target)
     const parent = isReply(found) ? found : undefined
     const { post } = await posts.require(account, parent?.post.id ?? target, 'comment')
@@ -56,7 +68,6 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
     const isPublic = post.audience === 'public' && (parent?.body.public ?? true)
     // Fediverse servers expect a reply to keep the warning of what it answers.
     const warning = isDid((parent ?? post).author) ? undefined : (parent?.body ?? post.content).warning
-    const key = toBase32(random(16))
     const body: ReplyBody = {
       key,
       post: refOf(post),
@@ -75,7 +86,9 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
     if (isReviewed) reply.approval = 'pending'
     const to = await recipientsOf(deps, account, body)
     const card = body.mentions?.length ? (await delivery.contact(account, post.author))?.bytes : undefined
-    await withPost(account, post.id, async () => {
+    return await withPost(account, post.id, async () => {
+      const concurrent = retryKey && (await writtenBefore(account, key))
+      if (concurrent) return concurrent
       await posts.require(account, post.id, 'comment')
       const tellMembers = await toMembers(account, post, reply, 'add')
       await threads.add(account, post, reply, (batch) => {
@@ -84,8 +97,8 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
         const queued = delivery.send(batch, account, replyMessage, { ...body, proof, ...(card && { card }) }, to)
         batch.put(loggedResponses, reply.id, { ...reply, queued })
       })
+      return reply
     })
-    return reply
   }
 
   /** A reply to someone else's post is taken directly only if it addresses the account or comes from a person it follows. */

@@ -7,6 +7,7 @@ import type { MessageId } from '../../messages/shape.ts'
 import { useCommands } from '../commands/command-registry.ts'
 import { useShortcuts } from '../commands/shortcuts.ts'
 import { useText } from '../language/language.tsx'
+import { useOfflineState } from '../offline-context.tsx'
 import { usePreload } from '../preload.ts'
 import { ScreenBoundary } from './error-screens.tsx'
 import { ProfileMenu } from './profile-menu.tsx'
@@ -19,7 +20,7 @@ const LiveSocial = lazy(() => import('../live-social.tsx'))
 const DeliveryWarnings = lazy(() => import('./delivery-warnings.tsx'))
 const FollowingButton = lazy(() => import('./following-button.tsx'))
 const NewDevices = lazy(() => import('./new-devices.tsx'))
-const UnsyncedWarning = lazy(() => import('./unsynced-warning.tsx'))
+const ComputerAway = lazy(() => import('./computer-away.tsx'))
 
 interface NavItem {
   readonly to: string
@@ -100,9 +101,9 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
       <main id="main" className={css.main} tabIndex={-1}>
         <ErrorBoundary fallback={null}>
           <Suspense>
+            <DeviceLine />
             {settled && <NewDevices />}
             {settled && <DeliveryWarnings />}
-            {settled && <UnsyncedWarning />}
           </Suspense>
         </ErrorBoundary>
         <ScreenBoundary>
@@ -111,6 +112,11 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
       </main>
     </div>
   )
+}
+
+function DeviceLine() {
+  const { figures } = useOfflineState()
+  return <Suspense>{figures && <ComputerAway figures={figures} />}</Suspense>
 }
 
 export const isMac = /Mac|iPhone|iPad/.test(navigator.userAgent)

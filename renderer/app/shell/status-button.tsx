@@ -109,7 +109,7 @@ function OfflineStatus({ figures: { away, waiting, refused } }: { figures: Cache
   const text = useText()
   const Icon = away ? CloudOff : CircleAlert
   return (
-    <Link href="/settings/offline" className={css.status} data-tone={away ? 'danger' : 'warning'}>
+    <Link href="/settings/offline" className={css.status} data-tone={away ? 'plain' : 'warning'}>
       <Icon size={18} strokeWidth={1.75} aria-hidden />
       {away && (
         <span className={css.short} aria-hidden>

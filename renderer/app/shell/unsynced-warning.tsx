@@ -1,16 +1,9 @@
 import { Notice } from '../../components/notice.tsx'
 import type { CacheStats } from '../../offline/offline.ts'
 import { useText } from '../language/language.tsx'
-import { useOfflineState } from '../offline-context.tsx'
 import css from './new-devices.module.css'
 
 /** Warns when unsynced changes exist only in storage that the browser may evict. */
-export default function UnsyncedWarning() {
-  const { figures } = useOfflineState()
-  return figures && <EvictionWarning figures={figures} />
-}
-
-/** Renders nothing if no changes are pending or storage is persistent. */
 export function EvictionWarning({ figures: { waiting, persisted } }: { figures: Pick<CacheStats, 'waiting' | 'persisted'> }) {
   const text = useText()
   if (waiting === 0 || persisted) return null

@@ -5,6 +5,7 @@ import { Link } from 'wouter'
 import { type PolicyInput, type Share, type ShareSource, shares } from '../../../node-core/contract/api/social/shares.ts'
 import { consentRule } from '../../../node-core/contract/social/policy.ts'
 import { useText } from '../../app/language/language.tsx'
+import { useIsAway } from '../../app/offline-context.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
 import { usePreview } from '../../queries/share-preview.ts'
 import { type Action, useProfile, useRead } from '../../queries/social.ts'
@@ -44,7 +45,7 @@ interface Props {
 
 export default function ShareDialog(props: Props) {
   const [place] = useState(() => placeOf(props.initial, props.share, props.circle))
-  const { draft, hasDraft, save } = useShareDraft(place)
+  const { draft, hasDraft, save } = useShareDraft(place, { source: props.initial, circle: props.circle })
   const [sent, setSent] = useState<Share>()
   // The editor and the result are two dialogs, and only this component outlives both.
   useReturnFocus()
@@ -97,6 +98,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
   const isCurrent = isWritten && !isEmpty && preview.isReady && previewed === changes
   const [follow, setFollow] = useState<FollowMode>('off')
   const toast = useToast()
+  const isAway = useIsAway()
   const send: Action = async (call) => {
     const input = { ...changes, policy, rule, digest: preview.data?.digest, nameModel: preview.nameModel }
     const saved = await (share
@@ -153,7 +155,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
           {shown && <ShareChecks search={preview.search} preview={shown} source={source} change={change} policy={policy} />}
         </div>
         <div className={`${css.stack} ${own.side}`}>
-          {preview.error && <ErrorNotice error={preview.error} />}
+          {preview.error && !isAway && <ErrorNotice error={preview.error} />}
           {hasItems && preview.isLoading && <Loading />}
           {needsPreview && <Preview preview={shown} source={source} change={change} />}
           {involved.length > 0 && (
@@ -186,7 +188,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
       </div>
       <div className={`${dialog.actions} ${css.footer}`}>
         <p className={css.soft} role="status">
-          {text(preview.search.isUnfinished && !preview.search.isSkipped ? 'redaction.model.waiting' : hint)}
+          {text(isAway ? 'phone.draft.why' : preview.search.isUnfinished && !preview.search.isSkipped ? 'redaction.model.waiting' : hint)}
         </p>
         {hasDraft && (
           <Button
@@ -199,7 +201,19 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
             {text('places.share.discard')}
           </Button>
         )}
-        {asFile}
+        {isAway ? (
+          <Button
+            disabled={!isWritten}
+            onClick={() => {
+              save(draft)
+              close()
+            }}
+          >
+            {text('phone.draft.save')}
+          </Button>
+        ) : (
+          asFile
+        )}
         <ActionButton
           kind="primary"
           disabled={!hasProfile || !hasAudience || !isCurrent}

@@ -8,6 +8,8 @@ const shareDraft = z.object({
   changes: shareSource,
   policy: policyInput.optional().catch(undefined),
   rule: consentRule.optional(),
+  /** What the dialog was opened with, so that a phone can open it again when its computer is back. */
+  opening: z.object({ source: shareSource, circle: z.string().optional() }).optional(),
 })
 export type ShareDraft = z.output<typeof shareDraft>
 
@@ -18,22 +20,23 @@ export function placeOf({ items = [], quote, leaf }: ShareSource, share: Share |
   return ['share', circle, quote, leaf, items[0], selection].filter(Boolean).join(' ')
 }
 
+export function parseShareDraft(text: string): ShareDraft {
+  try {
+    return shareDraft.parse(JSON.parse(text))
+  } catch {
+    return { changes: {} }
+  }
+}
+
 /** The user's input in the share dialog. Undefined while it loads. Writing undefined discards it. */
-export function useShareDraft(place: string) {
+export function useShareDraft(place: string, opening: ShareDraft['opening']) {
   const [text, write] = useSavedDraft(place)
   // Only stored text is validated, so a half-typed value cannot discard the rest.
   const [edited, setEdited] = useState<ShareDraft>()
-  const stored = useMemo((): ShareDraft | undefined => {
-    if (text === undefined) return undefined
-    try {
-      return shareDraft.parse(JSON.parse(text))
-    } catch {
-      return { changes: {} }
-    }
-  }, [text])
+  const stored = useMemo(() => (text === undefined ? undefined : parseShareDraft(text)), [text])
   function save(next: ShareDraft | undefined): void {
     setEdited(next)
-    write(next ? JSON.stringify(next) : '')
+    write(next ? JSON.stringify({ ...next, opening }) : '')
   }
   return { draft: edited ?? stored, hasDraft: Boolean(text), save }
 }

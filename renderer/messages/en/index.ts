@@ -21,6 +21,7 @@ import locked from './locked.json' with { type: 'json' }
 import mail from './mail.json' with { type: 'json' }
 import nodes from './nodes.json' with { type: 'json' }
 import notes from './notes.json' with { type: 'json' }
+import phone from './phone.json' with { type: 'json' }
 import places from './places.json' with { type: 'json' }
 import push from './push.json' with { type: 'json' }
 import reader from './reader.json' with { type: 'json' }
@@ -62,6 +63,7 @@ export default {
   ...mail,
   ...nodes,
   ...notes,
+  ...phone,
   ...push,
   ...reader,
   ...realtime,

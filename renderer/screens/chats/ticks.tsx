@@ -2,6 +2,7 @@ import { Check, CheckCheck, CircleAlert, Clock } from 'lucide-react'
 import { useIntl } from 'react-intl'
 import type { DeliveryState } from '../../../node-core/contract/api/social/delivery.ts'
 import { useText } from '../../app/language/language.tsx'
+import { isUnsent } from '../../offline/social/unsent.ts'
 
 /** How far an own message has come. It says nothing about reading. A failure or a long delay is always spelled out. */
 export function Ticks({ delivery, inWords = false }: { delivery: DeliveryState; inWords?: boolean }) {
@@ -12,10 +13,12 @@ export function Ticks({ delivery, inWords = false }: { delivery: DeliveryState; 
   const icons = { 'waiting': isPartial ? Check : Clock, 'on-its-way': Check, 'delivered': CheckCheck, 'failed': CircleAlert }
   const Icon = overdue ? Clock : icons[state]
   const names = intl.formatList(outstanding.slice(0, 3).map(({ person }) => person.name))
-  const label = isPartial
-    ? text('chat.tick.some', { delivered, total })
-    : text(`chat.tick.${overdue ? 'overdue' : state}`, { names })
-  if (inWords || state === 'failed' || overdue)
+  const label = isUnsent(delivery)
+    ? text('phone.waiting')
+    : isPartial
+      ? text('chat.tick.some', { delivered, total })
+      : text(`chat.tick.${overdue ? 'overdue' : state}`, { names })
+  if (inWords || isUnsent(delivery) || state === 'failed' || overdue)
     return (
       <>
         <span>{label}</span>

@@ -2,6 +2,7 @@ import { useEffect, useRef, useState } from 'react'
 import { useLocationProperty } from 'wouter/use-browser-location'
 import { type FeedItem, feed, MAX_REPLY_LENGTH, type Reply } from '../../../node-core/contract/api/social/feed.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
+import { useClock } from '../../app/clock.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { Markdown } from '../../components/content/markdown/markdown.tsx'
@@ -29,8 +30,9 @@ import { type Quote, QuoteButton, QuoteField } from './quote-field.tsx'
 export default function ThreadScreen({ id }: { id: string }) {
   const text = useText()
   const { data, error } = useRead(feed['feed.thread'], { id })
-  // A revoked post must disappear, although the query still holds it.
-  const isGone = isVivimError(error, 'not-found', 'bad-request')
+  const now = useClock()
+  // A revoked or expired post must disappear, although the query still holds it.
+  const isGone = isVivimError(error, 'not-found', 'bad-request') || (error !== null && (data?.post.expires ?? Infinity) <= now())
   return (
     <SocialPage back={<Back to="/feed" />}>
       <h1 className="visually-hidden">{text('social.post')}</h1>

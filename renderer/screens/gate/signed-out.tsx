@@ -85,9 +85,9 @@ function LostChanges() {
       <h2>{text('app.lost')}</h2>
       <p>{text('app.lost.text')}</p>
       <ul>
-        {lost.map(({ conversation, kind, text: written }, at) => (
+        {lost.map(({ text: written }, at) => (
           // biome-ignore lint/suspicious/noArrayIndexKey: the list never changes
-          <li key={`${at} ${conversation} ${kind}`} dir="auto">
+          <li key={at} dir="auto">
             {written}
           </li>
         ))}

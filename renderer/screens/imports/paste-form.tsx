@@ -10,6 +10,7 @@ import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { Actions } from '../../components/parts.tsx'
 import { Select, TextArea } from '../../components/social/controls.tsx'
 import { ShareButton } from '../../components/social/share-button.tsx'
+import { isUnsent } from '../../offline/social/unsent.ts'
 import css from './paste-form.module.css'
 
 /** Saves a share link, a share page's HTML or copied text. */
@@ -50,7 +51,14 @@ export function PasteForm({ initial = '' }: { initial?: string }) {
         </Button>
       </Actions>
       {save.error && <ErrorNotice error={save.error} />}
-      {save.data && <Saved {...save.data} />}
+      {save.data &&
+        (isUnsent(save.data) ? (
+          <Notice>
+            <p role="status">{text('phone.paste')}</p>
+          </Notice>
+        ) : (
+          <Saved {...save.data} />
+        ))}
     </div>
   )
 }

@@ -1,15 +1,17 @@
 import { type ReactNode, useState } from 'react'
 import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
+import { VivimError } from '../../../../node-core/contract/errors.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { useOffline, useOfflineState } from '../../../app/offline-context.tsx'
 import { usePreference } from '../../../app/preferences-context.tsx'
 import { Button } from '../../../components/button.tsx'
 import { CopyButton } from '../../../components/copy-button.tsx'
 import { formatBytes } from '../../../components/format/bytes.ts'
-import { Notice } from '../../../components/notice.tsx'
+import { errorText, Notice } from '../../../components/notice.tsx'
 import { Actions, Fact, Facts, HelpText, Page, PageSection } from '../../../components/parts.tsx'
 import type { CacheStats, Offline, RejectedChange } from '../../../offline/offline.ts'
+import type { ActionSummary } from '../../../offline/social/actions.ts'
 import { Choice } from '../choice.tsx'
 import css from './offline.module.css'
 
@@ -69,7 +71,7 @@ export function OfflineSection() {
 function CacheDetails({ figures, offline }: { figures: CacheStats; offline: Offline }) {
   const text = useText()
   const intl = useIntl()
-  const { waiting, refused, persisted } = figures
+  const { waiting, refused, persisted, social } = figures
   const room = { size: formatBytes(figures.size, intl), budget: formatBytes(figures.budget, intl) }
   return (
     <>
@@ -79,12 +81,28 @@ function CacheDetails({ figures, offline }: { figures: CacheStats; offline: Offl
         <Fact name={text('settings.offline.room')} more={text('settings.offline.room.more')}>
           {text('settings.offline.room.value', room)}
         </Fact>
+        <Fact name={text('phone.kept')} more={text('phone.kept.more')}>
+          {text('phone.kept.value', {
+            count: social.posts,
+            size: formatBytes(social.size, intl),
+            budget: formatBytes(social.budget, intl),
+          })}
+        </Fact>
         <Fact name={text('settings.offline.persisted')}>{text(`settings.offline.persisted.${persisted ? 'yes' : 'no'}`)}</Fact>
       </Facts>
       {!persisted && (
         <Actions>
           <Button onClick={async () => (await offline.layer())?.persist()}>{text('settings.offline.persisted.ask')}</Button>
         </Actions>
+      )}
+      {social.unsent.length > 0 && (
+        <PageSection title={text('phone.unsent')}>
+          <ul className={css.list}>
+            {social.unsent.map((action) => (
+              <UnsentItem key={action.id} action={action} offline={offline} />
+            ))}
+          </ul>
+        </PageSection>
       )}
       {refused.length > 0 && (
         <PageSection title={text('settings.offline.refused')}>
@@ -96,6 +114,26 @@ function CacheDetails({ figures, offline }: { figures: CacheStats; offline: Offl
         </PageSection>
       )}
     </>
+  )
+}
+
+function UnsentItem({ action: { id, kind, text: written, refused }, offline }: { action: ActionSummary; offline: Offline }) {
+  const text = useText()
+  return (
+    <li>
+      <b>{text(`phone.unsent.${kind}`)}</b>
+      <p dir="auto" className={css.change}>
+        {written.slice(0, 500)}
+      </p>
+      {refused && <HelpText>{errorText(new VivimError(refused), text, /reply|like/.test(kind) ? 'post' : undefined)}</HelpText>}
+      <Actions>
+        {refused && <Button onClick={async () => (await offline.layer())?.resend(id)}>{text('app.again')}</Button>}
+        {written && <CopyButton content={written} what={text('settings.offline.refused.copy')} />}
+        <Button kind="danger" onClick={async () => (await offline.layer())?.discard(id)}>
+          {text('settings.offline.refused.forget')}
+        </Button>
+      </Actions>
+    </li>
   )
 }
 
