@@ -40,8 +40,8 @@ export function createComputerHandlers(parts: ComputerDeps): ComputerHandlers {
     if (message.type === 'folder') data = message.path
   })
   const get = async () => {
-    const { whenClosed, trayTitles, anyNetwork, meteredHere } = choices.now
-    const chosen: ComputerChoices = { startAtLogin: login.on, whenClosed, trayTitles, anyNetwork, meteredHere }
+    const { whenClosed, trayTitles, anyNetwork, meteredHere, stayAwake } = choices.now
+    const chosen: ComputerChoices = { startAtLogin: login.on, whenClosed, trayTitles, anyNetwork, meteredHere, stayAwake }
     const facts = { tray: await parts.tray(), knowsMetered: parts.knowsMetered(), sandbox: parts.sandbox }
     return { choices: chosen, facts }
   }

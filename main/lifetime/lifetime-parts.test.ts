@@ -94,6 +94,7 @@ describe('the user’s startup and close settings', () => {
       trayTitles: true,
       anyNetwork: false,
       meteredHere: false,
+      stayAwake: false,
       toldOfTray: false,
     })
     let reported = 0

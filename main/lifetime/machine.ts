@@ -1,6 +1,6 @@
 /** Power and network state from Electron and the OS, for {@link createWorkPolicyController}. */
 import { networkInterfaces } from 'node:os'
-import { net, powerMonitor } from 'electron'
+import { net, powerMonitor, powerSaveBlocker } from 'electron'
 import { isMetered, isOnBattery } from './linux.ts'
 import type { SystemMonitor } from './work-policy.ts'
 
@@ -14,6 +14,10 @@ export const electronSystemMonitor = (systemBus: string | undefined): SystemMoni
   },
   // On Linux, Electron always reports AC power and emits no change events.
   onBattery: async () => (process.platform === 'linux' ? await isOnBattery(systemBus) : powerMonitor.onBatteryPower),
+  preventSleep() {
+    const id = powerSaveBlocker.start('prevent-app-suspension')
+    return () => void powerSaveBlocker.stop(id)
+  },
   network() {
     const addresses = Object.values(networkInterfaces()).flatMap((some) => some?.map(({ address }) => address) ?? [])
     return JSON.stringify([net.isOnline(), addresses.sort()])

@@ -3,13 +3,14 @@ import { z } from 'zod'
 import { computerChoices } from '../../node-core/contract/desktop/computer.ts'
 import { readJsonFile, writeSmallFile } from '../small-file.ts'
 
-const { whenClosed, trayTitles, anyNetwork, meteredHere } = computerChoices.shape
+const { whenClosed, trayTitles, anyNetwork, meteredHere, stayAwake } = computerChoices.shape
 /** Each field has its own fallback, so one invalid value does not reset the others. */
 const shape = z.object({
   whenClosed: whenClosed.catch('auto'),
   trayTitles: trayTitles.catch(true),
   anyNetwork: anyNetwork.catch(false),
   meteredHere: meteredHere.catch(false),
+  stayAwake: stayAwake.catch(false),
   /** Whether the “still running in the tray” notification has been shown. */
   toldOfTray: z.boolean().catch(false),
 })

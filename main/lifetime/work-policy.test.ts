@@ -28,7 +28,7 @@ describe('the node’s background work level', () => {
 
 function stage() {
   const reported: ToNode[] = []
-  const machine = { battery: false, network: 'home', metered: undefined as boolean | undefined }
+  const machine = { blockers: 0, battery: false, network: 'home', metered: undefined as boolean | undefined }
   let change: Parameters<SystemMonitor['on']>[0] = () => {}
   const timers: (() => void)[] = []
   const choices = createComputerSettings(join(folder, `${Math.random()}.json`))
@@ -40,6 +40,10 @@ function stage() {
         change = listener
       },
       onBattery: async () => machine.battery,
+      preventSleep() {
+        machine.blockers++
+        return () => void machine.blockers--
+      },
       network: () => machine.network,
       metered: async () => machine.metered,
     },
@@ -115,6 +119,23 @@ describe('the desktop app', () => {
     choices.change({ meteredHere: true })
     await settled()
     expect(output()).toEqual([workPolicy('saving')])
+  })
+
+  it('keeps the computer awake only if the user chose that, and only on mains power', async () => {
+    const { machine, choices, tick } = stage()
+    await tick()
+    expect(machine.blockers).toBe(0)
+    for (const [stayAwake, battery, blockers] of [
+      [true, false, 1],
+      [true, true, 0],
+      [true, false, 1],
+      [false, false, 0],
+    ] as const) {
+      machine.battery = battery
+      choices.change({ stayAwake })
+      await tick()
+      expect(machine.blockers).toBe(blockers)
+    }
   })
 
   it('tells the node to stop syncing when the user pauses sync, and to sync again when the user resumes', async () => {

@@ -28,6 +28,8 @@ export interface SystemMonitor {
   network(): string
   /** Whether the connection is metered. Undefined if unknown. */
   metered(): Promise<boolean | undefined>
+  /** Keeps the computer from sleeping when idle, until the returned function is called. */
+  preventSleep(): () => void
 }
 
 export interface WorkPolicyController {
@@ -63,9 +65,18 @@ export function createWorkPolicyController(
     node.post(workPolicy)
     for (const listener of listeners) listener()
   }
+  let allowSleep: (() => void) | undefined
+  const stayAwake = (wanted: boolean): void => {
+    if (wanted) allowSleep ??= source.preventSleep()
+    else {
+      allowSleep?.()
+      allowSleep = undefined
+    }
+  }
   const ask = async () => {
     const [battery, metered] = await Promise.all([source.onBattery(), source.metered()])
     reported = metered
+    stayAwake(choices.now.stayAwake && !battery)
     facts = { ...facts, battery, metered: metered ?? choices.now.meteredHere }
     tell()
   }

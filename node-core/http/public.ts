@@ -71,7 +71,11 @@ export function addPublicRoutes(app: FastifyInstance, needs: PublicRouteDeps): v
       .headers({ 'content-type': 'text/html; charset=utf-8', 'content-security-policy': stylePolicy(pageStyle) })
       .send(openApiPage(methods, version)),
   )
-  route('healthz', async () => openRoutes.healthz.example)
+  route('healthz', async (request, reply) => {
+    // The certificate's page, which is plain HTTP, learns from this request whether the device trusts the node yet.
+    if ('encrypted' in request.raw.socket) reply.header('cross-origin-resource-policy', 'cross-origin')
+    return openRoutes.healthz.example
+  })
   route('readyz', async () => {
     if (!needs.ready()) throw new VivimError('unavailable')
     return openRoutes.readyz.example

@@ -5,6 +5,7 @@ export interface SetupMessages {
   readonly lead: string
   readonly get: string
   readonly compare: string
+  readonly waiting: string
   readonly after: string
   readonly open: string
   readonly only: string
@@ -20,6 +21,7 @@ export const setupMessages: Readonly<Record<string, SetupMessages>> = {
     lead: 'Your node encrypts connections with its own certificate. Install it on this device once to stop browser warnings.',
     get: 'Get the certificate',
     compare: 'Before installing, check that your node shows this same fingerprint:',
+    waiting: 'This device does not trust the certificate yet. When it does, this page continues by itself.',
     after: 'Then',
     open: 'open your node',
     only: 'The certificate is valid only for private network addresses, not for public websites.',
@@ -50,6 +52,7 @@ export const setupMessages: Readonly<Record<string, SetupMessages>> = {
     lead: 'Tu nodo habla por una conexión cifrada que él mismo creó. Instala aquí su certificado una vez y cesarán los avisos.',
     get: 'Obtener el certificado',
     compare: 'Compara antes de instalarlo. Donde tu nodo muestra el camino a esta página debe mostrar la misma huella:',
+    waiting: 'Este dispositivo aún no confía en el certificado. Cuando lo haga, esta página continuará sola.',
     after: 'Después',
     open: 'abre tu nodo',
     only: 'El certificado solo puede responder de direcciones de redes privadas, de ningún sitio de internet.',
@@ -81,6 +84,7 @@ export const setupMessages: Readonly<Record<string, SetupMessages>> = {
     get: 'Zertifikat holen',
     compare:
       'Vergleiche, bevor du es installierst. Wo dein Knoten den Weg zu dieser Seite zeigt, muss er denselben Fingerabdruck zeigen:',
+    waiting: 'Dieses Gerät vertraut dem Zertifikat noch nicht. Sobald es das tut, geht es hier von selbst weiter.',
     after: 'Dann',
     open: 'öffne deinen Knoten',
     only: 'Das Zertifikat kann nur für Adressen privater Netze bürgen, für keine Seite des Internets.',
@@ -114,6 +118,7 @@ export const setupMessages: Readonly<Record<string, SetupMessages>> = {
     lead: 'تتحدث عقدتك عبر اتصال مشفر أنشأته بنفسها. ثبّت شهادتها هنا مرة واحدة فتنتهي التحذيرات.',
     get: 'احصل على الشهادة',
     compare: 'قارن قبل التثبيت. حيث تعرض عقدتك الطريق إلى هذه الصفحة يجب أن تعرض البصمة نفسها:',
+    waiting: 'لا يثق هذا الجهاز بالشهادة بعد. عندما يثق بها تتابع هذه الصفحة تلقائيًا.',
     after: 'ثم',
     open: 'افتح عقدتك',
     only: 'لا تشهد هذه الشهادة إلا لعناوين الشبكات الخاصة، ولا تشهد لأي موقع على الإنترنت.',
@@ -142,6 +147,7 @@ export const setupMessages: Readonly<Record<string, SetupMessages>> = {
     get: '証明書を入手',
     compare:
       'インストールする前に見比べてください。ノードがこのページへの行き方を示しているところに、同じ指紋が表示されているはずです:',
+    waiting: 'この端末はまだ証明書を信頼していません。信頼されると、このページは自動で先へ進みます。',
     after: 'そのあと',
     open: 'ノードを開く',
     only: 'この証明書が保証できるのはプライベートネットワークのアドレスだけで、インターネットのサイトは保証できません。',

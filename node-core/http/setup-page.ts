@@ -2,6 +2,7 @@
  * Serves the root certificate and setup instructions to plain-HTTP clients when TLS is on. Has no access to node data and
  * ignores request bodies.
  */
+import { createHash } from 'node:crypto'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { TlsRoot } from '../ports/tls.ts'
 import { commonHeaders, stylePolicy } from './headers.ts'
@@ -30,7 +31,8 @@ export function newSetupServer({ root, secureUrl }: SetupDeps): Server {
     else if (path === '/' && root) {
       const language = languageOf(request.headers['accept-language'])
       const html = page(language, systemOf(request.headers['user-agent']), root, secureUrl(request))
-      send(200, 'text/html; charset=utf-8', html, { 'content-security-policy': stylePolicy(style), 'content-language': language })
+      const policy = `${stylePolicy(style)}; script-src 'sha256-${scriptHash}'; connect-src https:`
+      send(200, 'text/html; charset=utf-8', html, { 'content-security-policy': policy, 'content-language': language })
     } else if (path === '/') send(308, 'text/plain; charset=utf-8', 'Only over https.\n', { location: `${secureUrl(request)}/` })
     else send(404, 'text/plain; charset=utf-8', 'Only over https.\n')
   })
@@ -68,6 +70,21 @@ code{display:block;overflow-wrap:anywhere;padding:.7rem;border:1px solid #cfcbc0
 details{border-top:1px solid #cfcbc0;padding:.7rem 0}summary{font-weight:600;min-height:1.6rem;cursor:pointer}a{color:#1f5a48}
 @media(prefers-color-scheme:dark){body{color:#eceae4;background:#191917}code,details{border-color:#4a4842}a{color:#8fd0bb}a.get{background:#8fd0bb;color:#10201b}}`
 
+/** Opens the app as soon as the device trusts the certificate. The pairing secret is in the fragment, which is never sent. */
+const script = `const link = document.getElementById('open')
+if (location.hash.startsWith('#pair=')) link.hash = location.hash
+function check() {
+  fetch(link.origin + '/healthz', { mode: 'no-cors', signal: AbortSignal.timeout(5000) }).then(
+    () => location.replace(link.href),
+    () => {
+      document.getElementById('waiting').hidden = false
+      setTimeout(check, 1500)
+    },
+  )
+}
+check()`
+const scriptHash = createHash('sha256').update(script).digest('base64')
+
 function page(language: string, system: System | undefined, root: TlsRoot, url: string): string {
   const words = setupMessages[language] ?? setupMessages['en']
   if (!words) return ''
@@ -79,9 +96,10 @@ function page(language: string, system: System | undefined, root: TlsRoot, url: 
 <meta name="viewport" content="width=device-width"><title>${escaped(words.title)}</title><style>${style}</style></head><body><main>
 <h1>${escaped(words.title)}</h1><p>${escaped(words.lead)}</p>
 <p>${escaped(words.compare)}</p><code dir="ltr">${root.fingerprint}</code><p><a class="get" href="${rootPath}">${escaped(words.get)}</a></p>
+<div role="status"><p id="waiting" hidden><b>${escaped(words.waiting)}</b></p></div>
 ${steps.join('\n')}
 <p>${escaped(words.only)}</p>
-<p>${escaped(words.after)}: <a href="${escaped(url)}/">${escaped(words.open)}</a></p></main></body></html>`
+<p>${escaped(words.after)}: <a id="open" href="${escaped(url)}/">${escaped(words.open)}</a></p></main><script>${script}</script></body></html>`
 }
 
 const escaped = (text: string): string =>

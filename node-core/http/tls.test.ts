@@ -261,7 +261,7 @@ describe('the plain HTTP setup server for other machines on the network', () => 
     const { text } = await plain('/?<script>', {
       headers: { 'host': 'evil.example', 'user-agent': '<script>', 'accept-language': '<script>' },
     })
-    expect(text).not.toMatch(/script|evil/)
+    expect(text).toBe((await plain('/')).text)
     expect(text).toContain(`https://${at}/`)
     expect((await plain('/', { headers: { host: 'shelf.local:4747' } })).text).toContain('https://shelf.local:4747/')
   })

@@ -12,6 +12,7 @@ import type { Method } from '../../node-core/contract/method.ts'
 import { fromBase64url } from '../base64url.ts'
 import type { Client } from '../client.ts'
 import { type PairedDevice, sign } from '../device/key.ts'
+import { pause } from '../waiting.ts'
 import { append } from './append.ts'
 import { createOfflineCache } from './cache.ts'
 import { type Intent, isChange, type Signer } from './chain.ts'
@@ -64,6 +65,7 @@ export interface Layer {
 const refreshLock = 'vivim-held-keep'
 /** The time of the last contact is stored at most this often, in milliseconds. */
 const contactPrecisionMs = 30_000
+const startPatienceMs = 500
 
 export async function openLayer(parts: LayerDeps): Promise<Layer> {
   const { base, device, now, random, storage, locks, sendLater, before, onStats } = parts
@@ -91,8 +93,14 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
 
   const tell = async (content: boolean): Promise<void> => {
     if (closing.signal.aborted) return
-    const figures = await readCacheStats(held, outbox, storage, await social.stats())
-    onStats({ ...figures, away, lastContact, capabilities, evicted: before && database.fresh }, content)
+    const figures = await social
+      .stats()
+      .then((stats) => readCacheStats(held, outbox, storage, stats))
+      .catch((error: unknown) => {
+        if (!closing.signal.aborted) throw error
+      })
+    if (figures && !closing.signal.aborted)
+      onStats({ ...figures, away, lastContact, capabilities, evicted: before && database.fresh }, content)
   }
   const tellAll = async (content: boolean) => {
     if (!closing.signal.aborted) channel.postMessage(content)
@@ -166,6 +174,7 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
     try {
       // A sync blocks local writes, so first check that the node responds.
       if (!reachable) await call(accounts['account.get'], {}, signal)
+      if (!reachable) await database.pieces.delete('g/away')
       mayHaveMissed ||= !reachable
       reachable = true
       noteContact()
@@ -196,6 +205,7 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
     // While offline, an attempt is always scheduled or running. Further failures do not affect it.
     if (away) return
     away = true
+    void held.setGlobal('away', true).catch(() => {})
     attempts.soon()
     void tell(false)
   }
@@ -257,6 +267,14 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
     if (fresh) attempts.whenQuiet()
   }
   await social.start()
+  // Requests to a sleeping computer hang. If it was unreachable last time, the first screen does not wait for their timeout.
+  if (await held.global('away')) {
+    const probe = call(accounts['account.get'], {}, closing.signal).then(
+      () => true,
+      (error: unknown) => !isVivimError(error, 'unavailable'),
+    )
+    away = !(await Promise.race([probe, pause(startPatienceMs, closing.signal)]))
+  }
   await tell(false)
   attempts.soon()
   return {

@@ -16,55 +16,81 @@ import { mebibytes, median, printFigures, rounded, say } from './kit/figures.ts'
 import { importInto } from './kit/importing.ts'
 import { readOptions } from './kit/options.ts'
 import { findConversation, keystrokes, loads, openings, scrolling, usedMemory } from './kit/page.ts'
+import { measurePhone } from './kit/phone-page.ts'
 import { type Served, serve } from './kit/served.ts'
 import { quiet, storedNode } from './kit/stored.ts'
 
 type FeedFigures = Awaited<ReturnType<typeof measureFeed>>
 
-const targets = { usable: 1000, keystroke: 100, opening: 300, task: 16, feed: 1.5 }
+const targets = { usable: 1000, keystroke: 100, opening: 300, task: 16, feed: 1.5, phone: 1 }
 /** Turns of the long conversation: some 5,000 units. */
 const turns = 1670
 
-// `--feed` measures only the feed.
-const { size, seed, rounds, has, scaled } = readOptions({ size: 100_000, seed: 1, rounds: 5 }, ['feed'])
+// `--feed` measures only the feed, and `--phone` only the phone.
+const { size, seed, rounds, has, scaled } = readOptions({ size: 100_000, seed: 1, rounds: 5 }, ['feed', 'phone'])
 /** An hour at a calm pace: one round of searching, reading and going back in twenty seconds. */
 const hour = scaled(180, 4)
 const POSTS = scaled(10_000, 500)
-const folder = await mkdtemp(join(tmpdir(), 'vivim-bench-ui-'))
-try {
-  const stored = await storedNode(await generatedExport(size, seed))
-  await cp(stored.folder, folder, { recursive: true })
-  const long = join(folder, 'claude.json')
-  await writeFile(long, hardExport(turns))
-  say(`Storing ${POSTS} posts …`)
-  await writePosts(folder, POSTS)
-  const node = await serve(folder)
-  const browser = await launchChromium()
+const phoneTarget = 'with the node off, a kept post or chat opens no slower than with it on'
+await (has('phone') ? measurePhoneAlone() : measureAll())
+
+async function phoneFigures(): ReturnType<typeof measurePhone> {
+  say('A phone with its node on and off …')
+  await using browser = await launchChromium()
+  return await measurePhone(browser, rounds)
+}
+
+async function measurePhoneAlone(): Promise<void> {
+  const phone = await phoneFigures()
+  printFigures({
+    name: 'ui',
+    size: rounds,
+    unit: 'ms until a post is open',
+    ours: phone.offMs.post,
+    limit: phone.onMs.post,
+    target: phoneTarget,
+    ok: phone.ratio <= targets.phone,
+    details: phone,
+  })
+}
+
+async function measureAll(): Promise<void> {
+  const folder = await mkdtemp(join(tmpdir(), 'vivim-bench-ui-'))
   try {
-    if (!has('feed')) await importInto(node, long)
-    await quiet(node)
-    const context = await browser.newContext({ viewport: { width: 1440, height: 900 } })
-    await signIn(node, await context.newPage())
-    say(`The feed with ${POSTS} posts …`)
-    const feed = await measureFeed(context, node.origin, rounds, POSTS / 4)
-    if (has('feed'))
-      printFigures({
-        name: 'ui',
-        size: POSTS,
-        unit: 'ms until the feed is usable',
-        ours: feed.feedMs,
-        limit: feed.libraryMs,
-        target: `within ${targets.feed}× the library’s time, and level memory`,
-        ok: feed.ratio <= targets.feed && feed.level,
-        details: feedDetails(feed),
-      })
-    else await measureLibrary(context, node, stored.messages, feed)
+    const stored = await storedNode(await generatedExport(size, seed))
+    await cp(stored.folder, folder, { recursive: true })
+    const long = join(folder, 'claude.json')
+    await writeFile(long, hardExport(turns))
+    say(`Storing ${POSTS} posts …`)
+    await writePosts(folder, POSTS)
+    const node = await serve(folder)
+    const browser = await launchChromium()
+    try {
+      if (!has('feed')) await importInto(node, long)
+      await quiet(node)
+      const context = await browser.newContext({ viewport: { width: 1440, height: 900 } })
+      await signIn(node, await context.newPage())
+      say(`The feed with ${POSTS} posts …`)
+      const feed = await measureFeed(context, node.origin, rounds, POSTS / 4)
+      if (has('feed'))
+        printFigures({
+          name: 'ui',
+          size: POSTS,
+          unit: 'ms until the feed is usable',
+          ours: feed.feedMs,
+          limit: feed.libraryMs,
+          target: `within ${targets.feed}× the library’s time, and level memory`,
+          ok: feed.ratio <= targets.feed && feed.level,
+          details: feedDetails(feed),
+        })
+      else await measureLibrary(context, node, stored.messages, feed)
+    } finally {
+      await browser.close()
+      await node.stop()
+    }
   } finally {
-    await browser.close()
-    await node.stop()
+    await rm(folder, { recursive: true, force: true })
   }
-} finally {
-  await rm(folder, { recursive: true, force: true })
 }
 
 function atRank(values: readonly number[], rank: number): number {
@@ -89,6 +115,7 @@ async function measureLibrary(context: BrowserContext, node: Served, messages: n
   const scrolled = await scrolling(context, node.origin, talk.id)
   say('An hour’s use …')
   const memory = await usedMemory(context, node.origin, talk.id, hour)
+  const phone = await phoneFigures()
 
   const usable = median(load.map((one) => one.usable))
   const keystroke = atRank(typed, 0.95)
@@ -102,6 +129,7 @@ async function measureLibrary(context: BrowserContext, node: Served, messages: n
     memory.level,
     feed.ratio <= targets.feed,
     feed.level,
+    phone.ratio <= targets.phone,
   ]
   printFigures({
     name: 'ui',
@@ -112,7 +140,7 @@ async function measureLibrary(context: BrowserContext, node: Served, messages: n
     target:
       `usable in ≤ ${targets.usable} ms; keystroke to results p95 ≤ ${targets.keystroke} ms; 5,000 units open in ≤ ` +
       `${targets.opening} ms; the longest task of a frame while scrolling p95 ≤ ${targets.task} ms; memory level; ` +
-      `the feed usable within ${targets.feed}× the library’s time, and its memory level`,
+      `the feed usable within ${targets.feed}× the library’s time, and its memory level; ${phoneTarget}`,
     ok: ok.every(Boolean),
     details: {
       firstContentfulPaintMs: load.map((one) => rounded(one.painted)),
@@ -124,6 +152,7 @@ async function measureLibrary(context: BrowserContext, node: Served, messages: n
       memoryMiB: memory.samples.map(mebibytes),
       elements: memory.elements,
       feed: feedDetails(feed),
+      phone,
     },
   })
 }

@@ -104,8 +104,10 @@ describe('a node in the local network', () => {
     // The dialog leads to the certificate, too.
     await own.getByRole('button', { name: 'Done' }).click()
     await own.getByRole('button', { name: 'Pair a device' }).click()
-    await own.getByText('A new phone needs the certificate first').click()
+    await own.getByText('A new phone first installs').waitFor()
     await own.getByRole('dialog').getByText(plain(), { exact: true }).waitFor()
+    await own.getByLabel('The phone already has the certificate').check()
+    await own.getByRole('dialog').getByText(secure(), { exact: true }).first().waitFor()
     await desktop.close()
     await page.context().close()
   })

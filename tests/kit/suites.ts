@@ -32,6 +32,7 @@ export const slow: readonly string[] = [
   'tests/social/feed-cache.test.ts',
   'tests/social/post-states.test.ts',
   'tests/social/quota.test.ts',
+  'tests/social/phone-offline.test.ts',
   'tests/social/recipient-crash.test.ts',
   'tests/social/restored-audience.test.ts',
   'tests/social/share-updates.test.ts',

@@ -5,6 +5,8 @@ import { z } from 'zod'
 export const computerChoices = z.strictObject({
   /** Start in the background at login. */
   startAtLogin: z.boolean(),
+  /** Keep the computer from sleeping while it is on mains power. */
+  stayAwake: z.boolean(),
   /** Behavior after the last window closes. `auto` keeps running if there is a tray, and otherwise asks. */
   whenClosed: z.enum(['auto', 'stay', 'quit']),
   /** Show titles of recent conversations in the tray's menu. */

@@ -45,7 +45,7 @@ export function withSocialCopies(base: Client, deps: SocialClientDeps): Client {
     const actions = apply ? (await queue.all().catch(() => [])).filter(applies) : []
     const self = actions.length > 0 && (await deps.self())
     if (!apply || !self) return answer
-    return actions.reduce((result, action) => apply(result, action, self, input as Input) as T, answer)
+    return actions.reduce<T>((result, action) => apply(result, action, self, input as Input) as T, answer)
   }
   const get: Copies['get'] = async (method, input) =>
     withActions(method, input, await copies.get(method, input), ({ refused }) => !refused)

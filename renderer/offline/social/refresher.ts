@@ -79,6 +79,8 @@ export function createRefresher({ base, held, copies, queue, locks, closing, now
     try {
       const { profile: self } = await call(people['profile.get'], {}, signal)
       if (!self) return await copies.drop(await copies.rows())
+      // Unsent messages are shown with this profile.
+      await held.setGlobal('profile', { profile: self }).catch(() => {})
       const opened = await openedPosts()
       const prefetch = await startPrefetch({ ...topics, call, download: base.download, copies, self, opened, signal })
       await prefetch.text()

@@ -17,6 +17,8 @@ import { Option } from './option.tsx'
 import css from './pair.module.css'
 
 const isPhone = /Android|iPhone|iPad|Mobile/.test(navigator.userAgent)
+/** Only iOS has `standalone`. Its home screen apps do not share Safari's storage, so they are paired separately. */
+const needsHomeScreen = Reflect.get(navigator, 'standalone') === false && navigator.maxTouchPoints > 0
 /** A public host name usually means a tunnel or proxy. */
 const mayBeProxied = location.protocol === 'https:' && !/^[\d.]+$|^\[|^[^.]+$|\.local$/.test(location.hostname)
 
@@ -63,6 +65,11 @@ export function PairingForm(props: {
   }
   return (
     <form className={`${fields.form} ${css.form}`} onSubmit={handleSubmit(begin)} noValidate>
+      {needsHomeScreen && !kept && (
+        <Notice>
+          <p>{text('devices.pair.home-screen')}</p>
+        </Notice>
+      )}
       {!kept && <NameField label={text('devices.pair.name')} value={name} change={setName} />}
       {props.secret === undefined && (
         <>

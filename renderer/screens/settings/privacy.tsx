@@ -4,6 +4,7 @@ import { useOfflineState } from '../../app/offline-context.tsx'
 import { useSession } from '../../app/session/session-context.tsx'
 import { Page, PageSection } from '../../components/parts.tsx'
 import { NameModelSettings } from '../../components/social/name-model.tsx'
+import { useConnection } from '../../queries/connection.ts'
 import { useDevices } from '../../queries/devices.ts'
 import { useStatus } from '../../queries/status.ts'
 import css from './privacy.module.css'
@@ -16,6 +17,9 @@ export function PrivacySection() {
   const { state } = useOfflineState()
   const { data: status } = useStatus()
   const { data: devices } = useDevices()
+  const connection = useConnection()
+  // The app can listen locally while the node is open to peers, mail or a tunnel.
+  const isConnected = connection !== undefined && (connection.reach !== 'none' || connection.sending !== 'off')
   const others = devices?.filter(({ current, state }) => !current && state !== 'revoked' && state !== 'expired').length
   return (
     <Page title={text('settings.privacy')} lead={text('settings.privacy.lead')}>
@@ -29,7 +33,10 @@ export function PrivacySection() {
             <Link href="/settings/devices">{text('settings.devices')}</Link>
           </p>
         )}
-        {status && <p>{text(`settings.privacy.reach.${status.reach}`, { address: status.address ?? '' })}</p>}
+        {isConnected && <p>{text('settings.privacy.reach.connected')}</p>}
+        {status && (!isConnected || status.reach === 'network') && (
+          <p>{text(`settings.privacy.reach.${status.reach}`, { address: status.address ?? '' })}</p>
+        )}
         <p>{text('settings.privacy.leaves.links')}</p>
         <p>{text('settings.privacy.leaves.files')}</p>
       </PageSection>

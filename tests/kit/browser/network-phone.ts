@@ -15,14 +15,22 @@ export interface NetworkPhone extends AsyncDisposable {
   trust(page: Page): Promise<string>
 }
 
-export async function newNetworkPhone(network: Network): Promise<NetworkPhone> {
+const handset = {
+  locale: 'en',
+  viewport: { width: 390, height: 844 },
+  hasTouch: true,
+  isMobile: true,
+  userAgent: 'Mozilla/5.0 (Linux; Android 15) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 Mobile Safari/537.36',
+}
+
+export async function newNetworkPhone(network: Pick<Network, 'at'>): Promise<NetworkPhone> {
   const home = await mkdtemp(join(tmpdir(), 'vivim-phone-'))
   const launch = () => launchChromiumAt(home, (line) => network.at('phone', line))
   let browser: Browser = await launch()
   return {
     async open(url) {
-      const page = await (await browser.newContext({ locale: 'en', viewport: { width: 390, height: 844 } })).newPage()
-      await page.goto(url)
+      const page = await (await browser.newContext(handset)).newPage()
+      await page.goto(url, { waitUntil: 'domcontentloaded' })
       return page
     },
     async trust(page) {

@@ -34,7 +34,7 @@ export const pairCommand = command({
         `No node is running on ${config.dataDirectory}, so no phone can reach it: “vivim serve”.`,
       )
     const opened = await node.call('pairings.create', {}, signal)
-    const { addresses } = await node.call('pairings.list', {}, signal)
+    const { addresses, certificate } = await node.call('pairings.list', {}, signal)
     const [address = ''] = addresses
     const link = `${address}${opened.link ?? ''}`
     const { peerUrl } = await node.call('network.status', {}, signal)
@@ -52,7 +52,10 @@ export const pairCommand = command({
     }
     const { items } = await node.call('devices.list', {}, signal)
     if (items.some(({ current, capabilities }) => current && !capabilities.includes('grant'))) terminal.say(onlyKnown)
-    show(terminal, opened, link, address)
+    const needsCertificate = certificate && new URL(certificate.page).host === URL.parse(address)?.host
+    show(terminal, opened, link, needsCertificate ? certificate.page : address)
+    if (needsCertificate)
+      terminal.say(`A new phone first installs the certificate with this fingerprint: ${certificate.fingerprint}`)
     if (peerLink) terminal.say(`On another computer, from any network: vivim device add-node "${peerLink}"`)
     if (!terminal.interactive) {
       terminal.say('Confirm the device in the app, under Settings → Devices.')
@@ -70,8 +73,8 @@ export const pairCommand = command({
   },
 })
 
-function show(terminal: Terminal, { code, expiresAt }: Pairing, link: string, address: string): void {
-  if (terminal.shown) terminal.print(encodeQR(link, 'ascii', { ecc: 'low', border: 2 }))
+function show(terminal: Terminal, { code, expiresAt, link: path }: Pairing, link: string, address: string): void {
+  if (terminal.shown) terminal.print(encodeQR(address + (path ?? ''), 'ascii', { ecc: 'low', border: 2 }))
   terminal.print(link)
   if (code) terminal.say(`Without a camera: open ${address} there, choose “Pair this browser”, and type ${showCode(code)}`)
   terminal.say(`Works once, until ${formatDateTime(expiresAt)}.`)

@@ -48,7 +48,7 @@ function Choices() {
       if (turn === asked.current) setComputer(answer)
     })
   /** A yes/no radio group. */
-  const either = (name: 'startAtLogin' | 'trayTitles' | 'anyNetwork' | 'meteredHere') => (
+  const either = (name: 'startAtLogin' | 'stayAwake' | 'trayTitles' | 'anyNetwork' | 'meteredHere') => (
     <Choice
       quiet
       name={text(`computer.${name}`)}
@@ -61,6 +61,10 @@ function Choices() {
     <>
       <ActionError error={error} />
       <PageSection title={text('computer.startAtLogin')}>{either('startAtLogin')}</PageSection>
+      <PageSection title={text('computer.stayAwake')}>
+        {either('stayAwake')}
+        <HelpText>{text('phone.available.stayAwake.more')}</HelpText>
+      </PageSection>
       <PageSection title={text('computer.whenClosed')}>
         <Choice
           quiet

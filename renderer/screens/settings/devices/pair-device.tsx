@@ -7,11 +7,12 @@ import { Button } from '../../../components/button.tsx'
 import { Loading } from '../../../components/loading.tsx'
 import { ErrorNotice } from '../../../components/notice.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
-import { type Device, type Pairing, useChangePairing, usePairings } from '../../../queries/devices.ts'
+import { type Device, type Pairing, useChangePairing, useDevices, usePairings } from '../../../queries/devices.ts'
 import { useChangeNetwork } from '../../../queries/network.ts'
 import { Choice } from '../choice.tsx'
 import css from './pair-device.module.css'
 import { PairingOptions } from './pairing-options.tsx'
+import { StayAvailable } from './stay-available.tsx'
 
 /**
  * The pairing dialog: shows the link and code, then asks to confirm the device. `pending` resumes an open pairing. `paired`
@@ -57,14 +58,22 @@ export function PairDevice(props: { pending: Pairing | undefined; paired: (devic
     if (pairing) confirm.mutate({ pairing, full: full === 'yes' }, { onSuccess: props.paired })
   }
   const fault = create.error ?? confirm.error ?? cancel.error ?? network.error ?? error
+  // Approval is only this side's half. The device may still fail, for example because it has another account.
+  const hasConnected = useDevices(confirm.isSuccess).data?.some(
+    ({ did, lastSeen }) => did === confirm.data?.did && lastSeen !== null,
+  )
+  const outcome = hasConnected ? 'paired' : 'approved'
   const waits = pairing?.device && !confirm.isSuccess
   return (
     <Dialog open onClose={close} className={dialog.dialog} backdrop={<div className={dialog.backdrop} />}>
       <DialogHeading className={dialog.heading}>
-        {text(waits ? 'devices.confirm.title' : confirm.isSuccess ? 'devices.paired.title' : 'devices.add.title')}
+        {text(waits ? 'devices.confirm.title' : confirm.isSuccess ? `devices.${outcome}.title` : 'devices.add.title')}
       </DialogHeading>
       {confirm.data ? (
-        <p>{text('devices.paired.text', { name: confirm.data.name })}</p>
+        <>
+          <p role="status">{text(`devices.${outcome}.text`, { name: confirm.data.name })}</p>
+          {confirm.data.kind === 'phone' && <StayAvailable />}
+        </>
       ) : pairing?.device ? (
         <Claim device={pairing.device} full={full} setFull={setFull} />
       ) : pairing?.link ? (

@@ -9,8 +9,9 @@ import { Button } from '../../../components/button.tsx'
 import { CopyButton } from '../../../components/copy-button.tsx'
 import { Notice } from '../../../components/notice.tsx'
 import { useConnection } from '../../../queries/connection.ts'
-import { type Pairing, useDevices } from '../../../queries/devices.ts'
+import type { Pairing } from '../../../queries/devices.ts'
 import { useWebAddressDialog } from '../../network/web-address/use-dialog.tsx'
+import { Option } from '../../pair/option.tsx'
 import { Choice } from '../choice.tsx'
 import css from './pair-device.module.css'
 import { QrCode } from './qr-code.tsx'
@@ -40,6 +41,10 @@ export function PairingOptions(props: {
   const closed = isLoopbackUrl(address)
   // A phone cannot reach a loopback address.
   const scans = !closed
+  const needed = scans && !isPublic(address) ? certificate : null
+  const [isTrusted, setTrusted] = useState(false)
+  // The same port serves the certificate's page over plain HTTP. That page goes on to HTTPS once the phone trusts it.
+  const start = needed && !isTrusted ? address.replace(/^https:/, 'http:') : address
   const left = Math.max(0, Math.ceil((pairing.expiresAt - useNow(1000)) / 1000))
   const time = `${intl.formatNumber(Math.floor(left / 60))}:${intl.formatNumber(left % 60, { minimumIntegerDigits: 2 })}`
   return (
@@ -61,18 +66,17 @@ export function PairingOptions(props: {
           {web.button(text('address.check'))}
         </Notice>
       )}
-      {certificate && !isPublic(address) && <Certificate {...certificate} />}
       <div className={css.ways}>
         {scans && (
           <div>
-            <QrCode content={address + link} label={text('devices.add.qr')} />
+            <QrCode content={start + link} label={text('devices.add.qr')} />
             <span className={css.soft}>{text('devices.add.scan')}</span>
           </div>
         )}
         <div>
           <span>{text(scans ? 'devices.add.type' : 'devices.add.browser')}</span>
           <bdi className={css.address} dir="ltr">
-            {address}
+            {start}
           </bdi>
           {pairing.code ? (
             <>
@@ -84,9 +88,20 @@ export function PairingOptions(props: {
           ) : (
             <p className={css.soft}>{text('devices.add.code.closed')}</p>
           )}
-          <CopyButton content={address + link} what={text('devices.add.copy')} wide />
+          {scans && <CopyButton content={address + link} what={text('devices.add.copy')} wide />}
         </div>
       </div>
+      {needed && (
+        <>
+          {!isTrusted && <Certificate fingerprint={needed.fingerprint} />}
+          <Option
+            label={text('devices.add.trusted')}
+            more={text('devices.add.trusted.more')}
+            checked={isTrusted}
+            change={setTrusted}
+          />
+        </>
+      )}
       {offered.length > 1 && (
         <Choice
           name={text('devices.add.address')}
@@ -105,27 +120,20 @@ export function PairingOptions(props: {
 /** A name outside `.local`, such as a tunnel's, is not covered by the node's own certificate. */
 const isPublic = (address: string): boolean => /\.(?!local$)[a-z][a-z\d-]*$/.test(new URL(address).hostname)
 
-/** Instructions for trusting the node's certificate. Expanded for the first pairing. */
-function Certificate({ page, fingerprint }: { page: string; fingerprint: string }) {
+function Certificate({ fingerprint }: { fingerprint: string }) {
   const text = useText()
-  const { data: devices } = useDevices()
   return (
-    <details className={css.certificate} open={devices?.every(({ current }) => current)}>
-      <summary>{text('devices.add.certificate')}</summary>
-      <div className={css.root}>
-        <QrCode content={page} label={text('devices.add.certificate.qr')} />
-        <div>
-          <p>{text('devices.add.certificate.text')}</p>
-          <bdi className={css.address} dir="ltr">
-            {page}
-          </bdi>
-          <p>{text('devices.add.certificate.compare')}</p>
-          <bdi className={css.address} dir="ltr">
-            {fingerprint}
-          </bdi>
-        </div>
-      </div>
-      <TrustPictures />
-    </details>
+    <>
+      <p>
+        {text('devices.add.certificate.text')} {text('devices.add.certificate.compare')}
+      </p>
+      <bdi className={css.address} dir="ltr">
+        {fingerprint}
+      </bdi>
+      <details className={css.certificate}>
+        <summary>{text('devices.add.certificate')}</summary>
+        <TrustPictures />
+      </details>
+    </>
   )
 }

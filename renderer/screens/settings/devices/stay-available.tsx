@@ -1,0 +1,36 @@
+import { useMutation } from '@tanstack/react-query'
+import type { ComputerChoices } from '../../../../node-core/contract/desktop/computer.ts'
+import { useHost } from '../../../app/host-context.tsx'
+import { useText } from '../../../app/language/language.tsx'
+import { ErrorNotice } from '../../../components/notice.tsx'
+import { useHostRead } from '../../../queries/host.ts'
+import { Option } from '../../pair/option.tsx'
+import css from './pair-device.module.css'
+
+/** Offers the desktop app's two settings that keep it within a phone's reach. Renders nothing in a browser. */
+export function StayAvailable() {
+  const text = useText()
+  const host = useHost()
+  const { data, refetch } = useHostRead('computer.get', host.offers('computer.get'))
+  const change = useMutation({
+    mutationFn: (next: Partial<ComputerChoices>) => host.call('computer.set', next),
+    onSettled: () => refetch(),
+  })
+  if (!data) return null
+  const choices = { ...data.choices, ...(change.isPending && change.variables) }
+  return (
+    <fieldset className={css.where}>
+      <legend>{text('phone.available')}</legend>
+      {(['startAtLogin', 'stayAwake'] as const).map((name) => (
+        <Option
+          key={name}
+          label={text(`phone.available.${name}`)}
+          more={text(`phone.available.${name}.more`)}
+          checked={choices[name]}
+          change={(on) => change.mutate({ [name]: on })}
+        />
+      ))}
+      {change.error && <ErrorNotice error={change.error} />}
+    </fieldset>
+  )
+}
