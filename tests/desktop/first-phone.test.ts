@@ -46,7 +46,6 @@ it('pairs a phone with a fresh desktop installation by QR code, and then receive
   await dialog.getByText(fingerprint).waitFor()
   expect(await axeFindings(page)).toEqual([])
 
-  await page.screenshot({ path: '/tmp/phone-8.png' })
   const pocket = await phone.open(link)
   await pocket.getByLabel('Device name').fill('Pocket phone')
   await pocket.getByRole('button', { name: 'Request access' }).click()
@@ -58,7 +57,6 @@ it('pairs a phone with a fresh desktop installation by QR code, and then receive
   await dialog.getByLabel('Start VIVIM at login').waitFor()
   await dialog.getByLabel('Stay awake on mains power').click()
   await dialog.getByRole('checkbox', { name: 'Stay awake', checked: true }).waitFor()
-  await page.screenshot({ path: '/tmp/phone-9.png' })
   await dialog.getByRole('button', { name: 'Done' }).click()
   await go(page, 'Library')
   await go(page, 'Your notes')

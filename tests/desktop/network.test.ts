@@ -61,6 +61,7 @@ it('accepts connections from the local network only while “Allow devices on my
 
   await app.drive.answerNextDialog(agree)
   await dialog.getByRole('button', { name: 'At home' }).click()
+  await dialog.getByLabel('The phone already has the certificate').check()
   await dialog
     .getByText(/^https:/)
     .first()
@@ -69,6 +70,7 @@ it('accepts connections from the local network only while “Allow devices on my
   expect(await app.nodePid()).not.toBe(node)
   const root = await rootBeyond(await port())
   expect(root).toMatch(/^([0-9A-F]{2}:){31}/)
+  await dialog.getByLabel('The phone already has the certificate').uncheck()
   await dialog.getByText(root ?? '').waitFor()
 
   // The settings close it again, for which nobody is asked.

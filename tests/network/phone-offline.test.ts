@@ -41,7 +41,6 @@ it('a phone reads an unopened post, replies and chats while its computer is off,
   const phone = cleanup.use(await newNetworkPhone({ at: (_, line) => handset.place(line) }))
   const setup = await phone.open(scanned)
   await setup.getByText('does not trust the certificate yet').waitFor()
-  await setup.screenshot({ path: '/tmp/phone-1.png' })
   await phone.trust(setup)
   const page = await phone.open(scanned)
   await press(page, 'Request access')
@@ -58,7 +57,6 @@ it('a phone reads an unopened post, replies and chats while its computer is off,
   const { id } = await bo.call('shares.create', { comment: 'Rye loaf', pictures: [{ blob }], policy: { circles: [circle] } })
   // Only the picture takes more than 100 kB.
   await page.getByText(/^\d{3}\b.*\(posts: 1\)/).waitFor()
-  await page.screenshot({ path: '/tmp/phone-2.png' })
   await ada.stop()
 
   await page.goto(`${origin}/post/${id}`)
@@ -70,7 +68,6 @@ it('a phone reads an unopened post, replies and chats while its computer is off,
   await press(page, 'Send')
   await page.getByText('Waiting for your computer').waitFor()
   expect(await axeFindings(page)).toEqual([])
-  await page.screenshot({ path: '/tmp/phone-3.png' })
   await go(page, 'Messages')
   await go(page, 'Coming on Sunday?')
   await page.getByRole('textbox').fill('I am')
@@ -78,7 +75,6 @@ it('a phone reads an unopened post, replies and chats while its computer is off,
   await page.getByText('Waiting for your computer').waitFor()
   await page.reload()
   await page.getByRole('log').getByText('I am').waitFor()
-  await page.screenshot({ path: '/tmp/phone-4.png' })
   for (const [path, shown] of [
     [`circles/${circle}`, 'Rye loaf'],
     ['people', '@bo'],
@@ -91,17 +87,14 @@ it('a phone reads an unopened post, replies and chats while its computer is off,
   await go(page, 'Feed')
   await press(page, 'New post')
   await page.getByRole('dialog').locator('textarea').first().fill('Written on the train')
-  await page.screenshot({ path: '/tmp/phone-5.png' })
   await press(page, 'Save as draft')
   await page.getByText('Offline · 4').click()
   await page.getByText('Draft of a share').scrollIntoViewIfNeeded()
-  await page.screenshot({ path: '/tmp/phone-6.png' })
 
   await ada.start()
   await page.reload()
   await soon(() => replyTexts(bo, id)).toContain('Looks good')
   await soon(() => messagesAt(bo)).toContain('I am')
-  await page.screenshot({ path: '/tmp/phone-7.png' })
   await press(page, 'Review')
   expect(await page.getByRole('dialog').locator('textarea').first().inputValue()).toBe('Written on the train')
   for (const node of [ada, bo]) await exchanged(node, relays)

@@ -74,7 +74,7 @@ it('answers the social screens from encrypted copies that it fetched before they
   expect(await phone.call('chats.open', { who: bo.did })).toMatchObject({ id: chat })
   expect(await phone.call('circles.get', { circle })).toEqual(await ada.call('circles.get', { circle }))
   expect(await phone.call('people.get', { person: bo.did })).toMatchObject({ following: 'accepted' })
-  expect(await phone.call('notifications.list', {})).toMatchObject(await ada.call('notifications.list', {}))
+  expect(await phone.call('notifications.list', {})).toEqual(await ada.call('notifications.list', {}))
   await phone.call('chats.send', { chat, text: 'Unsent words' })
   const { raw, plain } = await stored()
   for (const words of ['Rye loaf', 'With caraway', 'Hello Ada', 'Bakers', 'Unsent words', bo.did])
@@ -123,6 +123,21 @@ it('starts from its copies if the computer was unreachable last time and request
   expect(phone.figures()).toMatchObject({ away: true, lastContact: expect.any(Number) })
   expect(await phone.call('chats.get', { chat })).toMatchObject({ id: chat })
   await expect(phone.call('delivery.status', {})).rejects.toMatchObject(unavailable)
+})
+
+it('takes back a waiting message or reply that the user deletes, even if the node already had it', async () => {
+  const id = await post('Second thoughts')
+  await phone.visit()
+  await phone.reload(true)
+  phone.world.losesAnswer = /replies$/
+  const reply = await phone.call('feed.reply', { id, text: 'Hasty' })
+  expect(await replyTexts(ada, id)).toEqual(['Hasty'])
+  const { id: message } = await phone.call('chats.send', { chat, text: 'Hasty' })
+  await phone.call('feed.delete-reply', { id: reply.id })
+  await phone.call('chats.delete-message', { chat, message })
+  await phone.visit()
+  expect([...(await replyTexts(ada, id)), ...(await texts(ada))]).not.toContain('Hasty')
+  expect(phone.figures()?.waiting).toBe(0)
 })
 
 it('replies once for a key, also to concurrent requests and after the reply was deleted', async () => {

@@ -6,6 +6,7 @@ import { type FeedItem, feed } from '../../../node-core/contract/api/social/feed
 import { shares } from '../../../node-core/contract/api/social/shares.ts'
 import type { Person } from '../../../node-core/contract/social/person.ts'
 import { useText } from '../../app/language/language.tsx'
+import { useIsAway } from '../../app/offline-context.tsx'
 import { type Action, useAction, useRead } from '../../queries/social.ts'
 import { ContinueButton } from '../continue-button.tsx'
 import { shortHandle } from '../format/short-handle.ts'
@@ -173,7 +174,12 @@ function Toggle(props: { label: string; count?: number; on?: boolean; action: Ac
   const text = useText()
   const toast = useToast()
   const { mutate, isPending } = useAction()
-  const run = () => isPending || mutate(props.action, { onError: (error) => toast({ words: errorText(error, text, 'post') }) })
+  const isAway = useIsAway()
+  const run = () =>
+    isPending ||
+    mutate(props.action, {
+      onError: (error) => toast({ words: isAway ? text('phone.needs-computer') : errorText(error, text, 'post') }),
+    })
   return (
     <button type="button" className={css.action} title={props.label} aria-pressed={props.on} aria-busy={isPending} onClick={run}>
       {props.children}

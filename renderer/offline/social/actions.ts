@@ -16,6 +16,8 @@ export const actionMethods = {
   'reply': feed['feed.reply'],
   'like': feed['feed.like'],
   'unlike': feed['feed.unlike'],
+  'delete-message': chats['chats.delete-message'],
+  'delete-reply': feed['feed.delete-reply'],
   'paste': capture['captures.paste'],
   'draft': drafts['drafts.set'],
   'chat-read': chats['chats.read'],
@@ -57,7 +59,7 @@ export function subjectOf({ id, kind, input }: Action): string {
   return 'chat' in input ? input.chat : 'id' in input ? 'posts' : 'place' in input ? input.place : kind
 }
 
-/** Undefined for read marks and half-written replies, which the user did not ask to send. */
+/** Undefined for read marks, half-written replies and deletions of unsent text. */
 export function summaryOf(action: Action): ActionSummary | undefined {
   const { id, kind, input, refused } = action
   if (kind === 'message' || kind === 'reply') return { id, kind, refused, text: input.text }

@@ -112,6 +112,21 @@ export function withSocialCopies(base: Client, deps: SocialClientDeps): Client {
     await deps.queued(action)
     return await resultOf(action)
   }
+
+  /** Takes an unsent message or reply out of the queue. Its deletion takes its place, in case only the node's answer was lost. */
+  async function withdraw(kind: 'delete-message' | 'delete-reply', given: Input): Promise<boolean> {
+    for (const unsent of (await queue.all()).filter(isDue)) {
+      const result = await resultOf(unsent)
+      if (!('id' in result) || result.id !== (given['message'] ?? given['id'])) continue
+      const input = kind === 'delete-message' ? { ...given, everyone: true } : given
+      const deletion = { id: deps.newId(), kind, input, time: deps.now() } as Action
+      await deps.withRoom(() => queue.add(deletion, [unsent]))
+      await deps.queued(deletion)
+      return true
+    }
+    return false
+  }
+
   function actionKindOf(method: Method): ActionKind | undefined {
     const kind = kindOf.get(method)
     return kind && deps.capabilities.includes(actionMethods[kind].capability) ? kind : undefined
@@ -119,6 +134,8 @@ export function withSocialCopies(base: Client, deps: SocialClientDeps): Client {
 
   async function call(method: Method, input: Input, signal?: AbortSignal): Promise<unknown> {
     const kind = actionKindOf(method)
+    if (kind === 'delete-message' || kind === 'delete-reply')
+      return (await withdraw(kind, input)) ? {} : await base.call(method, input, signal)
     if (kind) return await act(kind, input, undefined, signal)
     if (method === drafts['drafts.get'])
       for (const one of await queue.all())

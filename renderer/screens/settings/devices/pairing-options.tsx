@@ -88,7 +88,7 @@ export function PairingOptions(props: {
           ) : (
             <p className={css.soft}>{text('devices.add.code.closed')}</p>
           )}
-          {scans && <CopyButton content={address + link} what={text('devices.add.copy')} wide />}
+          <CopyButton content={address + link} what={text(scans ? 'devices.add.copy' : 'devices.add.copy.local')} wide />
         </div>
       </div>
       {needed && (
