@@ -83,7 +83,13 @@ describe('pairing', () => {
     await desktop.getByRole('button', { name: 'Compare the numbers' }).click()
     await expect.poll(() => number(dialog())).toBe(shown)
     expect(await axeFindings(desktop)).toEqual([])
-    await agree()
+    // Approval alone is not shown as a finished pairing.
+    await phone.goto('about:blank')
+    await dialog().getByRole('button', { name: 'Numbers match: approve' }).click()
+    await dialog().getByText('Waiting for “Pocket phone” to connect').waitFor()
+    await phone.goto(node.origin)
+    await heading(desktop, 'Paired').waitFor()
+    await dialog().getByRole('button', { name: 'Done' }).click()
 
     // It reads with its own key, also after a reload. No other session data is stored.
     await inside(phone).waitFor()

@@ -188,7 +188,13 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
       </div>
       <div className={`${dialog.actions} ${css.footer}`}>
         <p className={css.soft} role="status">
-          {text(isAway ? 'phone.draft.why' : preview.search.isUnfinished && !preview.search.isSkipped ? 'redaction.model.waiting' : hint)}
+          {text(
+            isAway
+              ? 'phone.draft.why'
+              : preview.search.isUnfinished && !preview.search.isSkipped
+                ? 'redaction.model.waiting'
+                : hint,
+          )}
         </p>
         {hasDraft && (
           <Button
