@@ -1,7 +1,7 @@
 /** Runs the model on a passage, and scores each word as part of a person's or an organization's name. */
 
 import { Tokenizer } from '@huggingface/tokenizers'
-import { env, InferenceSession, Tensor } from 'onnxruntime-web'
+import * as onnx from 'onnxruntime-web'
 import { fold, type Lexicon, lexiconFor, rarelyNames } from '../people/lexicon.ts'
 import { isUsedAsName } from '../people/name-forms.ts'
 
@@ -33,14 +33,16 @@ function recased(word: string, standsAsName: () => boolean, { english, givenName
 
 /** Both files must have passed their check. */
 export async function loadModel(graph: Uint8Array, vocabulary: Buffer): Promise<(passage: string) => Promise<ScoredWord[]>> {
-  env.wasm.numThreads = 1
-  const session = await InferenceSession.create(graph, { logSeverityLevel: 3 })
+  onnx.env.wasm.numThreads = 1
+  const session = await onnx.InferenceSession.create(graph, { logSeverityLevel: 3 })
   const tokenizer = new Tokenizer(JSON.parse(vocabulary.toString()), {})
   const lexicon = await lexiconFor(true)
 
   async function probabilitiesOf(ids: readonly number[]): Promise<Float32Array> {
     const all = Int32Array.of(FIRST_TOKEN, ...ids, LAST_TOKEN)
-    const [output] = Object.values(await session.run({ ids: new Tensor(all), positions: new Tensor(all.map((_, at) => at)) }))
+    const [output] = Object.values(
+      await session.run({ ids: new onnx.Tensor(all), positions: new onnx.Tensor(all.map((_, at) => at)) }),
+    )
     if (!(output?.data instanceof Float32Array)) throw new TypeError('the model gave no probabilities')
     return output.data.subarray(LABELS)
   }
