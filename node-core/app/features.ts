@@ -254,6 +254,13 @@ export const features = featureList<Core>()
       })
     },
   })
+  .add('olderNodes', {
+    async create(context, { delivery, reconcile, people, circles, messages }) {
+      const { supportOlderNodes } = await import('../social/older-nodes/older-nodes.ts')
+      const steps = { relations: people.relationSteps, lists: circles.listSteps, chats: messages.chatSteps }
+      return supportOlderNodes(context, { delivery, reconcile, ...steps })
+    },
+  })
   .add('feed', {
     hosted: ['feed', 'retention.get'],
     async create(

@@ -58,9 +58,10 @@ it.each([
   for (let n = 0; n < 12; n++) await world.wait(2 * HOUR)
   expect(await deliveryAt(ada, direct, missed)).toMatchObject({ overdue: true, delivered: 0 })
   expect(await ada.call('delivery.status', {})).toMatchObject({ pending: 0, overdue: 2, failed: 0 })
-  const { mailed } = network
+  const sent = new Set<string>()
+  ada.node?.delivery.extend({ filter: ({ peer, type }) => peer !== bo.did || sent.add(type).size > 0 })
   for (const days of [12, 12]) await world.wait(days * DAY)
-  expect(network.mailed).toBe(mailed)
+  expect(sent).not.toContain('chats.data')
 
   if (hasMailboxes) world.separate()
   if (how === 'is retried by hand') {

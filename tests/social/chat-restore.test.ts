@@ -1,6 +1,6 @@
 /** Chats after a restore, a crash or a wrong clock, mostly between nodes that are never online together. */
 import { expect, it } from 'vitest'
-import { restoredMessage } from '../../node-core/social/messages/wire.ts'
+import { restoredMessage } from '../../node-core/social/older-nodes/messages.ts'
 import { text } from '../kit/social/messaging.ts'
 import { deliveryAt, setUpFriends, textsAt } from '../kit/social/simulated-chats.ts'
 import { DAY, HOUR } from '../network/simulator/chance.ts'

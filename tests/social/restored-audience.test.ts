@@ -1,9 +1,8 @@
 /** The audience of shares and circles after their author's restore. */
 import { expect, it } from 'vitest'
-import { z } from 'zod'
-import { defineRequest } from '../../node-core/network/delivery/index.ts'
+import { fetchRequest } from '../../node-core/social/older-nodes/messages.ts'
 import { pairScope } from '../../node-core/social/reconcile/index.ts'
-import { compareRequest, fetchRequest, summaryRequest } from '../../node-core/social/reconcile/messages.ts'
+import { pack, pageRequest } from '../../node-core/social/reconcile/messages.ts'
 import { startTrio, type Trio } from '../network/simulator/world.ts'
 
 it('does not add a non-recipient to a share’s audience when they return a copy to an author restored from a backup', async () => {
@@ -16,11 +15,8 @@ it('does not add a non-recipient to a share’s audience when they return a copy
   const everything = { scope: pairScope('direct', ada.did, bo.did), prefixes: [''], have: new Uint8Array(), after: '' }
   const copy = await bo.node?.delivery.request(bo.did, ada.did, fetchRequest, everything)
   expect(copy?.items).toHaveLength(1)
-  const answer = ({ type }: { type: string }, reply: unknown) =>
-    cy.node?.delivery.answer(defineRequest(type, z.unknown(), z.unknown()), () => reply)
-  answer(summaryRequest, [['items', pairScope('direct', ada.did, cy.did), 'different']])
-  answer(compareRequest, [1])
-  answer(fetchRequest, copy)
+  const item = { ...copy?.items[0], scope: pairScope('direct', ada.did, cy.did) }
+  cy.node?.delivery.answer(pageRequest, () => pack({ id: '', number: 0, parts: [['items', item]], isLast: true }))
 
   await ada.restore(backup, phrase)
   await wait(1000)

@@ -121,6 +121,7 @@ export function createContacts(
   return {
     get,
     save,
+    saveNow: saveChanged,
     /** Remembers a verified card, and returns the best one known. Error: `proof-invalid` if its signer was revoked. */
     learn: (account: Did, given: Card): Promise<Card> =>
       locked(`${account} ${given.account}`, async () => {

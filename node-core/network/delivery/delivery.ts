@@ -11,6 +11,7 @@ import { createParcelReceiver } from './answers/parcels.ts'
 import { createRequests } from './answers/requests.ts'
 import { answerMailedRequests } from './answers/responder.ts'
 import { createMailedReplyStore } from './answers/stored.ts'
+import { createUploadLimit } from './answers/upload-limit.ts'
 import { answerMessage } from './answers/wire.ts'
 import { createContacts } from './contacts.ts'
 import { createCryptography } from './cryptography.ts'
@@ -31,6 +32,7 @@ import { createSender, type Sender } from './outbound/sender.ts'
 import { queueStatus, unsentInQueue } from './outbound/status.ts'
 import { createPeerClocks } from './peer-clocks.ts'
 import { createReceipts, receiptMessage } from './receipts.ts'
+import { createRepair } from './repair.ts'
 import { deliveryRoutes } from './routes.ts'
 import type {
   Addresses,
@@ -169,7 +171,15 @@ export async function createDelivery(
   const gate = createGate(context, { domains, discovery, filters, enabled })
   const inbox = createInbox(context, { identities, contacts, gate, metrics, grew, heardFrom, confirm, clocks, tasks, stopping })
   const cryptography = createCryptography(clock, identities, contacts)
-  const mailer = createAnswerMailer(context, { identities, contacts, gate, answerFor: inbox.answerFor, sign: cryptography.sign })
+  const charge = createUploadLimit(context, contacts)
+  const mailer = createAnswerMailer(context, {
+    charge,
+    identities,
+    contacts,
+    gate,
+    answerFor: inbox.answerFor,
+    sign: cryptography.sign,
+  })
   const sender: Sender = createSender(context, {
     identities,
     contacts,
@@ -189,10 +199,10 @@ export async function createDelivery(
     mailOnly: mailOnly.signal,
   })
   const outbox = createOutbox(context, { identities, contacts, sender, tasks, grew })
-  const maintenance = createMaintenance(context, { identities, contacts, outbox, lastHeard, tasks, tidy })
+  const maintenance = createMaintenance(context, { identities, contacts, outbox, tasks, tidy })
   inbox.on(cardChanged, () => {})
   inbox.on(answerMessage, answers.put)
-  answerMailedRequests(context, { inbox, contacts, gate, mailer, sender, tasks })
+  const mailReplies = answerMailedRequests(context, { charge, inbox, contacts, gate, mailer, sender, tasks })
   inbox.on(receiptMessage, async ({ account, from, body }) => {
     if (!isDid(from)) return
     mailer.collected(account, from)
@@ -247,7 +257,18 @@ export async function createDelivery(
     cancel: outbox.cancel,
     failUnconfirmed: outbox.failUnconfirmed,
     recipients: outbox.recipients,
-    confirm: outbox.confirm,
+    repair: createRepair(context, {
+      outbox,
+      sender,
+      contacts,
+      answers,
+      lastHeard,
+      transports,
+      charge,
+      mailReplies,
+      sendReceipt: confirm,
+      stopping,
+    }),
     lastHeard: lastHeard.get,
     seemsOffline: async (account, who) =>
       !lastHeard.isConnected(account, who) && (await contacts.get(account, who))?.mail !== undefined,
@@ -304,7 +325,7 @@ export async function createDelivery(
         ...(await queueStatus(context, outbox.queue, account)),
       }),
       async 'delivery.retry'(_input, { account }) {
-        await outbox.queue.retry(account)
+        await outbox.queue.retry(account, true, 0)
         return {}
       },
       async 'delivery.set-home'(_input, { account }) {

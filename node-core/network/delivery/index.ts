@@ -2,11 +2,13 @@
 
 export { MAX_MAILED_FILE_BYTES } from './answers/mailer.ts'
 export { requestOrAsk } from './answers/request-or-ask.ts'
-export { answerMessage, requestNameOf } from './answers/wire.ts'
+export { answerMessage, type EncodedRequest, encodedRequest, encodeRequest, listName, requestNameOf } from './answers/wire.ts'
 export { createCredentials } from './credentials.ts'
 export { claimedSigner } from './cryptography.ts'
+export { cardChanged } from './maintenance.ts'
 export { responseError } from './outbound/failures.ts'
 export { Parked } from './parking.ts'
+export type { Unconfirmed } from './repair-types.ts'
 export { RETRY_FOR_MS } from './tables.ts'
 export type {
   Bridge,
@@ -18,10 +20,10 @@ export type {
   SendOptions,
   Subject,
   TransportHost,
-  Unconfirmed,
 } from './types.ts'
 export { compareCards, verifyCard } from './wire/card.ts'
-export { type ActorId, defineMessage, defineRequest, type Incoming, isDid, type MessageKind } from './wire/message.ts'
+export { fromCbor, toCbor } from './wire/encoding.ts'
+export { type ActorId, defineMessage, defineRequest, type Incoming, isDid, type MessageKind, type RequestKind } from './wire/message.ts'
 export { verifyDocument, verifyProof } from './wire/proof.ts'
 export { inviterIn, readShortInvite, SECRET_BYTES, type ShortInvite, shortLink } from './wire/short-invite.ts'
 export { supports } from './wire/support.ts'

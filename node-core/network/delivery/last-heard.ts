@@ -56,7 +56,6 @@ export function createLastHeard(context: ContextWith<'accounts' | 'clock' | 'sto
     },
     isConnected: (account: Did, who: ActorId): boolean => (direct.get(`${account} ${who}`) ?? 0) > clock.now() - CONNECTED_MS,
     noteRunning: (account: Did): Promise<unknown> => stored.put(account, RUNNING, clock.now()),
-    /** The time since the last `noteRunning`. */
-    absence: async (account: Did): Promise<number> => clock.now() - ((await stored.get(account, RUNNING)) ?? clock.now()),
+    lastRunning: (account: Did): Promise<number | undefined> => stored.get(account, RUNNING),
   }
 }

@@ -7,25 +7,21 @@ import type { Scheduler } from '../../base/scheduler.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Contacts } from './contacts.ts'
 import { type Identities, identityCollections } from './identities.ts'
-import type { LastHeard } from './last-heard.ts'
 import type { Outbox } from './outbound/outbox.ts'
 import { outboxMessages } from './outbound/outbox-records.ts'
 import { sweepStatements } from './tables.ts'
 import type { Contact } from './types.ts'
-import { DAY, HOUR } from './wire/encoding.ts'
+import { HOUR } from './wire/encoding.ts'
 import { defineMessage } from './wire/message.ts'
 
 /** Has no content: the news is the card that every envelope carries. */
 export const cardChanged = defineMessage('delivery.card', z.object({}))
 const ROWS_BETWEEN_SWEEPS = 10_000
-/** After an absence of this length, contacts may have stopped retrying, and the mailbox may have dropped their last copies. */
-const LONG_ABSENCE_MS = 13 * DAY
 
 interface MaintenanceDeps {
   identities: Identities
   contacts: Contacts
   outbox: Outbox
-  lastHeard: LastHeard
   tasks: Scheduler
   /** Expires and retries what the inbox has stored. */
   tidy(account: Did): Promise<void>
@@ -45,7 +41,7 @@ export interface Maintenance {
 
 export function createMaintenance(
   context: ContextWith<'accountOf' | 'accounts' | 'clock' | 'onCommit' | 'records' | 'writer'>,
-  { identities, contacts, outbox, lastHeard, tasks, tidy }: MaintenanceDeps,
+  { identities, contacts, outbox, tasks, tidy }: MaintenanceDeps,
 ): Maintenance {
   const listeners: ((card: Contact) => void)[] = []
   const published = new Map<Did, Contact>()
@@ -58,18 +54,6 @@ export function createMaintenance(
       outbox.send(batch, account, cardChanged, {}, await contacts.savedIds(account))
     })
 
-  async function announceReturn(account: Did): Promise<void> {
-    if (!(await identities.isHome(account))) return
-    if ((await lastHeard.absence(account)) >= LONG_ABSENCE_MS) {
-      const to = await contacts.savedIds(account)
-      await withAllowance('protective', () =>
-        context.records(account).update((batch) => outbox.send(batch, account, cardChanged, {}, to)),
-      )
-    }
-    // Last, so that a crash cannot lose the announcement.
-    await lastHeard.noteRunning(account)
-  }
-
   async function update(account: Did): Promise<void> {
     if (!(await identities.get(account))) return
     // This replaces the keys that a revoked device knew.
@@ -80,7 +64,7 @@ export function createMaintenance(
     if (!isHome) return
     const { card } = await identities.signer(account)
     if (published.get(account) === card) return
-    if (!published.has(account)) tasks.run(`tidy ${account}`, () => tidy(account).then(() => announceReturn(account)))
+    if (!published.has(account)) tasks.run(`tidy ${account}`, () => tidy(account))
     published.set(account, card)
     for (const listener of listeners) listener(card)
   }
@@ -98,7 +82,6 @@ export function createMaintenance(
     await outbox.checkpoint(account)
     await context.writer.execute(evict)
     await tidy(account)
-    await announceReturn(account)
     review(account)
   }
 

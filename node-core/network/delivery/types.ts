@@ -4,6 +4,7 @@ import type { RecordBatch } from '../../base/records/index.ts'
 import type { ErrorCode } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { HttpClient } from '../../ports/web.ts'
+import type { Repair } from './repair-types.ts'
 import type { ActorId, ExpectedRequest, Incoming, MessageKind, RequestKind } from './wire/message.ts'
 
 export interface Addresses {
@@ -59,6 +60,8 @@ export interface Transport extends Pick<Extension, 'addresses' | 'resolve'> {
   readonly mailbox?: boolean
   /** The mail addresses for an account's cards. Call `addressesChanged` when the result changes. */
   readonly mailboxes?: (account: Did) => Promise<Mailboxes | undefined>
+  /** For a mailbox: resolves once the mail that waits for the account is handled. False if it cannot be reached. */
+  collected?(account: Did): Promise<boolean>
   reaches(to: Contact): boolean
   /**
    * Passes the envelope to `receive` on the recipient's node, and returns that result or rethrows that `VivimError`.
@@ -169,12 +172,6 @@ export interface Recipients {
   /** The last release sent some of the messages. It kept no confirmations, so those who have one are missing from `states`. */
   readonly isPartial: boolean
 }
-/** A message that failed or is overdue. One that the last release sent has only its id. */
-export interface Unconfirmed {
-  readonly id: string
-  readonly type?: string | undefined
-  readonly stream?: string | undefined
-}
 
 export interface Messaging {
   /** Gives the account an encryption key and a home node, if it has none. Call it in the batch that saves a profile. */
@@ -196,8 +193,7 @@ export interface Messaging {
   failUnconfirmed(account: Did, who: Did, error: ErrorCode): Promise<void>
   /** What became of tracked messages. It reads the log, so it works on every node of the account. */
   recipients(account: Did, ids: readonly string[]): Promise<Recipients>
-  /** Counts a failed or overdue message as delivered to `who` if `holds` finds that they got its content in another way. */
-  confirm(account: Did, who: Did, holds: (message: Unconfirmed) => Promise<boolean>): Promise<void>
+  readonly repair: Repair
   /** Whether `who` uses mailboxes and had no direct connection lately. A user's action must not wait for them. */
   seemsOffline(account: Did, who: ActorId): Promise<boolean>
   /** When the home node last had a message or an answer from `who`, to the minute. */

@@ -63,13 +63,20 @@ interface CollectorDeps {
   onBounce(failures: ReturnType<typeof bouncedIn>): Promise<void>
 }
 
-/** Returns a function that starts collecting. */
-export function createCollector({ clock, failed }: ContextWith<'clock' | 'failed'>, deps: CollectorDeps): () => void {
+export function createCollector({ clock, failed }: ContextWith<'clock' | 'failed'>, deps: CollectorDeps) {
   const { tasks } = deps
   const listings = new WeakMap<MailInbox, Listing>()
   /** Digests of finished mails, whose copies in the other mailbox need no download. */
   const finished = new LRUCache<string, true>(entryLimit(5000))
-  const wake = (): void => tasks.run('collect', collect)
+  const rounds = { requested: 0, finished: 0 }
+  function wake(): void {
+    rounds.requested++
+    tasks.run('collect', round)
+  }
+  async function round(): Promise<void> {
+    const { requested } = rounds
+    await collect().finally(() => Object.assign(rounds, { finished: requested }))
+  }
 
   async function remove(inbox: MailInbox, uids: number[]): Promise<void> {
     while (uids.length > 0) await inbox.remove(uids.splice(0, MAILS_PER_COMMAND))
@@ -184,10 +191,10 @@ export function createCollector({ clock, failed }: ContextWith<'clock' | 'failed
       .flatMap(({ listing }) => [...listing.waiting.values()])
       .reduce((least, mail) => Math.min(least, mail.due), Infinity)
     if (more.includes(true) || next <= clock.monotonic()) wake()
-    else if (next < Infinity) tasks.later('collect', next - clock.monotonic(), collect)
+    else if (next < Infinity) tasks.later('collect', next - clock.monotonic(), round)
   }
 
-  return wake
+  return { wake, isBusy: (): boolean => rounds.finished < rounds.requested }
 }
 
 const isFrom = (addresses: ReadonlySet<string>, summary: Summary): boolean =>

@@ -157,6 +157,7 @@ export function createMail(
     mailbox: true,
     mailboxes: async (account) =>
       isEnabled() && mayUse(account) ? publicPart(await readSetup(context.records(account))) : undefined,
+    collected: async (account) => (await exclusive(async () => routes.get(account)))?.collected() ?? true,
     reaches: (to) => routes.size > 0 && to.mail !== undefined,
     async send({ mail }, bytes, signal, about) {
       if (!mail) throw new VivimError('peer-unreachable')

@@ -21,6 +21,9 @@ const SAVE_NOTES_MS = 1000
 const PROBE_TIMEOUT_MS = 30_000
 /** How long stopping waits for the last upload. What is left stays in the spool. */
 const LAST_UPLOAD_MS = 4000
+const COLLECT_TIMEOUT_MS = 60_000
+/** Senders mail to both relays, so a slow one is not waited for long. */
+const SECOND_RELAY_MS = 3000
 const BOUNCES = { count: 20, age: 7 * DAY }
 
 export type RouteContext = ContextWith<'clock' | 'config' | 'failed' | 'random' | 'records' | 'scheduler' | 'storage'>
@@ -72,7 +75,7 @@ export async function openRoute(context: RouteContext, { account, network, deliv
     }
     notebook.changed()
   }
-  const collect = createCollector(context, {
+  const collector = createCollector(context, {
     tasks: work,
     links: () => [...links.values()],
     mayCollect: () => delivery.isHome(account),
@@ -97,7 +100,7 @@ export async function openRoute(context: RouteContext, { account, network, deliv
     for (const mailbox of mailboxes) {
       const link =
         links.get(mailbox.address) ??
-        createLink(context, mailbox, { network, notebook, tasks: quiet.scope(() => {}), onMail: collect, onChange })
+        createLink(context, mailbox, { network, notebook, tasks: quiet.scope(() => {}), onMail: collector.wake, onChange })
       link.mailbox = mailbox
       links.set(mailbox.address, link)
     }
@@ -180,6 +183,14 @@ export async function openRoute(context: RouteContext, { account, network, deliv
     spool,
     upload: uploader.upload,
     isReady,
+    /** Resolves once the waiting mail is handled, or after a minute. False if no mailbox can be reached. */
+    async collected(): Promise<boolean> {
+      const deadline = AbortSignal.any([work.signal, AbortSignal.timeout(COLLECT_TIMEOUT_MS)])
+      const connecting = AbortSignal.timeout(SECOND_RELAY_MS)
+      const isConnecting = (): boolean => active().some((link) => link.isConnecting()) && !(isReady() && connecting.aborted)
+      while ((isConnecting() || collector.isBusy()) && !deadline.aborted) await setTimeout(50)
+      return isReady() || active().length === 0
+    },
     review,
     retry,
     /** Connects now, and sends a mail to oneself through each relay. */

@@ -11,12 +11,12 @@ import { Parked } from '../../network/delivery/index.ts'
 import type { PeerHost } from '../../network/p2p/index.ts'
 import { anonymousHandlers, receiveAnonymous } from './anonymous/author.ts'
 import { createIssuer } from './anonymous/issuer.ts'
+import { catchUpCircles, type ListSteps } from './catch-up.ts'
 import { circleHandlers, resolveVivimAccount } from './handlers.ts'
 import { createLinks } from './links.ts'
 import { receiveFromOwners } from './member.ts'
 import { createOffers } from './offers.ts'
 import { createOwner } from './owner.ts'
-import { passOnRosters } from './passing-on.ts'
 import { rosterOf } from './roster.ts'
 import { activeMembers, can, findMember, type StoredCircle } from './rules.ts'
 import {
@@ -37,7 +37,7 @@ import { forgetFinished, receiveRemovals } from './waiting.ts'
 export function createCircles(
   context: ContextWith<'accounts' | 'clock' | 'failed' | 'onCommit' | 'random' | 'records' | 'scheduler' | 'storage'>,
   { host, ...deps }: CirclesDeps & { host: PeerHost },
-): Circles & Feature<typeof methods & typeof anonymousPosts> {
+): Circles & { listSteps: ListSteps } & Feature<typeof methods & typeof anonymousPosts> {
   const { delivery, people, reconcile } = deps
   const listeners: ((account: Did) => Promise<unknown>)[] = []
   async function changed(account: Did): Promise<void> {
@@ -45,7 +45,8 @@ export function createCircles(
   }
   const offers = createOffers(context, people, invitations)
   const owner = createOwner(context, deps, changed)
-  const joining = receiveFromOwners(context, deps, offers, changed)
+  const catchUp = catchUpCircles(context, { ...deps, offers, changed, owner })
+  const joining = receiveFromOwners(context, deps, offers, changed, catchUp.askForKey)
   receiveRemovals(context, deps, joining, changed)
   const issuer = createIssuer(context, deps)
   deps.anonymousRoute.onRequest(issuer.accept)
@@ -54,6 +55,7 @@ export function createCircles(
   const rosterFor = (account: Did, circle: StoredCircle): Promise<Roster> =>
     rosterOf(context.records(account), account, circle, {
       isHeld: reconcile.isHeld(account, circle.id),
+      wasAway: reconcile.isHeldAfterAbsence(account, circle.id),
       now: context.clock.now(),
     })
 
@@ -81,7 +83,7 @@ export function createCircles(
       ...circleHandlers(context, { ...deps, owner, offers, joining, changed }),
       ...anonymousHandlers(context, deps, issuer),
     },
-    ...passOnRosters(context, { ...deps, offers, changed, rotateDue: owner.rotateDue }),
+    ...catchUp,
     ...createLinks(context, deps, owner, changed),
     onChange: (listener) => void listeners.push(listener),
     async roster(account, id) {

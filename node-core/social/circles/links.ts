@@ -11,7 +11,7 @@ import { circleId } from '../../contract/social/policy.ts'
 import { supports } from '../../network/delivery/index.ts'
 import type { Owner } from './owner.ts'
 import { applyCommand, findMember, joinedFrom, type StoredCircle } from './rules.ts'
-import { type CirclesDeps, circles, grantPosts, ownedCircle } from './store.ts'
+import { type CirclesDeps, circleScope, circles, grantPosts, ownedCircle } from './store.ts'
 import type { Circles } from './types.ts'
 
 /** A request that was mailed in time may be read long after the link has expired. */
@@ -62,6 +62,9 @@ export function createLinks(
       ),
 
     async admit(account, id, who, linkId) {
+      const known = await records(account).get(circles, id)
+      // A member who uses a link has lost the circle, for example in a recovery from the phrase.
+      if (known && findMember(known, who)?.state === 'active') await reconcile.supplyAll(account, who, circleScope(id))
       const joinsNow = supports(await delivery.contact(account, who), 'early-join')
       const { settings } = await records(account).update(async (batch) => {
         const circle = await ownedCircle(batch, account, id)

@@ -8,7 +8,7 @@ import type { Did } from '../../contract/ids.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { rememberNames } from '../people/index.ts'
 import { createJoining, type FromOwner, type Joining, type Update } from './joining.ts'
-import { circleCards, circleInvite, circleRefresh, circleRemoved, circleUpdate } from './messages.ts'
+import { circleCards, circleInvite, circleRemoved, circleUpdate } from './messages.ts'
 import type { Offers } from './offers.ts'
 import { can, findMember, mergeCircles, type StoredCircle, storedCircle } from './rules.ts'
 import {
@@ -26,16 +26,20 @@ import {
   isParticipant,
   putReductions,
 } from './store.ts'
+import type { Circles } from './types.ts'
 
 export function receiveFromOwners(
   context: ContextWith<'clock' | 'records' | 'storage'>,
   { delivery, people, notifications, reconcile }: CirclesDeps,
   offers: Offers<Invitation>,
   changed: (account: Did) => Promise<void>,
+  askForList: Circles['askForKey'],
 ): Joining {
   const joining = createJoining(context, people, offers, {
     apply: (account, message) =>
-      'update' in message ? applyUpdate(account, message.from, message.update) : applyCards(account, message).then(() => false),
+      'update' in message
+        ? applyUpdate(account, message.from, message.update, message.time)
+        : applyCards(account, message).then(() => false),
     changed(account, id) {
       delivery.unpark(account, circleScope(id))
       return changed(account)
@@ -85,7 +89,12 @@ export function receiveFromOwners(
     await rememberNames(people, account, names)
   }
 
-  async function applyUpdate(account: Did, from: Did, { key, complete, signed, ...state }: Update): Promise<boolean> {
+  async function applyUpdate(
+    account: Did,
+    from: Did,
+    { key, complete, signed, ...state }: Update,
+    time: number,
+  ): Promise<boolean> {
     const records = context.records(account)
     const id = circleIdOf(from, state.nonce)
     const received = { ...state, id, owner: from }
@@ -105,7 +114,6 @@ export function receiveFromOwners(
       if (!storedCircle.safeParse(circle).success) throw new VivimError('too-large')
       batch.put(circles, id, circle)
       batch.put(epochKeys, epochName(id, state.epoch.id), { circle: id, key, signed })
-      if (!complete && !hasCurrentKey(circle)) delivery.send(batch, account, circleRefresh, { circle: id }, [from])
       return circle
     }
     const stored = await storeMembership(
@@ -115,9 +123,11 @@ export function receiveFromOwners(
           await changed(account)
       },
     )
+    if (stored && !complete && !hasCurrentKey(stored)) await askForList(account, id, stored.epoch.id, from)
     if (!stored || !isParticipant(stored, account)) return false
     if (can(findMember(stored, account), 'view')) await offers.delete(account, id)
-    if (complete) await reconcile.confirmMembers(account, id, from)
+    // Only a new message confirms the list. One that waited in the mailbox may be followed by a removal.
+    if (complete) await reconcile.confirmMembers(account, id, from, { time })
     return true
   }
 

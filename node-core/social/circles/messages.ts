@@ -4,7 +4,7 @@ import { count, did } from '../../contract/api/fields.ts'
 import { assignableRole } from '../../contract/api/social/circles.ts'
 import { circleId } from '../../contract/social/policy.ts'
 import { symmetricKey } from '../../contract/social/post.ts'
-import { defineMessage, defineRequest } from '../../network/delivery/index.ts'
+import { defineMessage } from '../../network/delivery/index.ts'
 import { givenName } from '../people/index.ts'
 import { circleState, command, storedSettings } from './rules.ts'
 
@@ -57,8 +57,6 @@ export const circleRemoving = defineMessage(
   z.object({ circle: circleId, who: did, epoch: count, version: count }),
   { ...toOwner, allowance: 'protective', optional: true },
 )
-/** Asks the owner for a complete update. */
-export const circleRefresh = defineMessage('circle.refresh', z.object({ circle: circleId }), toOwner)
 
 /** The owner signs this for each epoch. `key` and `members` are hashes of the key and of the active members' registers. */
 export const rosterStatement = defineMessage(
@@ -69,21 +67,10 @@ export const rosterStatement = defineMessage(
 export const joinStatement = defineMessage('circle.join-statement', z.object({ circle: circleId }))
 
 /** An epoch as any member can pass it on. `members` is absent for an earlier epoch, of which only the key matters. */
-const signedEpoch = z.object({
+export const signedEpoch = z.object({
   signed: statement,
   key: symmetricKey,
   members: circleState.shape.members.optional(),
   joined: statement.optional(),
 })
 export type SignedEpoch = z.output<typeof signedEpoch>
-export const rosterRequest = defineRequest(
-  'circle.get-roster',
-  z.object({ circle: circleId }),
-  z.object({ epoch: signedEpoch.nullable(), cards: z.array(card).max(100) }),
-)
-/** Asks a member for the key of a parked post. Unlike a request, this and its answer can wait in a mailbox. */
-export const keyWanted = defineMessage('circle.key-wanted', z.object({ circle: circleId, epoch: circleId }), {
-  ...toOwner,
-  optional: true,
-})
-export const keyOffered = defineMessage('circle.key', signedEpoch, { allowance: 'control', urgent: true, optional: true })

@@ -13,7 +13,6 @@ import {
   circleCards,
   circleCommand,
   circleInvite,
-  circleRefresh,
   circleRemoved,
   circleUpdate,
   rosterStatement,
@@ -59,6 +58,8 @@ export interface Owner {
   /** Stores a changed register under a new key, and tells everyone concerned. */
   saveMember(batch: RecordBatch, before: StoredCircle, member: Member): Promise<void>
   sendInvitation(batch: RecordBatch, circle: StoredCircle, invited: Member): void
+  /** Sends a member the whole circle, or a former member their removal. Error: `not-found`. */
+  sendAgain(account: Did, circle: string, who: string): Promise<void>
   /** Applies a command by `from`. Errors: those of `applyCommand`. */
   execute(account: Did, circle: string, from: string, command: Command, card?: Uint8Array, proof?: Uint8Array): Promise<void>
   /** Replaces keys that are too old or were made for other members. Returns when the next one is due. */
@@ -234,16 +235,16 @@ export function createOwner(
     // A former member never confirms the list, so the hold must not wait for them.
     if (isLeaving && isDid(from)) await reconcile.confirmMembers(account, body.circle, from)
   })
-  delivery.on(circleRefresh, async ({ account, from, body }) => {
-    await parkIfHeld(account, body.circle)
-    await context.records(account).update(async (batch) => {
-      const circle = await batch.get(circles, body.circle)
-      if (circle?.owner !== account) throw new VivimError('not-found')
-      await refresh(batch, circle, from)
-    })
-  })
 
   return {
+    async sendAgain(account, id, who) {
+      await parkIfHeld(account, id)
+      await context.records(account).update(async (batch) => {
+        const circle = await batch.get(circles, id)
+        if (circle?.owner !== account) throw new VivimError('not-found')
+        await refresh(batch, circle, who)
+      })
+    },
     rotate,
     execute,
     saveMember,

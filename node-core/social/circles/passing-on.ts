@@ -8,20 +8,10 @@ import type { ContextWith } from '../../base/feature.ts'
 import type { RecordBatch } from '../../base/records/index.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { isDid } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
-import {
-  circleCommand,
-  circleRefresh,
-  joinStatement,
-  keyOffered,
-  keyWanted,
-  rosterRequest,
-  rosterStatement,
-  type SignedEpoch,
-} from './messages.ts'
+import { circleCommand, joinStatement, rosterStatement, type SignedEpoch } from './messages.ts'
 import type { Offers } from './offers.ts'
-import { activeMembers, can, findMember, type StoredCircle, withLostRoster, withNewerRoster } from './rules.ts'
+import { activeMembers, can, findMember, invitedReaders, type StoredCircle, withLostRoster, withNewerRoster } from './rules.ts'
 import {
   type CirclesDeps,
   circleIdOf,
@@ -35,33 +25,33 @@ import {
   type Invitation,
   invitations,
   joinedCircle,
-  joinedCircles,
   joinProofs,
   keyHash,
   putReductions,
   registersHash,
 } from './store.ts'
-import type { Circles } from './types.ts'
 
-const KEY_MESSAGES_PER_CIRCLE_AND_HOUR = 30
-const CARDS_PER_ANSWER = 100
+const DEPARTURES_PER_CIRCLE_AND_HOUR = 30
+export const CARDS_PER_ANSWER = 100
 const CARD_BYTES_PER_ANSWER = 300 * 1024
-/** A restored owner's mark for an unconfirmed list. Only a former member reacts to it. */
-const HELD = 'held'
 
-interface PassingOnDeps extends CirclesDeps {
+export interface PassingOnDeps extends CirclesDeps {
   offers: Offers<Invitation>
   changed(account: Did): Promise<void>
-  rotateDue(account: Did): Promise<unknown>
 }
-const othersIn = (circle: StoredCircle, account: Did): Did[] =>
-  activeMembers(circle.members).flatMap(({ id }) => (id === account ? [] : id))
 
-export function passOnRosters(context: ContextWith<'clock' | 'records'>, deps: PassingOnDeps): Pick<Circles, 'askForKey'> {
+/** The others who joined after an epoch. The newest come first, because `peer` is least likely to know them. */
+export const newestMembers = (circle: StoredCircle, peer: string, after: number): Did[] =>
+  [...activeMembers(circle.members), ...invitedReaders(circle)]
+    .filter(({ id, since, began = since }) => id !== peer && began > after)
+    .sort((a, b) => b.since - a.since)
+    .slice(0, CARDS_PER_ANSWER)
+    .map(({ id }) => id)
+
+export function createPassingOn(context: ContextWith<'clock' | 'records'>, deps: PassingOnDeps) {
   const { records, clock } = context
   const { delivery, reconcile, offers, changed } = deps
-  const isFirstAsk = createRateLimiter(clock, 1)
-  const maySend = createRateLimiter(clock, KEY_MESSAGES_PER_CIRCLE_AND_HOUR)
+  const maySend = createRateLimiter(clock, DEPARTURES_PER_CIRCLE_AND_HOUR)
 
   /** Error: `not-a-member`, also for an unknown circle. */
   async function sharedCircle(account: Did, id: string, peer: string): Promise<StoredCircle> {
@@ -70,13 +60,19 @@ export function passOnRosters(context: ContextWith<'clock' | 'records'>, deps: P
     return circle
   }
 
-  /** Undefined if the epoch is unsigned or older than the peer's membership, or this node's list is incomplete. */
-  async function offerOf(account: Did, circle: StoredCircle, epoch: string, peer: string): Promise<SignedEpoch | undefined> {
+  /** Undefined if the epoch is unsigned, not `after` that number or older than the peer's membership, or this node's list is incomplete. */
+  async function offerOf(
+    account: Did,
+    circle: StoredCircle,
+    epoch: string,
+    peer: string,
+    after = 0,
+  ): Promise<SignedEpoch | undefined> {
     const { key, signed } = (await records(account).get(epochKeys, epochName(circle.id, epoch))) ?? {}
     if (!key || !signed || !hasCurrentKey(circle) || (reconcile.isHeld(account, circle.id) && peer !== circle.owner))
       return undefined
     const { body } = (await delivery.verify(account, rosterStatement, signed).catch(ignoreInvalid)) ?? {}
-    if (!body || body.epoch.number < (findMember(circle, peer)?.since ?? Infinity)) return undefined
+    if (!body || body.epoch.number <= after || body.epoch.number < (findMember(circle, peer)?.since ?? Infinity)) return undefined
     if (body.members !== registersHash(circle.members)) return { signed, key }
     const joined = (await records(account).get(joinProofs, `${circle.id}/${peer}`))?.proof
     return { signed, key, members: activeMembers(circle.members), joined }
@@ -115,7 +111,8 @@ export function passOnRosters(context: ContextWith<'clock' | 'records'>, deps: P
       if (!isMember) return true
       if (!known) batch.put(circles, id, received)
       else if (owner !== account) {
-        if (epoch.number > known.epoch.number) batch.put(circles, id, withNewerRoster(known, received))
+        const completes = epoch.id === known.epoch.id && !hasCurrentKey(known)
+        if (epoch.number > known.epoch.number || completes) batch.put(circles, id, withNewerRoster(known, received))
       } else if (!hadKey) {
         const merged = withLostRoster(known, received)
         // Two lists with one number: no key fits both, so the next rotation sends everyone the merged list.
@@ -147,39 +144,19 @@ export function passOnRosters(context: ContextWith<'clock' | 'records'>, deps: P
     deps.notifications.refresh(account, 'circles')
   }
 
-  delivery.answer(rosterRequest, async ({ account, from, body }) => {
-    const circle = await sharedCircle(account, body.circle, from)
-    const epoch = (await offerOf(account, circle, circle.epoch.id, from)) ?? null
+  async function cardsOf(account: Did, circle: StoredCircle, peer: string, after: number): Promise<Uint8Array[]> {
     const cards: Uint8Array[] = []
     let size = 0
-    // The newest members are those whom the asker is least likely to know.
-    for (const { id } of epoch
-      ? activeMembers(circle.members)
-          .sort((a, b) => b.since - a.since)
-          .slice(0, CARDS_PER_ANSWER)
-      : []) {
-      const card = id === from ? undefined : (await delivery.contact(account, id))?.bytes
+    for (const id of newestMembers(circle, peer, after)) {
+      const card = (await delivery.contact(account, id))?.bytes
       size += card?.length ?? 0
       if (card && size <= CARD_BYTES_PER_ANSWER) cards.push(card)
     }
-    return { epoch, cards }
-  })
-
-  delivery.on(keyWanted, async ({ account, from, body }) => {
-    const circle = await sharedCircle(account, body.circle, from)
-    if (!maySend(account, `${circle.id} ${from}`)) throw new VivimError('too-many-requests')
-    for (const epoch of new Set([circle.epoch.id, body.epoch])) {
-      const offer = await offerOf(account, circle, epoch, from)
-      if (offer)
-        await records(account).update((batch) => delivery.send(batch, account, keyOffered, offer, [from], { stream: circle.id }))
-    }
-  })
-  delivery.on(keyOffered, ({ account, from, body }) => (isDid(from) ? adopt(account, from, body) : undefined))
-
-  const askOwner = (account: Did, { id, owner }: Pick<StoredCircle, 'id' | 'owner'>): Promise<void> =>
-    records(account).update((batch) => {
-      if (owner !== account) delivery.send(batch, account, circleRefresh, { circle: id }, [owner])
-    })
+    return cards
+  }
+  async function learnCards(account: Did, cards: readonly Uint8Array[]): Promise<void> {
+    for (const card of cards) await delivery.learn(account, card).catch(ignoreInvalid)
+  }
 
   /** An owner who still lists a former member has lost their departure in a restore. */
   async function leaveAgain(account: Did, owner: Did, id: string): Promise<void> {
@@ -190,75 +167,15 @@ export function passOnRosters(context: ContextWith<'clock' | 'records'>, deps: P
     })
   }
 
-  async function update(account: Did, peer: Did, id: string, mark: string, signal: AbortSignal): Promise<void> {
-    // If this node was restored too, it may have joined again since its backup.
-    if (mark === HELD) return reconcile.isHeld(account, id) ? undefined : await leaveAgain(account, peer, id)
-    const [number = '', epochId = ''] = mark.split(' ')
-    async function isBehind(): Promise<boolean> {
-      const known = await records(account).get(circles, id)
-      if (!known) return reconcile.isHeld(account, id) || (await hasAccepted(records(account), id))
-      if (Number(number) > known.epoch.number) return true
-      return known.owner === account && !(await records(account).get(epochKeys, epochName(id, epochId)))
-    }
-    if (await isBehind()) {
-      const { epoch, cards } = await delivery.request(account, peer, rosterRequest, { circle: id }, signal)
-      if (epoch) await adopt(account, peer, epoch)
-      const circle = await records(account).get(circles, id)
-      if (!circle) return
-      for (const card of cards) await delivery.learn(account, card).catch(ignoreInvalid)
-      if (await isBehind())
-        return isFirstAsk(account, `${id} ${mark}`) && maySend(account, id) ? await askOwner(account, circle) : undefined
-    } else await leaveAgain(account, peer, id)
-    await reconcile.confirmMembers(account, id, peer)
+  /** Whether another member's epoch shows a list that this node lacks. */
+  async function isBehind(account: Did, id: string, theirs: { number: number; id: string }): Promise<boolean> {
+    const known = await records(account).get(circles, id)
+    if (!known) return reconcile.isHeld(account, id) || (await hasAccepted(records(account), id))
+    if (theirs.number > known.epoch.number) return true
+    return known.owner === account && !(await records(account).get(epochKeys, epochName(id, theirs.id)))
   }
 
-  reconcile.addTopic({
-    name: 'circles',
-    peers: async (account) => (await joinedCircles(records(account), account)).flatMap((circle) => othersIn(circle, account)),
-    async summarize(account, peer) {
-      const marks = new Map<string, string>()
-      for (const circle of await joinedCircles(records(account), account)) {
-        const { id, owner, epoch } = circle
-        if (!can(findMember(circle, peer), 'view')) continue
-        // A list that is itself in doubt confirms nothing, except to the owner, who may have nobody else to ask.
-        if (peer === owner || !reconcile.isHeld(account, id)) marks.set(id, `${epoch.number} ${epoch.id}`)
-        else if (owner === account) marks.set(id, HELD)
-      }
-      return marks
-    },
-    async update(account, peer, theirs, signal) {
-      for (const [id, mark] of theirs) await update(account, peer, id, mark, signal)
-    },
-  })
-
-  reconcile.addGroups({
-    groups: async (account) =>
-      (await joinedCircles(records(account), account)).map((circle) => ({
-        id: circle.id,
-        kind: 'circle',
-        name: circle.settings.name,
-        owner: circle.owner,
-        others: othersIn(circle, account),
-      })),
-    // This also works through a mailbox, and with an owner whose node does not reconcile.
-    ask: askOwner,
-    async resume(account, { id }) {
-      await deps.rotateDue(account)
-      delivery.unpark(account, circleScope(id))
-      await changed(account)
-    },
-  })
-
-  return {
-    async askForKey(account, id, epoch, from) {
-      if (!isFirstAsk(account, `${id} ${epoch} ${from}`) || !maySend(account, id)) return
-      const circle = await records(account).get(circles, id)
-      if (!circle) return reconcile.request(account, from)
-      const to = [from, circle.owner].filter((who) => who !== account)
-      await records(account).update((batch) => delivery.send(batch, account, keyWanted, { circle: id, epoch }, to))
-      if (isFirstAsk(account, `${id} ${epoch}`)) await askOwner(account, circle)
-    },
-  }
+  return { sharedCircle, offerOf, adopt, cardsOf, learnCards, leaveAgain, isBehind }
 }
 
 function ignoreInvalid(error: unknown): undefined {

@@ -30,7 +30,7 @@ export async function rosterOf(
   records: RecordReader,
   account: Did,
   circle: StoredCircle,
-  { isHeld, now }: { isHeld: boolean; now: number },
+  { isHeld, wasAway, now }: { isHeld: boolean; wasAway: boolean; now: number },
 ): Promise<Roster> {
   const grants = new Map((await records.all(postGrants, circle.id)).map(({ value }) => [value.who, value]))
   const waiting = await waitingIn(records, circle)
@@ -50,6 +50,7 @@ export async function rosterOf(
     unconfirmed: new Set([...invited, ...removing]),
     isConfirmed: can(findMember(circle, account), 'view'),
     grants,
-    epoch: hasCurrentKey(circle) && !isHeld ? circle.epoch.id : undefined,
+    mayPassOn: hasCurrentKey(circle) && !isHeld,
+    epoch: hasCurrentKey(circle) && !isHeld && !wasAway ? circle.epoch.id : undefined,
   }
 }

@@ -28,10 +28,7 @@ import {
 import type { AnonymousRoute } from './types.ts'
 
 export interface CirclesDeps {
-  delivery: Pick<
-    Delivery,
-    'contact' | 'isHome' | 'learn' | 'on' | 'onCard' | 'retryNow' | 'send' | 'answer' | 'request' | 'sign' | 'verify' | 'unpark'
-  >
+  delivery: Pick<Delivery, 'contact' | 'isHome' | 'learn' | 'on' | 'onCard' | 'retryNow' | 'send' | 'sign' | 'verify' | 'unpark'>
   reconcile: Reconcile
   people: People
   notifications: Notifications

@@ -39,7 +39,9 @@ export interface Roster {
   isConfirmed: boolean
   /** Who may also read the account's own posts from before their `since`, if made from that time on and up to that epoch. */
   grants: ReadonlyMap<string, { from: number; lastEpoch: number }>
-  /** The current key's id. Absent while no key belongs to exactly these members, or a restored node awaits its members. */
+  /** Whether the list is good enough for passing on the posts that were made under it. */
+  mayPassOn: boolean
+  /** The current key's id. Absent while no key belongs to exactly these members, or after a restore or a long absence. */
   epoch: string | undefined
 }
 
@@ -57,7 +59,7 @@ export interface Circles {
   /** Adds the person who used a link, and queues their posts. Errors: `not-found`, `already-there`, `too-large`, `members-awaited`. */
   admit(account: Did, circle: string, who: Did, link: string): Promise<void>
   epochKey(account: Did, circle: string, epoch: string): Promise<string | undefined>
-  /** Asks the sender of a post, and the owner, for an epoch that this node lacks. */
+  /** Asks the sender of a post, the owner and other members for an epoch that this node lacks. */
   askForKey(account: Did, circle: string, epoch: string, from: Did): Promise<void>
   /** Calls `listener` after this node changes a circle's members or settings. Not called for changes that sync brings in. */
   onChange(listener: (account: Did) => Promise<unknown>): void

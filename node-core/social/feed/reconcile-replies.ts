@@ -31,6 +31,7 @@ export function reconcileReplies(deps: FeedDeps, posts: Posts, threads: Threads)
       const reply = replies.find(({ queued }) => queued === id)
       return reply && { id: reply.id, removed: false }
     },
+    isStored: async (account, { id, version }) => (await responses.get(account, id))?.revision === version,
     async provide(account, peer, { id, removed }) {
       if (removed) return Buffer.from(TOMBSTONE + id)
       const reply = await responses.get(account, id)

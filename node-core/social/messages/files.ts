@@ -14,7 +14,7 @@ import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { BlobId, Did } from '../../contract/ids.ts'
 import type { Download, UploadBody } from '../../contract/method.ts'
 import { NONCE_BYTES, openBox, sealBox } from '../../contract/social/share-package.ts'
-import type { SendOptions } from '../../network/delivery/index.ts'
+import { encodeRequest, type Incoming, type SendOptions } from '../../network/delivery/index.ts'
 import { readAtMost } from '../../util/bytes.ts'
 import { createLocks } from '../../util/lock.ts'
 import { checkAttachment, prepareAttachment } from '../redaction/index.ts'
@@ -38,11 +38,22 @@ export function piecesOf(message: StoredMessage): NonNullable<SendOptions['answe
     .map((body) => ({ kind: pieceRequest, body }))
 }
 
+const filesName = (message: string): string => `chat files ${message}`
+const missingFiles = (message: StoredMessage) =>
+  message.files.flatMap(({ blob, size }, index) => (blob ? [] : [requestsFor(message, index, size)]))
+
+/** A message counts as delivered only with its files. Those of a stranger's request are not fetched before it is accepted. */
+export const confirmWithFiles = ({ context, delivery }: MessagesDeps, received: Incoming<{ id: string }>): Promise<void> =>
+  delivery.repair.holdReceipt(received, filesName(received.body.id), async () => {
+    const message = await context.records(received.account).get(messageRecords, received.body.id)
+    return message?.from !== received.from || missingFiles(message).length === 0
+  })
+
 export type Files = ReturnType<typeof createFiles>
 
 export function createFiles(deps: MessagesDeps, stopping: AbortSignal) {
   const { records, blobs, clock, random } = deps.context
-  const { delivery } = deps
+  const { delivery, reconcile } = deps
   const exclusive = createLocks()
   /** By account and sender. */
   const backoffs = new Map<string, { until: number; failures: number }>()
@@ -63,19 +74,28 @@ export function createFiles(deps: MessagesDeps, stopping: AbortSignal) {
   async function* pieces(account: Did, message: StoredMessage, index: number, { key, size }: { key: string; size: number }) {
     const requests = requestsFor(message, index, size)
     let piece = 0
-    try {
-      for await (const { box } of delivery.requestEach(account, message.from, pieceRequest, requests, stopping)) {
-        const plain = await openBox(key, purposeOf(message.id, index, piece), box)
-        if (plain.length !== Math.min(PIECE_BYTES, size - piece++ * PIECE_BYTES)) throw new VivimError('package-invalid')
-        yield plain
-      }
-    } catch (error) {
-      // All files are asked for now, because each round through the mailboxes can take days.
-      for (const [at, file] of isVivimError(error, 'peer-unreachable') ? message.files.entries() : [])
-        if (!file.blob) await delivery.requestLater(account, message.from, pieceRequest, requestsFor(message, at, file.size))
-      throw error
+    for await (const { box } of delivery.requestEach(account, message.from, pieceRequest, requests, stopping)) {
+      const plain = await openBox(key, purposeOf(message.id, index, piece), box)
+      if (plain.length !== Math.min(PIECE_BYTES, size - piece++ * PIECE_BYTES)) throw new VivimError('package-invalid')
+      yield plain
     }
   }
+
+  reconcile.addFiles(async (account) => {
+    const { items } = await records(account).list(fetchRecords, { limit: FETCHES_PER_RUN })
+    const messages = await records(account).getMany(
+      messageRecords,
+      items.map(({ key }) => key),
+    )
+    return messages
+      .filter((message) => message !== undefined)
+      .flatMap((message) =>
+        missingFiles(message).map((bodies) => ({
+          author: message.from,
+          pieces: bodies.map((body) => encodeRequest({ kind: pieceRequest, body })),
+        })),
+      )
+  })
 
   /** Returns the file of an accepted message, after fetching it if necessary. */
   const fetchFile = (account: Did, id: string, index: number) =>
@@ -85,22 +105,29 @@ export function createFiles(deps: MessagesDeps, stopping: AbortSignal) {
       if (!message || !file) throw new VivimError('not-found')
       if (file.blob) return { ...file, blob: file.blob }
       const { id: blob } = await blobs.put(account, Readable.from([await buffer(pieces(account, message, index, file))]))
-      await records(account).update(async (batch) => {
+      const isWhole = await records(account).update(async (batch) => {
         const current = await batch.get(messageRecords, id)
-        if (!current) return
+        if (!current) return false
         const files = current.files.with(index, { ...file, blob })
         batch.put(messageRecords, id, { ...current, files })
-        if (files.every((one) => one.blob)) batch.delete(fetchRecords, id)
+        const hasAll = files.every((one) => one.blob)
+        if (hasAll) batch.delete(fetchRecords, id)
+        return hasAll
       })
+      if (isWhole) await delivery.repair.releaseReceipts(account, filesName(id))
       return { ...file, blob }
     })
+
+  /** Whether all pieces of the message's files have come by mail. */
+  const hasArrived = (account: Did, message: StoredMessage): Promise<boolean> =>
+    delivery.hasReplies(account, message.from, pieceRequest, missingFiles(message).flat())
 
   /** Returns the time of the next attempt. */
   async function prefetch(account: Did, id: string): Promise<number> {
     const message = await records(account).get(messageRecords, id)
     const sender = `${account} ${message?.from}`
     const { until = 0, failures = 0 } = backoffs.get(sender) ?? {}
-    if (until > clock.now()) return until
+    if (until > clock.now() && !(message && (await hasArrived(account, message)))) return until
     try {
       for (const index of message?.files.keys() ?? []) await fetchFile(account, id, index)
       backoffs.delete(sender)
@@ -108,6 +135,8 @@ export function createFiles(deps: MessagesDeps, stopping: AbortSignal) {
       if (stopping.aborted) return Infinity
       if (!isVivimError(error)) throw error
       if (error.retryable && message && message.time > clock.now() - GIVE_UP_MS) {
+        for (const bodies of error.code === 'peer-unreachable' ? missingFiles(message) : [])
+          reconcile.requestFile(account, message.from, pieceRequest, bodies)
         const next = clock.now() + backoff(RETRY_DELAYS, failures + 1)
         backoffs.set(sender, { until: next, failures: failures + 1 })
         return next
@@ -126,8 +155,8 @@ export function createFiles(deps: MessagesDeps, stopping: AbortSignal) {
         if (!stopping.aborted) next = Math.min(next, await withAllowance('content', () => prefetch(account, key)))
       return next
     },
-    /** Ends the back-off for a sender who is evidently online. */
-    heardFrom: (account: Did, from: Did): void => void backoffs.delete(`${account} ${from}`),
+    /** Ends the back-off for a sender who is online or has mailed something. False if there was none. */
+    heardFrom: (account: Did, from: Did): boolean => backoffs.delete(`${account} ${from}`),
     async upload(account: Did, body: UploadBody): Promise<{ blob: BlobId; size: number; mime: string; check: FileCheck }> {
       const tooLarge = () => new VivimError('too-large', 'An attachment can be at most 32 MiB.')
       const given = await readAtMost(body.bytes, chatLimits.fileBytes, tooLarge)
@@ -143,7 +172,14 @@ export function createFiles(deps: MessagesDeps, stopping: AbortSignal) {
       return stored.equals(bytes) ? { id: blob, size: stored.length } : await blobs.put(account, Readable.from([bytes]))
     },
     async download(account: Did, message: string, index: number): Promise<Download> {
-      const { blob, name, mime } = await fetchFile(account, message, index)
+      const { blob, name, mime } = await fetchFile(account, message, index).catch(async (error: unknown) => {
+        // Summaries no longer list a file whose download was given up, so opening it asks for it.
+        const isGivenUp = isVivimError(error, 'peer-unreachable') && !(await records(account).get(fetchRecords, message))
+        const stored = isGivenUp && (await records(account).get(messageRecords, message))
+        if (stored)
+          for (const bodies of missingFiles(stored)) await delivery.requestLater(account, stored.from, pieceRequest, bodies)
+        throw error
+      })
       const size = await blobs.size(account, blob)
       if (size === undefined) throw new VivimError('blob-awaited')
       return {

@@ -7,28 +7,27 @@ import type { Did } from '../../contract/ids.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import type { SearchSource } from '../search/index.ts'
 import { createCallLog, type LogCall } from './call-log.ts'
+import { type ChatSteps, catchUpChats } from './catch-up.ts'
 import { activityRecords } from './collections.ts'
-import { compareNumbers } from './compare.ts'
 import type { MessagesDeps } from './deps.ts'
 import { messagesExport } from './export.ts'
-import { createFiles } from './files.ts'
+import { confirmWithFiles, createFiles } from './files.ts'
 import { chatHandlers } from './handlers.ts'
 import { createHistory } from './history.ts'
 import { receiveMessages } from './incoming.ts'
 import { createKeys } from './keys.ts'
 import { createLive } from './live.ts'
-import { recoverLostChats } from './lost-chats.ts'
 import { createMaintenance } from './maintenance.ts'
 import { createAdvance } from './outgoing.ts'
 import { createPrekeys } from './prekeys.ts'
 import { createRepair } from './repair.ts'
-import { reconcileGroups } from './restored.ts'
+import { holdGroups } from './restored.ts'
 import { directChat } from './roster.ts'
 import { messageSearchSource } from './search.ts'
 import { createSessions } from './sessions.ts'
 import { createTurns, type Turn } from './turn.ts'
 import { createViews } from './views.ts'
-import { directId } from './wire.ts'
+import { dataMessage, directId, firstMessage } from './wire.ts'
 
 export function createMessages(
   context: MessagesDeps['context'],
@@ -36,9 +35,11 @@ export function createMessages(
 ): Feature<typeof chats> & {
   hasChatWith(account: Did, peer: Did): Promise<boolean>
   logCall: LogCall
+  chatSteps: ChatSteps
   searchSource: SearchSource
 } {
   const deps = { context, ...others }
+  const { delivery } = deps
   const stopping = new AbortController()
   const history = createHistory(deps)
   const sessions = createSessions(context)
@@ -61,9 +62,10 @@ export function createMessages(
   const advance = createAdvance(deps, { keys, prekeys, repair, schedule })
   const maintenance = createMaintenance(deps, { history, sessions, prekeys, withChatLock, advance })
   receiveMessages(deps, { history, keys, prekeys, withChatLock, advance, repair, schedule })
-  reconcileGroups(deps, withChatLock, advance)
-  compareNumbers(deps, history, withChatLock, advance)
-  recoverLostChats(deps, keys, withChatLock)
+  delivery.on(dataMessage, (message) => confirmWithFiles(deps, message))
+  delivery.on(firstMessage, (message) => confirmWithFiles(deps, message))
+  holdGroups(deps, withChatLock, advance)
+  const chatSteps = catchUpChats(deps, { history, keys, repair, withChatLock, advance })
   // Two people who follow each other exchange keys at once, so that even their first message is protected by the ratchet.
   deps.people.onFollower(async (account, peer) => {
     if (!isDid(peer) || !(await deps.people.isTrusted(account, peer))) return
@@ -76,9 +78,13 @@ export function createMessages(
   })
   // Files have their own task, so that a large download delays no message.
   const fetching = createHomeTask(context, { name: 'fetching attachments', isHome: deps.delivery.isHome, run: files.prefetchAll })
+  deps.delivery.onContact((account, who) => {
+    if (files.heardFrom(account, who)) void fetching.openAccount?.(context.accountOf(account))
+  })
 
   return {
     handlers: chatHandlers(deps, { history, views, files, live, withChatLock, advance, discard: maintenance.discard }),
+    chatSteps,
     searchSource: messageSearchSource(deps),
     logCall: createCallLog(deps, history, withChatLock),
     exporter: messagesExport(deps, views),

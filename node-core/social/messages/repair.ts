@@ -1,5 +1,11 @@
-/** Asks senders for the messages that are missing here, and answers such requests. Both are queued, so they work through mailboxes. */
+/**
+ * Encrypts messages again for a member who lacks them. A copy that this node could not decrypt is asked for with `chats.resend`,
+ * which stays in order with the chat's key changes. A gap in the numbers is left to the catch-up exchange.
+ */
+import { chatLimits } from '../../contract/api/social/chats.ts'
+import { ignoreErrors } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
+import { supports } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import {
   departureOf,
@@ -15,7 +21,7 @@ import {
 import type { MessagesDeps } from './deps.ts'
 import type { History } from './history.ts'
 import { RETRY_MS } from './keys.ts'
-import { positionOf } from './missed.ts'
+import { NO_TIME, positionOf } from './missed.ts'
 import { highestIn, lacking, type Numbers, rangesIn } from './numbers.ts'
 import type { Missed } from './sessions.ts'
 import { RESEND_SCAN, type Turn } from './turn.ts'
@@ -28,12 +34,17 @@ const REQUESTS_PER_HOUR = 30
 const UNPARK_MS = 500
 /** A mailbox may hand over its messages in any order. */
 const GAP_MS = 10_000
+const ENVELOPE_BYTES = 4096
 const LOOKUPS_AT_ONCE = 100
 
 export type Schedule = (account: Did, chat: string, at: number) => void
 export type Repair = ReturnType<typeof createRepair>
 
-export function createRepair({ context: { records, clock }, delivery }: MessagesDeps, history: History, schedule: Schedule) {
+export function createRepair(
+  { context: { records, clock }, delivery, reconcile }: MessagesDeps,
+  history: History,
+  schedule: Schedule,
+) {
   const mayRequest = createRateLimiter(clock, REQUESTS_PER_HOUR)
 
   async function isStillMissing({ account, chat }: Turn, who: Did, { ids, gap }: Missed): Promise<boolean> {
@@ -59,6 +70,8 @@ export function createRepair({ context: { records, clock }, delivery }: Messages
       if (missed.due > now && missed.due <= now + GAP_MS) return missed.due
     }
     if (!mayRequest(account, chat.state === 'request' ? '' : `${chat.id} ${who}`)) return now + RETRY_MS
+    const isGap = missed.gap && missed.ids?.length === 0 && missed.after === NO_TIME && memberOf(chat, who)
+    if (isGap && supports(await delivery.contact(account, who), 'catch-up')) return void reconcile.request(account, who)
     const have = await history.numbersFrom(account, chat.id, who)
     // A stranger's request is not in the log, so its numbers are not known.
     turn.send(resendMessage, { chat: chat.id, after: missed.after, at, ...(chat.state !== 'request' && { have }) }, [who])
@@ -95,6 +108,28 @@ export function createRepair({ context: { records, clock }, delivery }: Messages
     return !isConfirmed || message.time > clock.now() - RESEND_AGE_MS
   }
 
+  /** Messages without files are counted together, and first. */
+  async function withinLimit(account: Did, who: Did, messages: readonly StoredMessage[]): Promise<StoredMessage[]> {
+    const { texts = [], files = [] } = Object.groupBy(messages, (one) => (one.files.length > 0 ? 'files' : 'texts'))
+    const allowed: StoredMessage[] = []
+    for (const some of [texts, ...files.map((one) => [one])].filter(({ length }) => length > 0)) {
+      const sizes = some.flatMap((one) => [
+        ENVELOPE_BYTES,
+        Buffer.byteLength(JSON.stringify(one)),
+        ...one.files.map(({ size }) => size),
+      ])
+      // Larger files do not travel with their message.
+      const bytes = Math.min(
+        some === texts ? Infinity : chatLimits.fileBytes,
+        sizes.reduce((sum, size) => sum + size),
+      )
+      await delivery.repair
+        .charge(account, who, bytes, 'file')
+        .then(() => allowed.push(...some), ignoreErrors('too-many-requests'))
+    }
+    return allowed
+  }
+
   return {
     async requestMissed(turn: Turn): Promise<void> {
       for (const [who, missed] of Object.entries(turn.session.missed) as [Did, Missed][]) {
@@ -105,15 +140,17 @@ export function createRepair({ context: { records, clock }, delivery }: Messages
         } else if (again < Infinity) schedule(turn.account, turn.chat.id, again)
       }
     },
-    /** Plans to encrypt again what a member asks for and may have. */
-    async resend(turn: Turn, who: Did, { after, have, at }: Resend): Promise<void> {
+    /** Plans to encrypt again what a member asks for and may have, within their daily limit. Later messages are on their way. */
+    async resend(turn: Turn, who: Did, { after, have, at }: Resend, before = Infinity): Promise<void> {
       const { account, chat, session } = turn
       const since = Math.max(after, memberOf(chat, who)?.since ?? Infinity)
       const byTime = (await history.since(account, chat, since, RESEND_SCAN)).filter(
         ({ time, number }) => time > after && !(have && number),
       )
+      const wanted: StoredMessage[] = []
       for (const message of [...byTime, ...(have ? await numbered(turn, who, have) : [])])
-        if (await mayResend(turn, message, who)) turn.defer(message, who)
+        if (message.time <= before && (await mayResend(turn, message, who))) wanted.push(message)
+      for (const message of await withinLimit(account, who, wanted)) turn.defer(message, who)
       if (isLive(chat)) {
         session.waits[who] = at
         turn.changed = true

@@ -12,7 +12,6 @@ import { messageNumber, numbers, seriesName } from './numbers.ts'
 export const PIECE_BYTES = 512 * 1024
 /** A welcome holds every member's credential, and must fit one delivery. */
 export const MAX_KEY_PACKAGE_BYTES = 9 * 1024
-export const MAX_KNOWN_CHATS = 1000
 const bytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array)
 
 export const directId = (a: Did, b: Did): string => scopedId('direct-chat', ...[a, b].sort())
@@ -20,7 +19,7 @@ export const groupId = (key: string): string => scopedId('group-chat', key)
 export const messageId = (chat: string, from: Did, key: string): string => scopedId('chat-message', chat, from, key)
 
 /** An era is one MLS group. The owner starts a new era when it has no ratchet state, for example after a restore. */
-const position = z.object({ era: time, epoch: count })
+export const position = z.object({ era: time, epoch: count })
 export type Position = z.output<typeof position>
 export const compare = (a: Position, b: Position): number => a.era - b.era || a.epoch - b.epoch
 
@@ -51,7 +50,6 @@ const unsignedRoster = z.object({
 /** Signed by the owner, so that members can return a roster that the owner has lost in a restore. */
 export const rosterStatement = defineMessage('chats.roster', unsignedRoster)
 export const roster = unsignedRoster.extend({ signed: bytes.refine(({ length }) => length <= 48 * 1024).optional() })
-export const rosterRequest = defineRequest('chats.get-roster', z.object({ chat: chatId }), bytes.nullable())
 export type Roster = z.output<typeof roster>
 
 /** Changes an earlier message. The new text of an edit is that of the message that carries the change. */
@@ -142,11 +140,6 @@ export const resendMessage = defineMessage(
   inChat,
 )
 export type Resend = z.output<typeof resendMessage.schema>
-
-/** From a restored node, with the chats that it shares with the recipient. The recipient invites it to the others. */
-export const restoredMessage = defineMessage('chats.restored', z.object({ known: z.array(chatId).max(MAX_KNOWN_CHATS) }), {
-  optional: true,
-})
 
 export const typingRequest = defineRequest('chats.typing', z.object({ chat: chatId }), z.object({}))
 export const pieceRequest = defineRequest(

@@ -7,6 +7,7 @@ export {
   acceptMessage,
   blockMessage,
   followMessage,
+  keptRelations,
   moveMessage,
   profileMessage,
   rejectMessage,
@@ -14,4 +15,5 @@ export {
   reportMessage,
   unfollowMessage,
 } from './messages.ts'
+export type { RelationSteps } from './recovery.ts'
 export type { OwnProfile, People, Relation, RemoteProfile } from './types.ts'

@@ -26,11 +26,7 @@ export const relationStatement = defineMessage(
   }),
 )
 /** The asker's own statements about the follows that still hold, each with the follow's id. */
-export const relationsRequest = defineRequest(
-  'people.get-relations',
-  z.object({}),
-  z.array(z.object({ proof, follow: z.string().max(2048) })).max(3),
-)
+export const keptRelations = z.array(z.object({ proof, follow: z.string().max(2048) })).max(3)
 
 /** `follow` is the message id of the follow concerned: for a Fediverse follower, the id of their Follow activity. */
 const aboutFollow = z.object({ follow: reference, profile: remoteProfile.optional() })

@@ -12,7 +12,7 @@ import { createLookups } from './lookups.ts'
 import { createMedia } from './media.ts'
 import { createProfile, requireProfile } from './profile.ts'
 import type { Profiles } from './profiles.ts'
-import { recoverRelations } from './recovery.ts'
+import { type RelationSteps, recoverRelations } from './recovery.ts'
 import { relationHandlers } from './relations.ts'
 import { reportHandlers } from './reports.ts'
 import { createRequests } from './requests.ts'
@@ -25,7 +25,7 @@ const passesBlock = /^people\.(unfollow|reject|block|report)$|^(circles?|consent
 export function createPeople(
   context: PeopleDeps['context'],
   { profiles, ...others }: Omit<PeopleDeps, 'context'> & { profiles: Profiles },
-): People & Feature<typeof people> {
+): People & { relationSteps: RelationSteps } & Feature<typeof people> {
   const deps = { context, ...others }
   const { records } = context
   const { delivery } = deps
@@ -37,7 +37,7 @@ export function createPeople(
 
   const followListeners: Parameters<People['beforeFollow']>[0][] = []
   const relations = relationHandlers(deps, directory, follows, requests)
-  recoverRelations(deps, directory)
+  const relationSteps = recoverRelations(deps, directory)
 
   async function keysOf(account: Did, collection: Collection<unknown>, group?: string): Promise<ReadonlySet<string>> {
     const { cached, all } = records(account)
@@ -53,6 +53,7 @@ export function createPeople(
   delivery.extend({ filter: async ({ account, peer, type }) => passesBlock.test(type) || !(await isBlocked(account, peer)) })
 
   return {
+    relationSteps,
     ...profile,
     ...directory,
     ...createLookups(context, directory),

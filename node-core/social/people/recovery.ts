@@ -12,10 +12,11 @@ import { blocked, followers, following, ownProfile, SELF } from './collections.t
 import type { PeopleDeps } from './deps.ts'
 import type { Directory } from './directory.ts'
 import { createHandles } from './handles.ts'
-import { relationStatement, relationsRequest } from './messages.ts'
+import { keptRelations, relationStatement } from './messages.ts'
 
 const FOLLOWERS_ASKED = 100
 
+type Kept = z.output<typeof keptRelations>
 type Statement = z.output<typeof relationStatement.schema>
 
 /** Contacts' signed statements by relation and signer, kept to return after they lose their data. */
@@ -40,12 +41,15 @@ export const signRelation = async (
 ): Promise<Uint8Array | undefined> =>
   isDid(statement.who) ? await delivery.sign(account, relationStatement, statement) : undefined
 
-export function recoverRelations(deps: PeopleDeps, directory: Directory): void {
+/** The single steps, for nodes that do not know the catch-up exchange. */
+export type RelationSteps = ReturnType<typeof recoverRelations>
+
+export function recoverRelations(deps: PeopleDeps, directory: Directory) {
   const { delivery, reconcile, notifications } = deps
   const { records } = deps.context
   const accountByHandle = createHandles(deps)
 
-  delivery.answer(relationsRequest, async ({ account, from }) => {
+  async function keptFor(account: Did, from: string): Promise<Kept> {
     const { get } = records(account)
     const [theirs, ours] = [await get(followers, from), await get(following, from)]
     const held = { following: theirs, follower: ours?.state === 'accepted' ? ours : undefined, profile: theirs ?? ours }
@@ -55,7 +59,7 @@ export function recoverRelations(deps: PeopleDeps, directory: Directory): void {
       if (current && proof) found.push({ proof, follow: current.follow })
     }
     return found
-  })
+  }
 
   async function restoreRelation(
     account: Did,
@@ -80,8 +84,29 @@ export function recoverRelations(deps: PeopleDeps, directory: Directory): void {
     notifications.refresh(account, 'people')
   }
 
+  /** Statements are accepted once after each restore, so that a contact cannot undo a later unfollow. */
+  const areWanted = (account: Did, peer: Did): boolean => reconcile.needsRecovery(account, `relations ${peer}`)
+
+  async function restore(account: Did, peer: Did, returned: Kept): Promise<void> {
+    const backup = reconcile.restoredFrom(account)
+    if (backup === undefined || !areWanted(account, peer) || returned.length === 0) return
+    for (const { proof, follow } of returned) {
+      const { from, time, body } = await delivery.verify(account, relationStatement, proof)
+      if (from !== account || (body.relation !== 'profile' && body.who !== peer)) throw new VivimError('proof-invalid')
+      if (time <= backup) continue
+      await restoreRelation(account, peer, body, follow, time)
+      // Lost chats are asked only of people whom the account trusts.
+      if (body.relation === 'following') reconcile.request(account, peer)
+    }
+    await reconcile.markRecovered(account, `relations ${peer}`)
+  }
+
   reconcile.addTopic({
     name: 'people',
+    holdings: z.object({ wantsRelations: z.boolean() }),
+    part: keptRelations,
+    nothing: { wantsRelations: true },
+    authors: async (account) => (await records(account).all(following)).map(({ key }) => key),
     peers(account) {
       // Followers pull on their own schedule, unless they have lost their data. A restored node asks all of them.
       const limit = reconcile.restoredFrom(account) === undefined ? FOLLOWERS_ASKED : 2 ** 30
@@ -90,18 +115,11 @@ export function recoverRelations(deps: PeopleDeps, directory: Directory): void {
         return [...(await records(account).all(following)), ...items].map(({ key }) => key)
       })
     },
-    async update(account, peer, _theirs, signal) {
-      const backup = reconcile.restoredFrom(account)
-      // Statements are accepted once after each restore, so that a contact cannot undo a later unfollow.
-      const step = `relations ${peer}`
-      if (backup === undefined || !reconcile.needsRecovery(account, step)) return
-      const returned = await delivery.request(account, peer, relationsRequest, {}, signal)
-      for (const { proof, follow } of returned) {
-        const { from, time, body } = await delivery.verify(account, relationStatement, proof)
-        if (from !== account || (body.relation !== 'profile' && body.who !== peer)) throw new VivimError('proof-invalid')
-        if (time > backup) await restoreRelation(account, peer, body, follow, time)
-      }
-      if (returned.length > 0) await reconcile.markRecovered(account, step)
+    holds: async ({ account, peer }) => ({ wantsRelations: areWanted(account, peer) }),
+    async *supply({ account, peer }, { wantsRelations }) {
+      if (wantsRelations) yield await keptFor(account, peer)
     },
+    take: ({ account, peer }, returned) => restore(account, peer, returned),
   })
+  return { keptFor, areWanted, restore }
 }

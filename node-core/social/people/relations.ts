@@ -16,7 +16,7 @@ import type { Requests } from './requests.ts'
 import { personOf } from './rules.ts'
 
 export function relationHandlers(
-  { context: { records }, delivery, notifications }: PeopleDeps,
+  { context: { records }, delivery, notifications, reconcile }: PeopleDeps,
   directory: Directory,
   follows: Follows,
   requests: Requests,
@@ -83,6 +83,8 @@ export function relationHandlers(
     }),
     'people.unblock': change(async (batch, account, id) => {
       if (!isDid(id) && (await batch.get(blocked, id))) delivery.send(batch, account, blockMessage, { active: false }, [id])
+      // What they sent during the block was refused.
+      if (isDid(id) && (await batch.get(blocked, id))) batch.afterCommit(() => reconcile.request(account, id))
       batch.delete(blocked, id)
     }),
   } satisfies Partial<Handlers<typeof people>>

@@ -1,130 +1,90 @@
-/** One comparison with one contact: a digest, a summary if the digests differ, and then each topic's own requests. */
-import { hash } from 'node:crypto'
-import { LRUCache } from 'lru-cache'
+/** The three steps of an exchange, on any route: write a summary, answer one, and store an answer. */
+import type { z } from 'zod'
 import { withAllowance } from '../../base/allowance.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
-import type { Did } from '../../contract/ids.ts'
-import { type Delivery, isDid } from '../../network/delivery/index.ts'
-import { createLocks } from '../../util/lock.ts'
-import { entryLimit } from '../../util/lru-limit.ts'
-import { MAX_SUMMARY_ENTRIES, summaryRequest } from './messages.ts'
-import type { Topic } from './types.ts'
+import { type Did, toBase32 } from '../../contract/ids.ts'
+import { toCbor } from '../../network/delivery/index.ts'
+import { MAX_SUBJECTS, type Page, type Summary } from './messages.ts'
+import type { Answered, Asked, Topic } from './types.ts'
 
-const SUMMARY_TIMEOUT_MS = 30_000
-const EXCHANGE_TIMEOUT_MS = 10 * 60_000
-const PAIRS = 20_000
+/** A page ends once it is this large. Compressed, it usually stays below the size that relays keep for only a week. */
+const PAGE_BYTES = 192 * 1024
+const MAX_REFUSED_PARTS = 20
 
-type Entry = [topic: string, key: string, mark: string]
+/** Who sent a summary to whom, and when. */
+export type Origin = Pick<Asked, 'account' | 'peer' | 'time' | 'isLive'>
+export type Exchange = ReturnType<typeof createExchange>
+
 interface ExchangeDeps {
-  delivery: Pick<Delivery, 'answer' | 'request'>
   topics(): readonly Topic[]
-  /** Called when a peer's digest differs from this node's. */
-  differs(account: Did, peer: Did): void
-  stopping: AbortSignal
-}
-/** The state of an account's comparisons with one contact. */
-export interface Pair {
-  /** When the two last compared, by the monotonic clock. */
-  compared?: number
-  /** Whether this node has asked the peer since it started, and not only answered. */
-  hasPulled?: boolean
-  /** The digests of both sides after a complete exchange. The same difference is not searched twice. */
-  settled?: string
-  problem?: { error: string; time: number }
+  isRestored(account: Did): boolean
 }
 
-const digestOf = (entries: readonly Entry[]): string =>
-  hash(
-    'sha256',
-    entries
-      .map((entry) => JSON.stringify(entry))
-      .sort()
-      .join(),
-    'base64url',
-  )
+function parsed<T>(schema: z.ZodType<T>, value: unknown): T {
+  const result = schema.safeParse(value)
+  if (!result.success) throw new VivimError('summary-invalid')
+  return result.data
+}
 
-export function createExchange(
-  { clock, records }: ContextWith<'clock' | 'records'>,
-  { delivery, topics, differs, stopping }: ExchangeDeps,
-) {
-  const pairs = new LRUCache<`${Did} ${Did}`, Pair>(entryLimit(PAIRS))
-  const exclusive = createLocks()
-  function pairOf(account: Did, peer: Did): Pair {
-    const pair = pairs.get(`${account} ${peer}`) ?? {}
-    pairs.set(`${account} ${peer}`, pair)
-    return pair
-  }
-
-  async function summarize(account: Did, peer: Did): Promise<Entry[]> {
+export function createExchange({ random, records }: ContextWith<'random' | 'records'>, { topics, isRestored }: ExchangeDeps) {
+  async function summarize(account: Did, peer: Did, { help, detail }: Pick<Summary, 'help' | 'detail'>): Promise<Summary> {
     await records(account).assertIndexed()
-    const entries: Entry[] = []
-    for (const topic of topics())
-      for (const [key, mark] of (await topic.summarize?.(account, peer)) ?? []) entries.push([topic.name, key, mark])
-    return entries.slice(0, MAX_SUMMARY_ENTRIES)
+    const holdings: Summary['holdings'] = {}
+    for (const topic of topics()) holdings[topic.name] = await topic.holds({ account, peer, help, detail })
+    return { id: toBase32(random(16)), isRestored: isRestored(account), help, detail, holdings }
   }
 
-  delivery.answer(summaryRequest, async ({ account, from, body }) => {
-    if (!isDid(from) || from === account) throw new VivimError('forbidden')
-    const entries = await summarize(account, from)
-    if (digestOf(entries) === body.digest) {
-      pairOf(account, from).compared = clock.monotonic()
-      return null
-    }
-    if (!body.isAnswer) differs(account, from)
-    return entries
-  })
+  /** Error: `summary-invalid`. */
+  const holdingsIn = ({ holdings }: Summary): [Topic, unknown][] =>
+    topics().flatMap((topic) => (topic.name in holdings ? [[topic, parsed(topic.holdings, holdings[topic.name])]] : []))
 
-  async function run(account: Did, peer: Did, pair: Pair, { isAnswer = false, thorough = false }): Promise<void> {
-    const within = (milliseconds: number): AbortSignal => AbortSignal.any([stopping, AbortSignal.timeout(milliseconds)])
-    const own = await summarize(account, peer)
-    const reply = await delivery
-      .request(account, peer, summaryRequest, { digest: digestOf(own), isAnswer }, within(SUMMARY_TIMEOUT_MS))
-      .catch((error: unknown) => {
-        // Without a cause, this error comes from an older node that does not know the request. With one, its reply is malformed.
-        if (!isVivimError(error, 'envelope-invalid')) throw error
-        if (error.cause) throw new VivimError('summary-invalid', undefined, { cause: error })
-      })
-    pair.compared = clock.monotonic()
-    pair.hasPulled = true
-    if (reply === undefined) return
-    const theirs = reply ?? own
-    if (!thorough && pair.settled === digestOf(own) + digestOf(theirs)) return
-    const signal = within(EXCHANGE_TIMEOUT_MS)
-    let failure: VivimError | undefined
-    for (const topic of topics()) {
-      const summary = new Map(theirs.flatMap(([name, key, mark]) => (name === topic.name ? [[key, mark] as const] : [])))
-      await topic.update(account, peer, summary, signal).catch((error: unknown) => {
-        if (!isVivimError(error) || error.code === 'peer-unreachable') throw error
-        failure ??= error
-      })
+  /** An answer without a summary of its own has no pages if nothing is missing. */
+  async function* answer(origin: Origin, theirs: Summary, withSummary: boolean): AsyncGenerator<Page, undefined> {
+    const { id, isRestored, help, detail } = theirs
+    await records(origin.account).assertIndexed()
+    const parts: Page['parts'] = []
+    let [number, size] = [0, 0]
+    for (const [topic, holdings] of holdingsIn(theirs))
+      for await (const part of topic.supply({ ...origin, isRestored, help, detail }, holdings)) {
+        size += toCbor(part).length
+        if (parts.push([topic.name, part]) < MAX_SUBJECTS && size < PAGE_BYTES) continue
+        yield { id, number: number++, parts: parts.splice(0), isLast: false }
+        size = 0
+      }
+    const inReturn = { help: help.map(({ scope }) => ({ scope })), detail }
+    const summary = withSummary ? await summarize(origin.account, origin.peer, inReturn) : undefined
+    if (summary || parts.length > 0) yield { id, number, parts, isLast: true, summary }
+  }
+
+  /** Stores what it can, and returns the first error that a part caused. */
+  async function take(answered: Answered, { parts }: Page): Promise<VivimError | undefined> {
+    const errors: VivimError[] = []
+    for (const [name, part] of parts) {
+      const topic = topics().find((one) => one.name === name)
+      try {
+        if (topic) await withAllowance('incoming', () => topic.take(answered, parsed(topic.part, part)))
+      } catch (error) {
+        if (!isVivimError(error)) throw error
+        if (errors.push(error) >= MAX_REFUSED_PARTS) break
+      }
     }
-    if (failure) throw failure
-    pair.settled = digestOf(reply ? await summarize(account, peer) : own) + digestOf(theirs)
+    return errors[0]
   }
 
   return {
-    pairOf,
-    problems: (account: Did) =>
-      [...pairs.entries()].flatMap(([key, { problem }]) =>
-        problem && key.startsWith(account) ? { ...problem, who: key.slice(account.length + 1) } : [],
-      ),
-    /** Returns false if the peer did not answer or sent something invalid. That error is saved in `pair.problem`. */
-    exchange: (account: Did, peer: Did, options: { isAnswer?: boolean; thorough?: boolean }): Promise<boolean> =>
-      exclusive(`${account} ${peer}`, async () => {
-        const pair = pairOf(account, peer)
-        try {
-          await withAllowance('incoming', () => run(account, peer, pair, options))
-          delete pair.problem
-          return true
-        } catch (error) {
-          if (!isVivimError(error)) throw error
-          // `forbidden` is a block, which is not shown to the blocked person.
-          const isFault =
-            !error.retryable && error.status < 499 && !['forbidden', 'domain-blocked', 'network-off'].includes(error.code)
-          if (isFault) pair.problem = { error: error.code, time: clock.now() }
-          return false
-        }
-      }),
+    summarize,
+    answer,
+    take,
+    /** Error: `summary-invalid`. */
+    validate: (theirs: Summary): void => void holdingsIn(theirs),
+    /** The summary of someone who has lost everything. */
+    emptySummary: (help: Summary['help']): Summary => ({
+      id: toBase32(random(16)),
+      isRestored: true,
+      help,
+      detail: 0,
+      holdings: Object.fromEntries(topics().map(({ name, nothing }) => [name, nothing])),
+    }),
   }
 }

@@ -1,3 +1,15 @@
-/** Contacts compare what they should both hold, and fetch the difference. See docs/reference/delivery.md. */
-export { pairScope } from './tree.ts'
-export type { Item, Reconcile } from './types.ts'
+/** Catching up: a node says what it holds, and a contact answers with what is missing. See docs/reference/delivery.md. */
+export { MAX_SUBJECTS } from './messages.ts'
+export {
+  DEPTH,
+  DIGEST_BYTES,
+  digestOf,
+  markOf,
+  packDigests,
+  pairScope,
+  pathOf,
+  supersedes,
+  type Tree,
+  unpackDigests,
+} from './tree.ts'
+export type { Answered, Asked, AwaitedFile, Head, Item, Reconcile, SharedScope } from './types.ts'

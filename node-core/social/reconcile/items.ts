@@ -1,168 +1,160 @@
-/** Reconciles posts and replies: finds the branches that differ, and fetches the items in them. */
-import { isVivimError, VivimError } from '../../contract/errors.ts'
+/** The topic of posts and replies. It supplies the missing ones, and confirms those that arrived without a receipt. */
+import { z } from 'zod'
+import { count } from '../../contract/api/fields.ts'
 import type { Did } from '../../contract/ids.ts'
-import { type Delivery, isDid } from '../../network/delivery/index.ts'
+import type { Delivery, Unconfirmed } from '../../network/delivery/index.ts'
+import type { AskOptions } from './asking.ts'
 import type { Ledger } from './ledger.ts'
-import { compareRequest, DIGESTS_PER_FETCH, fetchRequest, ITEMS_PER_FETCH } from './messages.ts'
-import {
-  differingBranches,
-  digestOf,
-  NODES_PER_REQUEST,
-  packDigests,
-  pathOf,
-  supersedes,
-  type Tree,
-  unpackDigests,
-} from './tree.ts'
-import type { Head, ItemKind, Topic } from './types.ts'
+import { MAX_SUBJECTS } from './messages.ts'
+import { emptySketch, MAX_DETAIL, missingFrom, type Sketch, sketch, sketchOf } from './sketch.ts'
+import { markOf, supersedes } from './tree.ts'
+import type { Asked, Head, ItemKind, SharedScope, Topic } from './types.ts'
 
-const REPLY_BYTES = 400 * 1024
-/** Bounds one comparison of a scope. The next one continues. */
-const MAX_FETCHES = 100
-const MAX_REFUSED_ITEMS = 20
+const MAX_UNCONFIRMED = 100
+/** The room for sketches in a summary. Scopes beyond it get less detail, and then none. */
+const SKETCH_BYTES = 140 * 1024
+
+const name = z.string().max(200)
+const head = z.object({ scope: name, id: name, version: count, removed: z.boolean() })
+const holdings = z.object({
+  scopes: z.array(z.object({ scope: name, firstEpoch: count, sketch: sketch.optional() })).max(MAX_SUBJECTS),
+  /** The sender's own items for which it has no receipt from the recipient. */
+  unconfirmed: z.array(head).max(MAX_UNCONFIRMED),
+})
+const part = z.union([
+  head.extend({ body: z.custom<Uint8Array>((value) => value instanceof Uint8Array && value.length <= 256 * 1024) }),
+  z.object({ stored: z.array(head).max(MAX_UNCONFIRMED) }),
+  /** Too many old items differ for the sketch. */
+  z.object({ scope: name, needsDetail: count.max(MAX_DETAIL) }),
+])
+type Part = z.output<typeof part>
+type ScopedHead = z.output<typeof head>
 
 interface ItemDeps {
-  delivery: Pick<Delivery, 'answer' | 'confirm' | 'request'>
+  delivery: Pick<Delivery, 'repair'>
   ledger: Ledger
   kinds: readonly ItemKind[]
-}
-interface Shared {
-  scope: string
-  kind: ItemKind
-  firstEpoch: number
+  ask(account: Did, peer: Did, options: AskOptions): Promise<void>
 }
 
-export function createItemTopic({ delivery, ledger, kinds }: ItemDeps): Topic {
-  async function sharedWith(account: Did, peer: Did): Promise<Shared[]> {
-    const shared: Shared[] = []
+const sizeOf = ({ listed, table }: Sketch): number => listed.length + table.length
+const isSame = (a: Omit<Head, 'epoch'>, b: Omit<Head, 'epoch'>): boolean =>
+  a.id === b.id && a.version === b.version && a.removed === b.removed
+
+export function createItems({ delivery, ledger, kinds, ask }: ItemDeps) {
+  async function sharedWith(account: Did, peer: Did, use: 'give' | 'take' = 'give'): Promise<SharedScope[]> {
+    const shared: SharedScope[] = []
     for (const kind of kinds)
-      for (const [scope, firstEpoch] of await kind.scopes(account, peer)) shared.push({ scope, kind, firstEpoch })
+      for (const [scope, firstEpoch] of await kind.scopes(account, peer, use)) shared.push({ scope, kind, firstEpoch })
     return shared
   }
-  /** Error: `not-a-member`, also for a scope that does not exist. */
-  async function open(account: Did, from: string, scope: string): Promise<Shared & { tree: Tree; peer: Did }> {
-    const shared = isDid(from) && (await sharedWith(account, from)).find((one) => one.scope === scope)
-    if (!shared) throw new VivimError('not-a-member')
-    return { ...shared, peer: from, tree: await ledger.tree(account, scope) }
-  }
-  const markOf = (tree: Tree, firstEpoch: number): string => tree.branch('', firstEpoch).sum.toString(36)
 
-  delivery.answer(compareRequest, async ({ account, from, body }) => {
-    const { tree, firstEpoch } = await open(account, from, body.scope)
-    return body.nodes.map(({ prefix, children }) => tree.compare(prefix, firstEpoch, unpackDigests(children)))
-  })
-
-  delivery.answer(fetchRequest, async ({ account, from, body: { scope, prefixes, have, after } }) => {
-    const { tree, firstEpoch, kind, peer } = await open(account, from, scope)
-    // Overlapping branches would multiply the work.
-    if (prefixes.toSorted().some((one, index, all) => all[index + 1]?.startsWith(one))) throw new VivimError('summary-invalid')
-    const known = new Set(unpackDigests(have))
-    const missing = prefixes
-      .flatMap((prefix) => tree.list(prefix, firstEpoch))
-      .filter((head) => head.id > after && !known.has(digestOf(head)))
-      .sort((a, b) => (a.id < b.id ? -1 : 1))
-    const items = []
-    let size = 0
-    for (const { id, version, removed } of missing.slice(0, ITEMS_PER_FETCH)) {
-      if (size > REPLY_BYTES) break
-      const item = await ledger.find(account, scope, id)
-      const body = item && (await kind.provide(account, peer, item))
-      size += body?.length ?? 0
-      items.push({ id, version, removed, body })
-    }
-    return { items, more: items.length < missing.length }
-  })
-
-  /** Stores what it can, and then throws the first error that the peer's items caused. */
-  async function pull(
-    account: Did,
-    peer: Did,
-    { scope, kind, firstEpoch }: Shared,
-    tree: Tree,
-    signal: AbortSignal,
-  ): Promise<void> {
-    const branches = await differingBranches(tree, firstEpoch, (nodes) => {
-      const packed = nodes.map(({ prefix, children }) => ({ prefix, children: packDigests(children) }))
-      return delivery.request(account, peer, compareRequest, { scope, nodes: packed }, signal)
-    })
-    const errors: VivimError[] = []
-    let fetches = 0
-    while (branches.length > 0) {
-      const prefixes = branches.splice(0, NODES_PER_REQUEST)
-      const digests = prefixes.flatMap((prefix) => tree.list(prefix, firstEpoch).map(digestOf)).slice(0, DIGESTS_PER_FETCH)
-      const known = new Set(digests)
-      for (let after = '', more = true; more; ) {
-        if (++fetches > MAX_FETCHES) throw new VivimError('too-large')
-        const page = await delivery.request(
-          account,
-          peer,
-          fetchRequest,
-          { scope, prefixes, have: packDigests(digests), after },
-          signal,
-        )
-        // The peer claimed items where this node has none, and then sent nothing.
-        const isEmpty = (prefix: string): boolean => tree.branch(prefix, firstEpoch).count === 0
-        if (page.items.length === 0 && (after ? page.more : page.more || prefixes.some(isEmpty)))
-          throw new VivimError('summary-invalid')
-        for (const item of page.items) {
-          if (item.id <= after || known.has(digestOf(item))) throw new VivimError('envelope-replayed')
-          after = item.id
-          if (!item.body || !supersedes(item, tree.get(item.id))) continue
-          await kind.accept(account, peer, scope, item.body).catch((error: unknown) => {
-            if (!isVivimError(error) || errors.push(error) >= MAX_REFUSED_ITEMS) throw error
-          })
-        }
-        more = page.more
-      }
-    }
-    if (errors[0]) throw errors[0]
-  }
-
-  /** Whether the peer can show this node's version of an item, or a later one. A ledger entry alone does not prove that it is stored. */
-  async function peerHolds(account: Did, peer: Did, scope: string, own: Head, signal: AbortSignal): Promise<boolean> {
-    const prefix = pathOf(own.id)
-    const others = (await ledger.tree(account, scope)).list(prefix, 0).filter(({ id }) => id !== own.id)
-    const question = { scope, prefixes: [prefix], have: packDigests(others.map(digestOf)), after: '' }
-    const { items } = await delivery.request(account, peer, fetchRequest, question, signal)
-    return items.some(
-      ({ id, version, removed, body }) => id === own.id && body && removed === own.removed && version >= own.version,
-    )
-  }
-  /** Counts messages that failed as delivered, if their items have reached the peer by reconciliation. */
-  const confirmHeld = (account: Did, peer: Did, scopes: readonly Shared[], signal: AbortSignal): Promise<void> =>
-    delivery.confirm(account, peer, async (message) => {
-      for (const { scope, kind } of scopes) {
+  /** The account's messages that `peer` has not confirmed, each with the current version of the item that it carries. */
+  async function unconfirmedItems(account: Did, peer: Did): Promise<{ message: Unconfirmed; item: ScopedHead }[]> {
+    const messages = await delivery.repair.unconfirmed(account, peer)
+    const found = []
+    for (const { scope, kind, firstEpoch } of messages.length > 0 ? await sharedWith(account, peer) : []) {
+      const tree = await ledger.tree(account, scope)
+      for (const message of messages) {
         const carried = await kind.itemIn(account, message)
-        const own = carried && (await ledger.tree(account, scope)).get(carried.id)
-        if (own && own.removed === carried.removed && (await peerHolds(account, peer, scope, own, signal))) return true
+        const own = carried && tree.get(carried.id)
+        if (own && own.removed === carried.removed && own.epoch >= firstEpoch)
+          found.push({ message, item: { scope, id: own.id, version: own.version, removed: own.removed } })
       }
-      return false
-    })
+    }
+    return found
+  }
 
-  return {
+  async function* supplyItems(asked: Asked, { scope, kind }: SharedScope, heads: readonly Head[]): AsyncIterable<Part> {
+    const { account, peer, isLive } = asked
+    const help = asked.help.find((one) => one.scope === scope)
+    // Revocations first and then the newest, in case the daily limit cuts the answer short.
+    for (const { id } of heads.toSorted((a, b) => Number(b.removed) - Number(a.removed) || b.version - a.version)) {
+      const item = await ledger.find(account, scope, id)
+      const author = (item && kind.authorOf?.(item)) ?? account
+      if (!item || !(isLive || help || author === account || author === peer)) continue
+      const body = await kind.provide(account, peer, item)
+      if (!body) continue
+      // Over a live connection, the peer downloads the files itself. An author takes a post back only once, so it needs them now.
+      if (!isLive && (author === account || author === peer || help?.filesOf === 'all' || help?.filesOf === author))
+        await delivery.repair.mailFile(account, peer, (await kind.fileOf?.(account, item)) ?? [])
+      yield { scope, id, version: item.version, removed: item.removed, body }
+    }
+  }
+
+  async function storedAmong(account: Did, peer: Did, heads: readonly ScopedHead[]): Promise<ScopedHead[]> {
+    const stored: ScopedHead[] = []
+    for (const { scope, kind, firstEpoch } of heads.length > 0 ? await sharedWith(account, peer, 'take') : [])
+      for (const theirs of heads.filter((one) => one.scope === scope)) {
+        const own = await ledger.find(account, scope, theirs.id)
+        if (own && own.epoch >= firstEpoch && isSame(own, theirs) && (await kind.isStored(account, own))) stored.push(theirs)
+      }
+    return stored
+  }
+
+  const topic: Topic<z.output<typeof holdings>, Part> = {
     name: 'items',
-    peers: async () => [],
-    async summarize(account, peer) {
-      const summary = new Map<string, string>()
+    holdings,
+    part,
+    nothing: { scopes: [], unconfirmed: [] },
+    async marks(account, peer) {
+      const marks = new Map<string, string>()
       for (const { scope, firstEpoch } of await sharedWith(account, peer)) {
         const tree = await ledger.tree(account, scope)
-        if (tree.branch('', firstEpoch).count > 0) summary.set(scope, markOf(tree, firstEpoch))
+        if (tree.branch('', firstEpoch).count > 0) marks.set(scope, markOf(tree, firstEpoch))
       }
-      return summary
+      return marks
     },
-    async update(account, peer, theirs, signal) {
-      let failure: VivimError | undefined
-      const scopes = (await sharedWith(account, peer)).filter(({ scope }) => theirs.has(scope))
-      for (const shared of scopes) {
-        const tree = await ledger.tree(account, shared.scope)
-        if (theirs.get(shared.scope) === markOf(tree, shared.firstEpoch)) continue
-        await pull(account, peer, shared, tree, signal).catch((error: unknown) => {
-          if (!isVivimError(error) || error.code === 'peer-unreachable') throw error
-          failure ??= error
-        })
+    async holds({ account, peer, help, detail }) {
+      const isWanted = ({ scope }: SharedScope): number => Number(help.some((one) => one.scope === scope))
+      const shared = (await sharedWith(account, peer, 'take')).sort((a, b) => isWanted(b) - isWanted(a)).slice(0, MAX_SUBJECTS)
+      const scopes = []
+      let room = SKETCH_BYTES
+      for (const { scope, firstEpoch } of shared) {
+        const heads = (await ledger.tree(account, scope)).all(firstEpoch)
+        const levels = [detail, 0].values().map((level) => sketchOf(heads, level))
+        const fitting = levels.find((one) => sizeOf(one) <= room)
+        room -= fitting ? sizeOf(fitting) : 0
+        scopes.push({ scope, firstEpoch, sketch: fitting })
       }
-      if (failure) throw failure
-      await confirmHeld(account, peer, scopes, signal)
+      return { scopes, unconfirmed: (await unconfirmedItems(account, peer)).slice(0, MAX_UNCONFIRMED).map(({ item }) => item) }
+    },
+    async *supply(asked, theirs) {
+      const { account, peer, detail } = asked
+      const stored = await storedAmong(account, peer, theirs.unconfirmed)
+      if (stored.length > 0) yield { stored }
+      // The outbox mails these again.
+      const unconfirmed = asked.isLive ? [] : await unconfirmedItems(account, peer)
+      const queued = new Set(unconfirmed.flatMap(({ message, item }) => (message.state === 'failed' ? [] : item.id)))
+      for (const shared of await sharedWith(account, peer)) {
+        const { scope } = shared
+        const unnamed = { firstEpoch: 0, sketch: asked.isRestored ? emptySketch : undefined }
+        const { firstEpoch, sketch: known } = theirs.scopes.find((one) => one.scope === scope) ?? unnamed
+        if (!known) continue
+        const heads = (await ledger.tree(account, scope)).all(Math.max(firstEpoch, shared.firstEpoch))
+        const { missing, isComplete } = missingFrom(known, heads)
+        // Beyond the most detailed sketch, only sending everything is sure to close the gap.
+        const wanted = (isComplete || detail < MAX_DETAIL ? missing : heads).filter(({ id }) => !queued.has(id))
+        yield* supplyItems(asked, shared, wanted)
+        if (!isComplete && detail < MAX_DETAIL) yield { scope, needsDetail: detail + 1 }
+      }
+    },
+    async take({ account, peer }, given) {
+      if ('stored' in given) {
+        for (const { message, item } of await unconfirmedItems(account, peer))
+          if (given.stored.some((one) => one.scope === item.scope && isSame(one, item)))
+            await delivery.repair.confirm(account, peer, message.id)
+        return
+      }
+      const { scope } = given
+      const kind = (await sharedWith(account, peer, 'take')).find((one) => one.scope === scope)?.kind
+      if (!kind) return
+      if ('body' in given) {
+        if (supersedes(given, await ledger.find(account, scope, given.id))) await kind.accept(account, peer, scope, given.body)
+      } else if ((await ledger.tree(account, scope)).branch('', 0).count > 0)
+        await ask(account, peer, { help: [{ scope }], detail: given.needsDetail, reason: `${scope} ${given.needsDetail}` })
     },
   }
+  return { topic, sharedWith, unconfirmedItems, tree: ledger.tree }
 }
+export type Items = ReturnType<typeof createItems>

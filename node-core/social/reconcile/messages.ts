@@ -1,48 +1,68 @@
-/** The requests of reconciliation. A node only ever pulls, so each side checks what it gives and what it takes. */
+/** The wire format of catching up. A summary says what a node holds, and the pages of its answer bring what is missing. */
+import { deflateRawSync, inflateRawSync } from 'node:zlib'
 import { z } from 'zod'
 import { count } from '../../contract/api/fields.ts'
-import { defineRequest } from '../../network/delivery/index.ts'
-import { DEPTH, DIGEST_BYTES, NODES_PER_REQUEST } from './tree.ts'
+import { attempt } from '../../contract/attempt.ts'
+import { VivimError } from '../../contract/errors.ts'
+import { defineMessage, defineRequest, fromCbor, toCbor } from '../../network/delivery/index.ts'
+import { MAX_DETAIL } from './sketch.ts'
 
-export const MAX_SUMMARY_ENTRIES = 1000
-export const DIGESTS_PER_FETCH = 20_000
-export const ITEMS_PER_FETCH = 200
+/** The most circles, chats or scopes in one summary. */
+export const MAX_SUBJECTS = 1000
+const MAX_SUMMARY_BYTES = 196 * 1024
+const MAX_UNPACKED_BYTES = 1024 * 1024
 
-const bytes = (most: number) => z.custom<Uint8Array>((value) => value instanceof Uint8Array && value.length <= most)
+const bytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array)
 const name = z.string().max(200)
-const prefix = z
-  .string()
-  .max(DEPTH)
-  .regex(/^[0-9a-f]*$/)
 
-/** The reply is null if the digests match, and otherwise the summary. Unless `isAnswer`, the recipient then pulls too. */
-export const summaryRequest = defineRequest(
+/** Asks a member for everyone's posts in a circle's scope. `filesOf` is an author whose files are wanted too, or `all`. */
+const help = z.object({ scope: name, filesOf: name.optional() })
+export type Help = z.output<typeof help>
+
+export const summary = z.object({
+  /** Repeated in the answer. */
+  id: name,
+  /** The sender may have lost circles and chats that it cannot name. */
+  isRestored: z.boolean(),
+  /** The scopes in which the recipient passes on other people's posts. In the others it supplies only those of the two. */
+  help: z.array(help).max(MAX_SUBJECTS),
+  detail: count.max(MAX_DETAIL),
+  /** By topic. Unknown topics are ignored. */
+  holdings: z.record(name, z.unknown()),
+})
+export type Summary = z.output<typeof summary>
+
+export const page = z.object({
+  id: name,
+  number: count,
+  parts: z.array(z.tuple([name, z.unknown()])).max(MAX_SUBJECTS),
+  isLast: z.boolean(),
+  /** On the last page: what the answering node holds. The answer to that has no summary, so an exchange always ends. */
+  summary: summary.optional(),
+})
+export type Page = z.output<typeof page>
+
+/** Posts repeat their authors' contact cards, and nothing can be compressed once it is encrypted. */
+export const pack = (value: Summary | Page): Uint8Array => deflateRawSync(toCbor(value))
+/** Errors: `too-large`, `summary-invalid`. */
+export function unpack<T extends Summary | Page>(schema: z.ZodType<T>, packed: Uint8Array): T {
+  if (Object.is(schema, summary) && packed.length > MAX_SUMMARY_BYTES) throw new VivimError('too-large')
+  const plain = attempt(() => inflateRawSync(packed, { maxOutputLength: MAX_UNPACKED_BYTES }))
+  return fromCbor(schema, new Uint8Array(plain ?? []), 'summary-invalid')
+}
+
+/** The outbox does not send it again, because a new summary replaces one that got no answer. */
+export const summaryMessage = defineMessage('catch-up.summary', bytes, { optional: true, allowance: 'control' })
+export const pageMessage = defineMessage('catch-up.page', bytes)
+/** The same exchange over a live connection. The body is a summary for the first page, and null for each further one. */
+export const pageRequest = defineRequest('catch-up.get-page', bytes.nullable(), bytes)
+
+/** Spares nodes that agree an exchange. The reply is null if the digests of their marks match, and otherwise the marks. */
+export const marksRequest = defineRequest(
   'reconcile.summary',
   z.object({ digest: name, isAnswer: z.boolean() }),
   z
     .array(z.tuple([name, name, name]))
-    .max(MAX_SUMMARY_ENTRIES)
+    .max(MAX_SUBJECTS)
     .nullable(),
-)
-/** Gives the hashes of each branch's 16 children. The reply has a bit for each child that differs. */
-export const compareRequest = defineRequest(
-  'reconcile.compare',
-  z.object({ scope: name, nodes: z.array(z.object({ prefix, children: bytes(16 * DIGEST_BYTES) })).max(NODES_PER_REQUEST) }),
-  z.array(count.max(0xffff)).max(NODES_PER_REQUEST),
-)
-/** Asks for the items in some branches whose digests are not in `have`. An item without a body cannot be passed on. */
-export const fetchRequest = defineRequest(
-  'reconcile.fetch',
-  z.object({
-    scope: name,
-    prefixes: z.array(prefix).max(NODES_PER_REQUEST),
-    have: bytes(DIGESTS_PER_FETCH * DIGEST_BYTES),
-    after: name,
-  }),
-  z.object({
-    items: z
-      .array(z.object({ id: name, version: count, removed: z.boolean(), body: bytes(256 * 1024).optional() }))
-      .max(ITEMS_PER_FETCH),
-    more: z.boolean(),
-  }),
 )

@@ -1,33 +1,46 @@
-/** Assembles reconciliation, and decides when to compare with whom. */
-import PQueue from 'p-queue'
+/** Assembles catching up. */
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { reconcile as methods } from '../../contract/api/social/reconcile.ts'
-import { backoff } from '../../contract/backoff.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Person } from '../../contract/social/person.ts'
-import { type Delivery, isDid } from '../../network/delivery/index.ts'
+import { type Delivery, encodeRequest, isDid, listName } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
+import { createAnswering } from './answering.ts'
+import { createAsking } from './asking.ts'
 import { createExchange } from './exchange.ts'
-import { createItemTopic } from './items.ts'
+import { createFileTopic } from './files.ts'
+import { createHolds } from './holds.ts'
+import { createItems } from './items.ts'
 import { createLedger } from './ledger.ts'
-import { createRestored } from './restored.ts'
-import type { ItemKind, Reconcile, Topic } from './types.ts'
+import { createLive } from './live.ts'
+import { createProblems } from './problems.ts'
+import { BATCH_MS } from './timing.ts'
+import { createTriggers } from './triggers.ts'
+import type { FileSource, ItemKind, OlderNodes, Reconcile, Topic } from './types.ts'
 
-const HOUR = 3_600_000
-/** Queued messages go first, so that they are not fetched as well. */
-const SETTLE_MS = 20_000
-const PEERS_PER_ROUND = 30
-const PEERS_AFTER_RESTORE = 1000
-const PEERS_AT_ONCE = 4
-const PULLS_PER_PEER_AND_HOUR = 30
-const PULLS_PER_HOUR = 600
-const HELD_RETRY = { first: 5000, most: HOUR }
+const REQUESTS_PER_PEER_AND_HOUR = 30
+const REQUESTS_PER_HOUR = 600
 
 interface ReconcileDeps {
   delivery: Pick<
     Delivery,
-    'activate' | 'answer' | 'confirm' | 'isHome' | 'mode' | 'onCard' | 'onContact' | 'publicUrl' | 'request'
+    | 'activate'
+    | 'answer'
+    | 'cancel'
+    | 'contact'
+    | 'isHome'
+    | 'lastHeard'
+    | 'mode'
+    | 'on'
+    | 'onCard'
+    | 'onContact'
+    | 'publicUrl'
+    | 'repair'
+    | 'request'
+    | 'requestLater'
+    | 'seemsOffline'
+    | 'send'
   >
   person(account: Did, id: string): Promise<Person>
   refresh(account: Did): void
@@ -39,121 +52,124 @@ export function createReconcile(
 ): Reconcile & Feature<typeof methods> {
   const { clock } = context
   const { delivery } = deps
-  const tasks = context.scheduler.scope('reconciling with contacts')
+  const tasks = context.scheduler.scope('comparing with contacts')
+  const sending = tasks.scope('catching up with contacts')
   const topics: Topic[] = []
   const kinds: ItemKind[] = []
+  const fileSources: FileSource[] = []
+  const olderNodes: OlderNodes[] = []
+  const mayRequestOf = createRateLimiter(clock, REQUESTS_PER_PEER_AND_HOUR)
+  const mayRequest = createRateLimiter(clock, REQUESTS_PER_HOUR)
+  /** Whether the summaries and answers that were due at a stop have left. */
+  let lastSending: { isDone: boolean } | undefined
+
+  const review = (account: Did): void => triggers.review(account)
   const ledger = createLedger(context, tasks)
-  const restored = createRestored(context)
-  const items = createItemTopic({ delivery, ledger, kinds })
-  const mayPullFrom = createRateLimiter(clock, PULLS_PER_PEER_AND_HOUR)
-  const mayPull = createRateLimiter(clock, PULLS_PER_HOUR)
-  const mayTry = createRateLimiter(clock, 1, HOUR / 6)
-  const started = new Set<Did>()
-  const { exchange, pairOf, problems } = createExchange(context, {
+  const problems = createProblems(clock)
+  const holds = createHolds(context, { delivery, wasAway: review, changed: deps.refresh })
+  const items = createItems({ delivery, ledger, kinds, ask: (...question): Promise<void> => asking.ask(...question) })
+  const files = createFileTopic(delivery, fileSources)
+  const allTopics = (): Topic[] => [...topics, items.topic, files]
+  const exchange = createExchange(context, { topics: allTopics, isRestored: (account) => !!holds.restoreOf(account) })
+  const isPeer = async (account: Did, who: Did): Promise<boolean> =>
+    (await Promise.all(topics.map((topic) => topic.peers?.(account)))).some((peers) => peers?.includes(who))
+  const answering = createAnswering(context, { delivery, exchange, problems, isPeer, tasks: sending })
+  const live = createLive(context, {
     delivery,
-    topics: () => [...topics, items],
-    differs: (account, peer) => request(account, peer, true),
+    exchange,
+    answering,
+    problems,
+    olderNodes,
+    topics: allTopics,
+    differs(account, peer): void {
+      if (isAllowed(account, peer)) tasks.run(`fetch ${account} ${peer}`, () => live.compare(account, peer, { isAnswer: true }))
+    },
     stopping: tasks.signal,
   })
+  const asking = createAsking(context, { delivery, exchange, answering, live, problems, tasks: sending, answered: review })
+  const triggers = createTriggers(context, { delivery, asking, live, holds, topics, olderNodes, sending, tasks, tidy })
 
-  const isDue = (account: Did, peer: Did): boolean => (pairOf(account, peer).compared ?? -Infinity) + HOUR <= clock.monotonic()
-  async function peersOf(account: Did): Promise<Did[]> {
-    const all = await Promise.all(topics.map((topic) => topic.peers(account)))
-    return [...new Set(all.flat())].filter((id): id is Did => isDid(id) && id !== account)
-  }
-  /** Returns how many answered. */
-  async function compareWith(account: Did, peers: readonly Did[], thorough: boolean): Promise<number> {
-    const answers = await new PQueue({ concurrency: PEERS_AT_ONCE }).addAll(
-      peers.map(
-        (peer) => async () =>
-          !tasks.signal.aborted && (await delivery.isHome(account)) && (await exchange(account, peer, { thorough })),
-      ),
-    )
-    return answers.filter(Boolean).length
-  }
-  /** Other nodes can cause this, so it is rate limited. */
-  function request(account: Did, peer: Did, isAnswer = false): void {
-    if (!mayPullFrom(account, peer) || !mayPull(account)) return
-    tasks.run(`pull ${account} ${peer}`, async () => (await delivery.isHome(account)) && exchange(account, peer, { isAnswer }))
-  }
-
-  async function round(account: Did): Promise<void> {
-    if (!started.has(account)) return
-    tasks.later(`round ${account}`, HOUR, () => round(account))
+  async function tidy(account: Did): Promise<void> {
     await ledger.expire(account)
-    await restored.release(account)
-    // A random choice, so that contacts who never answer cannot fill every round.
-    const due = (await peersOf(account)).filter((peer) => isDue(account, peer))
-    const offset = Buffer.from(context.random(4)).readUInt32BE() % Math.max(1, due.length)
-    // A restored node asks again for what a contact could not give, such as a member list that was dated ahead.
-    const isRestored = restored.stateOf(account) !== undefined
-    const limit = isRestored ? PEERS_AFTER_RESTORE : PEERS_PER_ROUND
-    await compareWith(account, [...due.slice(offset), ...due.slice(0, offset)].slice(0, limit), isRestored)
+    await asking.trim(account)
+    await answering.trim(account)
   }
-
-  async function askMembers(account: Did, attempt: number): Promise<void> {
-    const held = started.has(account) ? await restored.held(account) : []
-    if (held.length === 0) return
-    const silent = held.flatMap(({ group, heard }) => group.others.filter((who) => !heard.has(who)))
-    await compareWith(account, [...new Set(silent)], true)
-    deps.refresh(account)
-    tasks.later(`ask ${account}`, backoff(HELD_RETRY, attempt), () => askMembers(account, attempt + 1))
-  }
+  /** Other nodes can cause requests, so they are rate limited. */
+  const isAllowed = (account: Did, peer: string): boolean => mayRequestOf(account, peer) && mayRequest(account)
+  /** Mail can overtake mail, so `work` waits until the mailbox is read. */
+  const afterCollecting = (account: Did, key: string, work: () => Promise<unknown>): void =>
+    sending.soon(`${account} ${key}`, BATCH_MS, async () => {
+      await delivery.repair.collected(account)
+      if (await delivery.isHome(account)) await work()
+    })
 
   delivery.onCard(({ account }) => {
-    if (started.has(account)) return
-    started.add(account)
-    if (!restored.stateOf(account)) return tasks.later(`round ${account}`, SETTLE_MS, () => round(account))
-    tasks.run(`restored ${account}`, async () => {
-      await restored.start(account)
-      await askMembers(account, 1)
-      await round(account)
-    })
-  })
-
-  delivery.onContact((account, peer) => {
-    if (peer === account) return
-    // A restored node has forgotten some of its contacts, so it asks whoever writes to it. It asks even if their summaries
-    // were equal, because summaries do not cover follows.
-    if (restored.stateOf(account))
-      return isDue(account, peer) || !pairOf(account, peer).hasPulled ? request(account, peer) : undefined
-    if (!isDue(account, peer) || !mayTry(account, peer)) return
-    tasks.later(`contact ${account} ${peer}`, SETTLE_MS, async () => {
-      if (started.has(account) && isDue(account, peer) && (await peersOf(account)).includes(peer))
-        await compareWith(account, [peer], false)
-    })
+    if (triggers.start(account)) sending.run(`start ${account}`, () => answering.start(account))
   })
 
   return {
     addTopic: (topic) => void topics.push(topic),
     addKind: (kind) => void kinds.push(kind),
-    addGroups: restored.addGroups,
+    addFiles: (source) => void fileSources.push(source),
+    addGroups: holds.addGroups,
+    addOlderNodes(steps) {
+      olderNodes.push(steps)
+      return items
+    },
     note: ledger.note,
     noteAhead: ledger.noteAhead,
     record: ledger.record,
     find: ledger.find,
     forgetScope: ledger.forgetScope,
-    request,
-    restoredFrom: (account) => restored.stateOf(account)?.backup,
-    isHeld: restored.isHeld,
-    async confirmMembers(account, group, who) {
-      if (!restored.isHeld(account, group)) return
-      await restored.heard(account, group, who)
-      deps.refresh(account)
+    request: (account, peer) =>
+      sending.run(`request ${account} ${peer}`, async () => isAllowed(account, peer) && (await asking.ask(account, peer))),
+    requestCircle: (account, circle, { isOpen, ...about }) =>
+      afterCollecting(account, `circle ${circle} ${about.author}`, async () => {
+        if (!(await isOpen()) || !isAllowed(account, about.author)) return
+        const group = (await holds.groups(account)).find(({ id }) => id === circle)
+        await (group ? triggers.askCircle(account, group, about) : asking.ask(account, about.author, about))
+      }),
+    requestFile(account, author, kind, bodies) {
+      const pieces = bodies.map((body) => encodeRequest({ kind, body }))
+      const reason = listName(pieces)
+      afterCollecting(account, reason, async () => {
+        const awaited = (await Promise.all(fileSources.map((source) => source(account)))).flat()
+        const file = awaited.find((one) => one.author === author && listName(one.pieces) === reason)
+        if (!file || !isDid(author)) return
+        if (await live.isOlder(account, author)) return await delivery.requestLater(account, author, kind, bodies)
+        if ((await delivery.repair.missingPieces(account, author, pieces)).length === 0) return
+        const group = file.scope && (await holds.groups(account)).find(({ scope }) => scope === file.scope)
+        return await (group ? triggers.askCircle(account, group, { author, reason }) : asking.ask(account, author, { reason }))
+      })
     },
-    exemptFromHold: restored.exempt,
-    needsRecovery: restored.isHeld,
-    markRecovered: restored.exempt,
+    async supplyAll(account, peer, scope) {
+      const origin = { account, peer, time: clock.now(), isLive: false }
+      if (!(await live.isOlder(account, peer)))
+        await answering.enqueue(origin, exchange.emptySummary([{ scope, filesOf: 'all' }]), false)
+    },
+    restoredFrom: (account) => holds.restoreOf(account)?.backup,
+    isHeld: holds.needsRecovery,
+    isHeldAfterAbsence: holds.isHeldAfterAbsence,
+    confirmMembers: holds.confirmMembers,
+    exemptFromHold: holds.exempt,
+    needsRecovery: holds.needsRecovery,
+    markRecovered: holds.markRecovered,
     handlers: {
       async 'reconcile.status'(_, { account }) {
-        const state = restored.stateOf(account)
-        const held = (await restored.held(account)).map(async ({ group: { id, kind, name, others }, heard }) => {
-          const silent = others.filter((who) => !heard.has(who)).slice(0, 20)
-          return { id, kind, name, silent: await Promise.all(silent.map((who) => deps.person(account, who))) }
+        const state = holds.restoreOf(account)
+        const held = (await holds.held(account)).map(async ({ group: { id, kind, name }, reason, silent }) => {
+          return {
+            id,
+            kind,
+            name,
+            reason,
+            silent: await Promise.all(silent.slice(0, 20).map((who) => deps.person(account, who))),
+          }
         })
-        const faults = problems(account)
+        const faults = problems
+          .of(account)
           .slice(0, 100)
-          .map(async ({ who, ...rest }) => ({ ...rest, person: await deps.person(account, who) }))
+          .map(async ({ who, error, time }) => ({ error, time, person: await deps.person(account, who) }))
         return {
           restored: state ? { backup: state.backup || null, started: state.started } : null,
           held: await Promise.all(held),
@@ -162,28 +178,35 @@ export function createReconcile(
       },
       async 'reconcile.run'(_, { account }) {
         if (!(await delivery.isHome(account))) throw new VivimError('not-home', 'Run this on your home node.')
-        const peers = (await peersOf(account)).slice(0, PEERS_AFTER_RESTORE)
-        return { asked: peers.length, answered: await compareWith(account, peers, true) }
+        return await triggers.askEveryone(account)
       },
       async 'reconcile.resume'({ group }, { account }) {
-        if (group && !(await restored.held(account)).some((one) => one.group.id === group)) throw new VivimError('not-found')
-        await restored.release(account, ({ id }) => id === (group ?? id))
-        deps.refresh(account)
+        if (group && !(await holds.held(account)).some((one) => one.group.id === group)) throw new VivimError('not-found')
+        await holds.release(account, ({ group: { id } }) => id === (group ?? id))
         return {}
       },
     },
-    prepareAccount: ({ did }) => restored.load(did),
-    openAccount: ({ did }) => (restored.stateOf(did) ? undefined : restored.load(did)),
+    prepareAccount: ({ did }) => holds.load(did),
+    openAccount: ({ did }) => holds.load(did),
+    sendWaiting() {
+      if (!lastSending) {
+        const attempt = { isDone: false }
+        lastSending = attempt
+        void sending.idle().then(() => Object.assign(attempt, { isDone: true }))
+      }
+      return { messages: 0, isSending: !lastSending.isDone }
+    },
     closeAccount({ did }) {
-      started.delete(did)
-      restored.close(did)
+      triggers.close(did)
+      asking.close(did)
+      holds.close(did)
       ledger.close(did)
     },
     /** An account that was recovered from its phrase has no card yet. Without one, its contacts could not return anything. */
     async start() {
       if (delivery.mode() === 'off' && !delivery.publicUrl()) return
       for (const { did } of context.accounts())
-        if (restored.stateOf(did)?.backup === 0) await context.records(did).update((batch) => delivery.activate(batch, did))
+        if (holds.restoreOf(did)?.backup === 0) await context.records(did).update((batch) => delivery.activate(batch, did))
     },
     async flush() {
       for (const { did } of context.accounts()) await ledger.flush(did)

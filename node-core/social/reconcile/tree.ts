@@ -1,15 +1,12 @@
-/** A hash tree of one scope's items, and the search for the branches in which two trees differ. Pure. */
+/** A hash tree of one scope's items. Pure. */
 import { hash } from 'node:crypto'
 import { VivimError } from '../../contract/errors.ts'
 import type { Head } from './types.ts'
 
 export const DIGEST_BYTES = 6
 export const DEPTH = 3
-export const NODES_PER_REQUEST = 256
 const MODULUS = 2 ** (8 * DIGEST_BYTES)
 const DIGITS = [...'0123456789abcdef']
-/** A branch with no more items than this is listed instead of split. */
-const LISTED_ITEMS = 8
 
 /** The scope of the items between two accounts. Both compute the same name. */
 export const pairScope = (kind: string, a: string, b: string): string => [kind, ...[a, b].sort()].join(' ')
@@ -31,15 +28,17 @@ export function unpackDigests(bytes: Uint8Array): number[] {
   return Array.from({ length: bytes.length / DIGEST_BYTES }, (_, index) => buffer.readUIntBE(index * DIGEST_BYTES, DIGEST_BYTES))
 }
 
+type Leaf = Head & { readonly digest: number }
 export type Tree = ReturnType<typeof createTree>
 
 /** A branch's hash is the sum of its items' digests, kept per epoch, so it can leave out the epochs before a member joined. */
 export function createTree() {
+  const byId = new Map<string, Leaf>()
   const leaves = new Map<string, Map<string, Head>>()
   const branches = new Map<string, Map<number, { sum: number; count: number }>>()
 
-  function count(path: string, head: Head, sign: 1 | -1): void {
-    const digest = digestOf(head)
+  function count(path: string, head: Leaf, sign: 1 | -1): void {
+    const { digest } = head
     for (let depth = 0; depth <= DEPTH; depth++) {
       const prefix = path.slice(0, depth)
       const epochs = branches.get(prefix) ?? new Map()
@@ -61,51 +60,26 @@ export function createTree() {
     if (prefix.length < DEPTH) return DIGITS.flatMap((digit) => list(prefix + digit, firstEpoch))
     return [...(leaves.get(prefix)?.values() ?? [])].filter(({ epoch }) => epoch >= firstEpoch)
   }
-  const children = (prefix: string, firstEpoch: number): number[] => DIGITS.map((digit) => branch(prefix + digit, firstEpoch).sum)
 
   return {
     branch,
     list,
-    children,
-    get: (id: string): Head | undefined => leaves.get(pathOf(id))?.get(id),
+    all: (firstEpoch: number): Leaf[] => [...byId.values()].filter(({ epoch }) => epoch >= firstEpoch),
+    get: (id: string): Head | undefined => byId.get(id),
     /** Ignores a head that is not newer than the known one. */
-    put(head: Head): void {
+    put({ id, version, removed, epoch }: Head): void {
+      const head = { id, version, removed, epoch, digest: digestOf({ id, version, removed }) }
       const path = pathOf(head.id)
       const leaf = leaves.get(path) ?? new Map<string, Head>()
-      const before = leaf.get(head.id)
+      const before = byId.get(id)
       if (!supersedes(head, before)) return
       if (before) count(path, before, -1)
       count(path, head, 1)
+      byId.set(id, head)
       leaves.set(path, leaf.set(head.id, head))
-    },
-    /** A bit for each child of `prefix` that has items here and differs from `theirs`. Error: `summary-invalid`. */
-    compare(prefix: string, firstEpoch: number, theirs: readonly number[]): number {
-      if (theirs.length !== DIGITS.length) throw new VivimError('summary-invalid')
-      return children(prefix, firstEpoch).reduce(
-        (bits, sum, index) => bits | (Number(sum !== 0 && sum !== theirs[index]) << index),
-        0,
-      )
     },
   }
 }
 
-/** The small branches in which the other tree may have something that `tree` lacks. `ask` runs `compare` over there. */
-export async function differingBranches(
-  tree: Tree,
-  firstEpoch: number,
-  ask: (nodes: { prefix: string; children: number[] }[]) => Promise<readonly number[]>,
-): Promise<string[]> {
-  const found: string[] = []
-  const open: string[] = []
-  const visit = (prefix: string): number =>
-    (prefix.length < DEPTH && tree.branch(prefix, firstEpoch).count > LISTED_ITEMS ? open : found).push(prefix)
-  visit('')
-  while (open.length > 0) {
-    const prefixes = open.splice(0, NODES_PER_REQUEST)
-    const answers = await ask(prefixes.map((prefix) => ({ prefix, children: tree.children(prefix, firstEpoch) })))
-    if (answers.length !== prefixes.length) throw new VivimError('summary-invalid')
-    for (const [at, bits] of answers.entries())
-      for (const [index, digit] of DIGITS.entries()) if (bits & (1 << index)) visit(prefixes[at] + digit)
-  }
-  return found
-}
+/** Equal for two trees with the same items. */
+export const markOf = (tree: Tree, firstEpoch: number): string => tree.branch('', firstEpoch).sum.toString(36)

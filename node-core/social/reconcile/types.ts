@@ -1,11 +1,14 @@
 /**
- * The interface of reconciliation for the features above it. An item is a post or a reply. A scope is a set of items with one
+ * The interface of catching up for the features above it. An item is a post or a reply. A scope is a set of items with one
  * audience, such as a circle. The ledger lists the items that this node holds in each scope.
  */
 
+import type { z } from 'zod'
 import type { RecordBatch } from '../../base/records/index.ts'
 import type { Did } from '../../contract/ids.ts'
-import type { Unconfirmed } from '../../network/delivery/index.ts'
+import type { EncodedRequest, RequestKind, Unconfirmed } from '../../network/delivery/index.ts'
+import type { Summary } from './messages.ts'
+import type { Tree } from './tree.ts'
 
 /** Which version of an item a node holds. The highest version wins, and in a tie the tombstone. */
 export interface Head {
@@ -25,8 +28,17 @@ export interface Item extends Head {
 }
 
 export interface ItemKind {
-  /** The scopes that both accounts should hold, each with the first epoch that both may see. This is the access check. */
-  scopes(account: Did, peer: Did): Promise<Map<string, number>>
+  /**
+   * The scopes that both accounts should hold, each with the first epoch that both may see. This is the access check. A node
+   * whose member list is in doubt may take what it must not give.
+   */
+  scopes(account: Did, peer: Did, use: 'give' | 'take'): Promise<Map<string, number>>
+  /** For scopes with more than two people. */
+  authorOf?(item: Item): string | undefined
+  /** The requests for the pieces of the item's file, if it has one that this node can serve. */
+  fileOf?(account: Did, item: Item): Promise<EncodedRequest[]>
+  /** Whether the user can read this version with its files. A ledger entry alone does not prove that. */
+  isStored(account: Did, item: Item): Promise<boolean>
   /** The item as `peer` may get it, if this node still has it. */
   provide(account: Did, peer: Did, item: Item): Promise<Uint8Array | undefined>
   /** Verifies and stores an item, and notes it. An error is reported, and the other items are still handled. */
@@ -35,40 +47,94 @@ export interface ItemKind {
   itemIn(account: Did, message: Unconfirmed): Promise<Pick<Head, 'id' | 'removed'> | undefined>
 }
 
-/** By subject, such as a circle, a short text that changes with it: its mark. Two nodes that agree give the same summary. */
-export type Summary = ReadonlyMap<string, string>
-
-/** One thing that contacts compare, such as member lists. Topics are updated in order of registration, before any items. */
-export interface Topic {
-  readonly name: string
-  /** The accounts to compare with. */
-  peers(account: Did): Promise<readonly string[]>
-  /** Only what `peer` may know. */
-  summarize?(account: Did, peer: Did): Promise<Summary>
-  /** Fetches what the peer's summary shows to be missing here. */
-  update(account: Did, peer: Did, theirs: Summary, signal: AbortSignal): Promise<void>
+export interface SharedScope {
+  readonly scope: string
+  readonly kind: ItemKind
+  readonly firstEpoch: number
 }
 
-/** A circle or chat group whose members a restored node must ask before it sends to them. */
+/** A summary or an answer from `peer`. */
+export interface Answered {
+  readonly account: Did
+  readonly peer: Did
+  /** When the peer wrote it. */
+  readonly time: number
+  /** It came as a request or its reply, so the peer can fetch files itself. */
+  readonly isLive: boolean
+}
+export type Asked = Answered & Pick<Summary, 'isRestored' | 'help' | 'detail'>
+
+/** A topic, a subject such as a circle, and a short text that changes with it. Two nodes that agree have the same marks. */
+export type Mark = [topic: string, subject: string, text: string]
+
+/** One kind of thing that contacts can supply, such as member lists. Topics go in order of registration, before any items. */
+export interface Topic<Holdings = unknown, Part = unknown> {
+  readonly name: string
+  readonly holdings: z.ZodType<Holdings>
+  readonly part: z.ZodType<Part>
+  /** The holdings of a node that has lost everything. */
+  readonly nothing: Holdings
+  /** Everyone who may hold something of this topic. */
+  peers?(account: Did): Promise<readonly string[]>
+  /** Those who write something that nobody else may pass on. Each is asked after an absence. */
+  authors?(account: Did): Promise<readonly string[]>
+  /** By subject. Only what `peer` may know. */
+  marks?(account: Did, peer: Did): Promise<ReadonlyMap<string, string>>
+  /** What this node holds, as far as `peer` may know it. */
+  holds(question: Pick<Asked, 'account' | 'peer' | 'help' | 'detail'>): Promise<Holdings>
+  /** What the peer lacks and may have, in parts of at most 400 KiB. Nothing is deleted because `theirs` leaves it out. */
+  supply(asked: Asked, theirs: Holdings): AsyncIterable<Part>
+  /** Verifies and stores a part, which anyone may have sent unasked. An error is reported, and the other parts are still taken. */
+  take(answered: Answered, part: Part): Promise<void>
+}
+
+/** A file that has not arrived. With `scope`, the members of that circle may have it too. */
+export interface AwaitedFile {
+  readonly author: string
+  readonly scope?: string | undefined
+  readonly pieces: readonly EncodedRequest[]
+}
+export type FileSource = (account: Did) => Promise<AwaitedFile[]>
+
+/** A circle or chat group whose member list may become outdated. */
 export interface Group {
   readonly id: string
   readonly kind: 'circle' | 'chat'
   readonly name: string
   readonly owner: Did
   readonly others: readonly Did[]
+  /** The scope in which members pass on each other's posts. */
+  readonly scope?: string
+  /** Whether someone can be removed while this account is away. */
+  readonly othersCanRemove?: boolean
 }
 export interface GroupSource {
+  readonly kind: Group['kind']
   groups(account: Did): Promise<Group[]>
-  /** Called at each start for a group that is still held. */
-  ask?(account: Did, group: Group): Promise<void>
   /** Sends what was held back. */
   resume(account: Did, group: Group): Promise<void>
 }
 
+/** The steps that take the place of the exchange with nodes that do not know it. */
+export interface OlderNodes {
+  /** Fetches, over a live connection, what the peer's marks show to be missing. */
+  fetch(account: Did, peer: Did, theirs: readonly Mark[], signal: AbortSignal): Promise<void>
+  returned(account: Did, absence: number): Promise<void>
+  /** Called at each start for a group that is held. */
+  askOwner(account: Did, group: Group): Promise<void>
+}
+
 export interface Reconcile {
-  addTopic(topic: Topic): void
+  addTopic<Holdings, Part>(topic: Topic<Holdings, Part>): void
   addKind(kind: ItemKind): void
+  addFiles(source: FileSource): void
   addGroups(source: GroupSource): void
+  /** Returns the ledger as those steps need it. */
+  addOlderNodes(steps: OlderNodes): {
+    sharedWith(account: Did, peer: Did): Promise<SharedScope[]>
+    tree(account: Did, scope: string): Promise<Tree>
+    unconfirmedItems(account: Did, peer: Did): Promise<{ message: Unconfirmed; item: Omit<Item, 'epoch'> }[]>
+  }
   /** Records an item shortly afterwards, unless a newer version is known. A crash before then only repeats a fetch. */
   note(account: Did, item: Item): void
   /**
@@ -80,14 +146,22 @@ export interface Reconcile {
   record(batch: RecordBatch, account: Did, item: Item): void
   find(account: Did, scope: string, id: string): Promise<Item | undefined>
   forgetScope(account: Did, scope: string): void
-  /** Compares with one account in the background. */
+  /** Sends one account a summary, in the background. */
   request(account: Did, peer: Did): void
+  /** Asks `author` and a few of a circle's members about a gap, unless the rest of the mailbox closes it. `reason` names the gap. */
+  requestCircle(account: Did, circle: string, gap: { author: Did; reason: string; isOpen(): Promise<boolean> }): void
+  /** Asks for a file whose author is offline. Repeated calls send nothing while the question is open. */
+  requestFile<Body>(account: Did, author: string, kind: RequestKind<Body, unknown>, pieces: readonly Body[]): void
+  /** Answers as if `peer` had sent an empty summary, for someone who has evidently lost a circle. */
+  supplyAll(account: Did, peer: Did, scope: string): Promise<void>
   /** For 30 days after a restore: when its backup was made, or 0 if there was none. */
   restoredFrom(account: Did): number | undefined
-  /** True while nothing may be sent to a group, because its member list may be older than the members'. */
+  /** True while nothing may be sent to a group, because its member list comes from a backup. */
   isHeld(account: Did, group: string): boolean
-  /** Notes that `who` has no newer member list. The owner, or more than half of the others, end the hold. */
-  confirmMembers(account: Did, group: string, who: Did): Promise<void>
+  /** True while new posts to a circle wait, because mail about a removal may have expired. */
+  isHeldAfterAbsence(account: Did, circle: string): boolean
+  /** Notes that `who` had no newer member list at `time`. With `isSure`, their own list was not in doubt. */
+  confirmMembers(account: Did, group: string, who: Did, answer?: { time?: number; isSure?: boolean }): Promise<void>
   /** For a group whose member list is known to be current, such as one that was created after the restore. */
   exemptFromHold(account: Did, group: string): Promise<void>
   /** Whether the account was restored lately, and has yet to take `step`, which must happen only once. */

@@ -32,6 +32,7 @@ export interface SharingServices {
     | 'contact'
     | 'unpark'
     | 'publicUrl'
+    | 'repair'
     | 'request'
     | 'requestEach'
     | 'hasReplies'

@@ -7,16 +7,22 @@ import { backoff } from '../../contract/backoff.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { PackageRef, StoredPost } from '../../contract/social/post.ts'
-import { MAX_MAILED_FILE_BYTES } from '../../network/delivery/index.ts'
+import { encodeRequest, type Incoming, MAX_MAILED_FILE_BYTES } from '../../network/delivery/index.ts'
 import { createLock } from '../../util/lock.ts'
+import { circleScope } from '../circles/index.ts'
+import type { AwaitedFile } from '../reconcile/index.ts'
 import type { SharingDeps } from './deps.ts'
+import { piecesOf, postPiece } from './messages.ts'
 import { needsPackage, type OpenPackage } from './packages.ts'
 import { keptPackages } from './store.ts'
 
 /** Further packages wait for the next retry. */
 const MAX_PREFETCHES = 100
 const RETRY_DELAYS = { first: 5000, most: 30 * 60_000 }
+const RETRY_AFTER_CONTACT_MS = 500
 const awaitedLimits = { items: 2000, bytes: Infinity, age: 30 * 86_400_000 }
+
+const filesName = (post: StoredPost): string => `package ${post.id} ${post.package?.blob}`
 
 export type Downloads = ReturnType<typeof createDownloads>
 
@@ -29,8 +35,8 @@ export function createDownloads(deps: SharingDeps, open: OpenPackage, signal: Ab
     time: () => context.clock.now(),
     limits: () => awaitedLimits,
   })
-  /** By account: the authors whose packages are awaited. */
-  const authors = new Map<Did, Set<string>>()
+  /** By account: who may have the packages that are awaited. */
+  const suppliers = new Map<Did, Set<string>>()
   let waiting = 0
 
   /** Keeps `ref`, or else the package kept before, but only if the stored post still names it. */
@@ -50,10 +56,11 @@ export function createDownloads(deps: SharingDeps, open: OpenPackage, signal: Ab
     try {
       signal.throwIfAborted()
       await withAllowance('content', async () => {
-        await open(account, post, ref, inline)
+        await open(account, post, ref, inline, true)
         // A public post is only cached, so its package is not kept in the log.
         if (post.audience !== 'public') await updateKept(account, post.id, ref)
       })
+      await deps.delivery.repair.releaseReceipts(account, filesName(post))
       return true
     } catch (error) {
       if (!isVivimError(error) && !signal.aborted) context.failed('fetching a share')(error)
@@ -61,15 +68,40 @@ export function createDownloads(deps: SharingDeps, open: OpenPackage, signal: Ab
     }
   }
 
+  async function suppliersOf(account: Did, { author, circle }: StoredPost): Promise<string[]> {
+    const roster = circle && (await deps.circles.roster(account, circle.id))
+    return [...new Set([author, ...(roster?.members.keys() ?? [])])]
+  }
+  async function watch(account: Did, post: StoredPost): Promise<void> {
+    const added = await suppliersOf(account, post)
+    suppliers.set(account, new Set([...(suppliers.get(account) ?? []), ...added]))
+  }
+  /** Whether someone has mailed all pieces of the post's package. */
+  async function hasArrived(account: Did, post: StoredPost): Promise<boolean> {
+    const bodies = post.package ? piecesOf(post.id, post.package).map(({ body }) => body) : []
+    for (const who of await suppliersOf(account, post))
+      if (await deps.delivery.hasReplies(account, who, postPiece, bodies)) return true
+    return false
+  }
+  /** Whether the post needs nothing more. A public post's files are only cached, so they do not count. */
+  async function isComplete(account: Did, post: StoredPost): Promise<boolean> {
+    if (!post.package || !needsPackage(post) || post.audience === 'public') return true
+    const isKept = async (): Promise<boolean> =>
+      (await context.records(account).get(keptPackages, post.id)) === post.package?.blob
+    return (await isKept()) || ((await hasArrived(account, post)) && (await attempt(account, post)) && (await isKept()))
+  }
+
   async function retry(account: Did, failures: number): Promise<void> {
     if (!context.accounts().some(({ did }) => did === account)) return
     const offline = new Set<string>()
+    suppliers.delete(account)
     for (const { id, author } of (await awaited.list(account, { limit: awaitedLimits.items })).items) {
-      if (offline.has(author)) continue
-      if (await attempt(account, await deps.posts.find(account, id))) await awaited.delete(account, id)
+      const post = await deps.posts.find(account, id)
+      if (post) await watch(account, post)
+      if (post && offline.has(author) && !(await hasArrived(account, post))) continue
+      if (await attempt(account, post)) await awaited.delete(account, id)
       else offline.add(author)
     }
-    authors.set(account, offline)
     if (offline.size === 0) return
     await awaited.trim(account)
     retryLater(account, failures + 1)
@@ -82,28 +114,48 @@ export function createDownloads(deps: SharingDeps, open: OpenPackage, signal: Ab
     if (!ref || !needsPackage(post) || (inline && (await attempt(account, post, inline)))) return
     if (post.audience === 'public' && (ref.size > MAX_MAILED_FILE_BYTES || post.content.attachments.length === 0)) return
     await awaited.put(account, post.id, { id: post.id, author: post.author })
+    await watch(account, post)
     if (waiting >= MAX_PREFETCHES) return retryLater(account, 1)
     tasks.run(`${account} ${post.id}`, async () => {
       waiting++
       const isDone = await prefetching(() => attempt(account, post)).finally(() => waiting--)
       if (isDone) return await awaited.delete(account, post.id)
-      authors.set(account, new Set(authors.get(account)).add(post.author))
       retryLater(account, 1)
     })
   }
 
   deps.delivery.onContact((account, who) => {
-    if (authors.get(account)?.delete(who)) tasks.run(account, () => retry(account, 1))
+    if (suppliers.get(account)?.has(who)) tasks.soon(account, RETRY_AFTER_CONTACT_MS, () => retry(account, 1))
+  })
+  deps.reconcile.addFiles(async (account) => {
+    const files: AwaitedFile[] = []
+    for (const { id, author } of (await awaited.list(account, { limit: MAX_PREFETCHES })).items) {
+      const post = await deps.posts.find(account, id)
+      if (post?.package)
+        files.push({
+          author,
+          scope: post.circle && circleScope(post.circle.id),
+          pieces: piecesOf(id, post.package).map(encodeRequest),
+        })
+    }
+    return files
   })
   const task: FeatureHooks = {
     start() {
-      for (const { did } of context.accounts()) retryLater(did, 1)
+      for (const { did } of context.accounts()) tasks.soon(did, RETRY_AFTER_CONTACT_MS, () => retry(did, 1))
     },
     stop: tasks.stop,
   }
   return {
     task,
     keep,
+    isComplete,
+    /** A post counts as delivered only with its files. One that waits for approval, or is outdated, has none to fetch. */
+    confirmWithFiles: (message: Incoming<unknown>, post: StoredPost): Promise<void> =>
+      deps.delivery.repair.holdReceipt(message, filesName(post), async () => {
+        const stored = needsPackage(post) ? await deps.posts.find(message.account, post.id) : undefined
+        return !stored || stored.package?.blob !== post.package?.blob || (await isComplete(message.account, stored))
+      }),
     /** Builds and keeps the post's package from its additions, without the network. False if that is not possible. */
     async rebuild(account: Did, post: StoredPost): Promise<boolean> {
       const bytes = post.package && (await deps.additions.rebuild(account, post.id, post.package))

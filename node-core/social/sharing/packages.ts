@@ -6,7 +6,7 @@ import { buffer } from 'node:stream/consumers'
 import { LRUCache } from 'lru-cache'
 import { smallBlob } from '../../base/files/index.ts'
 import { inertTypes } from '../../contract/api/store.ts'
-import { isVivimError, VivimError } from '../../contract/errors.ts'
+import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts'
 import type { BlobId, Did } from '../../contract/ids.ts'
 import type { Download } from '../../contract/method.ts'
 import { type PackageRef, postLimits, type StoredPost } from '../../contract/social/post.ts'
@@ -78,6 +78,8 @@ export type OpenPackage = (
   post: { id: string; author: string },
   ref: PackageRef,
   inline?: Uint8Array,
+  /** In the background, catching up asks for a missing package. */
+  isBackground?: boolean,
 ) => Promise<SharePackage>
 
 export function createPackageReader(deps: SharingDeps, signal: AbortSignal): OpenPackage {
@@ -102,24 +104,28 @@ export function createPackageReader(deps: SharingDeps, signal: AbortSignal): Ope
     return Buffer.concat(pieces)
   }
 
-  /** While the author is offline, other members of the post's circle may have the package. Otherwise it is asked for by mail. */
+  /** While the author is offline, other members of the post's circle may have the package, or may have mailed it. */
   async function downloadFromAnyone(account: Did, author: string, id: string, ref: PackageRef): Promise<Uint8Array> {
+    async function fromMembers(members: readonly string[]): Promise<Uint8Array | undefined> {
+      for (const member of members) {
+        const bytes = await download(account, member, id, ref).catch(ignoreErrors())
+        if (bytes && blobIdOf(hash('sha256', bytes, 'buffer')) === ref.blob) return bytes
+      }
+      return undefined
+    }
+    const circle = (await deps.posts.find(account, id))?.circle
+    const members = (circle && (await deps.circles.roster(account, circle.id))?.members.keys()) || []
+    const others = [...members].filter((who) => who !== account && who !== author)
+    const hasMailed = await Promise.all(
+      others.map((who) => deps.delivery.hasReplies(account, who, postPiece, requestsFor(id, ref))),
+    )
     try {
-      return await download(account, author, id, ref)
+      return (await fromMembers(others.filter((_, at) => hasMailed[at]))) ?? (await download(account, author, id, ref))
     } catch (error) {
-      const circle = isVivimError(error, 'peer-unreachable', 'not-home') && (await deps.posts.find(account, id))?.circle
-      const members = (circle && (await deps.circles.roster(account, circle.id))?.members.keys()) || []
-      const others = [...members].filter((who) => who !== account && who !== author)
       const start = (deps.context.random(1)[0] ?? 0) % Math.max(1, others.length)
-      for (const member of [...others.slice(start), ...others.slice(0, start)].slice(0, MEMBERS_ASKED))
-        try {
-          const bytes = await download(account, member, id, ref)
-          if (blobIdOf(hash('sha256', bytes, 'buffer')) === ref.blob) return bytes
-        } catch (cause) {
-          if (!isVivimError(cause)) throw cause
-        }
-      if (isVivimError(error, 'peer-unreachable'))
-        await deps.delivery.requestLater(account, author, postPiece, requestsFor(id, ref))
+      const some = [...others.slice(start), ...others.slice(0, start)].slice(0, MEMBERS_ASKED)
+      const bytes = isVivimError(error, 'peer-unreachable', 'not-home') && (await fromMembers(some))
+      if (bytes) return bytes
       throw error
     }
   }
@@ -140,12 +146,17 @@ export function createPackageReader(deps: SharingDeps, signal: AbortSignal): Ope
     return opened
   }
 
-  return (account, post, ref, inline) => {
+  return (account, post, ref, inline, isBackground) => {
     const name = [account, post.id, ref.blob, ref.key].join()
     return exclusive(name, async () => {
       const opened = recent.get(name) ?? (await load(account, post, ref, inline))
       if (!recent.has(name)) recent.set(name, opened, { size: ref.size })
       return opened
+    }).catch(async (error: unknown) => {
+      const requests = isVivimError(error, 'peer-unreachable') && requestsFor(post.id, ref)
+      if (requests && isBackground) deps.reconcile.requestFile(account, post.author, postPiece, requests)
+      else if (requests) await deps.delivery.requestLater(account, post.author, postPiece, requests)
+      throw error
     })
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Passes posts on in reconciliation. An author gives whatever the asker may view. Anyone else gives a post only with its author's
+ * Passes posts on when contacts catch up. An author gives whatever the asker may view. Anyone else gives a post only with its author's
  * signature: to a member of the circle that it names, or back to the author.
  */
 import { z } from 'zod'
@@ -7,17 +7,19 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { circleId } from '../../contract/social/policy.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
-import { claimedSigner } from '../../network/delivery/index.ts'
+import { claimedSigner, encodeRequest, MAX_MAILED_FILE_BYTES } from '../../network/delivery/index.ts'
 import { circleScope, type Roster } from '../circles/index.ts'
 import { type Item, pairScope } from '../reconcile/index.ts'
 import { mayShareTo } from './access.ts'
 import { dayOf, digestOf, fromBytes, itemId, noteProof, PUBLIC_DAYS, scopeOf, toBytes } from './claims.ts'
 import type { SharingDeps } from './deps.ts'
-import { postDelete, postIdOf, postProof, postStatement, wirePost } from './messages.ts'
+import { piecesOf, postDelete, postIdOf, postProof, postStatement, wirePost } from './messages.ts'
+import { needsPackage } from './packages.ts'
 import { type Receiver, receivedPost } from './receive.ts'
+import { sentTo } from './recipients.ts'
 import type { TakeBack } from './returned.ts'
 import { permissionsInRole } from './rules.ts'
-import { shares } from './store.ts'
+import { keptPackages, shares } from './store.ts'
 import { visiblePost } from './visible.ts'
 
 /** `circle` is the circle through which a post that only its author may send was shared. */
@@ -26,7 +28,8 @@ const passedOn = z.object({ proof: postProof, post: wirePost.optional(), circle:
 /** The first epoch whose posts both members may have. */
 export const firstSharedEpoch = ({ members, history }: Pick<Roster, 'members' | 'history'>, a: string, b: string): number =>
   history ? 0 : Math.max(members.get(a)?.since ?? Infinity, members.get(b)?.since ?? Infinity)
-const isShared = (roster: Roster, peer: string): boolean => roster.epoch !== undefined && roster.members.has(peer)
+const isShared = (roster: Roster, peer: string): boolean => roster.mayPassOn && roster.members.has(peer)
+const postIn = ({ id }: Item): string => id.slice(itemId('').length)
 
 /** Whether this node may give `peer` the files of someone else's post. */
 export async function mayPassOn(deps: SharingDeps, account: Did, peer: string, post: StoredPost): Promise<boolean> {
@@ -49,7 +52,7 @@ export async function fellowReaders(
 ): Promise<Map<string, { mayReply: boolean }>> {
   const readers = new Map<string, { mayReply: boolean }>()
   const roster = post.author !== account && post.circle && (await deps.circles.roster(account, post.circle.id))
-  if (!roster || deps.reconcile.isHeld(account, roster.id)) return readers
+  if (!roster || roster.epoch === undefined) return readers
   const item = await deps.reconcile.find(account, circleScope(roster.id), itemId(post.id))
   const live = item?.proof && !item.removed && fromBytes(postProof, item.proof).claim.live
   if (!live) return readers
@@ -62,10 +65,11 @@ export async function fellowReaders(
 export function reconcilePosts(deps: SharingDeps, receiver: Receiver, takeBack: TakeBack): void {
   const { delivery, circles, people, reconcile, context } = deps
 
-  async function scopes(account: Did, peer: Did): Promise<Map<string, number>> {
+  async function scopes(account: Did, peer: Did, use: 'give' | 'take'): Promise<Map<string, number>> {
     const shared = new Map<string, number>()
     for (const roster of await circles.rosters(account))
-      if (isShared(roster, peer)) shared.set(circleScope(roster.id), firstSharedEpoch(roster, account, peer))
+      if (use === 'give' ? isShared(roster, peer) : roster.members.has(peer))
+        shared.set(circleScope(roster.id), firstSharedEpoch(roster, account, peer))
     shared.set(pairScope('direct', account, peer), 0)
     const firstDay = dayOf(context.clock.now()) - PUBLIC_DAYS
     if (await people.isFollower(account, peer)) shared.set(`public ${account}`, firstDay)
@@ -77,10 +81,13 @@ export function reconcilePosts(deps: SharingDeps, receiver: Receiver, takeBack: 
     if (!item.proof) return undefined
     const proof = fromBytes(postProof, item.proof)
     if (item.removed) return toBytes({ proof })
-    const id = item.id.slice(itemId('').length)
+    const id = postIn(item)
     const own = await context.records(account).get(shares, id)
     const post = own ? await visiblePost(deps, account, id, peer) : await deps.posts.find(account, id)
     if (!post || digestOf(post) !== proof.claim.live?.digest) return undefined
+    // A post that waits for the member list must not leave this way either.
+    const through = own && (await circles.roster(account, proof.claim.scope))
+    if (through && !through.epoch && !(await sentTo(context.records(account), id)).get(peer)) return undefined
     const rosters = own && proof.claim.scope === 'direct' ? await circles.rosters(account) : []
     const circle = rosters.find((roster) => own?.policy.circles.includes(roster.id) && roster.members.has(peer))?.id
     return toBytes({ proof, post: wirePost.parse(post), circle })
@@ -130,6 +137,25 @@ export function reconcilePosts(deps: SharingDeps, receiver: Receiver, takeBack: 
     scopes,
     provide,
     accept,
+    authorOf: ({ proof }) => proof && claimedSigner(fromBytes(postProof, proof).signed),
+    async fileOf(account, item) {
+      const { get } = context.records(account)
+      const id = postIn(item)
+      const own = (await get(shares, id))?.snapshot
+      const post = item.removed ? undefined : (own ?? (await deps.posts.find(account, id)))
+      if (!post?.package || !needsPackage(post)) return []
+      const isPublic = item.scope.startsWith('public ')
+      // Followers fetch a large public package only when they open it, and a view limit needs a request for each view.
+      const isWanted = own
+        ? (await get(shares, id))?.policy.maxViews === null && (!isPublic || post.package.size <= MAX_MAILED_FILE_BYTES)
+        : (await get(keptPackages, id)) === post.package.blob
+      return isWanted ? piecesOf(id, post.package).map(encodeRequest) : []
+    },
+    async isStored(account, item) {
+      const post = await deps.posts.find(account, postIn(item))
+      if (item.removed) return !post || post.revision >= item.version
+      return !!post && post.revision >= item.version && (await receiver.isComplete(account, post))
+    },
     itemIn: async (_, { type, stream }) =>
       stream && type?.startsWith('post.') ? { id: itemId(stream), removed: type === postDelete.type } : undefined,
   })

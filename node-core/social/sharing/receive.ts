@@ -41,7 +41,7 @@ interface Carried {
   addition?: Uint8Array | undefined
 }
 
-export interface Receiver {
+export interface Receiver extends Pick<Downloads, 'isComplete'> {
   store(account: Did, post: StoredPost, proofs?: readonly PostProof[], content?: Carried): Promise<void>
   withdraw(account: Did, author: string, key: string, revision: number, proofs?: readonly PostProof[]): Promise<void>
 }
@@ -110,9 +110,12 @@ export function receivePosts(deps: SharingDeps, downloads: Downloads): Receiver 
   delivery.on(postUpdate, ({ account, from, body: { proofs, addition, ...post } }) =>
     store(account, receivedPost(from, post), proofs, { addition }),
   )
-  delivery.on(postDirect, ({ account, from, body }) =>
-    store(account, { ...receivedPost(from, body.post), audience: 'direct' }, body.proofs, body),
-  )
+  delivery.on(postDirect, async (message) => {
+    const { account, from, body } = message
+    const post = receivedPost(from, body.post)
+    await store(account, { ...post, audience: 'direct' }, body.proofs, body)
+    await downloads.confirmWithFiles(message, post)
+  })
 
   /** For a circle that the account does not have. Returns only if its key is worth asking for. */
   async function checkJoining(account: Did, circle: string, from: string, wasParked = false): Promise<void> {
@@ -127,29 +130,29 @@ export function receivePosts(deps: SharingDeps, downloads: Downloads): Receiver 
     throw new Parked(circleScope(circle), isTrusted && 'if-room')
   }
 
-  delivery.on(
-    postGroup,
-    async ({ account, from, wasParked, body: { circle, epoch, epochNumber, sealed, proofs, ...carried } }) => {
-      const roster = await circles.roster(account, circle)
-      // The circle may arrive between the two reads, so the second must not refuse a member's post.
-      if (!roster)
-        await checkJoining(account, circle, from, wasParked).catch(async (error: unknown) => {
-          throw (await circles.roster(account, circle)) ? new Parked(circleScope(circle)) : error
-        })
-      const key = await circles.epochKey(account, circle, epoch)
-      const since = roster?.members.get(account)?.since ?? 0
-      if (epochNumber < since || !isDid(from)) throw new VivimError('not-found')
-      if (!roster || !key || epochNumber > roster.version) {
-        await circles.askForKey(account, circle, epoch, from)
-        throw new Parked(circleScope(circle))
-      }
-      if (roster.unconfirmed.has(from)) throw new Parked(circleScope(circle), 'if-room')
-      if (!mayShareTo(roster, from)) throw new VivimError('not-found')
-      const post = receivedPost(from, parseJson(wirePost, await openBox(key, groupPurpose(circle, from), sealed)))
-      await store(account, { ...post, audience: 'circle', circle: { id: circle, name: roster.name } }, proofs, carried)
-    },
-  )
+  delivery.on(postGroup, async (message) => {
+    const { account, from, wasParked } = message
+    const { circle, epoch, epochNumber, sealed, proofs, ...carried } = message.body
+    const roster = await circles.roster(account, circle)
+    // The circle may arrive between the two reads, so the second must not refuse a member's post.
+    if (!roster)
+      await checkJoining(account, circle, from, wasParked).catch(async (error: unknown) => {
+        throw (await circles.roster(account, circle)) ? new Parked(circleScope(circle)) : error
+      })
+    const key = await circles.epochKey(account, circle, epoch)
+    const since = roster?.members.get(account)?.since ?? 0
+    if (epochNumber < since || !isDid(from)) throw new VivimError('not-found')
+    if (!roster || !key || epochNumber > roster.version) {
+      await circles.askForKey(account, circle, epoch, from)
+      throw new Parked(circleScope(circle))
+    }
+    if (roster.unconfirmed.has(from)) throw new Parked(circleScope(circle), 'if-room')
+    if (!mayShareTo(roster, from)) throw new VivimError('not-found')
+    const post = receivedPost(from, parseJson(wirePost, await openBox(key, groupPurpose(circle, from), sealed)))
+    await store(account, { ...post, audience: 'circle', circle: { id: circle, name: roster.name } }, proofs, carried)
+    await downloads.confirmWithFiles(message, post)
+  })
 
   delivery.on(postDelete, ({ account, from, body }) => withdraw(account, from, body.key, body.revision, body.proofs))
-  return { store, withdraw }
+  return { store, withdraw, isComplete: downloads.isComplete }
 }

@@ -10,7 +10,7 @@ import { useRead } from '../../queries/social.ts'
 import { useText } from '../language/language.tsx'
 import css from './new-devices.module.css'
 
-/** Says why nothing is being sent: a wrong clock, or a restored circle or group whose members have not answered. */
+/** Says why nothing is being sent: a wrong clock, or a member list that is in doubt after a restore or a long absence. */
 export default function DeliveryWarnings() {
   const text = useText()
   const { locale } = useIntl()
@@ -25,7 +25,12 @@ export default function DeliveryWarnings() {
         {clock && <p>{text(clock.aheadMs > 0 ? 'repair.clock.ahead' : 'repair.clock.behind', { difference })}</p>}
         {group && (
           <>
-            <p>{text('repair.held', { name: group.name, people: group.silent.map(({ name }) => name).join(', ') })}</p>
+            <p>
+              {text(group.reason === 'away' ? 'repair.held.away' : 'repair.held', {
+                name: group.name,
+                people: group.silent.map(({ name }) => name).join(', '),
+              })}
+            </p>
             <div className={css.actions}>
               <Link href={`/${group.kind === 'circle' ? 'circles' : 'messages'}/${group.id}`}>{text('repair.held.check')}</Link>
               <Button kind="quiet" onClick={() => resume.mutate({ group: group.id })}>

@@ -6,7 +6,7 @@ import { execFile, execFileSync, spawn } from 'node:child_process'
 import { createHmac, randomBytes, randomInt } from 'node:crypto'
 import { once } from 'node:events'
 import { rmSync } from 'node:fs'
-import { chmod, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { chmod, mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -282,6 +282,11 @@ export async function mailRelay({
     async stored(address?: string): Promise<number> {
       const paths = await readdir(at('mail'), { recursive: true })
       return paths.filter((path) => /\/(new|cur)\//.test(path) && path.startsWith(address?.slice(0, 9) ?? '')).length
+    },
+    /** Deletes the waiting mails that are larger than `bytes`, as a relay does when they are too old. */
+    async expire(bytes = 0): Promise<void> {
+      for (const path of await readdir(at('mail'), { recursive: true }))
+        if (/\/(new|cur)\//.test(path) && (await stat(at('mail', path))).size > bytes) await rm(at('mail', path))
     },
     snapshot: (): RelaySnapshot => ({
       ip,

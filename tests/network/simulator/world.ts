@@ -8,7 +8,8 @@ import { type Image, Machine, type Surroundings } from './machine.ts'
 
 const NAMES = ['ada', 'bo', 'cy', 'di', 'eve']
 const MAX_ROUNDS = 1000
-const MAILBOX_DAYS = 20
+/** As on a chatmail relay. */
+const daysKept = ({ length }: Uint8Array): number => (length > 200_000 ? 7 : 20)
 
 export interface Prepared extends Disposable {
   /** A circle or a group chat. The first account owns it. The last one is not a member. */
@@ -28,7 +29,7 @@ export async function startWorld(images: readonly Image[] = [], size = images.le
   let now = images[0]?.time ?? Date.now()
   let envelopes = 0
   const mailedAt = new WeakMap<Uint8Array, number>()
-  const network = { hasMailboxes: true, mailed: 0, bytes: 0 }
+  const network = { hasMailboxes: true, mailed: 0, mailedBytes: 0, bytes: 0 }
 
   const connect: Surroundings['connect'] = (machine, { delivery }, isAlive) => {
     const find = (did: string) => machines.find((one) => one.did === did)
@@ -54,6 +55,7 @@ export async function startWorld(images: readonly Image[] = [], size = images.le
       async send({ account }, envelope) {
         if (!isAlive()) throw unreachable()
         network.mailed++
+        network.mailedBytes += envelope.length
         mailedAt.set(envelope, now)
         find(account)?.mailbox.push(envelope)
       },
@@ -73,7 +75,7 @@ export async function startWorld(images: readonly Image[] = [], size = images.le
     }
   }
 
-  return {
+  const world = {
     machines,
     network,
     quiet,
@@ -86,16 +88,27 @@ export async function startWorld(images: readonly Image[] = [], size = images.le
     async collect(machine: Machine): Promise<void> {
       const { node, mailbox } = machine
       for (const envelope of node ? mailbox.splice(0) : []) {
-        if (now - (mailedAt.get(envelope) ?? now) > MAILBOX_DAYS * 86_400_000) continue
+        if (now - (mailedAt.get(envelope) ?? now) > daysKept(envelope) * 86_400_000) continue
         const error: unknown = await node?.delivery.receive(envelope, 'mailbox').catch((cause: unknown) => cause)
         if (machine.node !== node || (isVivimError(error) && error.retryable)) mailbox.push(envelope)
       }
+    },
+    /** Starts the machine if it is off, lets it collect its mail, runs `work`, and stops it once it has nothing left to do. */
+    async visit<T>(machine: Machine, work?: () => Promise<T>): Promise<T> {
+      if (!machine.node) await machine.start()
+      await world.collect(machine)
+      await world.wait(1000)
+      const result = await work?.()
+      await world.wait(11_000)
+      await machine.stop()
+      return result as T
     },
     async [Symbol.asyncDispose](): Promise<void> {
       await Promise.all(machines.map((machine) => machine.stop()))
       rmSync(folder, { recursive: true })
     },
   }
+  return world
 }
 
 /** Each account follows the one before it, and four of the five are in a circle. */

@@ -10,9 +10,9 @@ export async function deliveryWarnings(node: NodeClient, signal: AbortSignal): P
   const { clock } = await node.call('delivery.status', {}, signal)
   const { held, problems } = await node.call('reconcile.status', {}, signal)
   const warnings = [
-    ...held.map(({ id, name, silent }) => ({
-      what: `Since the restore, nothing is sent to “${oneLine(name)}”. Its members are not confirmed by: ${oneLine(silent.map((one) => one.name).join(', '))}.`,
-      remedy: `Wait until they are online, or check the members and run: vivim delivery resume ${id}`,
+    ...held.map(({ id, name, reason, silent }) => ({
+      what: `${reason === 'away' ? 'After more than 20 days away' : 'Since the restore'}, nothing is sent to “${oneLine(name)}”. Its members are not confirmed by: ${oneLine(silent.map((one) => one.name).join(', '))}.`,
+      remedy: `Wait until they have opened VIVIM, or check the members and run: vivim delivery resume ${id}`,
     })),
     ...problems.map(({ person, error }) => ({
       what: `Comparing with ${oneLine(person.name)} failed: ${errorOf({ code: error, text: '' }).message}`,
@@ -35,18 +35,21 @@ const reconcile = command({
     await using node = await connect()
     const result = await node.call('reconcile.run', {}, signal)
     if (terminal.json) terminal.printJson(result)
-    else terminal.print(`${number(result.answered)} of ${number(result.asked)} contacts answered.`)
+    else
+      terminal.print(
+        `${number(result.answered)} of ${number(result.asked)} contacts answered.${result.answered < result.asked ? ' Answers by mail arrive after the others have opened VIVIM.' : ''}`,
+      )
     return 0
   },
 })
 
 const resume = command({
   name: 'delivery resume',
-  summary: 'after a restore, sends to a circle or group whose members have not answered',
+  summary: 'after a restore or a long absence, sends to a circle or group whose members have not answered',
   words: 'ID',
   least: 1,
   examples: [['delivery resume ID', '“vivim delivery” lists the ids']],
-  more: 'Check the members first: anyone whom you removed after the backup is still listed, and would get new content.',
+  more: 'Check the members first: anyone who was removed meanwhile is still listed, and would get new content.',
   async run({ words: [group = ''], context: { terminal, signal, connect } }) {
     await using node = await connect()
     const result = await node.call('reconcile.resume', { group }, signal)

@@ -11,7 +11,7 @@ export const reconcile = defineMethods({
     ...shares,
     capability: 'read',
     http: 'GET /api/v1/reconcile',
-    summary: 'The circles and groups that a restored node does not send to yet, and contacts who sent something invalid.',
+    summary: 'The circles and groups that this node does not send to yet, and contacts who sent something invalid.',
     input: z.strictObject({}),
     output: z.object({
       restored: z
@@ -23,6 +23,7 @@ export const reconcile = defineMethods({
           id: z.string(),
           kind: z.enum(['circle', 'chat']),
           name: z.string(),
+          reason: z.enum(['restored', 'away']).describe('A backup was restored, or the node was away for more than 20 days.'),
           silent: z.array(person).describe('Up to 20 members who have not confirmed the member list.'),
         }),
       ),
@@ -33,7 +34,7 @@ export const reconcile = defineMethods({
   'reconcile.run': {
     ...shares,
     http: 'POST /api/v1/reconcile',
-    summary: 'Compares with every contact now, and fetches missing member lists, posts and replies.',
+    summary: 'Fetches what is missing from the contacts who are online, and asks the others through their mailboxes.',
     input: z.strictObject({}),
     output: z.object({ asked: count, answered: count }),
     errors: ['not-home'],

@@ -11,9 +11,10 @@ import type { Gate } from '../gate.ts'
 import type { Identities } from '../identities.ts'
 import type { Inbox } from '../inbox.ts'
 import type { Contact, Cryptography, Transport } from '../types.ts'
-import { DAY, toCbor } from '../wire/encoding.ts'
+import { DAY, HOUR, toCbor } from '../wire/encoding.ts'
 import { pad, sealEnvelope } from '../wire/envelope.ts'
 import type { ActorId } from '../wire/message.ts'
+import type { Charge } from './upload-limit.ts'
 import { type Answer, answerMessage, type EncodedRequest, listName, requestName } from './wire.ts'
 
 /** Files up to this size go ahead to any mailbox. Larger ones need a transport with `sendToMany`, or the recipient asks for them. */
@@ -31,11 +32,14 @@ interface MailerDeps {
   gate: Gate
   answerFor: Inbox['answerFor']
   sign: Cryptography['sign']
+  charge: Charge
 }
 /** The requests whose answers go ahead of a message, and everyone who still lacks those files. */
 export interface Ahead {
   requests: readonly EncodedRequest[]
   recipients(): Promise<ActorId[]>
+  /** The recipient has caused this copy, so it counts against their daily limit. */
+  isAsked: boolean
 }
 
 export type AnswerMailer = ReturnType<typeof createAnswerMailer>
@@ -51,6 +55,12 @@ export function createAnswerMailer(context: ContextWith<'clock' | 'random' | 'st
     limits: () => ({ items: 50_000, bytes: Infinity, age: KEPT_MS }),
   })
   const locked = createLocks()
+  /** When each answer was last sent because it was missing. A node that was away is asked for it in several ways at once. */
+  const repeated = new LRUCache<string, number>(entryLimit(10_000))
+  const wasRepeated = (account: Did, to: Did, request: EncodedRequest): boolean =>
+    Math.abs(clock.now() - (repeated.get(account + to + requestName(request)) ?? -Infinity)) < HOUR
+  const noteRepeated = (account: Did, to: Did, request: EncodedRequest): void =>
+    void repeated.set(account + to + requestName(request), clock.now())
 
   const answerTo = async (account: Did, who: Did, request: EncodedRequest): Promise<Answer> => ({
     request: requestName(request),
@@ -69,7 +79,7 @@ export function createAnswerMailer(context: ContextWith<'clock' | 'random' | 'st
     if (!mailbox.sendToMany) filled.set(account + to.account, bytes + answer.reply.length)
   }
 
-  async function sendIfSmall(account: Did, to: Contact, mailbox: Transport, { requests }: Ahead, signal: AbortSignal) {
+  async function sendIfSmall(account: Did, to: Contact, mailbox: Transport, { requests, isAsked }: Ahead, signal: AbortSignal) {
     const answers: Answer[] = []
     let bytes = 0
     for (const request of requests) {
@@ -78,7 +88,18 @@ export function createAnswerMailer(context: ContextWith<'clock' | 'random' | 'st
       if (bytes > MAX_MAILED_FILE_BYTES + OVERHEAD_BYTES) return
       answers.push(answer)
     }
+    if (isAsked && bytes > 0) await deps.charge(account, to.account, bytes, 'file')
     for (const answer of answers) await send(account, to, mailbox, answer, signal)
+  }
+
+  /** For one recipient who has lost the message, and so probably its files too. */
+  async function sendAgain(account: Did, to: Contact, mailbox: Transport, { requests }: Ahead, signal: AbortSignal) {
+    for (const request of requests) {
+      const answer = await answerTo(account, to.account, request)
+      await deps.charge(account, to.account, answer.reply.length, 'file')
+      await send(account, to, mailbox, answer, signal)
+      noteRepeated(account, to.account, request)
+    }
   }
 
   async function countUploaded(account: Did, who: ActorId, list: string): Promise<number> {
@@ -129,11 +150,14 @@ export function createAnswerMailer(context: ContextWith<'clock' | 'random' | 'st
   return {
     send,
     answerTo,
+    wasRepeated,
+    noteRepeated,
     trim: uploaded.trim,
     /** Call it before the message itself is mailed. The recipient asks later for whatever could not be sent. */
     async sendAhead(account: Did, to: Contact, mailbox: Transport, ahead: Ahead, signal: AbortSignal): Promise<void> {
+      if (ahead.requests.some((request) => wasRepeated(account, to.account, request))) return
       try {
-        await (mailbox.sendToMany ? uploadOnce : sendIfSmall)(account, to, mailbox, ahead, signal)
+        await (mailbox.sendToMany ? (ahead.isAsked ? sendAgain : uploadOnce) : sendIfSmall)(account, to, mailbox, ahead, signal)
       } catch (error) {
         if (!isVivimError(error)) throw error
       }

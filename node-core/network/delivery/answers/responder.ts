@@ -1,26 +1,22 @@
-/** Answers the requests that came through a mailbox. Uploads cost the user and the relays, so each asker has a daily limit. */
-import { LRUCache } from 'lru-cache'
+/** Answers the requests that came through a mailbox. */
 import type { ContextWith } from '../../../base/feature.ts'
 import type { Scheduler } from '../../../base/scheduler.ts'
-import { ignoreErrors, VivimError } from '../../../contract/errors.ts'
+import { ignoreErrors } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
-import { entryLimit } from '../../../util/lru-limit.ts'
 import { createRateLimiter } from '../../../util/rate-limiter.ts'
 import type { Contacts } from '../contacts.ts'
 import type { Gate } from '../gate.ts'
 import type { Inbox } from '../inbox.ts'
 import { isFinal } from '../outbound/failures.ts'
 import type { Sender } from '../outbound/sender.ts'
-import { DAY, fromCbor, HOUR, toCbor } from '../wire/encoding.ts'
+import { fromCbor, toCbor } from '../wire/encoding.ts'
 import { isDid } from '../wire/message.ts'
 import type { AnswerMailer } from './mailer.ts'
+import type { Charge } from './upload-limit.ts'
 import { type Answer, askMessage, type EncodedRequest, listName, requestName } from './wire.ts'
 
-/** Each answer counts as a whole number of these. */
-const UNIT_BYTES = 32 * 1024
 /** For each person whom the account has written to, and for all others together. */
-const DAILY_BYTES = { contact: 100 * 1024 * 1024, strangers: 5 * 1024 * 1024 }
-const ASKS_PER_HOUR = { contact: 200, strangers: 200 }
+const ASKS_PER_HOUR = 200
 
 interface ResponderDeps {
   inbox: Pick<Inbox, 'on' | 'storableKind'>
@@ -28,18 +24,14 @@ interface ResponderDeps {
   gate: Gate
   mailer: AnswerMailer
   sender: Sender
+  charge: Charge
   tasks: Scheduler
 }
 
-export function answerMailedRequests({ clock }: ContextWith<'clock'>, deps: ResponderDeps): void {
+/** Returns the function that mails replies, for requests that came in another way. */
+export function answerMailedRequests({ clock }: ContextWith<'clock'>, deps: ResponderDeps) {
   const { inbox, contacts, gate, mailer, sender, tasks } = deps
-  const limitsOf = (group: 'contact' | 'strangers') => ({
-    asks: createRateLimiter(clock, ASKS_PER_HOUR[group]),
-    units: createRateLimiter(clock, DAILY_BYTES[group] / UNIT_BYTES, DAY),
-  })
-  const limits = { contact: limitsOf('contact'), strangers: limitsOf('strangers') }
-  /** When each request was answered. A node that was away finds the same request several times in its mailbox. */
-  const answered = new LRUCache<string, number>(entryLimit(10_000))
+  const mayAsk = createRateLimiter(clock, ASKS_PER_HOUR)
 
   /** The answer, after those to the requests that it leads to. */
   async function* answersTo(account: Did, from: Did, request: EncodedRequest): AsyncIterable<Answer> {
@@ -57,33 +49,29 @@ export function answerMailedRequests({ clock }: ContextWith<'clock'>, deps: Resp
     }
   }
 
-  async function respond(account: Did, from: Did, requests: readonly EncodedRequest[], mayUse: () => boolean): Promise<void> {
+  async function respond(account: Did, from: Did, requests: readonly EncodedRequest[]): Promise<void> {
     const card = await contacts.get(account, from)
     const mailbox = card && sender.mailboxOf(card)
     if (!card || !mailbox) return
     for (const request of requests) {
-      const key = `${account} ${from} ${requestName(request)}`
-      if (Math.abs(clock.now() - (answered.get(key) ?? -Infinity)) < HOUR) continue
+      if (mailer.wasRepeated(account, from, request)) continue
       for await (const answer of answersTo(account, from, request)) {
-        for (let counted = 0; counted <= answer.reply.length; counted += UNIT_BYTES)
-          if (!mayUse()) throw new VivimError('too-many-requests')
+        await deps.charge(account, from, answer.reply.length, 'file')
         await gate.filter({ account, peer: from, direction: 'out', type: request.type })
         await mailer.send(account, card, mailbox, answer, tasks.signal)
         // One refusal is enough for the asker to give up on the whole list.
         if (answer.error) return
       }
-      answered.set(key, clock.now())
+      mailer.noteRepeated(account, from, request)
     }
   }
 
   inbox.on(askMessage, async ({ account, from, body: { requests } }) => {
     if (!isDid(from)) return
-    const [{ asks, units }, key] = (await contacts.isSaved(account, from)) ? [limits.contact, from] : [limits.strangers, '']
-    if (!asks(account, key)) return
+    if (!mayAsk(account, (await contacts.isSaved(account, from)) ? from : '')) return
     mailer.collected(account, from)
     // In the background, so that an upload does not hold up the rest of the mailbox.
-    tasks.run(`answer ${account} ${from} ${listName(requests)}`, () =>
-      respond(account, from, requests, () => units(account, key)).catch(ignoreErrors()),
-    )
+    tasks.run(`answer ${account} ${from} ${listName(requests)}`, () => respond(account, from, requests).catch(ignoreErrors()))
   })
+  return respond
 }

@@ -1,12 +1,12 @@
 /** Requests and replies as messages that can wait in a mailbox. An answer is such a reply. */
 import { z } from 'zod'
 import { anyBytes, sha256, toCbor, toText } from '../wire/encoding.ts'
-import { defineMessage, type MessageKind } from '../wire/message.ts'
+import { defineMessage, type ExpectedRequest, type MessageKind } from '../wire/message.ts'
 
 /** Enough for the pieces of the largest share or attachment. */
 export const MAX_REQUESTS = 100
 
-const encodedRequest = z.object({ type: z.string().max(100), body: anyBytes.refine(({ length }) => length <= 1024) })
+export const encodedRequest = z.object({ type: z.string().max(100), body: anyBytes.refine(({ length }) => length <= 1024) })
 export type EncodedRequest = z.output<typeof encodedRequest>
 
 export const askMessage = defineMessage('delivery.ask', z.object({ requests: z.array(encodedRequest).max(MAX_REQUESTS) }))
@@ -22,6 +22,7 @@ export const answerMessage = defineMessage(
 )
 export type Answer = z.output<typeof answerMessage.schema>
 
+export const encodeRequest = ({ kind, body }: ExpectedRequest): EncodedRequest => ({ type: kind.type, body: toCbor(body) })
 export const requestName = ({ type, body }: EncodedRequest): string => toText(sha256(toCbor([type, body])))
 export const requestNameOf = <Body>({ type }: MessageKind<Body>, body: Body): string => requestName({ type, body: toCbor(body) })
 export const listName = (requests: readonly EncodedRequest[]): string => toText(sha256(requests.map(requestName).join()))

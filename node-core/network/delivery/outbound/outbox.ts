@@ -9,15 +9,17 @@ import type { RecordBatch } from '../../../base/records/index.ts'
 import type { Scheduler } from '../../../base/scheduler.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import { type Did, toBase32 } from '../../../contract/ids.ts'
-import { type EncodedRequest, listName } from '../answers/wire.ts'
+import { entryLimit } from '../../../util/lru-limit.ts'
+import { type EncodedRequest, encodeRequest, listName } from '../answers/wire.ts'
 import type { Contacts } from '../contacts.ts'
 import type { Identities } from '../identities.ts'
 import type { Delivery } from '../types.ts'
-import { CLOCK_SKEW_MS, encodeBody, toCbor } from '../wire/encoding.ts'
+import { CLOCK_SKEW_MS, encodeBody } from '../wire/encoding.ts'
 import { type ActorId, isDid } from '../wire/message.ts'
+import { supports } from '../wire/support.ts'
 import { isFinal } from './failures.ts'
 import { confirmations, type Message, outboxMessages, outcomes } from './outbox-records.ts'
-import { type Attempt, createQueue, type Queue } from './queue.ts'
+import { type Attempt, createQueue, type MailboxUse, type Queue } from './queue.ts'
 import type { QueuedMessage, QueueRow, Target } from './rows.ts'
 import type { Sender } from './sender.ts'
 import { correctFailure, forgetResults, recipientsOf, saveResults } from './tracking.ts'
@@ -30,8 +32,8 @@ const MAX_MESSAGES_WITH_SAME_FILES = 500
 const MESSAGES_PER_STEP = 64
 /** Up to this many queue rows are written in their messages' commit. */
 const ROWS_WITH_MESSAGES = 128
-/** `confirm` looks at this many of the latest unfinished messages, and checks this many of them. */
-const CONFIRM_LIMITS = { scanned: 1000, checked: 50 }
+/** A larger message, or one with files, is mailed again only when a summary shows that it is missing. */
+const SMALL_MESSAGE_BYTES = 32 * 1024
 
 /** Record keys of one account. */
 interface Progress {
@@ -48,10 +50,13 @@ interface OutboxDeps {
   tasks: Scheduler
   grew(account: Did, rows: number): void
 }
-export interface Outbox extends Pick<Delivery, 'send' | 'cancel' | 'failUnconfirmed' | 'recipients' | 'confirm'> {
+export interface Outbox extends Pick<Delivery, 'send' | 'cancel' | 'failUnconfirmed' | 'recipients'> {
   readonly queue: Queue
   /** Applies a recipient's receipt. */
   settle(account: Did, from: Did, results: readonly { id: string; error?: string | undefined }[]): Promise<void>
+  wasMailedSince(account: Did, key: string, to: ActorId, time: number): boolean
+  /** Mails messages again because their recipient lacks them. */
+  mailAgain(account: Did, to: ActorId, keys: readonly string[]): Promise<void>
   /** Drops cached records. Call it after every commit. */
   invalidate(): void
   /** Starts or stops delivering for the account, and looks for messages that its other nodes wrote. */
@@ -91,6 +96,9 @@ export function createOutbox(
   const keysInBatch = new WeakMap<RecordBatch, string[]>()
   /** Message keys by account and list of files. A share to named people is one message for each of them. */
   const withSameFiles = new LRUCache<string, string[]>({ max: 64 })
+  /** By account, message key and recipient. */
+  const mailedAt = new LRUCache<string, number>(entryLimit(20_000))
+  const askedFor = new LRUCache<string, true>(entryLimit(20_000))
   let lastTime = 0
 
   /** Everyone who has not confirmed this message, or another with the same files. */
@@ -99,7 +107,7 @@ export function createOutbox(
     return (await context.records(account).getMany(outboxMessages, [...keys])).flatMap((message) => message?.to ?? [])
   }
 
-  async function attempt(account: Did, key: string, to: ActorId, mailbox: boolean): Promise<Attempt> {
+  async function attempt(account: Did, key: string, to: ActorId, use: MailboxUse): Promise<Attempt> {
     const reading = cache.get(account + key) ?? context.records(account).get(outboxMessages, key)
     cache.set(account + key, reading)
     const message = await reading
@@ -111,12 +119,18 @@ export function createOutbox(
     // It was cancelled for this recipient, so the row's result is never recorded.
     if (!message.to.includes(to)) return 'delivered'
     const { id, type, time, body, answers } = message
+    const name = account + key + to
+    const isLarge = !message.urgent && !message.lasting && (body.length > SMALL_MESSAGE_BYTES || !!answers?.length)
+    const awaitsSummary = use === 'timed' && isLarge && supports(await contacts.get(account, to), 'catch-up')
     try {
-      const route = { mailbox, ahead: answers && { requests: answers, recipients: () => lackingFiles(account, key, answers) } }
+      const recipients = () => lackingFiles(account, key, answers ?? [])
+      const ahead = answers && { requests: answers, recipients, isAsked: askedFor.delete(name) }
+      const route = { mailbox: use !== 'none' && !awaitsSummary, ahead }
       const { mailed } = await sender.transmit(account, to, { id, type, time, body, receipt: true }, tasks.signal, route)
+      if (mailed) mailedAt.set(name, clock.now())
       return mailed && !message.optional ? 'on-its-way' : 'delivered'
     } catch (error) {
-      if (isVivimError(error, 'message-parked')) return 'on-its-way'
+      if (isVivimError(error, 'message-parked') || (awaitsSummary && isVivimError(error) && !isFinal(error))) return 'on-its-way'
       if (message.optional && isFinal(error)) return 'delivered'
       throw error
     }
@@ -298,7 +312,7 @@ export function createOutbox(
       const lasting = options?.lasting || kind.allowance === 'protective' || undefined
       const flags = { urgent, optional, tracked, counted: tracked, lasting }
       const stream = options?.stream ?? kind.stream?.(value, account)
-      const answers = options?.answers?.map((answer) => ({ type: answer.kind.type, body: toCbor(answer.body) }))
+      const answers = options?.answers?.map(encodeRequest)
       const files = answers?.length ? account + listName(answers) : undefined
       const body = encodeBody(schema, value, MAX_MESSAGE_BYTES)
       const id = toBase32(context.random(16))
@@ -314,14 +328,10 @@ export function createOutbox(
       return id
     },
     recipients: (account, ids) => recipientsOf(context.records(account), ids),
-    async confirm(account, who, holds) {
-      const records = context.records(account)
-      const { items } = await records.cached([outcomes], 'latest', () =>
-        records.list(outcomes, { limit: CONFIRM_LIMITS.scanned }),
-      )
-      const open = items.filter(({ value }) => value.failed.some(([one]) => one === who) || value.overdue?.includes(who))
-      for (const { value } of open.slice(0, CONFIRM_LIMITS.checked))
-        if (await holds(value)) await settle(account, who, [{ id: value.id }])
+    wasMailedSince: (account, key, to, time) => (mailedAt.get(account + key + to) ?? 0) >= time,
+    async mailAgain(account, to, keys) {
+      for (const key of keys) askedFor.set(account + key + to, true)
+      await queue.mailAgain(account, to, keys)
     },
     async failUnconfirmed(account, who, error) {
       const all = await context.records(account).all(outboxMessages)

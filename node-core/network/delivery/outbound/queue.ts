@@ -43,10 +43,11 @@ const FAILURES_BEFORE_COMPARING = 2
 
 /** `gone`: the message is no longer this node's to send. */
 export type Attempt = 'delivered' | 'on-its-way' | 'gone'
+/** `none`: the message is in the mailbox, so only the recipient's own node is tried. `timed`: it was mailed a while ago. */
+export type MailboxUse = 'none' | 'timed' | 'needed'
 interface QueueDeps {
   tasks: Pick<Scheduler, 'signal' | 'run' | 'later' | 'soon'>
-  /** Without `mailbox`, only the recipient's own node is tried. */
-  attempt(account: Did, message: string, to: ActorId, mailbox: boolean): Promise<Attempt>
+  attempt(account: Did, message: string, to: ActorId, mailbox: MailboxUse): Promise<Attempt>
   /** Called when rows of a message have finished or were deferred. */
   progressed(account: Did, message: string): void
 }
@@ -159,7 +160,7 @@ export function createQueue(
     const target = targetOf(account, row)
     let statement: Statement
     try {
-      const result = await attempt(account, row.message, target.to, !inMailbox)
+      const result = await attempt(account, row.message, target.to, inMailbox ? 'none' : row.resend ? 'timed' : 'needed')
       if (result === 'gone') statement = { sql: `DELETE FROM delivery_queue WHERE ${ofRow}`, parameters: key }
       else statement = result === 'delivered' ? finish(null) : awaitReceipt()
     } catch (error) {
@@ -228,7 +229,8 @@ export function createQueue(
     }
     const statements: Statement[] = [
       {
-        sql: `UPDATE delivery_queue SET attempts = attempts + 1, resend = NULL WHERE ${ofRow}`,
+        // The row that was tried for comparison may have made this one dormant.
+        sql: `UPDATE delivery_queue SET attempts = attempts + 1, resend = NULL WHERE ${ofRow} AND due < ${DORMANT}`,
         parameters: [row.account, row.message, row.recipient],
       },
     ]
@@ -266,14 +268,14 @@ export function createQueue(
     await postponed(account, statements)
   }
 
-  /** Ends the back-off for all of an account's rows. The mailed copies of rows from `misdated` on are dated ahead, and are replaced. */
-  async function retry(account: Did, withDormant = true, misdated = clock.now() + HOUR): Promise<void> {
+  /** Ends the back-off for all of an account's rows. Those from `mailFrom` on are mailed again: by default, those dated ahead. */
+  async function retry(account: Did, withDormant = true, mailFrom = clock.now() + HOUR): Promise<void> {
     for (const host of hosts.values()) host.until = 0
     offline.clear()
     const { id } = accountOf(account)
-    const mailed = `account = ? AND due IS NOT NULL AND due < ${DORMANT} AND resend > 0 AND created >= ?`
-    if (await reader.get(`SELECT 1 FROM delivery_queue WHERE ${mailed} LIMIT 1`, [id, misdated]))
-      await writer.execute([{ sql: `UPDATE delivery_queue SET resend = 0 WHERE ${mailed}`, parameters: [id, misdated] }])
+    const mailed = `account = ? AND due IS NOT NULL AND due <= ${withDormant ? DORMANT : DORMANT - 1} AND resend > 0 AND created >= ?`
+    if (await reader.get(`SELECT 1 FROM delivery_queue WHERE ${mailed} LIMIT 1`, [id, mailFrom]))
+      await writer.execute([{ sql: `UPDATE delivery_queue SET resend = 0 WHERE ${mailed}`, parameters: [id, mailFrom] }])
     if (withDormant) await revive(account, 'account = ?', [id])
     await makeDue('account = ? AND due IS NOT NULL', [id])
   }
@@ -327,6 +329,12 @@ export function createQueue(
         })),
       ),
     retry,
+    async mailAgain(account: Did, to: ActorId, keys: readonly string[]): Promise<void> {
+      const sql = `UPDATE delivery_queue SET due = 0, resend = 0 WHERE ${ofRow} AND due IS NOT NULL AND resend > 0`
+      const rows = keys.map((key) => ({ sql, parameters: [accountOf(account).id, key, recipientName(account, to)] }))
+      if (rows.length > 0) await writer.execute(rows)
+      wake()
+    },
     /** Resumes the dormant rows of a recipient who has answered. */
     revive: (account: Did, to: ActorId): Promise<void> =>
       revive(account, 'account = ? AND recipient = ?', [accountOf(account).id, recipientName(account, to)]),

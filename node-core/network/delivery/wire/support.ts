@@ -5,6 +5,8 @@ import { z } from 'zod'
 export const supportedHere = [
   /** Keeps a circle's key, posts and group messages that arrive before a membership is confirmed. */
   'early-join',
+  /** Answers a summary of what a contact holds with what they lack, on any route. */
+  'catch-up',
 ] as const
 
 /** A malformed list is ignored, so that a later version can change it. */

@@ -1,12 +1,13 @@
 import { expect, it } from 'vitest'
 import { seededRandom } from '../../../tests/kit/clock.ts'
 import { sized, testSeed } from '../../../tests/kit/soak.ts'
-import { createTree, differingBranches, digestOf, type Tree, unpackDigests } from './tree.ts'
+import { createTree, digestOf, type Tree, unpackDigests } from '../reconcile/tree.ts'
+import { compareBranch, differingBranches } from './tree-walk.ts'
 
 /** Copies to `into` what the search finds in `from`. Returns how many items were listed. */
 async function pull(into: Tree, from: Tree, firstEpoch: number): Promise<number> {
   const branches = await differingBranches(into, firstEpoch, async (nodes) =>
-    nodes.map(({ prefix, children }) => from.compare(prefix, firstEpoch, children)),
+    nodes.map(({ prefix, children }) => compareBranch(from, prefix, firstEpoch, children)),
   )
   const listed = branches.flatMap((prefix) => from.list(prefix, firstEpoch))
   for (const head of listed) into.put(head)
@@ -55,6 +56,6 @@ it('comparing hash trees throws summary-invalid when a peer sends a truncated ha
   for (let n = 0; n < 20; n++) tree.put({ id: `post ${n}`, epoch: 0, version: 1, removed: false })
   const invalid = expect.objectContaining({ code: 'summary-invalid' })
   expect(() => unpackDigests(new Uint8Array(7))).toThrow(invalid)
-  expect(() => tree.compare('', 0, [1])).toThrow(invalid)
+  expect(() => compareBranch(tree, '', 0, [1])).toThrow(invalid)
   await expect(differingBranches(tree, 0, async () => [])).rejects.toEqual(invalid)
 })

@@ -1,10 +1,10 @@
-/** Reconciliation with a member whose node sends altered, false or forbidden things. */
+/** The requests of release 0.2.0, with a member whose node sends altered, false or forbidden things. */
 import { decode, encode } from '@ipld/dag-cbor'
 import { expect, it } from 'vitest'
 import { z } from 'zod'
 import { defineRequest } from '../../node-core/network/delivery/index.ts'
-import { rosterRequest } from '../../node-core/social/circles/messages.ts'
-import { compareRequest, fetchRequest, summaryRequest } from '../../node-core/social/reconcile/messages.ts'
+import { compareRequest, fetchRequest, rosterRequest } from '../../node-core/social/older-nodes/messages.ts'
+import { marksRequest } from '../../node-core/social/reconcile/messages.ts'
 import { nodeOf, prepareWorld } from '../kit/nodes/prepared-world.ts'
 import { feedIds } from '../kit/social/feed.ts'
 import type { Machine } from '../network/simulator/machine.ts'
@@ -21,6 +21,10 @@ const fetchAll = (asker: Machine, from: Machine) =>
 async function missPost() {
   const world = await start()
   const [owner, ada, faulty] = world.machines
+  const { delivery } = nodeOf(ada)
+  const { contact } = delivery
+  // The cards of that release announce nothing. Its real build cannot be made to send false replies.
+  delivery.contact = (...whose) => contact(...whose).then((card) => card && { ...card, supports: [] })
   ada.side = 1
   const post = await world.publish(owner, 'Genuine', { circles: [circle] })
   const page = await fetchAll(owner, faulty)
@@ -28,7 +32,7 @@ async function missPost() {
   owner.side = 1
   const answerWith = (type: string, reply: unknown) =>
     nodeOf(faulty).delivery.answer(defineRequest(type, z.unknown(), z.unknown()), () => reply)
-  answerWith(summaryRequest.type, [['items', scope, 'different']])
+  answerWith(marksRequest.type, [['items', scope, 'different']])
   return {
     ...world,
     owner,
@@ -87,7 +91,7 @@ it('fails with “summary-invalid” for a peer’s sync message with over 1000 
   await using world = await missPost()
   const { ada, faulty, page, answerWith, problemsAfter, publish } = world
   answerWith(
-    summaryRequest.type,
+    marksRequest.type,
     Array.from({ length: 1001 }, (_, n) => ['items', `scope ${n}`, '']),
   )
   expect(await problemsAfter(page)).toEqual(['summary-invalid'])
@@ -124,6 +128,6 @@ it('refuses a removed circle member’s requests for earlier posts and for the m
     refused,
   )
   await expect(nodeOf(faulty).delivery.request(faulty.did, ada.did, rosterRequest, { circle })).rejects.toMatchObject(refused)
-  const summary = await nodeOf(faulty).delivery.request(faulty.did, ada.did, summaryRequest, { digest: '', isAnswer: true })
+  const summary = await nodeOf(faulty).delivery.request(faulty.did, ada.did, marksRequest, { digest: '', isAnswer: true })
   expect(JSON.stringify(summary)).not.toContain(circle)
 })

@@ -1,0 +1,48 @@
+/** The part of delivery's interface that serves catching up, and receipts that wait for files. */
+import type { Did } from '../../contract/ids.ts'
+import type { EncodedRequest } from './answers/wire.ts'
+import type { ActorId, Incoming, MessageKind } from './wire/message.ts'
+
+/** A tracked message that was mailed or refused, or is overdue. One that release 4f3a13ca sent has no type or stream. */
+export interface Unconfirmed {
+  readonly id: string
+  readonly type?: string | undefined
+  readonly stream?: string | undefined
+  readonly state: 'queued' | 'failed'
+}
+
+export interface Repair {
+  /** Resolves once the mail that waits for the account is handled. False if its mailboxes cannot be reached. */
+  collected(account: Did): Promise<boolean>
+  /** Whether each of the two accounts can leave mail for the other. */
+  sharesMailboxes(account: Did, who: ActorId): Promise<boolean>
+  /** The time of the last `notePresent`. */
+  lastPresent(account: Did): Promise<number | undefined>
+  notePresent(account: Did): Promise<unknown>
+  /** Everyone whom the account has written to. */
+  contactIds(account: Did): Promise<ActorId[]>
+  /** Counts `who` among those, which gives them a daily limit of their own. */
+  keepContact(account: Did, who: Did): Promise<void>
+
+  /** Counts an upload that `who` caused against their daily limit. Error: `too-many-requests`. */
+  charge(account: Did, who: Did, bytes: number, kind?: 'file'): Promise<void>
+  /** Sends on any route, without the queue or a receipt, within the daily limit. */
+  sendNow<Body>(account: Did, to: Did, kind: MessageKind<Body>, body: Body): Promise<void>
+  /** Mails the replies to a file's requests, as far as `to` may have them and the daily limit allows. */
+  mailFile(account: Did, to: Did, pieces: readonly EncodedRequest[]): Promise<void>
+  /** The requests whose replies have not come from `who` by mail. */
+  missingPieces(account: Did, who: Did, pieces: readonly EncodedRequest[]): Promise<EncodedRequest[]>
+  /** Mails again, within the daily limit, what was last mailed `before` and has no receipt. */
+  mailAgain(account: Did, to: Did, before: number): Promise<void>
+
+  /** Those whose receipt is a day late, each with the time of the newest such message. */
+  lateReceipts(account: Did): Promise<Map<Did, number>>
+  unconfirmed(account: Did, who: Did): Promise<Unconfirmed[]>
+  /** Counts a message as delivered to someone who got its content in another way. */
+  confirm(account: Did, who: Did, id: string): Promise<void>
+
+  /** A handler's last step. Unless the message's files `areStored`, it throws `Parked`, so that no receipt is sent. */
+  holdReceipt(message: Incoming<unknown>, files: string, areStored: () => Promise<boolean>): Promise<void>
+  /** Sends the receipts that waited for the files with this name. */
+  releaseReceipts(account: Did, files: string): Promise<void>
+}

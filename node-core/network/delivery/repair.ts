@@ -1,0 +1,125 @@
+/** What catching up needs from delivery. See `Repair`. */
+import { createCache } from '../../base/cache/index.ts'
+import type { ContextWith } from '../../base/feature.ts'
+import { ignoreErrors } from '../../contract/errors.ts'
+import { type Did, toBase32 } from '../../contract/ids.ts'
+import type { MailedReplyStore } from './answers/stored.ts'
+import type { Charge } from './answers/upload-limit.ts'
+import type { Contacts } from './contacts.ts'
+import type { LastHeard } from './last-heard.ts'
+import type { Outbox } from './outbound/outbox.ts'
+import { outboxMessages, outcomes } from './outbound/outbox-records.ts'
+import type { QueueRow } from './outbound/rows.ts'
+import type { Sender } from './outbound/sender.ts'
+import { Parked } from './parking.ts'
+import type { Repair, Unconfirmed } from './repair-types.ts'
+import type { Transport } from './types.ts'
+import { DAY, encodeBody } from './wire/encoding.ts'
+import { MAX_REQUEST_BYTES } from './wire/envelope.ts'
+import { isDid } from './wire/message.ts'
+
+/** `unconfirmed` and `mailAgain` look at this many messages, and `lateReceipts` at this many recipients. */
+const SCANNED = 2000
+const awaitingReceipt = 'FROM delivery_queue WHERE account = ? AND due IS NOT NULL AND resend > 0'
+
+interface RepairDeps {
+  outbox: Outbox
+  sender: Sender
+  contacts: Contacts
+  answers: MailedReplyStore
+  lastHeard: LastHeard
+  transports: readonly Transport[]
+  charge: Charge
+  mailReplies: Repair['mailFile']
+  sendReceipt(account: Did, to: Did, result: { id: string }): void
+  stopping: AbortSignal
+}
+
+export function createRepair(context: ContextWith<'clock' | 'random' | 'records' | 'storage'>, deps: RepairDeps): Repair {
+  const { clock, reader, records, accountOf } = context
+  const { outbox, sender, charge } = deps
+  const heldReceipts = createCache<{ from: Did; id: string; files: string }>(context, {
+    name: 'delivery.held-receipt',
+    time: () => clock.now(),
+    groups: ({ files }) => [files],
+    limits: () => ({ items: 5000, bytes: Infinity }),
+  })
+
+  async function unconfirmedByRecipient(account: Did): Promise<Map<string, Unconfirmed[]>> {
+    const found = new Map<string, Unconfirmed[]>()
+    for (const { value } of (await records(account).list(outcomes, { limit: SCANNED })).items) {
+      const { id, type, stream, onItsWay, overdue = [] } = value
+      const failed = new Set(value.failed.map(([who]) => who))
+      for (const who of new Set([...onItsWay, ...overdue, ...failed])) {
+        if (!found.has(who)) found.set(who, [])
+        found.get(who)?.push({ id, type, stream, state: failed.has(who) ? 'failed' : 'queued' })
+      }
+    }
+    return found
+  }
+
+  return {
+    charge,
+    sharesMailboxes: sender.sharesMailboxes,
+    missingPieces: deps.answers.missing,
+    lastPresent: deps.lastHeard.lastRunning,
+    notePresent: deps.lastHeard.noteRunning,
+    contactIds: deps.contacts.savedIds,
+    keepContact: (account, who) => deps.contacts.saveNow(account, who),
+    collected: async (account) =>
+      (await Promise.all(deps.transports.map((one) => one.collected?.(account) ?? true))).every(Boolean),
+    mailFile: (...file) => deps.mailReplies(...file).catch(ignoreErrors('too-many-requests', 'mailbox-full', 'blob-awaited')),
+    async sendNow(account, to, { type, schema }, value) {
+      const body = encodeBody(schema, value, MAX_REQUEST_BYTES)
+      await charge(account, to, body.length)
+      await sender.transmit(account, to, { id: toBase32(context.random(16)), type, time: clock.now(), body }, deps.stopping)
+    },
+    unconfirmed: async (account, who) =>
+      (await records(account).cached([outcomes], 'by recipient', () => unconfirmedByRecipient(account))).get(who) ?? [],
+    confirm: (account, who, id) => outbox.settle(account, who, [{ id }]),
+    async lateReceipts(account) {
+      const parameters = [accountOf(account).id, clock.now() - DAY]
+      const late = `${awaitingReceipt} AND created <= ?`
+      const rows = await reader.all<QueueRow>(
+        `SELECT * ${late} AND (recipient, created) IN (SELECT recipient, max(created) ${late} GROUP BY recipient)
+          ORDER BY created DESC LIMIT ${SCANNED}`,
+        [...parameters, ...parameters],
+      )
+      const written = new Map<Did, number>()
+      for (const row of rows) {
+        const { to } = outbox.queue.targetOf(account, row)
+        if (isDid(to)) written.set(to, row.created)
+      }
+      return written
+    },
+    async mailAgain(account, to, before) {
+      const rows = await reader.all<Pick<QueueRow, 'message'>>(
+        `SELECT message ${awaitingReceipt} AND recipient = ? AND created < ? ORDER BY lasting DESC, created LIMIT ${SCANNED}`,
+        [accountOf(account).id, outbox.queue.recipientName(account, to), before],
+      )
+      const keys: string[] = []
+      try {
+        for (const { message: key } of rows) {
+          const message = !outbox.wasMailedSince(account, key, to, before) && (await records(account).get(outboxMessages, key))
+          if (!message) continue
+          await charge(account, to, message.body.length)
+          keys.push(key)
+        }
+      } finally {
+        await outbox.mailAgain(account, to, keys)
+      }
+    },
+    async holdReceipt({ account, from, id }, files, areStored) {
+      if (!isDid(from) || (await areStored())) return
+      await heldReceipts.put(account, `${from} ${id}`, { from, id, files })
+      // They may have arrived meanwhile.
+      if (!(await areStored())) throw new Parked(files, false)
+    },
+    async releaseReceipts(account, files) {
+      for (const { from, id } of (await heldReceipts.list(account, { group: files, limit: 100 })).items) {
+        deps.sendReceipt(account, from, { id })
+        await heldReceipts.delete(account, `${from} ${id}`)
+      }
+    },
+  }
+}

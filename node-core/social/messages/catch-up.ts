@@ -1,0 +1,176 @@
+/** What chats hold and supply when contacts catch up: messages by their numbers, lost chats, and a restored owner's rosters. */
+import { z } from 'zod'
+import { time } from '../../contract/api/fields.ts'
+import { chatId } from '../../contract/api/social/chats.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { type Asked, MAX_SUBJECTS } from '../reconcile/index.ts'
+import { allChats, chatRecords, isGroup, isLive, memberOf, othersIn, type StoredChat } from './collections.ts'
+import type { MessagesDeps } from './deps.ts'
+import type { History } from './history.ts'
+import type { Keys } from './keys.ts'
+import { miss, NO_TIME, positionOf } from './missed.ts'
+import { highestIn, lacking, numbers } from './numbers.ts'
+import type { Advance } from './outgoing.ts'
+import type { Repair } from './repair.ts'
+import { askForInvitation, restoreRoster } from './restored.ts'
+import { directChat } from './roster.ts'
+import type { Turn, WithChatLock } from './turn.ts'
+import { compare, directId, position, roster } from './wire.ts'
+
+/** A restored node sends its key package and its summary at the same start. */
+const SAME_START_MS = 10 * 60_000
+
+/** `have` is the numbers of the recipient's messages, and `at` the sender's keys. Both are absent unless the chat is active. */
+const heldChat = z.object({ id: chatId, at: position.optional(), have: numbers.optional() })
+/** With `wantsLost`, the recipient invites the sender to the chats that are not listed. */
+const heldChats = z.object({ chats: z.array(heldChat).max(MAX_SUBJECTS), wantsLost: z.boolean() })
+/** A member's roster, with the owner's signature if the owner lacks that revision. */
+const returnedRoster = z.object({ id: chatId, revision: time, signed: roster.shape.signed })
+
+interface CatchUpDeps {
+  history: History
+  keys: Keys
+  repair: Repair
+  withChatLock: WithChatLock
+  advance: Advance
+}
+/** The single steps, for nodes that do not know the exchange. */
+export type ChatSteps = ReturnType<typeof catchUpChats>
+
+export function catchUpChats(deps: MessagesDeps, { history, keys, repair, withChatLock, advance }: CatchUpDeps) {
+  const { records, clock } = deps.context
+  const { reconcile, people } = deps
+  const chatsByPeer = (account: Did) =>
+    records(account).cached([chatRecords], 'by peer', async () => {
+      const pairs = (await allChats(records(account))).flatMap((chat) => othersIn(chat, account).map((peer) => ({ peer, chat })))
+      return Map.groupBy(pairs, ({ peer }) => peer)
+    })
+  const chatsWith = async (account: Did, peer: Did): Promise<StoredChat[]> =>
+    ((await chatsByPeer(account)).get(peer) ?? []).slice(0, MAX_SUBJECTS).map(({ chat }) => chat)
+  const partners = async (account: Did): Promise<Did[]> =>
+    [...(await chatsByPeer(account))].flatMap(([peer, all]) => (all.some(({ chat }) => chat.state === 'active') ? peer : []))
+  const groupsOwnedBy = async (account: Did, peer: Did, ...owners: Did[]): Promise<StoredChat[]> =>
+    (await chatsWith(account, peer)).filter((chat) => isGroup(chat) && owners.includes(chat.owner))
+  const wantsLost = async (account: Did, peer: Did): Promise<boolean> =>
+    reconcile.restoredFrom(account) !== undefined && (await people.isTrusted(account, peer))
+
+  async function totalFrom(account: Did, chat: string, sender: Did): Promise<number> {
+    const seen = await history.numbersFrom(account, chat, sender)
+    return seen.reduce((sum, [series]) => sum + highestIn(seen, series), 0)
+  }
+
+  async function inviteToOthers(account: Did, peer: Did, known: readonly string[]): Promise<void> {
+    if (await people.isBlocked(account, peer)) throw new VivimError('forbidden')
+    for (const { id } of await chatsWith(account, peer)) {
+      if (known.includes(id)) continue
+      await withChatLock(account, id, async (turn) => {
+        const { chat, session } = turn
+        if (!isLive(chat) || !memberOf(chat, peer) || !session.group) return
+        if (chat.owner === account) keys.invite(turn, peer)
+        else if (!isGroup(chat)) await keys.ask(turn)
+      })
+    }
+  }
+
+  async function resendMissing({ account, peer, time }: Asked, { id, at, have }: z.output<typeof heldChat>): Promise<void> {
+    const own = await history.numbersFrom(account, id, account)
+    if (!at || !have || own.every(([series]) => lacking(have, series, highestIn(own, series)).next().done)) return
+    await withChatLock(account, id, async (turn) => {
+      // Without keys of this era, they could not read the copies, and ask once they have rejoined.
+      const isWelcomed = (turn.session.joined[peer] ?? 0) > time - SAME_START_MS
+      if (isLive(turn.chat) && at.era < Math.max(1, positionOf(turn).era) && !isWelcomed) return
+      if (compare(at, positionOf(turn)) > 0 && turn.chat.owner !== account) miss(turn, peer, clock.now(), { at, ids: [] })
+      await repair.resend(turn, peer, { chat: id, after: NO_TIME, at, have }, time)
+    })
+    // The new copies must replace the old ones before the outbox mails those again.
+    await withChatLock(account, id, advance)
+  }
+
+  async function takeRoster(account: Did, peer: Did, given: z.output<typeof returnedRoster>, time: number): Promise<void> {
+    const { id, revision, signed } = given
+    const chat = await records(account).get(chatRecords, id)
+    if (!reconcile.isHeld(account, id) || (chat && chat.owner !== account)) return
+    if (revision > (chat?.revision ?? 0)) {
+      if (!signed) return
+      await restoreRoster(deps, withChatLock, account, id, signed)
+    }
+    await reconcile.confirmMembers(account, id, peer, { time })
+  }
+
+  reconcile.addTopic({
+    name: 'chats',
+    /** The revisions of the sender's own groups. */
+    holdings: z.array(z.tuple([chatId, time])).max(MAX_SUBJECTS),
+    part: returnedRoster,
+    nothing: [],
+    marks: async (account, peer) =>
+      new Map((await groupsOwnedBy(account, peer, account, peer)).map(({ id, revision }) => [id, String(revision)])),
+    holds: async ({ account, peer }) =>
+      (await groupsOwnedBy(account, peer, account)).map(({ id, revision }): [string, number] => [id, revision]),
+    /** A former member still tells the owner, for whom it may be the only witness. */
+    async *supply({ account, peer, isRestored }, theirs) {
+      const known = new Map(theirs)
+      for (const { id, revision, signed } of isRestored ? await groupsOwnedBy(account, peer, peer) : [])
+        yield { id, revision, signed: revision > (known.get(id) ?? 0) ? signed : undefined }
+    },
+    take: ({ account, peer, time }, given) => takeRoster(account, peer, given, time),
+  })
+
+  reconcile.addTopic({
+    name: 'chat-numbers',
+    holdings: heldChats,
+    part: z.never(),
+    nothing: { chats: [], wantsLost: false },
+    peers: partners,
+    authors: partners,
+    async marks(account, peer) {
+      const marks = new Map<string, string>()
+      for (const chat of await chatsWith(account, peer))
+        for (const sender of chat.state === 'active' ? [account, peer] : []) {
+          const total = await totalFrom(account, chat.id, sender)
+          // A restored member can be invited again only by the owner, who may never have written.
+          if (total > 0 || (isGroup(chat) && chat.owner === sender)) marks.set(`${chat.id} ${sender}`, String(total))
+        }
+      return marks
+    },
+    async holds({ account, peer }) {
+      const chats: z.output<typeof heldChat>[] = []
+      const describe = async (turn: Turn) => ({
+        at: positionOf(turn),
+        have: await history.numbersFrom(account, turn.chat.id, peer),
+      })
+      for (const { id, state } of await chatsWith(account, peer))
+        chats.push({ id, ...(state === 'active' && (await withChatLock(account, id, describe))) })
+      return { chats, wantsLost: await wantsLost(account, peer) }
+    },
+    /** Messages and invitations are queued, because they must stay in order with their chat's key changes. */
+    async *supply(asked, theirs) {
+      const { account, peer } = asked
+      const byId = new Map(theirs.chats.map((chat) => [chat.id, chat]))
+      if (theirs.wantsLost) await inviteToOthers(account, peer, [...byId.keys()])
+      for (const { id } of await chatsWith(account, peer)) await resendMissing(asked, byId.get(id) ?? { id })
+      yield* []
+    },
+    async take() {},
+  })
+
+  return {
+    chatsWith,
+    wantsLost,
+    totalFrom,
+    inviteToOthers,
+    takeRoster,
+    /** Asks `peer` for their messages in a chat, or for an invitation if it is an unknown group. */
+    async askFor(account: Did, peer: Did, id: string): Promise<void> {
+      async function ask(turn: Turn): Promise<void> {
+        miss(turn, peer, clock.now(), turn.created ? { after: 0 } : {})
+        await advance(turn)
+      }
+      const chat = await history.chat(account, id)
+      if (!chat && id !== directId(account, peer)) await askForInvitation(deps, account, id, peer)
+      else if (!chat || (chat.state === 'active' && memberOf(chat, peer)))
+        await withChatLock(account, id, ask, async () => directChat(account, peer, 'active'))
+    },
+  }
+}

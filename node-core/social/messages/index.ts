@@ -1,0 +1,2 @@
+/** Encrypted direct and group chats. */
+export type { ChatSteps } from './catch-up.ts'

@@ -1,0 +1,66 @@
+/** The messages and requests that only older nodes need. */
+import { z } from 'zod'
+import { count } from '../../contract/api/fields.ts'
+import { chatId } from '../../contract/api/social/chats.ts'
+import { circleId } from '../../contract/social/policy.ts'
+import { defineMessage, defineRequest } from '../../network/delivery/index.ts'
+import { signedEpoch } from '../circles/index.ts'
+import { keptRelations } from '../people/index.ts'
+import { DEPTH, DIGEST_BYTES, MAX_SUBJECTS } from '../reconcile/index.ts'
+import { NODES_PER_REQUEST } from './tree-walk.ts'
+
+export const DIGESTS_PER_FETCH = 20_000
+export const ITEMS_PER_FETCH = 200
+
+const bytes = (most: number) => z.custom<Uint8Array>((value) => value instanceof Uint8Array && value.length <= most)
+const name = z.string().max(200)
+const prefix = z
+  .string()
+  .max(DEPTH)
+  .regex(/^[0-9a-f]*$/)
+
+/** Gives the hashes of each branch's 16 children. The reply has a bit for each child that differs. */
+export const compareRequest = defineRequest(
+  'reconcile.compare',
+  z.object({ scope: name, nodes: z.array(z.object({ prefix, children: bytes(16 * DIGEST_BYTES) })).max(NODES_PER_REQUEST) }),
+  z.array(count.max(0xffff)).max(NODES_PER_REQUEST),
+)
+/** Asks for the items in some branches whose digests are not in `have`. An item without a body cannot be passed on. */
+export const fetchRequest = defineRequest(
+  'reconcile.fetch',
+  z.object({
+    scope: name,
+    prefixes: z.array(prefix).max(NODES_PER_REQUEST),
+    have: bytes(DIGESTS_PER_FETCH * DIGEST_BYTES),
+    after: name,
+  }),
+  z.object({
+    items: z
+      .array(z.object({ id: name, version: count, removed: z.boolean(), body: bytes(256 * 1024).optional() }))
+      .max(ITEMS_PER_FETCH),
+    more: z.boolean(),
+  }),
+)
+
+export const relationsRequest = defineRequest('people.get-relations', z.object({}), keptRelations)
+
+const inCircle = { stream: ({ circle }: { circle: string }) => circle, urgent: true }
+/** Asks the owner for a complete update. */
+export const circleRefresh = defineMessage('circle.refresh', z.object({ circle: circleId }), inCircle)
+export const rosterRequest = defineRequest(
+  'circle.get-roster',
+  z.object({ circle: circleId }),
+  z.object({ epoch: signedEpoch.nullable(), cards: z.array(bytes(Infinity)).max(100) }),
+)
+/** Asks a member for the key of a parked post. Unlike a request, this and its answer can wait in a mailbox. */
+export const keyWanted = defineMessage('circle.key-wanted', z.object({ circle: circleId, epoch: circleId }), {
+  ...inCircle,
+  optional: true,
+})
+export const keyOffered = defineMessage('circle.key', signedEpoch, { allowance: 'control', urgent: true, optional: true })
+
+export const chatRosterRequest = defineRequest('chats.get-roster', z.object({ chat: chatId }), bytes(Infinity).nullable())
+/** From a restored node, with the chats that it shares with the recipient. The recipient invites it to the others. */
+export const restoredMessage = defineMessage('chats.restored', z.object({ known: z.array(chatId).max(MAX_SUBJECTS) }), {
+  optional: true,
+})

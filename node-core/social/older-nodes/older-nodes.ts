@@ -1,0 +1,62 @@
+/**
+ * Repair with nodes of release 0.2.0 and earlier, which do not know the catch-up exchange. They fetch each kind of thing with
+ * requests of its own, mostly over a live connection. No other feature imports this folder.
+ */
+import { withAllowance } from '../../base/allowance.ts'
+import { isVivimError, type VivimError } from '../../contract/errors.ts'
+import { cardChanged, supports } from '../../network/delivery/index.ts'
+import { repairChats } from './chats.ts'
+import { repairCircles } from './circles.ts'
+import type { Fetch, OlderNodesDeps } from './deps.ts'
+import { repairItems } from './items.ts'
+import { relationsRequest } from './messages.ts'
+
+/** After an absence of this length, older nodes may have stopped retrying. They resume when they hear from the account. */
+const LONG_ABSENCE_MS = 13 * 86_400_000
+
+export function supportOlderNodes(
+  context: OlderNodesDeps['context'],
+  others: Omit<OlderNodesDeps, 'context' | 'isOlder'>,
+): object {
+  const { delivery, reconcile, relations } = others
+  const isOlder: OlderNodesDeps['isOlder'] = async (account, who) => !supports(await delivery.contact(account, who), 'catch-up')
+  const deps = { context, isOlder, ...others }
+  const circles = repairCircles(deps)
+
+  delivery.answer(relationsRequest, ({ account, from }) => relations.keptFor(account, from))
+  const fetchRelations: Fetch = async (account, peer, _theirs, signal) => {
+    if (relations.areWanted(account, peer))
+      await relations.restore(account, peer, await delivery.request(account, peer, relationsRequest, {}, signal))
+  }
+
+  const ledger = reconcile.addOlderNodes({
+    askOwner: async (account, group) => (group.kind === 'circle' ? await circles.askOwner(account, group) : undefined),
+    async fetch(account, peer, theirs, signal) {
+      let failure: VivimError | undefined
+      for (const [topic, fetch] of Object.entries(byTopic)) {
+        const marks = new Map(theirs.flatMap(([name, key, mark]) => (name === topic ? [[key, mark] as const] : [])))
+        await fetch(account, peer, marks, signal).catch((error: unknown) => {
+          if (!isVivimError(error) || error.code === 'peer-unreachable') throw error
+          failure ??= error
+        })
+      }
+      if (failure) throw failure
+    },
+    async returned(account, absence) {
+      if (absence < LONG_ABSENCE_MS) return
+      const to: string[] = []
+      for (const who of await delivery.repair.contactIds(account)) if (await isOlder(account, who)) to.push(who)
+      await withAllowance('protective', () =>
+        context.records(account).update((batch) => delivery.send(batch, account, cardChanged, {}, to)),
+      )
+    },
+  })
+  /** Member lists come before the items that depend on them. */
+  const byTopic: Record<string, Fetch> = {
+    people: fetchRelations,
+    circles: circles.fetch,
+    ...repairChats(deps),
+    items: repairItems(deps, ledger),
+  }
+  return {}
+}

@@ -1,0 +1,133 @@
+/**
+ * Answers contacts' summaries. A summary waits on disk until its answer has left. Answers are written only when they can be sent,
+ * and never enter the log, so they hold nothing that was revoked meanwhile and strangers cannot grow the log.
+ */
+import { LRUCache } from 'lru-cache'
+import { withAllowance } from '../../base/allowance.ts'
+import { createCache } from '../../base/cache/index.ts'
+import type { ContextWith } from '../../base/feature.ts'
+import type { Scheduler } from '../../base/scheduler.ts'
+import { backoff } from '../../contract/backoff.ts'
+import { isVivimError, VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { type Delivery, isDid } from '../../network/delivery/index.ts'
+import { entryLimit } from '../../util/lru-limit.ts'
+import { createRateLimiter } from '../../util/rate-limiter.ts'
+import type { Exchange, Origin } from './exchange.ts'
+import { type Page, pack, pageMessage, pageRequest, type Summary, summary, summaryMessage, unpack } from './messages.ts'
+import type { Problems } from './problems.ts'
+import { BATCH_MS, DAY, HOUR } from './timing.ts'
+
+const SUMMARIES_PER_PEER_AND_HOUR = 60
+const RETRY_DELAYS = { first: 5000, most: HOUR }
+const limits = { items: 2000, bytes: 32 * 1024 * 1024, age: 7 * DAY }
+
+interface Waiting {
+  peer: Did
+  time: number
+  packed: Uint8Array
+  withSummary: boolean
+}
+interface AnsweringDeps {
+  delivery: Pick<Delivery, 'answer' | 'isHome' | 'on' | 'repair'>
+  exchange: Exchange
+  problems: Problems
+  tasks: Scheduler
+  /** Whether the two share a circle, a chat or a follow. */
+  isPeer(account: Did, who: Did): Promise<boolean>
+}
+export type Answering = ReturnType<typeof createAnswering>
+
+export function createAnswering(
+  context: ContextWith<'clock' | 'storage'>,
+  { delivery, exchange, problems, tasks, isPeer }: AnsweringDeps,
+) {
+  const { clock } = context
+  /** Only a contact's latest summary is kept. */
+  const waiting = createCache<Waiting>(context, { name: 'reconcile.summary', time: () => clock.now(), limits: () => limits })
+  const seen = new LRUCache<string, true>(entryLimit(20_000))
+  /** The answers that contacts are fetching over a live connection. */
+  const unfinished = new LRUCache<string, AsyncGenerator<Page, undefined>>({ max: 64, ttl: 60_000 })
+  const mayAsk = createRateLimiter(clock, SUMMARIES_PER_PEER_AND_HOUR)
+
+  /** Errors: `summary-invalid`, `envelope-replayed`, `too-many-requests`. */
+  function admit({ account, peer }: Origin, theirs: Summary): Summary {
+    exchange.validate(theirs)
+    if (seen.has(`${account} ${peer} ${theirs.id}`)) throw new VivimError('envelope-replayed')
+    if (!mayAsk(account, peer)) throw new VivimError('too-many-requests')
+    seen.set(`${account} ${peer} ${theirs.id}`, true)
+    return theirs
+  }
+
+  /** A fellow member whom the account never wrote to must not share the daily limit of strangers. */
+  async function* pagesFor(origin: Origin, theirs: Summary, withSummary: boolean): AsyncGenerator<Page, undefined> {
+    if (await isPeer(origin.account, origin.peer)) await delivery.repair.keepContact(origin.account, origin.peer)
+    yield* exchange.answer(origin, theirs, withSummary)
+  }
+
+  const send = (origin: Origin, theirs: Summary, withSummary: boolean): Promise<void> =>
+    withAllowance('control', async () => {
+      const { account, peer, time, isLive } = origin
+      for await (const page of pagesFor(origin, theirs, withSummary))
+        await delivery.repair.sendNow(account, peer, pageMessage, pack(page))
+      // They had read their mailbox by then, so what they have not confirmed is lost.
+      if (!isLive) await delivery.repair.mailAgain(account, peer, time)
+    })
+
+  async function answerWaiting(account: Did, peer: Did, failures = 0): Promise<void> {
+    // The mailbox may still hold a revocation, or this contact's removal.
+    await delivery.repair.collected(account)
+    const stored = (await delivery.isHome(account)) && (await waiting.get(account, peer))
+    if (!stored) return
+    try {
+      await send({ account, peer, time: stored.time, isLive: false }, unpack(summary, stored.packed), stored.withSummary)
+    } catch (error) {
+      if (!isVivimError(error)) throw error
+      // After the daily limit, the contact asks for the rest with a new summary.
+      if (tasks.signal.aborted || (error.retryable && error.code !== 'too-many-requests'))
+        return tasks.later(`answer ${account} ${peer}`, backoff(RETRY_DELAYS, failures + 1), () =>
+          answerWaiting(account, peer, failures + 1),
+        )
+      problems.note(account, peer, error)
+    }
+    if ((await waiting.get(account, peer))?.time === stored.time) await waiting.delete(account, peer)
+  }
+  const schedule = (account: Did, peer: Did): void =>
+    tasks.soon(`answer ${account} ${peer}`, BATCH_MS, () => answerWaiting(account, peer))
+
+  async function enqueue(origin: Origin, theirs: Summary, withSummary: boolean): Promise<void> {
+    const { account, peer, time } = origin
+    admit(origin, theirs)
+    const before = await waiting.get(account, peer)
+    // A summary that asks is never replaced by one that only replies, because its sender waits for an answer with its id.
+    if (before && (before.withSummary === withSummary ? before.time > time : before.withSummary)) return schedule(account, peer)
+    await waiting.put(account, peer, { peer, time, packed: pack(theirs), withSummary })
+    schedule(account, peer)
+  }
+
+  delivery.on(summaryMessage, async ({ account, from, time, body }) => {
+    if (!isDid(from) || from === account) throw new VivimError('forbidden')
+    await enqueue({ account, peer: from, time, isLive: false }, unpack(summary, body), true)
+  })
+
+  delivery.answer(pageRequest, async ({ account, from, body }) => {
+    if (!isDid(from) || from === account) throw new VivimError('forbidden')
+    const origin = { account, peer: from, time: clock.now(), isLive: true }
+    const pages = body ? pagesFor(origin, admit(origin, unpack(summary, body)), true) : unfinished.get(account + from)
+    const page = (await pages?.next())?.value
+    if (!page) throw new VivimError('peer-stalled')
+    unfinished.set(account + from, page.isLast ? undefined : pages)
+    const packed = pack(page)
+    if (page.parts.length > 0) await delivery.repair.charge(account, from, packed.length)
+    return packed
+  })
+
+  return {
+    send,
+    enqueue,
+    trim: waiting.trim,
+    async start(account: Did): Promise<void> {
+      for (const { peer } of (await waiting.list(account, { limit: limits.items })).items) schedule(account, peer)
+    },
+  }
+}

@@ -1,0 +1,232 @@
+/** Decides when to ask whom. Without a reason, only contacts who are online are compared with, so an idle pair sends no mail. */
+import PQueue from 'p-queue'
+import type { ContextWith } from '../../base/feature.ts'
+import type { Scheduler } from '../../base/scheduler.ts'
+import { backoff } from '../../contract/backoff.ts'
+import { ignoreErrors } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { type Delivery, isDid } from '../../network/delivery/index.ts'
+import { createRateLimiter } from '../../util/rate-limiter.ts'
+import type { Asking } from './asking.ts'
+import type { Holds } from './holds.ts'
+import type { Live } from './live.ts'
+import { BATCH_MS, DAY, HOUR } from './timing.ts'
+import type { Group, OlderNodes, Topic } from './types.ts'
+
+/** Relays keep large mail for this long. */
+const ABSENCE_MS = 7 * DAY
+/** The longest pause is shorter than relays keep small mail, so someone who returns finds a summary. */
+const ASK_AGAIN = { first: DAY, most: 16 * DAY }
+/** That is about 90 days, after which relays delete an unused address. */
+const MAX_ATTEMPTS = 9
+/** Contacts may have given up on someone who was away for this long, so all of them are asked. */
+const LONG_ABSENCE_MS = 60 * DAY
+const MEMBERS_ASKED = 3
+const MAX_PEERS = 1000
+/** Queued messages go first, so that they are not fetched as well. */
+const SETTLE_MS = 20_000
+const PEERS_PER_ROUND = 30
+const PEERS_AT_ONCE = 4
+const HELD_RETRY = { first: 5000, most: HOUR }
+
+interface TriggerDeps {
+  delivery: Pick<Delivery, 'isHome' | 'lastHeard' | 'onContact' | 'repair'>
+  asking: Asking
+  live: Live
+  holds: Holds
+  topics: readonly Topic[]
+  olderNodes: readonly OlderNodes[]
+  /** For the work that a stop waits for. */
+  sending: Scheduler
+  tasks: Scheduler
+  tidy(account: Did): Promise<void>
+}
+
+export function createTriggers({ clock, random }: ContextWith<'clock' | 'random'>, deps: TriggerDeps) {
+  const { delivery, asking, live, holds, tasks } = deps
+  const started = new Set<Did>()
+  const mayTry = createRateLimiter(clock, 1, HOUR / 6)
+  const mayAskUnknown = createRateLimiter(clock, 600)
+  const isDue = (account: Did, peer: Did): boolean => live.comparedAt(account, peer) + HOUR <= clock.monotonic()
+  const ageOf = (time: number): number => Math.abs(clock.now() - time)
+
+  async function listed(account: Did, kind: 'peers' | 'authors'): Promise<Did[]> {
+    const all = await Promise.all(deps.topics.map((topic) => topic[kind]?.(account) ?? []))
+    return [...new Set(all.flat())].filter((id): id is Did => isDid(id) && id !== account)
+  }
+  /** Returns those who did not answer. */
+  async function compareWith(account: Did, peers: readonly Did[], thorough: boolean): Promise<Did[]> {
+    const answers = await new PQueue({ concurrency: PEERS_AT_ONCE }).addAll(
+      peers.map(
+        (peer) => async () =>
+          !tasks.signal.aborted && (await delivery.isHome(account)) && (await asking.compare(account, peer, thorough)),
+      ),
+    )
+    return peers.filter((_, at) => !answers[at])
+  }
+
+  /** The members who can answer by mail. Those who were heard from last come first, unless they have left a question open. */
+  async function likelyToAnswer(account: Did, members: readonly Did[]): Promise<Did[]> {
+    const questions = await asking.questions(account)
+    const ranked: { who: Did; attempts: number; heard: number }[] = []
+    for (const who of members)
+      if (!(await live.isOlder(account, who)))
+        ranked.push({ who, attempts: questions.get(who)?.attempts ?? 0, heard: (await delivery.lastHeard(account, who)) ?? 0 })
+    return ranked.sort((a, b) => a.attempts - b.attempts || b.heard - a.heard).map(({ who }) => who)
+  }
+
+  /** Asks a circle's owner, or `author`, and a few members. Each file is asked of its author and of one other member. */
+  async function askCircle(
+    account: Did,
+    { scope, owner, others }: Group,
+    about?: { author: Did; reason: string },
+  ): Promise<void> {
+    if (!scope) return
+    const named = [about?.author, owner].filter((who): who is Did => who !== undefined && who !== account)
+    const members = await likelyToAnswer(account, others)
+    const chosen = [...new Set([...named, ...members])].slice(0, MEMBERS_ASKED + Math.min(1, named.length))
+    const asked = [...new Set([...chosen.filter((who) => !named.includes(who)), ...named])]
+    for (const [place, who] of asked.entries())
+      await asking.ask(account, who, { help: [{ scope, filesOf: ['all', asked[0]][place] }], ...about })
+  }
+
+  async function askAfterRestore(account: Did): Promise<void> {
+    const steps: string[] = []
+    const isNew = (name: string): boolean => holds.needsRecovery(account, `asked ${name}`) && steps.push(`asked ${name}`) > 0
+    for (const group of await holds.groups(account)) if (isNew(group.id)) await askCircle(account, group)
+    // Anyone may hold the only copy of something that was between the two.
+    for (const peer of (await listed(account, 'peers')).slice(0, MAX_PEERS)) if (isNew(peer)) await asking.ask(account, peer)
+    await holds.markRecovered(account, ...steps)
+  }
+
+  async function askAfterAbsence(account: Did, absence: number): Promise<void> {
+    for (const group of await holds.groups(account)) await askCircle(account, group)
+    const peers = await listed(account, absence < LONG_ABSENCE_MS ? 'authors' : 'peers')
+    for (const peer of peers.slice(0, MAX_PEERS)) await asking.ask(account, peer)
+    for (const older of deps.olderNodes) await older.returned(account, absence)
+  }
+
+  async function askAgain(account: Did): Promise<void> {
+    const questions = [...(await asking.questions(account)).values()]
+    const unanswered = new Set<string>()
+    for (const { peer, state, time, attempts, help } of questions) {
+      const isOverdue = state !== 'answered' && attempts < MAX_ATTEMPTS && ageOf(time) >= backoff(ASK_AGAIN, attempts)
+      if (state !== 'due' && !isOverdue) continue
+      if (state !== 'due' && attempts > 1) for (const { scope } of help) unanswered.add(scope)
+      await asking.ask(account, peer)
+    }
+    for (const { state, time, help } of questions)
+      if (state === 'answered' && ageOf(time) < LONG_ABSENCE_MS) for (const { scope } of help) unanswered.delete(scope)
+    // Nobody has answered for these circles, so other members get a turn.
+    for (const group of unanswered.size > 0 ? await holds.groups(account) : [])
+      if (unanswered.has(group.scope ?? '')) await askCircle(account, group)
+    // These members have answered, but could not vouch for their own list yet.
+    for (const { silent } of await holds.held(account))
+      for (const { peer, state, time } of questions)
+        if (state === 'answered' && ageOf(time) >= DAY && silent.includes(peer)) await asking.ask(account, peer)
+  }
+
+  async function askAboutLateReceipts(account: Did): Promise<void> {
+    const questions = await asking.questions(account)
+    for (const [peer, written] of await delivery.repair.lateReceipts(account)) {
+      const { state = 'answered', time = 0 } = questions.get(peer) ?? {}
+      // The pause doubles for as long as the same messages stay unconfirmed.
+      const pause = Math.min(Math.max(DAY, time - written), ASK_AGAIN.most)
+      const isCovered = state === 'answered' ? time - written > LONG_ABSENCE_MS : time > written
+      if (!isCovered && ageOf(time) >= pause && !(await live.isOlder(account, peer))) await asking.ask(account, peer)
+    }
+  }
+
+  async function checkReasons(account: Did): Promise<void> {
+    if (!started.has(account) || !(await delivery.isHome(account))) return
+    if (await holds.begin(account)) {
+      for (const { group } of await holds.held(account)) for (const older of deps.olderNodes) await older.askOwner(account, group)
+      tasks.later(`held ${account}`, HELD_RETRY.first, () => compareWhileHeld(account, 2))
+    }
+    const isConnected = await delivery.repair.collected(account)
+    const absence = holds.absence(account)
+    if (holds.restoreOf(account)) await askAfterRestore(account)
+    if (absence >= ABSENCE_MS && isConnected) await askAfterAbsence(account, absence)
+    // A node that cannot reach its mailboxes misses as much as one that is off.
+    if (isConnected) await holds.notePresent(account)
+    else tasks.later(`reconnect ${account}`, HOUR / 60, async () => review(account))
+    await askAgain(account)
+    await askAboutLateReceipts(account)
+    await holds.release(account)
+  }
+  const review = (account: Did): void =>
+    deps.sending.soon(`review ${account}`, BATCH_MS / 3, () => checkReasons(account).catch(ignoreErrors('storage-full')))
+
+  async function compareWhileHeld(account: Did, attempt: number): Promise<void> {
+    const held = started.has(account) ? await holds.held(account) : []
+    if (held.length === 0) return
+    await compareWith(account, [...new Set(held.flatMap(({ silent }) => silent))], true)
+    tasks.later(`held ${account}`, backoff(HELD_RETRY, attempt), () => compareWhileHeld(account, attempt + 1))
+  }
+
+  async function round(account: Did): Promise<void> {
+    if (!started.has(account)) return
+    tasks.later(`round ${account}`, HOUR, () => round(account))
+    review(account)
+    await deps.tidy(account)
+    // A random choice, so that contacts who never answer cannot fill every round.
+    const due = (await listed(account, 'peers')).filter((peer) => isDue(account, peer))
+    const offset = Buffer.from(random(4)).readUInt32BE() % Math.max(1, due.length)
+    // A restored node asks again for what a contact could not give, such as a member list that was dated ahead.
+    const isRestored = holds.restoreOf(account) !== undefined
+    const limit = isRestored ? MAX_PEERS : PEERS_PER_ROUND
+    await compareWith(account, [...due.slice(offset), ...due.slice(0, offset)].slice(0, limit), isRestored)
+  }
+
+  async function heardFrom(account: Did, peer: Did, mailedAt: number | undefined): Promise<void> {
+    if (!started.has(account)) return
+    // A restored node has forgotten some of its contacts, so it asks whoever writes to it.
+    if (holds.needsRecovery(account, `asked ${peer}`) && mayAskUnknown(account)) {
+      await asking.ask(account, peer)
+      return await holds.markRecovered(account, `asked ${peer}`)
+    }
+    const question = (await asking.questions(account)).get(peer)
+    if (!question || question.state === 'answered') return
+    await delivery.repair.collected(account)
+    // They have been online since the question, so it or its answer was lost.
+    const isLost = mailedAt === undefined ? mayTry(account, `open ${peer}`) : mailedAt > question.time + HOUR
+    if (!isLost || !['sent', 'unsent'].includes(question.state)) return
+    if (mailedAt === undefined) await compareWith(account, [peer], true)
+    else await asking.ask(account, peer)
+  }
+
+  delivery.onContact((account, peer, mailedAt) => {
+    if (peer === account) return
+    // Timers stand still while the computer sleeps.
+    if (holds.absence(account) >= DAY) review(account)
+    deps.sending.soon(`heard ${account} ${peer}`, BATCH_MS, () => heardFrom(account, peer, mailedAt))
+    if (!isDue(account, peer) || !mayTry(account, peer)) return
+    tasks.later(`contact ${account} ${peer}`, SETTLE_MS, async () => {
+      if (started.has(account) && isDue(account, peer) && (await listed(account, 'peers')).includes(peer))
+        await compareWith(account, [peer], false)
+    })
+  })
+
+  return {
+    review,
+    askCircle,
+    /** Returns false if the account was started before. */
+    start(account: Did): boolean {
+      if (started.has(account)) return false
+      started.add(account)
+      review(account)
+      tasks.later(`round ${account}`, SETTLE_MS, () => round(account))
+      return true
+    },
+    close: (account: Did): void => void started.delete(account),
+    /** Compares with the contacts who are online, and asks the others as after an absence. */
+    async askEveryone(account: Did): Promise<{ asked: number; answered: number }> {
+      const peers = (await listed(account, 'peers')).slice(0, MAX_PEERS)
+      const silent = new Set(await compareWith(account, peers, true))
+      for (const peer of await listed(account, 'authors')) if (silent.has(peer)) await asking.ask(account, peer)
+      for (const group of await holds.groups(account))
+        if (silent.has(group.owner) || group.others.every((who) => silent.has(who))) await askCircle(account, group)
+      return { asked: peers.length, answered: peers.length - silent.size }
+    },
+  }
+}
