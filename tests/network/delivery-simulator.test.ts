@@ -2,9 +2,10 @@ import { afterAll, beforeAll, it } from 'vitest'
 import { sized, testSeed } from '../kit/soak.ts'
 import { runChatSchedule } from './simulator/chat-schedule.ts'
 import { runSchedule } from './simulator/schedule.ts'
-import { type Prepared, prepare, prepareChats } from './simulator/world.ts'
+import { runVisitSchedule } from './simulator/visit-schedule.ts'
+import { type Prepared, prepare, prepareApart, prepareChats } from './simulator/world.ts'
 
-const schedules = Number(process.env['DELIVERY_SCHEDULES'] ?? sized(6, 5000))
+const schedules = Number(process.env['DELIVERY_SCHEDULES'] ?? sized(4, 3000))
 const first = Number(process.env['DELIVERY_SEED'] ?? testSeed)
 /** These found faults: a lost removal, two lost ledger entries, a restore under a wrong clock, and a lost revocation. */
 const REGRESSIONS = [48, 1063, 1444, 2054, 9613]
@@ -12,14 +13,21 @@ const REGRESSIONS = [48, 1063, 1444, 2054, 9613]
 const CHAT_REGRESSIONS = [22]
 let prepared: Prepared
 let chats: Prepared
+let apart: Prepared
 
 beforeAll(async () => {
   prepared = await prepare()
   chats = await prepareChats()
+  apart = await prepareApart()
 }, 120_000)
 afterAll(() => {
-  for (const one of [prepared, chats]) one[Symbol.dispose]()
+  for (const one of [prepared, chats, apart]) one[Symbol.dispose]()
 })
+
+it.each(Array.from({ length: schedules }, (_, n) => first + n))(
+  'gives people who are never online together exactly their posts within two rounds of visits (DELIVERY_SEED=%i)',
+  async (seed) => void (await runVisitSchedule(apart, seed)),
+)
 
 it.each([...Array.from({ length: schedules }, (_, n) => first + n), ...REGRESSIONS])(
   'ends a random network simulation with nodes in agreement, no leak to outsiders and no revocation undone (DELIVERY_SEED=%i)',

@@ -23,7 +23,15 @@ export type {
 } from './types.ts'
 export { compareCards, verifyCard } from './wire/card.ts'
 export { fromCbor, toCbor } from './wire/encoding.ts'
-export { type ActorId, defineMessage, defineRequest, type Incoming, isDid, type MessageKind, type RequestKind } from './wire/message.ts'
+export {
+  type ActorId,
+  defineMessage,
+  defineRequest,
+  type Incoming,
+  isDid,
+  type MessageKind,
+  type RequestKind,
+} from './wire/message.ts'
 export { verifyDocument, verifyProof } from './wire/proof.ts'
 export { inviterIn, readShortInvite, SECRET_BYTES, type ShortInvite, shortLink } from './wire/short-invite.ts'
 export { supports } from './wire/support.ts'

@@ -24,7 +24,7 @@ const limits = { items: 5000, bytes: Infinity, age: 120 * DAY }
 export interface Question {
   readonly peer: Did
   /** `due`: not sent yet. `unsent`: the contact is offline, and cannot be asked by mail. */
-  state: 'due' | 'unsent' | 'sent' | 'answered'
+  state: 'due' | 'sending' | 'unsent' | 'sent' | 'answered'
   time: number
   /** How many summaries were sent since the last answer. */
   attempts: number
@@ -53,6 +53,8 @@ interface AskingDeps {
 }
 export type Asking = ReturnType<typeof createAsking>
 
+const isSending = ({ state }: Question): boolean => state === 'sending'
+
 export function createAsking(context: ContextWith<'clock' | 'records' | 'storage'>, deps: AskingDeps) {
   const { clock } = context
   const { delivery, exchange, live, problems, tasks } = deps
@@ -71,6 +73,9 @@ export function createAsking(context: ContextWith<'clock' | 'records' | 'storage
   const save = (account: Did, question: Question, changes: Partial<Question>): Promise<void> =>
     stored.put(account, question.peer, Object.assign(question, changes)).catch(ignoreErrors('storage-full'))
 
+  const canMail = async (account: Did, peer: Did): Promise<boolean> =>
+    !(await live.isOlder(account, peer)) && (await delivery.repair.sharesMailboxes(account, peer))
+
   async function finish(account: Did, question: Question): Promise<void> {
     // Something new may have become due during the exchange.
     if (question.state === 'due') return
@@ -85,7 +90,7 @@ export function createAsking(context: ContextWith<'clock' | 'records' | 'storage
       const message = delivery.send(batch, account, summaryMessage, pack(own), [question.peer])
       question.sent = { id: own.id, message, pages: 0 }
     })
-    if (question.state === 'unsent') question.state = 'sent'
+    if (isSending(question)) question.state = 'sent'
   }
 
   async function send(account: Did, question: Question): Promise<void> {
@@ -93,15 +98,15 @@ export function createAsking(context: ContextWith<'clock' | 'records' | 'storage
     // What still waits in the mailbox must not be asked for.
     await delivery.repair.collected(account)
     if (question.state !== 'due' || !(await delivery.isHome(account)) || !mayAsk(account, peer)) return
-    Object.assign(question, { state: 'unsent', time: clock.now(), attempts: question.attempts + 1 })
-    const canMail = !(await live.isOlder(account, peer)) && (await delivery.repair.sharesMailboxes(account, peer))
+    Object.assign(question, { state: 'sending', time: clock.now(), attempts: question.attempts + 1 })
+    const byMail = await canMail(account, peer)
     const compare = async (): Promise<boolean> =>
       !tasks.signal.aborted && (await live.compare(account, peer, { thorough: true, detail: question.detail }))
-    const mayConnect = !canMail || !(await delivery.seemsOffline(account, peer))
+    const mayConnect = !byMail || !(await delivery.seemsOffline(account, peer))
     if (mayConnect && (await connections.add(compare))) return await finish(account, question)
     if (tasks.signal.aborted) return
-    if (canMail) await storeIfRoom(() => queueSummary(account, question), 'control').catch(ignoreErrors())
-    await save(account, question, {})
+    if (byMail) await storeIfRoom(() => queueSummary(account, question), 'control').catch(ignoreErrors())
+    await save(account, question, isSending(question) ? { state: 'unsent' } : {})
   }
 
   async function ask(account: Did, peer: Did, { help = [], detail = 0, reason }: AskOptions = {}): Promise<void> {
@@ -145,6 +150,7 @@ export function createAsking(context: ContextWith<'clock' | 'records' | 'storage
   return {
     ask,
     questions,
+    canMail,
     /** Compares with a contact if they are online. That also answers an open question. */
     async compare(account: Did, peer: Did, thorough: boolean): Promise<boolean> {
       const question = (await questions(account)).get(peer)

@@ -21,6 +21,8 @@ import type { FileSource, ItemKind, OlderNodes, Reconcile, Topic } from './types
 
 const REQUESTS_PER_PEER_AND_HOUR = 30
 const REQUESTS_PER_HOUR = 600
+/** A message can overtake the large mails with its files. A stop ends this wait. */
+const FILE_GRACE_MS = 20_000
 
 interface ReconcileDeps {
   delivery: Pick<
@@ -97,15 +99,11 @@ export function createReconcile(
   /** Other nodes can cause requests, so they are rate limited. */
   const isAllowed = (account: Did, peer: string): boolean => mayRequestOf(account, peer) && mayRequest(account)
   /** Mail can overtake mail, so `work` waits until the mailbox is read. */
-  const afterCollecting = (account: Did, key: string, work: () => Promise<unknown>): void =>
-    sending.soon(`${account} ${key}`, BATCH_MS, async () => {
+  const afterCollecting = (account: Did, key: string, delay: number, work: () => Promise<unknown>): void =>
+    sending.soon(`${account} ${key}`, delay, async () => {
       await delivery.repair.collected(account)
       if (await delivery.isHome(account)) await work()
     })
-
-  delivery.onCard(({ account }) => {
-    if (triggers.start(account)) sending.run(`start ${account}`, () => answering.start(account))
-  })
 
   return {
     addTopic: (topic) => void topics.push(topic),
@@ -124,7 +122,7 @@ export function createReconcile(
     request: (account, peer) =>
       sending.run(`request ${account} ${peer}`, async () => isAllowed(account, peer) && (await asking.ask(account, peer))),
     requestCircle: (account, circle, { isOpen, ...about }) =>
-      afterCollecting(account, `circle ${circle} ${about.author}`, async () => {
+      afterCollecting(account, `circle ${circle} ${about.author}`, BATCH_MS, async () => {
         if (!(await isOpen()) || !isAllowed(account, about.author)) return
         const group = (await holds.groups(account)).find(({ id }) => id === circle)
         await (group ? triggers.askCircle(account, group, about) : asking.ask(account, about.author, about))
@@ -132,7 +130,7 @@ export function createReconcile(
     requestFile(account, author, kind, bodies) {
       const pieces = bodies.map((body) => encodeRequest({ kind, body }))
       const reason = listName(pieces)
-      afterCollecting(account, reason, async () => {
+      afterCollecting(account, reason, FILE_GRACE_MS, async () => {
         const awaited = (await Promise.all(fileSources.map((source) => source(account)))).flat()
         const file = awaited.find((one) => one.author === author && listName(one.pieces) === reason)
         if (!file || !isDid(author)) return
@@ -202,8 +200,13 @@ export function createReconcile(
       holds.close(did)
       ledger.close(did)
     },
-    /** An account that was recovered from its phrase has no card yet. Without one, its contacts could not return anything. */
     async start() {
+      // The transports have started by now. A later card may name new mailboxes.
+      delivery.onCard(({ account }) => {
+        if (triggers.start(account)) sending.run(`start ${account}`, () => answering.start(account))
+        review(account)
+      })
+      // An account that was recovered from its phrase has no card yet. Without one, its contacts could not return anything.
       if (delivery.mode() === 'off' && !delivery.publicUrl()) return
       for (const { did } of context.accounts())
         if (holds.restoreOf(did)?.backup === 0) await context.records(did).update((batch) => delivery.activate(batch, did))

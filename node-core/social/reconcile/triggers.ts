@@ -111,8 +111,9 @@ export function createTriggers({ clock, random }: ContextWith<'clock' | 'random'
     const unanswered = new Set<string>()
     for (const { peer, state, time, attempts, help } of questions) {
       const isOverdue = state !== 'answered' && attempts < MAX_ATTEMPTS && ageOf(time) >= backoff(ASK_AGAIN, attempts)
-      if (state !== 'due' && !isOverdue) continue
-      if (state !== 'due' && attempts > 1) for (const { scope } of help) unanswered.add(scope)
+      const canLeave = state === 'due' || (state === 'unsent' && (await asking.canMail(account, peer)))
+      if (!canLeave && !isOverdue) continue
+      if (!canLeave && attempts > 1) for (const { scope } of help) unanswered.add(scope)
       await asking.ask(account, peer)
     }
     for (const { state, time, help } of questions)
@@ -214,7 +215,6 @@ export function createTriggers({ clock, random }: ContextWith<'clock' | 'random'
     start(account: Did): boolean {
       if (started.has(account)) return false
       started.add(account)
-      review(account)
       tasks.later(`round ${account}`, SETTLE_MS, () => round(account))
       return true
     },

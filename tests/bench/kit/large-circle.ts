@@ -4,7 +4,11 @@ import { circles, rosterHash } from '../../../node-core/social/circles/store.ts'
 import type { SocialNode } from '../../kit/nodes/social-node.ts'
 
 /** Creates a circle whose members are written straight into its record, so that nobody has to accept an invitation. */
-export async function circleWith(node: SocialNode, name: string, contacts: readonly Contact[]): Promise<string> {
+export async function circleWith(
+  node: Pick<SocialNode, 'call' | 'context' | 'did'>,
+  name: string,
+  contacts: readonly Contact[],
+): Promise<string> {
   const { id } = await node.call('circles.create', { name })
   await node.context.records(node.did).update(async (batch) => {
     const stored = await batch.get(circles, id)

@@ -3,7 +3,6 @@
  * of three, no two nodes are ever online together.
  */
 import assert from 'node:assert/strict'
-import { cardChanged } from '../../../node-core/network/delivery/maintenance.ts'
 import { allowRefusal, chanceOf, DAY, HOUR, stayAway } from './chance.ts'
 import { createChatModel } from './chat-model.ts'
 import type { Image, Machine } from './machine.ts'
@@ -107,16 +106,6 @@ export async function runChatSchedule({ group, images, phrases }: Prepared, seed
     if (isApart && below(2) === 0) await collectBadly(world, pick(machines))
   }
 
-  /**
-   * Those who ran for 15 days without collecting their mail have stopped retrying, and resume when they hear from each other.
-   * The absentee must announce its return by itself.
-   */
-  async function greet(): Promise<void> {
-    const others = machines.filter((one) => one !== absentee)
-    for (const { node, did } of others)
-      for (const to of others) if (to.did !== did) await node?.delivery.sendOnce(did, to.did, cardChanged, {}).catch(allowRefusal)
-  }
-
   /** Ends all faults. Nobody presses retry, and no time is given for a wrong clock to catch up. */
   async function heal(): Promise<void> {
     for (const machine of machines) Object.assign(machine, { skew: 0, crashIn: Infinity }, !isApart && { side: 0 })
@@ -125,7 +114,6 @@ export async function runChatSchedule({ group, images, phrases }: Prepared, seed
     await world.quiet()
     const rounds = isApart ? 2 * DAYS_APART : 5
     for (let round = 1; ; round++) {
-      if (round === 2 && isApart && absentee) await greet()
       for (const machine of machines) {
         await collect(machine)
         await machine.call('reconcile.resume', {})

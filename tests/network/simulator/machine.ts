@@ -22,6 +22,7 @@ export interface Image {
   readonly directory: string
   readonly keychain: Keychain
   readonly time: number
+  readonly did: Did
 }
 export interface Surroundings {
   /** Holds every data directory. */
@@ -59,6 +60,7 @@ export class Machine {
 
   constructor(name: string, world: Surroundings, image?: Image) {
     this.name = name
+    if (image) this.did = image.did
     this.#world = world
     this.#directory = this.#copy(image?.directory)
     this.#keychain = image?.keychain ?? new MemoryKeychain()
@@ -99,7 +101,7 @@ export class Machine {
   }
 
   image(folder?: string): Image {
-    return { directory: this.#copy(this.#directory, folder), keychain: this.#keychain, time: this.#clock.now() }
+    return { directory: this.#copy(this.#directory, folder), keychain: this.#keychain, time: this.#clock.now(), did: this.did }
   }
 
   /** Does what restoring a backup does after unpacking it, on a computer with an empty keychain. */

@@ -3,11 +3,18 @@ import { on } from 'node:events'
 import { runChatSchedule } from './chat-schedule.ts'
 import { reuseKeyAgreements } from './reuse-key-agreements.ts'
 import { runSchedule } from './schedule.ts'
-import { type Prepared, prepare, prepareChats } from './world.ts'
+import { runVisitSchedule } from './visit-schedule.ts'
+import { type Prepared, prepare, prepareApart, prepareChats } from './world.ts'
+
+const kinds = {
+  visits: [prepareApart, runVisitSchedule],
+  posts: [prepare, runSchedule],
+  chats: [prepareChats, runChatSchedule],
+} as const
 
 export interface Job {
   seed: number
-  isChat: boolean
+  kind: keyof typeof kinds
 }
 export interface Result {
   failure?: string
@@ -19,16 +26,12 @@ export interface Result {
 
 reuseKeyAgreements()
 using stores = new DisposableStack()
-let posts: Prepared | undefined
-let chats: Prepared | undefined
+const prepared: Partial<Record<Job['kind'], Prepared>> = {}
 
-async function run({ seed, isChat }: Job): Promise<number> {
-  if (isChat) {
-    chats ??= stores.use(await prepareChats())
-    return await runChatSchedule(chats, seed)
-  }
-  posts ??= stores.use(await prepare())
-  return await runSchedule(posts, seed)
+async function run({ seed, kind }: Job): Promise<number> {
+  const [prepareKind, runKind] = kinds[kind]
+  prepared[kind] ??= stores.use(await prepareKind())
+  return await runKind(prepared[kind], seed)
 }
 
 process.send?.('ready')

@@ -1,6 +1,6 @@
 /**
- * Runs `COUNT` schedules from the seed `FIRST`, and continues after a failure: `node run.ts FIRST COUNT [posts|chats]`. Without a
- * kind, even seeds are chats. It uses a process for each core, or `DELIVERY_PROCESSES`.
+ * Runs `COUNT` schedules from the seed `FIRST`, and continues after a failure: `node run.ts FIRST COUNT [visits|posts|chats]`.
+ * Without a kind, half of them are visits. It uses a process for each core, or `DELIVERY_PROCESSES`.
  */
 import { fork } from 'node:child_process'
 import { once } from 'node:events'
@@ -12,7 +12,8 @@ const LEAST_PER_PROCESS = 20
 const V8_OPTIONS = ['--min-semi-space-size=32', '--no-flush-bytecode', '--single-threaded-gc']
 
 const [first = 1, count = 100] = process.argv.slice(2, 4).map(Number)
-const kind = process.argv[4]
+const MIX = ['chats', 'visits', 'posts', 'visits'] as const
+const kind = MIX.find((name) => name === process.argv[4])
 const cores = Number(process.env['DELIVERY_PROCESSES'] ?? availableParallelism())
 const total = { started: 0, done: 0, failures: 0, crashes: 0, seconds: 0 }
 
@@ -32,7 +33,7 @@ async function runProcess(): Promise<void> {
     if (result !== 'ready') report(result)
     if (total.started === count) return child.disconnect()
     const seed = first + total.started++
-    child.send({ seed, isChat: kind ? kind === 'chats' : seed % 2 === 0 } satisfies Job)
+    child.send({ seed, kind: kind ?? MIX[seed % MIX.length] ?? 'visits' } satisfies Job)
   })
   await once(child, 'exit')
 }

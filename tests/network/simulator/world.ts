@@ -23,7 +23,11 @@ export const newFolder = (): string => mkdtempSync(join(existsSync('/dev/shm') ?
 
 export type World = Awaited<ReturnType<typeof startWorld>>
 
-export async function startWorld(images: readonly Image[] = [], size = images.length || NAMES.length) {
+export async function startWorld(
+  images: readonly Image[] = [],
+  size = images.length || NAMES.length,
+  state: 'on' | 'off' = 'on',
+) {
   const folder = newFolder()
   const time = timers()
   let now = images[0]?.time ?? Date.now()
@@ -63,8 +67,11 @@ export async function startWorld(images: readonly Image[] = [], size = images.le
     delivery.extend({ resolve: async (did) => (await find(did)?.node?.delivery.card(did))?.bytes })
   }
   const surroundings = { folder, now: () => now, after: time.after, connect }
-  const machines: Machine[] = NAMES.slice(0, size).map((name, index) => new Machine(name, surroundings, images[index]))
-  for (const machine of machines) await machine.start()
+  const machines: Machine[] = Array.from(
+    { length: size },
+    (_, index) => new Machine(NAMES[index] ?? `member${index}`, surroundings, images[index]),
+  )
+  for (const machine of state === 'on' ? machines : []) await machine.start()
 
   /** Waits until no node has anything to do at the present time. */
   async function quiet(): Promise<void> {
@@ -154,6 +161,32 @@ export async function prepareChats(): Promise<Prepared> {
   const { id } = await owner.call('chats.create', { name: 'Trip', members: members.map(({ did }) => did) })
   await wait(1000)
   return await keep(world, id, phrases)
+}
+
+/** Four accounts that have never run together. The first is friends with the others, and in a circle with all but the last. */
+export async function prepareApart(): Promise<Prepared> {
+  await using world = await startWorld([], 4, 'off')
+  const { machines, visit } = world
+  const [owner, ...friends] = machines as [Machine, ...Machine[]]
+  const members = friends.slice(0, -1)
+  const phrases: string[] = []
+  let link = ''
+  for (const machine of machines)
+    await visit(machine, async () => {
+      await machine.call('profile.set', { handle: machine.name })
+      phrases.push((await machine.call('account.phrase', {})).phrase)
+      if (machine === owner) ({ link } = await owner.call('delivery.invite', {}))
+      else await machine.call('people.follow', { who: link })
+    })
+  const circle = await visit(owner, async () => {
+    const { id } = await owner.call('circles.create', { name: 'Friends' })
+    for (const { did } of friends) await owner.call('people.follow', { who: did })
+    for (const { did } of members) await owner.call('circles.invite', { circle: id, who: did })
+    return id
+  })
+  for (const member of members) await visit(member, () => member.call('circles.accept', { circle }))
+  for (const machine of [...machines, ...machines]) await visit(machine)
+  return await keep(world, circle, phrases)
 }
 
 export type Trio = Awaited<ReturnType<typeof startTrio>>

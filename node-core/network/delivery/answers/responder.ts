@@ -3,6 +3,7 @@ import type { ContextWith } from '../../../base/feature.ts'
 import type { Scheduler } from '../../../base/scheduler.ts'
 import { ignoreErrors } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
+import { createLocks } from '../../../util/lock.ts'
 import { createRateLimiter } from '../../../util/rate-limiter.ts'
 import type { Contacts } from '../contacts.ts'
 import type { Gate } from '../gate.ts'
@@ -31,6 +32,7 @@ interface ResponderDeps {
 /** Returns the function that mails replies, for requests that came in another way. */
 export function answerMailedRequests({ clock }: ContextWith<'clock'>, deps: ResponderDeps) {
   const { inbox, contacts, gate, mailer, sender, tasks } = deps
+  const locked = createLocks()
   const mayAsk = createRateLimiter(clock, ASKS_PER_HOUR)
 
   /** The answer, after those to the requests that it leads to. */
@@ -49,7 +51,7 @@ export function answerMailedRequests({ clock }: ContextWith<'clock'>, deps: Resp
     }
   }
 
-  async function respond(account: Did, from: Did, requests: readonly EncodedRequest[]): Promise<void> {
+  async function mailReplies(account: Did, from: Did, requests: readonly EncodedRequest[]): Promise<void> {
     const card = await contacts.get(account, from)
     const mailbox = card && sender.mailboxOf(card)
     if (!card || !mailbox) return
@@ -65,6 +67,10 @@ export function answerMailedRequests({ clock }: ContextWith<'clock'>, deps: Resp
       mailer.noteRepeated(account, from, request)
     }
   }
+
+  /** One at a time, so that a piece that is asked for in two ways is uploaded once. */
+  const respond: typeof mailReplies = (account, from, requests) =>
+    locked(account + from, () => mailReplies(account, from, requests))
 
   inbox.on(askMessage, async ({ account, from, body: { requests } }) => {
     if (!isDid(from)) return

@@ -11,8 +11,8 @@ import { DAY } from '../wire/encoding.ts'
 const UNIT_BYTES = 32 * 1024
 /** For each person whom the account has written to, and for all others together. */
 const DAILY_BYTES = { contact: 100 * 1024 * 1024, strangers: 5 * 1024 * 1024 }
-/** Files leave this much for member lists, revocations and text. */
-const RESERVED_BYTES = 512 * 1024
+/** Files may use this share of the limit, which leaves room for member lists, revocations and text. */
+const FILES_SHARE = 0.98
 
 /** Counts an upload that `who` caused. Error: `too-many-requests`. */
 export type Charge = (account: Did, who: Did, bytes: number, kind?: 'file') => Promise<void>
@@ -33,7 +33,7 @@ export function createUploadLimit(context: ContextWith<'clock' | 'storage'>, con
       const last = await days.get(account, key)
       const day = last && Math.abs(now - last.start) < DAY ? last : { start: now, bytes: 0 }
       const total = day.bytes + (Math.floor(bytes / UNIT_BYTES) + 1) * UNIT_BYTES
-      if (total > limit - (kind ? RESERVED_BYTES : 0)) throw new VivimError('too-many-requests')
+      if (total > limit * (kind ? FILES_SHARE : 1)) throw new VivimError('too-many-requests')
       await days.put(account, key, { start: day.start, bytes: total }).catch(ignoreErrors('storage-full'))
     })
   }
