@@ -11,15 +11,15 @@ import { claimedSigner, encodeRequest, MAX_MAILED_FILE_BYTES } from '../../netwo
 import { circleScope, type Roster } from '../circles/index.ts'
 import { type Item, pairScope } from '../reconcile/index.ts'
 import { mayShareTo } from './access.ts'
-import { dayOf, digestOf, fromBytes, itemId, noteProof, PUBLIC_DAYS, scopeOf, toBytes } from './claims.ts'
+import { createSigner, dayOf, digestOf, fromBytes, itemId, noteProof, PUBLIC_DAYS, scopeOf, toBytes } from './claims.ts'
 import type { SharingDeps } from './deps.ts'
-import { piecesOf, postDelete, postIdOf, postProof, postStatement, wirePost } from './messages.ts'
+import { type PostProof, piecesOf, postDelete, postIdOf, postProof, postStatement, wirePost } from './messages.ts'
 import { needsPackage } from './packages.ts'
 import { type Receiver, receivedPost } from './receive.ts'
 import { sentTo } from './recipients.ts'
 import type { TakeBack } from './returned.ts'
 import { permissionsInRole } from './rules.ts'
-import { keptPackages, shares } from './store.ts'
+import { keptPackages, progresses, shares } from './store.ts'
 import { visiblePost } from './visible.ts'
 
 /** `circle` is the circle through which a post that only its author may send was shared. */
@@ -77,6 +77,16 @@ export function reconcilePosts(deps: SharingDeps, receiver: Receiver, takeBack: 
     return shared
   }
 
+  /** An own post that came back after a restore may have a new package, so its claim is signed again. */
+  async function proofFor(account: Did, post: StoredPost, proof: PostProof): Promise<PostProof | undefined> {
+    const { claim } = proof
+    const digest = digestOf(post)
+    if (digest === claim.live?.digest) return proof
+    const progress = await context.records(account).get(progresses, post.id)
+    if (!claim.live || !progress?.returned || progress.version !== claim.version) return undefined
+    return await createSigner(deps, account)({ ...claim, live: { ...claim.live, digest } })
+  }
+
   async function provide(account: Did, peer: Did, item: Item): Promise<Uint8Array | undefined> {
     if (!item.proof) return undefined
     const proof = fromBytes(postProof, item.proof)
@@ -84,13 +94,14 @@ export function reconcilePosts(deps: SharingDeps, receiver: Receiver, takeBack: 
     const id = postIn(item)
     const own = await context.records(account).get(shares, id)
     const post = own ? await visiblePost(deps, account, id, peer) : await deps.posts.find(account, id)
-    if (!post || digestOf(post) !== proof.claim.live?.digest) return undefined
+    const matching = post && (await proofFor(account, post, proof))
+    if (!matching) return undefined
     // A post that waits for the member list must not leave this way either.
     const through = own && (await circles.roster(account, proof.claim.scope))
     if (through && !through.epoch && !(await sentTo(context.records(account), id)).get(peer)) return undefined
     const rosters = own && proof.claim.scope === 'direct' ? await circles.rosters(account) : []
     const circle = rosters.find((roster) => own?.policy.circles.includes(roster.id) && roster.members.has(peer))?.id
-    return toBytes({ proof, post: wirePost.parse(post), circle })
+    return toBytes({ proof: matching, post: wirePost.parse(post), circle })
   }
 
   /** Error: `proof-invalid`. */
