@@ -157,4 +157,3 @@ export function createItems({ delivery, ledger, kinds, ask }: ItemDeps) {
   }
   return { topic, sharedWith, unconfirmedItems, tree: ledger.tree }
 }
-export type Items = ReturnType<typeof createItems>

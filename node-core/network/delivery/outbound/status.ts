@@ -51,10 +51,11 @@ export async function queueStatus(
   return { ...status, pending: Math.max(status.pending, unfinished - (awaiting?.messages ?? 0)) }
 }
 
-/** The messages of all accounts that neither their recipient nor a mailbox has taken. */
+/** The messages of all accounts that neither their recipient nor a mailbox has taken, or that were found to be lost. */
 export async function unsentInQueue({ reader, clock }: ContextWith<'clock' | 'reader'>): Promise<Unsent> {
   const row = await reader.get<{ messages: number; next: number | null }>(
-    `SELECT count(*) AS messages, min(due) AS next FROM delivery_queue WHERE ${conditions.pending}`,
+    `SELECT count(*) AS messages, min(due) AS next FROM delivery_queue
+      WHERE due IS NOT NULL AND (resend IS NULL OR (resend = 0 AND due = 0))`,
   )
   return { messages: row?.messages ?? 0, isSending: (row?.next ?? Infinity) <= clock.now() }
 }
