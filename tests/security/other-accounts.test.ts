@@ -33,7 +33,7 @@ const socialFields = ['circle', 'chat', 'share', 'post', 'items', 'omit', 'token
 type IdField = (typeof idFields)[number]
 /** Fields that name nothing private to an account. */
 const otherFields = new Set(
-  `accountOnly suspended uses group count member
+  `accountOnly suspended uses group count member earlierPosts stored
   accept budget discoverable helpFriends indexable language portMapping program publicStun unchanged withInvite withName words
   stream subscription route input place pictures site stopped
   automatic extent refresh replace reusable hidePersonal me open toolOutput unchecked
