@@ -67,6 +67,9 @@ it('by link: the inviter reads a first message on visit 3, even on day 8, and th
   })
   await visit(4, 'bo', async (bo) => {
     expect(await feedIds(bo)).toEqual([id, earlier])
+    expect(await bo.call('feed.unread', {})).toEqual({ posts: 2 })
+    await bo.call('feed.mark-seen', {})
+    expect(await bo.call('feed.unread', {})).toEqual({ posts: 0 })
     expect(await bo.call('people.get', { person: author })).toMatchObject(friends)
     expect(await bo.texts(chat)).toEqual(['Hello Ada', 'Hello Bo'])
     expect(await connection(bo)).toMatchObject({ state: 'connected' })

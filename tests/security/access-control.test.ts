@@ -295,6 +295,8 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'feed.delete-reply': 'share',
   'feed.like': 'share',
   'feed.mark-read': 'write',
+  'feed.unread': 'read',
+  'feed.mark-seen': 'write',
   'feed.unlike': 'share',
   'feed.reshare': 'share',
   'feed.unreshare': 'share',

@@ -66,6 +66,19 @@ it('names the error of an altered, forged, encrypted, plain or revoked file, and
   expect([await feedIds(cy), (await cy.call('people.list', { relation: 'following' })).items]).toEqual([[], []])
 })
 
+it('removes a file’s post on learning that the share was revoked before the invite was used', async () => {
+  const { id, html } = await invited()
+  await ada.call('shares.revoke', { share: id })
+  await ada.stop()
+  await open(cy, html)
+  expect(await feedIds(cy)).toEqual([id])
+  await ada.start()
+  await expect
+    .poll(async () => (await cy.call('invites.connections', {})).items, { timeout: 60_000 })
+    .toMatchObject([{ error: 'invite-revoked' }])
+  expect(await feedIds(cy)).toEqual([])
+})
+
 it('writes no file of a share that counts views or starts later', async () => {
   for (const policy of [{ maxViews: 1 }, { starts: Date.now() + 3_600_000 }])
     await expect(invited({ policy })).rejects.toMatchObject({ code: 'conflict' })

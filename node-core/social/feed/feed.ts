@@ -22,6 +22,7 @@ import { feedSearchSources } from './search.ts'
 import { createThreads } from './threads.ts'
 import { lists } from './timeline.ts'
 import type { Feed } from './types.ts'
+import { unreadHandlers } from './unread.ts'
 import { createViews } from './views.ts'
 
 const SWEEP_INTERVAL_MS = 3_600_000
@@ -184,6 +185,7 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
       await Promise.all([tasks.stop(), ...pulls.values()])
     },
     handlers: {
+      ...unreadHandlers(deps),
       async 'feed.list'({ count, ...query }, { account }) {
         if (!count || !query.person) return await pageOf(account, query)
         return { ...(await views.list(account, query)), total: await timeline.count(account, lists.person(query.person)) }

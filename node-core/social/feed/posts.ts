@@ -79,7 +79,12 @@ export function createPosts(deps: FeedDeps) {
       const had = before && (before.post.extent ?? (before.post.truncated ? undefined : extentOf(before.post.content.units)))
       const hasGrown = had !== undefined && had.units > 0 && (post.extent?.units ?? 0) > had.units
       const read = before?.read ?? (hasGrown && post.author !== account ? had : undefined)
-      await timeline.put(account, { at: Math.min(post.published, clock.now()), ...before, post, ...(read && { read }) }, before)
+      const arrival = !before && post.author !== account && { arrived: clock.now() }
+      await timeline.put(
+        account,
+        { at: Math.min(post.published, clock.now()), ...arrival, ...before, post, ...(read && { read }) },
+        before,
+      )
       if (!before || before.post.revision === post.revision)
         for (const listener of listeners) await listener.added(account, post.id)
       // More turns are no news, and leave the notices about the post as they are.

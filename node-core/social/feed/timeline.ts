@@ -18,6 +18,8 @@ const entry = z.object({
   post: storedPost,
   /** The position in the feed: the time of publication, or of the reshare that brought the post here. */
   at: time,
+  /** When someone else's post came from its author. By mail, that can be days after `at`. */
+  arrived: time.optional(),
   /** People who reshared the post to this account. */
   via: z.array(z.string()).optional(),
   /** How far the post was read, while it has new turns. */

@@ -18,6 +18,7 @@ import { readInvite } from './read-invite.ts'
 import type { Invites, ShareListener } from './types.ts'
 
 const MAX_INVITES = 500
+const SIGN_UP = { waitMs: 20_000, pollMs: 200 }
 const schema = z.object({
   created: time,
   expires: time,
@@ -39,7 +40,7 @@ const issued = defineCollection<Issued>({
 const idOf = (secret: Uint8Array): string => hash('sha256', secret).slice(0, 24)
 
 export function issueInvites(
-  { records, clock, random, config: { siteUrl } }: ContextWith<'clock' | 'config' | 'random' | 'records'>,
+  { after, records, clock, random, config: { siteUrl } }: ContextWith<'after' | 'clock' | 'config' | 'random' | 'records'>,
   { delivery, people, circles, host, mail, notifications }: InvitesDeps,
   shareListeners: readonly ShareListener[],
 ) {
@@ -69,7 +70,8 @@ export function issueInvites(
     const page = origin && profile && `${origin}/invite/${profile.handle}`
     // Another device knows only the home node's lasting addresses.
     const lasting = urls.length + relays.length > 0 || mailboxes ? 'internet' : 'none'
-    const here = mail.isReady(account) ? 'internet' : reachOf(host, delivery.publicUrl())
+    const hasMailbox = mail.isReady(account) || (mailboxes !== undefined && mail.status(account).state === 'connecting')
+    const here = hasMailbox ? 'internet' : reachOf(host, delivery.publicUrl())
     const reach = (await delivery.isHome(account)) ? here : lasting
     const link = shortLink(
       {
@@ -123,10 +125,19 @@ export function issueInvites(
   }
   delivery.answer(redeemRequest, ({ account, from, body }) => redeem(account, from as Did, body))
 
+  /** A link that is made during the first sign-up would name no mailbox. */
+  async function waitForMailbox(account: Did): Promise<void> {
+    for (let waited = 0; waited < SIGN_UP.waitMs; waited += SIGN_UP.pollMs) {
+      if (mail.status(account).state !== 'connecting' || (await delivery.card(account)).mail) return
+      await new Promise<void>((resolve) => after(SIGN_UP.pollMs, resolve))
+    }
+  }
+
   const create: Invites['create'] = async (account, { circle = null, days, earlierPosts, share }) => {
     await people.requireProfile(account)
     if (circle && (await circles.roster(account, circle))?.members.get(account)?.role !== 'owner')
       throw new VivimError('not-found', 'You own no such circle.')
+    await waitForMailbox(account)
     const [secret, created] = [random(SECRET_BYTES), clock.now()]
     const expires = Math.ceil((created + days * DAY) / 60_000) * 60_000
     const invite = { created, expires, circle, share, usedBy: null, revoked: false, welcomed: false }

@@ -15,7 +15,7 @@ import css from './shell.module.css'
 import { StatusButton } from './status-button.tsx'
 
 const UnreadBadge = lazy(() => import('./unread-badge.tsx'))
-const UnreadChats = lazy(() => import('../../screens/chats/unread-chats.tsx'))
+const UnreadCount = lazy(() => import('./unread-count.tsx'))
 const LiveSocial = lazy(() => import('../live-social.tsx'))
 const DeliveryWarnings = lazy(() => import('./delivery-warnings.tsx'))
 const FollowingButton = lazy(() => import('./following-button.tsx'))
@@ -88,10 +88,10 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
           <Link key={to} href={to} className={css.place} aria-current={holds(path) ? 'page' : undefined}>
             <Icon size={20} strokeWidth={1.75} aria-hidden />
             <span>{text(name)}</span>
-            {to === '/messages' && settled && (
+            {(to === '/feed' || to === '/messages') && settled && (
               <ErrorBoundary fallback={null}>
                 <Suspense>
-                  <UnreadChats />
+                  <UnreadCount place={to} />
                 </Suspense>
               </ErrorBoundary>
             )}

@@ -1,4 +1,4 @@
-import { type ReactNode, useEffect, useRef, useState } from 'react'
+import { lazy, type ReactNode, Suspense, useEffect, useRef, useState } from 'react'
 import { useLocation } from 'wouter'
 import type { ImportId } from '../../../node-core/contract/ids.ts'
 import { isWatchedSessionImport } from '../../../node-core/contract/library/import-notifications.ts'
@@ -8,8 +8,11 @@ import { useClient } from '../client-context.tsx'
 import { useHost } from '../host-context.tsx'
 import { useText } from '../language/language.tsx'
 import { DropAnywhere } from './drop-anywhere.tsx'
+import { askingAboutInvites, type InviteFile } from './invite-files.ts'
 import { createUploads } from './uploads.ts'
 import { UploadsContext, useUploads } from './uploads-context.tsx'
+
+const InviteFileDialog = lazy(() => import('../../screens/network/invite-file-dialog.tsx'))
 
 /** Runs uploads across screens, accepts dropped files and announces finished imports. */
 export function UploadsProvider({ children }: { children: ReactNode }) {
@@ -17,12 +20,16 @@ export function UploadsProvider({ children }: { children: ReactNode }) {
   const changed = useRef(useImportsChanged()).current
   const [expected] = useState(() => new Set<ImportId>())
   const host = useHost()
+  const [invite, setInvite] = useState<InviteFile>()
   const [uploads] = useState(() => {
     const arrived = (run: Pick<ImportRun, 'id'>) => {
       expected.add(run.id)
       return changed()
     }
-    return createUploads(client, arrived, (files) => host.openFiles(files))
+    return askingAboutInvites(
+      createUploads(client, arrived, (files) => host.openFiles(files)),
+      setInvite,
+    )
   })
   return (
     <UploadsContext value={uploads}>
@@ -30,6 +37,7 @@ export function UploadsProvider({ children }: { children: ReactNode }) {
       <ImportAnnouncer expected={expected} />
       {children}
       <DropAnywhere />
+      <Suspense>{invite && <InviteFileDialog {...invite} close={() => setInvite(undefined)} />}</Suspense>
     </UploadsContext>
   )
 }

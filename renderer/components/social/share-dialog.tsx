@@ -2,6 +2,7 @@
 
 import { useMemo, useState } from 'react'
 import { Link } from 'wouter'
+import { shareInvites } from '../../../node-core/contract/api/social/share-invites.ts'
 import { type PolicyInput, type Share, type ShareSource, shares } from '../../../node-core/contract/api/social/shares.ts'
 import { consentRule } from '../../../node-core/contract/social/policy.ts'
 import { useText } from '../../app/language/language.tsx'
@@ -22,8 +23,9 @@ import { conversationOf } from './part-selection.ts'
 import { NeedsProfile } from './profile-form.tsx'
 import own from './share.module.css'
 import { ShareChecks } from './share-checks.tsx'
-import { placeOf, type ShareDraft, useShareDraft } from './share-draft.ts'
+import { type InviteChoice, placeOf, type ShareDraft, useShareDraft } from './share-draft.ts'
 import { ShareAsFile } from './share-file.tsx'
+import { CreateInviteButton, Invitees, SendShareInvite, type SentShare } from './share-invite.tsx'
 import { NeedsAddress, ShareLink } from './share-link.tsx'
 import { ShareParts } from './share-parts.tsx'
 import { Pictures } from './share-pictures.tsx'
@@ -46,7 +48,7 @@ interface Props {
 export default function ShareDialog(props: Props) {
   const [place] = useState(() => placeOf(props.initial, props.share, props.circle))
   const { draft, hasDraft, save } = useShareDraft(place, { source: props.initial, circle: props.circle })
-  const [sent, setSent] = useState<Share>()
+  const [sent, setSent] = useState<SentShare>()
   // The editor and the result are two dialogs, and only this component outlives both.
   useReturnFocus()
   if (sent) return <Sent sent={sent} close={props.close} />
@@ -61,7 +63,7 @@ interface EditorProps extends Props {
   draft: ShareDraft
   hasDraft: boolean
   save(draft: ShareDraft | undefined): void
-  onSent(share: Share): void
+  onSent(share: SentShare): void
 }
 
 function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }: EditorProps) {
@@ -72,7 +74,14 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
   const source = { ...initial, ...changes }
   const isEdit = share !== undefined && share.state !== 'draft'
   const policy: PolicyInput = draft.policy ?? (isEdit ? share.policy : circle ? { circles: [circle] } : {})
-  const setPolicy = (next: PolicyInput): void => save({ ...draft, policy: next })
+  const { invite } = draft
+  const setInvite = (next: InviteChoice | undefined): void =>
+    save({ ...draft, invite: next, policy: { ...policy, public: false } })
+  const someoneNew = { checked: invite !== undefined, toggle: () => setInvite(invite ? undefined : {}) }
+  function setPolicy(next: PolicyInput): void {
+    const keepsCircle = !invite?.circle || next.circles?.includes(invite.circle)
+    save({ ...draft, policy: next, invite: next.public ? undefined : keepsCircle ? invite : {} })
+  }
   const change = (more: ShareSource): void => save({ ...draft, changes: { ...draft.changes, ...more } })
   const previewed = useThrottled(changes, 400)
   const hasItems = Boolean(initial.items?.length)
@@ -93,7 +102,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
   const involved = shown?.stakeholders ?? []
   const canWait = involved.every(({ reachable }) => reachable) && involved.some(({ reason }) => reason !== 'quoted')
   const rule = draft.rule ?? share?.rule ?? (canWait || source.stakeholders?.length ? 'unanimous' : 'author')
-  const hasAudience = policy.public || policy.link || policy.circles?.length || policy.people?.length
+  const hasAudience = policy.public || invite || policy.friends || policy.link || policy.circles?.length || policy.people?.length
   const isEmpty = hasItems && shown?.parts.shared === 0 && !source.comment?.trim()
   const isCurrent = isWritten && !isEmpty && preview.isReady && previewed === changes
   const [follow, setFollow] = useState<FollowMode>('off')
@@ -103,7 +112,9 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
     const input = { ...changes, policy, rule, digest: preview.data?.digest, nameModel: preview.nameModel }
     const saved = await (share
       ? call(shares['shares.edit'], { share: share.id, ...input })
-      : call(shares['shares.create'], input))
+      : invite
+        ? call(shareInvites['shares.invite'], { ...input, ...invite })
+        : call(shares['shares.create'], input))
     const sent = saved.state === 'draft' ? await call(shares['shares.confirm'], { share: saved.id, digest: input.digest }) : saved
     // The share exists now, so a failure to follow must not invite sending it again.
     if (follow !== 'off' && sent.conversation)
@@ -115,7 +126,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
   const needsPreview =
     shown && (hasItems || source.quote || shown.redactions.length > 0 || shown.uncertain.length > 0 || involved.length > 0)
   const isOnWeb = useWebAddress(policy.public === true)?.state !== 'none'
-  const hint = hasAudience ? readersOf(policy, isOnWeb) : 'places.share.choose'
+  const hint = invite && !policy.link ? 'friends.share.readers' : hasAudience ? readersOf(policy, isOnWeb) : 'places.share.choose'
   const asFile = hasItems && isWritten && <ShareAsFile source={{ ...source, stakeholders: undefined }} />
   return (
     <Modal
@@ -127,9 +138,10 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
       <div className={own.columns}>
         <div className={css.stack}>
           <NeedsProfile>
-            <Audience policy={policy} change={setPolicy} focused={hasItems} />
+            <Audience policy={policy} change={setPolicy} focused={hasItems} someoneNew={share ? undefined : someoneNew} />
+            <Invitees policy={policy} invite={invite} setInvite={share ? undefined : setInvite} />
             {(policy.link || policy.public) && <NeedsAddress kind={policy.link ? 'link' : 'public'} asFile={asFile} />}
-            {Boolean(policy.circles?.length || policy.people?.length) && <NetworkOff />}
+            {!invite && Boolean(policy.friends || policy.circles?.length || policy.people?.length) && <NetworkOff />}
             {Boolean(policy.circles?.length) && policy.permissions?.save !== false && (
               <p className={css.soft}>{text('updates.save')}</p>
             )}
@@ -152,7 +164,15 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
           {conversation && source.items?.includes(conversation) && (
             <FollowChoice mode={follow} change={setFollow} policy={policy} />
           )}
-          {shown && <ShareChecks search={preview.search} preview={shown} source={source} change={change} policy={policy} />}
+          {shown && (
+            <ShareChecks
+              search={preview.search}
+              preview={shown}
+              source={source}
+              change={change}
+              policy={invite ? { ...policy, link: true } : policy}
+            />
+          )}
         </div>
         <div className={`${css.stack} ${own.side}`}>
           {preview.error && !isAway && <ErrorNotice error={preview.error} />}
@@ -218,14 +238,18 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
             {text('phone.draft.save')}
           </Button>
         ) : (
-          asFile
+          !invite && asFile
         )}
-        <ActionButton
-          kind="primary"
-          disabled={!hasProfile || !hasAudience || !isCurrent}
-          label={text(isEdit ? 'social.save' : 'social.share')}
-          action={send}
-        />
+        {invite ? (
+          <CreateInviteButton disabled={!hasProfile || !isCurrent} action={send} />
+        ) : (
+          <ActionButton
+            kind="primary"
+            disabled={!hasProfile || !hasAudience || !isCurrent}
+            label={text(isEdit ? 'social.save' : 'social.share')}
+            action={send}
+          />
+        )}
       </div>
     </Modal>
   )
@@ -237,20 +261,21 @@ function readersOf(policy: PolicyInput, isOnWeb: boolean) {
 }
 
 /** Follows the share's delivery while it is open. */
-function Sent({ sent, close }: { sent: Share; close: () => void }) {
+function Sent({ sent, close }: { sent: SentShare; close: () => void }) {
   const text = useText()
   const share = useRead(shares['shares.get'], { share: sent.id }).data ?? sent
   const [state] = useShareState(share)
   return (
-    <Modal title={state} close={close}>
+    <Modal title={sent.invite ? text('friends.share.ready') : state} close={close}>
+      {sent.invite && <SendShareInvite share={share} invite={sent.invite} />}
       <Recipients share={share} />
       <ShareLink share={share} />
-      <p className={css.soft}>{text('social.share.keep')}</p>
+      {!sent.invite && <p className={css.soft}>{text('social.share.keep')}</p>}
       <div className={dialog.actions}>
         <Link href={`/shares/${share.id}`} className={css.action} onClick={close}>
           {text('social.manage')}
         </Link>
-        <Button kind="primary" data-autofocus onClick={close}>
+        <Button {...(!sent.invite && { kind: 'primary' })} data-autofocus onClick={close}>
           {text('app.done')}
         </Button>
       </div>

@@ -4,9 +4,14 @@ import { policyInput, type Share, type ShareSource, shareSource } from '../../..
 import { consentRule } from '../../../node-core/contract/social/policy.ts'
 import { useSavedDraft } from '../../queries/drafts.ts'
 
+/** The share gets a one-time invite, which may lead into one of its circles. */
+const inviteChoice = z.object({ circle: z.string().optional(), earlierPosts: z.boolean().optional() })
+export type InviteChoice = z.output<typeof inviteChoice>
+
 const shareDraft = z.object({
   changes: shareSource,
   policy: policyInput.optional().catch(undefined),
+  invite: inviteChoice.optional(),
   rule: consentRule.optional(),
   /** What the dialog was opened with, so that a phone can open it again when its computer is back. */
   opening: z.object({ source: shareSource, circle: z.string().optional() }).optional(),

@@ -1,6 +1,6 @@
 /** The audience and policy fields of the share dialog. */
 
-import { Check, CircleDashed, Globe, Link2, type LucideIcon, Plus, UserRound } from 'lucide-react'
+import { Check, CircleDashed, Globe, Link2, type LucideIcon, Plus, UserRound, UserRoundPlus, UsersRound } from 'lucide-react'
 import { useState } from 'react'
 import { circles } from '../../../node-core/contract/api/social/circles.ts'
 import { people } from '../../../node-core/contract/api/social/people.ts'
@@ -41,17 +41,25 @@ function PersonChip({ id, checked, toggle }: { id: string; checked: boolean; tog
   return <Chip name={data?.name ?? '…'} icon={UserRound} checked={checked} toggle={toggle} />
 }
 
+interface AudienceProps extends PolicyProps {
+  focused: boolean
+  /** Absent when a share is edited. */
+  someoneNew: { checked: boolean; toggle(): void } | undefined
+}
+
 /** Nothing is selected at first, so nothing is published by accident. `focused` starts the focus before the first chip, which may load later. */
-export function Audience({ policy, change, focused }: PolicyProps & { focused: boolean }) {
+export function Audience({ policy, change, focused, someoneNew }: AudienceProps) {
   const text = useText()
   const [searching, setSearching] = useState(false)
   const joined = useRead(circles['circles.list'], { limit: 200 }).data?.items.filter(
     ({ state, can }) => state === 'active' && can.includes('share'),
   )
   const chosen = policy.people ?? []
-  const offered = useContacts()
-    .flatMap(({ id, vivim }) => (vivim ? id : []))
-    .slice(0, FIRST_CONTACTS)
+  const contacts = useContacts()
+  const hasFriends = contacts.some(
+    ({ vivim, following, follower }) => vivim && following === 'accepted' && follower === 'accepted',
+  )
+  const offered = contacts.flatMap(({ id, vivim }) => (vivim ? id : [])).slice(0, FIRST_CONTACTS)
   const setPeople = (ids: string[]): void => change({ ...policy, public: false, people: ids })
   return (
     <fieldset className={`${css.group} ${css.focusable}`} tabIndex={-1} data-autofocus={focused || undefined}>
@@ -69,6 +77,15 @@ export function Audience({ policy, change, focused }: PolicyProps & { focused: b
         {[...new Set([...offered, ...chosen])].map((id) => (
           <PersonChip key={id} id={id} checked={chosen.includes(id)} toggle={() => setPeople(toggled(chosen, id))} />
         ))}
+        {(hasFriends || policy.friends) && (
+          <Chip
+            name={text('friends.share.friends')}
+            icon={UsersRound}
+            checked={policy.friends ?? false}
+            toggle={() => change({ ...policy, public: false, friends: !policy.friends })}
+          />
+        )}
+        {someoneNew && <Chip name={text('friends.share.someone')} icon={UserRoundPlus} {...someoneNew} />}
         <Chip
           name={text('social.share.link')}
           icon={Link2}
@@ -79,7 +96,7 @@ export function Audience({ policy, change, focused }: PolicyProps & { focused: b
           name={text('social.audience.public')}
           icon={Globe}
           checked={policy.public ?? false}
-          toggle={() => change({ ...policy, public: !policy.public, circles: [], people: [] })}
+          toggle={() => change({ ...policy, public: !policy.public, circles: [], people: [], friends: false })}
         />
         <Button kind="quiet" className={css.minor} aria-expanded={searching} onClick={() => setSearching(!searching)}>
           <Plus size={14} aria-hidden />

@@ -12,6 +12,7 @@ import css from '../../components/social/social.module.css'
 import { ConnectOverInternet, useNetworkStatus } from './connect.tsx'
 import { ConnectionProgress, useShownConnections } from './connections.tsx'
 import { HelpOffers } from './help.tsx'
+import { OpenInviteFile } from './open-invite-file.tsx'
 import { SendInvite } from './send-invite.tsx'
 
 interface Props {
@@ -67,6 +68,12 @@ function PasteInvite({ invite, close }: Pick<Props, 'invite'> & { close: () => v
       >
         <TextArea label={text('friends.paste')} name="invite" required maxLength={MAX_PASTED_LENGTH} defaultValue={invite} />
       </Form>
+      <OpenInviteFile
+        before={(open) => {
+          close()
+          open()
+        }}
+      />
       <div role="status" className={css.stack}>
         {shown.map((connection) => (
           <ConnectionProgress key={connection.id} connection={connection} onLeave={close} />

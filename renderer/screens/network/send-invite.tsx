@@ -18,32 +18,20 @@ import own from './send-invite.module.css'
 export function SendInvite({ circle, reach }: { circle: string | undefined; reach: NetworkStatus['reach'] | undefined }) {
   const text = useText()
   const intl = useIntl()
-  const name = useProfile().data?.profile?.name ?? ''
   const owned = useItems(circles['circles.list']).data?.filter(({ role }) => role === 'owner') ?? []
   const { data: all = [] } = useItems(invites['invites.list'], { watch: true })
   // On another device, the invite leads to the home node, whatever this one's network is.
   const isHome = useRead(delivery['delivery.status'], {}).data?.home.here !== false
-  const hasMailbox = useMailStatus()?.state === 'ready'
   const [made, setMade] = useState<{ id: string; link: string; reachable: boolean }>()
   const [chosenId, setChosenId] = useState(circle ?? '')
   const chosen = owned.find(({ id }) => id === chosenId)
   const current = all.find(({ id }) => id === made?.id)
   const open = all.filter(({ state }) => state === 'open')
-  /** An invite page says how to get VIVIM. */
-  const isPage = made?.link.startsWith('http')
   if (reach === undefined || (reach === 'none' && isHome)) return null
   return (
     <div className={css.card}>
       {made && (current?.state ?? 'open') === 'open' && (made.reachable || reach !== 'internet') ? (
-        <>
-          <p>{text(hasMailbox ? 'friends.invite.send.mail' : 'friends.invite.send')}</p>
-          {!made.reachable && <p>{text('friends.invite.nearby')}</p>}
-          <InviteLink
-            link={made.link}
-            message={text(isPage ? 'friends.invite.message' : 'friends.invite.message.source', { name, link: made.link })}
-          />
-          {!isPage && <p className={css.soft}>{text('friends.invite.source')}</p>}
-        </>
+        <OneTimeInvite {...made} />
       ) : (
         <Form
           submit={text('friends.invite.create')}
@@ -81,6 +69,26 @@ export function SendInvite({ circle, reach }: { circle: string | undefined; reac
         </Fold>
       </div>
     </div>
+  )
+}
+
+/** A one-time link, with a message to send it in. */
+export function OneTimeInvite({ link, reachable }: { link: string; reachable: boolean }) {
+  const text = useText()
+  const name = useProfile().data?.profile?.name ?? ''
+  const hasMailbox = useMailStatus()?.state === 'ready'
+  /** An invite page says how to get VIVIM. */
+  const isPage = link.startsWith('http')
+  return (
+    <>
+      <p>{text(hasMailbox ? 'friends.invite.send.mail' : 'friends.invite.send')}</p>
+      {!reachable && <p>{text('friends.invite.nearby')}</p>}
+      <InviteLink
+        link={link}
+        message={text(isPage ? 'friends.invite.message' : 'friends.invite.message.source', { name, link })}
+      />
+      {!isPage && <p className={css.soft}>{text('friends.invite.source')}</p>}
+    </>
   )
 }
 

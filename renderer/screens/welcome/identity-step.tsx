@@ -2,41 +2,19 @@ import { type Ref, useEffect, useImperativeHandle, useRef, useState } from 'reac
 import { Link, useSearch } from 'wouter'
 import { invites } from '../../../node-core/contract/api/social/invites.ts'
 import { MAX_NAME_LENGTH, people } from '../../../node-core/contract/api/social/people.ts'
-import { isVivimError } from '../../../node-core/contract/errors.ts'
 import { MAX_PASTED_LENGTH } from '../../../node-core/contract/social/invite-text.ts'
 import { useText } from '../../app/language/language.tsx'
-import type { Client } from '../../client.ts'
 import { Button } from '../../components/button.tsx'
 import { handleSubmit } from '../../components/forms/handle-submit.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { Field, TextArea } from '../../components/social/controls.tsx'
 import { profilePath } from '../../components/social/person.tsx'
 import { useAction, useProfile } from '../../queries/social.ts'
-import {
-  ConnectConsent,
-  ConnectOverInternet,
-  connectOverInternet,
-  NetworkChoices,
-  useNetworkStatus,
-} from '../network/connect.tsx'
+import { acceptInvite, suggestHandle } from '../network/accept-invite.ts'
+import { ConnectConsent, ConnectOverInternet, NetworkChoices, useNetworkStatus } from '../network/connect.tsx'
 import { ConnectionProgress, useConnections } from '../network/connections.tsx'
+import { OpenInviteFile } from '../network/open-invite-file.tsx'
 import css from './welcome.module.css'
-
-/** A name in another script gives no letters for a handle. */
-const suggestHandle = (name: string): string =>
-  name.normalize('NFKD').replace(/\W/g, '').toLowerCase().slice(0, 30) || (name.trim() && 'user')
-
-/** The node checks the invite first, so a damaged one never turns the network on. */
-async function acceptInvite(call: Client['call'], text: string, mayConnect: boolean): Promise<string> {
-  const accept = async (): Promise<string> => (await call(invites['invites.accept'], { text })).id
-  try {
-    return await accept()
-  } catch (error) {
-    if (!mayConnect || !isVivimError(error, 'network-off')) throw error
-    await connectOverInternet(call)
-    return await accept()
-  }
-}
 
 /** Saves the name that was typed, and then calls `go`. An invalid name keeps the step open. */
 export type Leave = (go: () => void) => void
@@ -87,7 +65,8 @@ export function IdentityStep({ ref, next, finish }: Props) {
     else
       mutate(async (call) => {
         await call(people['profile.set'], { name, handle })
-        setInviter(await acceptInvite(call, invite ?? '', mayConnect))
+        const accept = () => call(invites['invites.accept'], { text: invite ?? '' })
+        setInviter((await acceptInvite(call, accept, mayConnect)).id)
       })
   }
 
@@ -123,6 +102,7 @@ export function IdentityStep({ ref, next, finish }: Props) {
             <Button onClick={() => setInvite('')}>{text('welcome.invite')}</Button>
           </div>
         )}
+        {hasInvite && !isWaiting && <OpenInviteFile before={leave} />}
       </div>
       {error && <ErrorNotice error={error} />}
       {hasInvite && (

@@ -5,13 +5,18 @@ import type { Input, Output } from '../../../contract/method.ts'
 import type { NodeClient } from '../../client/client.ts'
 import type { Context } from '../context.ts'
 import { formatDateTime } from '../format.ts'
+import { chooseEarlierPosts } from './earlier-posts.ts'
 import { prepareFile, type SavedFile, savedLines } from './file.ts'
 import type { ShareValues } from './options.ts'
 
 type Method = (typeof shareInvites)['shares.invite']
 type Invited = Output<Method> & (SavedFile | { file?: undefined })
 
-export function checkInviteOptions({ circle, link, public: isPublic }: ShareValues, editing: boolean): void {
+export function checkInviteOptions(values: ShareValues, editing: boolean): void {
+  const { invite, circle, link, public: isPublic } = values
+  if (values['earlier-posts'] && !(invite && circle.length > 0))
+    throw new VivimError('bad-request', '--earlier-posts needs --invite and --circle.')
+  if (!invite) return
   if (editing) throw new VivimError('bad-request', '--invite makes a new share. Use “vivim share ID --invite”.')
   if (link || isPublic) throw new VivimError('bad-request', '--invite cannot be combined with --link or --public.')
   if (circle.length > 1) throw new VivimError('bad-request', 'An invite leads to one circle.')
@@ -25,7 +30,12 @@ export async function shareWithInvite(
   input: Omit<Input<Method>, 'days'>,
 ): Promise<Invited> {
   const target = values.file === undefined ? undefined : await prepareFile(values)
-  const share = await node.call('shares.invite', { ...input, circle: input.policy?.circles?.[0] }, signal)
+  const circle = input.policy?.circles?.[0]
+  const earlierPosts =
+    circle && !values.yes
+      ? await chooseEarlierPosts({ terminal, signal }, node, circle, values['earlier-posts'])
+      : values['earlier-posts']
+  const share = await node.call('shares.invite', { ...input, circle, earlierPosts }, signal)
   const { link, reachable } = share.invite
   if (!reachable) terminal.say('Warning: This invite does not work over the internet. Run “vivim connect”, then make a new one.')
   if (!target) return { ...share, link }

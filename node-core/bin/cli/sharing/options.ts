@@ -6,6 +6,7 @@ import type { Values } from '../options.ts'
 import { findCircle, oneOf, textUpTo } from '../social.ts'
 import { duration, durationOf } from '../values/durations.ts'
 import { validators } from '../values/validators.ts'
+import { earlierPostsOption } from './earlier-posts.ts'
 
 const people = { type: 'string', multiple: true, value: 'WHO', takes: textUpTo(8192) } as const
 const permission = { type: 'string', multiple: true, value: 'ACTION', takes: oneOf(actions) } as const
@@ -16,6 +17,7 @@ export const shareOptions = {
   'to': { ...people, summary: 'shares with a person' },
   'friends': { type: 'boolean', summary: 'shares with everyone who follows you and whom you follow now' },
   'invite': { type: 'boolean', summary: 'makes a one-time invite for someone new; with --circle, they join it' },
+  ...earlierPostsOption,
   'link': { type: 'boolean', summary: 'creates a secret link that needs no account' },
   'file': { type: 'string', value: 'FILE', takes: textUpTo(4096), summary: 'saves one HTML file that opens without VIVIM' },
   'encrypt': { type: 'boolean', summary: 'protects the file with a generated passphrase' },

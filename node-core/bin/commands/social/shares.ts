@@ -95,7 +95,7 @@ function send(context: Context, values: ShareValues, source: ShareSource, share?
   const isOnlyFile = values.file !== undefined && !values.invite
   if (follows && (isOnlyFile || (!share && new Set(source.items?.map((id) => id.slice(0, 26))).size !== 1)))
     throw new VivimError('bad-request', 'Only a post of one conversation can follow it.')
-  if (values.invite) checkInviteOptions(values, share !== undefined)
+  checkInviteOptions(values, share !== undefined)
   checkFileOptions(values, share !== undefined)
   // Saving a file sends nothing, so a script needs no --yes.
   if (isOnlyFile) return saveAsFile(context, values, source, confirm)

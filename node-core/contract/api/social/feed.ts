@@ -130,6 +130,23 @@ export const feed = defineMethods({
     input: one,
     output: nothing,
   },
+  'feed.unread': {
+    ...read,
+    http: 'GET /api/v1/feed/unread',
+    summary: 'Counts the posts, among the newest 100, that arrived after `feed.mark-seen`.',
+    input: z.strictObject({}),
+    output: z.object({ posts: count }),
+    errors: [],
+  },
+  'feed.mark-seen': {
+    ...read,
+    capability: 'write',
+    http: 'POST /api/v1/feed/seen',
+    summary: 'Notes on this node that you have looked at the feed.',
+    input: z.strictObject({}),
+    output: nothing,
+    errors: [],
+  },
   'feed.mark-read': {
     ...read,
     capability: 'write',

@@ -1,0 +1,113 @@
+/** “Someone new” in the share dialog: who a circle's share reaches, the invite's options, and the invite itself. */
+import { useState } from 'react'
+import { useIntl } from 'react-intl'
+import { circles } from '../../../node-core/contract/api/social/circles.ts'
+import { delivery } from '../../../node-core/contract/api/social/delivery.ts'
+import { invites } from '../../../node-core/contract/api/social/invites.ts'
+import { shareInvites } from '../../../node-core/contract/api/social/share-invites.ts'
+import type { PolicyInput, Share } from '../../../node-core/contract/api/social/shares.ts'
+import { fileLanguages } from '../../../node-core/contract/social/share-file.ts'
+import { useText } from '../../app/language/language.tsx'
+import { type Action, useRead } from '../../queries/social.ts'
+import { EarlierPosts } from '../../screens/circles/earlier-posts.tsx'
+import { ConnectOverInternet, useNetworkStatus } from '../../screens/network/connect.tsx'
+import { useMailStatus } from '../../screens/network/mail-consent.tsx'
+import { OneTimeInvite } from '../../screens/network/send-invite.tsx'
+import { Button } from '../button.tsx'
+import { downloadBlob } from '../save-file.ts'
+import { ActionButton, Select } from './controls.tsx'
+import type { InviteChoice } from './share-draft.ts'
+import css from './social.module.css'
+
+export type SentShare = Share & { invite?: { id: string; link: string; reachable: boolean } }
+
+interface Props {
+  policy: PolicyInput
+  invite: InviteChoice | undefined
+  /** Absent when a share is edited. */
+  setInvite: ((invite: InviteChoice) => void) | undefined
+}
+
+export function Invitees({ policy, invite, setInvite }: Props) {
+  const text = useText()
+  const all = useRead(circles['circles.list'], { limit: 200 }).data?.items ?? []
+  const chosen = all.filter(({ id }) => policy.circles?.includes(id))
+  const owned = chosen.filter(({ role }) => role === 'owner')
+  const joined = owned.find(({ id }) => id === invite?.circle)
+  return (
+    <>
+      {chosen.map(({ id, name, role, memberCount, invitedCount = 0 }) => {
+        const counts = { name, members: memberCount - 1, invited: invitedCount + Number(invite?.circle === id) }
+        const isEmpty = counts.members + counts.invited === 0
+        return (
+          <div key={id} className={css.row}>
+            <p className={css.soft}>{text(isEmpty ? 'friends.share.circle.empty' : 'friends.share.circle.count', counts)}</p>
+            {isEmpty && role === 'owner' && setInvite && !invite && (
+              <Button onClick={() => setInvite({ circle: id })}>{text('friends.share.circle.offer')}</Button>
+            )}
+          </div>
+        )
+      })}
+      {invite && <p className={css.soft}>{text('friends.share.about')}</p>}
+      {invite && owned.length > 0 && (
+        <Select
+          label={text('friends.invite.circle')}
+          value={invite.circle ?? ''}
+          onChange={({ target }) => setInvite?.({ circle: target.value || undefined })}
+          options={[['', text('friends.invite.no-circle')], ...owned.map(({ id, name }) => [id, name] as const)]}
+        />
+      )}
+      {joined && (
+        <EarlierPosts
+          circle={joined}
+          checked={invite?.earlierPosts ?? false}
+          onChange={({ target }) => setInvite?.({ ...invite, earlierPosts: target.checked })}
+        />
+      )}
+      {invite && <ConnectOverInternet />}
+    </>
+  )
+}
+
+/** Waits for an address, because an invite holds those of the moment. On another device, it leads to the home node. */
+export function CreateInviteButton({ disabled, action }: { disabled: boolean; action: Action }) {
+  const text = useText()
+  const reach = useNetworkStatus().data?.reach
+  const isSigningUp = useMailStatus()?.state === 'connecting'
+  const isHome = useRead(delivery['delivery.status'], {}).data?.home.here !== false
+  const lacksAddress = isHome && (reach === 'none' || isSigningUp)
+  return <ActionButton kind="primary" disabled={disabled || lacksAddress} label={text('friends.invite.create')} action={action} />
+}
+
+/** The two ways to pass an invite on, until it is used. */
+export function SendShareInvite({ share, invite }: { share: Share; invite: NonNullable<SentShare['invite']> }) {
+  const text = useText()
+  const { locale } = useIntl()
+  const [saved, setSaved] = useState<string>()
+  const usedBy = useRead(invites['invites.list'], {}).data?.items.find(({ id }) => id === invite.id)?.usedBy
+  const save: Action = async (call) => {
+    const language = fileLanguages.find((one) => locale.startsWith(one))
+    const { name, html } = await call(shareInvites['shares.invite-file'], { link: invite.link, language })
+    downloadBlob(new Blob([html], { type: 'application/octet-stream' }), name)
+    setSaved(name)
+  }
+  if (usedBy) return <p role="status">{text('friends.progress.connected', { name: usedBy.name })}</p>
+  return (
+    <>
+      {share.state === 'active' && share.policy.maxViews === null && (
+        <section className={css.card}>
+          <h2>{text('friends.share.file')}</h2>
+          <p>{text('friends.share.file.about')}</p>
+          <div className={css.row}>
+            <ActionButton kind="primary" data-autofocus label={text('file.save')} action={save} />
+            <span role="status">{saved && text('file.saved', { name: saved })}</span>
+          </div>
+        </section>
+      )}
+      <section className={css.card}>
+        <h2>{text('friends.share.link')}</h2>
+        <OneTimeInvite {...invite} />
+      </section>
+    </>
+  )
+}

@@ -1,0 +1,78 @@
+/** Asks whether to connect with the author of a shared file that holds an invite. */
+import { useState } from 'react'
+import { useLocation } from 'wouter'
+import { MAX_NAME_LENGTH, people } from '../../../node-core/contract/api/social/people.ts'
+import { shareInvites } from '../../../node-core/contract/api/social/share-invites.ts'
+import { useClient } from '../../app/client-context.tsx'
+import { useText } from '../../app/language/language.tsx'
+import { usePreference } from '../../app/preferences-context.tsx'
+import type { InviteFile } from '../../app/uploads/invite-files.ts'
+import { Button } from '../../components/button.tsx'
+import { handleSubmit } from '../../components/forms/handle-submit.ts'
+import { ErrorNotice } from '../../components/notice.tsx'
+import dialog from '../../components/overlays/dialog.module.css'
+import { Field, Modal } from '../../components/social/controls.tsx'
+import css from '../../components/social/social.module.css'
+import { type Action, useAction, useProfile } from '../../queries/social.ts'
+import { acceptInvite, suggestHandle } from './accept-invite.ts'
+import { ConnectConsent, useNetworkStatus } from './connect.tsx'
+
+export default function InviteFileDialog({ file, from, importOnly, close }: InviteFile & { close(): void }) {
+  const text = useText()
+  const { upload } = useClient()
+  const [, go] = useLocation()
+  const [, changePreferences] = usePreference()
+  const { data: own } = useProfile()
+  const status = useNetworkStatus().data
+  const [name, setName] = useState('')
+  const { mutate, error, isPending } = useAction()
+  const mayConnect = status?.mode === 'off' && !status.torOnly
+  const author = { name: from.slice(0, MAX_NAME_LENGTH) }
+  const connect: Action = async (call) => {
+    if (!own?.profile) await call(people['profile.set'], { name, handle: suggestHandle(name) })
+    const { post } = await acceptInvite(call, () => upload(shareInvites['shares.accept-file'], {}, file), mayConnect)
+    changePreferences({ welcomed: true })
+    close()
+    go(post ? `/post/${post}` : '/feed')
+  }
+  return (
+    <Modal title={text('friends.share.open.title', author)} close={close}>
+      <form className={css.stack} onSubmit={handleSubmit(() => mutate(connect))}>
+        <p>{text('friends.share.open.about', author)}</p>
+        {own && !own.profile && (
+          <Field
+            label={text('social.profile.name')}
+            required
+            pattern=".*\S.*"
+            data-autofocus
+            maxLength={MAX_NAME_LENGTH}
+            value={name}
+            onChange={({ target }) => setName(target.value)}
+          />
+        )}
+        {mayConnect && (
+          <>
+            <p>{text('welcome.invite.connects')}</p>
+            <ConnectConsent />
+          </>
+        )}
+        {error && <ErrorNotice error={error} />}
+        <p role="status">{isPending && text('friends.progress.looking', author)}</p>
+        <div className={dialog.actions}>
+          <Button
+            disabled={isPending}
+            onClick={() => {
+              importOnly()
+              close()
+            }}
+          >
+            {text('friends.share.open.import')}
+          </Button>
+          <Button kind="primary" type="submit" disabled={!own || isPending}>
+            {text('friends.paste.submit')}
+          </Button>
+        </div>
+      </form>
+    </Modal>
+  )
+}
