@@ -126,6 +126,7 @@ describe('an Accept or a Reject', () => {
     expect((await getJson(create.object.id)).approvedBy).toBe(result)
     await answer('Reject', create.object.id)
     expect(await repliesTo(id)).toMatchObject([{ approval: 'rejected' }])
+    expect((await fetch(create.object.id, { headers: { accept: 'application/activity+json' } })).status).toBe(404)
     expect(await relation(node, 'following')).toEqual([author.id])
     expect((await node.call('feed.reply', { id: (await theirPost()).id, text: 'Open' })).approval).toBeUndefined()
   })
@@ -191,14 +192,15 @@ describe('an own reply', () => {
     })
   })
 
-  it('arrives with the passage of the share that it quotes, and loses that passage when it is redacted', async () => {
+  it('arrives with the passage of the share that it quotes and its warning, and loses that passage when it is redacted', async () => {
     const session = claudeSession(home)
     session.turn('Why are there tides?', 'The moon pulls the water.')
-    const { id } = await share({ items: [await session.importInto(node)] })
+    const { id } = await share({ items: [await session.importInto(node)], warning: 'Spoilers' })
     await next(server, 'Create')
     await node.call('feed.reply', { id, text: 'The sun too', quote: 'moon pulls' })
     const { object } = await next(server, 'Create')
     expect(object.content).toMatch(/<blockquote>\s*<p>moon pulls<.*The sun too/s)
+    expect(object.summary).toBe('Spoilers')
     await node.call('shares.edit', { share: id, redact: ['moon'] })
     const updates = [await next(server, 'Update'), await next(server, 'Update')]
     expect(updates.find((one) => one.object.id === object.id).object.content).toBe('<p>The sun too</p>')

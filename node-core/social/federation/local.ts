@@ -115,12 +115,13 @@ async function threadUrl(deps: BridgeDeps, account: Did, ref: PostRef, kind: Obj
 export async function replyView(deps: BridgeDeps, { account, view }: Author, reply: ReplyBody): Promise<PostView> {
   const replyId = postIdOf(account, reply.key)
   const parent = reply.parent && (await threadUrl(deps, account, reply.parent, 'replies'))
+  const quotation = await deps.feed.quotation(account, reply)
   return {
     id: objectUrl(view.actor, 'replies', replyId),
     url: `${view.url}/${replyId}`,
     title: '',
-    comment: [await deps.feed.quotation(account, reply), reply.text].filter(Boolean).join('\n\n'),
-    warning: reply.warning ?? '',
+    comment: [quotation?.text, reply.text].filter(Boolean).join('\n\n'),
+    warning: reply.warning ?? quotation?.warning ?? '',
     units: [],
     files: [],
     published: reply.published,

@@ -169,7 +169,7 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
     },
     async publicReply(account, id) {
       const reply = await responses.get(account, id)
-      if (!isReply(reply) || reply.author !== account || !reply.body.public) return undefined
+      if (!isReply(reply) || reply.author !== account || !reply.body.public || reply.approval === 'rejected') return undefined
       const audience = (await timeline.get(account, reply.post.id))?.post.audience ?? 'public'
       return audience === 'public' ? reply.body : undefined
     },

@@ -13,6 +13,7 @@ import type { FeedDeps } from './deps.ts'
 import type { Anchor, ReplyBody } from './messages.ts'
 import type { StoredReply } from './responses.ts'
 import { storedContent } from './stored-content.ts'
+import type { Quotation } from './types.ts'
 
 const editedAt = ({ updated, published }: StoredPost): number => updated ?? published
 
@@ -47,7 +48,7 @@ export async function publicQuotation(
   deps: FeedDeps,
   account: Did,
   { post: { id }, passage }: ReplyBody,
-): Promise<string | undefined> {
+): Promise<Quotation | undefined> {
   const post = passage && (await deps.timeline.find(account, id))
   if (!passage || post?.audience !== 'public' || post.limited) return undefined
   const units = (await storedContent(deps, account, post))?.units ?? []
@@ -55,7 +56,7 @@ export async function publicQuotation(
   if (!found) return undefined
   const isCode = ['code', 'artifact', 'tool-call', 'tool-result'].includes(units[found.unit]?.kind ?? '')
   const fence = fenceFor(found.text, 3)
-  return blockquote(isCode ? `${fence}\n${found.text}\n${fence}` : found.text)
+  return { text: blockquote(isCode ? `${fence}\n${found.text}\n${fence}` : found.text), warning: post.content.warning }
 }
 
 /** Where the passage's unit is now, unless it was changed or removed. */

@@ -25,6 +25,12 @@ interface Located {
   readonly approvedBy?: string | undefined
 }
 
+export interface Quotation {
+  readonly text: string
+  /** The content warning of the quoted post. */
+  readonly warning: string | undefined
+}
+
 export interface Decision {
   readonly from: string
   readonly approval: 'approved' | 'rejected'
@@ -44,7 +50,7 @@ export interface Feed {
   /** Takes back an own like or reshare of a post or reply. */
   undoReaction(account: Did, kind: 'like' | 'reshare', id: string): Promise<unknown>
   /** The passage of a public post that a reply quotes, as a Markdown quotation. */
-  quotation(account: Did, reply: ReplyBody): Promise<string | undefined>
+  quotation(account: Did, reply: ReplyBody): Promise<Quotation | undefined>
   /** Deletes every reply that the account wrote, and tells its recipients. */
   deleteOwnReplies(account: Did): Promise<void>
   /** The public replies to one of the account's own posts, oldest first. */
