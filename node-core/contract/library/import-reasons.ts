@@ -112,8 +112,7 @@ export const importReasons = {
   'markup-unknown': 'answers with markup that was not understood, which may show as raw text or be missing: {count, number}',
   'answer-off-branch': 'prompts whose answer is on another branch, and is not shown or shared with them: {count, number}',
   'fence-unclosed': 'code blocks that are still open at a speaker’s label, so turns may be split wrongly: {count, number}',
-  'reasoning-unclear':
-    'answers that may be mixed up with their reasoning, because the file does not mark its end: {count, number}',
+  'reasoning-unclear': 'messages that may be mixed with reasoning or tool output, so check them before sharing: {count, number}',
   'labels-unknown': 'saved as one message; to split it at “{first}” and “{second}”, paste it again and say which of them is you',
   'stopped': 'the import was stopped: these counts cover the items saved so far',
 } as const satisfies Record<string, string>

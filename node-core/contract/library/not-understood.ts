@@ -11,7 +11,7 @@ export const notUnderstood = z.object({
   unknownMarkup: count.optional().describe('Answers with markup that was not understood.'),
   answersOffBranch: count.optional().describe('Visible prompts whose answer is only on another branch.'),
   unclosedFences: count.optional().describe('Code blocks that are still open at a speaker’s label.'),
-  unclearReasoning: count.optional().describe('Answers in which the end of the reasoning was guessed.'),
+  unclearReasoning: count.optional().describe('Messages whose text may be mixed with reasoning or tool output.'),
 })
 
 /** The signs that a conversation of any format was misread, each with the code of its warning. */

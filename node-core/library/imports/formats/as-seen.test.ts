@@ -85,6 +85,19 @@ describe('Markdown exports', () => {
     ['quoted thinking', browser('> Thinking:\n> \n> dues\n\nBecause.')],
     ['quoted steps after some text', browser('Because.\n\n> Ran a command\n>\n> - dues\n> - **Done**')],
     ['quoted steps in another language', browser('> **検索しました**\n>\n> dues\n\nBecause.')],
+    ['fenced reasoning under a heading', browser(`### Thinking\n${fenced('```\ndues\n```', '', '````')}\n\nBecause.`)],
+    ['quoted reasoning under a heading', browser('### Thought Process\n\n> First.\n>\n> dues\n\nBecause.')],
+    [
+      'folded reasoning with its duration',
+      browser('<details>\n<summary>🧠 Reasoning (5s)</summary>\ndues\n</details>\n\nBecause.'),
+    ],
+    ['a tool’s element', browser('<tool-use data-tool-name="read">\ndues\n</tool-use>\n\nBecause.')],
+    [
+      'Copilot CLI’s steps',
+      ['👤 User\n\nWhy?', `✅ \`bash\`\n\n${fenced('dues')}`, '💬 Copilot\n\nBecause.', '💭 Reasoning\n\ndues']
+        .map((section) => `<sub>⏱️ 4s</sub>\n\n### ${section}`)
+        .join('\n\n---\n\n'),
+    ],
     ['folded reasoning', browser('<details>\n<summary>Thought for 4s</summary>\n\ndues\n</details>\n\nBecause.')],
   ])('keep %s, but not as the answer', async (_, text) => {
     expect((await read('a.md', text)).said).toEqual(exchange)
@@ -99,6 +112,24 @@ describe('Markdown exports', () => {
   it('warn if the end of the reasoning is a guess', async () => {
     const text = opencode('_Thinking:_\n\nFirst.\n\nThe user owes dues.\n\nBecause.')
     expect(await read('a.md', text)).toEqual({ said: exchange, findings: ['reasoning-unclear'] })
+  })
+
+  it.each([
+    ['reasoning with two blank lines inside it', opencode('_Thinking:_\n\nFirst.\n\n\ndues\n\nBecause.')],
+    ['interrupted reasoning', opencode('_Thinking:_\n\nFirst.\n\ndues')],
+    ['output that starts and ends inside code blocks', opencode(tool('a\n```\n\ndues\n\n```js\nb'))],
+    ['reasoning without an end', browser('**Thinking:**\n\ndues\n\nBecause.')],
+    ['an untitled leading quotation', browser('> dues\n\nBecause.')],
+    ['nested folds', browser('<details><summary>Tool: a</summary>\n<details>b</details>\ndues\n</details>')],
+    ['a tool as a speaker', '## User\nWhy?\n## Tool\ndues\n## Assistant\nBecause.'],
+    ['a result in the user’s turn', "**User:**\n[read_file for 'a'] Result:\ndues\n\n**Assistant:**\nBecause."],
+  ])('warn about %s, which a share would include', async (_, text) => {
+    expect((await read('a.md', text)).findings).toEqual(['reasoning-unclear'])
+  })
+
+  it('do not warn about an answer that only speaks of reasoning and tools', async () => {
+    const answer = '## Reasoning\n\nThinking helps.\n\n## Tools\n\n- Tool use: rare\n\nWrite `<think>`.'
+    expect((await read('a.md', browser(answer))).findings).toEqual([])
   })
 
   it('warn about a label in an unclosed fence, and still start a turn there', async () => {
@@ -119,13 +150,14 @@ describe('importing again', () => {
     await intake.flush()
     const { id } = (await units()).find(({ text }) => text.includes(words)) ?? expect.unreachable()
     await store.call('notes.create', { target: id, text: 'Check this' })
+    await store.call('tags.add', { target: id, tag: 'kept' })
     return id
   }
 
   it.each([
     ['tool output', `**Tool: bash**\n\n**Input:**\n${fenced('{}', 'json')}\n\n**Output:**\n${fenced('dues')}`, 'dues'],
     ['components', '<box gap={1}><text>One</text><text>Two</text><text>Three</text></box>', '<box'],
-  ])('repairs stored %s, and a note stays on the paragraph after it', async (_, start, gone) => {
+  ])('repairs stored %s, and a note and a tag stay on the paragraph after it', async (_, start, gone) => {
     const answer = `${start}\n\nBecause.`
     const turns = [
       { role: 'user' as const, lines: ['Why?'] },
@@ -137,6 +169,7 @@ describe('importing again', () => {
       expect(report.conversations).toMatchObject({ imported: 0, updated })
       expect((await said()).join()).not.toContain(gone)
       expect(await store.call('units.get', { unit })).toMatchObject({ text: 'Because.' })
+      expect((await store.call('tags.list', { target: unit })).items).toHaveLength(1)
     }
   })
 })
@@ -179,14 +212,14 @@ describe('Claude Code', () => {
     expect(await read('s.jsonl', `${first()}\n${jsonLines(prompt, answer)}`)).toEqual({ said: exchange, findings: [code] })
   })
 
-  it('reads a text export with the older prompt sign, reasoning and a second banner', async () => {
+  it('reads a text export with the older prompt sign, colours, reasoning and a second banner', async () => {
     const banner = ' ▐▛███▜▌   Claude Code v2.0.62\n▝▜█████▛▘  dues'
     const text = [
       banner,
       '> Why?\n  ⎿  Read dues',
       '∴ Thinking…\n\n  dues',
       '● Bash(cat\n      dues)\n  ⎿  a\n\n     dues',
-      '● Because.',
+      '\x1b[32m● Because.\x1b[0m',
       '  Read 2 files (ctrl+o to expand)',
       banner,
       '> /export',
@@ -213,6 +246,11 @@ it('shows each Codex goal once, and names the session after the first', async ()
   const prompts = (await read('a.jsonl', `${first}${second}\n`)).said.filter((one) => one.startsWith('user'))
   expect(prompts).toEqual(['user: Make every glaze test pass', 'user: Keep a < b'])
   expect(await listed()).toMatchObject([{ title: 'Make every glaze test pass' }])
+})
+
+it('reads a block of Claude whose type is spelled another way', async () => {
+  const message = { uuid: 'm', sender: 'human', content: [{ type: ' Text.', text: 'Why?' }] }
+  expect((await read('conversations.json', [{ uuid: 'c', chat_messages: [message] }])).said).toEqual(['user: Why?'])
 })
 
 it('shows Claude’s edited document and its cards, but not its working files or a failed call', async () => {

@@ -106,3 +106,10 @@ export function refOf(path: string, index: number, title?: string): string {
   const short = title.length > 80 ? `${title.slice(0, 79)}…` : title
   return `${path} #${index + 1} “${short.replace(/\s+/g, ' ')}”`
 }
+
+/** The key of `table` that `written` spells with other case, width or punctuation. Without one, `written` itself. */
+export function knownSpelling(table: object, written: string | undefined): string | undefined {
+  if (written === undefined || Object.hasOwn(table, written)) return written
+  const plain = written.normalize('NFKC').toLowerCase().replace(/\W/g, '')
+  return Object.hasOwn(table, plain) ? plain : written
+}

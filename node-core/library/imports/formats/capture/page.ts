@@ -11,6 +11,7 @@ import { put } from '../message-builders.ts'
 import { buildMessage, linearConversation } from '../shared/linear.ts'
 import { markdownLines } from '../shared/markdown-lines.ts'
 import { copiedTurns } from '../transcript/copied.ts'
+import { separateExported } from '../transcript/exporters.ts'
 import { markdown, transcriptOf } from '../transcript/markdown.ts'
 import { importFile, type Parsed, type Reader, readChatgpt } from './sites.ts'
 
@@ -90,6 +91,7 @@ export const readText: Reader = async (captured, context) => {
     return whole && labels
       ? { ...whole, warning: importReason('labels-unknown', { first: labels[0], second: labels[1] }) }
       : whole
+  if (assistant) separateExported(conversation, text)
   // The same text may be stored as one message. That becomes a branch, and keeps its notes.
   if (whole && (await context.find?.('transcript', whole.conversation.key))) {
     conversation.source = whole.conversation.source

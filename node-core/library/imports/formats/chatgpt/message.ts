@@ -5,6 +5,7 @@ import {
   copyUnmapped,
   type Fields,
   isBlank,
+  knownSpelling,
   lookUp,
   nonEmptyObject,
   num,
@@ -68,8 +69,7 @@ export function readMessage(
   const author = obj(raw['author']) ?? {}
   const metadata = obj(raw['metadata']) ?? {}
   const written = text(author['role'])
-  const role =
-    lookUp(roleNames, written) ?? lookUp(roleNames, written?.normalize('NFKC').toLowerCase().replace(/\W/g, '')) ?? 'tool'
+  const role = lookUp(roleNames, knownSpelling(roleNames, written)) ?? 'tool'
   const name = text(author['name'])
   const recipient = text(raw['recipient']) ?? 'all'
   const content = obj(raw['content'])

@@ -1,4 +1,5 @@
 /** Imports the text that Claude Code's `/export` writes: its screen, where a sign in the first column starts each entry. */
+import { stripVTControlCharacters } from 'node:util'
 import type { Message, Part } from '../../../../contract/content.ts'
 import type { Format } from '../format.ts'
 import { fileFormat } from '../shared/file-format.ts'
@@ -81,9 +82,9 @@ export const claudeCodeText: Format = fileFormat({
   source: 'claude-code',
   name: 'claude-code-text',
   endings: ['.txt', '.md'],
-  matches: isExport,
+  matches: (head) => isExport(stripVTControlCharacters(head)),
   async *read(file, { signal }) {
-    const messages = entriesOf(await markdownText(file, signal)).flatMap(messagesOf)
+    const messages = entriesOf(stripVTControlCharacters(await markdownText(file, signal))).flatMap(messagesOf)
     const conversation = linearConversation('claude-code', messages)
     // Many sessions start with the same command and its output, so the first answer in words identifies one.
     const answer = messages.find(({ role, parts }) => role === 'assistant' && parts[0]?.type === 'text')

@@ -7,6 +7,7 @@ import {
   copyUnmapped,
   type Fields,
   isBlank,
+  knownSpelling,
   lookUp,
   nonEmptyObject,
   num,
@@ -57,7 +58,7 @@ export function readBlocks(blocks: readonly Json[], at: number | undefined, arti
       if (!isBlank(value)) parts.push({ type: 'unknown', kind: 'block', raw: value })
       continue
     }
-    const kind = text(block['type']) ?? ''
+    const kind = knownSpelling(known, text(block['type'])) ?? ''
     const fields = lookUp(known, kind)
     if (fields === undefined) {
       parts.push({ type: 'unknown', kind: kind || 'block', raw: block })

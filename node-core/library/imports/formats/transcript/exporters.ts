@@ -4,7 +4,9 @@ import { parseWrittenTime } from '../../reading/dates.ts'
 import { showAnswers } from '../chatgpt/answers.ts'
 import { parsedJson, put } from '../message-builders.ts'
 import { addUnknown } from '../shared/unknown.ts'
+import { copilotParts, isCopilotExport } from './copilot.ts'
 import { isOpencodeExport, opencodeParts } from './opencode.ts'
+import { showsSteps } from './step-signs.ts'
 
 const thinking = String.raw`(?:Thought process|Thinking(?: steps| process)?|Thoughts?|(?:Thought|Worked|Reasoned) for [^\n]{1,30}|思考过程|已深度思考[^\n]{0,30})`
 const thinkingTitle = new RegExp(String.raw`^[^\p{L}\n]{0,12}(?:!\w+\]-? )?${thinking}[*_.… ]*(?:[:：]|\n|$)`, 'iu')
@@ -12,12 +14,15 @@ const stepsEnding = /\n(?:- \*\*Done\*\*|(?:Thought|Worked|Reasoned) for .{1,30}
 const timeLine = /^(?:> )?(\d[\d./ -]{5,12},? [^\n·]{0,4}\d[:.]\d\d[^\n·]{0,14}?)(?: · ([\w. -]{1,60}?))? *(?:\n+|$)/
 const footer = /\n(?:--- *\n+)?Powered by \[[^\]\n]{1,40}Exporter\]\([^)\n]*\)$/
 
-/** A fenced block with the headings of a tool before it, a quotation, or an element that folds its content. */
+const thinkingHeading = String.raw`#{2,6} (?:Thinking|Thought [Pp]rocess|Thinking [Pp]rocess|思考过程) *\n+`
+
+/** A fenced block or a quotation, each with the headings before it, or an element that folds its content. */
 const blocks = new RegExp(
   [
+    String.raw`^${thinkingHeading}(?:(?<outer>\x60{4,})\w* *\n(?<thought>[\s\S]*?)(?:^\k<outer> *$|(?![\s\S]))|(?<quotedThought>>[\s\S]*?(?=\n(?!>)|(?![\s\S]))))`,
     String.raw`^(?:(?:\*\*(?<tool>[^*\n]+)\*\* *\n+)?\*(?<side>Request|Response)\* *\n+)?(?<fence>\x60{3,})(?<language>[^\x60\n]*)\n(?<code>[\s\S]*?)(?:^\k<fence> *$|(?![\s\S]))`,
     String.raw`(?<quote>^>[\s\S]*?(?=\n(?!>)|(?![\s\S])))`,
-    String.raw`^<(?<tag>details|think|thinking)\b[^<>\n]*>\s*(?:<summary>(?<summary>[^\n]{0,300}?)<\/summary>)?(?<folded>[\s\S]*?)(?:<\/\k<tag>>|(?![\s\S]))`,
+    String.raw`^<(?<tag>details|think|thinking|tool-use)\b[^<>\n]*>\s*(?:<summary>(?<summary>[^\n]{0,300}?)<\/summary>)?(?<folded>[\s\S]*?)(?:<\/\k<tag>>|(?![\s\S]))`,
   ].join('|'),
   'gm',
 )
@@ -48,11 +53,19 @@ function quotedPart(quote: string, leads: boolean): Part | undefined {
 
 function foldedPart({ tag, summary = '', folded = '' }: Groups): Part | undefined {
   const title = summary.replace(/<[^<>]*>/g, '').trim()
-  if (tag !== 'details' || thinkingTitle.test(title) || /^\P{L}*Reasoning$/iu.test(title))
+  if (tag === 'tool-use') return { type: 'tool-result', text: folded.trim() }
+  if (tag !== 'details' || thinkingTitle.test(title) || /^\P{L}*(?:Reasoning|Thinking)(?: \(.*\))?$/iu.test(title))
     return { type: 'reasoning', text: folded.trim() }
   return /^\P{L}*Tool(?::| (?:use|call|result|output))/iu.test(title)
     ? { type: 'tool-result', name: title, text: folded.trim() }
     : undefined
+}
+
+function blockPart(groups: Groups, leads: boolean, previous: Part | undefined): Part | undefined {
+  const thought = groups['thought'] ?? groups['quotedThought']?.replace(/^> ?/gm, '')
+  if (thought !== undefined) return { type: 'reasoning', text: thought.trim() }
+  if (groups['quote']) return quotedPart(groups['quote'], leads)
+  return groups['tag'] ? foldedPart(groups) : fencedPart(groups, previous)
 }
 
 function browserParts(answer: string, isExporter: boolean): Part[] {
@@ -60,12 +73,7 @@ function browserParts(answer: string, isExporter: boolean): Part[] {
   let from = 0
   const addText = (text: string): unknown => text.trim() && parts.push({ type: 'text', text: text.trim() })
   for (const { 0: whole, index, groups = {} } of answer.matchAll(blocks)) {
-    const { quote, tag } = groups
-    const part = quote
-      ? quotedPart(quote, isExporter && index === 0)
-      : tag
-        ? foldedPart(groups)
-        : fencedPart(groups, parts.at(-1))
+    const part = blockPart(groups, isExporter && index === 0, parts.at(-1))
     if (!part) continue
     addText(answer.slice(from, index))
     parts.push(part)
@@ -106,10 +114,18 @@ export function separateExported(conversation: Conversation, text: string): void
   if (last?.type === 'text') last.text = last.text.replace(footer, '').trimEnd()
   takeTimes(messages, isExporter)
   put(conversation, 'created', conversation.created ?? messages[0]?.time)
-  const onGuess = (): void => addUnknown(conversation, { unclearReasoning: 1 })
+  if (isCopilotExport(text))
+    for (const message of messages)
+      message.parts = message.parts.flatMap((part) => (part.type === 'text' ? copilotParts(part.text) : part))
+  const guessed = new Set<Message>()
   for (const message of messages.filter(({ role }) => role === 'assistant'))
     message.parts = message.parts
-      .flatMap((part) => (part.type === 'text' && isOpencode ? opencodeParts(part.text, onGuess) : part))
+      .flatMap((part) => (part.type === 'text' && isOpencode ? opencodeParts(part.text, () => guessed.add(message)) : part))
       .flatMap((part) => (part.type === 'text' ? browserParts(part.text, isExporter) : part))
+  // These exporters write steps as a leading quotation, under a summary that can be any sentence.
+  const opensWithQuote = ({ role, parts }: Message): boolean =>
+    isExporter && role === 'assistant' && parts.some((part) => part.type === 'text' && part.text.startsWith('>'))
+  const unclear = messages.filter((message) => guessed.has(message) || opensWithQuote(message) || showsSteps(message))
+  addUnknown(conversation, { unclearReasoning: unclear.length })
   showAnswers(conversation)
 }

@@ -36,7 +36,7 @@ function outputEnd(lines: readonly string[]): number {
   return (end ?? fences.findLast(({ language }) => !language))?.at ?? lines.length
 }
 
-function toolParts(name: string, body: string): Part[] {
+function toolParts(name: string, body: string, onGuess: () => void): Part[] {
   const input = body.trimStart().startsWith('**Input:**') ? toolInput.exec(body) : null
   const call: Part = { type: 'tool-call', name, input: parsedJson(input?.[1]) }
   const rest = body.slice(input?.[0].length)
@@ -45,6 +45,7 @@ function toolParts(name: string, body: string): Part[] {
   if (!output) return [call, ...textPart(rest.replace(/^\s*```(?:\n\n|\s*$)/, ''))]
   const lines = rest.slice(output[0].length).split('\n')
   const end = outputEnd(lines)
+  if (fencesIn(lines.slice(end + 1)).length > 0) onGuess()
   const result: Part = {
     type: 'tool-result',
     name,
@@ -58,15 +59,13 @@ function toolParts(name: string, body: string): Part[] {
  * The export does not mark where reasoning ends. Many models end it with a line break, which leaves two blank lines. Otherwise
  * all of it is reasoning if a tool call follows, and else it reaches to the last paragraph that reads like reasoning.
  */
-function reasoningParts(body: string, endsAnswer: boolean, onGuess: () => void): Part[] {
+function reasoningParts(body: string, endsAnswer: boolean): Part[] {
   const split = (at: number): Part[] => [{ type: 'reasoning', text: body.slice(0, at).trim() }, ...textPart(body.slice(at))]
   const gaps = [...body.matchAll(gapOrCode)].filter(([found]) => found.startsWith('\n'))
-  if (gaps.length > 1 && endsAnswer) onGuess()
   const gap = gaps.at(-1)
   if (gap) return split(gap.index)
   const paragraphs = body.split(/(?<=\S *\n\n)/)
   if (!endsAnswer || paragraphs.length === 1) return split(body.length)
-  if (paragraphs.length > 2) onGuess()
   const followsHeading = (at: number): boolean => /^\s*\*\*.+\*\*\s*$/.test(paragraphs[at - 1] ?? '')
   // The answer has at least the last paragraph, and everything from its first heading.
   const last = paragraphs
@@ -85,8 +84,11 @@ export function opencodeParts(answer: string, onGuess: () => void): Part[] {
   if (quoting >= 0) pieces.push(pieces.splice(quoting).join(''))
   return pieces.flatMap((piece, at) => {
     const tool = toolHeading.exec(piece)
-    if (tool) return toolParts(tool[1] ?? tool[2] ?? 'tool', piece.slice(tool[0].length))
+    if (tool) return toolParts(tool[1] ?? tool[2] ?? 'tool', piece.slice(tool[0].length), onGuess)
     if (!piece.startsWith('_Thinking:_')) return textPart(piece)
-    return reasoningParts(piece.slice('_Thinking:_'.length).trimEnd(), at === pieces.length - 1, onGuess)
+    const parts = reasoningParts(piece.slice('_Thinking:_'.length).trimEnd(), at === pieces.length - 1)
+    // Reasoning can have two blank lines inside it, or be interrupted, so any text that is split off may belong to it.
+    if (parts.length > 1) onGuess()
+    return parts
   })
 }

@@ -1,0 +1,27 @@
+/** Notices reasoning and tool output that an exporter wrote in a layout that no reader knows. A default share would include them. */
+import type { Message } from '../../../../contract/content.ts'
+import { proseMatches } from '../shared/markdown-lines.ts'
+
+const thinking = String.raw`(?:(?:show|extended|model) )?(?:thinking|thoughts?)(?: process| steps)?|(?:thought|reasoned) for [^\n]{1,30}|思考(?:过程|過程|プロセス)?|已(?:深度)?思考`
+const tool = 'tool[ _-](?:use|call|command|result|response|output)s?|function[ _](?:call|result|response)s?|工具调用'
+
+const signs = new RegExp(
+  [
+    // A title, with any markup around it. Answers use “Reasoning” and “Tool” too, so those need more.
+    String.raw`^(?![-*] )[^\p{L}\d\n]{0,12}(?:${thinking}|${tool})[*_\].… ]{0,8}(?:[:：(（]|$)`,
+    String.raw`^(?:>|#{0,6} ?\p{Extended_Pictographic})[^\p{L}\n]{0,12}reasoning\b`,
+    String.raw`^(?:#{1,6} |\*\*|\[)(?:\p{Extended_Pictographic}\S? )?tool(?:: \w| \(|[:*\] ]{0,8}$)`,
+    String.raw`<summary>[^\n]{0,60}?(?:think|thought|reasoning|tool|思考)`,
+    `</?(?:think|thinking|thought|reasoning|environment_details|${tool})[ >]`,
+    // Cline's results, an API's blocks as JSON, and Claude Code's screen.
+    String.raw`^\[\w+(?: for [^\n]{1,500})?\] Result:|"type": ?"(?:tool_use|tool_result|thinking)"|^ {0,4}⎿`,
+  ].join('|'),
+  'imu',
+)
+
+/** The rest of a folded block that had another one inside it. */
+const endsInsideFold = (text: string): boolean => proseMatches(text.split('<details', 1)[0] ?? '', /<\/details>/)
+
+/** Some exporters put tool output into the user's turn. */
+export const showsSteps = ({ parts }: Message): boolean =>
+  parts.some((part) => part.type === 'text' && (proseMatches(part.text, signs) || endsInsideFold(part.text)))
