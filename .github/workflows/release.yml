@@ -24,16 +24,7 @@ jobs:
           node-version: 24
       - name: check that the tag names the package's version, and that the changelog has it
         if: github.ref_type == 'tag'
-        run: |
-          version=$(jq -r .version package.json)
-          if [ "$GITHUB_REF_NAME" != "v$version" ]; then
-            echo "::error::The tag is $GITHUB_REF_NAME, but package.json has version $version."
-            exit 1
-          fi
-          if ! grep -qxF "## $version" CHANGELOG.md; then
-            echo "::error::CHANGELOG.md has no section for $version."
-            exit 1
-          fi
+        run: bash resources/package/release-step.sh check-tag
       - run: bash resources/package/github-addresses.sh >>"$GITHUB_ENV"
       - run: npm run dist:npm
       - uses: actions/upload-artifact@v4
@@ -63,7 +54,6 @@ jobs:
       - if: runner.os == 'Linux'
         run: sudo apt-get update -q && sudo apt-get install -q -y --no-install-recommends rpm
       - run: bash resources/package/github-addresses.sh >>"$GITHUB_ENV"
-      # A secret that does not exist is empty, and the build then does without it.
       - name: build, and sign if there are keys
         env:
           CSC_LINK: ${{ runner.os == 'macOS' && secrets.MAC_CERTIFICATE || '' }}
@@ -76,16 +66,7 @@ jobs:
           UPDATES_SIGNING_KEY: ${{ secrets.UPDATES_SIGNING_KEY }}
           VIVIM_UPDATES_KEY: ${{ vars.VIVIM_UPDATES_KEY }}
           VIVIM_MAINTAINER: ${{ vars.VIVIM_MAINTAINER }}
-        run: |
-          if [ -n "$APPLE_KEY" ]; then
-            export APPLE_API_KEY="$RUNNER_TEMP/apple.p8"
-            echo "$APPLE_KEY" >"$APPLE_API_KEY"
-          fi
-          if [ -n "$UPDATES_SIGNING_KEY" ]; then
-            export VIVIM_UPDATES_SIGNING_KEY_FILE="$RUNNER_TEMP/updates.pem"
-            echo "$UPDATES_SIGNING_KEY" >"$VIVIM_UPDATES_SIGNING_KEY_FILE"
-          fi
-          npm run dist
+        run: bash resources/package/release-step.sh installers
       - uses: actions/upload-artifact@v4
         with:
           name: installers-${{ runner.os }}
@@ -131,9 +112,34 @@ jobs:
       - run: bash ../resources/package/try-package.sh ./*.tgz ${{ matrix.files }}
         working-directory: packages
 
+  image:
+    name: image for ${{ matrix.architecture }}
+    needs: headless
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    permissions:
+      contents: read
+      packages: write
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { os: ubuntu-24.04, architecture: amd64 }
+          - { os: ubuntu-24.04-arm, architecture: arm64 }
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/download-artifact@v5
+        with:
+          name: headless
+          path: packages
+      - run: bash resources/package/github-addresses.sh >>"$GITHUB_ENV"
+      - run: bash resources/package/release-step.sh image ${{ matrix.architecture }}
+        env:
+          GH_TOKEN: ${{ github.token }}
+
   draft:
     if: github.ref_type == 'tag'
-    needs: self-test
+    needs: [self-test, image]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:
@@ -145,12 +151,6 @@ jobs:
           merge-multiple: true
           path: packages
       - name: attach the packages and their checksums to a draft release
-        working-directory: packages
         env:
           GH_TOKEN: ${{ github.token }}
-        run: |
-          sha256sum -- * >../SHA256SUMS
-          awk -v title="## ${GITHUB_REF_NAME#v}" '/^## / { inside = $0 == title; next } inside' ../CHANGELOG.md >../notes.md
-          options=(--draft --verify-tag --title "VIVIM ${GITHUB_REF_NAME#v}" --notes-file ../notes.md)
-          if [[ $GITHUB_REF_NAME == *-* ]]; then options+=(--prerelease); fi
-          gh release create "$GITHUB_REF_NAME" "${options[@]}" ./* ../SHA256SUMS
+        run: bash resources/package/release-step.sh draft

@@ -7,7 +7,8 @@ import type { KeyObject } from 'node:crypto'
 import { type AppUpdater, Provider, type ResolvedUpdateFileInfo, type UpdateInfo } from 'electron-updater'
 import type { ProviderRuntimeOptions } from 'electron-updater/out/providers/Provider.js'
 import { createLock } from '../../node-core/util/lock.ts'
-import { type Installation, type Offer, offerOf, releaseName, UpdateRefused } from './release.ts'
+import { filesFolder, findOffer } from './addresses.ts'
+import { type Installation, type Offer, UpdateRefused } from './release.ts'
 import type { Engine } from './updates.ts'
 
 export interface EngineDeps {
@@ -37,7 +38,7 @@ export function createEngine({ url, key, installation, read, updater, install, r
   const exclusive = createLock()
   const load: Engine['load'] = async (offer, onProgress, signal) => {
     signal.throwIfAborted()
-    updater.setFeedURL({ provider: 'custom', updateProvider: providerOf(offer, url) })
+    updater.setFeedURL({ provider: 'custom', updateProvider: providerOf(offer, filesFolder(url, offer.version)) })
     const found = await updater.checkForUpdates()
     if (!found?.isUpdateAvailable || !found.cancellationToken)
       throw new UpdateRefused('refused', 'the updater rejected the release')
@@ -66,12 +67,7 @@ export function createEngine({ url, key, installation, read, updater, install, r
     final: installation.system === 'darwin',
     install,
     ...(restart ? { restart } : {}),
-    async find(channel) {
-      const text = await read(new URL(releaseName(channel, installation.system), url)).catch((cause: unknown) => {
-        throw new UpdateRefused('unreachable', 'no release could be read', { cause })
-      })
-      return offerOf(text, key, { ...installation, channel })
-    },
+    find: (channel) => findOffer(url, key, { ...installation, channel }, read),
     load: (offer, onProgress, signal) => exclusive(() => load(offer, onProgress, signal)),
   }
 }

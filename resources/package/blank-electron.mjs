@@ -26,6 +26,28 @@ export function blankElectron(folder, version) {
 }
 
 /**
+ * The files of Electron for Windows or macOS that electron-builder renames or reads. They have no fuses.
+ * @param {string} folder
+ * @param {'win32' | 'darwin'} system
+ */
+export function blankElectronFor(folder, system) {
+  if (system === 'win32') {
+    for (const name of [...files, 'electron.exe']) write(join(folder, name), name)
+    return
+  }
+  const contents = join(folder, 'Electron.app/Contents')
+  for (const [name, path] of Object.entries({ 'Electron': '.', 'Electron Helper': 'Frameworks/Electron Helper.app/Contents' })) {
+    write(
+      join(contents, path, 'Info.plist'),
+      '<plist><dict><key>CFBundleIconFile</key><string>electron.icns</string></dict></plist>',
+    )
+    write(join(contents, path, 'MacOS', name), name)
+  }
+  const framework = 'Frameworks/Electron Framework.framework'
+  for (const path of ['.', framework, `${framework}/Versions/A`]) write(join(contents, path, 'Resources/en.lproj/locale.pak'), '')
+}
+
+/**
  * @param {string} path
  * @param {string | Uint8Array} content
  */

@@ -14,6 +14,7 @@ export function blankPackage(folder, name, version) {
   const main = `${basename(name).replace('keyring-', 'keyring.')}.node`
   mkdirSync(own, { recursive: true })
   writeFileSync(join(own, 'package.json'), JSON.stringify({ name, version, license: 'MIT', main }))
-  writeFileSync(join(own, main), 'blank')
+  // Real Windows modules name the runtime in their import table.
+  writeFileSync(join(own, main), name.endsWith('-msvc') ? 'blank VCRUNTIME140.dll' : 'blank')
   return own
 }

@@ -1,14 +1,15 @@
 // @ts-check
 // `npm run dist:check`: verifies packaging and reproducibility without Electron's binary. Stages each platform twice, packs
-// a stub Electron twice and inspects the output.
+// each with a stub Electron and inspects the output.
+
 import { createHash } from 'node:crypto'
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { getRawHeader } from '@electron/asar'
 import { FuseV1Options, getCurrentFuseWire } from '@electron/fuses'
 import { cache, root } from '../scripts/runtime.mjs'
-import { blankElectron } from './blank-electron.mjs'
+import { blankElectron, blankElectronFor } from './blank-electron.mjs'
 import { blankPackage } from './blank-package.mjs'
 import { configuration } from './electron-builder.mjs'
 import { packHeadless } from './headless.mjs'
@@ -17,6 +18,7 @@ import { lockedPackage } from './lock.mjs'
 import { pack } from './pack.mjs'
 import { fuses, natives, product, targets } from './product.mjs'
 import { filesIn, stage } from './stage.mjs'
+import { addWindowsRuntime } from './windows-runtime.mjs'
 
 /** @typedef {import('./stage.mjs').System} System */
 /** @typedef {{ findings: string[], facts: string[] }} Report findings are errors; facts are informational */
@@ -34,6 +36,8 @@ export async function checkPackages() {
     reports.push({ findings: [...(await schemaFindings(folder)), ...lockFindings()], facts: [] })
     const failed = (/** @type {Error} */ { message }) => ({ findings: [message], facts: [] })
     reports.push(await checkPacked(folder).catch(failed), checkHeadless(join(folder, 'npm')))
+    for (const system of /** @type {const} */ (['win32', 'darwin']))
+      reports.push(await checkPackedFiles(system, folder).catch(failed))
     return { findings: reports.flatMap((one) => one.findings), facts: reports.flatMap((one) => one.facts) }
   } finally {
     rmSync(folder, { recursive: true, force: true })
@@ -117,6 +121,32 @@ async function checkPacked(folder) {
     findings.push('app.asar has no integrity hashes')
   findings.push(...(await fuseFindings(join(first, '../..', product.executable))))
   return { findings, facts: [`app.asar: ${(statSync(first).size / 2 ** 20).toFixed(1)} MiB, sha256 ${hash(first)}`] }
+}
+
+/**
+ * Packs the files of Windows or macOS, because electron-builder filters them differently for each system. Editing and signing
+ * the executable are left out, since they need a real one.
+ * @param {'win32' | 'darwin'} system
+ * @param {string} folder where the system is staged under its name
+ * @returns {Promise<Report>}
+ */
+async function checkPackedFiles(system, folder) {
+  const app = join(folder, system)
+  const electronDist = `${app}-electron`
+  blankElectronFor(electronDist, system)
+  if (system === 'win32') {
+    writeFileSync(join(folder, 'vcruntime140.dll'), 'blank')
+    addWindowsRuntime(app, process.platform === 'win32' ? undefined : folder)
+  }
+  const { win, mac } = configuration({ app, output: folder, electronVersion })
+  const overrides = {
+    electronFuses: null,
+    disableAsarIntegrity: true,
+    win: { ...win, signAndEditExecutable: false },
+    mac: { ...mac, identity: null },
+  }
+  await pack(system, { app, output: `${app}-packed`, only: { x64: ['dir'] }, electronDist, overrides })
+  return { findings: [], facts: [`${system}: all ${filesIn(app).length} files are packed where they can be loaded`] }
 }
 
 /**

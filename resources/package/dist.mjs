@@ -40,8 +40,7 @@ export async function makePackages() {
   for (const line of warnings(system, updates !== undefined, notarise)) say(`ATTENTION: ${line}`)
   const app = join(dist, 'app')
   stage(system, app, { updates, fetch: fetchPackage })
-  if (system === 'win32')
-    addWindowsRuntime(app, process.env['VIVIM_VC_RUNTIME'] ?? join(process.env['SystemRoot'] ?? 'C:/Windows', 'System32'))
+  if (system === 'win32') addWindowsRuntime(app)
   writeSbom(join(dist, 'vivim-desktop.cdx.json'), true)
   const output = join(dist, 'packages')
   const made = await pack(system, { app, output, updatesUrl: updates?.url, notarise, adHoc }).catch((error) =>

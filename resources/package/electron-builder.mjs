@@ -1,5 +1,6 @@
 // @ts-check
 // electron-builder configuration. Packs the folder prepared by stage.mjs unchanged.
+import { nativeEndings } from './packed.mjs'
 import { fuses, product } from './product.mjs'
 
 /**
@@ -12,6 +13,35 @@ const exported = [
   { ext: 'jsonl', name: 'Conversation log', role: 'Viewer', rank: 'Alternate' },
 ]
 const entitlements = (/** @type {boolean} */ adHoc) => `resources/package/entitlements.mac${adHoc ? '-ad-hoc' : ''}.plist`
+/** These lists replace electron-builder's, which lack ALSA and GBM. Electron does not start without those. */
+const depends = {
+  deb: [
+    'libgtk-3-0',
+    'libnotify4',
+    'libnss3',
+    'libxss1',
+    'libxtst6',
+    'xdg-utils',
+    'libatspi2.0-0',
+    'libuuid1',
+    'libsecret-1-0',
+    // On newer systems libasound2 is a virtual package, which an incomplete emulation of ALSA also provides.
+    'libasound2t64 | libasound2',
+    'libgbm1',
+  ],
+  rpm: [
+    'gtk3',
+    'libnotify',
+    'nss',
+    'libXScrnSaver',
+    '(libXtst or libXtst6)',
+    'xdg-utils',
+    'at-spi2-core',
+    '(libuuid or libuuid1)',
+    '(alsa-lib or libasound2)',
+    '(mesa-libgbm or libgbm1)',
+  ],
+}
 const summary = 'Keep your AI conversations, and share them with friends'
 
 /**
@@ -39,8 +69,7 @@ export const configuration = ({ app, output, electronVersion, updatesUrl, notari
   files: ['**/*'],
   disableDefaultIgnoredFiles: true,
   asar: { smartUnpack: false },
-  // Native modules cannot be loaded from inside an asar archive.
-  asarUnpack: ['**/*.node', '**/*.dll'],
+  asarUnpack: nativeEndings.map((ending) => `**/*${ending}`),
   electronFuses: { ...fuses },
   electronLanguages: ['ar', 'de', 'en', 'en-US', 'es', 'ja'],
   protocols: [{ name: product.name, schemes: [product.scheme], role: 'Viewer' }],
@@ -68,8 +97,8 @@ export const configuration = ({ app, output, electronVersion, updatesUrl, notari
   // The default toolset always disables the sandbox. This one does so only if the system cannot provide it.
   toolsets: { appimage: '1.0.3' },
   appImage: { executableArgs: [] },
-  deb: { packageCategory: 'utils', recommends: ['libsecret-1-0'] },
-  rpm: { packageCategory: 'Applications/Productivity' },
+  deb: { packageCategory: 'utils', depends: depends.deb, recommends: ['libsecret-1-0'] },
+  rpm: { packageCategory: 'Applications/Productivity', depends: depends.rpm },
   mac: {
     target: [
       { target: 'dmg', arch: 'universal' },

@@ -1,9 +1,11 @@
 // @ts-check
 // Builds the headless `vivim` npm package from the node and renderer bundles. It depends only on native modules and Node.
+
 import { spawnSync } from 'node:child_process'
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { root } from '../scripts/runtime.mjs'
+import { withPublishedImage } from './deploy-files.mjs'
 import { licenceTexts } from './licences.mjs'
 import { lockedPackage } from './lock.mjs'
 import { natives, optionalNatives } from './product.mjs'
@@ -51,6 +53,8 @@ export function packHeadless(folder) {
     const to = join(folder, path === 'README.md' ? path : `deploy/${path}`)
     mkdirSync(dirname(to), { recursive: true })
     copyFileSync(join(root, 'resources/deploy', path), to)
+    if (path.endsWith('.yaml'))
+      writeFileSync(to, withPublishedImage(readFileSync(to, 'utf8'), process.env['VIVIM_IMAGE'], version))
   }
   writeFileSync(join(folder, 'THIRD-PARTY-LICENSES.txt'), licenceTexts())
   const windows = process.platform === 'win32'

@@ -22,9 +22,10 @@ const platforms = { linux: Platform.LINUX, darwin: Platform.MAC, win32: Platform
  * building the package.
  * @param {import('./stage.mjs').System} system
  * @param {{ app: string, output: string, only?: Record<string, string[]>, entry?: (name: string, text: string) => void,
- * electronDist?: string, updatesUrl?: string | undefined, notarise?: boolean, adHoc?: boolean }} options
+ * electronDist?: string, updatesUrl?: string | undefined, notarise?: boolean, adHoc?: boolean,
+ * overrides?: import('electron-builder').Configuration }} options
  */
-export async function pack(system, { app, output, only, entry, ...rest }) {
+export async function pack(system, { app, output, only, entry, overrides, ...rest }) {
   const electronVersion = lockedPackage('electron').version
   return await build({
     projectDir: root,
@@ -42,6 +43,7 @@ export async function pack(system, { app, output, only, entry, ...rest }) {
     }),
     config: {
       ...configuration({ app: relative(root, app), output, electronVersion, ...rest }),
+      ...overrides,
       afterPack({ packager, appOutDir }) {
         const findings = inspectPacked(join(packager.getResourcesDir(appOutDir), 'app.asar'), app)
         if (findings.length > 0) throw new Error(`The packed files differ from the staged files:\n${findings.join('\n')}`)

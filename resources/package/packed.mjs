@@ -3,6 +3,9 @@
 import { listPackage } from '@electron/asar'
 import { filesIn } from './stage.mjs'
 
+/** The system loads these files itself, and cannot read them inside an asar archive. */
+export const nativeEndings = ['.node', '.dll']
+
 /**
  * Returns one message per problem.
  * @param {string} archive path of `app.asar`, next to `app.asar.unpacked`
@@ -12,7 +15,7 @@ export function inspectPacked(archive, folder) {
   const staged = filesIn(folder)
   const folders = new Set(staged.flatMap(foldersOf))
   const packed = listPackage(archive, { isPack: false }).map((path) => path.slice(1).replaceAll('\\', '/'))
-  const code = staged.filter((path) => path.endsWith('.node'))
+  const code = staged.filter((path) => nativeEndings.some((ending) => path.endsWith(ending)))
   const outside = filesIn(`${archive}.unpacked`)
   return [
     ...staged.filter((path) => !packed.includes(path)).map((path) => `${path} was not packed`),

@@ -10,7 +10,10 @@ const runtimeName = /\b(?:vcruntime|msvcp)140(?:_\w+)?\.dll/gi
  * @param {string} app the staged app
  * @param {string} source a folder with the x64 runtime
  */
-export function addWindowsRuntime(app, source) {
+export function addWindowsRuntime(
+  app,
+  source = process.env['VIVIM_VC_RUNTIME'] ?? join(process.env['SystemRoot'] ?? 'C:/Windows', 'System32'),
+) {
   for (const module of globSync('node_modules/**/*.node', { cwd: app }))
     for (const name of readFileSync(join(app, module), 'latin1').match(runtimeName) ?? []) {
       const library = name.toLowerCase()

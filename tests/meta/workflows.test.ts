@@ -16,15 +16,15 @@ it('every GitHub Actions job that runs the full or soak test suite installs micr
   for (const job of installing) expect(job).toMatch(/setup-micromamba.*ci-debian\.sh/s)
 })
 
-it('the GitHub release workflow builds the npm package and installers, with SHA-256 checksums, for a version tag', () => {
+it('the GitHub release workflow builds the npm package and installers for a version tag', () => {
   const release = read('.github/workflows/release.yml')
   expect(release).toContain('tags: ["v*"]')
-  expect(release).toMatch(/npm run dist:npm\n.*npm run dist\n.*sha256sum/s)
+  expect(release).toMatch(/npm run dist:npm\n.*release-step\.sh installers\n.*release-step\.sh draft/s)
 })
 
 it('the release workflow makes a draft only after the self-test of every package that the site offers', () => {
   const release = read('.github/workflows/release.yml')
-  expect(release).toMatch(/try-package\.sh.*needs: self-test.*--draft/s)
+  expect(release).toMatch(/try-package\.sh.*needs: \[self-test, image\].*release-step\.sh draft/s)
   const patterns = [...release.matchAll(/files: "(.+)"/g)].flatMap(([, list = '']) => list.split(' '))
   for (const { file } of Object.values(downloads('1.0.0')).flatMap(({ files }) => files))
     expect(

@@ -1,9 +1,12 @@
 /** Installed apps accept the releases that `npm run dist` signs, and no others. */
+
 import { generateKeyPairSync } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { expect, it } from 'vitest'
+import { filesFolder, findOffer } from '../../main/updates/addresses.ts'
 import { offerOf, releaseKey } from '../../main/updates/release.ts'
+import { withPublishedImage } from '../../resources/package/deploy-files.mjs'
 import { writeReleases } from '../../resources/package/release.mjs'
 import { fileFolder } from '../kit/cleanup.ts'
 
@@ -53,3 +56,36 @@ it('writes only a beta update manifest for a pre-release, and throws if the sign
   expect(() => writeReleases({ ...made, key: Buffer.alloc(32, 1).toString('base64') })).toThrow()
   expect(() => writeReleases({ ...made, files: [] })).toThrow()
 })
+
+it('offers a pre-release on GitHub to the Beta channel only, until a newer stable release exists', async () => {
+  const releases = 'https://github.example/owner/name/releases'
+  const base = new URL(`${releases}/latest/download/`)
+  const served = new Map<string, string>()
+  function publish(version: string, place: string): void {
+    const files = put(`VIVIM-${version}-linux-x86_64.AppImage`)
+    for (const path of writeReleases({ folder, files, system: 'linux', version, notes: '', secret, key }))
+      served.set(`${releases}/${place}/${basename(path)}`, readFileSync(path, 'utf8'))
+  }
+  const read = async ({ href }: URL): Promise<string> => served.get(href) ?? Promise.reject(new Error('404'))
+  const offered = async (channel: 'stable' | 'beta') =>
+    (await findOffer(base, releaseKey(key), { ...installed, system: 'linux', channel }, read))?.version
+
+  await expect(offered('beta')).rejects.toMatchObject({ why: 'unreachable' })
+  publish('2.0.0', 'latest/download')
+  expect(await offered('beta')).toBe('2.0.0')
+  publish('2.1.0-beta.1', 'download/beta')
+  expect([await offered('stable'), await offered('beta')]).toEqual(['2.0.0', '2.1.0-beta.1'])
+  expect(filesFolder(base, '2.1.0-beta.1').href).toBe(`${releases}/download/v2.1.0-beta.1/`)
+  publish('2.1.0', 'latest/download')
+  expect(await offered('beta')).toBe('2.1.0')
+})
+
+it.for(['compose.yaml', 'cluster/compose.yaml', 'kubernetes/kustomization.yaml'])(
+  'names the published image in a release’s %s',
+  (file) => {
+    const source = readFileSync(join(import.meta.dirname, '../../resources/deploy', file), 'utf8')
+    const shipped = withPublishedImage(source, 'ghcr.io/owner/name', '2.0.0')
+    expect(shipped).toMatch(/ghcr\.io\/owner\/name(:|\s+newTag: )2\.0\.0/)
+    expect(shipped).not.toContain('pull_policy')
+  },
+)

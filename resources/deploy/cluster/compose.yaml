@@ -4,7 +4,7 @@ name: vivim-cluster
 
 x-node: &node
   image: ${VIVIM_IMAGE:-vivim}
-  # No image is published. Never fetch one with this name from a registry.
+  # A release names its image here. In a checkout it is your own build, which must never be fetched from a registry.
   pull_policy: never
   restart: unless-stopped
   read_only: true

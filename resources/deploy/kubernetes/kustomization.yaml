@@ -12,7 +12,7 @@ labels:
       app.kubernetes.io/name: vivim
     includeSelectors: true
 images:
-  # No image is published. Push your own build, and name it here.
+  # A release names its image here. From a checkout, push your own build and name that.
   - name: vivim
     newName: registry.example.org/vivim
     newTag: 0.3.0
