@@ -38,7 +38,7 @@ export const features = featureList<Core>()
   .add('library', {
     tables: { 19: smallBlobsMigration },
     hosted: ['conversations', 'messages', 'units', 'facets', 'library', 'tags', 'search', 'blobs', 'events'],
-    create: async (_, { store, blobs }) => (await import('./library.ts')).createLibraryFeature(store, blobs),
+    create: async ({ host }, { store, blobs }) => (await import('./library.ts')).createLibraryFeature(store, blobs, host),
   })
   .add('imports', {
     hosted: ['upload', 'upload-files', 'list', 'get', 'report', 'cancel', 'resume', 'undo', 'events'].map(
@@ -78,6 +78,10 @@ export const features = featureList<Core>()
       const { handlers, close } = await createBackups(store, { clustered, blobs, onError: failed('backing up') })
       return { handlers, stop: close }
     },
+  })
+  .add('upgradeCopies', {
+    hosted: ['upgrade-copies.list'],
+    create: async (context) => (await import('./storage/upgrade-copies.ts')).createUpgradeCopies(context),
   })
   .add('delivery', {
     hosted: ['delivery.status', 'delivery.retry', 'delivery.set-home'],

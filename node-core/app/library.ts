@@ -1,7 +1,7 @@
 /** Wires up the library: conversations, search, files and storage checks. */
 
 import { rotateKeys } from '../account/identity/rotate.ts'
-import type { OpenAccount } from '../base/accounts.ts'
+import type { AccountHost, OpenAccount } from '../base/accounts.ts'
 import type { search } from '../contract/api/library/search.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Handlers } from '../contract/method.ts'
@@ -43,6 +43,7 @@ export async function createLibraryFeature(
     | 'writer'
   >,
   blobs: Blobs,
+  host: AccountHost,
 ) {
   const { reader, writer, keyring, keysOf, accountOf, append, random, clock, generation } = store
   const readBlob = (owner: Did, id: string) => readWholeBlob(blobs, owner, id)
@@ -107,6 +108,7 @@ export async function createLibraryFeature(
         blobs,
         clock,
         accounts: () => keyring.accounts,
+        host,
         isCluster: store.cluster !== undefined,
         forget,
         remake,

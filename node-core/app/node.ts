@@ -17,6 +17,7 @@ import { publishLocalAddress, withdrawLocalAddress } from '../http/listeners/loc
 import { createMetrics } from '../http/metrics.ts'
 import { sweepStaged } from '../library/imports/staged.ts'
 import type { TransportHost } from '../network/delivery/index.ts'
+import { defaultAccountOf } from '../operations/admin/default-account.ts'
 import type { WorkPolicyState } from '../ports/work-policy.ts'
 import { bearerTokens } from './bearer-tokens.ts'
 import { createCleanupStack } from './cleanup.ts'
@@ -27,6 +28,7 @@ import { restrictHostedUsers } from './hosted-access.ts'
 import { migrations } from './migrations.ts'
 import { assertWritable, trackCalls } from './monitoring.ts'
 import { createOutbound, type OutboundAdapters } from './network/outbound.ts'
+import { watchProxy } from './network/proxy.ts'
 import type { NodeUrls } from './network/reachable-addresses.ts'
 import { openSharedState } from './shared-state.ts'
 import { openAccountFiles } from './storage/account-files.ts'
@@ -151,6 +153,8 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
         publicUrl: delivery.publicUrl,
         describeInstance: delivery.describeInstance,
         ready: () => ready && assertWritable(config.dataDirectory),
+        proxyLooksLocal: watchProxy(config, (name) => proxies.dialerFor(name) !== undefined, clock),
+        defaultAccount: () => defaultAccountOf(reader),
         assertUnlocked: store.assertUnlocked,
         live: hooks.flatMap(({ channels }) => channels ?? []),
         routes: hooks.flatMap(({ routes }) => routes ?? []),

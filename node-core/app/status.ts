@@ -42,32 +42,35 @@ export function createStatus(
   const { config, reader, writer, keysOf, clock, keyring, keychain, missing, accountDeps, started, integrity } = store
   registerMetrics(metrics, store, imports, sync)
   return {
-    handlers: statusHandlers({
-      reader,
-      writer,
-      keysOf,
-      clock,
-      host,
-      keychain,
-      blobs,
-      missing,
-      accountDeps,
-      started,
-      integrity,
-      jobs: imports.jobs,
-      instance: instance.did,
-      isOpen: keyring.has,
-      find: store.accountOf,
-      version: config.version,
-      address: urls.local,
-      get reach() {
-        const isLoopback = urls.host() === 'localhost' || isLoopbackAddress(urls.host())
-        return isLoopback && config.names.length === 0 && !config.publicUrl && !urls.tunnel() ? 'machine' : 'network'
-      },
-      nodes: sync.following.list,
-      commandOptions: (did) => commandOptions(config, keyring.accounts.length + missing.length > 1 ? did : undefined),
-      clockTrouble: sync.clocks.troubleOf,
-      stagingBytes: (account) => stagedBytes(reader, stagingDirectory(config.dataDirectory), account),
-    }),
+    handlers: {
+      'doctor.proxy': () => ({ publicUrl: config.publicUrl ?? null, trustedProxies: [...config.trustedProxies] }),
+      ...statusHandlers({
+        reader,
+        writer,
+        keysOf,
+        clock,
+        host,
+        keychain,
+        blobs,
+        missing,
+        accountDeps,
+        started,
+        integrity,
+        jobs: imports.jobs,
+        instance: instance.did,
+        isOpen: keyring.has,
+        find: store.accountOf,
+        version: config.version,
+        address: urls.local,
+        get reach() {
+          const isLoopback = urls.host() === 'localhost' || isLoopbackAddress(urls.host())
+          return isLoopback && config.names.length === 0 && !config.publicUrl && !urls.tunnel() ? 'machine' : 'network'
+        },
+        nodes: sync.following.list,
+        commandOptions: (did) => commandOptions(config, keyring.accounts.length + missing.length > 1 ? did : undefined),
+        clockTrouble: sync.clocks.troubleOf,
+        stagingBytes: (account) => stagedBytes(reader, stagingDirectory(config.dataDirectory), account),
+      }),
+    },
   }
 }

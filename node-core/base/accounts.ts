@@ -24,6 +24,10 @@ export interface AccountHost {
   create(phrase?: string): Promise<OpenAccount>
   /** Opens a stored account if it is not open. Errors: `not-found`; `unavailable` if another process holds it. */
   open(did: Did): Promise<OpenAccount>
+  /** Whether the account is stored but its keys are missing, as after a restore. */
+  isLocked(did: Did): boolean
+  /** Opens the phrase's account, and first recovers its keys if it is locked. Errors: `phrase-invalid`, and those of `open`. */
+  unlock(phrase: string, keepChanges?: boolean): Promise<OpenAccount>
   /** Stops the account's background work, ends its streams, and drops its keys and caches. Idempotent. */
   close(did: Did): Promise<void>
   /** Deletes the account's rows, blobs and keys. Errors: those of `open`; `conflict` for the store's first account. */

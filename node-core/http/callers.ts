@@ -46,10 +46,16 @@ export function identify(
   sessions: TokenCheck,
   accounts: () => readonly Did[],
   direct = false,
+  defaultAccount?: () => Promise<Did | undefined>,
 ): void | Promise<void> {
   const { authorization } = request.headers
   if (authorization === undefined) {
     if (!local) return
+    if (defaultAccount && !nodeScope && request.headers['vivim-account'] === undefined && accounts().length > 1)
+      return defaultAccount().then((account) => {
+        if (account) request.headers['vivim-account'] = account
+        return identify(request, local, nodeScope, sessions, accounts)
+      })
     const account = nodeScope ? undefined : localAccount(request, accounts())
     request.caller = account ? { kind: 'local', account } : { kind: 'local' }
     return

@@ -32,11 +32,11 @@ export function toVivimError(error: unknown): VivimError {
 }
 
 /** Sends the problem document and logs server errors. */
-export function sendProblem(request: FastifyRequest, reply: FastifyReply, thrown: unknown, logger: Logger): void {
+export function sendProblem(request: FastifyRequest, reply: FastifyReply, thrown: unknown, logger: Logger | undefined): void {
   const error = toVivimError(thrown)
   // Anyone can name a sender that is down, so that must not fill the log.
   if (error.status >= 500 && error.code !== 'sender-unavailable')
-    logger.error(errorLogFields(request.methodName, request.id, error), 'request failed')
+    logger?.error(errorLogFields(request.methodName, request.id, error), 'request failed')
   if (reply.raw.headersSent) {
     reply.raw.destroy()
     return

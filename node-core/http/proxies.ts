@@ -1,6 +1,6 @@
 /** Reads forwarding headers, from trusted proxies only. */
 
-import type { IncomingHttpHeaders } from 'node:http'
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import { BlockList, isIP } from 'node:net'
 
 /** Builds a matcher for IP addresses and CIDR ranges. Handles IPv4-mapped IPv6. */
@@ -49,3 +49,9 @@ export function clientViewOf(
 
 export const lastValue = (header: string | string[] | undefined): string | undefined =>
   [header ?? []].flat().join(',').split(',').at(-1)?.trim() || undefined
+
+/** Whether a request shows that a proxy made it. A bare nginx adds no header, but speaks HTTP/1.0, which no current client does. */
+export const looksProxied = ({ headers, httpVersion }: Pick<IncomingMessage, 'headers' | 'httpVersion'>): boolean =>
+  httpVersion === '1.0' || proxyHeaders.some((name) => headers[name] !== undefined)
+
+const proxyHeaders = ['forwarded', 'via', 'x-forwarded-for', 'x-forwarded-host', 'x-forwarded-proto', 'x-real-ip'] as const

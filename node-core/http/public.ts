@@ -12,6 +12,7 @@ import { isSameSecret } from '../util/bytes.ts'
 import { stylePolicy } from './headers.ts'
 import type { Metrics } from './metrics.ts'
 import { sendPage } from './page.ts'
+import { type Logger, sendProblem, toVivimError } from './problems.ts'
 import type { RateLimit } from './rate-limit.ts'
 
 export interface PublicRouteDeps {
@@ -23,7 +24,8 @@ export interface PublicRouteDeps {
   /** Bearer token for remote access to `/metrics`, which is otherwise local only. */
   readonly metricsToken: string | undefined
   /** Whether a request comes from this machine, and not through a proxy. */
-  readonly isDirect: (request: FastifyRequest) => boolean
+  readonly isLocalScraper: (request: FastifyRequest) => Promise<boolean>
+  readonly logger: Logger
   readonly rateLimit: RateLimit
   /** Directory of the built UI. */
   readonly page: string | undefined
@@ -40,8 +42,8 @@ export interface PublicRouteDeps {
   readonly refuse: (request: FastifyRequest) => Promise<never>
 }
 
-/** Probes must not fail under load, and the UI's files are static. */
-const unlimited: readonly string[] = ['healthz', 'readyz', 'page']
+/** Probes must not fail under load, and the UI's files are static. `/metrics` limits everyone but local scrapers itself. */
+const unlimited: readonly string[] = ['healthz', 'readyz', 'page', 'metrics']
 
 export function addPublicRoutes(app: FastifyInstance, needs: PublicRouteDeps): void {
   const { methods, version, metrics } = needs
@@ -76,9 +78,20 @@ export function addPublicRoutes(app: FastifyInstance, needs: PublicRouteDeps): v
     if ('encrypted' in request.raw.socket) reply.header('cross-origin-resource-policy', 'cross-origin')
     return openRoutes.healthz.example
   })
-  route('readyz', async () => {
-    if (!needs.ready()) throw new VivimError('unavailable')
-    return openRoutes.readyz.example
+  /** Probes repeat every few seconds, so only a change is logged. */
+  let notReady: string | undefined
+  route('readyz', (request, reply) => {
+    try {
+      if (!needs.ready()) throw new VivimError('unavailable')
+      if (notReady) needs.logger.info({}, 'ready again')
+      notReady = undefined
+      reply.send(openRoutes.readyz.example)
+    } catch (thrown) {
+      const { code, detail = 'The node is starting or stopping.' } = toVivimError(thrown)
+      if (notReady !== detail) needs.logger.error({ code }, `not ready: ${detail}`)
+      notReady = detail
+      sendProblem(request, reply, thrown, undefined)
+    }
   })
   const isHere = (did: unknown): did is Did => needs.accounts().some((one) => one === did)
   // The `onRequest` hook has already validated `hostName`.
@@ -95,7 +108,12 @@ export function addPublicRoutes(app: FastifyInstance, needs: PublicRouteDeps): v
     return needs.recordOf(did)
   })
   route('metrics', async (request, reply) => {
-    if (!mayReadMetrics(request, needs)) throw new VivimError('forbidden')
+    if (!(await needs.isLocalScraper(request))) {
+      await needs.rateLimit(request, reply)
+      const { metricsToken } = needs
+      if (metricsToken === undefined || !isSameSecret(request.headers.authorization ?? '', `Bearer ${metricsToken}`))
+        throw new VivimError('forbidden')
+    }
     return reply.header('content-type', metrics.registry.contentType).send(await metrics.registry.metrics())
   })
   route('page', async (request, reply) => {
@@ -103,11 +121,4 @@ export function addPublicRoutes(app: FastifyInstance, needs: PublicRouteDeps): v
     if (path === '/api' || path.startsWith('/api/')) return needs.refuse(request)
     return sendPage(reply, needs.page, path)
   })
-}
-
-function mayReadMetrics(request: FastifyRequest, { metricsToken, isDirect }: PublicRouteDeps): boolean {
-  const { authorization } = request.headers
-  if (metricsToken !== undefined && authorization !== undefined && isSameSecret(authorization, `Bearer ${metricsToken}`))
-    return true
-  return isDirect(request)
 }

@@ -34,7 +34,8 @@ import { createTunnelListener, type TunnelListener } from './listeners/tunnel-li
 import { createLive } from './live/live.ts'
 import { createMetrics, type Metrics } from './metrics.ts'
 import { type Logger, sendProblem } from './problems.ts'
-import { addressList, clientViewOf } from './proxies.ts'
+import { addressList, clientViewOf, looksProxied } from './proxies.ts'
+import { proxyCheckRoutes } from './proxy-check.ts'
 import { addPublicRoutes } from './public.ts'
 import { rateLimits } from './rate-limit.ts'
 import { addRoutes } from './routes.ts'
@@ -84,6 +85,10 @@ export interface HttpDeps {
   readonly publicUrl?: () => string | undefined
   /** The document at `/.well-known/vivim`. */
   readonly describeInstance?: () => object
+  /** Whether the proxy was seen to pass on requests that cannot be told from those of a local program. */
+  readonly proxyLooksLocal?: () => Promise<boolean>
+  /** The account of a local caller who names none, on a node with several. */
+  readonly defaultAccount?: () => Promise<Did | undefined>
   /** Whether the node is ready to serve data. */
   readonly ready: () => boolean
   /** If set, TLS is required except for loopback clients and trusted proxies. */
@@ -139,13 +144,16 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
   const currentUrl = needs.publicUrl ?? (() => config.publicUrl)
   let hosts: Hosts = createHosts(config.port, { ...config, certified, currentUrl })
   /** A local proxy makes every client appear to be loopback, so the Host and forwarding headers count too. */
-  const isDirect = ({ raw, headers }: FastifyRequest): boolean =>
+  const looksLocal = ({ raw, headers }: FastifyRequest): boolean =>
     isLocal({ raw }) ||
     (isLoopbackAddress(raw.socket.remoteAddress) &&
       isLoopbackAddress(raw.socket.localAddress) &&
       hosts.isLoopback(headers.host) &&
-      headers.forwarded === undefined &&
-      headers['x-forwarded-for'] === undefined)
+      !looksProxied(raw))
+  const isDirect = (request: FastifyRequest): boolean => looksLocal(request) && !trusted(request.raw.socket.remoteAddress)
+  /** A scraper may share its address with the proxy, as long as the proxy's own requests can be recognized. */
+  const isLocalScraper = async (request: FastifyRequest): Promise<boolean> =>
+    isDirect(request) || (looksLocal(request) && !(await needs.proxyLooksLocal?.()))
   const isUnlimited = (request: FastifyRequest): boolean => isDirect(request) || needs.router?.isInternal(request) === true
   const hostsOf = (request: FastifyRequest): Hosts => (isLocal(request) ? localHosts : hosts)
   const refuse = unmatchedRouteHandler(dispatch.methods, (request) =>
@@ -251,7 +259,7 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
     stopping: stopping.signal,
     limits: { upload: config.uploadLimit, streams: 10_000, streamsOfSession: 24 },
     identify: (request, method) =>
-      identify(request, isLocal(request), method.scope === 'node', sessions, accounts, isDirect(request)),
+      identify(request, isLocal(request), method.scope === 'node', sessions, accounts, isDirect(request), needs.defaultAccount),
   })
   addPublicRoutes(app, {
     methods: dispatch.methods,
@@ -259,7 +267,8 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
     ready: needs.ready,
     metrics,
     metricsToken: config.metricsToken,
-    isDirect,
+    isLocalScraper,
+    logger,
     rateLimit: publicRateLimit,
     page: config.page,
     instance: needs.instance,
@@ -277,6 +286,8 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
       request.methodName = request.routeOptions.url ?? 'public'
       return publicRateLimit(request, reply)
     })
+    const { publicUrl } = config
+    if (publicUrl) scope.register(proxyCheckRoutes({ instance: needs.instance, publicUrl, trusted, looksLocal }))
     for (const routes of needs.routes ?? []) scope.register(routes)
   })
   const inner = createInnerServer(app.routing, () => hosts.own, stopping.signal)

@@ -1,19 +1,19 @@
 /** Database copies. A copy gets its final name only when it is complete, verified and durable. */
-import { open, readdir, rm } from 'node:fs/promises'
+
+import { open } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { VivimError } from '../../contract/errors.ts'
 import { syncFolder } from '../durable-file.ts'
 import { fileSize, pathExists } from '../optional-file.ts'
 import { rename } from '../rename.ts'
 import { toStorageError } from './errors.ts'
-import { makePrivateDirectory, storeFiles } from './files.ts'
+import { makePrivateDirectory, removeStore, storeFiles } from './files.ts'
 import { ensureFree } from './free-disk.ts'
 import { copyPages } from './job.ts'
+import { listUpgradeCopies } from './upgrade-copies.ts'
 
 /** Number of pre-migration backups to keep. */
 const keptCopies = 2
-
-const copyName = /^store-before-v(\d+)\.db$/
 
 /**
  * Creates `path` by calling `fill` on an empty temporary file next to it.
@@ -52,11 +52,6 @@ export async function copyBeforeMigration(directory: string, version: number): P
   // An existing backup is from a failed attempt at this migration, so the database still has its data.
   await removeStore(named(version))
   await copyStore(store, named(version))
-  const versions = (await readdir(backups)).flatMap((name) => copyName.exec(name)?.[1] ?? []).map(Number)
-  const old = versions.sort((a, b) => b - a).slice(keptCopies)
-  for (const one of old) await removeStore(named(one))
-}
-
-async function removeStore(path: string): Promise<void> {
-  for (const end of ['', '-wal', '-shm', '-journal']) await rm(path + end, { force: true })
+  const earlier = (await listUpgradeCopies(directory)).filter(({ kind }) => kind === 'before')
+  for (const { path } of earlier.slice(keptCopies)) await removeStore(path)
 }

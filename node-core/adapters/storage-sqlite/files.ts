@@ -1,5 +1,5 @@
 /** Database file paths, and helpers to create them privately and durably. */
-import { chmod, mkdir, open } from 'node:fs/promises'
+import { chmod, mkdir, open, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { pathExists } from '../optional-file.ts'
 
@@ -28,4 +28,9 @@ export async function makePrivateFile(path: string): Promise<boolean> {
     await file.close()
   }
   return existed
+}
+
+/** Removes a database file with its side files. */
+export async function removeStore(path: string): Promise<void> {
+  for (const end of ['', '-wal', '-shm', '-journal']) await rm(path + end, { force: true })
 }

@@ -1,4 +1,5 @@
 /** The parts of a store that are different in a cluster: its keys, its leases, and how it gets its first account. */
+
 import { createSecretKey, hkdfSync } from 'node:crypto'
 import { mkdir, readFile } from 'node:fs/promises'
 import { Counter } from 'prom-client'
@@ -10,7 +11,7 @@ import { PostgresReader } from '../../adapters/storage-postgres/reader.ts'
 import { withReplica } from '../../adapters/storage-postgres/replica.ts'
 import type { OpenAccount } from '../../base/accounts.ts'
 import type { Config } from '../../config/config.ts'
-import { VivimError } from '../../contract/errors.ts'
+import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Clock, RandomBytes } from '../../ports/clock.ts'
 import type { CleanupStack } from '../cleanup.ts'
 import type { SharedStore } from '../storage/database.ts'
@@ -18,6 +19,7 @@ import { blobsDirectory } from '../storage/files.ts'
 import type { WriterThread } from '../workers/writer.ts'
 import { createAliases } from './aliases.ts'
 import { joinCluster } from './membership.ts'
+import { assertSharedFiles } from './shared-files.ts'
 
 const MIN_MASTER_KEY_BYTES = 32
 
@@ -58,7 +60,7 @@ interface ConnectDeps {
   clock: Clock
   random: RandomBytes
   after(milliseconds: number, run: () => void): () => void
-  onError(error: unknown): void
+  onError(error: unknown, task?: string): void
   closing: CleanupStack
 }
 export type ClusterStore = Awaited<ReturnType<typeof connect>>
@@ -96,6 +98,11 @@ async function connect(config: Config, shared: SharedStore, derive: (purpose: st
     /** Finds the first account, or creates it together with the node key. Only a new account is opened. */
     bootstrap: (accounts: AccountDeps) =>
       leases.exclusively(async () => {
+        await assertSharedFiles(shared, keychain, random).catch((error: unknown) => {
+          // Most requests need no file, so a process also starts while S3 is away.
+          if (!shared.bucket || !isVivimError(error, 'unavailable')) throw error
+          deps.onError(error, 'checking the shared files')
+        })
         const row = await primary.get<AccountRow>('SELECT id, did, device, recovery FROM account ORDER BY id LIMIT 1')
         const opened: OpenAccount[] = row ? [] : [await createAccount(accounts)]
         const first = row ?? opened[0]

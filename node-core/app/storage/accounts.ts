@@ -6,11 +6,13 @@
 
 import { type AccountRow, createAccount, findAccount, openAccount } from '../../account/identity/accounts.ts'
 import { keychainEntryName } from '../../account/identity/bundle.ts'
+import { recoverAccount } from '../../account/identity/recover-account.ts'
 import type { AccountHost, OpenAccount } from '../../base/accounts.ts'
 import type { FeatureHooks } from '../../base/feature.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { chunksOfAccount } from '../../log/chunk-place.ts'
+import { accountOfPhrase } from '../../operations/hosting/sign-up.ts'
 import { HeldElsewhere } from '../../ports/cluster.ts'
 import type { Migration, Query } from '../../ports/storage.ts'
 import { createLocks } from '../../util/lock.ts'
@@ -30,6 +32,7 @@ export interface AccountsDeps {
     | 'keychain'
     | 'keyring'
     | 'migrations'
+    | 'missing'
     | 'reader'
     | 'writer'
   >
@@ -171,6 +174,17 @@ export function createAccounts({ store, files, hooks, createLink, remote }: Acco
         await acquire(account.id)
         return await admit(account)
       })
+    },
+    isLocked: (did) => store.missing.includes(did),
+    async unlock(phrase, keepChanges = true) {
+      const did = accountOfPhrase(phrase)
+      await exclusive(did, async () => {
+        if (!store.missing.includes(did)) return
+        const account = await recoverAccount(store.accountDeps, phrase, async () => keepChanges, keepChanges)
+        store.missing.splice(store.missing.indexOf(did), 1)
+        await admit(account)
+      })
+      return await ensureOpen(did)
     },
     close: (did) => exclusive(did, () => close(did)),
     async closeAll() {

@@ -129,7 +129,7 @@ export async function openStore(
     if (missing.some((one) => one === did))
       throw new VivimError(
         'keys-missing',
-        'This account needs its own recovery phrase. Stop the node and run “vivim account recover”.',
+        'This account is locked. Its owner must sign in with the recovery phrase, or give it to “vivim account recover”.',
       )
   }
   const append: typeof writer.append = (...call) => writer.append(...call)

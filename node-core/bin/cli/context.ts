@@ -12,6 +12,7 @@ import type { StoreKeychain } from '../secrets/store-keychain.ts'
 import { findPage, findVersion } from './installed.ts'
 import type { Globals } from './options.ts'
 import type { Terminal } from './terminal.ts'
+import { describeUpgradeCopies } from './upgrade-copies.ts'
 
 export type SettingOverrides = Partial<Record<keyof Settings, unknown>>
 export interface OpenKeychainOptions {
@@ -140,6 +141,7 @@ export function createContext(needs: {
       const { keychain, remember } = await context.keychain(config, { ...wishes, onDeriving })
       const [{ createNode }, { openLog }] = await loadNode()
       const page = findPage(folder)
+      const earlierCopies = await describeUpgradeCopies(dataDirectory)
       const node = await createNode(config, {
         keychain,
         logger: openLog(config),
@@ -147,6 +149,8 @@ export function createContext(needs: {
         ...(page ? { page } : {}),
       })
       await remember()
+      for (const line of await describeUpgradeCopies(dataDirectory))
+        if (!earlierCopies.includes(line) && !terminal.json) terminal.say(line)
       if (isNew && terminal.interactive) terminal.say(`Created a new account in ${dataDirectory}.`)
       return { node, keychain }
     },

@@ -41,7 +41,7 @@ export function inProcessClient(node: InProcessNode, account: Did | undefined): 
   }
 }
 
-/** Selects the account as the socket transport does: the named one, otherwise the only one. */
+/** Selects the account as the socket transport does: the named one, otherwise the default. */
 async function callerOf(dispatch: Dispatch, name: keyof Api, account: Did | undefined): Promise<Caller> {
   const method: Method = await loadMethod(name)
   if (method.scope === 'node') return { kind: 'local' }
@@ -49,6 +49,7 @@ async function callerOf(dispatch: Dispatch, name: keyof Api, account: Did | unde
     'accounts.list',
     await dispatch.call('accounts.list', {}, { kind: 'local' }, { signal: never }),
   )
+  if (account === undefined && answer.default) return { kind: 'local', account: answer.default }
   const dids = answer.items.map(({ did }) => did)
   if (account === undefined && dids.length > 1)
     throw new VivimError('bad-request', 'There are several accounts here; name one with --account DID.')

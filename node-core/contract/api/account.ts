@@ -141,7 +141,10 @@ export const accounts = defineMethods({
     callers: 'local',
     scope: 'node',
     input: z.strictObject({}),
-    output: z.object({ items: z.array(accountSummary) }),
+    output: z.object({
+      items: z.array(accountSummary),
+      default: did.nullish().describe('The account of a local caller who names none.'),
+    }),
     errors: [],
   },
   'accounts.create': {
@@ -153,6 +156,19 @@ export const accounts = defineMethods({
     input: z.strictObject({ name: label.optional(), phrase: phrase.optional() }),
     output: accountSummary,
     errors: ['phrase-invalid', 'already-there', 'keychain-unavailable'],
+  },
+  'accounts.unlock': {
+    http: 'POST /api/v1/accounts/unlock',
+    summary: 'Recovers the keys of an account that is locked, as after a restore, and opens it.',
+    kind: 'json',
+    callers: 'local',
+    scope: 'node',
+    input: z.strictObject({
+      phrase,
+      keepChanges: z.boolean().optional().describe('False discards changes made after its former device was revoked.'),
+    }),
+    output: z.object({ did }),
+    errors: ['phrase-invalid', 'not-found'],
   },
   'keychain.change-passphrase': {
     http: 'POST /api/v1/keychain/passphrase',

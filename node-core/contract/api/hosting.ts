@@ -23,7 +23,9 @@ const hostedAccount = z
     note,
     created: time,
     role: z.enum(['operator', 'user']),
-    state: z.enum(['active', 'suspended', 'deleting']),
+    state: z
+      .enum(['active', 'suspended', 'deleting', 'locked'])
+      .describe('locked: restored, and waiting for its recovery phrase.'),
     quota,
     used: bytes,
   })

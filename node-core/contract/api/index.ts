@@ -49,6 +49,7 @@ import { sync } from './sync.ts'
 import { syncStream } from './sync-stream.ts'
 import { assistant, tokens } from './tokens.ts'
 import { tunnel } from './tunnel.ts'
+import { upgradeCopies } from './upgrade-copies.ts'
 
 export const api = {
   ...auth,
@@ -74,6 +75,7 @@ export const api = {
   ...watching,
   ...store,
   ...backups,
+  ...upgradeCopies,
   ...firstRun,
   ...sync,
   ...syncStream,

@@ -1,7 +1,7 @@
 /** Files, disk usage, export and maintenance. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
-import { blobId, bytes, conversationFilters, conversationId, count, label } from './fields.ts'
+import { blobId, bytes, conversationFilters, conversationId, count, did, label } from './fields.ts'
 
 /** Media types that a browser may show; every other file is `application/octet-stream`. None of them runs scripts. */
 export const inertTypes = [
@@ -36,6 +36,11 @@ const step = z.object({
   total: count.nullable(),
 })
 const problem = z.object({ where: z.string(), what: z.string() })
+
+const skipped = z
+  .array(z.object({ account: did, reason: z.string() }))
+  .optional()
+  .describe('Accounts that were left out.')
 
 export const store = defineMethods({
   'blobs.get': {
@@ -123,6 +128,7 @@ export const store = defineMethods({
           events: count.describe('Events of the log that were checked.'),
           chunks: count.describe('Payload chunks checked.'),
           files: count,
+          skipped,
           seconds: z.number().min(0),
         }),
       }),
@@ -139,9 +145,19 @@ export const store = defineMethods({
     input: z.strictObject({ projections: z.array(label).max(20).optional() }),
     output: z.discriminatedUnion('event', [
       z.object({ event: z.literal('progress'), data: step }),
-      z.object({ event: z.literal('done'), data: z.object({ events: count, seconds: z.number().min(0) }) }),
+      z.object({ event: z.literal('done'), data: z.object({ events: count, skipped, seconds: z.number().min(0) }) }),
     ]),
     errors: ['storage-full'],
+  },
+  'doctor.proxy': {
+    http: 'GET /api/v1/doctor/proxy',
+    summary: 'The settings for a reverse proxy that the node was started with.',
+    kind: 'json',
+    callers: 'local',
+    scope: 'node',
+    input: z.strictObject({}),
+    output: z.object({ publicUrl: z.string().nullable(), trustedProxies: z.array(z.string()) }),
+    errors: [],
   },
   'doctor.redate': {
     http: 'POST /api/v1/doctor/redate',
@@ -151,7 +167,7 @@ export const store = defineMethods({
     capability: 'admin',
     scope: 'node',
     input: z.strictObject({}),
-    output: z.object({ events: count.describe('The number of events re-signed.') }),
+    output: z.object({ events: count.describe('The number of events re-signed.'), skipped }),
     errors: ['storage-full'],
   },
 })

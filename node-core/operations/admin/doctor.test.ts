@@ -17,6 +17,7 @@ const handlersOf = (store: TestStore, accounts = [store.account]) =>
     clock: store.clock,
     accounts: () => accounts,
     forget() {},
+    host: { task: () => () => expect.unreachable() },
   })
 async function verified(store: TestStore, signal = new AbortController().signal) {
   const events = []

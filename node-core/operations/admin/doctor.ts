@@ -1,10 +1,11 @@
 /** Handlers for `doctor`: verify the store, rebuild projections and fix timestamps. */
 
-import type { OpenAccount } from '../../base/accounts.ts'
+import type { AccountHost, OpenAccount } from '../../base/accounts.ts'
 import { knownBlobs } from '../../base/files/index.ts'
 import type { Writer } from '../../base/writer.ts'
 import type { store } from '../../contract/api/store.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
 import type { Callers, Handlers } from '../../contract/method.ts'
 import { limits } from '../../log/encoding/envelope.ts'
 import { verifyLog } from '../../log/verify.ts'
@@ -21,6 +22,7 @@ export interface DoctorDeps {
   blobs: Blobs
   clock: Clock
   accounts(): readonly OpenAccount[]
+  host: Pick<AccountHost, 'task'>
   /** A cluster has more accounts than those that are open here. */
   isCluster?: boolean
   /** Rebuilds an account's outdated projections. */
@@ -33,6 +35,19 @@ const PROGRESS_BYTES = 64 * 1024 * 1024
 const FILE_OVERHEAD_BYTES = 1024 * 1024
 type Steps = Pick<Handlers<typeof store>, 'doctor.verify' | 'doctor.rebuild' | 'doctor.redate'>
 
+type Step = ReturnType<typeof step>
+interface Skipped {
+  account: Did
+  reason: string
+}
+/** What was done to one account. It may travel between the processes of a cluster. */
+interface Result {
+  events: number
+  chunks?: number
+  files?: number
+  problems?: { where: string; what: string }[]
+}
+
 export function doctorHandlers(parts: DoctorDeps): Steps {
   const { reader, writer, keysOf, blobs, clock } = parts
   /** On a multi-account node, only local callers may run node-wide operations. */
@@ -40,46 +55,97 @@ export function doctorHandlers(parts: DoctorDeps): Steps {
     if (caller !== 'local' && (parts.isCluster || parts.accounts().length > 1))
       throw new VivimError('forbidden', 'This node hosts several accounts, so only its operator can do this.')
   }
+
+  /** Defines work on every stored account. In a cluster, it runs in the process that holds the account. */
+  function forEveryAccount<Input>(
+    name: string,
+    work: (account: OpenAccount, input: Input, signal: AbortSignal) => AsyncGenerator<Step, Result>,
+  ) {
+    const inHolder = parts.host.task(name, (account, input: Input) => finish(work(account, input, new AbortController().signal)))
+    return async function* (input: Input, signal: AbortSignal) {
+      const stored = await reader.all<{ did: Did }>('SELECT did FROM account ORDER BY id')
+      const results: Result[] = []
+      const skipped: Skipped[] = []
+      for (const [done, { did }] of stored.entries()) {
+        signal.throwIfAborted()
+        const open = !parts.isCluster && parts.accounts().find((account) => account.did === did)
+        if (!open) yield step('Accounts', done, stored.length)
+        try {
+          results.push(open ? yield* work(open, input, signal) : await inHolder(did, input))
+        } catch (error) {
+          if (open) throw error
+          skipped.push({
+            account: did,
+            reason: isVivimError(error) ? error.message : 'The process that holds it did not answer.',
+          })
+        }
+      }
+      const sum = (field: 'events' | 'chunks' | 'files'): number =>
+        results.reduce((total, result) => total + (result[field] ?? 0), 0)
+      return { results, sum, summary: { events: sum('events'), ...(skipped.length > 0 && { skipped }) } }
+    }
+  }
+
+  const verify = forEveryAccount('doctor.verify', async function* (account, _: null, signal) {
+    const { sealer } = keysOf(account.id)
+    const total = (await reader.get<{ n: number }>('SELECT count(*) AS n FROM event WHERE account = ?', [account.id]))?.n ?? 0
+    const stage = 'Signatures, hashes and payloads'
+    yield step(stage, 0, total)
+    const found = yield* withProgress(
+      (tell) => verifyLog(reader, account, sealer, signal, tell),
+      (done) => step(stage, done, total),
+    )
+    const problems: Result['problems'] = found.problems.map(({ event, code, detail }) => ({
+      where: event,
+      what: `${code}: ${detail}`,
+    }))
+    const files = await knownBlobs(reader, account.id, keysOf(account.id))
+    yield step('Files', 0, files.length)
+    let unsaid = 0
+    for (const [n, { id }] of files.entries()) {
+      signal.throwIfAborted()
+      const { bytes, fault } = await readAll(blobs, account, id, signal)
+      if (fault) problems.push({ where: id, what: fault })
+      unsaid += bytes + FILE_OVERHEAD_BYTES
+      if (unsaid < PROGRESS_BYTES && n < files.length - 1) continue
+      unsaid = 0
+      yield step('Files', n + 1, files.length)
+    }
+    return { events: found.events, chunks: found.chunks, files: files.length, problems }
+  })
+
+  const rebuild = forEveryAccount('doctor.rebuild', async function* ({ id }, projections: readonly string[]) {
+    const events = (await reader.get<{ n: number }>('SELECT max(position) AS n FROM event WHERE account = ?', [id]))?.n ?? 0
+    for (const name of projections) {
+      yield step(`Rebuilding ${name}`, 0, events)
+      await writer.rebuild(id, name, true)
+      yield step(`Rebuilding ${name}`, events, events)
+    }
+    parts.forget()
+    return { events }
+  })
+
+  const redate = forEveryAccount('doctor.redate', async function* ({ id }, _: null) {
+    yield step('Dates', 0, null)
+    const events = await writer.redate(id, clock.now() + 2 * limits.clockAheadMs)
+    if (events > 0) await parts.remake(id)
+    return { events }
+  })
+
   return {
     async *'doctor.verify'(_, { caller, signal }) {
       only(caller)
       const started = clock.monotonic()
-      const counts = { problems: 0, events: 0, chunks: 0, files: 0 }
-      const problem = (where: string, what: string) => {
-        counts.problems++
-        return { event: 'problem' as const, data: { where, what } }
-      }
       yield step('Database pages', 0, null)
-      for (const what of await writer.check()) yield problem('store', what)
-      for (const account of parts.accounts()) {
-        const { sealer } = keysOf(account.id)
-        const total = (await reader.get<{ n: number }>('SELECT count(*) AS n FROM event WHERE account = ?', [account.id]))?.n ?? 0
-        const stage = 'Signatures, hashes and payloads'
-        yield step(stage, 0, total)
-        const found = yield* withProgress(
-          (tell) => verifyLog(reader, account, sealer, signal, tell),
-          (done) => step(stage, done, total),
-        )
-        counts.events += found.events
-        counts.chunks += found.chunks
-        for (const { event, code, detail } of found.problems) yield problem(event, `${code}: ${detail}`)
-        const files = await knownBlobs(reader, account.id, keysOf(account.id))
-        yield step('Files', 0, files.length)
-        let unsaid = 0
-        for (const [n, { id }] of files.entries()) {
-          signal.throwIfAborted()
-          const { bytes, fault } = await readAll(blobs, account, id, signal)
-          if (fault) yield problem(id, fault)
-          counts.files++
-          unsaid += bytes + FILE_OVERHEAD_BYTES
-          if (unsaid < PROGRESS_BYTES && n < files.length - 1) continue
-          unsaid = 0
-          yield step('Files', n + 1, files.length)
-        }
-      }
-      yield { event: 'done' as const, data: { ...counts, seconds: (clock.monotonic() - started) / 1000 } }
+      const damaged = await writer.check()
+      for (const what of damaged) yield { event: 'problem' as const, data: { where: 'store', what } }
+      const { results, sum, summary } = yield* verify(null, signal)
+      const problems = results.flatMap((result) => result.problems ?? [])
+      for (const data of problems) yield { event: 'problem' as const, data }
+      const counts = { problems: damaged.length + problems.length, chunks: sum('chunks'), files: sum('files') }
+      yield { event: 'done' as const, data: { ...counts, ...summary, seconds: (clock.monotonic() - started) / 1000 } }
     },
-    async *'doctor.rebuild'({ projections }, { caller }) {
+    async *'doctor.rebuild'({ projections }, { caller, signal }) {
       only(caller)
       const started = clock.monotonic()
       const known = await writer.projections()
@@ -87,30 +153,21 @@ export function doctorHandlers(parts: DoctorDeps): Steps {
       for (const name of wanted)
         if (!known.includes(name))
           throw new VivimError('bad-request', `There is no projection “${name}”. Available: ${known.join(', ')}.`)
-      let events = 0
-      for (const account of parts.accounts()) {
-        const total =
-          (await reader.get<{ n: number }>('SELECT max(position) AS n FROM event WHERE account = ?', [account.id]))?.n ?? 0
-        for (const name of wanted) {
-          yield step(`Rebuilding ${name}`, 0, total)
-          await writer.rebuild(account.id, name, true)
-          yield step(`Rebuilding ${name}`, total, total)
-        }
-        events += total
-      }
-      parts.forget()
-      yield { event: 'done' as const, data: { events, seconds: (clock.monotonic() - started) / 1000 } }
+      const { summary } = yield* rebuild(wanted, signal)
+      yield { event: 'done' as const, data: { ...summary, seconds: (clock.monotonic() - started) / 1000 } }
     },
-    async 'doctor.redate'(_, { caller }) {
+    async 'doctor.redate'(_, { caller, signal }) {
       only(caller)
-      let events = 0
-      for (const { id } of parts.accounts()) {
-        const redated = await writer.redate(id, clock.now() + 2 * limits.clockAheadMs)
-        if (redated > 0) await parts.remake(id)
-        events += redated
-      }
-      return { events }
+      return (await finish(redate(null, signal))).summary
     },
+  }
+}
+
+/** Runs the steps without reporting their progress. */
+async function finish<T>(steps: AsyncGenerator<Step, T>): Promise<T> {
+  for (;;) {
+    const next = await steps.next()
+    if (next.done) return next.value
   }
 }
 

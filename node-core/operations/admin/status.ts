@@ -20,6 +20,7 @@ import type { Keychain } from '../../ports/keychain.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 import { clockWarning } from './clock-warning.ts'
+import { defaultAccountOf } from './default-account.ts'
 
 export interface Integrity {
   state: 'sound' | 'checking' | 'damaged'
@@ -54,7 +55,7 @@ export interface StatusDeps {
   nodes(account: number): Promise<Output<(typeof accounts)['status.get']>['nodes']>
   /** Any clock problem detected for an account. */
   clockTrouble(account: number): Promise<ClockProblem | undefined>
-  host: Pick<AccountHost, 'create'>
+  host: Pick<AccountHost, 'create' | 'unlock'>
 }
 
 interface Row {
@@ -110,7 +111,7 @@ export function statusHandlers(parts: StatusDeps): Handlers<typeof accounts> & P
       for (const closed of parts.missing)
         warnings.push({
           code: 'keys-missing',
-          text: `The keys of ${closed} are not in the keychain: stop the node and run “vivim account recover”.`,
+          text: `The keys of ${closed} are not in the keychain. An invited user unlocks the account by signing in with their recovery phrase. For one of your own, run “vivim account recover”.`,
         })
       return {
         version: parts.version,
@@ -164,6 +165,7 @@ export function statusHandlers(parts: StatusDeps): Handlers<typeof accounts> & P
         'SELECT id, did, created, name FROM account ORDER BY id',
       )
       return {
+        default: (await defaultAccountOf(reader)) ?? null,
         items: rows.map(({ id, did, created, name }) => ({
           did,
           created,
@@ -179,6 +181,7 @@ export function statusHandlers(parts: StatusDeps): Handlers<typeof accounts> & P
       }
       return { did: account.did, name: name ?? null, created: (await rowOf(account)).created }
     },
+    'accounts.unlock': async ({ phrase, keepChanges }) => ({ did: (await parts.host.unlock(phrase, keepChanges)).did }),
     async 'keychain.change-passphrase'({ current, next }) {
       if (!('changePassphrase' in keychain) || typeof keychain.changePassphrase !== 'function') {
         throw new VivimError(

@@ -57,7 +57,11 @@ export async function createHosting(
   })
 
   const roleOf = (did: Did): HostedAccount['role'] => (did === operator ? 'operator' : 'user')
-  const itemOf = ({ id: _id, ...row }: Row): HostedAccount => ({ ...row, role: roleOf(row.did) })
+  const itemOf = ({ id: _id, ...row }: Row): HostedAccount => ({
+    ...row,
+    role: roleOf(row.did),
+    state: row.state === 'active' && context.host.isLocked(row.did) ? 'locked' : row.state,
+  })
   async function find(did: Did): Promise<HostedAccount> {
     const row = await reader.get<Row>(`${selectAccounts} WHERE a.did = ?`, [did])
     if (!row) throw new VivimError('not-found', 'This node hosts no such account.')
@@ -66,6 +70,11 @@ export async function createHosting(
   async function change(did: Did, state: AccountState['state']): Promise<void> {
     if ((await find(did)).role === 'operator')
       throw new VivimError('conflict', 'The operator’s account cannot be suspended or deleted.')
+    if (state === 'deleting' && context.host.isLocked(did))
+      throw new VivimError(
+        'conflict',
+        'A locked account cannot be deleted, because only its keys can name its files. Suspend it instead.',
+      )
     await states.change(did, state)
   }
 

@@ -70,7 +70,7 @@ export function signUpHandlers(
       if (!invited || state === 'deleting' || !(await exists(did)))
         throw new VivimError('not-found', 'No account that was created by invitation has that recovery phrase.')
       if (state === 'suspended') throw new VivimError('account-suspended')
-      await host.open(did)
+      await host.unlock(phrase)
       return await signIn(did)
     },
   }

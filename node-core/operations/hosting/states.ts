@@ -13,7 +13,7 @@ import { createLock } from '../../util/lock.ts'
 import { entryLimit } from '../../util/lru-limit.ts'
 
 export interface AccountState {
-  readonly state: HostedAccount['state']
+  readonly state: Exclude<HostedAccount['state'], 'locked'>
   readonly invited: boolean
 }
 interface StateDeps {
@@ -62,8 +62,11 @@ export function createStates(
 
   async function apply({ did, state }: { did: Did; state: AccountState['state'] }): Promise<void> {
     try {
-      await host.open(did)
-      await signOut(did)
+      // A locked account has no sessions to end.
+      if (!host.isLocked(did)) {
+        await host.open(did)
+        await signOut(did)
+      }
       if (state === 'deleting') {
         if (!(await beforeDelete(did))) return
         await host.remove(did)

@@ -7,6 +7,7 @@ import { lazyComponent } from '../../app/lazy-component.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { Confirm } from '../../components/overlays/confirm.tsx'
 import { LiveShares } from '../../components/social/live-shares.tsx'
+import { UpgradeCopy } from '../../components/upgrade-copy.tsx'
 import { cachedSummary, useDelete, useSetFlags } from '../../queries/library/conversations.ts'
 import type { Entry } from './entries.ts'
 import { forgetOpened } from './recent.ts'
@@ -120,6 +121,7 @@ export function useActions(parts: {
             <strong>{asked.title ?? text('library.untitled')}</strong>
           </p>
           <p>{text('library.delete.text')}</p>
+          <UpgradeCopy />
           <LiveShares conversations={[asked.id]} />
           {remove.error && <ErrorNotice error={remove.error} />}
         </Confirm>

@@ -13,6 +13,7 @@ import { handleSubmit } from '../../components/forms/handle-submit.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { Confirm } from '../../components/overlays/confirm.tsx'
 import { LiveShares } from '../../components/social/live-shares.tsx'
+import { UpgradeCopy } from '../../components/upgrade-copy.tsx'
 import { useReload } from '../../queries/api.ts'
 import type { Entry } from './entries.ts'
 import css from './library.module.css'
@@ -94,6 +95,7 @@ export default function BulkBar({ selected, open, deselect, selectAll, done }: B
           }}
         >
           {text('library.bulk.warning')}
+          <UpgradeCopy />
           <LiveShares conversations={selected.map(({ id }) => id)} />
         </Confirm>
       )}

@@ -5,6 +5,7 @@ import { VivimError } from '../../../contract/errors.ts'
 import { command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
 import { bytes, day, oneLine } from '../../cli/format.ts'
+import { collectPages } from '../../cli/pagination.ts'
 import { phraseOption, readRecoveryPhrase } from '../../cli/phrases.ts'
 import { askAboutRevokedChanges, changesOption } from '../../cli/revoked-changes.ts'
 import { sizeOf } from '../../cli/values/sizes.ts'
@@ -120,8 +121,8 @@ const recover = command({
   async run({ values, context }) {
     const { terminal, signal } = context
     const config = context.config()
-    if (await runningNode(config))
-      throw new VivimError('store-locked', 'A node is running and has its keys. Stop it before recovering.')
+    await using running = await runningNode(config)
+    if (running) return await unlock(context, running, values['phrase-file'], values.changes !== 'leave')
     const text = await readRecoveryPhrase(terminal, values['phrase-file'], signal)
     const { recoverKeys } = await import('../../secrets/recover.ts')
     const { did, isNew, keychain } = await recoverKeys(context, text, {
@@ -137,6 +138,25 @@ const recover = command({
     return 0
   },
 })
+
+/** A running node can recover only the accounts that it could not open. */
+async function unlock(
+  { terminal, signal }: Context,
+  node: NodeClient,
+  phraseFile: string | undefined,
+  keepChanges: boolean,
+): Promise<0> {
+  const { items } = await collectPages(Infinity, (input) => node.call('hosting.accounts', input, signal))
+  const locked = items.filter(({ state }) => state === 'locked').map(({ did }) => did)
+  const isOpen = new VivimError('store-locked', 'A node is running and has its keys. Stop it before recovering.')
+  if (locked.length === 0) throw isOpen
+  const phrase = await readRecoveryPhrase(terminal, phraseFile, signal)
+  const { did } = await node.call('accounts.unlock', { phrase, keepChanges }, signal)
+  if (!locked.includes(did)) throw isOpen
+  if (terminal.json) terminal.printJson({ did, anew: false })
+  else terminal.say(`${did} is unlocked. This node is a new device of the account.`)
+  return 0
+}
 
 const passphrase = command({
   name: 'account passphrase',

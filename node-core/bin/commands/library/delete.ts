@@ -1,7 +1,10 @@
 /** `vivim delete`: permanently deletes a conversation after confirmation. */
+
+import { listUpgradeCopies } from '../../../adapters/storage-sqlite/upgrade-copies.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import { command } from '../../cli/arguments.ts'
 import { oneLine, pluralize, truncate } from '../../cli/format.ts'
+import { describeUpgradeCopy } from '../../cli/upgrade-copies.ts'
 import { parseConversation } from '../../cli/values/ids.ts'
 
 export const deleteCommand = command({
@@ -17,7 +20,7 @@ export const deleteCommand = command({
     ['delete ID', 'asks for confirmation'],
     ['delete ID --yes', 'for scripts'],
   ],
-  async run({ values, words: [id = ''], context: { terminal, signal, connect } }) {
+  async run({ values, words: [id = ''], context: { terminal, signal, connect, dataDirectory } }) {
     const conversation = parseConversation(id)
     if (!values.yes && !terminal.interactive)
       throw new VivimError('bad-request', 'Deletion is permanent; use --yes to confirm without a terminal.')
@@ -41,11 +44,23 @@ export const deleteCommand = command({
     if (revoke) for (const { id: share } of live) await node.call('shares.revoke', { share }, signal)
     await node.call('conversations.delete', { conversation }, signal)
     const remaining = revoke ? [] : live.map(({ id }) => id)
-    if (terminal.json) terminal.printJson(remaining.length > 0 ? { liveShares: remaining } : {})
+    const upgradeCopies = await listUpgradeCopies(dataDirectory)
+    if (terminal.json)
+      terminal.printJson({
+        ...(remaining.length > 0 && { liveShares: remaining }),
+        ...(upgradeCopies.length > 0 && { upgradeCopies }),
+      })
     else if (remaining.length === 0)
       terminal.say(live.length > 0 ? `Deleted, and revoked ${pluralize(live.length, 'share')}.` : 'Deleted.')
     else
       for (const line of ['Deleted. These shares stay live until you run “vivim share revoke ID”:', ...listed]) terminal.say(line)
+    if (terminal.json || upgradeCopies.length === 0) return 0
+    for (const copy of upgradeCopies) terminal.say(describeUpgradeCopy(copy))
+    if (
+      !values.yes &&
+      isYes(await terminal.ask('Remove it now? Going back to the previous release then needs a backup. [y/N] ', signal))
+    )
+      await node.call('upgrade-copies.remove', {}, signal)
     return 0
   },
 })

@@ -1,4 +1,5 @@
 /** `vivim backup` creates or verifies an encrypted backup. `vivim backups` manages scheduled backups. */
+
 import { resolve } from 'node:path'
 import { isFolder } from '../../../adapters/optional-file.ts'
 import type { backups } from '../../../contract/api/backups.ts'
@@ -9,7 +10,9 @@ import type { Context } from '../../cli/context.ts'
 import { bytes, duration, formatDateTime } from '../../cli/format.ts'
 import { refuseExisting } from '../../cli/new-file.ts'
 import { phraseOption, readRecoveryPhrase } from '../../cli/phrases.ts'
+import { describeUpgradeCopies } from '../../cli/upgrade-copies.ts'
 import { validators } from '../../cli/values/validators.ts'
+import { upgradeCopyCommands } from './upgrade-copies.ts'
 
 const backup = command({
   name: 'backup',
@@ -89,6 +92,8 @@ const show = command({
   async run({ context }) {
     await using node = await context.connect()
     printSchedule(context, await node.call('backups.schedule', {}, context.signal))
+    if (!context.terminal.json)
+      for (const line of await describeUpgradeCopies(context.dataDirectory)) context.terminal.print(line)
     return 0
   },
 })
@@ -139,4 +144,4 @@ const off = command({
   },
 })
 
-export const backupCommands = [backup, show, set, off]
+export const backupCommands = [backup, show, set, off, ...upgradeCopyCommands]

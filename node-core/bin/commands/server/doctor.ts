@@ -1,4 +1,5 @@
 /** `vivim doctor`: diagnoses problems and suggests fixes. */
+
 import { stat } from 'node:fs/promises'
 import { probePublicUrl } from '../../../account/identity/public-address.ts'
 import { systemResolver } from '../../../adapters/web/dns.ts'
@@ -8,10 +9,12 @@ import type { Did } from '../../../contract/ids.ts'
 import { command, type ExitCode } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
 import { bytes, duration, number, oneLine, pluralize } from '../../cli/format.ts'
+import { describeUpgradeCopies } from '../../cli/upgrade-copies.ts'
 import { validateArgument, validators } from '../../cli/values/validators.ts'
 import type { NodeClient } from '../../client/client.ts'
 import { deliveryWarnings } from '../social/reconcile.ts'
 import { openOrDiagnose, printDamage } from './doctor-damages.ts'
+import { checkProxy, type Finding } from './doctor-proxy.ts'
 
 export const doctorCommand = command({
   name: 'doctor',
@@ -29,7 +32,7 @@ export const doctorCommand = command({
     ['doctor --rebuild library', 'the library and its search index, from the log'],
     ['doctor --redate', 'after the clock was ahead for a while'],
   ],
-  more: 'If the store does not open, reports the damaged file and how to fix it. Exit code 1: something is wrong.',
+  more: 'If the store does not open, reports the damaged file and how to fix it. Exit code 1: something is wrong. Exit code 3: some accounts were left out.',
   async run({ values, words, context }) {
     for (const name of words) validateArgument('--rebuild', validators.name, name)
     if (words.length > 0 && !values.rebuild) throw new VivimError('bad-request', 'Projection names require --rebuild.')
@@ -40,19 +43,14 @@ export const doctorCommand = command({
       const answer = await node.call('doctor.redate', {}, context.signal)
       if (context.terminal.json) context.terminal.printJson(answer)
       else context.terminal.print(`Redated: ${pluralize(answer.events, 'event')}.`)
-      return 0
+      return reportSkipped(context.terminal, answer.skipped)
     }
-    if (values.rebuild) await rebuild(context, node, words)
-    if (values.verify) return await verify(context, node)
-    return values.rebuild ? 0 : await quickCheck(context, node)
+    const rebuilt = values.rebuild ? await rebuild(context, node, words) : undefined
+    if (values.verify) return (await verify(context, node)) || (rebuilt ?? 0)
+    return rebuilt ?? (await quickCheck(context, node))
   },
 })
 
-interface Finding {
-  readonly ok: boolean
-  readonly what: string
-  readonly remedy?: string
-}
 /** Free disk space, in bytes, considered enough for a large import. */
 const minFreeBytes = 1_000_000_000
 
@@ -79,8 +77,9 @@ async function quickCheck(context: Context, node: NodeClient): Promise<ExitCode>
     { ok: true, what: node.remote ? 'The node is running.' : 'The node is not running; “vivim serve” starts it.' },
     // The check connects directly, which Tor-only mode forbids.
     ...(node.remote && !(await node.call('network.status', {}, signal)).torOnly
-      ? await checkReachability(node, status.instance, signal)
+      ? [...(await checkReachability(node, status.instance, signal)), ...(await checkProxy(node, status.instance, signal))]
       : []),
+    ...(await describeUpgradeCopies(config.dataDirectory)).map((what) => ({ ok: true, what })),
     ...(await deliveryWarnings(node, signal)).map((warning) => ({ ok: false, ...warning })),
     ...status.warnings.map(({ text }) => ({ ok: false, what: oneLine(text) })),
   ]
@@ -100,6 +99,13 @@ async function checkReachability(node: NodeClient, instance: Did, signal: AbortS
   if (led === 'here') return [{ ok: true, what: `Others reach this node at ${url}.` }]
   const what = led === 'other' ? `A different node answers at ${url}.` : `No node answers at ${url} when asked from here.`
   return [{ ok: false, what, remedy: 'Check the proxy or tunnel, and try from outside: some routers lack NAT loopback.' }]
+}
+
+function reportSkipped(terminal: Context['terminal'], skipped: readonly { account: Did; reason: string }[] = []): ExitCode {
+  if (!terminal.json)
+    for (const { account, reason } of skipped)
+      terminal.print(`${terminal.bold('!!')}  ${account} was left out: ${oneLine(reason)}`)
+  return skipped.length > 0 ? 3 : 0
 }
 
 const checkedOf = ({ events, chunks, files, seconds }: { events: number; chunks: number; files: number; seconds: number }) =>
@@ -122,10 +128,11 @@ async function verify({ terminal, signal }: Context, node: NodeClient): Promise<
         else
           terminal.print(
             data.problems === 0
-              ? `No problems found: ${checkedOf(data)}.`
+              ? `No problems found${data.skipped ? ' in the accounts that could be checked' : ''}: ${checkedOf(data)}.`
               : `${pluralize(data.problems, 'problem')} in ${checkedOf(data)}. Restore a backup, or try “vivim doctor --rebuild”.`,
           )
-        return data.problems === 0 ? 0 : 1
+        const code = reportSkipped(terminal, data.skipped)
+        return data.problems === 0 ? code : 1
       }
     }
   } finally {
@@ -134,7 +141,7 @@ async function verify({ terminal, signal }: Context, node: NodeClient): Promise<
   throw new VivimError('unavailable', 'The node stopped before everything was checked.')
 }
 
-async function rebuild({ terminal, signal }: Context, node: NodeClient, projections: readonly string[]): Promise<void> {
+async function rebuild({ terminal, signal }: Context, node: NodeClient, projections: readonly string[]): Promise<ExitCode> {
   const progress = terminal.progress()
   try {
     for await (const { event, data } of node.events(
@@ -148,7 +155,7 @@ async function rebuild({ terminal, signal }: Context, node: NodeClient, projecti
         progress.end()
         if (terminal.json) terminal.printJson(data)
         else terminal.print(`Rebuilt from ${pluralize(data.events, 'event')} in ${duration(data.seconds)}.`)
-        return
+        return reportSkipped(terminal, data.skipped)
       }
     }
   } finally {

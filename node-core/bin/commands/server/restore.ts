@@ -2,7 +2,7 @@
 import { resolve } from 'node:path'
 import { VivimError } from '../../../contract/errors.ts'
 import { command } from '../../cli/arguments.ts'
-import { bytes, formatDateTime } from '../../cli/format.ts'
+import { bytes, formatDateTime, pluralize } from '../../cli/format.ts'
 import { phraseOption, readRecoveryPhrase } from '../../cli/phrases.ts'
 import { runningNode } from '../../client/connect.ts'
 
@@ -41,7 +41,8 @@ export const restoreCommand = command({
       })
       await remember()
       progress.end()
-      if (terminal.json) terminal.printJson(restored)
+      const remaining = remainingSteps(restored.others)
+      if (terminal.json) terminal.printJson({ ...restored, remaining })
       else {
         terminal.say(
           `Restored into ${config.dataDirectory}, as of ${formatDateTime(restored.created)} (${bytes(restored.bytes)}). “vivim serve” starts it.`,
@@ -56,7 +57,8 @@ export const restoreCommand = command({
         terminal.say(
           'Library changes, blocks, link shares and your own chat messages from after the backup do not come back from contacts.',
         )
-        for (const did of restored.others) terminal.say(`The keys of ${did} need its own recovery phrase: vivim account recover`)
+        terminal.say('Left to do:')
+        for (const step of remaining) terminal.say(`- ${step}`)
       }
       return 0
     } finally {
@@ -64,3 +66,16 @@ export const restoreCommand = command({
     }
   },
 })
+
+function remainingSteps(locked: readonly string[]): string[] {
+  const steps = [
+    'A backup holds no settings. Before you start the node, set publicUrl, trustedProxies and any others again with “vivim config set”.',
+    'Automatic backups are off. Turn them on with “vivim backups set FOLDER”.',
+    'Create API tokens, pair phones and add watched folders again.',
+  ]
+  if (locked.length > 0)
+    steps.push(
+      `Unlock ${pluralize(locked.length, 'other account')}, which “vivim hosting accounts” lists as locked. Start the node, and ask each invited user to sign in with their recovery phrase. For an account of your own, run “vivim account recover”.`,
+    )
+  return steps
+}

@@ -1,6 +1,9 @@
 /** `vivim status`: shows node activity and storage use. */
+
+import { listUpgradeCopies } from '../../../adapters/storage-sqlite/upgrade-copies.ts'
 import { command } from '../../cli/arguments.ts'
 import { bytes, duration, formatDateTime, oneLine, pluralize } from '../../cli/format.ts'
+import { describeUpgradeCopy } from '../../cli/upgrade-copies.ts'
 
 export const statusCommand = command({
   name: 'status',
@@ -15,8 +18,9 @@ export const statusCommand = command({
     await using node = await context.connect()
     const status = await node.call('status.get', {}, signal)
     const storage = await node.call('storage.get', {}, signal)
+    const upgradeCopies = await listUpgradeCopies(dataDirectory)
     if (terminal.json) {
-      terminal.printJson({ running: node.remote, dataDirectory, status, storage })
+      terminal.printJson({ running: node.remote, dataDirectory, status, storage, upgradeCopies })
       return 0
     }
     const { account, imports, integrity } = status
@@ -47,6 +51,7 @@ export const statusCommand = command({
         `${url}: ${trouble ? oneLine(trouble.text) : state}${lastSynced === null ? '' : `, synced at ${formatDateTime(lastSynced)}`}`,
       )
     line('Keys in', status.keychain)
+    for (const copy of upgradeCopies) line('Note', describeUpgradeCopy(copy))
     for (const { text } of status.warnings) line('Note', oneLine(text))
     return 0
   },

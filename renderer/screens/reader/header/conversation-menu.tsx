@@ -25,6 +25,7 @@ import { errorText } from '../../../components/notice.tsx'
 import { Confirm } from '../../../components/overlays/confirm.tsx'
 import { saveFile } from '../../../components/save-file.ts'
 import { LiveShares } from '../../../components/social/live-shares.tsx'
+import { UpgradeCopy } from '../../../components/upgrade-copy.tsx'
 import { type Conversation, useDeleteConversation, useEditConversation } from '../../../queries/library/conversation.ts'
 import { useTitle } from '../../../queries/library/first-words.ts'
 import { useRowActions } from '../actions.ts'
@@ -138,6 +139,7 @@ export function ConversationMenu(props: {
         >
           <p>{text('reader.delete.text', { title })}</p>
           <p>{text('reader.delete.again')}</p>
+          <UpgradeCopy />
           <LiveShares conversations={[conversation.id]} />
           {remove.error && <p role="alert">{errorText(remove.error, text)}</p>}
         </Confirm>

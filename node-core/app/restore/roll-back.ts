@@ -1,0 +1,58 @@
+/**
+ * Puts the database from before the last upgrade back in place.
+ * Invariant: the copy is prepared in a folder of its own and replaces the database with one rename, so an interruption loses nothing.
+ */
+import { rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { syncFolder } from '../../adapters/durable-file.ts'
+import { rename } from '../../adapters/rename.ts'
+import { copyStore } from '../../adapters/storage-sqlite/copy.ts'
+import { makePrivateDirectory, removeStore, storeFiles } from '../../adapters/storage-sqlite/files.ts'
+import { lockDirectory } from '../../adapters/storage-sqlite/lock.ts'
+import { openSqliteStorage } from '../../adapters/storage-sqlite/storage.ts'
+import type { UpgradeCopy } from '../../adapters/storage-sqlite/upgrade-copies.ts'
+import type { RandomBytes } from '../../ports/clock.ts'
+import { markRestoredQueries } from '../../social/reconcile/tables.ts'
+import { migrations } from '../migrations.ts'
+
+/** The schema that added the table in which a restore is noted. */
+const RESTORES_SINCE = 18
+
+/** Returns the path at which the newer database is kept. Errors: `store-locked`, `storage-full`, `storage-corrupt`. */
+export async function rollBack(directory: string, copy: UpgradeCopy, random: RandomBytes): Promise<string> {
+  const { store, backups } = storeFiles(directory)
+  const stage = join(backups, 'rolling-back')
+  const kept = join(backups, `store-after-v${copy.version}.db`)
+  const lock = await lockDirectory(directory)
+  try {
+    await rm(stage, { recursive: true, force: true })
+    await makePrivateDirectory(stage)
+    await copyStore(copy.path, storeFiles(stage).store)
+    await markAsRestored(stage, copy, random)
+    await removeStore(kept)
+    await copyStore(store, kept)
+    for (const end of ['-wal', '-shm']) await rm(store + end, { force: true })
+    await rename(storeFiles(stage).store, store)
+    await syncFolder(directory)
+    await removeStore(copy.path)
+    return kept
+  } finally {
+    await rm(stage, { recursive: true, force: true })
+    await lock.release(true)
+  }
+}
+
+/** Contacts are asked for what happened since, and no session or token that was revoked meanwhile works again. */
+async function markAsRestored(directory: string, { version, created }: UpgradeCopy, random: RandomBytes): Promise<void> {
+  await using storage = await openSqliteStorage({ directory, migrations: migrations.filter((step) => step.version < version) })
+  await storage.transaction(async (tx) => {
+    if (version > RESTORES_SINCE) for (const { sql, parameters } of markRestoredQueries(created)) await tx.run(sql, parameters)
+    // A new epoch makes the account's other devices compare their whole logs again.
+    for (const { id } of await tx.all<{ id: number }>('SELECT id FROM account'))
+      await tx.run('UPDATE account SET epoch = ? WHERE id = ?', [random(16), id])
+    for (const { name } of await tx.all<{ name: string }>(
+      "SELECT name FROM sqlite_schema WHERE name IN ('session', 'api_token')",
+    ))
+      await tx.run(`DELETE FROM ${name}`)
+  })
+}
