@@ -7,6 +7,7 @@ import { smallBlobsMigration } from '../base/files/tables.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Dispatch } from '../dispatch/dispatch.ts'
 import { lastingMigration, streamsMigration } from '../network/delivery/tables.ts'
+import { pickupMigration } from '../network/pickup/tables.ts'
 import type { Blobs } from '../ports/blobs.ts'
 import { deletedActorsMigration } from '../social/federation/tables.ts'
 import { reconcileMigration } from '../social/reconcile/tables.ts'
@@ -93,6 +94,11 @@ export const features = featureList<Core>()
     hosted: ['hosting.role', 'hosting.leave'],
     create: async (context, { delivery, devices }) =>
       (await import('../operations/hosting/hosting.ts')).createHosting(context, { delivery, sessions: devices.sessions }),
+  })
+  // Before the other transports, because it knows at once whether a node is connected.
+  .add('pickupHost', {
+    tables: { 21: pickupMigration },
+    create: async (context, { delivery }) => (await import('../network/pickup/host.ts')).createPickupHost(context, delivery),
   })
   .add('mail', {
     hosted: ['mail.status'],
@@ -336,6 +342,13 @@ export const features = featureList<Core>()
     async create(context, { delivery, hosting, fediverse, people, circles, sharing, feed }) {
       const { createFederation } = await import('../social/federation/index.ts')
       return createFederation(context, { delivery, hosting, fediverse, people, circles, sharing, feed })
+    },
+  })
+  // After the features that handle messages, so that it starts after them and stops before them.
+  .add('pickup', {
+    async create(context, { delivery }) {
+      const { blocks } = await import('../social/people/records.ts')
+      return (await import('../network/pickup/collector.ts')).createCollector(context, { delivery, blocks })
     },
   })
   .add('tokens', {

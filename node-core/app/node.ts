@@ -153,7 +153,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
         publicUrl: delivery.publicUrl,
         describeInstance: delivery.describeInstance,
         ready: () => ready && assertWritable(config.dataDirectory),
-        proxyLooksLocal: watchProxy(config, (name) => proxies.dialerFor(name) !== undefined, clock),
+        proxyLooksLocal: watchProxy(config, clock),
         defaultAccount: () => defaultAccountOf(reader),
         assertUnlocked: store.assertUnlocked,
         live: hooks.flatMap(({ channels }) => channels ?? []),

@@ -20,6 +20,7 @@ export const signingPurposes = [
   'contact-card',
   'statement',
   'handshake',
+  'pickup',
   'share-file',
 ] as const
 export type SigningPurpose = (typeof signingPurposes)[number]

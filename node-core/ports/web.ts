@@ -30,6 +30,8 @@ export interface HttpRequest {
   readonly limit: number
   /** Total time in milliseconds. Defaults to ten seconds. */
   readonly timeout?: number
+  /** Fails the request if nothing is sent or received for this many milliseconds. */
+  readonly idleTimeout?: number
   readonly signal?: AbortSignal | undefined
 }
 export interface HttpResponse extends WebResponse {

@@ -79,7 +79,10 @@ export function createGuardedWeb(deps: GuardedDeps): HttpClient & { close(): voi
     return url
   }
 
-  const request = (text: string, { headers, body, limit, signal: outer, timeout = time }: HttpRequest): Promise<HttpResponse> =>
+  const request = (
+    text: string,
+    { headers, body, limit, signal: outer, timeout = time, idleTimeout }: HttpRequest,
+  ): Promise<HttpResponse> =>
     withDeadline(timeout + (dialerFor(URL.parse(text)?.hostname ?? '') ? PROXY_DELAY_MS : 0), outer, async (signal) => {
       const seen = new Set<string>()
       for (let url = parseUrl(text); seen.size <= REDIRECTS && !seen.has(url.href); ) {
@@ -87,6 +90,7 @@ export function createGuardedWeb(deps: GuardedDeps): HttpClient & { close(): voi
         const response = await exchange(url, {
           body,
           limit,
+          idleTimeout,
           signal,
           agent: url.protocol === 'https:' ? secure : plain,
           headers: { 'user-agent': userAgent, ...(typeof headers === 'function' ? await headers(url) : headers) },
@@ -121,6 +125,7 @@ interface Exchange {
   headers: Record<string, string>
   body: Uint8Array | string | undefined
   limit: number
+  idleTimeout: number | undefined
   signal: AbortSignal
 }
 
@@ -156,6 +161,8 @@ function exchange(url: URL, options: Exchange): Promise<HttpResponse> {
       if (request.reusedSocket && !responded && error.code === 'ECONNRESET') exchange(url, options).then(resolve, reject)
       else fail(error)
     })
+    if (options.idleTimeout)
+      request.setTimeout(options.idleTimeout, () => request.destroy(new Error('The connection is silent.')))
     request.end(body)
   })
 }

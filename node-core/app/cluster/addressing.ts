@@ -1,4 +1,5 @@
 /** Finds the account that a request addresses, so that it can run where that account is held. Grants nothing. */
+
 import { hash } from 'node:crypto'
 import type { NodeKey } from '../../account/sessions/index.ts'
 import { createTokens } from '../../account/sessions/tokens.ts'
@@ -7,6 +8,7 @@ import { isVivimError } from '../../contract/errors.ts'
 import { asDid, type Did, fromBase32 } from '../../contract/ids.ts'
 import type { AnonymousRequest } from '../../http/cluster/router.ts'
 import { parseObject } from '../../network/delivery/wire/encoding.ts'
+import { PICKUP_PATH } from '../../network/pickup/wire.ts'
 import type { StoreWith } from '../storage/store.ts'
 import type { Aliases } from './aliases.ts'
 
@@ -15,7 +17,7 @@ const text = (value: unknown): string => (typeof value === 'string' ? value : ''
 const didIn = (url: string): Did | undefined => asDid(/\/actor\/(did:key:\w+)/.exec(url.replaceAll(/%3A/gi, ':'))?.[1])
 
 export function createAddressing(
-  { reader, clock, config }: StoreWith<'clock' | 'config' | 'reader'>,
+  { reader, clock, config, first }: StoreWith<'clock' | 'config' | 'first' | 'reader'>,
   aliases: Aliases,
   nodeKey: NodeKey,
 ) {
@@ -54,6 +56,7 @@ export function createAddressing(
     },
 
     async ofAnonymous({ route, ...request }: AnonymousRequest): Promise<Did | undefined> {
+      if (route === PICKUP_PATH) return first.did
       const [params, query] = [fieldsOf(request.params), fieldsOf(request.query)]
       const named = asDid(params['did']) ?? asDid(query['did'])
       if (named) return named

@@ -8,17 +8,12 @@ const PROBE_TIMEOUT_MS = 3000
 const REMEMBER_MS = 60_000
 
 /** Returns a function that finds out whether requests to the public URL arrive looking as if a local program had made them. */
-export function watchProxy(
-  { publicUrl }: Pick<Config, 'publicUrl'>,
-  needsTor: (host: string) => boolean,
-  clock: Clock,
-): () => Promise<boolean> {
+export function watchProxy({ publicUrl, torOnly }: Pick<Config, 'publicUrl' | 'torOnly'>, clock: Clock): () => Promise<boolean> {
+  if (!publicUrl || torOnly || isOverlayHost(new URL(publicUrl).hostname)) return async () => false
   let checked = -Infinity
   let looksLocal = Promise.resolve(false)
   return () => {
-    if (!publicUrl || clock.monotonic() < checked + REMEMBER_MS) return looksLocal
-    const { hostname } = new URL(publicUrl)
-    if (isOverlayHost(hostname) || needsTor(hostname)) return looksLocal
+    if (clock.monotonic() < checked + REMEMBER_MS) return looksLocal
     checked = clock.monotonic()
     const before = looksLocal
     // A visitor can make the probe fail by using up the rate limit, which the probe shares if the proxy names no clients.

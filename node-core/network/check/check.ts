@@ -59,14 +59,18 @@ const fails = (route: Route, target: string | null, problem: Problem, [text, rem
 })
 
 export function createNetworkCheck(
-  { instance }: ContextWith<'instance'>,
+  { config, instance }: ContextWith<'config' | 'instance'>,
   { delivery, host, mail, stunAnswers }: CheckDeps,
 ): Feature<typeof networkCheck> {
   async function checkMail(account: Did): Promise<RouteCheck[]> {
     const { state } = mail.status(account)
+    const unneeded = off('mail', 'This account has no mailbox. Friends collect their messages from this node’s web address.')
+    if (config.databaseUrl && !config.publicUrl) return [off('mail', 'A cluster has no mailboxes.', 'Set publicUrl.')]
+    if (config.publicUrl && state === 'off') return [unneeded]
     if (state === 'off' || state === 'paused')
       return [off('mail', 'Mailboxes are off, so you and a friend must be online together.', 'vivim connect')]
     const probes = await mail.check(account)
+    if (probes.length === 0 && config.publicUrl) return [unneeded]
     if (probes.length === 0)
       return [
         fails('mail', null, 'unused', [

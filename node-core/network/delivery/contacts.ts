@@ -33,7 +33,7 @@ function mergeCards(a: Card, b: Card): Card {
 }
 const sameRevocations = (a: Card, b: Card): boolean => a.revoked.every((one) => b.revoked.includes(one))
 
-const savedCards = defineCollection({
+export const savedCards = defineCollection({
   name: 'delivery.contact',
   schema: storedSchema,
   merge: (older, newer) => toStored(mergeCards(fromStored(older), fromStored(newer))),

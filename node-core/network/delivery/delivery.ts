@@ -3,7 +3,7 @@
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import { assertAllIndexed } from '../../base/records/index.ts'
 import type { delivery as methods } from '../../contract/api/social/delivery.ts'
-import { VivimError } from '../../contract/errors.ts'
+import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type HttpClient, isLoopbackHost, type TxtLookup } from '../../ports/web.ts'
 import { createAnswerMailer } from './answers/mailer.ts'
@@ -91,6 +91,7 @@ export async function createDelivery(
   const bridges: Bridge[] = []
   const carriers: Carrier[] = []
   const contactListeners: Parameters<Delivery['onContact']>[0][] = []
+  const networkListeners: (() => void)[] = []
   let tunnelUrl: string | undefined
   let mode: NetworkMode = config.network ?? 'off'
 
@@ -229,6 +230,7 @@ export async function createDelivery(
   }
   const retryNow = (instance?: Did): void =>
     tasks.run(`retry ${instance}`, async () => {
+      if (!instance) for (const listener of networkListeners) listener()
       for (const { did } of context.accounts()) {
         if (!(await identities.isHome(did))) continue
         if (!instance) {
@@ -273,6 +275,13 @@ export async function createDelivery(
     seemsOffline: async (account, who) =>
       !lastHeard.isConnected(account, who) && (await contacts.get(account, who))?.mail !== undefined,
     unpark: inbox.parking.unpark,
+    connected: heardFrom,
+    onNetworkChange: (listener) => void networkListeners.push(listener),
+    async admits(account, who) {
+      if (!enabled()) return false
+      const passes = gate.filter({ account, peer: who, direction: 'in', type: '' }).then(() => true)
+      return (await passes.catch(ignoreErrors('forbidden', 'peer-failed'))) ?? false
+    },
     noteTime: clocks.note,
     onContact: (listener) => void contactListeners.push(listener),
     on: inbox.on,

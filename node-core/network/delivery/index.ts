@@ -3,10 +3,11 @@
 export { MAX_MAILED_FILE_BYTES } from './answers/mailer.ts'
 export { requestOrAsk } from './answers/request-or-ask.ts'
 export { answerMessage, type EncodedRequest, encodedRequest, encodeRequest, listName, requestNameOf } from './answers/wire.ts'
+export { savedCards } from './contacts.ts'
 export { createCredentials } from './credentials.ts'
 export { claimedSigner } from './cryptography.ts'
 export { cardChanged } from './maintenance.ts'
-export { responseError } from './outbound/failures.ts'
+export { remoteError, responseError } from './outbound/failures.ts'
 export { Parked } from './parking.ts'
 export type { Unconfirmed } from './repair-types.ts'
 export { RETRY_FOR_MS } from './tables.ts'
@@ -22,7 +23,8 @@ export type {
   TransportHost,
 } from './types.ts'
 export { compareCards, verifyCard } from './wire/card.ts'
-export { fromCbor, toCbor } from './wire/encoding.ts'
+export { CLOCK_SKEW_MS, fromCbor, toCbor } from './wire/encoding.ts'
+export { MAX_ENVELOPE_BYTES } from './wire/envelope.ts'
 export {
   type ActorId,
   defineMessage,

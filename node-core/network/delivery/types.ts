@@ -294,6 +294,12 @@ export interface TransportHost extends Delivery {
   addressesChanged(): void
   /** The cards of the people that the account has sent messages to. */
   contacts(account: Did): Promise<Contact[]>
+  /** Whether the opt-in and the account's blocks let a message from this contact in. */
+  admits(account: Did, who: Did): Promise<boolean>
+  /** Says that the home node of `who` has connected, so that what waits for them is sent now. */
+  connected(account: Did, who: Did): Promise<void>
+  /** Calls `listener` when the mode, the public URL or the computer's network has changed. */
+  onNetworkChange(listener: () => void): void
   /** Notes the time on another node's clock. */
   noteTime(source: string, time: number): void
   /** Applies a mode that was changed at run time. The caller stores the setting. */

@@ -1,0 +1,94 @@
+/** The procedures of docs/operating/upgrade.md and backup.md, with the built command. */
+import { existsSync, utimesSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it, vi } from 'vitest'
+import { httpCaller, redeem, signInWithPhrase, signUp } from '../kit/nodes/hosting.ts'
+import { newMachine } from '../kit/nodes/machine.ts'
+import { releasedMachine } from '../kit/nodes/released-node.ts'
+import { requires } from '../kit/requires.ts'
+
+vi.setConfig({ testTimeout: 300_000 })
+
+it('announces the copy from an upgrade, goes back to the release with it, and removes it after a week', async (context) => {
+  await requires(context, 'release')
+  await using old = await releasedMachine()
+  await using current = await newMachine()
+  const same = { data: old.data }
+  let node = await old.serve()
+  let user = await redeem(node.origin, node.link)
+  const before = await user.call('library.capture', { text: 'Before the upgrade' })
+  const { token } = await user.call('tokens.create', { name: 'script' })
+  await node.stop()
+
+  node = await current.serve([], same)
+  expect(node.output()).toMatch(/kept a copy of the database.*until it is removed on/)
+  user = await redeem(node.origin, node.link)
+  await user.call('library.capture', { text: 'After the upgrade' })
+  const hosted = await signUp(node.origin, (await user.call('hosting.create-invite', {})).code)
+  expect((await hosted.call('upgrade-copies.list', {})).items).toEqual([
+    { created: expect.any(Number), expires: expect.any(Number) },
+  ])
+  await expect(hosted.call('upgrade-copies.remove', {})).rejects.toMatchObject({ code: 'forbidden' })
+  expect((await current.done(['delete', before.id, '--yes'], same)).stderr).toContain('vivim backups remove-copy')
+  expect((await current.vivim(['backups', 'roll-back', '--yes'], same)).code).toBe(1)
+  await node.stop()
+
+  const { kept } = (await current.done(['backups', 'roll-back', '--yes', '--json'], same)).json()
+  node = await old.serve()
+  user = await redeem(node.origin, node.link)
+  expect((await user.call('conversations.list', {})).items.map(({ id }) => id)).toEqual([before.id])
+  await expect(httpCaller(node.origin, token).call('account.get', {})).rejects.toMatchObject({ status: 401 })
+  await user.call('library.capture', { text: 'After going back' })
+  await old.done(['doctor', '--verify'])
+  await node.stop()
+
+  const eightDaysAgo = new Date(Date.now() - 8 * 86_400_000)
+  utimesSync(kept, eightDaysAgo, eightDaysAgo)
+  await current.serve([], same)
+  const { upgradeCopies } = (await current.done(['status', '--json'], same)).json()
+  expect(upgradeCopies).toMatchObject([{ kind: 'before' }])
+  await current.done(['backups', 'remove-copy'], same)
+  expect([kept, upgradeCopies[0].path].filter(existsSync)).toEqual([])
+})
+
+it('lets each user of a restored host unlock their account while it runs, and says until then that it is locked', async () => {
+  await using lost = await newMachine()
+  const first = await lost.serve()
+  const { code } = await (await redeem(first.origin, first.link)).call('hosting.create-invite', { uses: 2 })
+  const [one, other] = [await signUp(first.origin, code), await signUp(first.origin, code)]
+  const { id } = await one.call('library.capture', { text: 'Kept marmot' })
+  for (const group of [
+    ['backups', 'show'],
+    ['tunnel', 'status'],
+  ])
+    await lost.done(group)
+  const [backup, phraseFile] = [join(lost.folder, 'host.backup'), join(lost.folder, 'phrase')]
+  writeFileSync(phraseFile, (await lost.done(['account', 'phrase', '--json'])).json().phrase)
+  await lost.done(['backup', backup])
+  await first.stop()
+
+  await using machine = await newMachine()
+  expect((await machine.done(['restore', backup, '--phrase-file', phraseFile])).stderr).toMatch(
+    /Left to do.*no settings.*backups set.*Unlock 2 other accounts/s,
+  )
+  const node = await machine.serve()
+  const operator = await redeem(node.origin, node.link)
+  const states = async () => (await operator.call('hosting.accounts', {})).items.map(({ state }) => state)
+  expect(await states()).toEqual(['active', 'locked', 'locked'])
+  expect(await machine.vivim(['doctor', '--verify'])).toMatchObject({
+    code: 3,
+    stdout: expect.stringContaining(`${one.did} was left out`),
+  })
+
+  const [user] = await Promise.all([signInWithPhrase(node.origin, one.phrase), signInWithPhrase(node.origin, one.phrase)])
+  expect((await user.call('conversations.list', {})).items).toMatchObject([{ id }])
+  await user.call('library.capture', { text: 'New marmot' })
+  expect((await user.call('search.find', { q: 'marmot' })).total).toBe(2)
+  await operator.call('hosting.edit', { did: other.did, suspended: true })
+  await expect(signInWithPhrase(node.origin, other.phrase)).rejects.toMatchObject({ code: 'account-suspended' })
+  await operator.call('hosting.edit', { did: other.did, suspended: false })
+  expect(await states()).toEqual(['active', 'active', 'locked'])
+  writeFileSync(phraseFile, other.phrase)
+  await machine.done(['account', 'recover', '--phrase-file', phraseFile])
+  await machine.done(['doctor', '--verify'])
+})
