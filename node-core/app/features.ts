@@ -347,7 +347,7 @@ export const features = featureList<Core>()
   // After the features that handle messages, so that it starts after them and stops before them.
   .add('pickup', {
     async create(context, { delivery }) {
-      const { blocks } = await import('../social/people/records.ts')
+      const { blocked: blocks } = await import('../social/people/collections.ts')
       return (await import('../network/pickup/collector.ts')).createCollector(context, { delivery, blocks })
     },
   })

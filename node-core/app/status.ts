@@ -43,7 +43,7 @@ export function createStatus(
   registerMetrics(metrics, store, imports, sync)
   return {
     handlers: {
-      'doctor.proxy': () => ({ publicUrl: config.publicUrl ?? null, trustedProxies: [...config.trustedProxies] }),
+      'doctor.proxy': async () => ({ publicUrl: config.publicUrl ?? null, trustedProxies: [...config.trustedProxies] }),
       ...statusHandlers({
         reader,
         writer,

@@ -1,4 +1,4 @@
-# One node behind Caddy, with a relay and coturn. README.md has the steps.
+# One node behind Caddy, with a relay and coturn. docs/operating/install.md has the steps.
 name: vivim
 
 x-vivim: &vivim

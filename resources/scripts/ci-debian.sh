@@ -17,8 +17,8 @@ packages="$packages snac2 dnsmasq-base curl openssl"
 packages="$packages nftables coturn miniupnpd-nftables"
 # Tunnel providers, a test certificate authority and an HTTP/3 client.
 packages="$packages openssh-client openssh-server tor i2pd pebble ngtcp2-client"
-# A reverse proxy.
-packages="$packages nginx"
+# A reverse proxy, and the tools that build the container image.
+packages="$packages nginx buildah debootstrap"
 # Mail relays.
 packages="$packages postfix dovecot-imapd dovecot-lmtpd"
 # The cluster.

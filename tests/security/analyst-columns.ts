@@ -44,7 +44,7 @@ export const columns: Record<string, Record<string, Kind>> = {
   delivery_seen: { account: 'number', name: 'once', created: 'number' },
   delivery_contact: { account: 'number', name: 'once', created: 'number', sealed: 'sealed' },
   mls_session: { account: 'number', name: 'once', sealed: 'sealed' },
-  pickup_waiting: { account: 'number', name: 'once', node: 'once', sealed: 'sealed', created: 'number' },
+  pickup_waiting: { account: 'number', name: 'once', node: 'random', sealed: 'sealed', created: 'number' },
   delivery_home: { account: 'number', device: 'public' },
   invite_code: {
     id: 'once',

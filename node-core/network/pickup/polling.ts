@@ -97,7 +97,7 @@ export function startPolling(
   }
 
   let failures = 0
-  const retryDelay = (): number => backoff(RETRY_DELAYS, failures++) * (1 + (random(1)[0] ?? 0) / 1024)
+  const retryDelay = (): number => backoff(RETRY_DELAYS, ++failures) * (1 + (random(1)[0] ?? 0) / 1024)
 
   /** Polls until the connection ends. Returns the pause before the next one. */
   async function collect(): Promise<number> {

@@ -1,4 +1,4 @@
-# Three nodes behind HAProxy, on three PostgreSQL servers that Patroni and etcd manage. ../README.md has the steps.
+# Three nodes behind HAProxy, on three PostgreSQL servers that Patroni and etcd manage. docs/operating/cluster.md has the steps.
 # On one machine this survives the loss of any container, but not of the machine.
 name: vivim-cluster
 

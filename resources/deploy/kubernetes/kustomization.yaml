@@ -1,4 +1,4 @@
-# Three nodes on an existing PostgreSQL, Redis and S3 bucket. ../README.md lists the Secret that they need.
+# Three nodes on an existing PostgreSQL, Redis and S3 bucket. docs/operating/cluster.md lists the Secret that they need.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: vivim

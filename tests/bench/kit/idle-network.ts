@@ -1,18 +1,25 @@
 /** One side of `idle-contacts`: nodes on simulated time, which reach the nodes of another process through its IPC channel. */
+
 import type { EventEmitter } from 'node:events'
 import { rmSync } from 'node:fs'
 import { errorOf, toProblem, VivimError } from '../../../node-core/contract/errors.ts'
 import type { Did } from '../../../node-core/contract/ids.ts'
+import { PICKUP_PATH } from '../../../node-core/network/pickup/wire.ts'
 import { timers } from '../../kit/clock.ts'
+import { throughProxy } from '../../kit/nodes/hosted-friends.ts'
 import { Machine, type Surroundings } from '../../network/simulator/machine.ts'
 import { newFolder } from '../../network/simulator/world.ts'
+import { idleHosts } from './idle-hosts.ts'
 
 type Channel = Pick<EventEmitter, 'on'> & { send?(message: object): unknown }
 type Bytes = Uint8Array | undefined
 /** The calls that one benchmark process can make to the other. */
 interface Calls {
   /** Starts a node, and returns its account and invite link. */
-  add(handle: string): Promise<{ did: Did; link: string }>
+  add(handle: string, place?: { url?: string; hostsPort?: number }): Promise<{ did: Did; link: string }>
+  /** Returns the port of the server that holds polls. */
+  startHosts(): Promise<number>
+  passOnHosts(milliseconds: number): Promise<number>
   follow(account: Did, who: string): Promise<unknown>
   stop(account: Did): Promise<void>
   receive(account: Did, envelope: Uint8Array): Promise<Bytes>
@@ -41,6 +48,10 @@ export function joinNetwork(channel: Channel, hasMailboxes: boolean) {
   }
   const connect: Surroundings['connect'] = (_, { delivery }) => {
     delivery.setMode('lan')
+    // Envelopes take the IPC channel, as in the figure that this one is compared with.
+    const { request } = delivery.http
+    delivery.http.request = (url, options) =>
+      url.endsWith(PICKUP_PATH) ? request(url, options) : Promise.reject(new VivimError('peer-unreachable'))
     delivery.addTransport({
       name: 'direct',
       reaches: () => true,
@@ -55,10 +66,18 @@ export function joinNetwork(channel: Channel, hasMailboxes: boolean) {
     if (!machine?.node) throw new VivimError('peer-unreachable')
     return machine
   }
+  let hosts: Awaited<ReturnType<typeof idleHosts>> | undefined
   const local: Calls = {
-    async add(handle) {
-      const machine = new Machine(handle, { folder, now: () => now, after: time.after, connect })
+    async startHosts() {
+      hosts = await idleHosts()
+      return hosts.port
+    },
+    passOnHosts: async (milliseconds) => (await hosts?.pass(milliseconds)) ?? 0,
+    async add(handle, { url, hostsPort } = {}) {
+      const outbound = hostsPort ? throughProxy(hostsPort) : {}
+      const machine = new Machine(handle, { folder, now: () => now, after: time.after, connect, outbound })
       await machine.start()
+      if (url) machine.node?.delivery.setPublicUrl(url)
       machines.set(machine.did, machine)
       await machine.call('profile.set', { handle })
       return { did: machine.did, link: (await machine.call('delivery.invite', {})).link }

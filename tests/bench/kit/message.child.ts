@@ -1,9 +1,11 @@
 /** The second node of the `message` benchmark. It reports when each message is readable, and answers on request. */
+import { nodeAtHome } from '../../kit/nodes/hosted-friends.ts'
 import { settled, socialNode } from '../../kit/nodes/social-node.ts'
 
 export type Order = { follow: string } | { send: string }
 
-const node = await socialNode({ handle: 'bo' })
+const proxyPort = Number(process.argv[2])
+const node = proxyPort ? await nodeAtHome(proxyPort) : await socialNode({ handle: 'bo' })
 const now = (): string => String(process.hrtime.bigint())
 await node.context.pubsub.subscribe(
   `messages/${node.did}`,
@@ -19,4 +21,4 @@ process.on('message', async (order: Order) => {
   process.send?.(started)
 })
 process.on('disconnect', () => void node.close())
-process.send?.(node.address)
+process.send?.(node.did)

@@ -9,7 +9,7 @@ import { directDialer } from '../../../node-core/adapters/web/connections.ts'
 import type { OutboundAdapters } from '../../../node-core/app/network/outbound.ts'
 import { type SocialNode, type SocialOptions, socialNode } from './social-node.ts'
 
-const pem = (name: string): string => readFileSync(join(import.meta.dirname, `../../fixtures/tls/${name}.pem`), 'utf8')
+export const pem = (name: string): string => readFileSync(join(import.meta.dirname, `../../fixtures/tls/${name}.pem`), 'utf8')
 export const hostSettings = { publicUrl: 'https://good.example', allowLoopbackPeers: false, rateLimit: 100_000 }
 
 /** Gives each connection to the next of the host's processes. */
@@ -31,18 +31,18 @@ export async function tlsProxy(...processes: { url: string }[]) {
   }
 }
 
-/** Every name passes the address guard, and every connection goes to the loopback port that `portFor` gives. */
-export const throughProxy = (portFor: (wanted: number) => number): OutboundAdapters => ({
+/** Every name passes the address guard, and every connection goes to one loopback port. */
+export const throughProxy = (port: number): OutboundAdapters => ({
   authorities: pem('certificate'),
   names: { addressesOf: async () => ['93.184.215.14'] },
-  dial: ({ port }, signal) => directDialer({ host: '127.0.0.1', port: portFor(port), addresses: ['127.0.0.1'] }, signal),
+  dial: (_, signal) => directDialer({ host: '127.0.0.1', port, addresses: ['127.0.0.1'] }, signal),
 })
 
 export async function nodeAtHome(proxyPort: number, { settings, outbound }: SocialOptions = {}): Promise<SocialNode> {
   const node = await socialNode({
     handle: 'home',
     settings: { allowLoopbackPeers: false, ...settings },
-    outbound: { ...throughProxy(() => proxyPort), ...outbound },
+    outbound: { ...throughProxy(proxyPort), ...outbound },
   })
   // The setting would also start a peer.
   node.onStart(({ delivery }) => delivery.setMode('internet'))

@@ -1,6 +1,6 @@
 /** What two friends do, checked in both directions. */
 import { randomBytes } from 'node:crypto'
-import { expect } from 'vitest'
+import { expect, vi } from 'vitest'
 import type { SocialNode } from '../nodes/social-node.ts'
 
 export type Friend = Pick<SocialNode, 'call' | 'did'>
@@ -18,7 +18,10 @@ export async function befriend(inviter: Friend, guest: Friend): Promise<void> {
     [guest, inviter],
     [inviter, guest],
   ] as const)
-    await expect.poll(async () => JSON.stringify(await one.call('people.list', { relation: 'followers' }))).toContain(other.did)
+    await vi.waitUntil(
+      async () => JSON.stringify(await one.call('people.list', { relation: 'followers' })).includes(other.did),
+      30_000,
+    )
 }
 
 export async function shareChatAndRevoke(one: Friend, other: Friend): Promise<void> {

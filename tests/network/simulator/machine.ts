@@ -2,10 +2,12 @@
  * A whole node without threads or sockets: its writer runs in this thread, and its time is simulated. A crash takes an image
  * of the open store, from which the node later starts. What the old node does after that moment has no effect.
  */
+
 import { cpSync, mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { systemRandom as random } from '../../../node-core/adapters/clock.ts'
 import { MemoryKeychain } from '../../../node-core/adapters/keychain-memory/keychain.ts'
+import type { OutboundAdapters } from '../../../node-core/app/network/outbound.ts'
 import { createNode, type VivimNode } from '../../../node-core/app/node.ts'
 import { recoverStore } from '../../../node-core/app/restore/recover.ts'
 import { resetMachineState } from '../../../node-core/app/restore/restore.ts'
@@ -27,6 +29,7 @@ export interface Image {
 export interface Surroundings {
   /** Holds every data directory. */
   readonly folder: string
+  readonly outbound?: OutboundAdapters
   now(): number
   after(milliseconds: number, run: () => void): () => void
   /** Runs at every start. `isAlive` turns false at a crash. */
@@ -84,7 +87,7 @@ export class Machine {
         this.hasChanged = true
         if (isAlive() && this.node && --this.crashIn <= 0) this.#crash(this.node)
       }),
-      outbound: { dial: refuse, names: { addressesOf: async () => [] }, txt: async () => [] },
+      outbound: { dial: refuse, names: { addressesOf: async () => [] }, txt: async () => [], ...this.#world.outbound },
     })
     this.did = node.accounts[0] as Did
     this.node = node
