@@ -1,10 +1,13 @@
 /** The procedures of docs/operating/upgrade.md and backup.md, with the built command. */
+
 import { existsSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, vi } from 'vitest'
+import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { httpCaller, redeem, signInWithPhrase, signUp } from '../kit/nodes/hosting.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { releasedMachine } from '../kit/nodes/released-node.ts'
+import { socketOf } from '../kit/nodes/socket-path.ts'
 import { requires } from '../kit/requires.ts'
 
 vi.setConfig({ testTimeout: 300_000 })
@@ -63,7 +66,7 @@ it('lets each user of a restored host unlock their account while it runs, and sa
   ])
     await lost.done(group)
   const [backup, phraseFile] = [join(lost.folder, 'host.backup'), join(lost.folder, 'phrase')]
-  writeFileSync(phraseFile, (await lost.done(['account', 'phrase', '--json'])).json().phrase)
+  writeFileSync(phraseFile, (await socketClient(socketOf(lost), undefined).call('account.phrase', {})).phrase)
   await lost.done(['backup', backup])
   await first.stop()
 
