@@ -69,6 +69,7 @@ export const variants: Readonly<Record<string, string>> = {
   'network/overlays': 'network/tor-routing',
   'network/phone-webtransport': 'e2e/phone-transports',
   'network/web-address': 'network/tunnel',
+  'network/hosted-homes': 'cluster/operating',
   'system/image': 'package/headless',
   'system/patroni': 'system/cluster-servers',
 }

@@ -35,6 +35,7 @@ it('lets a hosted user and a user without an address share, chat and revoke in b
 })
 
 it('delivers at the home node’s next start a message that the host has stopped retrying', async () => {
+  await settled(host, home)
   await home.stop()
   await writeTo(hosted, home, 'While you were away')
   await expect.poll(failures).toContain('peer-unreachable')

@@ -30,15 +30,18 @@ export async function shareChatAndRevoke(one: Friend, other: Friend): Promise<vo
     [other, one],
   ] as const) {
     // Too large for one message, so the reader has to ask the author's node for it.
-    const text = [...randomBytes(90_000)]
-      .map((byte) => 'abcdefghijklm   '[byte % 16])
-      .join('')
-      .trim()
+    const texts = Array.from({ length: 8 }, () =>
+      [...randomBytes(55_000)]
+        .map((byte) => 'abcdefghijklm   '[byte % 16])
+        .join('')
+        .trim(),
+    )
     const items = []
-    for (const part of ['one', 'two', 'three']) items.push((await author.call('library.capture', { text: `${part} ${text}` })).id)
+    for (const text of texts) items.push((await author.call('library.capture', { text })).id)
     const { id } = await author.call('shares.create', { items, policy: { people: [reader.did] } })
     await expect.poll(() => feedOf(reader)).toContain(id)
-    expect(JSON.stringify(await reader.call('posts.open', { post: id })).includes(text)).toBe(true)
+    const opened = JSON.stringify(await reader.call('posts.open', { post: id }))
+    expect(texts.some((text) => opened.includes(text))).toBe(true)
     await writeTo(author, reader, `About ${id}`)
     await expect.poll(() => chatTextsOf(reader)).toContain(`About ${id}`)
     await author.call('shares.revoke', { share: id })
