@@ -1,7 +1,7 @@
 /** Tells a client how its request arrived. */
 import type { FastifyPluginAsync, FastifyRequest } from 'fastify'
 import { VivimError } from '../contract/errors.ts'
-import { proxyCheck, type SeenRequest } from '../contract/http/proxy-check.ts'
+import { proxyCheck, type SeenRequest } from '../ports/proxy-check.ts'
 import { clientViewOf, looksProxied } from './proxies.ts'
 
 interface ProxyCheckDeps {

@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { connect, createServer } from 'node:net'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream'
-import { expect, it } from 'vitest'
+import { it } from 'vitest'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { changeSettings } from '../../node-core/config/change-settings.ts'
 import { programPath } from '../../resources/cluster/service.ts'
@@ -74,7 +74,7 @@ it('lets a cluster account and a user behind a NAT share, chat and revoke in bot
   const relay = cleanup.use(await mailRelay({ host: internet.publicHost() }))
   const machine = await mailMachine([relay], internet.home('symmetric').host())
   const home = cleanup.use(await userOn(machine, 'home', [], { stunServers: [`${relay.ip}:3478`] }))
-  await machine.done(['connect', '--no-ipfs'])
+  await machine.done(['connect', '--no-ipfs', '--mail-relay', relay.name])
   await connectedToMail(home, 1)
 
   await befriend(hosted, home)

@@ -1,8 +1,8 @@
 /** Sends a request to the node's own public URL. The operator wrote that address, so it may be private, and is not guarded. */
 import { request as plainRequest } from 'node:http'
 import { request as secureRequest } from 'node:https'
-import { attempt } from '../../contract/attempt.ts'
-import { proxyCheck, type SeenRequest, seenRequest } from '../../contract/http/proxy-check.ts'
+import { z } from 'zod'
+import { proxyCheck, type SeenRequest } from '../../ports/proxy-check.ts'
 
 export interface Probe {
   /** 0 if nothing answered. */
@@ -10,6 +10,24 @@ export interface Probe {
   readonly seen?: SeenRequest | undefined
   /** Whether the answer is one of a node's errors. */
   readonly isProblem?: boolean
+}
+
+const seenRequest = z.object({
+  instance: z.string(),
+  looksLocal: z.boolean(),
+  isProxied: z.boolean(),
+  isTrusted: z.boolean(),
+  namesClient: z.boolean(),
+  hasPublicHost: z.boolean(),
+  isSecure: z.boolean(),
+})
+
+function seenIn(text: string): SeenRequest | undefined {
+  try {
+    return seenRequest.parse(JSON.parse(text))
+  } catch {
+    return undefined
+  }
 }
 
 const MAX_ANSWER_LENGTH = 16_384
@@ -44,7 +62,7 @@ export function probeProxy(origin: string, kind: keyof typeof headersOf, signal:
         if (text.length > MAX_ANSWER_LENGTH) response.destroy()
       })
       response.on('close', () => {
-        const seen = attempt(() => seenRequest.parse(JSON.parse(text)))
+        const seen = seenIn(text)
         resolve({ status: response.statusCode ?? 0, seen, isProblem: text.includes('urn:vivim:error:') })
         request.destroy()
       })

@@ -1,10 +1,10 @@
 /** Sends requests through the reverse proxy, and names each mistake in its configuration. */
 import { probeProxy } from '../../../adapters/web/proxy-probe.ts'
 import { ignoreErrors } from '../../../contract/errors.ts'
-import type { SeenRequest } from '../../../contract/http/proxy-check.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { isOverlayHost } from '../../../contract/tunnel.ts'
 import { addressList } from '../../../http/proxies.ts'
+import type { SeenRequest } from '../../../ports/proxy-check.ts'
 import type { NodeClient } from '../../client/client.ts'
 
 export interface Finding {

@@ -1,5 +1,4 @@
 /** The route by which `vivim doctor` learns how a request looks after it has passed the reverse proxy. */
-import { z } from 'zod'
 
 export const proxyCheck = {
   path: '/.well-known/vivim/proxy-check',
@@ -8,13 +7,12 @@ export const proxyCheck = {
 } as const
 
 /** It holds no address of the proxy or of the node, because anyone can ask. */
-export const seenRequest = z.object({
-  instance: z.string(),
-  looksLocal: z.boolean(),
-  isProxied: z.boolean(),
-  isTrusted: z.boolean(),
-  namesClient: z.boolean(),
-  hasPublicHost: z.boolean(),
-  isSecure: z.boolean(),
-})
-export type SeenRequest = z.output<typeof seenRequest>
+export interface SeenRequest {
+  readonly instance: string
+  readonly looksLocal: boolean
+  readonly isProxied: boolean
+  readonly isTrusted: boolean
+  readonly namesClient: boolean
+  readonly hasPublicHost: boolean
+  readonly isSecure: boolean
+}
