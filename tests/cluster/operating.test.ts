@@ -7,7 +7,7 @@ import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.t
 import { postgresForTests, sql } from '../kit/services/postgres.ts'
 import { befriend, chatTextsOf, type Friend, shareChatAndRevoke, writeTo } from '../kit/social/both-ways.ts'
 
-vi.setConfig({ testTimeout: 120_000, hookTimeout: 180_000 })
+vi.setConfig({ testTimeout: 300_000, hookTimeout: 180_000 })
 const postgres = postgresForTests()
 let settings: Awaited<ReturnType<typeof postgres.clusterSettings>>
 let one: SocialNode

@@ -59,7 +59,7 @@ it('lets each user of a restored host unlock their account while it runs, and sa
   const first = await lost.serve()
   const { code } = await (await redeem(first.origin, first.link)).call('hosting.create-invite', { uses: 2 })
   const [one, other] = [await signUp(first.origin, code), await signUp(first.origin, code)]
-  const { id } = await one.call('library.capture', { text: 'Kept marmot' })
+  const { id } = await one.call('library.capture', { title: 'Kept', text: 'Kept marmot' })
   for (const group of [
     ['backups', 'show'],
     ['tunnel', 'status'],
@@ -85,7 +85,7 @@ it('lets each user of a restored host unlock their account while it runs, and sa
 
   const [user] = await Promise.all([signInWithPhrase(node.origin, one.phrase), signInWithPhrase(node.origin, one.phrase)])
   expect((await user.call('conversations.list', {})).items).toMatchObject([{ id }])
-  await user.call('library.capture', { text: 'New marmot' })
+  await user.call('library.capture', { title: 'New', text: 'New marmot' })
   expect((await user.call('search.find', { q: 'marmot' })).total).toBe(2)
   await operator.call('hosting.edit', { did: other.did, suspended: true })
   await expect(signInWithPhrase(node.origin, other.phrase)).rejects.toMatchObject({ code: 'account-suspended' })
