@@ -4,6 +4,7 @@ export {
   DEPTH,
   DIGEST_BYTES,
   digestOf,
+  type Head,
   markOf,
   packDigests,
   pairScope,
@@ -12,4 +13,4 @@ export {
   type Tree,
   unpackDigests,
 } from './tree.ts'
-export type { Answered, Asked, AwaitedFile, Head, Item, Reconcile, SharedScope } from './types.ts'
+export type { Answered, Asked, AwaitedFile, Item, Reconcile, SharedScope } from './types.ts'

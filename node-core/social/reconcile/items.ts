@@ -7,8 +7,8 @@ import type { AskOptions } from './asking.ts'
 import type { Ledger } from './ledger.ts'
 import { MAX_SUBJECTS } from './messages.ts'
 import { emptySketch, MAX_DETAIL, missingFrom, type Sketch, sketch, sketchOf } from './sketch.ts'
-import { markOf, supersedes } from './tree.ts'
-import type { Asked, Head, ItemKind, SharedScope, Topic } from './types.ts'
+import { type Head, markOf, supersedes } from './tree.ts'
+import type { Asked, ItemKind, SharedScope, Topic } from './types.ts'
 
 const MAX_UNCONFIRMED = 100
 /** The room for sketches in a summary. Scopes beyond it get less detail, and then none. */

@@ -10,8 +10,8 @@ import type { Scheduler } from '../../base/scheduler.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Query } from '../../ports/storage.ts'
 import { createLocks } from '../../util/lock.ts'
-import { createTree, supersedes, type Tree } from './tree.ts'
-import type { Head, Item } from './types.ts'
+import { createTree, type Head, supersedes, type Tree } from './tree.ts'
+import type { Item } from './types.ts'
 
 const FLUSH_MS = 500
 const ROWS_PER_STEP = 1000

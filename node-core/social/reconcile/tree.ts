@@ -1,7 +1,16 @@
 /** A hash tree of one scope's items. Pure. */
 import { hash } from 'node:crypto'
 import { VivimError } from '../../contract/errors.ts'
-import type { Head } from './types.ts'
+
+/** Which version of an item a node holds. The highest version wins, and in a tie the tombstone. */
+export interface Head {
+  /** Unique within its scope. */
+  readonly id: string
+  readonly version: number
+  readonly removed: boolean
+  /** The number of the circle key that the item was sent under. Two members compare only the epochs since both had joined. */
+  readonly epoch: number
+}
 
 export const DIGEST_BYTES = 6
 export const DEPTH = 3

@@ -8,17 +8,8 @@ import type { RecordBatch } from '../../base/records/index.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { EncodedRequest, RequestKind, Unconfirmed } from '../../network/delivery/index.ts'
 import type { Summary } from './messages.ts'
-import type { Tree } from './tree.ts'
+import type { Head, Tree } from './tree.ts'
 
-/** Which version of an item a node holds. The highest version wins, and in a tie the tombstone. */
-export interface Head {
-  /** Unique within its scope. */
-  readonly id: string
-  readonly version: number
-  readonly removed: boolean
-  /** The number of the circle key that the item was sent under. Two members compare only the epochs since both had joined. */
-  readonly epoch: number
-}
 export interface Item extends Head {
   readonly scope: string
   /** Data that `ItemKind.provide` needs to pass the item on, such as its author's signature. */
