@@ -147,6 +147,19 @@ it('gives the user of a link the posts since it was made, but none from the time
   expect(await feedIds(di)).toEqual([])
 })
 
+it('gives a former member who is invited again, but uses an older link, no post from the time between', async () => {
+  await using world = await start(4)
+  const [ada, , cy] = world.machines
+  const { link } = await ada.call('invites.create', { circle })
+  await ada.call('circles.remove', { circle, who: cy.did })
+  await world.publish(ada, 'Without Cy', to)
+  await ada.call('circles.invite', { circle, who: cy.did })
+  const id = await world.publish(ada, 'Welcome back', to)
+  await cy.call('invites.accept', { text: link })
+  await world.settle().then(world.settle)
+  expect(await feedIds(cy)).toEqual([id])
+})
+
 it('sends the replies along with a post that a person gets later', async () => {
   await using world = await apart()
   const [ada, bo, , di] = world.machines

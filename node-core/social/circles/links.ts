@@ -73,8 +73,9 @@ export function createLinks(
         const before = findMember(circle, who)
         const register = applyCommand(circle, account, { action: 'invite', who, role: 'member' })
         if (!register) return circle
-        // A link from before a removal must not reveal what was posted after it.
-        const terms = before?.state === 'removed' && before.since > (link?.since ?? 0) ? undefined : link
+        // A link from before a removal must not reveal what was posted after it. A later invitation hides the removal.
+        const mayHaveBeenRemoved = before !== undefined && before.version > 1
+        const terms = mayHaveBeenRemoved && before.since > (link?.since ?? 0) ? undefined : link
         const since = Math.min(register.since, terms?.since ?? Infinity)
         const invited = { ...register, since }
         if (terms && (terms.from === 0 || terms.since === undefined)) grantPosts(batch, circle, who, terms.from)
