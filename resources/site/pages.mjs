@@ -1,5 +1,5 @@
 // @ts-check
-// The site's two pages. They are written in English, and site.js changes to the visitor's language and system.
+// The site's pages. They are written in English. Outside the guide, site.js changes to the visitor's language and system.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { downloads } from '../package/product.mjs'
@@ -43,22 +43,34 @@ ${say('p', `${system}.install`)}${system === 'linux' ? '' : say('p', `${system}.
 <p class="soft">VIVIM ${version} · ${say('a', 'checksums', `href="${escaped(`${repository}/releases/tag/v${version}`)}"`)}</p>`
 }
 
-/** @param {{ base: string, title: string, head?: string, body: string }} page */
-const page = ({ base, title, head = '', body }) => `<!doctype html>
+/** @param {{ base: string, head: string, body: string }} page */
+const frame = ({ base, head, body }) => `<!doctype html>
 <html lang="en"><head><meta charset="utf-8">
 <meta http-equiv="Content-Security-Policy" content="${POLICY}">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="referrer" content="no-referrer">
 <meta name="color-scheme" content="light dark">
 <meta name="description" content="${escaped(messages['en']?.['about'] ?? '')}">
-${head}${say('title', title)}
 <link rel="icon" href="${base}icon.svg"><link rel="stylesheet" href="${base}site.css">
-<script type="application/json" id="messages">${JSON.stringify(messages).replaceAll('<', '\\u003c')}</script>
-<script type="module" src="${base}site.js"></script></head>
-<body><header><a href="${base}"><img src="${base}icon.svg" alt="" width="32" height="32">VIVIM</a></header>
+${head}</head>
+<body><header><a href="${base}"><img src="${base}icon.svg" alt="" width="32" height="32">VIVIM</a>
+${say('a', 'guide', `href="${base}guide/"`)}</header>
 <main>${body}</main>
 <footer>${say('p', 'privacy', 'class="soft"')}</footer></body></html>
 `
+
+/** @param {{ base: string, title: string, head?: string, body: string }} page */
+const page = ({ base, title, head = '', body }) =>
+  frame({
+    base,
+    body,
+    head: `${head}${say('title', title)}
+<script type="application/json" id="messages">${JSON.stringify(messages).replaceAll('<', '\\u003c')}</script>
+<script type="module" src="${base}site.js"></script>`,
+  })
+
+/** @type {(title: string, body: string) => string} */
+export const guidePage = (title, body) => frame({ base: '../', head: `<title>${escaped(title)} · VIVIM</title>`, body })
 
 /** @param {Release} release */
 export const homePage = (release) =>

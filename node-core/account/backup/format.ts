@@ -56,7 +56,7 @@ export function* blocksIn(runs: readonly (readonly [number, number])[]): Generat
 const storeMagic = Buffer.from('VIVB')
 /** Magic, version and length. */
 export const PREFIX = 12
-const VERSION = 1
+export const BACKUP_VERSION = 1
 /** Enough for over ten thousand accounts. */
 const MAX_HEADER_BYTES = 1024 * 1024
 /** Size of the trailing manifest length, in bytes. */
@@ -87,7 +87,7 @@ export async function newHeader(
   const encoded = encode({ salt, keys })
   const front = Buffer.alloc(PREFIX)
   magic.copy(front)
-  front[4] = VERSION
+  front[4] = BACKUP_VERSION
   front.writeUInt32BE(encoded.length, 8)
   const whole = Buffer.concat([front, encoded])
   return { bytes: whole, key: keyOf(secret, whole) }
@@ -97,7 +97,7 @@ export async function newHeader(
 export function headerLength(front: Uint8Array, magic: Buffer = storeMagic): number {
   const view = Buffer.from(front.buffer, front.byteOffset, front.length)
   if (view.length < PREFIX || !view.subarray(0, 4).equals(magic)) throw new VivimError('backup-unknown')
-  if (view[4] !== VERSION) throw new VivimError('backup-too-new', `The backup uses format version ${view[4]}.`)
+  if (view[4] !== BACKUP_VERSION) throw new VivimError('backup-too-new', `The backup uses format version ${view[4]}.`)
   const length = view.readUInt32BE(8)
   if (length === 0 || length > MAX_HEADER_BYTES) throw damaged('The header is corrupt.')
   return length

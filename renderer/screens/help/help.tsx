@@ -1,5 +1,6 @@
 import { type ReactNode, useEffect } from 'react'
 import { Link } from 'wouter'
+import { builtSiteUrl } from '../../../node-core/contract/site.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useMedia } from '../../components/hooks/use-media.ts'
 import { HelpText, Page, PageSection } from '../../components/parts.tsx'
@@ -82,6 +83,15 @@ export default function Help() {
     <Sections>
       {!narrow && list}
       <Page title={text('app.help')} lead={text('help.lead')}>
+        <p>
+          {builtSiteUrl ? (
+            <a href={`${builtSiteUrl}/guide/`} target="_blank" rel="noopener noreferrer">
+              {text('help.guide')}
+            </a>
+          ) : (
+            text('help.guide.source')
+          )}
+        </p>
         {narrow && list}
         {topics.map((topic) => (
           <div key={topic} id={`help-${topic}`} className={css.topic}>

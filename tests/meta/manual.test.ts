@@ -1,0 +1,84 @@
+/** Checks the manual against the code, and its links against the files. */
+import { existsSync, globSync, readdirSync, readFileSync } from 'node:fs'
+import { mkdtempDisposable } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { expect, it } from 'vitest'
+import { BACKUP_VERSION } from '../../node-core/account/backup/format.ts'
+import { migrations } from '../../node-core/app/migrations.ts'
+import { topics } from '../../node-core/bin/commands/index.ts'
+import { settings, variableOf } from '../../node-core/config/config.ts'
+import { exportVersion } from '../../node-core/contract/library/export.ts'
+import { anchorOf, writeGuide } from '../../resources/site/guide.mjs'
+
+const root = join(import.meta.dirname, '../..')
+const read = (path: string) => readFileSync(join(root, path), 'utf8')
+const pages = globSync(['*.md', 'docs/**/*.md', 'resources/**/*.md'], { cwd: root })
+const prose = (path: string) => read(path).replaceAll(/^ *```.*?^ *```/gms, '')
+const captures = (text: string, pattern: RegExp) => [...text.matchAll(pattern)].map(([, first = '']) => first)
+
+const links = pages.flatMap((page) =>
+  captures(prose(page).replaceAll(/`[^`\n]*`/g, ''), /\]\(([^):\s]+)\)/g).map((link) => {
+    const [path, anchor] = link.split('#')
+    return { page, target: path ? join(dirname(page), path) : page, anchor }
+  }),
+)
+
+it('links only to files and headings that exist', () => {
+  const headings = (page: string) => captures(prose(page), /^#+ (.*)$/gm).map(anchorOf)
+  const broken = links.filter(
+    ({ target, anchor }) => !existsSync(join(root, target)) || (anchor && !headings(target).includes(anchor)),
+  )
+  expect(broken).toEqual([])
+})
+
+it('lists every page in the index of its folder', () => {
+  const isListed = (path: string) =>
+    links.some(({ page, target }) => page === join(dirname(path), 'README.md') && target === path)
+  expect(pages.filter((path) => path.startsWith('docs') && !path.endsWith('README.md') && !isListed(path))).toEqual([])
+})
+
+it('lists every command (run this file with -u to write the page)', async () => {
+  const cell = (text: string) => text.trim().replaceAll('|', '\\|')
+  const sections = topics.map(({ title, commands }) => {
+    const rows = commands.map(({ name, words, summary }) => `| \`${cell(`vivim ${name} ${words}`)}\` | ${cell(summary)} |`)
+    return [`## ${title}`, '', '| Command | What it does |', '| --- | --- |', ...rows, ''].join('\n')
+  })
+  const [introduction] = read('docs/reference/commands.md').split('\n## ')
+  await expect([introduction, ...sections].join('\n')).toMatchFileSnapshot(join(root, 'docs/reference/commands.md'))
+})
+
+it('names only commands that exist', () => {
+  const known = new Set(['help', ...topics.flatMap(({ commands }) => commands.map(({ name }) => name.split(' ')[0]))])
+  const named = pages.flatMap((page) => captures(read(page), /(?:^|`)vivim ([a-z][a-z-]*)/gm))
+  expect(named.filter((name) => !known.has(name))).toEqual([])
+})
+
+it('lists every setting with its variable', () => {
+  const rows = read('docs/reference/configuration.md').matchAll(/^\| `(\w+)` +\| `(VIVIM_\w+)`/gm)
+  expect(Object.fromEntries([...rows].map(([, key, variable]) => [key, variable]))).toEqual(
+    Object.fromEntries(Object.keys(settings.shape).map((key) => [key, variableOf(key)])),
+  )
+})
+
+it('states the current version of each stored format', () => {
+  const rows = read('docs/reference/protocol.md').matchAll(/^\| ([A-Za-z ]+?) +\| (\d+)/gm)
+  expect(Object.fromEntries([...rows].map(([, format, version]) => [format, Number(version)]))).toMatchObject({
+    'Store schema': migrations.at(-1)?.version,
+    'Backup': BACKUP_VERSION,
+    'Export': exportVersion,
+    'Browser database': Number(captures(read('renderer/offline/database.ts'), /\.version\((\d+)\)/g).at(-1)),
+  })
+})
+
+it('publishes the guide with working links and pictures', async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'vivim-guide-'))
+  writeGuide(folder.path, { version: '1.0.0', repository: 'https://example.org/vivim' })
+  const published = (name: string) => readFileSync(join(folder.path, name), 'utf8')
+  expect(published('index.html')).toContain('href="https://example.org/vivim/blob/v1.0.0/docs/reference/README.md"')
+  for (const page of readdirSync(folder.path).filter((name) => name.endsWith('.html')))
+    for (const link of captures(published(page), /(?:href|src)="([\w#][^":]*)"/g)) {
+      const [file, anchor] = link.split('#')
+      expect(published(file || page)).toContain(anchor ? `id="${anchor}"` : '')
+    }
+})
