@@ -87,7 +87,8 @@ async function dev(/** @type {string[]} */ args) {
 }
 
 /** A benchmark of tests/bench by its name; it prints JSON. */
-async function bench(/** @type {string[]} */ [name, ...args]) {
+async function bench(/** @type {string[]} */ given) {
+  const [name, ...args] = given[0]?.startsWith('--against') ? ['against', ...given] : given
   const folder = join(root, 'tests/bench')
   const names = existsSync(folder) ? readdirSync(folder).filter((file) => /^[a-z-]+\.ts$/.test(file)) : []
   if (!name || !names.includes(`${name}.ts`)) {

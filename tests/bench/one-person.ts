@@ -8,13 +8,12 @@ import { readdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { freePort } from '../../resources/cluster/service.ts'
-import { type Pds, pdsPost, pdsVersion, startPds } from './kit/baselines/pds.ts'
+import { pdsPost, pdsVersion, startPds } from './kit/baselines/pds.ts'
 import { benchFolder, runFolder } from './kit/exports.ts'
 import { median, printFigures, rounded, say, timed } from './kit/figures.ts'
-import { openLoad, type Request } from './kit/load.ts'
+import { cpuPerPage, nextText, oneAtATime, publicPost } from './kit/one-at-a-time.ts'
 import { readOptions } from './kit/options.ts'
 import { type Served, serve } from './kit/served.ts'
-import { processorTime, quiet } from './kit/stored.ts'
 
 const PAGE = 20
 const PDS_PAGE = 50
@@ -25,21 +24,6 @@ const pdsPage = z.object({ records: z.array(z.unknown()).nonempty(), cursor: z.s
 const { size, rounds, has } = readOptions({ size: 400, seed: 1, rounds: 5 }, ['profile'])
 const pages = Math.max(1, Math.floor((size * rounds) / PDS_PAGE))
 if (size * rounds < PAGE) throw new RangeError(`A page needs ${PAGE} posts.`)
-
-let written = 0
-const nextText = (): string => `Post ${written++}. `.padEnd(100, 'Ask the model for its sources, then read them. ')
-const ourPost = (): Request => ({
-  path: '/api/v1/shares',
-  json: JSON.stringify({ items: [], comment: nextText(), policy: { public: true } }),
-})
-
-/** Sends requests one at a time. Returns the median duration, and the server's CPU time for each, in milliseconds. */
-async function oneAtATime(server: Served | Pds, count: number, next: () => Request): Promise<{ ms: number; cpuMs: number }> {
-  const load = await openLoad(server.origin, { authorization: `Bearer ${server.token}` }, 1)
-  const before = processorTime(server.pid)
-  const times = await load.run(count, next).finally(load.close)
-  return { ms: rounded(median(times)), cpuMs: rounded(((processorTime(server.pid) - before) * 1000) / count) }
-}
 
 async function bytesIn(folder: string): Promise<number> {
   const files = await Promise.all((await readdir(folder, { recursive: true })).map((name) => stat(join(folder, name))))
@@ -70,7 +54,10 @@ const empty = await bytesIn(join(folder, 'node/data'))
 const post = await withNode(async (node) => {
   const runs = []
   for (let round = 0; round < rounds; round++)
-    runs.push({ ours: await oneAtATime(node, size, ourPost), pds: await oneAtATime(pds, size, () => pdsPost(pds, nextText())) })
+    runs.push({
+      ours: await oneAtATime(node, size, publicPost),
+      pds: await oneAtATime(pds, size, () => pdsPost(pds, nextText())),
+    })
   return {
     ms: median(runs.map(({ ours }) => ours.ms)),
     cpuMs: median(runs.map(({ ours }) => ours.cpuMs)),
@@ -80,23 +67,12 @@ const post = await withNode(async (node) => {
 })
 const postBytes = Math.round(((await bytesIn(join(folder, 'node/data'))) - empty) / (size * rounds))
 
-/** Follows a list's cursor on a server that has just started. Returns the CPU time for a page, in milliseconds. */
-async function scroll(server: Served | Pds, path: string, cursorOf: (page: unknown) => string | null): Promise<number> {
-  // The background work that follows a start is no part of reading a page.
-  await quiet(server)
-  let cursor = ''
-  const read = (body: Buffer): void => {
-    cursor = `&cursor=${encodeURIComponent(cursorOf(JSON.parse(body.toString())) ?? '')}`
-  }
-  return (await oneAtATime(server, pages, () => ({ path: path + cursor, read }))).cpuMs
-}
-
 const restarts: Record<'page' | 'pdsStart' | 'pdsPage', number>[] = []
 for (let round = 0; round < rounds; round++)
   restarts.push({
-    page: await withNode((node) => scroll(node, `/api/v1/feed?limit=${PAGE}`, (body) => feedPage.parse(body).next)),
+    page: await withNode((node) => cpuPerPage(node, pages, `/api/v1/feed?limit=${PAGE}`, (body) => feedPage.parse(body).next)),
     pdsStart: await pds.restart(),
-    pdsPage: await scroll(pds, pds.list, (body) => pdsPage.parse(body).cursor),
+    pdsPage: await cpuPerPage(pds, pages, pds.list, (body) => pdsPage.parse(body).cursor),
   })
 const of = (figure: keyof (typeof restarts)[number]): number => rounded(median(restarts.map((one) => one[figure])))
 const page = { cpuMs: of('page'), pdsCpuMs: of('pdsPage') }

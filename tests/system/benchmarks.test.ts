@@ -19,6 +19,7 @@ const DEFAULT_SIZE = 20
 /** Messages that a library needs to have rare words. */
 const LIBRARY = 5000
 const setups: Record<string, { size?: number; args?: string[]; needs?: Requirement[]; programs?: readonly string[] }> = {
+  'against': { size: 200, needs: ['release'] },
   'capture': { needs: ['chromium'] },
   'chat-catch-up': { size: 200 },
   'cluster': { programs: postgresPrograms },

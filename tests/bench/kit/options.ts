@@ -14,14 +14,18 @@ export interface Options {
 export function readOptions<Switch extends string = never>(
   defaults: Options,
   switches: readonly Switch[] = [],
+  texts: readonly string[] = [],
 ): Options & {
   has(name: Switch): boolean
+  /** The value of an option in `texts`. */
+  textOf(name: string): string | undefined
   /** Shrinks another count of the benchmark in proportion when `--size` is below its default. */
   scaled(count: number, least?: number): number
 } {
   const own = Object.fromEntries(switches.map((name) => [name, { type: 'boolean' } as const]))
+  const withText = Object.fromEntries(texts.map((name) => [name, { type: 'string' } as const]))
   const { values } = parseArgs({
-    options: { ...own, size: { type: 'string' }, seed: { type: 'string' }, rounds: { type: 'string' } },
+    options: { ...own, ...withText, size: { type: 'string' }, seed: { type: 'string' }, rounds: { type: 'string' } },
   })
   const numberOf = (text: string | undefined, otherwise: number): number => {
     const number = text === undefined ? otherwise : Number(text.replaceAll('_', ''))
@@ -34,6 +38,7 @@ export function readOptions<Switch extends string = never>(
     seed: numberOf(values.seed, defaults.seed),
     rounds: numberOf(values.rounds, defaults.rounds),
     has: (name) => name in values,
+    textOf: (name) => new Map(Object.entries(values)).get(name),
     scaled: (count, least = 1) => Math.max(least, Math.ceil(count * Math.min(1, size / defaults.size))),
   }
 }

@@ -37,9 +37,10 @@ export async function serve(
   folder: string,
   flags: readonly string[] = [],
   options: readonly string[] = ['--port', '0'],
+  built: string = program,
 ): Promise<Served> {
   await mkdir(folder, { recursive: true, mode: 0o700 })
-  const { child, output } = await startProcess(folder, flags, options)
+  const { child, output } = await startProcess(folder, flags, options, built)
   return await attach(child, new URL(output), join(folder, 'data'))
 }
 
@@ -101,10 +102,11 @@ async function startProcess(
   folder: string,
   flags: readonly string[],
   options: readonly string[],
+  built: string,
 ): Promise<{ child: ChildProcess; output: string }> {
   const passphrase = join(folder, 'passphrase')
   await writeFile(passphrase, 'correct horse battery staple\n', { mode: 0o600 })
-  const args = [program, 'serve', ...options, '--data', join(folder, 'data'), '--passphrase-file', passphrase]
+  const args = [built, 'serve', ...options, '--data', join(folder, 'data'), '--passphrase-file', passphrase]
   const child = spawn(process.execPath, [...flags, ...args], {
     stdio: ['ignore', 'pipe', 'pipe'],
     // as resources/scripts/runtime.mjs starts it

@@ -8,7 +8,7 @@ import { promisify } from 'node:util'
 import { type Machine, type MachineOptions, newMachine } from './machine.ts'
 
 /** The current release. */
-const COMMIT = '625dfd63'
+export const RELEASE_COMMIT = '625dfd63'
 const root = join(import.meta.dirname, '../../..')
 /** Inside `node_modules`, so that the bundle finds the installed native modules. */
 const folderOf = (commit: string): string => join(root, 'node_modules/.cache/vivim', `release-${commit}`)
@@ -17,9 +17,12 @@ const run = promisify(execFile)
 
 /** Why the release cannot be built here, or undefined if it can. */
 export function releaseMissing(): string | undefined {
-  if (existsSync(programOf(COMMIT)) || spawnSync('git', ['cat-file', '-e', `${COMMIT}^{commit}`], { cwd: root }).status === 0)
+  if (
+    existsSync(programOf(RELEASE_COMMIT)) ||
+    spawnSync('git', ['cat-file', '-e', `${RELEASE_COMMIT}^{commit}`], { cwd: root }).status === 0
+  )
     return
-  return `this clone lacks the release commit ${COMMIT} (try git fetch --unshallow)`
+  return `this clone lacks the release commit ${RELEASE_COMMIT} (try git fetch --unshallow)`
 }
 
 async function build(commit: string): Promise<void> {
@@ -49,9 +52,14 @@ async function build(commit: string): Promise<void> {
 
 const building = new Map<string, Promise<void>>()
 
-/** A machine whose `vivim` command is the release. It has no UI. Call `requires(context, 'release')` first. */
-export async function releasedMachine(options: MachineOptions = {}, commit = COMMIT): Promise<Machine> {
+/** The path of a commit's `vivim` command, which is built on first use. */
+export async function builtProgram(commit: string): Promise<string> {
   if (!building.has(commit)) building.set(commit, build(commit))
   await building.get(commit)
-  return newMachine({ ...options, program: programOf(commit) })
+  return programOf(commit)
+}
+
+/** A machine whose `vivim` command is the release. It has no UI. Call `requires(context, 'release')` first. */
+export async function releasedMachine(options: MachineOptions = {}, commit = RELEASE_COMMIT): Promise<Machine> {
+  return newMachine({ ...options, program: await builtProgram(commit) })
 }
