@@ -82,3 +82,9 @@ it('publishes the guide with working links and pictures', async () => {
       expect(published(file || page)).toContain(anchor ? `id="${anchor}"` : '')
     }
 })
+
+it('uses bold type in the guide only for labels that the app has', () => {
+  const texts = globSync('{renderer/messages/en/*.json,renderer/extension/**/*.{json,ts,html}}', { cwd: root }).map(read).join()
+  const labels = globSync('docs/guide/*.md', { cwd: root }).flatMap((page) => captures(read(page), /\*\*(.+?)\*\*/g))
+  expect(labels.filter((label) => !texts.includes(label))).toEqual([])
+})
