@@ -104,6 +104,19 @@ describe('a user on someone else’s node', () => {
     expect(userMayCall(hostedAccess, 'feed.reset', { ...added, scope: 'node' }, { invited: false })).toBe(false)
   })
 
+  it('is not offered the name model, and can neither install nor remove it', async () => {
+    const [operator, user] = [await redeem(node.url, node.node.link()), await newUser()]
+    const model = 'names'
+    for (const name of ['models.install', 'models.remove'] as const)
+      await expect(user.call(name, { model }), name).rejects.toMatchObject(failure('forbidden'))
+    expect((await user.call('models.list', {})).items).toMatchObject([{ state: 'absent', mayInstall: false, offered: false }])
+
+    expect((await operator.call('models.list', {})).items).toMatchObject([{ mayInstall: true, offered: true }])
+    await expect(operator.call('models.install', { model, from: node.data })).rejects.toMatchObject(failure('forbidden'))
+    expect(await operator.call('models.install', { model })).toMatchObject({ state: 'installing' })
+    await operator.call('models.remove', { model })
+  })
+
   it('sees no server path or other account’s DID in the node status, and cannot read another user’s conversation', async () => {
     const [user, other] = [await newUser(), await newUser()]
     const { id: conversation } = await other.call('library.capture', { text: 'private to the other user' })

@@ -96,6 +96,12 @@ it('keeps the rules working with a damaged model, and sends nothing that was to 
   await expect(node.call('shares.create', { items: source.items, accept: ['unlisted'], policy })).rejects.toMatchObject(refused)
   await expect(node.call('shares.file', source)).rejects.toMatchObject(refused)
   await expect(node.call('chats.send', { chat, share: source })).rejects.toMatchObject(refused)
+  await expect(node.call('shares.invite', source)).rejects.toMatchObject(refused)
+
+  const { invite } = await node.call('shares.invite', { ...source, nameModel: 'skip' })
+  const { html } = await node.call('shares.invite-file', { link: invite.link })
+  expect(html).toContain('is bored')
+  expect(html).not.toMatch(/\bTheo\b/)
 
   const { id: share } = await node.call('shares.create', { ...source, policy, nameModel: 'skip' })
   session.turn('and tendayi too', 'Yes.')
