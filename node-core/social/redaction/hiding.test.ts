@@ -102,6 +102,29 @@ it('hides the model’s find under the same number without the model, when later
   ])
 })
 
+it.each([
+  ['it went to <fatima al-sayed> today', 'fatima'],
+  ['it went to <joost van der meulen> today', 'joost'],
+  ["it went to <o'connell> today", 'connell'],
+  ['it went to <niamh o’driscoll> today', 'niamh'],
+  ['it got <tendai> van hire today', 'tendai'],
+])('hides the whole name in %j when the model marks only “%s”', async (marked, found) => {
+  const text = marked.replaceAll(/[<>]/g, '')
+  const { texts } = await scan([text], { scored: [scoring(text, found)], hidePersonal: true })
+  expect(texts).toEqual([marked.replace(/<.*>/, '[redacted name 1]')])
+})
+
+it('puts “Hope” after a greeting in neither list, even if the model marks it', async () => {
+  const text = 'Hi Anna, Hope all is well.'
+  const { uncertain, otherWords } = await scan([text], { scored: [scoring(text, 'Hope')] })
+  expect([...uncertain, ...otherWords].map((find) => find.text)).toEqual(['Anna'])
+})
+
+it('reads prose that ends like a statement of code', () => {
+  const prose = 'Ilse Vondrak (the "Tenant");\ncc: "tendai moyo";'
+  expect([...passagesOf([{ text: `${prose}\nawait send(Frobnicator);\n  return "Quux";` }])]).toEqual([prose])
+})
+
 it('takes only the user’s prose for passages, and splits a long text without losing any', () => {
   const long = 'One more sentence. '.repeat(300)
   const passages = passagesOf([

@@ -7,14 +7,20 @@ const fence = /^ {0,3}(`{3,}|~{3,}) *([\w+#-]*)[^`]*$/
 /** People also put a letter between fences, to set it apart from their question. */
 const proseLanguage = /^(?:te?xt|plain(?:text)?|md|markdown|e?mail)?$/i
 const codeLine =
-  /^\s{0,80}(?:[})\]]+[;,]?\s*$|(?:const|let|var) \w+ ?[=:]|(?:def|function|func|fn|class) \w+ ?[(:{]|import [\w{*].*['";]|import [\w.]+$|from \S+ import |#include|\$ \w|at \S+ ?\(.*:\d|[\w.[\]]+ [+:]?= \S|[\w.]+\(.*\)$|SELECT .* FROM )|(?:\{|[)\]"'];)\s?$/
+  /^\s{0,80}(?:[})\]]+[;,]?\s*$|(?:const|let|var) \w+ ?[=:]|(?:def|function|func|fn|class) \w+ ?[(:{]|import [\w{*].*['";]|import [\w.]+$|from \S+ import |#include|\$ \w|at \S+ ?\(.*:\d|[\w.[\]]+ [+:]?= \S|[\w.]+\(.*\)$|SELECT .* FROM )|\{\s?$/
+const statementEnd = /[)\]"'];\s?$/
+/** A clause of a contract or a list of recipients also ends like a statement, but has no call, index or assignment. */
+const statementSign = /\w[([](?!s\))|=|^\s*(?:return|echo|export|throw|yield|\}) /
 const notProse = /`[^`\n]{1,80}`|\b(?:https?:\/\/|data:\w+\/)\S+|(?<![!-~])[!-~]{80,}/g
+
+const isCodeLine = (line: string): boolean =>
+  line.length < 300 && (codeLine.test(line) || (statementEnd.test(line) && statementSign.test(line)))
 
 function withoutCode(message: string): string {
   let open: { marks: string; isCode: boolean } | undefined
   const lines = message.split('\n').filter((line) => {
     const [, marks, language = ''] = (line.length < 200 && fence.exec(line)) || []
-    if (!marks) return !open?.isCode && line.trim() !== '' && !(line.length < 300 && codeLine.test(line))
+    if (!marks) return !open?.isCode && line.trim() !== '' && !isCodeLine(line)
     if (!open) open = { marks, isCode: !proseLanguage.test(language) }
     else if (marks.startsWith(open.marks)) open = undefined
     return false

@@ -4,7 +4,7 @@ import { before, matchAt } from '../detect/spans.ts'
 import type { ScoredWord } from '../model/inference.ts'
 import { around, firstPerson, precededBy, words } from './context.ts'
 import { fold, isOrdinary, type Lexicon, rarelyNames } from './lexicon.ts'
-import { isUpper } from './name-forms.ts'
+import { isUpper, opensWish } from './name-forms.ts'
 import { isRole, notName, particle } from './names.ts'
 
 export interface ScoredPassage {
@@ -28,7 +28,8 @@ const career = words(
   'work(?:s|ed|ing)? stud(?:y|ies|ied|ying|ent) intern(?:ship|ed)? job role position employed graduated? degree',
 )
 const followsCareer = precededBy(String.raw`${career}(?: [\p{L}-]{1,25}){0,5} (?:at|for|from|by)(?: the)? `)
-const nextWord = / (\p{L}{2,24})(?![\p{L}\d@:])/uy
+const nextWord = new RegExp(String.raw` ((?:${particle}[ -]){0,2}|[od]['’])(\p{L}{2,24})(?![\p{L}\d@:])`, 'iuy')
+const followsPrefix = precededBy(String.raw`(?<![\p{L}\d])[od]['’]`)
 
 /** Neighbouring words, with their highest score. */
 function runsOf(
@@ -41,6 +42,7 @@ function runsOf(
     const [start, end] = word
     const score = scoreOf(word)
     if (score < POSSIBLE || !/^[\p{L}\p{M}]{1,40}$/u.test(text.slice(start, end))) continue
+    if (opensWish(text, { start, end })) continue
     const last = runs.at(-1)
     const followsInitial = last && last.end - last.start === 1 && /^\. ?$/.test(text.slice(last.end, start))
     if (last && end - last.start < MAX_LENGTH && (followsInitial || joint.test(text.slice(last.end, start))))
@@ -59,9 +61,10 @@ function wholeName(text: string, { start, end }: Range, lexicon: Lexicon): strin
     return names.has(key) && !/^(?:will|may)$/.test(key) && isUpper(word[0]) === isUpper(text[start])
   }
   const earlier = /(?<![\p{L}'’])(\p{L}{3,24}) $/u.exec(before(text, start, 30))?.[1]
-  const later = matchAt(nextWord, text, end)?.[1]
+  const [rest = '', prefix, later] = matchAt(nextWord, text, end) ?? []
+  const continues = belongs(later, lexicon.surnames) || (prefix && later && !isOrdinary(fold(later), lexicon))
   const from = belongs(earlier, lexicon.givenNames) ? start - earlier.length - 1 : start
-  return text.slice(from, belongs(later, lexicon.surnames) ? end + later.length + 1 : end).normalize()
+  return text.slice(followsPrefix(text, from) ? from - 2 : from, continues ? end + rest.length : end).normalize()
 }
 
 export function modelNames(passages: readonly ScoredPassage[], lexicon: Lexicon): ModelNames {

@@ -94,6 +94,10 @@ export const isVerbHere = (text: string, { start, end }: Range): boolean =>
   (startsClause(text, start) || followsGreeting(text, start)) &&
   precedesObject(text, end)
 
+/** “Hope all is well”. The other verbs may still be worth a look, as in “Hi Mark I am late”. */
+export const opensWish = (text: string, range: Range): boolean =>
+  /^hope$/i.test(text.slice(range.start, range.end)) && isVerbHere(text, range)
+
 const precedesPossessive = followedBy(String.raw`['’]s\b`)
 const followsArticleOrSubject = precededBy(`${words('an? the any no some my your our their its i we they you s?he it')} `)
 const followsPreposition = precededBy(`${words('to with for from about')} `)

@@ -2,6 +2,7 @@
 import { languagesOf } from '../prose.ts'
 import { fold, isOrdinary, type Lexicon } from './lexicon.ts'
 import { followsDeterminer, followsGreeting, followsTitle, isInSentence } from './name-contexts.ts'
+import { opensWish } from './name-forms.ts'
 import { notName } from './names.ts'
 
 const capitalized = /(?<![\p{Cased}\p{M}\d_\\])\p{Lu}(?:['’]\p{Lu})?[\p{Ll}\p{Lu}\p{M}]{1,30}(?![\p{Cased}\d_]|['’]t\b|\(\))/gu
@@ -10,7 +11,7 @@ const MAX_CANDIDATES = 5000
 /** How much a word looks like a name in this place, or undefined for an ordinary word. */
 function likelihood(word: string, passage: string, at: number, isEnglish: boolean, lexicon: Lexicon): number | undefined {
   const key = fold(word)
-  if (notName.has(key)) return undefined
+  if (notName.has(key) || opensWish(passage, { start: at, end: at + word.length })) return undefined
   const isListed = lexicon.givenNames.has(key) || lexicon.surnames.has(key)
   const isCapitals = word === word.toUpperCase()
   if (lexicon.english.has(key)) return lexicon.givenNames.has(key) && !isCapitals && isInSentence(passage, at) ? 1 : undefined
