@@ -228,3 +228,39 @@ it('shows a post that was refused during a block as delivered once the friend un
   expect(await feedIds(bo)).toEqual([id])
   expect(await receivers(ada, id)).toContain(bo.did)
 })
+
+it('gives a restored member the earlier posts that came with the invitation, and their revocations', async () => {
+  await using world = await start()
+  const { ada, di, visit, visits } = world
+  const restoreBeforeJoining = await world.backUp(di)
+  const [circle, kept, revoked] = await visit(ada, async () => {
+    const { id } = await ada.call('circles.create', { name: 'Choir' })
+    const policy = { circles: [id] }
+    const ids = [id, await post(ada, { policy }), await post(ada, { policy })] as const
+    await ada.call('circles.invite', { circle: id, who: di.did, earlierPosts: true })
+    return ids
+  })
+  await visit(di, () => di.call('circles.accept', { circle }))
+  const restoreAfterJoining = await world.backUp(di)
+  await visit(ada, () => ada.call('shares.revoke', { share: revoked }))
+  await visits(di, ada)
+  for (const restore of [restoreAfterJoining, restoreBeforeJoining]) {
+    await restore()
+    await visits(di, ada)
+    expect(await visit(di, () => feedIds(di))).toEqual([kept])
+  }
+})
+
+it('shows an invited friend no post that only its author may supply until they accept', async () => {
+  await using world = await startCopy()
+  const [ada, bo, cy] = world.machines
+  const { id: circle } = await ada.call('circles.create', { name: 'Choir' })
+  const earlier = await world.publish(ada, 'Earlier', { circles: [circle] })
+  await ada.call('circles.invite', { circle, who: bo.did, earlierPosts: true })
+  const withException = await world.publish(ada, 'Not for Cy', { circles: [circle], except: [cy.did] })
+  await bo.call('reconcile.run', {})
+  expect(await feedIds(bo)).toEqual([])
+  await bo.call('circles.accept', { circle })
+  await world.settle()
+  expect(await feedIds(bo)).toEqual([withException, earlier])
+})

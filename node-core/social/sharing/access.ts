@@ -34,6 +34,9 @@ export const mayShareTo = (roster: Roster, who: string): boolean =>
 /** Everyone to whom an author sends a circle's posts. */
 export const readersOf = ({ members, invited }: Roster): string[] => [...members.keys(), ...invited.keys()]
 export const isReader = ({ members, invited }: Roster, who: string): boolean => members.has(who) || invited.has(who)
+/** Whether a post of this epoch is from before the reader's time. Only its author can then give it to them. */
+export const predatesReader = ({ members, invited, history }: Roster, who: string, epoch: number): boolean =>
+  !history && ((members.get(who) ?? invited.get(who))?.since ?? 0) > epoch
 
 export async function loadAccess(deps: SharingDeps, account: Did, id: string): Promise<Access | undefined> {
   const records = deps.context.records(account)

@@ -30,7 +30,7 @@ export interface Situation extends Target {
   /** Earlier recipients who need the whole post, not only the added turns. `postponesWholePost` delays their copy. */
   needWholePost: ReadonlySet<string>
   postponesWholePost: boolean
-  /** The members of each circle in `before.scopes` that is no longer in `scopes`. */
+  /** The members of each circle in `before.scopes` that is no longer in `scopes`, without those who joined after the post. */
   formerCircles: ReadonlyMap<string, { has(id: string): boolean }>
 }
 
@@ -105,7 +105,8 @@ function planDeletions(situation: Situation, dropped: readonly string[]): Planne
 
 function planPosts(situation: Situation, due: readonly Recipient[], version: number): PlannedPost[] {
   const { isPublic, scopes, sent, before, revision } = situation
-  const scopeOf = ({ roster }: Recipient): string => (isPublic ? 'public' : roster && roster.id in scopes ? roster.id : 'direct')
+  const scopeOf = ({ roster, joinedLater }: Recipient): string =>
+    isPublic ? 'public' : roster && roster.id in scopes && !joinedLater ? roster.id : 'direct'
   const hasBase = ({ id }: Recipient): boolean => situation.isExtension && !!sent.get(id) && !situation.needWholePost.has(id)
   // A direct claim names its recipient, and recipients must not learn of each other, so each gets a message of their own.
   const groups = Map.groupBy(due, (one) =>

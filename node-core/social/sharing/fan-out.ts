@@ -2,7 +2,7 @@
 
 import type { RecordBatch } from '../../base/records/index.ts'
 import { isDid } from '../../network/delivery/index.ts'
-import { type Access, postOf, readersOf, stateOf } from './access.ts'
+import { type Access, postOf, predatesReader, readersOf, stateOf } from './access.ts'
 import { createSigner, digestOf, itemOf } from './claims.ts'
 import type { SharingDeps } from './deps.ts'
 import { isNewEdition, type PlannedClaim, planFanOut, type Situation, type Target } from './fan-out-plan.ts'
@@ -34,9 +34,9 @@ async function situationOf(deps: SharingDeps, batch: RecordBatch, access: Access
   if (before.isPublic && isNewEdition(before, target))
     for (const reader of await deps.readers.of(account, share.id)) sent.set(reader, '')
   const formerCircles = new Map<string, ReadonlySet<string>>()
-  for (const scope of Object.keys(before.scopes ?? {})) {
+  for (const [scope, epoch] of Object.entries(before.scopes ?? {})) {
     const roster = scope === 'public' || scope in target.scopes ? undefined : await deps.circles.roster(account, scope)
-    if (roster) formerCircles.set(scope, new Set(readersOf(roster)))
+    if (roster) formerCircles.set(scope, new Set(readersOf(roster).filter((who) => !predatesReader(roster, who, epoch))))
   }
   const audience = isLive ? await audienceOf(deps, access, sent.keys()) : []
   const base = isLive ? share.snapshot?.extends?.base : undefined

@@ -100,7 +100,10 @@ export function reconcilePosts(deps: SharingDeps, receiver: Receiver, takeBack: 
     const through = own && (await circles.roster(account, proof.claim.scope))
     if (through && !through.epoch && !(await sentTo(context.records(account), id)).get(peer)) return undefined
     const rosters = own && proof.claim.scope === 'direct' ? await circles.rosters(account) : []
-    const circle = rosters.find((roster) => own?.policy.circles.includes(roster.id) && roster.members.has(peer))?.id
+    const addressed = rosters.filter((roster) => own?.policy.circles.includes(roster.id))
+    const circle = addressed.find(({ members }) => members.has(peer))?.id
+    // An invited person would store it as a direct post, without having accepted.
+    if (!circle && !own?.policy.people.includes(peer) && addressed.some(({ invited }) => invited.has(peer))) return undefined
     return toBytes({ proof: matching, post: wirePost.parse(post), circle })
   }
 

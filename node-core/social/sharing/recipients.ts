@@ -5,7 +5,7 @@ import { actions, type Permissions } from '../../contract/social/policy.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
 import { supports } from '../../network/delivery/index.ts'
 import type { Roster } from '../circles/index.ts'
-import { type Access, ignoringViews, isReader, knownViewer, readersOf, stateOf } from './access.ts'
+import { type Access, ignoringViews, isReader, knownViewer, predatesReader, readersOf, stateOf } from './access.ts'
 import { dayOf } from './claims.ts'
 import type { SharingDeps } from './deps.ts'
 import { canonicalPolicy, permissionsOf } from './rules.ts'
@@ -19,6 +19,8 @@ export interface Recipient {
   /** The circle through which the recipient gets the post, if any. */
   roster: Pick<Roster, 'id' | 'epoch' | 'version'> | undefined
   permissions: Permissions
+  /** Members do not compare the posts from before their time, so such a post gets a direct claim. */
+  joinedLater?: boolean
 }
 
 /** The recipient's circle and permissions as a string. Recipients with the same one get the same copy of the post. */
@@ -62,7 +64,8 @@ export async function audienceOf(deps: SharingDeps, access: Access, sent: Iterab
     const roster = rosters.find(({ members }) => members.has(id)) ?? rosters.find(({ invited }) => !isNamed && invited.has(id))
     // Release 0.2.0 refuses a post for good if the owner has not confirmed its author.
     const mustWait = roster && !roster.isConfirmed && !supports(await deps.delivery.contact(account, id), 'early-join')
-    audience.push({ id, roster: mustWait ? { ...roster, epoch: undefined } : roster, permissions })
+    const joinedLater = !!roster && predatesReader(roster, id, share.epochs[roster.id] ?? 0)
+    audience.push({ id, roster: mustWait ? { ...roster, epoch: undefined } : roster, permissions, joinedLater })
   }
   return audience
 }
