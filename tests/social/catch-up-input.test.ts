@@ -161,7 +161,8 @@ it('stops uploading at a contact’s daily limit, also across restarts, and resu
   await world.publish(owner, 'Large', toCircle, {
     pictures: [await client.upload('shares.add-picture', {}, Readable.from([picture]))],
   })
-  await nodeOf(owner).delivery.repair.charge(owner.did, faulty.did, 98 * 1024 * 1024)
+  // Files may use 98 MiB, so this leaves room for one copy.
+  await nodeOf(owner).delivery.repair.charge(owner.did, faulty.did, 96.8 * 1024 * 1024)
   faulty.side = 1
   async function isUploadedAfter(pause: number): Promise<boolean> {
     await world.wait(pause)
