@@ -33,9 +33,9 @@ export function supportOlderNodes(
     askOwner: async (account, group) => (group.kind === 'circle' ? await circles.askOwner(account, group) : undefined),
     async fetch(account, peer, theirs, signal) {
       let failure: VivimError | undefined
-      for (const [topic, fetch] of Object.entries(byTopic)) {
+      for (const [topic, fetchTopic] of Object.entries(byTopic)) {
         const marks = new Map(theirs.flatMap(([name, key, mark]) => (name === topic ? [[key, mark] as const] : [])))
-        await fetch(account, peer, marks, signal).catch((error: unknown) => {
+        await fetchTopic(account, peer, marks, signal).catch((error: unknown) => {
           if (!isVivimError(error) || error.code === 'peer-unreachable') throw error
           failure ??= error
         })
