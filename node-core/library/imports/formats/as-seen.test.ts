@@ -154,6 +154,21 @@ describe('importing again', () => {
     return id
   }
 
+  it('keeps a note on its words when their turn is split from the message that had swallowed it', async () => {
+    const answer = 'Check the kiln.\n\n## Assistant (Build · Small (local) · 4s)\n\nThen pay the dues.'
+    const turns = [
+      { role: 'user' as const, lines: ['Why?'] },
+      { role: 'assistant' as const, lines: [answer] },
+    ]
+    const unit = await storeWithNote(transcriptOf({ before: [], turns }), 'dues')
+    for (const updated of [1, 0]) {
+      const { report } = await importInto(store, sourceOf({ 'a.md': `## User\nWhy?\n## Assistant\n${answer}` }))
+      expect(report.conversations).toMatchObject({ imported: 0, updated })
+      expect(await said()).toEqual(['user: Why?', 'assistant: Check the kiln.', 'assistant: Then pay the dues.'])
+      expect((await store.call('units.get', { unit })).text).toContain('Then pay the dues.')
+    }
+  })
+
   it.each([
     ['tool output', `**Tool: bash**\n\n**Input:**\n${fenced('{}', 'json')}\n\n**Output:**\n${fenced('dues')}`, 'dues'],
     ['components', '<box gap={1}><text>One</text><text>Two</text><text>Three</text></box>', '<box'],

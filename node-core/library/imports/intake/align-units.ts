@@ -28,6 +28,8 @@ function mostAlike(wanted: Part | undefined, parts: readonly Part[], near: numbe
   for (const [at, part] of parts.entries()) {
     const own = wordsOf(part)
     const shared = [...own].filter((word) => words.has(word)).length
+    // Unrelated paragraphs share a few common words.
+    if (2 * shared <= Math.min(own.size, words.size)) continue
     const score = shared / (own.size + words.size - shared)
     if (score > best.score || (score > 0 && score === best.score && at <= near)) best = { at, score }
   }
@@ -46,8 +48,11 @@ function fitted(parts: Part[], count: number): Part[] {
   return parts
 }
 
-/** Changes `fresh` in place, so that the text of each `annotated` unit of `stored` keeps its index. */
-export function alignUnits(stored: Message, fresh: Message, annotated: readonly number[]): void {
+/**
+ * Changes `fresh` in place, so that the text of each `annotated` unit of `stored` keeps its index. With `keepsMissing`, text that
+ * has left the message stays as tool content, which a default share leaves out.
+ */
+export function alignUnits(stored: Message, fresh: Message, annotated: readonly number[], keepsMissing: boolean): void {
   const [before, rest] = [unitParts(stored), unitParts(fresh)]
   const aligned: Part[] = []
   let hasMoved = false
@@ -56,6 +61,10 @@ export function alignUnits(stored: Message, fresh: Message, annotated: readonly 
     if (room < 0 || index >= before.length) continue
     const stays = rest[room] && textOf(rest[room]).startsWith(textOf(before[index]).trim())
     const at = stays ? room : mostAlike(before[index], rest, room)
+    if (at < 0 && keepsMissing) {
+      hasMoved = true
+      aligned.push(...fitted(rest.splice(0, room), room), { type: 'tool-result', text: textOf(before[index]) })
+    }
     if (at < 0) continue
     hasMoved ||= at !== room
     aligned.push(...fitted(rest.splice(0, at), room), ...rest.splice(0, 1))

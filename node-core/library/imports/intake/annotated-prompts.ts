@@ -63,11 +63,13 @@ export function createPromptKeeper(deps: AnnotationDeps): (conversation: Convers
     for (const { value } of await visibleContributions(reader, account.id, keys, row.id))
       for (const message of value()?.messages ?? [])
         if ('parts' in message && marked.has(messageKeyFor(message.id))) stored.set(message.id, message)
+    // Repairing a transcript can move a paragraph into a turn of its own.
+    const isTranscript = source === 'transcript' || source === 'cursor'
     for (const [index, message] of messages.entries()) {
       const old = stored.get(message.id)
       if (old?.role === 'user' && wasSeparated(old, message)) messages[index] = withParts(message, old)
       else if (old && !(old.role === 'assistant' && keepUnits(old, message, messages)))
-        alignUnits(old, message, marked.get(messageKeyFor(message.id)) ?? [])
+        alignUnits(old, message, marked.get(messageKeyFor(message.id)) ?? [], isTranscript)
     }
   }
 }
