@@ -12,7 +12,7 @@ const POLL_MS = 100
 /** Returns the number of messages that are still on this computer, counted once for each recipient. */
 export async function finishSending(hooks: readonly FeatureHooks[], scheduler: Pick<Scheduler, 'idle'>): Promise<number> {
   const deadline = AbortSignal.timeout(LIMIT_MS)
-  for (;;) {
+  for (let wasSending = false; ; ) {
     await Promise.race([scheduler.idle(), setTimeout(TASKS_MS, undefined, { ref: false })])
     let [left, isSending] = [0, false]
     // In order, because a message moves from the outbox to a transport, which is a later feature.
@@ -21,7 +21,9 @@ export async function finishSending(hooks: readonly FeatureHooks[], scheduler: P
       left += unsent?.messages ?? 0
       isSending ||= unsent?.isSending === true
     }
-    if (!isSending || deadline.aborted) return left
+    // What has just finished may have queued a message in a feature that was asked earlier.
+    if (!(isSending || wasSending) || deadline.aborted) return left
+    wasSending = isSending
     await setTimeout(POLL_MS)
   }
 }

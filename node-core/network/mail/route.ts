@@ -218,7 +218,10 @@ export async function openRoute(context: RouteContext, { account, network, deliv
       quiet.run('flush', () => spool.flush())
       const messages = spool.waiting()
       const isSigningUp = isProvisioning && active().length === 0
-      return { messages, isSending: isSigningUp || (messages > 0 && active().some((link) => link.waitFor(0) < Infinity)) }
+      const isUploading = messages > 0 && active().some((link) => link.waitFor(0) < Infinity)
+      // Unread mail may hold a friend's request, whose answer would otherwise wait for the next start.
+      const isCollecting = isReady() ? collector.isBusy() : active().some((link) => link.isConnecting())
+      return { messages, isSending: isSigningUp || isUploading || isCollecting }
     },
     /** Stops collecting, and gives the receipts and messages that wait a last chance to leave. */
     async stop(): Promise<void> {

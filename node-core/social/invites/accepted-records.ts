@@ -7,6 +7,8 @@ const schema = z.object({
   created: time,
   /** Present until the inviter has answered. */
   link: z.string().nullable(),
+  /** The same person's one-time invites that `link` replaced before their requests had left. They are used first. */
+  replaced: z.array(z.object({ link: z.string(), created: time })).optional(),
   /** The circle to join once its invitation arrives. */
   circle: z.string().nullable(),
   error: z.enum(inviteFailures).nullable(),

@@ -19,6 +19,7 @@ import { readInvite } from './read-invite.ts'
 import type { ShareListener } from './types.ts'
 
 const MAX_ACCEPTED = 200
+const MAX_REPLACED = 10
 const ANSWER_WAIT_MS = 20_000
 const ATTEMPT_TIMEOUT_MS = 60_000
 /** A direct connection gets this head start on mail. */
@@ -36,6 +37,14 @@ const RETRY_DELAYS = { first: 2000, most: 60_000 }
 /** An invite that seems to have expired may have been used in time, with the reply still in the mailbox. */
 const awaitsReply = ({ link, error }: Accepted): boolean => link !== null || error === 'invite-expired'
 
+/** Each one-time invite may lead to its own share or circle, so the invite `next` must not displace them. */
+function unsentInvites({ link, created, mailed, replaced = [] }: Accepted, next: string): Accepted['replaced'] {
+  if (!link || mailed !== undefined) return undefined
+  const unsent = [...replaced, { link, created }].filter((one) => one.link !== next && readInvite(one.link).short?.once)
+  if (unsent.length > MAX_REPLACED) throw new VivimError('too-large', 'Wait until this person has answered the other invites.')
+  return unsent
+}
+
 export function acceptInvites(
   context: ContextWith<'accounts' | 'after' | 'clock' | 'onCommit' | 'records' | 'scheduler'>,
   deps: InvitesDeps,
@@ -51,8 +60,10 @@ export function acceptInvites(
   const attempts = new Map<string, { failures: number; next: number; running?: Promise<void> | undefined }>()
 
   /** Asks the inviter directly. False if only a reply by mail can settle the invite. Errors: those of the network. */
-  async function contact(account: Did, inviter: Did, { link, created, mailed }: Accepted): Promise<boolean> {
+  async function contact(account: Did, inviter: Did, entry: Accepted): Promise<boolean> {
+    const { link, created, mailed, replaced = [] } = entry
     if (!link) return true
+    for (const earlier of replaced) await contact(account, inviter, { ...entry, ...earlier, replaced: [] })
     const once = readInvite(link).short?.once
     const settleWith = (reply: Redeemed | undefined) => settle(account, inviter, created, reply).then(() => true)
     if (once && once.expires <= clock.now()) {
@@ -89,7 +100,7 @@ export function acceptInvites(
       // An earlier invite from the same person still connects the two, whatever becomes of the latest.
       if (!isCurrent && (!reply || 'error' in reply || !entry.early)) return
       const changes = await connect(account, inviter, entry, reply)
-      await change(account, inviter, entry, isCurrent ? { ...changes, link: null } : changes)
+      await change(account, inviter, entry, isCurrent ? { ...changes, link: null, replaced: undefined } : changes)
       if (isCurrent) attempts.delete(`${account} ${entry.link}`)
       if (entry.early) delivery.retryNow()
     })
@@ -114,8 +125,13 @@ export function acceptInvites(
       const short = entry?.link ? readInvite(entry.link).short : undefined
       if (!entry || !short?.mail || !mail.isReady(account) || Math.abs(clock.now() - (entry.mailed ?? 0)) < gap) return
       await early.begin(account, inviter)
+      for (const { link, created } of entry.replaced ?? []) {
+        const earlier = readInvite(link).short
+        if (earlier) await inviteMail.request(account, earlier, created)
+      }
       await inviteMail.request(account, short, entry.created)
       await change(account, inviter, entry, { mailed: clock.now() })
+      if (entry.replaced?.length) delivery.retryNow()
     }).catch(unreachable)
 
   inviteMail.onReply(settle)
@@ -213,6 +229,7 @@ export function acceptInvites(
       const old = await batch.get(accepted, inviter)
       if (!old && (await records(account).count(accepted)) >= MAX_ACCEPTED)
         throw new VivimError('too-large', `Up to ${MAX_ACCEPTED} invites can be accepted in 30 days.`)
+      entry.replaced = old && unsentInvites(old, link)
       if (old?.link) entry.early = old.early
       if (old?.post && old.post.id === (post ?? old.post.id)) entry.post = old.post
       batch.put(accepted, inviter, entry)

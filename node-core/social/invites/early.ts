@@ -47,7 +47,9 @@ export function createEarlyMessages(
       if (!entry.isStranger && !isAboutPost && !(entry.early.follows && type === 'people.follow')) return undefined
       if (isAboutPost && type === 'feed.reply') await noteReply(account, to)
       const { short } = readInvite(entry.link)
-      if (short?.prekey && short.mail && mail.isReady(account))
+      // A reply must not overtake the request that lets its writer read the post.
+      const isInOrder = !entry.replaced?.length || entry.mailed !== undefined
+      if (short?.prekey && short.mail && isInOrder && mail.isReady(account))
         return (payload) => inviteMail.request(account, short, entry.created, payload)
       // The first error would also delay a contact's other messages.
       throw new VivimError(entry.isStranger ? 'peer-unreachable' : 'unavailable', 'The invite has not been answered yet.')
