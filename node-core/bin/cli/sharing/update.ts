@@ -71,11 +71,12 @@ export async function chooseEarlierShare(
   if (terminal.json) return undefined
   await using node = await connect()
   const { items } = await node.call('shares.of-conversations', { conversations: [conversation] }, signal)
-  for (const { id, circles, people, policy } of items
+  for (const { id, circles, people, policy, noRecipients } of items
     .filter((one) => one.conversation && !one.picked)
     .sort((a, b) => b.created - a.created)) {
     const names = [...circles, ...people.filter((one) => !policy.except.includes(one.id))].map(({ name }) => name)
-    const audience = oneLine([...(policy.public ? ['everyone'] : names), ...(policy.link ? ['a link'] : [])].join(', '))
+    const readers = [...(policy.public ? ['everyone'] : names), ...(policy.link ? ['a link'] : [])]
+    const audience = oneLine(readers.join(', ')) || (noRecipients === 'invited' ? 'someone you invited' : 'nobody')
     terminal.say(`This conversation is already shared with ${audience}. “vivim share update ${id}” adds new turns to that post.`)
     if (asks && (await agrees(context, 'Update that post instead?'))) return id
   }

@@ -3,9 +3,10 @@ import type { Share } from '../../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../../app/language/language.tsx'
 
 /** A share's circles and people, and whether it is public or has a link, as one list. */
-export function useAudienceName({ policy, circles, people }: Share): string {
+export function useAudienceName({ policy, circles, people, noRecipients }: Share): string {
   const text = useText()
   const open = (['public', 'link'] as const).flatMap((kind) => (policy[kind] ? text(`social.audience.${kind}`) : []))
   const named = [...circles, ...people.filter(({ id }) => !policy.except.includes(id))]
-  return useIntl().formatList([...open, ...named.map(({ name }) => name)])
+  const list = useIntl().formatList([...open, ...named.map(({ name }) => name)])
+  return list || text(noRecipients === 'invited' ? 'friends.share.someone' : 'places.state.nobody')
 }
