@@ -123,3 +123,16 @@ it('shows the owner a member’s first message in a new group on visit 3', async
   )
   expect(visits).toBe(3)
 })
+
+it('reads a change of members that waits in the mailbox before it sends a post made just after the start', async () => {
+  await becomeFriends()
+  let circle = ''
+  await session(ada, relays, async () => {
+    circle = (await ada.call('circles.create', { name: 'Hikers' })).id
+    await ada.call('circles.invite', { circle, who: bo.did })
+  })
+  await session(bo, relays, () => bo.call('circles.accept', { circle }))
+  await session(ada, relays, () => ada.call('circles.remove', { circle, who: bo.did }))
+  await bo.start()
+  await expect(post(bo, circle, 'Too late').finally(bo.stop)).rejects.toMatchObject({ code: 'not-found' })
+})

@@ -62,6 +62,7 @@ export interface SharingServices {
 export interface SharingDeps extends SharingServices {
   context: ContextWith<
     | 'accounts'
+    | 'after'
     | 'blobs'
     | 'clock'
     | 'config'
