@@ -79,16 +79,6 @@ it('removes a file’s post on learning that the share was revoked before the in
   expect(await feedIds(cy)).toEqual([])
 })
 
-it('uses both invites when two files of one author are opened while the author is off', async () => {
-  await using di = await socialNode({ handle: 'di' })
-  const files = [await invited(), await invited()]
-  await ada.stop()
-  for (const { html } of files) await open(di, html)
-  for (const { id } of files) await di.call('feed.reply', { id, text: 'Thank you' })
-  await ada.start()
-  for (const { id } of files) await expect.poll(() => replyTexts(ada, id), { timeout: 60_000 }).toEqual(['Thank you'])
-})
-
 it('writes no file of a share that counts views or starts later', async () => {
   for (const policy of [{ maxViews: 1 }, { starts: Date.now() + 3_600_000 }])
     await expect(invited({ policy })).rejects.toMatchObject({ code: 'conflict' })
@@ -104,4 +94,14 @@ it('shares with all friends: those with whom the follow is mutual at that time',
   await ada.call('shares.edit', { share: id, comment: 'Edited' })
   await settled(ada)
   expect([await feedIds(bo), await feedIds(cy)]).toEqual([[id], []])
+})
+
+it('uses both invites when two files of one author are opened while the author is off', async () => {
+  await using di = await socialNode({ handle: 'di' })
+  const files = [await invited(), await invited()]
+  await ada.stop()
+  for (const { html } of files) await open(di, html)
+  for (const { id } of files) await di.call('feed.reply', { id, text: 'Thank you' })
+  await ada.start()
+  for (const { id } of files) await expect.poll(() => replyTexts(ada, id), { timeout: 60_000 }).toEqual(['Thank you'])
 })
