@@ -83,6 +83,8 @@ it('builds an image that passes the self-test as its own user, and runs the Comp
   await buildImage(folder, buildah)
   const image = JSON.parse(await run([...buildah, 'inspect', '--type', 'image', 'localhost/vivim'])).Docker.config
   const container = await run([...buildah, 'from', '--pull-never', 'localhost/vivim'])
+  // buildah sometimes mounts the image's own volume over the one that a command names.
+  await run([...buildah, 'config', '--volume', '/data-', container])
   const composed = await run(['docker-compose', '--file', join(deploy, 'compose.yaml'), 'config', '--format', 'json'], {
     HOME: folder,
     VIVIM_DOMAIN: 'vivim.example.org',
