@@ -1,8 +1,10 @@
 /** The procedures of docs/operating/upgrade.md and backup.md, with the built command. */
 
-import { existsSync, utimesSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, vi } from 'vitest'
+import { openSqliteStorage } from '../../node-core/adapters/storage-sqlite/storage.ts'
+import { migrations } from '../../node-core/app/migrations.ts'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { httpCaller, redeem, signInWithPhrase, signUp } from '../kit/nodes/hosting.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
@@ -52,6 +54,19 @@ it('announces the copy from an upgrade, goes back to the release with it, and re
   expect(upgradeCopies).toMatchObject([{ kind: 'before' }])
   await current.done(['backups', 'remove-copy'], same)
   expect([kept, upgradeCopies[0].path].filter(existsSync)).toEqual([])
+})
+
+it('refuses to go back to the copy from an earlier upgrade if this release never opened the database', async () => {
+  await using machine = await newMachine()
+  mkdirSync(machine.data, { recursive: true, mode: 0o700 })
+  for (const behind of [2, 1]) {
+    await using _storage = await openSqliteStorage({ directory: machine.data, migrations: migrations.slice(0, -behind) })
+  }
+  expect(await machine.vivim(['backups', 'roll-back', '--yes'])).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('has not completed an upgrade'),
+  })
+  expect(existsSync(join(machine.data, `backups/store-before-v${migrations.at(-2)?.version}.db`))).toBe(true)
 })
 
 it('lets each user of a restored host unlock their account while it runs, and says until then that it is locked', async () => {

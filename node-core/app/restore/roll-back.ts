@@ -9,8 +9,11 @@ import { rename } from '../../adapters/rename.ts'
 import { copyStore } from '../../adapters/storage-sqlite/copy.ts'
 import { makePrivateDirectory, removeStore, storeFiles } from '../../adapters/storage-sqlite/files.ts'
 import { lockDirectory } from '../../adapters/storage-sqlite/lock.ts'
+import { newestVersion, schemaVersion } from '../../adapters/storage-sqlite/migrate.ts'
+import { openReadOnly } from '../../adapters/storage-sqlite/open.ts'
 import { openSqliteStorage } from '../../adapters/storage-sqlite/storage.ts'
 import type { UpgradeCopy } from '../../adapters/storage-sqlite/upgrade-copies.ts'
+import { VivimError } from '../../contract/errors.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 import { markRestoredQueries } from '../../social/reconcile/tables.ts'
 import { migrations } from '../migrations.ts'
@@ -18,13 +21,14 @@ import { migrations } from '../migrations.ts'
 /** The schema that added the table in which a restore is noted. */
 const RESTORES_SINCE = 18
 
-/** Returns the path at which the newer database is kept. Errors: `store-locked`, `storage-full`, `storage-corrupt`. */
+/** Returns the path at which the newer database is kept. Errors: `conflict`, `store-locked`, `storage-full`, `storage-corrupt`. */
 export async function rollBack(directory: string, copy: UpgradeCopy, random: RandomBytes): Promise<string> {
   const { store, backups } = storeFiles(directory)
   const stage = join(backups, 'rolling-back')
   const kept = join(backups, `store-after-v${copy.version}.db`)
   const lock = await lockDirectory(directory)
   try {
+    assertUpgraded(directory)
     await rm(stage, { recursive: true, force: true })
     await makePrivateDirectory(stage)
     await copyStore(copy.path, storeFiles(stage).store)
@@ -39,6 +43,20 @@ export async function rollBack(directory: string, copy: UpgradeCopy, random: Ran
   } finally {
     await rm(stage, { recursive: true, force: true })
     await lock.release(true)
+  }
+}
+
+/** If this release has not upgraded the database, the newest copy is from an earlier upgrade, and may be months old. */
+function assertUpgraded(directory: string): void {
+  const connection = openReadOnly(storeFiles(directory).store, directory)
+  try {
+    if (schemaVersion(connection) < newestVersion(migrations))
+      throw new VivimError(
+        'conflict',
+        'This release has not completed an upgrade of the database, so nothing was changed. Start the previous release. If it refuses the database, restore a backup.',
+      )
+  } finally {
+    connection.close()
   }
 }
 

@@ -28,7 +28,7 @@ const rollBackCommand = command({
     if (!copy)
       throw new VivimError(
         'not-found',
-        'There is no copy from before an upgrade. Restore a backup that the previous release made.',
+        'There is no copy from before an upgrade. If the previous release refuses the database, restore a backup that it made.',
       )
     const loss = `Every change since ${formatDateTime(copy.created)} is undone, including sign-ups, deletions, blocks and revocations. Sessions and API tokens end.`
     if (!values.yes) {
