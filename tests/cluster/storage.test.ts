@@ -209,8 +209,15 @@ describe('account leases (one cluster process’s exclusive right to write an ac
 describe('the PostgreSQL schema', () => {
   /** Every string in the source that looks like a statement, with its constants filled in, and stand-ins for its other parts. */
   function* candidates(): Generator<{ file: string; variants: string[] }> {
-    // Importers read other programs' SQLite files, never the store.
-    const exclude = ['**/*.test.ts', '**/*.fixture.ts', '**/formats/**', '**/imports/reading/database.ts', '**/session-count.ts']
+    // Importers read other programs' SQLite files, never the store. Only SQLite stores can be rolled back.
+    const exclude = [
+      '**/*.test.ts',
+      '**/*.fixture.ts',
+      '**/formats/**',
+      '**/imports/reading/database.ts',
+      '**/session-count.ts',
+      '**/roll-back.ts',
+    ]
     for (const file of globSync('node-core/{app,base,account,library,social,operations,log,network}/**/*.ts', { exclude })) {
       const source = readFileSync(file, 'utf8')
       const constant = (name: string) => new RegExp(`const ${name} =\\s+(['"\`])([^]*?)\\1`).exec(source)?.[2]

@@ -45,6 +45,10 @@ export const socialScenes: readonly Scene[] = [
       .getByText(/^Sharing (\d+) of (?!\1 )/)
       .waitFor()
   }),
+  talk('social-share-invite', 'social', trip, async (page) => {
+    await share(page)
+    await dialog(page).getByRole('checkbox', { name: 'Someone new' }).check()
+  }),
   showing('people', '/people', 'Emi'),
   acted('social-friend', 'social', '/people', async (page) => {
     await page.getByRole('button', { name: 'Add a friend' }).click()

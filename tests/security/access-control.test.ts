@@ -384,7 +384,7 @@ const special: Record<string, Record<string, unknown>> = {
   'connection.set-lan-access': { open: false },
   'agents.set-up': { target: 'codex' },
   'tokens.pair': { key: 'a'.repeat(64) },
-  'extension.report': { site: 'claude', stopped: null },
+  'extension.report': { site: 'claude', stopped: 'challenge' },
   'auth.session': { challenge: 'A'.repeat(64) },
   'hosting.sign-up': { code: 'code' },
   'account.succeed': { keep: [] },

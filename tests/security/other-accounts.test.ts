@@ -33,7 +33,7 @@ const socialFields = ['circle', 'chat', 'share', 'post', 'items', 'omit', 'token
 type IdField = (typeof idFields)[number]
 /** Fields that name nothing private to an account. */
 const otherFields = new Set(
-  `accountOnly suspended uses group count member earlierPosts stored
+  `accountOnly suspended uses group count member earlierPosts stored keepChanges
   accept budget discoverable helpFriends indexable language portMapping program publicStun unchanged withInvite withName words
   stream subscription route input place pictures site stopped
   automatic extent refresh replace reusable hidePersonal me open toolOutput unchecked
@@ -156,7 +156,8 @@ beforeAll(async () => {
 afterAll(() => machine?.[Symbol.asyncDispose]())
 
 const isSocial = (name: string, { input }: Method) =>
-  name.startsWith('feed.') || (name !== 'search.find' && socialFields.some((field) => field in input.shape))
+  (name.startsWith('feed.') && Object.keys(input.shape).length > 0) ||
+  (name !== 'search.find' && socialFields.some((field) => field in input.shape))
 const taking = Object.entries<Method>(api)
   .filter(
     ([name, method]) =>

@@ -137,6 +137,8 @@ export function createInbox(
       if (!responder) throw unknownType()
       return { body: await withAllowance('control', () => responder(request)) }
     } catch (error) {
+      // A full account is no fault of the node, and none of the sender's business.
+      if (isVivimError(error, 'quota-exceeded')) return { code: 'peer-failed' }
       const { code, detail } = handlerError(error)
       return { code, detail }
     }

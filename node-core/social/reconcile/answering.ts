@@ -3,7 +3,7 @@
  * and never enter the log, so they hold nothing that was revoked meanwhile and strangers cannot grow the log.
  */
 import { LRUCache } from 'lru-cache'
-import { withAllowance } from '../../base/allowance.ts'
+import { storeIfRoom, withAllowance } from '../../base/allowance.ts'
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
@@ -61,7 +61,8 @@ export function createAnswering(
 
   /** A fellow member whom the account never wrote to must not share the daily limit of strangers. */
   async function* pagesFor(origin: Origin, theirs: Summary, withSummary: boolean): AsyncGenerator<Page, undefined> {
-    if (await isPeer(origin.account, origin.peer)) await delivery.repair.keepContact(origin.account, origin.peer)
+    if (await isPeer(origin.account, origin.peer))
+      await storeIfRoom(() => delivery.repair.keepContact(origin.account, origin.peer), 'control')
     yield* exchange.answer(origin, theirs, withSummary)
   }
 

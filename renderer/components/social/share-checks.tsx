@@ -44,6 +44,7 @@ export function ShareChecks({
   const wordsToCheck = words.filter(({ id }) => !source.accept?.includes(id)).length + (moreWords ?? 0)
   return (
     <>
+      <NotUnderstood sessions={notUnderstood} />
       {unchecked.length > 0 && (
         <Notice kind="warning">
           <section aria-label={text('redaction.files')}>
@@ -86,7 +87,6 @@ export function ShareChecks({
           </section>
         </Notice>
       )}
-      <NotUnderstood sessions={notUnderstood} />
       {widensQuote(privateQuote, policy) && <Notice kind="warning">{text('redaction.quote')}</Notice>}
     </>
   )
