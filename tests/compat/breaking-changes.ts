@@ -10,6 +10,8 @@ export function breakingChanges(before: unknown, after: unknown, path = ''): str
   }
   // A body that was required may become optional.
   if (path.endsWith('/requestBody/required') && after === false) return []
+  // An input may take more items than before.
+  if (/\/requestBody\/.*\/maxItems$/.test(path) && Number(after) > Number(before)) return []
   if (!isObject(before) || !isObject(after)) return before === after ? [] : [path]
   const isInput = path.includes('/requestBody/')
   const { required: was = [] } = before

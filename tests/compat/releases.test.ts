@@ -45,3 +45,8 @@ describe.each(readdirSync(import.meta.dirname).filter((name) => /^\d/.test(name)
     expect(breakingChanges(JSON.parse(released), JSON.parse(released.replaceAll(from, to)))).not.toEqual([])
   })
 })
+
+it('lets an input take more items than before, but not fewer, and no output have more', () => {
+  const changes = (part: string, maxItems: number) => breakingChanges({ maxItems: 2 }, { maxItems }, `/${part}/schema`).length
+  expect([changes('requestBody', 3), changes('requestBody', 1), changes('responses', 3)]).toEqual([0, 1, 1])
+})
