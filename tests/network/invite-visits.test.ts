@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { systemClock } from '../../node-core/adapters/clock.ts'
 import { readShortInvite, shortLink } from '../../node-core/network/delivery/index.ts'
 import { forTest } from '../kit/cleanup.ts'
-import { exchanged, mailNode, soon } from '../kit/mail/nodes.ts'
+import { exchanged, mailNode, session, soon } from '../kit/mail/nodes.ts'
 import { mailRelay, type TestRelay } from '../kit/mail/relay.ts'
 import { setUpWith } from '../kit/requires.ts'
 import { type ChatNode, withChats } from '../kit/social/chats.ts'
@@ -213,4 +213,28 @@ it('delivers the replies to two files of one author that were opened before eith
   await visit(3, 'ada', async (ada) => {
     for (const { id } of files) expect(await replyTexts(ada, id)).toEqual(['Thank you'])
   })
+})
+
+it('needs no further visit when two people start their chat at the same time', async () => {
+  const nodes = await Promise.all(['ada', 'bo'].map(async (name) => withChats(forTest(await mailNode(name, relays)))))
+  // The lower DID owns a direct chat.
+  const [owner, member] = nodes.sort((a, b) => (a.did < b.did ? -1 : 1)) as [ChatNode, ChatNode]
+  const [relay] = relays
+  const before = relay.submitted.length
+  relay.rules.forward = () => []
+  const { chat } = await write(member, await owner.invite(), 'One')
+  await write(owner, await member.invite(), 'Two')
+  for (const node of nodes) await exchanged(node, relays)
+  await member.stop()
+  relay.rules.forward = (mail) => [mail]
+  for (const mail of relay.submitted.slice(before)) await relay.forward(mail)
+  await exchanged(owner, relays)
+  await owner.say(chat, 'Three')
+  await exchanged(owner, relays)
+  await owner.stop()
+  await session(member, relays, async () => {
+    expect(await member.texts(chat)).toEqual(['One', 'Two', 'Three'])
+    await member.say(chat, 'Four')
+  })
+  await session(owner, relays, async () => expect(await owner.texts(chat)).toContain('Four'))
 })

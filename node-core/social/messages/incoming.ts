@@ -12,6 +12,7 @@ import type { History } from './history.ts'
 import { createContentReceiver } from './incoming-content.ts'
 import { groupName, type Keys } from './keys.ts'
 import { miss, positionOf } from './missed.ts'
+import type { Group, KeyPackageSecrets } from './mls.ts'
 import type { Advance } from './outgoing.ts'
 import type { Prekeys } from './prekeys.ts'
 import type { Repair, Schedule } from './repair.ts'
@@ -126,19 +127,21 @@ export function receiveMessages(
     const { session, holder } = turn
     if (!session.asked) return await keys.ask(turn, at.era)
     const mls = await loadMls()
-    const group = await mls
-      .join(turn.authority, groupName(turn.chat.id, at.era), session.asked, welcome)
-      .catch(ignoreErrors('message-invalid'))
+    const join = (own: KeyPackageSecrets): Promise<Group | undefined> =>
+      mls.join(turn.authority, groupName(turn.chat.id, at.era), own, welcome).catch(ignoreErrors('message-invalid'))
+    const latest = await join(session.asked)
+    const group = latest ?? (session.asked.first && at.era >= session.asked.era ? await join(session.asked.first) : undefined)
     // The welcome may answer an earlier key package. The answer to the latest one is then still to come.
     if (!group) return
     const lost = session.group ? session.group.era !== at.era : rejoined || !!holder?.era || keys.mayHaveLost(turn)
     session.group = { ...group, era: at.era, keyed: clock.now() }
     const askedAt = session.asked.time
     // The key package's private keys would open the captured welcome, and with it the whole epoch.
-    delete session.asked
+    if (latest) delete session.asked
+    else delete session.asked.first
     turn.changed = true
     // The answer has the epoch of the time of asking or a later one, whatever a sender had claimed by then.
-    for (const missed of Object.values(session.missed)) if (missed.noticed <= askedAt) missed.at = positionOf(turn)
+    for (const missed of Object.values(session.missed)) if (latest && missed.noticed <= askedAt) missed.at = positionOf(turn)
     if (holder && holder.era !== at.era) turn.holder = { ...holder, era: at.era }
     if (lost) await keys.catchUp(turn)
   }

@@ -66,6 +66,9 @@ export function createKeys({ context: { clock, accountOf }, delivery, people, re
       era,
       time: clock.now(),
     }
+    // The owner's invitation can cross the first key package in the mail, with the welcome right behind it.
+    const first = !session.group && (session.asked?.first ?? session.asked)
+    if (first) asked.first = { keyPackage: first.keyPackage, secrets: first.secrets }
     session.asked = asked
     turn.changed = true
     turn.send(joinMessage, { chat: chat.id, keyPackage: asked.keyPackage }, [chat.owner], (id) => {
