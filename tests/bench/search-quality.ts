@@ -24,7 +24,8 @@ type Engine = (question: string) => Promise<string[]> | string[]
 
 const { size } = readOptions({ size: 300, seed: 1, rounds: 1 })
 const data = process.env['SEARCH_DATA']
-if (!data) throw new Error('Set SEARCH_DATA to a folder of dialogues. docs/reference/benchmarks.md says where they are published.')
+if (!data)
+  throw new Error('Set SEARCH_DATA to a folder of dialogues. docs/reference/benchmarks.md says where they are published.')
 const { conversations, questions } = await readDialogues(data)
 const count = Math.min(size, questions.length)
 const asked = Array.from({ length: count }, (_, index) => questions[Math.floor((index * questions.length) / count)] ?? []).flat()
