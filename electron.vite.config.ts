@@ -35,6 +35,16 @@ const liveArtifactPage = {
   },
 }
 
+/** The contract's summaries and descriptions are for the OpenAPI document. The page never shows them, so it need not load them. */
+const withoutApiDocs = {
+  name: 'without-api-docs',
+  enforce: 'pre' as const,
+  transform: (code: string, id: string): string | undefined =>
+    id.includes('/node-core/contract/api/')
+      ? code.replaceAll(/(\.describe\(\s*|^ {4}summary:\s*)'[^'\\\n]*'/gm, "$1''")
+      : undefined,
+}
+
 // `npm run build` puts all of it into one folder; see resources/scripts/bundle.mjs for the node itself.
 export default defineConfig({
   main: {
@@ -66,6 +76,7 @@ export default defineConfig({
     root: join(root, 'renderer'),
     // electron-vite makes addresses relative for file: pages; this page has deep addresses and a real origin.
     plugins: [
+      withoutApiDocs,
       react(),
       smallestFonts,
       liveArtifactPage,
