@@ -41,8 +41,12 @@ it('lists every page in the index of its folder', () => {
 it('lists every command (run this file with -u to write the page)', async () => {
   const cell = (text: string) => text.trim().replaceAll('|', '\\|')
   const sections = topics.map(({ title, commands }) => {
-    const rows = commands.map(({ name, words, summary }) => `| \`${cell(`vivim ${name} ${words}`)}\` | ${cell(summary)} |`)
-    return [`## ${title}`, '', '| Command | What it does |', '| --- | --- |', ...rows, ''].join('\n')
+    const head = ['Command', 'What it does']
+    const rows = commands.map(({ name, words, summary }) => [`\`${cell(`vivim ${name} ${words}`)}\``, cell(summary)])
+    // Aligned as the formatter does it.
+    const widths = head.map((_, at) => Math.max(...[head, ...rows].map((row) => row[at].length)))
+    const line = (row: string[]) => `| ${row.map((text, at) => text.padEnd(widths[at])).join(' | ')} |`
+    return [`## ${title}`, '', ...[head, widths.map((width) => '-'.repeat(width)), ...rows].map(line), ''].join('\n')
   })
   const [introduction] = read('docs/reference/commands.md').split('\n## ')
   await expect([introduction, ...sections].join('\n')).toMatchFileSnapshot(join(root, 'docs/reference/commands.md'))

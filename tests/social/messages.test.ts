@@ -219,6 +219,8 @@ describe('a group chat', () => {
     await expect.poll(async () => (await sessionOf(bo, chat))?.group, soon).toBeDefined()
     await bo.say(chat, 'b2')
     await ada.seesLast(chat, 'b2')
+    // Ada shows the message just before she confirms it.
+    await expect.poll(async () => (await bo.call('delivery.status', {})).items.map(({ to }) => to), soon).not.toContain(ada.did)
     await ada.stop()
     await wake(cy, bo)
     expect(await cy.texts(chat)).toEqual(['a1', 'b1', 'c1'])
