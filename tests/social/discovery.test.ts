@@ -50,8 +50,11 @@ it('sends no message, and answers 404 at /.well-known/vivim, when the node has n
   await expect.poll(async () => (await node.status()).items, longPoll).toMatchObject([{ state: 'pending', error: 'network-off' }])
   for (const who of ['bob@good.example', 'good.example', stranger().card.account])
     expect(await codeOf(node.resolve(who))).toBe('network-off')
-  for (const path of ['', `/contacts/${node.did}`]) expect((await fetch(`${node.url}/.well-known/vivim${path}`)).status).toBe(404)
-  expect((await fetch(`${node.url}/inbox`, { method: 'POST' })).status).toBe(421)
+  for (const path of ['', `/contacts/${node.did}`])
+    expect((await fetch(`${node.url}/.well-known/vivim${path}`, { headers: { 'x-forwarded-for': '192.0.2.98' } })).status).toBe(
+      404,
+    )
+  expect((await fetch(`${node.url}/inbox`, { method: 'POST', headers: { 'x-forwarded-for': '192.0.2.99' } })).status).toBe(421)
   expect(web.dialed).toEqual([])
   await node.context.records(node.did).update((batch) => node.delivery.cancel(batch, id))
 })
@@ -135,13 +138,16 @@ it('blocks the domains of an imported Mastodon block list, including their subdo
 })
 
 it('rate-limits proxied requests per client address and incoming messages per sending host, but not local requests', async () => {
+  await using unproxied = await socialNode({ handle: 'bo', settings: { rateLimit: 3 } })
   const get = (from?: string) =>
     fetch(`${node.url}/.well-known/vivim/contacts/${node.did}`, { headers: from ? { 'x-forwarded-for': from } : {} })
   const accept = (from: string) => codeOf(node.delivery.accept(text, { account: node.did, from, id: 'id', time: 1, body: '' }))
   for (const n of [1, 2, 3, 4]) {
     const response = await get(`192.0.2.${n}, 2001:db8::${n}`)
     expect([response.status, Number(response.headers.get('retry-after')) > 1]).toEqual(n > 3 ? [429, true] : [200, false])
-    expect((await get()).status).toBe(200)
+    // Without a header, a request from the proxy's address may still be the proxy's.
+    if (n > 3) expect((await Promise.all([get(), get(), get(), get()])).map(({ status }) => status)).toContain(429)
+    expect((await fetch(`${unproxied.url}/.well-known/vivim/contacts/${unproxied.did}`)).status).toBe(200)
     const signIn = await fetch(`${node.url}/api/v1/auth/link`, { method: 'POST', headers: { 'x-forwarded-for': '2001:db8::1' } })
     expect(signIn.status).toBe(n > 3 ? 429 : 400)
     expect(await accept(`https://good.example/users/${n}`)).toBe(n > 3 ? 'too-many-requests' : 'ok')

@@ -42,7 +42,7 @@ it('refuses to open the second account of a restored backup when only the first 
   const { did } = await local(lost).call('accounts.create', {})
   const { path } = await local(lost).call('backups.create', { path: join(lost.folder, 'both.backup') })
   await restored.done(['restore', path, ...phrase])
-  expect((await restored.vivim(['list', '--account', did])).stderr).toContain('its own recovery phrase')
+  expect((await restored.vivim(['list', '--account', did])).stderr).toContain('This account is locked')
   await restored.serve()
   await expect(socketClient(socketOf(restored), did).call('status.get', {})).rejects.toMatchObject({ code: 'keys-missing' })
 })

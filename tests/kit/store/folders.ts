@@ -102,7 +102,8 @@ export function folderKit(store: TestStore, jobs: ImportJobs, clock: FakeClock, 
     await settle()
   }
   async function until(met: () => boolean): Promise<void> {
-    for (let n = 0; n < 1000 && !met(); n++) await step()
+    // An import takes real time, so the steps during one do not count.
+    for (let n = 0; n < 1000 && !met(); n += jobs.counts(store.account).running > 0 ? 0 : 1) await step()
     if (!met()) throw new VivimError('internal', 'It never came to that.')
   }
   return {
