@@ -34,13 +34,11 @@ const setups: Record<string, { size?: number; args?: string[]; needs?: Requireme
   'pds': { size: 1 },
   'peer-crowd': { needs: ['network', 'nat', 'kubo'] },
   'peer-start': { needs: ['network'] },
-  'peer-sync': { size: 200 },
   'redact': { size: 32_000, needs: ['release'] },
   'search': { size: 10 * LIBRARY },
   'share-page': { size: 200, needs: ['chromium'] },
   'social': { size: 1 },
   'sync-initial': { size: 200 },
-  'sync-noop': { size: 1000 },
   'ui': { size: LIBRARY, needs: ['chromium'] },
 }
 

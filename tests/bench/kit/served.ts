@@ -15,6 +15,8 @@ export interface Served {
   readonly origin: string
   readonly pid: number
   readonly token: string
+  /** When it said that it was ready, in milliseconds of the system's monotonic clock. */
+  readonly readyAt: number
   /** A GET as the signed-in person. */
   get(path: string): Promise<Answer>
   /** A call over the user's own socket. */
@@ -57,6 +59,7 @@ export async function serveDemo(): Promise<Served> {
 }
 
 async function attach(child: ChildProcess, link: URL, data: string): Promise<Served> {
+  const readyAt = Number(process.hrtime.bigint()) / 1e6
   const agent = new Agent({ keepAlive: true, maxSockets: 8 })
   const ask = (target: object, method: string, path: string, headers: Record<string, string>, body?: string): Promise<Answer> =>
     new Promise((resolve, reject) => {
@@ -85,6 +88,7 @@ async function attach(child: ChildProcess, link: URL, data: string): Promise<Ser
   return {
     origin: link.origin,
     pid,
+    readyAt,
     token: accessToken,
     get: (path) => ask(web, 'GET', path, bearer),
     local: (method, path, body) =>

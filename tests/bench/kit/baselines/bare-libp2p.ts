@@ -1,5 +1,4 @@
-/** Two js-libp2p nodes with default settings: the baseline of the peer benchmarks. */
-import { gossipsub } from '@libp2p/gossipsub'
+/** Two js-libp2p nodes with default settings: the baseline of `peer-blobs`. */
 import { identify } from '@libp2p/identify'
 import { noise } from '@libp2p/noise'
 import { tcp } from '@libp2p/tcp'
@@ -13,7 +12,7 @@ const createBare = () =>
     transports: [tcp()],
     connectionEncrypters: [noise()],
     streamMuxers: [yamux()],
-    services: { identify: identify(), pubsub: gossipsub() },
+    services: { identify: identify() },
   })
 
 export async function bareLibp2pPair() {
