@@ -44,12 +44,25 @@ from_conda kubernetes-server kube-apiserver
 from_conda kubernetes-client kubectl
 from_conda docker-compose docker-compose
 
+# Downloads the revision of the name model that the product pins. An interrupted download resumes.
+name_model() {
+  folder=/opt/vivim-tools/name-model
+  path=$(sed -n "s/^export const HUB_PATH = '\(.*\)'$/\1/p" "$(dirname "$0")/../../node-core/social/redaction/model/files.ts")
+  $as_root mkdir -p "$folder"
+  for file in tokenizer.json model.safetensors; do
+    [ ! -e "$folder/$file" ] || continue
+    $as_root curl -fsSL --retry 4 --retry-all-errors --max-time 600 -C - -o "$folder/$file.part" "https://huggingface.co$path/$file"
+    $as_root mv "$folder/$file.part" "$folder/$file"
+  done
+}
+
 missing=''
 for package in $packages; do
   dpkg-query -W -f='${Status}' "$package" 2>/dev/null | grep -q 'ok installed' || missing="$missing $package"
 done
 if [ -z "$missing" ]; then
   echo 'All system packages for the tests are installed.'
+  name_model
   exit 0
 fi
 
@@ -79,3 +92,4 @@ if [ -d /run/systemd/system ]; then
     esac
   done
 fi
+name_model

@@ -1,41 +1,19 @@
 /** The name model's published files, and a hub on loopback that serves files as Hugging Face does. */
 import { once } from 'node:events'
 import { createReadStream } from 'node:fs'
-import { mkdir } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { basename, join } from 'node:path'
 import { pipeline } from 'node:stream'
-import { HUB_PATH, sizeOf, vocabulary, weights } from '../../../node-core/social/redaction/model/files.ts'
+import { sizeOf, vocabulary, weights } from '../../../node-core/social/redaction/model/files.ts'
 
-export const publishedModel = join(import.meta.dirname, '../../../node_modules/.cache/vivim/name-model')
+/** `resources/scripts/ci-debian.sh` downloads the files. The product checks their hashes when a test installs them. */
+export const publishedModel = '/opt/vivim-tools/name-model'
 
-/** Downloads the files once, with the product's own client, and only if CI=true. */
 export async function nameModelMissing(): Promise<string | undefined> {
-  if ((await sizeOf(publishedModel, weights)) === weights.bytes) return undefined
-  if (process.env['CI'] !== 'true') return 'the name model (261 MB) is downloaded only with CI=true'
-  const { download } = await import('../../../node-core/social/redaction/model/download.ts')
-  const { createOutbound } = await import('../../../node-core/app/network/outbound.ts')
-  const { createProxies } = await import('../../../node-core/adapters/web/proxies.ts')
-  const { readConfig } = await import('../../../node-core/config/config.ts')
-  await mkdir(publishedModel, { recursive: true })
-  const config = readConfig({ data: publishedModel })
-  const web = createOutbound(config, createProxies(config), () => null).hubClient()
-  const options = {
-    web,
-    base: config.modelsHub + HUB_PATH,
-    folder: publishedModel,
-    signal: AbortSignal.timeout(300_000),
-    onProgress() {},
-  }
-  try {
-    for (const file of [vocabulary, weights]) await download(file, options)
-    return undefined
-  } catch (error) {
-    return String(error)
-  } finally {
-    web.close()
-  }
+  for (const file of [vocabulary, weights])
+    if ((await sizeOf(publishedModel, file)) !== file.bytes) return `the name model's ${file.name} is not in ${publishedModel}`
+  return undefined
 }
 
 /** Redirects each request to another host name, which serves a range of a file in `folder`. */
