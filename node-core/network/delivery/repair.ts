@@ -87,7 +87,7 @@ export function createRepair(context: ContextWith<'clock' | 'random' | 'records'
       )
       const written = new Map<Did, number>()
       for (const row of rows) {
-        const { to } = outbox.queue.targetOf(account, row)
+        const to = outbox.queue.recipientOf(account, row)
         if (isDid(to)) written.set(to, row.created)
       }
       return written

@@ -218,7 +218,7 @@ export function createOutbox(
     const message = await batch.get(outboxMessages, key)
     if (!message) return true
     const changed = await reader.all<QueueRow>(`SELECT * ${rows} AND (due IS NULL OR resend IS NOT NULL)`, parameters)
-    const byRecipient = new Map(changed.map((row) => [queue.targetOf(account, row).to, row]))
+    const byRecipient = new Map(changed.map((row) => [queue.recipientOf(account, row), row]))
     const to = message.to.filter((one) => byRecipient.get(one)?.due !== null)
     if (message.tracked) await saveResults(batch, key, message, byRecipient)
     if (to.length === 0) batch.delete(outboxMessages, key)

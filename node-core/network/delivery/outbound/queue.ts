@@ -74,7 +74,7 @@ export function createQueue(
   let started = false
   let lastStart = 0
 
-  const { recipientName, targetOf, insertions, dropOvertaken } = createRows(
+  const { recipientName, recipientOf, targetOf, insertions, dropOvertaken } = createRows(
     context,
     (recipient, host) => offline.get(recipient) ?? hosts.get(host),
   )
@@ -157,10 +157,10 @@ export function createQueue(
       const resend = inMailbox ? row.resend : now + Math.min(Math.max(DAY, now - row.created), RETRY_FOR_MS / 2)
       return update('due = ?, resend = ?, error = NULL', row.created < now - RETRY_FOR_MS ? DORMANT : resend, resend)
     }
-    const target = targetOf(account, row)
+    const to = recipientOf(account, row)
     let statement: Statement
     try {
-      const result = await attempt(account, row.message, target.to, inMailbox ? 'none' : row.resend ? 'timed' : 'needed')
+      const result = await attempt(account, row.message, to, inMailbox ? 'none' : row.resend ? 'timed' : 'needed')
       if (result === 'gone') statement = { sql: `DELETE FROM delivery_queue WHERE ${ofRow}`, parameters: key }
       else statement = result === 'delivered' ? finish(null) : awaitReceipt()
     } catch (error) {
@@ -168,14 +168,14 @@ export function createQueue(
       if (isFinal(error)) statement = finish(error.code === 'envelope-replayed' ? null : error.code)
       else {
         if (inMailbox) await keepAwaiting(account, row, now)
-        else await defer(account, row, target.to, error, await isOwnFault(account, row, error, mayCompare))
+        else await defer(account, row, to, error, await isOwnFault(account, row, error, mayCompare))
         return 'deferred'
       }
     }
     hosts.set(toText(row.host), { failures: 0, until: 0, error: null })
     offline.delete(toText(row.recipient))
     refusals.delete(toText(row.recipient))
-    const others = (await writer.execute([statement, ...dropOvertaken(row, target.to)])).flatMap(({ rows }) => rows)
+    const others = (await writer.execute([statement, ...dropOvertaken(row, to)])).flatMap(({ rows }) => rows)
     for (const { message } of [row, ...others]) progressed(account, String(message))
     return others.length > 0 ? 'overtook' : 'done'
   }
@@ -305,11 +305,12 @@ export function createQueue(
 
   async function latestRecipients(account: Did, where: string): Promise<Set<ActorId>> {
     const sql = `SELECT * FROM delivery_queue WHERE account = ? AND ${where} ORDER BY created DESC LIMIT 500`
-    return new Set((await reader.all<QueueRow>(sql, [accountOf(account).id])).map((row) => targetOf(account, row).to))
+    return new Set((await reader.all<QueueRow>(sql, [accountOf(account).id])).map((row) => recipientOf(account, row)))
   }
 
   return {
     recipientName,
+    recipientOf,
     targetOf,
     start(): void {
       started = true

@@ -1,8 +1,10 @@
 /** The queue's rows, one for each recipient of a message, and the stream and due time with which a new row starts. */
+import { LRUCache } from 'lru-cache'
 import { z } from 'zod'
 import type { ContextWith } from '../../../base/feature.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { Statement } from '../../../ports/storage.ts'
+import { entryLimit } from '../../../util/lru-limit.ts'
 import type { Subject } from '../types.ts'
 import { fromCbor, toCbor, toText } from '../wire/encoding.ts'
 import { type ActorId, isDid } from '../wire/message.ts'
@@ -70,6 +72,14 @@ export function createRows(
       keysOf(row.account).sealer.open(associatedData(account, row.message, row.recipient), row.sealed),
       'storage-corrupt',
     )
+  /** By their keyed names, which differ between accounts. A recipient has many rows, and each is read several times. */
+  const recipients = new LRUCache<string, ActorId>(entryLimit(10_000))
+  function recipientOf(account: Did, row: QueueRow): ActorId {
+    const name = toText(row.recipient)
+    const to = recipients.get(name) ?? targetOf(account, row).to
+    recipients.set(name, to)
+    return to
+  }
   const streamName = (account: number, name: readonly unknown[]): string =>
     toText(keysOf(account).keyed('delivery-stream', JSON.stringify(name)))
 
@@ -121,5 +131,5 @@ export function createRows(
     ].map((change) => ({ sql: `UPDATE delivery_queue ${change} RETURNING message`, parameters }))
   }
 
-  return { recipientName, targetOf, insertions, dropOvertaken }
+  return { recipientName, recipientOf, targetOf, insertions, dropOvertaken }
 }
