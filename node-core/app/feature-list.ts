@@ -56,7 +56,7 @@ function listOf<Core extends CoreServices, Services, Handlers>(
         const handlers = 'handlers' in feature ? (feature.handlers as object) : {}
         return {
           services: { ...earlier.services, ...({ [name]: feature } as Record<Name, Created>) },
-          handlers: { ...earlier.handlers, ...handlers } as Handlers & HandlersOf<Created>,
+          handlers: Object.assign(earlier.handlers as object, handlers) as Handlers & HandlersOf<Created>,
         }
       })
     },

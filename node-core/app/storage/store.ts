@@ -35,6 +35,8 @@ export interface StoreOptions {
   after?: typeof systemAfter
   /** Replaces the writer thread. */
   startWriter?: typeof startWriterThread
+  /** Replaces the read connection. Its owner closes it. */
+  reader?: Reader | undefined
   /** Receives progress messages for slow startup steps. */
   onStart?(what: string): void
 }
@@ -96,7 +98,7 @@ export async function openStore(
   })
   if ((await writer.facts()).unclean) integrity = { state: 'checking', checked: null, problems: [] }
   cluster = await prepared?.connect({ writer, clock, random, after, closing, onError: failed('renewing leases') })
-  const reader: Reader = cluster?.reader ?? (await openLocalReader(config.dataDirectory, closing))
+  const reader: Reader = cluster?.reader ?? given.reader ?? (await openLocalReader(config.dataDirectory, closing))
   const scheduler = createScheduler({ clock, after, failed })
   closing.push(scheduler.stop)
   const keychain = cluster?.keychain ?? given.keychain

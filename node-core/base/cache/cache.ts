@@ -114,7 +114,7 @@ export function createCache<T>(
     const [from, parameters] = scope(id, undefined)
     const used = await reader.get<Limits>(`SELECT count(*) AS items, coalesce(sum(size), 0) AS bytes FROM ${from}`, parameters)
     const oldest = limits.age === undefined ? 0 : clock.now() - limits.age
-    while (used) {
+    while (used?.items) {
       const sql = `SELECT name, sort, size FROM ${from} ORDER BY sort, name LIMIT ${EVICTIONS_PER_COMMIT}`
       const evictions: Statement[] = []
       for (const { name, sort, size } of await reader.all<Row & { size: number }>(sql, parameters)) {

@@ -2,8 +2,14 @@
 import type { Api } from '../../contract/api/index.ts'
 import { search } from '../../contract/api/library/search.ts'
 
+/** An `import()` resolves its path at every call. */
+let loaded: Partial<Api> = search
+
 export async function loadMethod<Name extends keyof Api>(name: Name): Promise<Api[Name]> {
-  const searching: Partial<Api> = search
   const reading = async (): Promise<Partial<Api>> => (await import('../../contract/api/library/conversations.ts')).conversations
-  return searching[name] ?? (await reading())[name] ?? (await import('../../contract/api/index.ts')).api[name]
+  const method = loaded[name] ?? (await reading())[name]
+  if (method) return method
+  const { api } = await import('../../contract/api/index.ts')
+  loaded = api
+  return api[name]
 }

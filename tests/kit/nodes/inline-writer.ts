@@ -4,16 +4,26 @@ import { openSqliteStorage } from '../../../node-core/adapters/storage-sqlite/st
 import type { NodeAdapters } from '../../../node-core/app/node.ts'
 import { createWriter } from '../../../node-core/app/workers/writer-core.ts'
 import type { Clock } from '../../../node-core/ports/clock.ts'
+import type { Storage } from '../../../node-core/ports/storage.ts'
 
 const unsupported = () => Promise.reject(new Error('Imports and long captures need the writer thread.'))
 
-/** `atCommit` is called just before each commit, and just after it. */
+/** `atCommit` is called just before each commit, and just after it. A `borrowed` store stays open when the writer closes. */
 export const inlineWriter =
-  (clock: Clock, atCommit = (): void => {}): NonNullable<NodeAdapters['startWriter']> =>
+  (clock: Clock, atCommit = (): void => {}, borrowed?: Storage): NonNullable<NodeAdapters['startWriter']> =>
   async ({ dataDirectory, migrations }, notify) => {
-    const storage = await openSqliteStorage({ directory: dataDirectory, migrations })
-    const transaction = storage.transaction.bind(storage)
-    storage.transaction = (work) => transaction((tx) => work(tx).finally(atCommit)).finally(atCommit)
+    const store = borrowed ?? (await openSqliteStorage({ directory: dataDirectory, migrations }))
+    const storage: Storage = {
+      all: store.all.bind(store),
+      get: store.get.bind(store),
+      iterate: store.iterate.bind(store),
+      facts: store.facts.bind(store),
+      check: store.check.bind(store),
+      shrink: store.shrink.bind(store),
+      copyTo: store.copyTo.bind(store),
+      transaction: (work) => store.transaction((tx) => work(tx).finally(atCommit)).finally(atCommit),
+      [Symbol.asyncDispose]: () => (borrowed ? store.transaction(async () => {}) : store[Symbol.asyncDispose]()),
+    }
     const writer = createWriter({
       storage,
       clock,

@@ -7,6 +7,8 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { systemRandom as random } from '../../../node-core/adapters/clock.ts'
 import { MemoryKeychain } from '../../../node-core/adapters/keychain-memory/keychain.ts'
+import { openSqliteStorage } from '../../../node-core/adapters/storage-sqlite/storage.ts'
+import { migrations } from '../../../node-core/app/migrations.ts'
 import type { OutboundAdapters } from '../../../node-core/app/network/outbound.ts'
 import { createNode, type VivimNode } from '../../../node-core/app/node.ts'
 import { recoverStore } from '../../../node-core/app/restore/recover.ts'
@@ -17,6 +19,7 @@ import { readConfig } from '../../../node-core/config/config.ts'
 import { VivimError } from '../../../node-core/contract/errors.ts'
 import type { Did } from '../../../node-core/contract/ids.ts'
 import type { Keychain } from '../../../node-core/ports/keychain.ts'
+import type { Storage } from '../../../node-core/ports/storage.ts'
 import { inlineWriter } from '../../kit/nodes/inline-writer.ts'
 
 /** A copy of a data directory, and the keys that open it. */
@@ -30,6 +33,8 @@ export interface Surroundings {
   /** Holds every data directory. */
   readonly folder: string
   readonly outbound?: OutboundAdapters
+  /** The open databases by directory. With it, they outlast a stop, which saves parsing the schema and every statement again. */
+  readonly databases?: Map<string, Storage>
   now(): number
   after(milliseconds: number, run: () => void): () => void
   /** Runs at every start. `isAlive` turns false at a crash. */
@@ -78,15 +83,21 @@ export class Machine {
     const { crashes } = this
     const isAlive = (): boolean => this.crashes === crashes
     const config = readConfig({ data: this.#directory, deviceName: 'simulated', rateLimit: 1_000_000 })
+    const database = await this.#keptDatabase()
     const node = await createNode(config, {
+      reader: database,
       keychain: this.#keychain,
       logger: { info() {}, error: (facts: object, message: string) => isAlive() && this.errors.push({ message, ...facts }) },
       clock: this.#clock,
       after: this.#world.after,
-      startWriter: inlineWriter(this.#clock, () => {
-        this.hasChanged = true
-        if (isAlive() && this.node && --this.crashIn <= 0) this.#crash(this.node)
-      }),
+      startWriter: inlineWriter(
+        this.#clock,
+        () => {
+          this.hasChanged = true
+          if (isAlive() && this.node && --this.crashIn <= 0) this.#crash(this.node)
+        },
+        database,
+      ),
       outbound: { dial: refuse, names: { addressesOf: async () => [] }, txt: async () => [], ...this.#world.outbound },
     })
     this.did = node.accounts[0] as Did
@@ -110,6 +121,7 @@ export class Machine {
   /** Does what restoring a backup does after unpacking it, on a computer with an empty keychain. */
   async restore({ directory, time }: Image, phrase: string): Promise<void> {
     await this.stop()
+    await this.#world.databases?.get(this.#directory)?.[Symbol.asyncDispose]()
     rmSync(this.#directory, { recursive: true })
     this.#directory = this.#copy(directory)
     this.#keychain = new MemoryKeychain()
@@ -126,6 +138,13 @@ export class Machine {
     const parts = { keychain: this.#keychain, clock: this.#clock, random, device: { name: 'new', kind: 'server' } } as const
     await recoverStore(this.#directory, phrase, parts)
     await this.start()
+  }
+
+  async #keptDatabase(): Promise<Storage | undefined> {
+    const { databases } = this.#world
+    const directory = this.#directory
+    if (databases && !databases.has(directory)) databases.set(directory, await openSqliteStorage({ directory, migrations }))
+    return databases?.get(directory)
   }
 
   #crash(node: VivimNode): void {

@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { isVivimError, VivimError } from '../../../node-core/contract/errors.ts'
+import type { Storage } from '../../../node-core/ports/storage.ts'
 import { timers } from '../../kit/clock.ts'
 import { type Image, Machine, type Surroundings } from './machine.ts'
 
@@ -66,7 +67,9 @@ export async function startWorld(
     })
     delivery.extend({ resolve: async (did) => (await find(did)?.node?.delivery.card(did))?.bytes })
   }
-  const surroundings = { folder, now: () => now, after: time.after, connect }
+  const databases = new Map<string, Storage>()
+  // New stores become images, which are smaller and open faster after a real close.
+  const surroundings = { ...(images.length > 0 && { databases }), folder, now: () => now, after: time.after, connect }
   const machines: Machine[] = Array.from(
     { length: size },
     (_, index) => new Machine(NAMES[index] ?? `member${index}`, surroundings, images[index]),
@@ -112,6 +115,7 @@ export async function startWorld(
     },
     async [Symbol.asyncDispose](): Promise<void> {
       await Promise.all(machines.map((machine) => machine.stop()))
+      for (const database of databases.values()) await database[Symbol.asyncDispose]()
       rmSync(folder, { recursive: true })
     },
   }
