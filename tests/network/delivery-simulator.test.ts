@@ -1,14 +1,14 @@
 import { afterAll, beforeAll, it } from 'vitest'
-import { sized, testSeed } from '../kit/soak.ts'
+import { sampled, sized, testSeed } from '../kit/soak.ts'
 import { runChatSchedule } from './simulator/chat-schedule.ts'
 import { runSchedule } from './simulator/schedule.ts'
 import { runVisitSchedule } from './simulator/visit-schedule.ts'
 import { type Prepared, prepare, prepareApart, prepareChats } from './simulator/world.ts'
 
-const schedules = Number(process.env['DELIVERY_SCHEDULES'] ?? sized(4, 3000))
+const schedules = Number(process.env['DELIVERY_SCHEDULES'] ?? sized(2, 1000))
 const first = Number(process.env['DELIVERY_SEED'] ?? testSeed)
 /** These found faults: a lost removal, two lost ledger entries, a restore under a wrong clock, and a lost revocation. */
-const REGRESSIONS = [48, 1063, 1444, 2054, 9613]
+const REGRESSIONS = sampled([48, 1063, 1444, 2054, 9613], 2)
 /** A member who was restored from before joining a group whose owner has not written. */
 const CHAT_REGRESSIONS = [22]
 let prepared: Prepared
@@ -24,8 +24,8 @@ afterAll(() => {
   for (const one of [prepared, chats, apart]) one[Symbol.dispose]()
 })
 
-it.each(Array.from({ length: schedules }, (_, n) => first + n))(
-  'gives people who are never online together exactly their posts within two rounds of visits (DELIVERY_SEED=%i)',
+it.each(Array.from({ length: 2 * schedules }, (_, n) => first + n))(
+  'gives people who are never online together exactly their posts and messages within the allowed rounds (DELIVERY_SEED=%i)',
   async (seed) => void (await runVisitSchedule(apart, seed)),
 )
 

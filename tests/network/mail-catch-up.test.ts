@@ -16,7 +16,7 @@ import { DAY } from './simulator/chance.ts'
 
 const heldAt = async (node: SocialNode) => (await node.call('reconcile.status', {})).held
 
-/** Ada owns a circle with her friends Bo and Cy. All three are off. */
+/** Ada owns a circle with her friends Bo and Cy. All three are running. */
 async function start(test: TestContext) {
   await requires(test, 'mail')
   const relay = forTest(await mailRelay())
@@ -30,8 +30,6 @@ async function start(test: TestContext) {
     await soon(async () => (await friend.call('circles.list', {})).items).toMatchObject([{ state: 'active' }])
   }
   const leave = (node: SocialNode) => exchanged(node, [relay]).then(() => node.stop())
-  for (const node of [ada, bo, cy, ada]) await exchanged(node, [relay])
-  for (const node of [bo, cy, ada]) await leave(node)
   return {
     ada,
     bo,
@@ -39,6 +37,9 @@ async function start(test: TestContext) {
     circle,
     relay,
     leave,
+    async settle(): Promise<void> {
+      for (const node of [ada, bo, cy, ada]) await exchanged(node, [relay])
+    },
     post: async (node: SocialNode) => (await node.call('shares.create', { comment: 'Hello', policy: { circles: [circle] } })).id,
     async visit<T>(node: SocialNode, work?: () => Promise<T>): Promise<T> {
       const results: T[] = []
@@ -54,12 +55,14 @@ async function start(test: TestContext) {
 }
 
 it('catches up after a member’s restore, the owner’s restore, and a recovery from the phrase', async (test) => {
-  const { ada, bo, cy, circle, visit, leave, post } = await start(test)
-  const revoked = await visit(ada, () => ada.call('chats.create', { name: 'Trip', members: [bo.did] }).then(() => post(ada)))
-  await using members = await visit(bo, () => backUp(bo))
-  await using owners = await visit(ada, () => backUp(ada))
-  const later = await visit(ada, () => ada.call('shares.revoke', { share: revoked }).then(() => post(ada)))
-  for (const node of [bo, ada]) await visit(node)
+  const { ada, bo, cy, circle, visit, leave, post, settle } = await start(test)
+  const revoked = await ada.call('chats.create', { name: 'Trip', members: [bo.did] }).then(() => post(ada))
+  await settle()
+  await using members = await backUp(bo)
+  await using owners = await backUp(ada)
+  const later = await ada.call('shares.revoke', { share: revoked }).then(() => post(ada))
+  await settle()
+  for (const node of [bo, cy, ada]) await leave(node)
   await members.restore().then(() => leave(bo))
   await visit(ada)
   expect(await visit(bo, () => feedIds(bo))).toEqual([later])
@@ -86,9 +89,22 @@ it('catches up after a member’s restore, the owner’s restore, and a recovery
   })
 })
 
-it('catches up after a lost mail, an expired file, and expired mail about a post, a revocation and a removal', async (test) => {
-  const { ada, bo, cy, circle, relay, visit, post, passDays } = await start(test)
-  const revoked = await visit(ada, () => post(ada))
+it('catches up after a block, a lost mail, an expired file, and expired mail about a post, a revocation and a removal', async (test) => {
+  const { ada, bo, cy, circle, relay, visit, post, passDays, settle, leave } = await start(test)
+  await bo.call('people.block', { who: ada.did })
+  const refused = await post(ada)
+  const stateOfRefused = async () => [await feedIds(bo), (await ada.call('shares.get', { share: refused })).delivery?.state]
+  await settle()
+  expect(await stateOfRefused()).toEqual([[], 'on-its-way'])
+  await bo.call('people.unblock', { who: ada.did })
+  await soon(stateOfRefused).toEqual([[refused], 'delivered'])
+  await bo.call('people.follow', { who: ada.did })
+  await ada.call('shares.revoke', { share: refused })
+  await settle()
+
+  for (const node of [bo, cy]) await leave(node)
+  const revoked = await post(ada)
+  await leave(ada)
   await relay.expire()
   const file = randomBytes(300_000)
   const { chat, id: message } = await visit(ada, async () => {

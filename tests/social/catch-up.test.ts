@@ -6,7 +6,8 @@ import { expect, it } from 'vitest'
 import { inProcessClient } from '../../node-core/bin/client/in-process.ts'
 import { noisePicture } from '../kit/network/public-network.ts'
 import { nodeOf, prepareWorld } from '../kit/nodes/prepared-world.ts'
-import { feedIds, replyTexts } from '../kit/social/feed.ts'
+import { settled, socialNode } from '../kit/nodes/social-node.ts'
+import { circleOf, feedIds, replyTexts } from '../kit/social/feed.ts'
 import { deliveryAt, textsAt } from '../kit/social/simulated-chats.ts'
 import { DAY } from '../network/simulator/chance.ts'
 import type { Machine } from '../network/simulator/machine.ts'
@@ -28,17 +29,16 @@ const post = async ({ call }: Machine, more = {}) =>
   (await call('shares.create', { comment: 'Hello', policy: { circles: [circle] }, ...more })).id
 const receivers = async ({ call }: Machine, share: string) =>
   (await call('shares.get', { share })).delivery?.received.map(({ id }) => id)
-const picture = noisePicture(900)
-const postPicture = async (author: Machine) =>
-  post(author, { pictures: [await clientOf(author).upload('shares.add-picture', {}, Readable.from([picture]))] })
+const picture = noisePicture(300)
+const postPicture = async (author: Machine, more = {}) =>
+  post(author, { ...more, pictures: [await clientOf(author).upload('shares.add-picture', {}, Readable.from([picture]))] })
 const hasPicture = async (reader: Machine, id: string) =>
   picture.equals(await buffer((await clientOf(reader).download('posts.file', { post: id, index: 0 })).bytes))
 
 async function start() {
-  const world = await startCopy(4)
+  const world = await startCopy(4, 'off')
   const { machines, visit } = world
   const [ada, bo, cy, di] = machines
-  for (const machine of machines) await machine.stop()
   return {
     ...world,
     ada,
@@ -131,11 +131,160 @@ it('holds a post after the mail about a removal has expired, and then sends it t
   const waiting = await visit(bo, () => post(bo))
   // Di has been away too, so her answer is not enough.
   await visit(di)
-  expect(await visit(bo, () => heldAt(bo))).toMatchObject([{ id: circle, reason: 'away' }])
+  expect(await visit(bo, () => heldAt(bo))).toMatchObject([{ id: circle, reason: 'away' }, { id: group }])
   await visit(cy)
   expect(await visit(bo, () => heldAt(bo))).toEqual([])
   expect(await visit(cy, () => feedIds(cy))).toEqual([waiting])
   expect(await visit(di, () => feedIds(di))).toEqual([])
+})
+
+it('keeps holding a post while only members who also missed a removal have answered', async () => {
+  await using world = await start()
+  const { ada, bo, cy, di, visit, visits } = world
+  await visit(ada, () => ada.call('circles.remove', { circle, who: di.did }))
+  await world.wait(25 * DAY)
+  const waiting = await visit(bo, () => post(bo))
+  await visits(cy, di, bo)
+  expect(await visit(di, () => feedIds(di))).toEqual([])
+  await visits(ada, bo)
+  expect(await visit(cy, () => feedIds(cy))).toEqual([waiting])
+})
+
+it('waits for a second answer when the first comes from a removed member who does not know it', async () => {
+  await using world = await start()
+  const { ada, bo, cy, di, visit, visits } = world
+  await visit(ada, () => ada.call('circles.remove', { circle, who: di.did }))
+  di.mailbox.length = 0
+  await world.wait(6 * DAY)
+  await visits(cy, di)
+  await world.wait(15 * DAY)
+  const waiting = await visit(bo, () => post(bo))
+  await visits(di, bo, cy)
+  await world.wait(3 * DAY)
+  await visit(bo)
+  expect([await visit(cy, () => feedIds(cy)), await visit(di, () => feedIds(di))]).toEqual([[waiting], []])
+})
+
+it('ends a hold two days after a single member’s answer if nobody contradicts it', async () => {
+  await using world = await start()
+  const { bo, cy, visit, visits } = world
+  await world.wait(6 * DAY)
+  await visit(cy)
+  await world.wait(15 * DAY)
+  await visits(bo, cy, bo)
+  await world.wait(2 * DAY)
+  expect(await visit(bo, () => heldAt(bo))).toEqual([])
+})
+
+it.each(['the owner', 'a member'])('holds a group message after an absence, until %s tells of a removal', async (witness) => {
+  await using world = await start()
+  const { ada, bo, cy, di, visit, visits } = world
+  await visit(ada, () => ada.call('chats.add', { chat: group, who: di.did }))
+  await visits(di, ada, bo, cy)
+  await visit(ada, () => ada.call('chats.remove', { chat: group, who: cy.did }))
+  await world.wait(6 * DAY)
+  await visit(di)
+  await world.wait(15 * DAY)
+  await visit(bo, () => bo.call('chats.send', { chat: group, text: 'Back again' }))
+  expect(await visit(cy, () => textsAt(cy, group))).toEqual([])
+  await visit(witness === 'the owner' ? ada : di)
+  await visit(bo, async () => {
+    expect((await heldAt(bo)).map(({ id }) => id)).not.toContain(group)
+    expect((await bo.call('chats.get', { chat: group })).members.map(({ id }) => id)).not.toContain(cy.did)
+  })
+  // Only the owner can make the keys that leave Cy out.
+  if (witness === 'a member') await visits(ada, bo)
+  expect(await visit(di, () => textsAt(di, group))).toEqual(['Back again'])
+})
+
+it.each(['owner', 'member'])('passes member lists, but no posts, across the %s’s block', async (blocker) => {
+  await using world = await start()
+  const { ada, bo, cy, di, visit, visits } = world
+  const [one, other] = blocker === 'owner' ? [ada, bo] : [bo, ada]
+  await visit(one, () => one.call('people.block', { who: other.did }))
+  await visit(cy, () => post(cy))
+  const restore = await world.backUp(bo)
+  await visit(ada, () => ada.call('circles.remove', { circle, who: di.did }))
+  bo.mailbox.length = 0
+  await restore()
+  await visits(bo, ada)
+  await visit(bo, async () => {
+    expect((await bo.call('circles.get', { circle })).members.map(({ person }) => person.id)).not.toContain(di.did)
+    expect([await heldAt(bo), await feedIds(bo)]).toEqual([[], []])
+  })
+})
+
+it('leaves a post with its readers when the author restores a backup from before an exception, and can still revoke it', async () => {
+  await using world = await start()
+  const { ada, bo, cy, di, visit, visits } = world
+  const feeds = async () => [
+    await visit(bo, () => feedIds(bo)),
+    await visit(cy, () => feedIds(cy)),
+    await visit(di, () => feedIds(di)),
+  ]
+  const share = await visit(ada, () => post(ada))
+  const restore = await world.backUp(ada)
+  await visit(ada, () => ada.call('shares.edit', { share, policy: { except: [di.did] } }))
+  await restore()
+  await visits(ada, di, ada, bo, cy, ada)
+  expect(await feeds()).toEqual([[share], [share], []])
+  await visit(ada, () => ada.call('shares.revoke', { share }))
+  expect(await feeds()).toEqual([[], [], []])
+})
+
+it('gives a restored member other people’s replies and deletions, and none under a post that is not for them', async () => {
+  await using world = await start()
+  const { ada, bo, cy, visit, visits } = world
+  const id = await visit(ada, () => post(ada))
+  const deleted = await visit(cy, () => cy.call('feed.reply', { id, text: 'Oops' }))
+  await visit(bo)
+  const restore = await world.backUp(bo)
+  await visit(cy, () => cy.call('feed.delete-reply', { id: deleted.id }).then(() => cy.call('feed.reply', { id, text: 'Nice' })))
+  const later = await visit(ada, async () => {
+    const [later, secret] = [await post(ada), await post(ada, { policy: { people: [cy.did] } })]
+    await ada.call('feed.reply', { id: later, text: 'One more thing' })
+    for (let n = 0; n < 8; n++) await ada.call('feed.reply', { id: secret, text: randomBytes(3000).toString('base64') })
+    return later
+  })
+  await visits(bo, ada)
+  await restore()
+  await visits(bo, ada)
+  expect(Math.max(...bo.mailbox.map(({ length }) => length))).toBeLessThan(8 * 3000)
+  expect(await visit(bo, async () => [await replyTexts(bo, id), await replyTexts(bo, later)])).toEqual([
+    ['Nice'],
+    ['One more thing'],
+  ])
+})
+
+it('mails a post’s files only once to an invited friend who takes weeks to accept', async () => {
+  await using world = await start()
+  const { ada, bo, visit, visits, network } = world
+  const [circle, id] = await visit(ada, async () => {
+    const { id } = await ada.call('circles.create', { name: 'Choir' })
+    await ada.call('circles.invite', { circle: id, who: bo.did })
+    return [id, await postPicture(ada, { policy: { circles: [id] } })] as const
+  })
+  const before = network.mailedBytes
+  for (const days of [2, 4, 10, 9]) await world.wait(days * DAY).then(() => visits(bo, ada))
+  expect(network.mailedBytes - before).toBeLessThan(picture.length)
+  await visit(bo, () => bo.call('circles.accept', { circle }))
+  expect(await visit(bo, () => hasPicture(bo, id))).toBe(true)
+})
+
+it('keeps a restored owner’s hold through a long absence, and takes back a post from a friend who answers after two months', async () => {
+  await using world = await start()
+  const { ada, bo, visit } = world
+  const restore = await world.backUp(ada)
+  const lost = await visit(ada, () => post(ada))
+  await visit(bo)
+  await restore()
+  await visit(ada)
+  await world.wait(31 * DAY)
+  expect(await visit(ada, () => heldAt(ada))).toHaveLength(2)
+  await world.wait(31 * DAY)
+  expect(await visit(ada, () => heldAt(ada))).toEqual([])
+  await visit(bo)
+  expect(await visit(ada, () => feedIds(ada))).toEqual([lost])
 })
 
 it('sends a held post when the user chooses to, and does not hold an owner whose list nobody else can change', async () => {
@@ -217,16 +366,18 @@ it('sends no mail between people who have caught up and visit every few days', a
   expect(network.mailed).toBe(before)
 })
 
-it('shows a post that was refused during a block as delivered once the friend unblocks, without a command', async () => {
-  await using world = await startCopy()
-  const [ada, bo] = world.machines
+it('shows a post that was refused during a block as delivered once the friend unblocks, over HTTP', async () => {
+  await using ada = await socialNode({ handle: 'ada' })
+  await using bo = await socialNode({ handle: 'bo' })
+  const policy = { circles: [await circleOf(ada, 'Friends', [bo])] }
   await bo.call('people.block', { who: ada.did })
-  const id = await world.publish(ada, 'Hello', { circles: [circle] })
-  expect(await receivers(ada, id)).not.toContain(bo.did)
+  const { id } = await ada.call('shares.create', { comment: 'Hello', policy })
+  const state = async () => [await feedIds(bo), (await ada.call('shares.get', { share: id })).delivery?.state]
+  await settled(ada, bo)
+  expect(await state()).toEqual([[], 'failed'])
   await bo.call('people.unblock', { who: ada.did })
-  await world.settle()
-  expect(await feedIds(bo)).toEqual([id])
-  expect(await receivers(ada, id)).toContain(bo.did)
+  await settled(ada, bo)
+  expect(await state()).toEqual([[id], 'delivered'])
 })
 
 it('gives a restored member the earlier posts that came with the invitation, and their revocations', async () => {

@@ -267,6 +267,8 @@ export async function createDelivery(
       lastHeard,
       transports,
       charge,
+      gate,
+      parkedFrom: inbox.parking.idsFrom,
       mailReplies,
       sendReceipt: confirm,
       stopping,

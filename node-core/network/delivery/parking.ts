@@ -77,6 +77,8 @@ export function createParking(context: ContextWith<'accounts' | 'clock' | 'stora
   return {
     unpark,
     trim: parked.trim,
+    idsFrom: async (account: Did, from: Did): Promise<string[]> =>
+      (await parked.list(account, { group: from, limit: parkingLimits.perSender })).items.map(({ payload }) => payload.id),
     /** Error: `unavailable` if there is no room, so that the sender keeps the message. */
     park: (account: Did, message: ParkedMessage, onlyIfRoom = false): Promise<void> =>
       exclusive(account, async () => {

@@ -32,8 +32,12 @@ export interface Repair {
   mailFile(account: Did, to: Did, pieces: readonly EncodedRequest[]): Promise<void>
   /** The requests whose replies have not come from `who` by mail. */
   missingPieces(account: Did, who: Did, pieces: readonly EncodedRequest[]): Promise<EncodedRequest[]>
-  /** Mails again, within the daily limit, what was last mailed `before` and has no receipt. */
-  mailAgain(account: Did, to: Did, before: number): Promise<void>
+  /** Mails again, within the daily limit, what was last mailed `before` and has no receipt, except the `parked` messages. */
+  mailAgain(account: Did, to: Did, before: number, parked: readonly string[]): Promise<void>
+  /** The ids of the messages from `who` that are parked here. */
+  parkedFrom(account: Did, who: Did): Promise<string[]>
+  /** Whether the account refuses ordinary messages from `who`. */
+  isBlocked(account: Did, who: ActorId): Promise<boolean>
 
   /** Those whose receipt is a day late, each with the time of the newest such message. */
   lateReceipts(account: Did): Promise<Map<Did, number>>

@@ -6,6 +6,7 @@ import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { MailedReplyStore } from './answers/stored.ts'
 import type { Charge } from './answers/upload-limit.ts'
 import type { Contacts } from './contacts.ts'
+import type { Gate } from './gate.ts'
 import type { LastHeard } from './last-heard.ts'
 import type { Outbox } from './outbound/outbox.ts'
 import { outboxMessages, outcomes } from './outbound/outbox-records.ts'
@@ -30,6 +31,8 @@ interface RepairDeps {
   lastHeard: LastHeard
   transports: readonly Transport[]
   charge: Charge
+  gate: Gate
+  parkedFrom: Repair['parkedFrom']
   mailReplies: Repair['mailFile']
   sendReceipt(account: Did, to: Did, result: { id: string }): void
   stopping: AbortSignal
@@ -60,6 +63,9 @@ export function createRepair(context: ContextWith<'clock' | 'random' | 'records'
 
   return {
     charge,
+    parkedFrom: deps.parkedFrom,
+    isBlocked: async (account, peer) =>
+      !(await deps.gate.filter({ account, peer, direction: 'in', type: '' }).then(() => true, ignoreErrors('forbidden'))),
     sharesMailboxes: sender.sharesMailboxes,
     missingPieces: deps.answers.missing,
     lastPresent: deps.lastHeard.lastRunning,
@@ -92,7 +98,7 @@ export function createRepair(context: ContextWith<'clock' | 'random' | 'records'
       }
       return written
     },
-    async mailAgain(account, to, before) {
+    async mailAgain(account, to, before, parked) {
       const rows = await reader.all<Pick<QueueRow, 'message'>>(
         `SELECT message ${awaitingReceipt} AND recipient = ? AND created < ? ORDER BY lasting DESC, created LIMIT ${SCANNED}`,
         [accountOf(account).id, outbox.queue.recipientName(account, to), before],
@@ -101,7 +107,7 @@ export function createRepair(context: ContextWith<'clock' | 'random' | 'records'
       try {
         for (const { message: key } of rows) {
           const message = !outbox.wasMailedSince(account, key, to, before) && (await records(account).get(outboxMessages, key))
-          if (!message) continue
+          if (!message || parked.includes(message.id)) continue
           await charge(account, to, message.body.length)
           keys.push(key)
         }

@@ -2,7 +2,7 @@
 import { LRUCache } from 'lru-cache'
 import { z } from 'zod'
 import type { ContextWith } from '../../base/feature.ts'
-import { count } from '../../contract/api/fields.ts'
+import { count, did } from '../../contract/api/fields.ts'
 import type { Did } from '../../contract/ids.ts'
 import { circleId } from '../../contract/social/policy.ts'
 import { entryLimit } from '../../util/lru-limit.ts'
@@ -22,12 +22,14 @@ export const HELD_MARK = 'held'
 const EARLIER_KEYS = 20
 const UPDATES_PER_MEMBER_AND_HOUR = 3
 
-/** Which list a node has. `doubt`: it comes from a backup, or a removal may be missing from it. */
+/** Which list a node has. `doubt`: it comes from a backup, or the mail about a removal may have expired. */
 const version = z.object({
   circle: circleId,
   number: count,
   id: z.string().max(64),
   doubt: z.enum(['restored', 'outdated']).optional(),
+  /** Those whose removal waits for the owner. */
+  removing: z.array(did).max(MAX_SUBJECTS).optional(),
 })
 /** `isWhole` is false if an update to the list is missing. `wanted` names the epochs of parked posts. */
 const heldCircle = version.extend({ isWhole: z.boolean(), wanted: z.array(circleId).max(EARLIER_KEYS) })
@@ -62,20 +64,28 @@ export function catchUpCircles(context: ContextWith<'clock' | 'records'>, deps: 
   const sharedWith = async (account: Did, peer: Did): Promise<StoredCircle[]> =>
     (await joinedCircles(records(account), account)).filter((circle) => can(findMember(circle, peer), 'view'))
 
-  async function versionOf(account: Did, circle: StoredCircle): Promise<Version> {
+  const removingIn = async (account: Did, circle: StoredCircle): Promise<Did[]> =>
+    (await waitingIn(records(account), circle)).flatMap(({ command }) => (command.action === 'remove' ? command.who : []))
+
+  async function versionOf(account: Did, peer: Did, circle: StoredCircle): Promise<Version> {
     const { id, epoch } = circle
-    const isRemoving = (await waitingIn(records(account), circle)).some(({ command }) => command.action === 'remove')
-    const isOutdated = isRemoving || reconcile.isHeldAfterAbsence(account, id)
-    const doubt = reconcile.isHeld(account, id) ? 'restored' : isOutdated ? 'outdated' : undefined
-    return { circle: id, number: epoch.number, id: epoch.id, doubt }
+    const doubt = reconcile.isHeld(account, id) ? 'restored' : reconcile.isHeldAfterAbsence(account, id) ? 'outdated' : undefined
+    const removing = (await removingIn(account, circle)).filter((who) => who !== peer).slice(0, MAX_SUBJECTS)
+    return { circle: id, number: epoch.number, id: epoch.id, doubt, removing }
   }
 
   async function confirm({ account, peer, time }: Answered, theirs: Version): Promise<void> {
     const circle = await find(account, theirs.circle)
-    if (!circle || theirs.number === 0 || (await lists.isBehind(account, circle.id, theirs))) return
     // A list from a backup confirms nothing, except to the owner, who may have nobody else to ask.
-    if (theirs.doubt === 'restored' && circle.owner !== account) return
-    await reconcile.confirmMembers(account, circle.id, peer, { time, isSure: !theirs.doubt && theirs.id === circle.epoch.id })
+    if (!circle || theirs.number === 0 || (theirs.doubt === 'restored' && circle.owner !== account)) return
+    const removing = await removingIn(account, circle)
+    // A restored owner applies the waiting removals only after its hold.
+    const lacksRemoval =
+      !(circle.owner === account && reconcile.isHeld(account, circle.id)) &&
+      theirs.removing?.some((who) => !removing.includes(who) && can(findMember(circle, who), 'view'))
+    const isSure = !theirs.doubt && theirs.id === circle.epoch.id && !removing.includes(peer)
+    const answer = lacksRemoval || (await lists.isBehind(account, circle.id, theirs)) ? 'newer' : isSure ? 'sure' : 'unsure'
+    await reconcile.confirmMembers(account, circle.id, peer, { time, answer })
   }
 
   /** Has the owner's node send its ordinary update, or repeat a removal. */
@@ -108,7 +118,7 @@ export function catchUpCircles(context: ContextWith<'clock' | 'records'>, deps: 
     yield* earlierKeys(asked, circle, isOwner ? { ...theirs, number: epoch.number } : theirs)
     const after = offer ? (theirs.isWhole ? theirs.number : 0) : Infinity
     const names = await givenNames(people, account, newestMembers(circle, peer, after))
-    yield { ...(await versionOf(account, circle)), names, cards: await lists.cardsOf(account, circle, peer, after) }
+    yield { ...(await versionOf(account, peer, circle)), names, cards: await lists.cardsOf(account, circle, peer, after) }
   }
 
   async function refuse(asked: Asked, { circle: id, doubt }: HeldCircle): Promise<Part> {
@@ -122,6 +132,7 @@ export function catchUpCircles(context: ContextWith<'clock' | 'records'>, deps: 
 
   reconcile.addTopic({
     name: 'circles',
+    passesBlock: true,
     holdings: z.array(heldCircle).max(MAX_SUBJECTS),
     part,
     nothing: [],
@@ -136,7 +147,7 @@ export function catchUpCircles(context: ContextWith<'clock' | 'records'>, deps: 
     async holds({ account, peer }) {
       const held = new Map<string, HeldCircle>()
       for (const circle of await sharedWith(account, peer))
-        held.set(circle.id, { ...(await versionOf(account, circle)), isWhole: hasCurrentKey(circle), wanted: [] })
+        held.set(circle.id, { ...(await versionOf(account, peer, circle)), isWhole: hasCurrentKey(circle), wanted: [] })
       for (const { circle, epoch, from } of gaps.get(account) ?? []) {
         // The sender of a post may be a member whom this node does not know yet.
         if (from === peer && !held.has(circle)) held.set(circle, unknownCircle(circle))
@@ -183,7 +194,7 @@ export function catchUpCircles(context: ContextWith<'clock' | 'records'>, deps: 
         owner: circle.owner,
         others: othersIn(circle, account),
         scope: circleScope(circle.id),
-        othersCanRemove: circle.members.some((member) => member.id !== account && can(member, 'remove')),
+        removers: circle.members.flatMap((member) => (member.id !== account && can(member, 'remove') ? member.id : [])),
       })),
     async resume(account, { id }) {
       await owner.rotateDue(account)

@@ -7,6 +7,7 @@ import type { StoredPost } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import { unreachable } from '../people/index.ts'
+import { catchUpThreads } from './catch-up-threads.ts'
 import type { FeedDeps, FeedServices } from './deps.ts'
 import { exportPosts } from './export.ts'
 import { createPages } from './pages.ts'
@@ -45,6 +46,7 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
   const replies = createReplies(deps, posts, threads)
   const reactions = createReactions(deps, posts, threads)
   reconcileReplies(deps, posts, threads)
+  catchUpThreads(deps, posts, threads)
   const views = createViews(deps)
   const pageOf = createPages(deps, views)
   const tasks = context.scheduler.scope('removing old posts')

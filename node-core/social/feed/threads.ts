@@ -48,7 +48,7 @@ export const replyOf = (author: string, revision: number, body: ReplyBody): Stor
 const relayedForm = ({ proof, author, revision, body }: StoredReply): Relayed =>
   proof ? { proof } : { from: author, time: revision, body }
 /** A reply that was written in private stays so, even if its post is public. A private Fediverse exchange is never relayed. */
-const isShareable = (post: StoredPost, { author, body }: StoredReply): boolean =>
+export const isShareable = (post: StoredPost, { author, body }: StoredReply): boolean =>
   body.public || (post.audience !== 'public' && isDid(author) && isDid(body.parent?.author ?? author))
 
 /** Notes a reply or its tombstone, if the account wrote either it or the post. */
@@ -242,5 +242,5 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     }
   }
 
-  return { add, remove, relay, verified, pull }
+  return { add, apply, remove, relay, verified, pull }
 }

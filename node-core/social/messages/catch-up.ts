@@ -1,4 +1,4 @@
-/** What chats hold and supply when contacts catch up: messages by their numbers, lost chats, and a restored owner's rosters. */
+/** What chats hold and supply when contacts catch up: messages by their numbers, lost chats, and rosters. */
 import { z } from 'zod'
 import { time } from '../../contract/api/fields.ts'
 import { chatId } from '../../contract/api/social/chats.ts'
@@ -13,7 +13,7 @@ import { miss, NO_TIME, positionOf } from './missed.ts'
 import { highestIn, lacking, numbers } from './numbers.ts'
 import type { Advance } from './outgoing.ts'
 import type { Repair } from './repair.ts'
-import { askForInvitation, restoreRoster } from './restored.ts'
+import { adoptRoster, askForInvitation, isHeld, restoreRoster } from './restored.ts'
 import { directChat } from './roster.ts'
 import type { Turn, WithChatLock } from './turn.ts'
 import { compare, directId, position, roster } from './wire.ts'
@@ -25,8 +25,8 @@ const SAME_START_MS = 10 * 60_000
 const heldChat = z.object({ id: chatId, at: position.optional(), have: numbers.optional() })
 /** With `wantsLost`, the recipient invites the sender to the chats that are not listed. */
 const heldChats = z.object({ chats: z.array(heldChat).max(MAX_SUBJECTS), wantsLost: z.boolean() })
-/** A member's roster, with the owner's signature if the owner lacks that revision. */
-const returnedRoster = z.object({ id: chatId, revision: time, signed: roster.shape.signed })
+/** Which roster a node has. The owner's signature comes with a revision that the asker lacks. */
+const returnedRoster = z.object({ id: chatId, revision: time, signed: roster.shape.signed, isSure: z.boolean().optional() })
 
 interface CatchUpDeps {
   history: History
@@ -88,31 +88,40 @@ export function catchUpChats(deps: MessagesDeps, { history, keys, repair, withCh
   }
 
   async function takeRoster(account: Did, peer: Did, given: z.output<typeof returnedRoster>, time: number): Promise<void> {
-    const { id, revision, signed } = given
-    const chat = await records(account).get(chatRecords, id)
-    if (!reconcile.isHeld(account, id) || (chat && chat.owner !== account)) return
-    if (revision > (chat?.revision ?? 0)) {
-      if (!signed) return
-      await restoreRoster(deps, withChatLock, account, id, signed)
-    }
-    await reconcile.confirmMembers(account, id, peer, { time })
+    const { id, revision, signed, isSure } = given
+    const find = () => records(account).get(chatRecords, id)
+    const chat = await find()
+    const isMember = chat && chat.owner !== account
+    if (!(isMember ? reconcile.isHeldAfterAbsence(account, id) : reconcile.isHeld(account, id))) return
+    if (signed && revision > (chat?.revision ?? 0))
+      await (isMember ? adoptRoster : restoreRoster)(deps, withChatLock, account, id, signed)
+    const own = (await find())?.revision ?? 0
+    const answer = revision > own ? 'newer' : isSure && revision === own ? 'sure' : undefined
+    await reconcile.confirmMembers(account, id, peer, { time, answer })
   }
 
   reconcile.addTopic({
     name: 'chats',
-    /** The revisions of the sender's own groups. */
+    passesBlock: true,
+    /** The revisions of the sender's own groups, and of those that it holds after an absence. */
     holdings: z.array(z.tuple([chatId, time])).max(MAX_SUBJECTS),
     part: returnedRoster,
     nothing: [],
     marks: async (account, peer) =>
       new Map((await groupsOwnedBy(account, peer, account, peer)).map(({ id, revision }) => [id, String(revision)])),
     holds: async ({ account, peer }) =>
-      (await groupsOwnedBy(account, peer, account)).map(({ id, revision }): [string, number] => [id, revision]),
+      (await chatsWith(account, peer))
+        .filter((chat) => isGroup(chat) && (chat.owner === account || reconcile.isHeldAfterAbsence(account, chat.id)))
+        .map(({ id, revision }): [string, number] => [id, revision]),
     /** A former member still tells the owner, for whom it may be the only witness. */
     async *supply({ account, peer, isRestored }, theirs) {
       const known = new Map(theirs)
-      for (const { id, revision, signed } of isRestored ? await groupsOwnedBy(account, peer, peer) : [])
-        yield { id, revision, signed: revision > (known.get(id) ?? 0) ? signed : undefined }
+      for (const chat of (await chatsWith(account, peer)).filter(isGroup)) {
+        const { id, owner, revision, signed } = chat
+        if (owner === peer ? !isRestored : !known.has(id) || !isLive(chat) || isHeld(deps, account, chat)) continue
+        const isSure = isLive(chat) && !reconcile.isHeld(account, id) && !reconcile.isHeldAfterAbsence(account, id)
+        yield { id, revision, isSure, signed: revision > (known.get(id) ?? 0) ? signed : undefined }
+      }
     },
     take: ({ account, peer, time }, given) => takeRoster(account, peer, given, time),
   })

@@ -22,7 +22,7 @@ import type { Keys } from './keys.ts'
 import { positionOf } from './missed.ts'
 import type { Prekeys } from './prekeys.ts'
 import type { Repair, Schedule } from './repair.ts'
-import { isHeld } from './restored.ts'
+import { isHeld, mayBeRemoved } from './restored.ts'
 import { loadMls, type Turn } from './turn.ts'
 import { compare, dataMessage, firstMessage, placeOf } from './wire.ts'
 
@@ -143,6 +143,7 @@ export function createAdvance(deps: MessagesDeps, { keys, prekeys, repair, sched
       await (chat.owner === account ? keys.lead : keys.follow)(turn, fresh !== undefined)
       await repair.requestMissed(turn)
       for (const who of recipients) {
+        if (mayBeRemoved(deps, account, chat, who)) continue
         const prekey =
           (await isNewcomer(turn, who)) && (fresh || (await hasUnsent(who))) ? await prekeys.of(account, who) : undefined
         if (prekey || canRead(turn, who)) ready.set(who, prekey)

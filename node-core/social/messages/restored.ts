@@ -1,4 +1,7 @@
-/** A restored owner gets its own later rosters back from a group's members before it starts a new era. */
+/**
+ * Rosters that are in doubt. A restored owner gets its own later ones back from a group's members before it starts a new era.
+ * A member who was away learns of removals from the others before it writes to them.
+ */
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { allChats, isGroup, isLive, othersIn, type StoredChat } from './collections.ts'
@@ -10,6 +13,28 @@ import { groupId, resendMessage, rosterStatement } from './wire.ts'
 /** Members need no hold: they get the roster with their new keys. */
 export const isHeld = ({ reconcile }: MessagesDeps, account: Did, chat: StoredChat): boolean =>
   isGroup(chat) && chat.owner === account && reconcile.isHeld(account, chat.id)
+
+/** Whether messages for `who` wait, because the mail about their removal may have expired. */
+export const mayBeRemoved = ({ reconcile }: MessagesDeps, account: Did, chat: StoredChat, who: Did): boolean =>
+  isGroup(chat) && chat.owner !== account && chat.owner !== who && reconcile.isHeldAfterAbsence(account, chat.id)
+
+/** Takes a later roster of the group's owner, which a member has passed on. Error: `proof-invalid`. */
+export async function adoptRoster(
+  deps: MessagesDeps,
+  withChatLock: WithChatLock,
+  account: Did,
+  id: string,
+  signed: Uint8Array,
+): Promise<void> {
+  const { from, body: roster } = await deps.delivery.verify(account, rosterStatement, signed)
+  if (from !== roster.owner || groupId(roster.key) !== id) throw new VivimError('proof-invalid')
+  await withChatLock(account, id, async (turn) => {
+    const { chat } = turn
+    // Only the owner's own message hands the group over, or ends a membership.
+    const isTaken = from === chat.owner && roster.members.some((member) => member.id === account)
+    if (isTaken && isLive(chat) && roster.revision > chat.revision) await applyRoster(turn, { ...roster, signed })
+  })
+}
 
 /** Asks about a group that is newer than the backup. Only its owner answers. */
 export async function askForInvitation({ context, delivery }: MessagesDeps, account: Did, chat: string, who: Did): Promise<void> {
@@ -55,8 +80,15 @@ export function holdGroups(deps: MessagesDeps, withChatLock: WithChatLock, advan
     kind: 'chat',
     groups: async (account) =>
       (await allChats(context.records(account)))
-        .filter((chat) => isGroup(chat) && chat.owner === account && isLive(chat))
-        .map((chat) => ({ id: chat.id, kind: 'chat', name: chat.name, owner: account, others: othersIn(chat, account) })),
+        .filter((chat) => isGroup(chat) && isLive(chat))
+        .map((chat) => ({
+          id: chat.id,
+          kind: 'chat',
+          name: chat.name,
+          owner: chat.owner,
+          others: othersIn(chat, account),
+          removers: chat.owner === account ? [] : [chat.owner],
+        })),
     async resume(account, { id }) {
       await withChatLock(account, id, advance)
       delivery.unpark(account, id)

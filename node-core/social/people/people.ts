@@ -19,8 +19,12 @@ import { createRequests } from './requests.ts'
 import { publicProfile } from './rules.ts'
 import type { People } from './types.ts'
 
-/** A block must not stop a withdrawal, a report, or the key changes of a circle that both people belong to. */
-const passesBlock = /^people\.(unfollow|reject|block|report)$|^(circles?|consent)\.|^chats\.(update|join|leave)$|delete$/
+/**
+ * A block must not stop a withdrawal, a report, or the key changes of a circle that both people belong to. Catching up has a
+ * filter of its own, and exchanges only member lists across a block.
+ */
+const passesBlock =
+  /^people\.(unfollow|reject|block|report)$|^(circles?|consent|catch-up)\.|^reconcile\.summary$|^chats\.(update|join|leave)$|delete$/
 
 export function createPeople(
   context: PeopleDeps['context'],

@@ -51,8 +51,9 @@ export function createAnswering(
   const mayAsk = createRateLimiter(clock, SUMMARIES_PER_PEER_AND_HOUR)
 
   /** Errors: `summary-invalid`, `envelope-replayed`, `too-many-requests`. */
-  function admit({ account, peer }: Origin, theirs: Summary): Summary {
-    exchange.validate(theirs)
+  async function admit(origin: Origin, theirs: Summary): Promise<Summary> {
+    const { account, peer } = origin
+    await exchange.validate(origin, theirs)
     if (seen.has(`${account} ${peer} ${theirs.id}`)) throw new VivimError('envelope-replayed')
     if (!mayAsk(account, peer)) throw new VivimError('too-many-requests')
     seen.set(`${account} ${peer} ${theirs.id}`, true)
@@ -71,8 +72,9 @@ export function createAnswering(
       const { account, peer, time, isLive } = origin
       for await (const page of pagesFor(origin, theirs, withSummary))
         await delivery.repair.sendNow(account, peer, pageMessage, pack(page))
-      // They had read their mailbox by then, so what they have not confirmed is lost.
-      if (!isLive) await delivery.repair.mailAgain(account, peer, time)
+      // They had read their mailbox by then, so what they have neither confirmed nor parked is lost. Someone who blocks this
+      // account lists no items, and would refuse the copies.
+      if (!isLive && 'items' in theirs.holdings) await delivery.repair.mailAgain(account, peer, time, theirs.parked ?? [])
     })
 
   async function answerWaiting(account: Did, peer: Did, failures = 0): Promise<void> {
@@ -98,7 +100,7 @@ export function createAnswering(
 
   async function enqueue(origin: Origin, theirs: Summary, withSummary: boolean): Promise<void> {
     const { account, peer, time } = origin
-    admit(origin, theirs)
+    await admit(origin, theirs)
     const before = await waiting.get(account, peer)
     // A summary that asks is never replaced by one that only replies, because its sender waits for an answer with its id.
     if (before && (before.withSummary === withSummary ? before.time > time : before.withSummary)) return schedule(account, peer)
@@ -114,7 +116,7 @@ export function createAnswering(
   delivery.answer(pageRequest, async ({ account, from, body }) => {
     if (!isDid(from) || from === account) throw new VivimError('forbidden')
     const origin = { account, peer: from, time: clock.now(), isLive: true }
-    const pages = body ? pagesFor(origin, admit(origin, unpack(summary, body)), true) : unfinished.get(account + from)
+    const pages = body ? pagesFor(origin, await admit(origin, unpack(summary, body)), true) : unfinished.get(account + from)
     const page = (await pages?.next())?.value
     if (!page) throw new VivimError('peer-stalled')
     unfinished.set(account + from, page.isLast ? undefined : pages)

@@ -4,7 +4,7 @@ import { withAllowance } from '../../base/allowance.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
-import { toCbor } from '../../network/delivery/index.ts'
+import { type Delivery, toCbor } from '../../network/delivery/index.ts'
 import { MAX_SUBJECTS, type Page, type Summary } from './messages.ts'
 import type { Answered, Asked, Topic } from './types.ts'
 
@@ -17,7 +17,8 @@ export type Origin = Pick<Asked, 'account' | 'peer' | 'time' | 'isLive'>
 export type Exchange = ReturnType<typeof createExchange>
 
 interface ExchangeDeps {
-  topics(): readonly Topic[]
+  delivery: Pick<Delivery, 'repair'>
+  topicsFor(account: Did, peer: Did): Promise<readonly Topic[]>
   isRestored(account: Did): boolean
 }
 
@@ -27,17 +28,23 @@ function parsed<T>(schema: z.ZodType<T>, value: unknown): T {
   return result.data
 }
 
-export function createExchange({ random, records }: ContextWith<'random' | 'records'>, { topics, isRestored }: ExchangeDeps) {
+export function createExchange(
+  { random, records }: ContextWith<'random' | 'records'>,
+  { delivery, topicsFor, isRestored }: ExchangeDeps,
+) {
   async function summarize(account: Did, peer: Did, { help, detail }: Pick<Summary, 'help' | 'detail'>): Promise<Summary> {
     await records(account).assertIndexed()
     const holdings: Summary['holdings'] = {}
-    for (const topic of topics()) holdings[topic.name] = await topic.holds({ account, peer, help, detail })
-    return { id: toBase32(random(16)), isRestored: isRestored(account), help, detail, holdings }
+    for (const topic of await topicsFor(account, peer)) holdings[topic.name] = await topic.holds({ account, peer, help, detail })
+    const parked = await delivery.repair.parkedFrom(account, peer)
+    return { id: toBase32(random(16)), isRestored: isRestored(account), help, detail, holdings, parked }
   }
 
   /** Error: `summary-invalid`. */
-  const holdingsIn = ({ holdings }: Summary): [Topic, unknown][] =>
-    topics().flatMap((topic) => (topic.name in holdings ? [[topic, parsed(topic.holdings, holdings[topic.name])]] : []))
+  const holdingsIn = async ({ account, peer }: Origin, { holdings }: Summary): Promise<[Topic, unknown][]> =>
+    (await topicsFor(account, peer)).flatMap((topic) =>
+      topic.name in holdings ? [[topic, parsed(topic.holdings, holdings[topic.name])]] : [],
+    )
 
   /** An answer without a summary of its own has no pages if nothing is missing. */
   async function* answer(origin: Origin, theirs: Summary, withSummary: boolean): AsyncGenerator<Page, undefined> {
@@ -45,7 +52,7 @@ export function createExchange({ random, records }: ContextWith<'random' | 'reco
     await records(origin.account).assertIndexed()
     const parts: Page['parts'] = []
     let [number, size] = [0, 0]
-    for (const [topic, holdings] of holdingsIn(theirs))
+    for (const [topic, holdings] of await holdingsIn(origin, theirs))
       for await (const part of topic.supply({ ...origin, isRestored, help, detail }, holdings)) {
         size += toCbor(part).length
         if (parts.push([topic.name, part]) < MAX_SUBJECTS && size < PAGE_BYTES) continue
@@ -60,8 +67,9 @@ export function createExchange({ random, records }: ContextWith<'random' | 'reco
   /** Stores what it can, and returns the first error that a part caused. */
   async function take(answered: Answered, { parts }: Page): Promise<VivimError | undefined> {
     const errors: VivimError[] = []
+    const topics = await topicsFor(answered.account, answered.peer)
     for (const [name, part] of parts) {
-      const topic = topics().find((one) => one.name === name)
+      const topic = topics.find((one) => one.name === name)
       try {
         if (topic) await withAllowance('incoming', () => topic.take(answered, parsed(topic.part, part)))
       } catch (error) {
@@ -77,14 +85,14 @@ export function createExchange({ random, records }: ContextWith<'random' | 'reco
     answer,
     take,
     /** Error: `summary-invalid`. */
-    validate: (theirs: Summary): void => void holdingsIn(theirs),
+    validate: async (origin: Origin, theirs: Summary): Promise<void> => void (await holdingsIn(origin, theirs)),
     /** The summary of someone who has lost everything. */
-    emptySummary: (help: Summary['help']): Summary => ({
+    emptySummary: async ({ account, peer }: Origin, help: Summary['help']): Promise<Summary> => ({
       id: toBase32(random(16)),
       isRestored: true,
       help,
       detail: 0,
-      holdings: Object.fromEntries(topics().map(({ name, nothing }) => [name, nothing])),
+      holdings: Object.fromEntries((await topicsFor(account, peer)).map(({ name, nothing }) => [name, nothing])),
     }),
   }
 }

@@ -7,27 +7,36 @@ import type { ContextWith } from '../../base/feature.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type Delivery, supports } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
+import { judgeList, SECOND_ANSWER_MS } from './confirmations.ts'
 import { DAY } from './timing.ts'
-import type { Group, GroupSource, Reconcile } from './types.ts'
+import type { Group, GroupSource, ListAnswer, Reconcile } from './types.ts'
 
 const MAX_HOLD_MS = 30 * DAY
+/** Contacts are asked for about 90 days, and the last summary can wait in a mailbox for 20 more. */
+const MAX_RETURN_MS = 120 * DAY
 /** Relays keep mail for this long. */
 const MAIL_KEPT_MS = 20 * DAY
-const ENOUGH_MEMBERS = 3
 
 interface Restore {
   /** When the backup was made, or 0 after recovery from the phrase alone. */
   backup: number
   /** The first start after the restore. */
   started: number | null
-  /** The groups that are no longer held, the members who were heard about a group, and the recovery steps that are done. */
+  /** The groups that are no longer held, and the recovery steps that are done. */
   done: Set<string>
 }
 /** The return from a long absence. */
 interface Return {
   time: number
-  /** By held circle: the members who were heard. */
-  held: Record<string, Did[]>
+  held: string[]
+}
+/** What the members of a held group have said. */
+interface Answers {
+  /** The start of the hold. */
+  since: number
+  by: Record<Did, ListAnswer>
+  /** When the answers first made the list likely to be current. */
+  likely?: number | undefined
 }
 interface State {
   restore: Restore | undefined
@@ -41,6 +50,7 @@ interface Held {
   reason: 'restored' | 'away'
   /** The members who have not confirmed the list. */
   silent: Did[]
+  answers: Answers
 }
 interface HoldsDeps {
   delivery: Pick<Delivery, 'contact' | 'repair'>
@@ -50,10 +60,8 @@ interface HoldsDeps {
 }
 export type Holds = ReturnType<typeof createHolds>
 
-function hasEnoughAnswers({ group: { owner, others }, silent }: Held): boolean {
-  const heard = others.filter((who) => !silent.includes(who))
-  return silent.length === 0 || heard.includes(owner) || heard.length > silent.length || heard.length >= ENOUGH_MEMBERS
-}
+const judge = (account: Did, { group, reason, answers }: Held) =>
+  judgeList(group, answers.by, reason === 'restored' && group.owner === account)
 
 export function createHolds(context: ContextWith<'clock' | 'storage'>, { delivery, wasAway, changed }: HoldsDeps) {
   const { reader, writer, clock } = context
@@ -64,15 +72,29 @@ export function createHolds(context: ContextWith<'clock' | 'storage'>, { deliver
     time: () => clock.now(),
     limits: () => ({ items: 10, bytes: Infinity }),
   })
+  const storedAnswers = createCache<Answers>(context, {
+    name: 'reconcile.list-answers',
+    time: () => clock.now(),
+    limits: () => ({ items: 5000, bytes: Infinity, age: MAX_HOLD_MS }),
+  })
+  const canCatchUp = async (account: Did, who: Did): Promise<boolean> =>
+    supports(await delivery.contact(account, who), 'catch-up')
   const exclusive = createLocks()
   const sealerOf = (account: Did) => context.keysOf(context.accountOf(account).id).sealer
   const groups = async (account: Did): Promise<Group[]> => (await Promise.all(sources.map((one) => one.groups(account)))).flat()
   const resume = async (account: Did, group: Group): Promise<void> =>
     await sources.find(({ kind }) => kind === group.kind)?.resume(account, group)
 
+  /** A long absence soon after a restore has let the answers expire, so the recovery starts again, once. */
+  function isRecoveryInterrupted(account: Did): boolean {
+    const { restore, present = 0 } = states.get(account) ?? {}
+    return (
+      !!restore?.started && present - restore.started < MAX_HOLD_MS && !restore.done.has('repeated') && hasJustReturned(account)
+    )
+  }
   function restoreOf(account: Did): Restore | undefined {
     const restore = states.get(account)?.restore
-    return restore && clock.now() - (restore.started ?? Infinity) < MAX_HOLD_MS ? restore : undefined
+    return clock.now() - (restore?.started ?? Infinity) < MAX_HOLD_MS || isRecoveryInterrupted(account) ? restore : undefined
   }
   const needsRecovery = (account: Did, step: string): boolean => restoreOf(account)?.done.has(step) === false
   async function markRecovered(account: Did, ...steps: string[]): Promise<void> {
@@ -87,80 +109,94 @@ export function createHolds(context: ContextWith<'clock' | 'storage'>, { deliver
   }
 
   const absence = (account: Did): number => clock.now() - (states.get(account)?.present ?? clock.now())
-  /** True from the end of a long absence until `begin` has chosen the circles to hold. */
+  /** True from the end of a long absence until `begin` has chosen the groups to hold. */
   function hasJustReturned(account: Did): boolean {
     const { returned, present = 0 } = states.get(account) ?? {}
     return absence(account) > MAIL_KEPT_MS && clock.now() - Math.max(present, returned?.time ?? 0) > MAIL_KEPT_MS
   }
-  async function changeReturn(account: Did, group: string, change: (held: Return['held']) => unknown): Promise<void> {
-    const returned = states.get(account)?.returned
-    if (!returned?.held[group]) return
-    change(returned.held)
-    await returns.put(account, 'latest', returned)
-  }
-  async function holdCircles(account: Did, state: State): Promise<void> {
-    const returned: Return = { time: clock.now(), held: {} }
-    const circles = (await groups(account)).filter(({ kind }) => kind === 'circle')
-    for (const { id, others } of circles.filter(({ othersCanRemove }) => othersCanRemove)) {
-      const cards = await Promise.all(others.map((who) => delivery.contact(account, who)))
-      if (cards.some((card) => supports(card, 'catch-up'))) returned.held[id] = []
+  async function holdGroups(account: Did, state: State): Promise<void> {
+    const returned: Return = { time: clock.now(), held: [] }
+    const all = await groups(account)
+    for (const { id, kind, others, removers } of all.filter((group) => group.removers.length > 0)) {
+      // An older owner can be asked about a circle, but not about a chat.
+      const canAnswer = await Promise.all((kind === 'circle' ? others : removers).map((who) => canCatchUp(account, who)))
+      if (canAnswer.includes(true)) returned.held.push(id)
     }
     await returns.put(account, 'latest', returned)
     state.returned = returned
-    for (const circle of circles) if (!returned.held[circle.id]) await resume(account, circle)
+    for (const group of all) if (!returned.held.includes(group.id)) await resume(account, group)
     changed(account)
   }
 
   async function held(account: Did): Promise<Held[]> {
     const restore = restoreOf(account)
-    const away = states.get(account)?.returned?.held ?? {}
-    if (!restore && Object.keys(away).length === 0) return []
-    return (await groups(account)).flatMap((group): Held[] => {
-      const { id, others } = group
-      if (needsRecovery(account, id))
-        return [{ group, reason: 'restored', silent: others.filter((who) => !restore?.done.has(`heard ${id} ${who}`)) }]
-      return away[id] ? [{ group, reason: 'away', silent: others.filter((who) => !away[id]?.includes(who)) }] : []
-    })
+    const returned = states.get(account)?.returned
+    const found: Held[] = []
+    for (const group of restore || returned?.held.length ? await groups(account) : []) {
+      // A restored member of a chat needs no hold: it gets the roster with its new keys.
+      const isRestored = needsRecovery(account, group.id) && (group.kind === 'circle' || group.owner === account)
+      if (!isRestored && !returned?.held.includes(group.id)) continue
+      const since = (isRestored ? restore?.started : returned?.time) ?? clock.now()
+      const stored = await storedAnswers.get(account, group.id)
+      const answers = stored?.since === since ? stored : { since, by: {} }
+      const silent = group.others.filter((who) => (answers.by[who] ?? 'newer') === 'newer')
+      found.push({ group, answers, silent, reason: isRestored ? 'restored' : 'away' })
+    }
+    return found
   }
   async function exempt(account: Did, group: string): Promise<void> {
     await markRecovered(account, group)
-    await changeReturn(account, group, (all) => delete all[group])
+    const returned = states.get(account)?.returned
+    if (!returned?.held.includes(group)) return
+    returned.held = returned.held.filter((id) => id !== group)
+    await returns.put(account, 'latest', returned)
   }
   /** Ends the hold on the groups that enough members have confirmed, and on those that are `chosen`. */
   async function release(account: Did, chosen: (one: Held) => boolean = () => false): Promise<void> {
-    const hasExpired = clock.now() - (states.get(account)?.returned?.time ?? 0) >= MAX_HOLD_MS
     for (const one of await held(account)) {
-      if (!chosen(one) && !hasEnoughAnswers(one) && !(one.reason === 'away' && hasExpired)) continue
+      if (!chosen(one) && judge(account, one) !== 'confirmed') continue
       await exempt(account, one.group.id)
       await resume(account, one.group)
       changed(account)
     }
   }
 
-  const confirmMembers: Reconcile['confirmMembers'] = async (account, id, who, { time = Infinity, isSure = false } = {}) => {
-    const returned = states.get(account)?.returned
-    const since = needsRecovery(account, id) ? (restoreOf(account)?.started ?? clock.now()) : returned?.held[id] && returned.time
-    if (since === undefined || time < Math.min(since, clock.now())) return
-    if (!(await held(account)).some(({ group }) => group.id === id && group.others.includes(who))) return await release(account)
-    await markRecovered(account, `heard ${id} ${who}`)
-    await changeReturn(account, id, (all) => all[id]?.includes(who) || all[id]?.push(who))
-    // A restored owner signs its list again, which would make a lost removal permanent. So one member is not enough for it.
-    await release(account, ({ group, reason }) => group.id === id && isSure && (group.owner !== account || reason === 'away'))
-    changed(account)
+  const confirmMembers: Reconcile['confirmMembers'] = async (account, id, who, { time = Infinity, answer } = {}) => {
+    if (!needsRecovery(account, id) && !states.get(account)?.returned?.held.includes(id)) return
+    await exclusive(account + id, async () => {
+      const one = (await held(account)).find(({ group }) => group.id === id && group.others.includes(who))
+      if (!one || time < Math.min(one.answers.since, clock.now())) return
+      const { answers } = one
+      answers.by[who] = answer ?? ((await canCatchUp(account, who)) ? 'unsure' : 'sure')
+      answers.likely = judge(account, one) === 'likely' ? (answers.likely ?? clock.now()) : undefined
+      await storedAnswers.put(account, id, answers)
+      changed(account)
+    })
+    await release(account)
   }
 
   return {
     groups,
     held,
     release,
+    /** Ends the holds that have waited long enough. Call it once the mailbox is read, which may hold the awaited answer. */
+    releaseOverdue: (account: Did): Promise<void> =>
+      release(
+        account,
+        ({ answers: { since, likely = Infinity } }) => clock.now() >= Math.min(since + MAX_HOLD_MS, likely + SECOND_ANSWER_MS),
+      ),
     exempt,
     confirmMembers,
     restoreOf,
+    lostSince(account: Did): number | undefined {
+      const restore = states.get(account)?.restore
+      return clock.now() - (restore?.started ?? Infinity) < MAX_RETURN_MS ? restore?.backup : undefined
+    },
     needsRecovery,
     markRecovered,
     absence,
     isHeldAfterAbsence(account: Did, group: string): boolean {
-      if (!hasJustReturned(account)) return states.get(account)?.returned?.held[group] !== undefined
+      if (!hasJustReturned(account)) return states.get(account)?.returned?.held.includes(group) ?? false
       wasAway(account)
       return true
     },
@@ -186,8 +222,11 @@ export function createHolds(context: ContextWith<'clock' | 'storage'>, { deliver
       if (state.restore?.started === null) {
         state.restore.started = clock.now()
         await markRecovered(account, 'started')
+      } else if (state.restore && isRecoveryInterrupted(account)) {
+        state.restore.started = clock.now()
+        await markRecovered(account, 'repeated')
       }
-      if (hasJustReturned(account)) await holdCircles(account, state)
+      if (hasJustReturned(account)) await holdGroups(account, state)
       state.hasBegun = true
       await release(account)
       return true

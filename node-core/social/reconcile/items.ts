@@ -112,8 +112,9 @@ export function createItems({ delivery, ledger, kinds, ask }: ItemDeps) {
       let room = SKETCH_BYTES
       for (const { scope, firstEpoch } of shared) {
         const heads = (await ledger.tree(account, scope)).all(firstEpoch)
-        const levels = [detail, 0].values().map((level) => sketchOf(heads, level))
-        const fitting = levels.find((one) => sizeOf(one) <= room)
+        const detailed = await sketchOf(heads, detail)
+        const chosen = sizeOf(detailed) > room && detail > 0 ? await sketchOf(heads, 0) : detailed
+        const fitting = sizeOf(chosen) <= room ? chosen : undefined
         room -= fitting ? sizeOf(fitting) : 0
         scopes.push({ scope, firstEpoch, sketch: fitting })
       }
@@ -132,7 +133,7 @@ export function createItems({ delivery, ledger, kinds, ask }: ItemDeps) {
         const { firstEpoch, sketch: known } = theirs.scopes.find((one) => one.scope === scope) ?? unnamed
         if (!known) continue
         const heads = (await ledger.tree(account, scope)).all(Math.max(firstEpoch, shared.firstEpoch))
-        const { missing, isComplete } = missingFrom(known, heads)
+        const { missing, isComplete } = await missingFrom(known, heads)
         // Beyond the most detailed sketch, only sending everything is sure to close the gap.
         const wanted = (isComplete || detail < MAX_DETAIL ? missing : heads).filter(({ id }) => !queued.has(id))
         yield* supplyItems(asked, shared, wanted)

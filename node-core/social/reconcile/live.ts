@@ -26,7 +26,7 @@ interface LiveDeps {
   answering: Answering
   problems: Problems
   olderNodes: readonly OlderNodes[]
-  topics(): readonly Topic[]
+  topicsFor(account: Did, peer: Did): Promise<readonly Topic[]>
   /** Called when the marks of an older node differ from this node's. Such a node only fetches, so this one must fetch too. */
   differs(account: Did, peer: Did): void
   stopping: AbortSignal
@@ -73,7 +73,7 @@ export function createLive({ clock, records }: ContextWith<'clock' | 'records'>,
   async function marksFor(account: Did, peer: Did): Promise<Mark[]> {
     await records(account).assertIndexed()
     const marks: Mark[] = []
-    for (const topic of deps.topics())
+    for (const topic of await deps.topicsFor(account, peer))
       for (const [key, mark] of (await topic.marks?.(account, peer)) ?? []) marks.push([topic.name, key, mark])
     return marks.slice(0, MAX_SUBJECTS)
   }

@@ -29,6 +29,8 @@ export const summary = z.object({
   detail: count.max(MAX_DETAIL),
   /** By topic. Unknown topics are ignored. */
   holdings: z.record(name, z.unknown()),
+  /** The ids of the recipient's messages that have arrived, but wait for a key or for the user to accept an invitation. */
+  parked: z.array(name).max(MAX_SUBJECTS).optional(),
 })
 export type Summary = z.output<typeof summary>
 

@@ -14,6 +14,7 @@ import { createHolds } from './holds.ts'
 import { createItems } from './items.ts'
 import { createLedger } from './ledger.ts'
 import { createLive } from './live.ts'
+import { marksRequest, pageMessage, pageRequest, summaryMessage } from './messages.ts'
 import { createProblems } from './problems.ts'
 import { BATCH_MS } from './timing.ts'
 import { createTriggers } from './triggers.ts'
@@ -23,6 +24,7 @@ const REQUESTS_PER_PEER_AND_HOUR = 30
 const REQUESTS_PER_HOUR = 600
 /** A message can overtake the large mails with its files. A stop ends this wait. */
 const FILE_GRACE_MS = 20_000
+const EXCHANGE_TYPES = [summaryMessage, pageMessage, pageRequest, marksRequest].map(({ type }) => type)
 
 interface ReconcileDeps {
   delivery: Pick<
@@ -31,6 +33,7 @@ interface ReconcileDeps {
     | 'answer'
     | 'cancel'
     | 'contact'
+    | 'extend'
     | 'isHome'
     | 'lastHeard'
     | 'mode'
@@ -71,8 +74,11 @@ export function createReconcile(
   const holds = createHolds(context, { delivery, wasAway: review, changed: deps.refresh })
   const items = createItems({ delivery, ledger, kinds, ask: (...question): Promise<void> => asking.ask(...question) })
   const files = createFileTopic(delivery, fileSources)
-  const allTopics = (): Topic[] => [...topics, items.topic, files]
-  const exchange = createExchange(context, { topics: allTopics, isRestored: (account) => !!holds.restoreOf(account) })
+  async function topicsFor(account: Did, peer: Did): Promise<Topic[]> {
+    if (await delivery.repair.isBlocked(account, peer)) return topics.filter(({ passesBlock }) => passesBlock)
+    return [...topics.filter((one) => !one.followsItems), items.topic, ...topics.filter((one) => one.followsItems), files]
+  }
+  const exchange = createExchange(context, { delivery, topicsFor, isRestored: (account) => !!holds.restoreOf(account) })
   const isPeer = async (account: Did, who: Did): Promise<boolean> =>
     (await Promise.all(topics.map((topic) => topic.peers?.(account)))).some((peers) => peers?.includes(who))
   const answering = createAnswering(context, { delivery, exchange, problems, isPeer, tasks: sending })
@@ -82,7 +88,7 @@ export function createReconcile(
     answering,
     problems,
     olderNodes,
-    topics: allTopics,
+    topicsFor,
     differs(account, peer): void {
       if (isAllowed(account, peer)) tasks.run(`fetch ${account} ${peer}`, () => live.compare(account, peer, { isAnswer: true }))
     },
@@ -90,6 +96,13 @@ export function createReconcile(
   })
   const asking = createAsking(context, { delivery, exchange, answering, live, problems, tasks: sending, answered: review })
   const triggers = createTriggers(context, { delivery, asking, live, holds, topics, olderNodes, sending, tasks, tidy })
+
+  delivery.extend({
+    filter: async ({ account, peer, type }) =>
+      !EXCHANGE_TYPES.includes(type) ||
+      !(await delivery.repair.isBlocked(account, peer)) ||
+      (await holds.groups(account)).some(({ others }) => others.some((who) => who === peer)),
+  })
 
   async function tidy(account: Did): Promise<void> {
     await ledger.expire(account)
@@ -143,9 +156,10 @@ export function createReconcile(
     async supplyAll(account, peer, scope) {
       const origin = { account, peer, time: clock.now(), isLive: false }
       if (!(await live.isOlder(account, peer)))
-        await answering.enqueue(origin, exchange.emptySummary([{ scope, filesOf: 'all' }]), false)
+        await answering.enqueue(origin, await exchange.emptySummary(origin, [{ scope, filesOf: 'all' }]), false)
     },
     restoredFrom: (account) => holds.restoreOf(account)?.backup,
+    lostSince: holds.lostSince,
     isHeld: holds.needsRecovery,
     isHeldAfterAbsence: holds.isHeldAfterAbsence,
     confirmMembers: holds.confirmMembers,

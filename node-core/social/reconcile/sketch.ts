@@ -1,8 +1,9 @@
 /**
  * A sketch describes a scope's items in a size that does not grow with their number, and another node can tell from it alone what
  * is missing. It lists the digests of the newest items. The older ones go into an invertible Bloom lookup table, which gives up a
- * small difference exactly. Hashes of ranges would not do: one edit of an old post would cost its whole range. Pure.
+ * small difference exactly. Hashes of ranges would not do: one edit of an old post would cost its whole range.
  */
+import { setImmediate } from 'node:timers/promises'
 import { z } from 'zod'
 import { count } from '../../contract/api/fields.ts'
 import { DIGEST_BYTES, packDigests, unpackDigests } from './tree.ts'
@@ -16,6 +17,7 @@ const PARTS = 4
 const WORDS = 3
 const WORD_BYTES = 3
 const WORD = 2 ** (8 * WORD_BYTES)
+const ENTRIES_PER_STEP = 10_000
 
 const bytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array)
 /** `listed` has the items from version `from` on. `table` has the others, and is empty if there are none. */
@@ -69,30 +71,58 @@ function extractDigests(table: Int32Array): Set<number> {
   return found
 }
 
-export function sketchOf(entries: readonly Entry[], detail: number): Sketch {
+/** Lets other work run between the parts of a long history. */
+async function inSteps<T>(entries: readonly T[], step: (part: readonly T[]) => void): Promise<void> {
+  for (let at = 0; at < entries.length; at += ENTRIES_PER_STEP) {
+    if (at > 0) await setImmediate()
+    step(entries.slice(at, at + ENTRIES_PER_STEP))
+  }
+}
+
+/** The lowest version that at most `size` of the entries reach. There must be more entries than that. */
+async function firstListedVersion(entries: readonly Entry[], size: number): Promise<number> {
+  let highest = new Float64Array(size + 1)
+  await inSteps(entries, (part) => {
+    const [least = 0] = highest
+    const higher = part.filter(({ version }) => version > least).map(({ version }) => version)
+    highest = new Float64Array([...highest, ...higher]).sort().slice(-size - 1)
+  })
+  return Math.min((highest[0] ?? 0) + 1, Number.MAX_SAFE_INTEGER)
+}
+
+export async function sketchOf(entries: readonly Entry[], detail: number): Promise<Sketch> {
   const size = SIZES[detail] ?? SIZES[0]
   if (entries.length <= 2 * size) return { ...emptySketch, listed: packDigests(entries.map(({ digest }) => digest)) }
-  const versions = new Float64Array(entries.map(({ version }) => version)).sort()
-  const from = Math.min((versions.at(-size - 1) ?? 0) + 1, Number.MAX_SAFE_INTEGER)
+  const from = await firstListedVersion(entries, size)
   const listed: number[] = []
   const words = new Int32Array(size * WORDS)
-  for (const { version, digest } of entries)
-    if (version >= from) listed.push(digest)
-    else toggle(words, digest)
+  await inSteps(entries, (part) => {
+    for (const { version, digest } of part)
+      if (version >= from) listed.push(digest)
+      else toggle(words, digest)
+  })
   const table = Buffer.alloc(words.length * WORD_BYTES)
   for (const [at, word] of words.entries()) table.writeUIntBE(word, at * WORD_BYTES, WORD_BYTES)
   return { from, listed: packDigests(listed.slice(0, size)), table }
 }
 
 /** The entries that the sketch lacks. Unless `isComplete`, a more detailed sketch may show more. */
-export function missingFrom<T extends Entry>(theirs: Sketch, entries: readonly T[]): { missing: T[]; isComplete: boolean } {
+export async function missingFrom<T extends Entry>(
+  theirs: Sketch,
+  entries: readonly T[],
+): Promise<{ missing: T[]; isComplete: boolean }> {
   const packed = Buffer.from(theirs.table)
   const listed = new Set(unpackDigests(theirs.listed))
   const table = Int32Array.from({ length: packed.length / WORD_BYTES }, (_, at) => packed.readUIntBE(at * WORD_BYTES, WORD_BYTES))
-  for (const { version, digest } of entries) if (version < theirs.from) toggle(table, digest)
+  const missing: T[] = []
+  await inSteps(entries, (part) => {
+    for (const entry of part)
+      if (entry.version < theirs.from) toggle(table, entry.digest)
+      else if (!listed.has(entry.digest)) missing.push(entry)
+  })
   const differing = extractDigests(table)
-  return {
-    missing: entries.filter(({ version, digest }) => (version < theirs.from ? differing.has(digest) : !listed.has(digest))),
-    isComplete: table.every((word) => word === 0),
-  }
+  await inSteps(differing.size > 0 ? entries : [], (part) => {
+    missing.push(...part.filter(({ version, digest }) => version < theirs.from && differing.has(digest)))
+  })
+  return { missing, isComplete: table.every((word) => word === 0) }
 }

@@ -101,6 +101,8 @@ export function createTriggers({ clock, random }: ContextWith<'clock' | 'random'
 
   async function askAfterAbsence(account: Did, absence: number): Promise<void> {
     for (const group of await holds.groups(account)) await askCircle(account, group)
+    // If everyone was away, only those who can remove members can end a hold.
+    for (const { group } of await holds.held(account)) for (const who of group.removers) await asking.ask(account, who)
     const peers = await listed(account, absence < LONG_ABSENCE_MS ? 'authors' : 'peers')
     for (const peer of peers.slice(0, MAX_PEERS)) await asking.ask(account, peer)
     for (const older of deps.olderNodes) await older.returned(account, absence)
@@ -121,7 +123,7 @@ export function createTriggers({ clock, random }: ContextWith<'clock' | 'random'
     // Nobody has answered for these circles, so other members get a turn.
     for (const group of unanswered.size > 0 ? await holds.groups(account) : [])
       if (unanswered.has(group.scope ?? '')) await askCircle(account, group)
-    // These members have answered, but could not vouch for their own list yet.
+    // These members have answered, but have not confirmed the list.
     for (const { silent } of await holds.held(account))
       for (const { peer, state, time } of questions)
         if (state === 'answered' && ageOf(time) >= DAY && silent.includes(peer)) await asking.ask(account, peer)
@@ -153,7 +155,7 @@ export function createTriggers({ clock, random }: ContextWith<'clock' | 'random'
     else tasks.later(`reconnect ${account}`, HOUR / 60, async () => review(account))
     await askAgain(account)
     await askAboutLateReceipts(account)
-    await holds.release(account)
+    await (isConnected ? holds.releaseOverdue(account) : holds.release(account))
   }
   const review = (account: Did): void =>
     deps.sending.soon(`review ${account}`, BATCH_MS / 3, () => checkReasons(account).catch(ignoreErrors('storage-full')))

@@ -61,6 +61,10 @@ export type Mark = [topic: string, subject: string, text: string]
 /** One kind of thing that contacts can supply, such as member lists. Topics go in order of registration, before any items. */
 export interface Topic<Holdings = unknown, Part = unknown> {
   readonly name: string
+  /** Its parts need the posts that the same answer brings. */
+  readonly followsItems?: boolean
+  /** Member lists are exchanged despite a block, because both people must still learn of removals and keys. */
+  readonly passesBlock?: boolean
   readonly holdings: z.ZodType<Holdings>
   readonly part: z.ZodType<Part>
   /** The holdings of a node that has lost everything. */
@@ -96,9 +100,11 @@ export interface Group {
   readonly others: readonly Did[]
   /** The scope in which members pass on each other's posts. */
   readonly scope?: string
-  /** Whether someone can be removed while this account is away. */
-  readonly othersCanRemove?: boolean
+  /** The others who can remove someone while this account is away. */
+  readonly removers: readonly Did[]
 }
+/** What a member said about a member list. `unsure`: theirs is not newer, but is in doubt too. `newer`: it has a change that is missing here. */
+export type ListAnswer = 'sure' | 'unsure' | 'newer'
 export interface GroupSource {
   readonly kind: Group['kind']
   groups(account: Did): Promise<Group[]>
@@ -147,12 +153,14 @@ export interface Reconcile {
   supplyAll(account: Did, peer: Did, scope: string): Promise<void>
   /** For 30 days after a restore: when its backup was made, or 0 if there was none. */
   restoredFrom(account: Did): number | undefined
+  /** The same for as long as a contact's first answer may still arrive. */
+  lostSince(account: Did): number | undefined
   /** True while nothing may be sent to a group, because its member list comes from a backup. */
   isHeld(account: Did, group: string): boolean
-  /** True while new posts to a circle wait, because mail about a removal may have expired. */
-  isHeldAfterAbsence(account: Did, circle: string): boolean
-  /** Notes that `who` had no newer member list at `time`. With `isSure`, their own list was not in doubt. */
-  confirmMembers(account: Did, group: string, who: Did, answer?: { time?: number; isSure?: boolean }): Promise<void>
+  /** True while new posts and messages to a group wait, because mail about a removal may have expired. */
+  isHeldAfterAbsence(account: Did, group: string): boolean
+  /** Notes what `who` said at `time`. The default is `unsure`, or `sure` for an older node, which cannot tell. */
+  confirmMembers(account: Did, group: string, who: Did, said?: { time?: number; answer?: ListAnswer | undefined }): Promise<void>
   /** For a group whose member list is known to be current, such as one that was created after the restore. */
   exemptFromHold(account: Did, group: string): Promise<void>
   /** Whether the account was restored lately, and has yet to take `step`, which must happen only once. */

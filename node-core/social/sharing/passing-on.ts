@@ -125,7 +125,7 @@ export function reconcilePosts(deps: SharingDeps, receiver: Receiver, takeBack: 
         if (claim.to) throw new VivimError('proof-invalid')
         return
       }
-      await takeBack(account, peer, claim, post)
+      await takeBack(account, peer, proof, post)
       return noteProof(deps, account, author, recipient, proof)
     }
     if (!post || !claim.live || claim.state !== 'live')

@@ -4,10 +4,10 @@ import type { RecordBatch } from '../../base/records/index.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Policy } from '../../contract/social/policy.ts'
-import { loadAccess } from './access.ts'
+import { accessOf, loadAccess } from './access.ts'
 import { ownerOnly } from './audience.ts'
 import type { SharingDeps } from './deps.ts'
-import { type Claim, postIdOf, type wirePost } from './messages.ts'
+import { type Claim, type PostProof, postDelete, postIdOf, type wirePost } from './messages.ts'
 import { needsPackage, newKey, type OpenPackage, storePackage } from './packages.ts'
 import { markDue, type Publish, showInOwnFeed } from './publisher.ts'
 import { audienceOf, editionOf, rightsOf, saveSent, scopesOf, sentTo } from './recipients.ts'
@@ -15,8 +15,8 @@ import { canonicalPolicy } from './rules.ts'
 import { asRevoked, type Progress, progresses, type Snapshot, type StoredShare, shares } from './store.ts'
 
 type WirePost = z.output<typeof wirePost>
-/** `claim` is verified as the account's own and, if live and direct, as addressed to `from`. `post` comes with a live one. */
-export type TakeBack = (account: Did, from: Did, claim: Claim, post: WirePost | undefined) => Promise<void>
+/** The claim is verified as the account's own and, if live and direct, as addressed to `from`. `post` comes with a live one. */
+export type TakeBack = (account: Did, from: Did, proof: PostProof, post: WirePost | undefined) => Promise<void>
 
 function widened(policy: Policy, scope: string, from: Did): Policy {
   if (scope === 'public') return { ...policy, public: true, circles: [], people: [] }
@@ -93,6 +93,39 @@ export function createTakeBack(deps: SharingDeps, open: OpenPackage, publish: Pu
     await saveSent(batch, share.id, sent)
   }
 
+  /**
+   * Takes a circle or the public out of a share's audience, without a new edition. Some of those people may have been sent a later
+   * edition directly, as after adding an exception. The deletion keeps its original revision, so they keep that copy and return it.
+   */
+  async function leaveScope(
+    batch: RecordBatch,
+    account: Did,
+    share: StoredShare,
+    before: Progress,
+    proof: PostProof,
+  ): Promise<void> {
+    const { key, scope, version } = proof.claim
+    const { [scope]: _left, ...scopes } = before.scopes ?? {}
+    const progress: Progress = {
+      ...before,
+      scopes,
+      revision: Math.max(version, before.revision),
+      returned: true,
+      edition: editionOf(share),
+      isPublic: share.policy.public,
+      circles: share.policy.circles,
+    }
+    const sent = await sentTo(batch, share.id)
+    const audience = await audienceOf(deps, await accessOf(deps, account, share, progress), sent.keys())
+    const staying = new Map(audience.filter(({ id }) => sent.has(id)).map((one) => [one.id, rightsOf(one)]))
+    const readers = scope === 'public' ? await deps.readers.of(account, share.id) : []
+    const dropped = [...sent.keys(), ...readers].filter((id) => !staying.has(id))
+    for (const message of before.messages) await deps.delivery.cancel(batch, message, dropped)
+    deps.delivery.send(batch, account, postDelete, { key, revision: version, proofs: [proof] }, dropped)
+    batch.put(progresses, share.id, progress)
+    await saveSent(batch, share.id, staying)
+  }
+
   /** Makes the publisher send `from` a deletion, later than the copy that they hold. */
   async function withdrawFrom(batch: RecordBatch, share: StoredShare, from: Did, claim: Claim): Promise<void> {
     const before = await batch.get(progresses, share.id)
@@ -106,8 +139,9 @@ export function createTakeBack(deps: SharingDeps, open: OpenPackage, publish: Pu
     markDue(deps, batch, share.id)
   }
 
-  return async (account, from, claim, post) => {
-    const backup = deps.reconcile.restoredFrom(account)
+  return async (account, from, proof, post) => {
+    const { claim } = proof
+    const backup = deps.reconcile.lostSince(account)
     const { key, scope, version, state, live } = claim
     const id = postIdOf(account, key)
     // A revocation is final. For anything else, the account's own records are the truth up to its backup.
@@ -115,13 +149,17 @@ export function createTakeBack(deps: SharingDeps, open: OpenPackage, publish: Pu
     const snapshot = post && state === 'live' ? await snapshotOf(account, from, id, post) : undefined
     await records(account).update(async (batch) => {
       const known = await batch.get(shares, id)
-      const { version: knownVersion = 0, returned } = (await batch.get(progresses, id)) ?? {}
+      const progress = await batch.get(progresses, id)
+      const { version: knownVersion = 0, returned } = progress ?? {}
       const share = known ?? blank(id, key, post?.published ?? version)
       const isRevoked = known !== undefined && !known.snapshot
       if (state === 'revoked') return isRevoked ? undefined : await withdrawFrom(batch, share, from, claim)
       if (state === 'removed') {
         if (!known?.snapshot || (knownVersion > version && !returned)) return
-        batch.put(shares, id, { ...known, policy: canonicalPolicy(await narrowed(account, known, scope, from)) })
+        const smaller = { ...known, policy: canonicalPolicy(await narrowed(account, known, scope, from)) }
+        batch.put(shares, id, smaller)
+        if (progress?.scopes?.[scope] !== undefined && progress.edition === editionOf(known))
+          await leaveScope(batch, account, smaller, progress, proof)
         return markDue(deps, batch, id)
       }
       // A post with a view limit has no content to take back.

@@ -54,5 +54,8 @@ export async function prepareWorld<T>(setUp: (world: World) => Promise<T>) {
   const prepared = await setUp(original)
   for (const machine of original.machines) await machine.stop()
   const images = original.machines.map((machine) => machine.image())
-  return { prepared, start: async (size = 3): Promise<World> => withHelpers(await startWorld(images, size)) }
+  return {
+    prepared,
+    start: async (size = 3, state?: 'off'): Promise<World> => withHelpers(await startWorld(images, size, state)),
+  }
 }

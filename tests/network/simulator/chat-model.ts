@@ -92,7 +92,7 @@ export function createChatModel(machines: readonly Machine[], group: string) {
     },
     noteRestored(machine: Machine): void {
       restored.add(machine)
-      if (!machine.node) unobserved.add(machine)
+      if (!machine.node && machine.hasChanged) unobserved.add(machine)
       for (const { sawErased, cleared } of written.values()) for (const set of [sawErased, cleared]) set.delete(machine)
     },
 
@@ -108,13 +108,25 @@ export function createChatModel(machines: readonly Machine[], group: string) {
         }
       }
       for (const { index, writer, mayRead, readers, claimed } of written.values()) {
-        const possible = [...mayRead].filter((one) => one !== writer && (readers.has(one) || !one.node || unobserved.has(one)))
+        const possible = [...mayRead].filter(
+          (one) => one !== writer && (readers.has(one) || (!one.node && one.hasChanged) || unobserved.has(one)),
+        )
         assert(
           claimed <= possible.length,
           `False state: message ${index} is delivered to ${claimed}, not only ${namesOf(possible)}`,
         )
       }
     },
+
+    /** The messages of which a recipient lacks the writer's version. */
+    missing: () =>
+      [...written].flatMap(([id, message]) => {
+        const own = copyAt(message.writer, id)
+        const isCurrent = (copy: ChatMessage | undefined) => copy && (restored.has(message.writer) || copy.text === own?.text)
+        return message.recipients.flatMap((to) =>
+          !own || mayFail(message, to) || isCurrent(copyAt(to, id)) ? [] : { ...message, to, time: own.time },
+        )
+      }),
 
     /** Everyone who should have a message has the writer's version of it, and the writer knows that. */
     checkOutcome(): void {

@@ -19,6 +19,8 @@ export interface Job {
 export interface Result {
   failure?: string
   crashes: number
+  /** How many rounds of visits it took until nothing was missing. */
+  rounds?: number
   /** CPU time. */
   seconds: number
   megabytes: number
@@ -28,19 +30,17 @@ reuseKeyAgreements()
 using stores = new DisposableStack()
 const prepared: Partial<Record<Job['kind'], Prepared>> = {}
 
-async function run({ seed, kind }: Job): Promise<number> {
+async function run({ seed, kind }: Job): Promise<Pick<Result, 'crashes' | 'rounds'>> {
   const [prepareKind, runKind] = kinds[kind]
   prepared[kind] ??= stores.use(await prepareKind())
-  return await runKind(prepared[kind], seed)
+  const result = await runKind(prepared[kind], seed)
+  return typeof result === 'number' ? { crashes: result } : result
 }
 
 process.send?.('ready')
 for await (const [job] of on(process, 'message', { close: ['disconnect'] })) {
   const before = process.cpuUsage()
-  const outcome = await run(job).then(
-    (crashes) => ({ crashes }),
-    (error: Error) => ({ crashes: 0, failure: `${error.message}\n  ${error.cause}` }),
-  )
+  const outcome = await run(job).catch((error: Error) => ({ crashes: 0, failure: `${error.message}\n  ${error.cause}` }))
   const { user, system } = process.cpuUsage(before)
   const megabytes = Math.round(process.memoryUsage.rss() / 1e6)
   if (process.connected) process.send?.({ ...outcome, megabytes, seconds: (user + system) / 1e6 } satisfies Result)

@@ -15,6 +15,8 @@ const daysKept = ({ length }: Uint8Array): number => (length > 200_000 ? 7 : 20)
 export interface Prepared extends Disposable {
   /** A circle or a group chat. The first account owns it. The last one is not a member. */
   readonly group: string
+  /** A group chat of the circle's members. */
+  readonly chat?: string
   readonly images: readonly Image[]
   readonly phrases: readonly string[]
 }
@@ -167,7 +169,7 @@ export async function prepareChats(): Promise<Prepared> {
   return await keep(world, id, phrases)
 }
 
-/** Four accounts that have never run together. The first is friends with the others, and in a circle with all but the last. */
+/** Four accounts that have never run together. The first is friends with the others, and in a circle and a group chat with all but the last. */
 export async function prepareApart(): Promise<Prepared> {
   await using world = await startWorld([], 4, 'off')
   const { machines, visit } = world
@@ -188,9 +190,10 @@ export async function prepareApart(): Promise<Prepared> {
     for (const { did } of members) await owner.call('circles.invite', { circle: id, who: did })
     return id
   })
+  const chat = await visit(owner, () => owner.call('chats.create', { name: 'Trip', members: members.map(({ did }) => did) }))
   for (const member of members) await visit(member, () => member.call('circles.accept', { circle }))
-  for (const machine of [...machines, ...machines]) await visit(machine)
-  return await keep(world, circle, phrases)
+  for (const machine of [...machines, ...machines, ...machines]) await visit(machine)
+  return { ...(await keep(world, circle, phrases)), chat: chat.id }
 }
 
 export type Trio = Awaited<ReturnType<typeof startTrio>>

@@ -280,7 +280,7 @@ export function createQueue(
     await makeDue('account = ? AND due IS NOT NULL', [id])
   }
 
-  /** Makes dormant rows due. One that went to a mailbox lately stays out of it until its time. */
+  /** Makes dormant rows due. One that went to a mailbox lately stays out of it until its time, and a large one until it is asked for. */
   async function revive(account: Did, where: string, parameters: Value[]): Promise<void> {
     const dormant = `${where} AND due IS NOT NULL AND due = ${DORMANT}`
     const row = await reader.get<Pick<QueueRow, 'host'>>(`SELECT host FROM delivery_queue WHERE ${dormant} LIMIT 1`, parameters)
@@ -288,7 +288,7 @@ export function createQueue(
     hosts.delete(toText(row.host))
     await postponed(account, [
       {
-        sql: `UPDATE delivery_queue SET due = 0, attempts = 0, resend = NULL WHERE ${dormant} AND resend <= ? RETURNING message`,
+        sql: `UPDATE delivery_queue SET due = 0, attempts = 0, resend = NULLIF(resend, 0) WHERE ${dormant} AND resend <= ? RETURNING message`,
         parameters: [...parameters, clock.now()],
       },
       { sql: `UPDATE delivery_queue SET due = resend WHERE ${dormant} RETURNING message`, parameters },

@@ -1,0 +1,72 @@
+/**
+ * When contacts catch up, the author of a private post supplies the replies and deletions that it relays to the audience. Only
+ * the latest are compared, because a ledger would need a row for each reply and reader. Older ones come when a thread is opened.
+ */
+import { setImmediate } from 'node:timers/promises'
+import { z } from 'zod'
+import { time } from '../../contract/api/fields.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { FeedDeps } from './deps.ts'
+import { threadMessage } from './messages.ts'
+import type { Posts } from './posts.ts'
+import { isReply, loggedResponses } from './responses.ts'
+import { isShareable, type Threads } from './threads.ts'
+
+/** How many of the account's latest replies and reactions are compared. */
+const LATEST = 1000
+const ROWS_PER_STEP = 200
+const ID_LENGTH = 12
+
+/** The replies under the recipient's posts, as the end of the id and the revision. The list is complete from revision `from` on. */
+const holdings = z.object({ from: time, replies: z.array(z.tuple([z.string().max(ID_LENGTH), time])).max(LATEST) })
+
+export function catchUpThreads(deps: FeedDeps, posts: Posts, threads: Threads): void {
+  const { context, people, reconcile, responses, sharing } = deps
+
+  const latest = (account: Did) =>
+    context.records(account).cached([loggedResponses], 'latest replies', async () => {
+      const { rows, more } = await context.records(account).scan(loggedResponses, { limit: LATEST })
+      const replies = []
+      for (const [index, { open }] of rows.entries()) {
+        if (index % ROWS_PER_STEP === ROWS_PER_STEP - 1) await setImmediate()
+        const one = open()?.value
+        if (one?.kind === 'reply' || one?.kind === 'removed')
+          replies.push({ id: one.id, post: one.post, revision: one.revision, isRemoved: one.kind === 'removed' })
+      }
+      return { from: more ? (rows.at(-1)?.sort ?? 0) : 0, byAuthor: Map.groupBy(replies, ({ post }) => post.author) }
+    })
+
+  reconcile.addTopic({
+    name: 'threads',
+    followsItems: true,
+    holdings,
+    part: threadMessage.schema,
+    nothing: { from: 0, replies: [] },
+    async holds({ account, peer }) {
+      const { from, byAuthor } = await latest(account)
+      const replies = (byAuthor.get(peer) ?? []).map(({ id, revision }): [string, number] => [id.slice(-ID_LENGTH), revision])
+      return { from, replies }
+    },
+    async *supply({ account, peer }, theirs) {
+      const known = new Map(theirs.replies)
+      const missing = ((await latest(account)).byAuthor.get(account) ?? []).filter(
+        ({ id, revision, isRemoved }) => revision > (known.get(id.slice(-ID_LENGTH)) ?? (isRemoved ? Infinity : theirs.from)),
+      )
+      for (const [id, changes] of Map.groupBy(missing.reverse(), ({ post }) => post.id)) {
+        const post = (await posts.find(account, id))?.post
+        if (!post || post.audience === 'public' || !(await sharing.recipients(account, id)).includes(peer)) continue
+        if (!(await sharing.authorize(account, id, peer, 'view')).allowed) continue
+        // The backup's member list may name someone who was removed.
+        if (post.circle && reconcile.isHeld(account, post.circle.id)) continue
+        const update = { post: id, replies: [], deleted: [], ...(await responses.reactions(account, id)) }
+        for (const change of changes) {
+          const reply = await responses.get(account, change.id)
+          if (change.isRemoved) yield { ...update, deleted: [change.id] }
+          else if (isReply(reply) && reply.proof && isShareable(post, reply) && !(await people.isBlocked(account, reply.author)))
+            yield { ...update, replies: [{ proof: reply.proof }] }
+        }
+      }
+    },
+    take: ({ account, peer }, update) => threads.apply(account, peer, update),
+  })
+}

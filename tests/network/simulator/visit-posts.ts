@@ -1,0 +1,186 @@
+/** The circle's part of a schedule of visits: what people do with posts, and the checks of what their nodes show. */
+import assert from 'node:assert/strict'
+import { Readable } from 'node:stream'
+import { inProcessClient } from '../../../node-core/bin/client/in-process.ts'
+import { loggedResponses } from '../../../node-core/social/feed/responses.ts'
+import { keptPackages } from '../../../node-core/social/sharing/store.ts'
+import { noisePicture } from '../../kit/network/public-network.ts'
+import { allowRefusal, type chanceOf, namesOf } from './chance.ts'
+import type { Machine } from './machine.ts'
+import type { Missing } from './visit-rounds.ts'
+
+/** Just large enough to travel apart from its post, and for the relays' shorter time limit. */
+const picture = noisePicture(75)
+
+interface Post {
+  id: string
+  author: Machine
+  hasPicture: boolean
+  /** The only recipient of a post that is not for the circle. */
+  to: Machine | undefined
+  /** Those who may read it, and those who must. A guest whom the author had not heard of is only among the first. */
+  audience: Machine[]
+  entitled: Machine[]
+  /** Those who were seen with all of it, and those who were then seen without it after its revocation. */
+  readers: Set<Machine>
+  dropped: Set<Machine>
+  /** By id: the writers. */
+  replies: Map<string, Machine>
+  /** It was written after the mail about a removal had expired. */
+  followsExpiry: boolean
+  isRevoked?: boolean
+  /** Its author restored an earlier backup, so the picture exists only if a reader got it. */
+  wasLost?: boolean
+}
+/** What a node showed at its last visit. */
+interface View {
+  feed: string[]
+  /** The posts that can be read with their picture. */
+  whole: string[]
+  /** Its own shares that are not revoked. */
+  active: string[]
+  replies: string[]
+  members: Machine[]
+}
+
+export function createPostModel(machines: readonly Machine[], circle: string, { below, pick }: ReturnType<typeof chanceOf>) {
+  const [owner, guest] = [machines[0], machines.at(-1)] as [Machine, Machine]
+  const posts: Post[] = []
+  const views = new Map<Machine, View>()
+  const viewOf = (machine: Machine): View => views.get(machine) ?? assert.fail()
+  let removed: Machine | undefined
+  /** While it is `expired`, everyone knows of the removal or holds the circle. A hold can run out, and a restore can undo it. */
+  let removal: 'mailed' | 'expired' | 'uncertain' = 'mailed'
+  let isGuestInvited = false
+  let postsInBackup = 0
+
+  async function listedAt({ call }: Machine, ...states: string[]): Promise<Machine[]> {
+    const { members = [] } = (await call('circles.get', { circle }).catch(allowRefusal)) ?? {}
+    return machines.filter(({ did }) => members.some(({ person, state }) => person.id === did && states.includes(state)))
+  }
+
+  async function observe(machine: Machine): Promise<void> {
+    const { call, name, node, did } = machine
+    // Opening a post would ask for a missing picture or reply, and so help the node along.
+    const records = (node ?? assert.fail()).context.records(did)
+    const feed = (await call('feed.list', { limit: 200 })).items.map(({ id }) => id)
+    const replies = (await records.all(loggedResponses)).map(({ key }) => key)
+    const view: View = { feed, replies, whole: [], active: [], members: await listedAt(machine, 'active') }
+    const before = views.get(machine)
+    views.set(machine, view)
+    for (const [index, post] of posts.entries()) {
+      const { id, readers, dropped } = post
+      if (post.author === machine) {
+        const share = await call('shares.get', { share: id }).catch(allowRefusal)
+        if (share?.state === 'active') view.active.push(id)
+        // A visit that ended in a crash was not observed.
+        for (const one of machines.filter((other) => share?.delivery?.received.some((person) => person.id === other.did)))
+          assert(
+            readers.has(one) || one.crashes > 0 || post.isRevoked || removed === one || removed === machine,
+            `False state: post ${index} is shown as delivered to ${one.name}`,
+          )
+      } else if (feed.includes(id)) {
+        assert(post.audience.includes(machine), `Outsider: ${name} reads post ${index}`)
+        assert(!(post.followsExpiry && removal === 'expired' && removed === machine), `Removed: ${name} reads post ${index}`)
+        assert(!dropped.has(machine), `Revocation undone: post ${index} is back for ${name}`)
+        if (post.hasPicture && !(await records.get(keptPackages, id))) continue
+        view.whole.push(id)
+        readers.add(machine)
+      } else if (post.isRevoked && before?.feed.includes(id) && removed !== machine) dropped.add(machine)
+    }
+  }
+
+  async function share(author: Machine, to?: Machine): Promise<void> {
+    const hasPicture = below(3) === 0
+    const client = author.node && hasPicture && inProcessClient(author.node, author.did)
+    const pictures = client ? [await client.upload('shares.add-picture', {}, Readable.from([picture]))] : []
+    const entitled = to ? [to] : await listedAt(author, 'active', 'invited')
+    const audience = isGuestInvited && !to ? [...entitled, guest] : entitled
+    const policy = to ? { people: [to.did] } : { circles: [circle] }
+    const { id } = await author.call('shares.create', { comment: `Post ${posts.length}`, pictures, policy })
+    const followsExpiry = !to && removal === 'expired'
+    posts.push({
+      id,
+      author,
+      hasPicture,
+      to,
+      audience,
+      entitled,
+      followsExpiry,
+      readers: new Set(),
+      dropped: new Set(),
+      replies: new Map(),
+    })
+  }
+
+  const actions = {
+    'posts': (author) => share(author),
+    'posts to a friend': (author) => share(author, author === owner ? pick(machines.slice(1)) : owner),
+    async replies(writer) {
+      const post: Post | undefined = pick(posts.filter(({ to }) => !to))
+      post?.replies.set((await writer.call('feed.reply', { id: post.id, text: 'Nice' })).id, writer)
+    },
+    async revokes(author) {
+      const post: Post | undefined = pick(posts.filter((one) => one.author === author))
+      if (post) await author.call('shares.revoke', { share: post.id }).then(() => Object.assign(post, { isRevoked: true }))
+    },
+    async invites() {
+      if (isGuestInvited) return
+      await owner.call('circles.invite', { circle, who: guest.did })
+      isGuestInvited = true
+    },
+    async removes() {
+      const member = pick(machines.slice(1))
+      removed ??= await owner.call('circles.remove', { circle, who: member.did }).then(() => member)
+    },
+    'rotates': () => owner.call('circles.rotate', { circle }),
+  } satisfies Record<string, (machine: Machine) => Promise<unknown>>
+
+  function* missing(): Iterable<Missing> {
+    const { members } = viewOf(owner)
+    for (const to of members)
+      if (namesOf(viewOf(to).members).join() !== namesOf(members).join())
+        yield { kind: 'member list', group: circle, from: owner, to, isRelayed: isGuestInvited }
+    for (const [index, { id, author, to: friend, entitled, dropped, hasPicture, replies, wasLost, readers }] of posts.entries()) {
+      const reached = friend ? [friend] : members.includes(author) ? members : []
+      const isLive = viewOf(author).active.includes(id) && dropped.size === 0
+      for (const to of reached) {
+        const about = { index, group: friend ? undefined : circle, from: author, to }
+        if (!isLive && to !== author && viewOf(to).feed.includes(id)) yield { ...about, kind: 'revocation' }
+        if (!isLive || !entitled.includes(to)) continue
+        const shown = wasLost && readers.size === 0 ? viewOf(to).feed : viewOf(to).whole
+        if (to !== author && !shown.includes(id)) yield { ...about, kind: hasPicture ? 'picture' : 'post' }
+        for (const [reply, writer] of replies)
+          if (members.includes(writer) && viewOf(writer).replies.includes(reply) && !viewOf(to).replies.includes(reply))
+            yield { ...about, kind: 'reply', isRelayed: writer !== author && to !== author }
+      }
+    }
+  }
+
+  return {
+    actions,
+    observe,
+    missing,
+    members: (): Machine[] => viewOf(owner).members,
+    /** Two members who have caught up with each other show the same posts of the absent owner. */
+    checkPassedOn(pair: readonly Machine[]): void {
+      for (const [index, { id, author, to }] of pair.some((one) => one === removed) ? [] : posts.entries()) {
+        const showing = pair.filter((one) => viewOf(one).feed.includes(id))
+        assert(to || author !== owner || showing.length !== 1, `Not passed on: only ${namesOf(showing)} shows post ${index}`)
+      }
+    },
+    noteLongPause(hasMailExpired: boolean): void {
+      if (removal === 'expired') removal = 'uncertain'
+      else if (removed && removal === 'mailed' && hasMailExpired) removal = 'expired'
+    },
+    noteBackup(): void {
+      postsInBackup = posts.length
+    },
+    noteRestored(machine: Machine): void {
+      for (const post of posts.slice(postsInBackup)) post.wasLost = post.author === machine
+      if (machine === owner) removal = 'uncertain'
+      views.delete(machine)
+      for (const { dropped } of posts) dropped.delete(machine)
+    },
+  }
+}

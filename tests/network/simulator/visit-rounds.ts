@@ -1,0 +1,41 @@
+/**
+ * How soon everything must have arrived once the faults stop. In a round, everyone visits once, always in the same order. Two
+ * rounds give every pair the three visits of one round trip: ask, answer, read. Only a longer chain of visits may take longer.
+ */
+import type { Machine } from './machine.ts'
+
+export const ROUNDS = 2
+
+/** Something that `to` is entitled to, and lacks. */
+export interface Missing {
+  kind: 'member list' | 'end of a hold' | 'post' | 'picture' | 'revocation' | 'reply' | 'message'
+  /** Which post or message. */
+  index?: number
+  /** Its circle or chat. */
+  group: string | undefined
+  from: Machine
+  to: Machine
+  /** `from` passes on what a third person sent: a reply, or the acceptance of an invitation. */
+  isRelayed?: boolean
+}
+export interface Circumstances {
+  order: readonly Machine[]
+  /** The last round after which `from` still held the group, or 0. */
+  heldUntil: number
+  isOwnerRestored: boolean
+  /** Someone in the chat was restored, or its members changed. */
+  needsKeys: boolean
+}
+
+export function roundsAllowed(
+  { kind, from, to, isRelayed }: Missing,
+  { order, heldUntil, isOwnerRestored, needsKeys }: Circumstances,
+): number {
+  // A restored owner can confirm the member list only after the round trip that ends its own hold.
+  if (kind === 'end of a hold') return ROUNDS + Number(isOwnerRestored && to !== from)
+  // A loss that only the sender notices takes four visits, because files are not mailed again unasked: ask, answer, send, read.
+  const askingFirst = Number(kind === 'picture' && order.indexOf(to) < order.indexOf(from))
+  // New keys take an invitation, a key package and a welcome, before a message can be asked for again.
+  const rejoining = kind === 'message' && needsKeys ? 2 : 0
+  return ROUNDS + Math.max(heldUntil, askingFirst) + Number(isRelayed ?? false) + rejoining
+}
