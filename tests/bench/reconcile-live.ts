@@ -11,6 +11,21 @@ import { readOptions } from './kit/options.ts'
 const { size, rounds } = readOptions({ size: 100_000, seed: 1, rounds: 5 })
 const MISSING = 10
 const IDLE_BYTES_PER_HOUR = 20_000
+const LONGEST_STEP_MS = 50
+
+/** Adds the most CPU time that the main thread used between two timers. Unlike the clock, that leaves out other programs. */
+async function withLongestStep<T>(work: () => Promise<T>): Promise<T & { longestStep: number }> {
+  let [before, longestStep] = [process.threadCpuUsage(), 0]
+  function measure(): void {
+    const { user, system } = process.threadCpuUsage(before)
+    longestStep = Math.max(longestStep, (user + system) / 1000)
+    before = process.threadCpuUsage()
+  }
+  using _timer = setInterval(measure, 1)
+  const result = await work()
+  measure()
+  return { ...result, longestStep }
+}
 
 async function pairWith(history: number) {
   say(`Storing ${history} posts…`)
@@ -31,7 +46,7 @@ async function pairWith(history: number) {
     const ledger = createLedger(node.context, node.context.scheduler.scope('filling the ledger'))
     await ledger.tree(node.did, `circle ${circle}`)
     for (let n = 0; n < history; n++)
-      ledger.note(node.did, { scope: `circle ${circle}`, id: `post ${n}`, version: 1, removed: false, epoch: 1 })
+      ledger.note(node.did, { scope: `circle ${circle}`, id: `post ${n}`, version: n, removed: false, epoch: 1 })
     await ledger.flush(node.did)
     say('Restarting…')
     await node.stop()
@@ -45,7 +60,7 @@ async function pairWith(history: number) {
     return { milliseconds, bytes: traffic() - before }
   }
   /** With a new connection and a handshake, as after an idle hour. It also reads both ledgers from disk. */
-  const first = await reconcile()
+  const first = await withLongestStep(reconcile)
   return {
     first,
     async round() {
@@ -72,13 +87,17 @@ const [bytes, milliseconds] = (['bytes', 'milliseconds'] as const).map((measure)
   large: rounded(median(results.map((one) => one.large[measure]))),
 }))
 const idleBytes = large.first.bytes
+const longestStep = rounded(large.first.longestStep)
 printFigures({
   name: 'reconcile-live',
   size,
   ours: bytes?.large ?? 0,
   limit: bytes?.small ?? 0,
   unit: `bytes to fetch ${MISSING} posts (median)`,
-  target: `at most 2× the bytes and time at a hundredth of the size; an idle pair under ${IDLE_BYTES_PER_HOUR} bytes an hour`,
-  ok: [bytes, milliseconds].every((one) => one && one.large <= 2 * one.small) && idleBytes < IDLE_BYTES_PER_HOUR,
-  details: { bytes, milliseconds, idleBytes, firstMilliseconds: rounded(large.first.milliseconds) },
+  target: `at most 2× the bytes and time at a hundredth of the size; an idle pair under ${IDLE_BYTES_PER_HOUR} bytes an hour; steps of at most ${LONGEST_STEP_MS} ms`,
+  ok:
+    [bytes, milliseconds].every((one) => one && one.large <= 2 * one.small) &&
+    idleBytes < IDLE_BYTES_PER_HOUR &&
+    longestStep <= LONGEST_STEP_MS,
+  details: { bytes, milliseconds, idleBytes, longestStep, firstMilliseconds: rounded(large.first.milliseconds) },
 })
