@@ -32,7 +32,8 @@ export async function runVisitSchedule(
 ): Promise<{ crashes: number; rounds: number }> {
   await using world = await startWorld(images, images.length, 'off')
   const { machines, wait } = world
-  const chance = chanceOf(`visits ${seed}`)
+  // The details depend on what the nodes show, so they must not shift the plan, which is then the same for every release.
+  const [plan, chance] = [chanceOf(`visits ${seed}`), chanceOf(`details ${seed}`)]
   const { below, pick } = chance
   const [owner, guest] = [machines[0], machines.at(-1)] as [Machine, Machine]
   const posts = createPostModel(machines, circle, chance)
@@ -122,7 +123,7 @@ export async function runVisitSchedule(
   /** Nobody presses a button. Returns the number of rounds. */
   async function heal(): Promise<number> {
     const order: Machine[] = []
-    for (const machine of machines) order.splice(below(order.length + 1), 0, machine)
+    for (const machine of machines) order.splice(plan.below(order.length + 1), 0, machine)
     steps.push(`rounds of ${namesOf(order).join(' ')}`)
     const lastHeld = new Map<string, number>()
     const allowed = (one: Missing): number =>
@@ -146,9 +147,9 @@ export async function runVisitSchedule(
   }
 
   try {
-    const restorer = pick([owner, ...machines])
-    const backupAt = below(STEPS / 2)
-    const restoreAt = backupAt + 3 + below(STEPS)
+    const restorer = plan.pick([owner, ...machines])
+    const backupAt = plan.below(STEPS / 2)
+    const restoreAt = backupAt + 3 + plan.below(STEPS)
     let backup: Image | undefined
     for (let step = 0; step < STEPS; step++) {
       if (step === backupAt && restoreAt < STEPS) {
@@ -156,16 +157,16 @@ export async function runVisitSchedule(
         backup = restorer.image()
         posts.noteBackup()
       }
-      await pause(below(8) === 0 ? pick([10 * DAY, 25 * DAY]) : pick([HOUR, HOUR, DAY]))
+      await pause(plan.below(8) === 0 ? plan.pick([10 * DAY, 25 * DAY]) : plan.pick([HOUR, HOUR, DAY]))
       if (backup && step === restoreAt) {
         steps.push(`${restorer.name} restore`)
         restored = restorer
         for (const model of [posts, chats]) model.noteRestored(restorer)
         await restorer.restore(backup, phrases[machines.indexOf(restorer)] ?? '')
       }
-      const machine = step === restoreAt ? restorer : pick([owner, ...machines])
-      const action = pick(machine === owner ? OWNERS : ANYONES)
-      const fault = pick(['', '', '', '', 'bad mailbox', 'lost mailbox', 'crash'])
+      const machine = step === restoreAt ? restorer : plan.pick([owner, ...machines])
+      const action = plan.pick(machine === owner ? OWNERS : ANYONES)
+      const fault = plan.pick(['', '', '', '', 'bad mailbox', 'lost mailbox', 'crash'])
       steps.push(`${machine.name} ${action}${fault && ` (${fault})`}`)
       await visit(machine, action, fault)
     }
