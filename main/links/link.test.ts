@@ -24,6 +24,7 @@ describe('vivim:// deep links', () => {
     expect(parseDeepLink('vivim://invite/aB-_')).toEqual({ kind: 'invite', card: 'aB-_' })
     expect(parseDeepLink('vivim://settings')).toEqual({ kind: 'settings' })
     expect(parseDeepLink('vivim://settings/backup')).toEqual({ kind: 'settings', section: 'backup' })
+    expect(parseDeepLink('vivim://pair/hwFYIA')).toEqual({ kind: 'join', data: 'hwFYIA' })
     expect(parseDeepLink('vivim://pair?node=https://node.example:4747&code=ABCD-EFGH')).toEqual({
       kind: 'pair',
       node: 'https://node.example:4747',

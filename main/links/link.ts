@@ -4,7 +4,7 @@
  * - `vivim://open/CONVERSATION` and `vivim://open/CONVERSATION/UNIT`
  * - `vivim://search?q=WORDS`
  * - `vivim://settings/SECTION`
- * - `vivim://pair?node=ADDRESS&code=CODE`
+ * - `vivim://pair?node=ADDRESS&code=CODE` and `vivim://pair/DATA`
  * - `vivim://extension/KEY` and `vivim://share/CONVERSATION`
  * - `vivim://invite/CARD`
  */
@@ -38,6 +38,7 @@ const link = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('search'), words }),
   z.strictObject({ kind: z.literal('settings'), section: section.optional() }),
   z.strictObject({ kind: z.literal('pair'), node: address, code: code.optional() }),
+  z.strictObject({ kind: z.literal('join'), data: z.base64url().max(1000) }),
   z.strictObject({ kind: z.literal('invite'), card: z.base64url() }),
 ])
 export type Link = z.output<typeof link>
@@ -71,6 +72,8 @@ export function pathOf(found: Link): string {
       return found.section === undefined ? '/settings' : `/settings/${found.section}`
     case 'invite':
       return `/people?invite=${found.card}`
+    case 'join':
+      return '/join'
     case 'pair':
       return '/settings/devices'
   }
@@ -84,6 +87,7 @@ function fieldsOf(kind: string, path: readonly string[], query: Readonly<Record<
   if (kind === 'settings' && path.length <= 1) return { kind, ...(path[0] && { section: path[0] }), ...query }
   if (kind === 'invite' && path.length === 1) return { kind, ...query, card: path[0] }
   if ((kind === 'extension' || kind === 'share') && path.length === 1) return { kind, ...query, id: path[0] }
+  if (kind === 'pair' && path.length === 1) return { ...query, kind: 'join', data: path[0] }
   if (kind === 'pair' && path.length === 0) return { kind, ...query }
   return undefined
 }

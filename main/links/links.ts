@@ -2,6 +2,7 @@
 
 import { dialog, type MessageBoxOptions } from 'electron'
 import { toProblem } from '../../node-core/contract/errors.ts'
+import { COMPUTER_LINK } from '../../node-core/contract/pairing.ts'
 import { createLock } from '../../node-core/util/lock.ts'
 import type { LaunchRequest } from '../lifetime/launch-queue.ts'
 import type { Words } from '../messages/index.ts'
@@ -33,6 +34,7 @@ export function createLinks({
       return
     }
     // These screens ask for confirmation themselves.
+    if (link.kind === 'join') return windows.tell(windows.show(), { type: 'pair', node: COMPUTER_LINK + link.data, code: '' })
     if (link.kind === 'extension' || link.kind === 'share')
       return windows.tell(windows.show(), { type: 'go', path: pathOf(link) })
     const { response } = await ask({
@@ -76,7 +78,7 @@ export function createLinks({
   }
 }
 
-function detailOf(link: Exclude<Link, { kind: 'extension' | 'share' }>, say: Words): string {
+function detailOf(link: Exclude<Link, { kind: 'extension' | 'join' | 'share' }>, say: Words): string {
   switch (link.kind) {
     case 'invite':
       return say('link.invite')

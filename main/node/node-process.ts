@@ -88,6 +88,7 @@ export function superviseNode({ fork, options, onMessage: overhear, later, now, 
   const onMessage = (message: FromNode) => {
     if (message.type === 'ready') origin = message.origin
     else if (message.type === 'failed') fail(errorOf(message))
+    else if (message.type === 'replaced') void restart()
     else if (message.type === 'locked') address = undefined
     else if (message.type === 'session' && origin !== undefined) {
       const wasThere = address !== undefined
@@ -171,6 +172,18 @@ export function superviseNode({ fork, options, onMessage: overhear, later, now, 
     )
   }
 
+  async function restart(): Promise<void> {
+    if (stopping) return
+    // Ignore any further session tokens from the old process.
+    origin = address = undefined
+    become({ state: 'starting' })
+    await close()
+    // The app is quitting, or a concurrent call already restarted the node.
+    if (stopping || child) return
+    restarts.forget()
+    begin()
+  }
+
   begin()
   return {
     async address(signal) {
@@ -223,17 +236,7 @@ export function superviseNode({ fork, options, onMessage: overhear, later, now, 
       if (stopping) void stopping.then(go)
       else go()
     },
-    async restart() {
-      if (stopping) return
-      // Ignore any further session tokens from the old process.
-      origin = address = undefined
-      become({ state: 'starting' })
-      await close()
-      // The app is quitting, or a concurrent call already restarted the node.
-      if (stopping || child) return
-      restarts.forget()
-      begin()
-    },
+    restart,
     stop() {
       stopping ??= (async () => {
         await close()

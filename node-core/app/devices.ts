@@ -5,7 +5,7 @@ import { createDeviceAuthorization } from '../account/devices/authorization.ts'
 import { createGrants, type GrantDeps } from '../account/devices/grants.ts'
 import { deviceHandlers } from '../account/devices/handlers.ts'
 import { introduction } from '../account/devices/introduction.ts'
-import { pairingHandlers } from '../account/devices/pairing-handlers.ts'
+import { type PairingDeps, pairingHandlers } from '../account/devices/pairing-handlers.ts'
 import { createPairings } from '../account/devices/pairings.ts'
 import { rootKeyOf } from '../account/identity/accounts.ts'
 import { createSessionStore, createSessions, sessionHandlers } from '../account/sessions/index.ts'
@@ -126,15 +126,10 @@ export async function createDevices(
   })
   const reached = () => reachableAddresses({ ...config, host: lan.host() }, urls.local(), lan.tls(), urls.tunnel())
   const instance = nodeKey.did
+  const pairings = createPairings({ clock, random, ...authorization })
   const handlers = {
     ...sessionHandlers({ sessions, instance, hostOf: accountOf }),
     ...deviceHandlers({ ...grantDeps, rootOf: (account) => rootKeyOf({ keychain }, account) }),
-    ...pairingHandlers({
-      instance,
-      reached,
-      pairings: createPairings({ clock, random, ...authorization }),
-      authorize: createGrants(grantDeps).authorize,
-    }),
     ...records.handlers,
   }
   return {
@@ -144,6 +139,10 @@ export async function createDevices(
     sessions,
     lan,
     reached,
+    pairings,
+    /** Creates the `pairings.*` handlers. Their link for computers needs the mail route, which is created later. */
+    pairingHandlers: (computerLink: PairingDeps['computerLink']) =>
+      pairingHandlers({ instance, reached, pairings, computerLink, authorize: createGrants(grantDeps).authorize }),
     recordOf: records.recordOf,
     handlers,
     async prepareAccount(account: OpenAccount): Promise<void> {

@@ -52,11 +52,11 @@ export const features = featureList<Core>()
   })
   .add('sync', {
     hosted: ['sync'],
-    create: async (_, { store, blobs, library, peer, proxies }) =>
-      (await import('./sync.ts')).createSync(store, { blobs, library, host: peer.host, proxies }),
+    create: async (_, { store, blobs, library, peer, proxies, outbound: { mail } }) =>
+      (await import('./sync.ts')).createSync(store, { blobs, library, host: peer.host, proxies, mail }),
   })
   .add('devices', {
-    hosted: ['auth', 'sessions', 'links', 'devices', 'pairings'],
+    hosted: ['auth', 'sessions', 'links', 'devices'],
     create: async (_, { store, library, sync, urls, nodeKey, closing }) =>
       (await import('./devices.ts')).createDevices(store, { library, sync, urls, nodeKey, closing }),
   })
@@ -111,6 +111,18 @@ export const features = featureList<Core>()
         network: outbound.mail,
         saveSettings: (changes) => changeSettings(context.config.dataDirectory, changes),
       })
+    },
+  })
+  // Before invites, which reject every introduction that is not theirs.
+  .add('pairing', {
+    hosted: ['pairings'],
+    create: async (context, { delivery, mail, devices, peer: { host }, dispatch }) =>
+      (await import('./pairing/by-mail.ts')).createPairingByMail(context, { delivery, mail, devices, host, dispatch }),
+  })
+  .add('replacement', {
+    async create({ instance }, { store, outbound: { mail }, dispatch }) {
+      const { createAccountReplacement } = await import('./pairing/replace-account.ts')
+      return createAccountReplacement(store, { mail, instance: instance.did, dispatch })
     },
   })
   .add('p2p', {

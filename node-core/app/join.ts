@@ -2,13 +2,19 @@
  * Copies an account from another node into an empty data directory. No node is running yet, so this file wires up its own
  * dependencies. An interrupted join resumes, and the store cannot be used until the join completes.
  */
+import { createHmac, hash } from 'node:crypto'
+import { rm } from 'node:fs/promises'
+import { join } from 'node:path'
 import { z } from 'zod'
-import type { AccountDeps } from '../account/identity/accounts.ts'
-import { beginJoin, finishJoin, freshKeys, unfinishedJoin } from '../account/identity/join-account.ts'
+import { listDevices } from '../account/devices/listing.ts'
+import { type AccountDeps, openAccounts } from '../account/identity/accounts.ts'
+import { keychainEntryName } from '../account/identity/bundle.ts'
+import { beginJoin, type FreshKeys, finishJoin, freshKeys, unfinishedJoin } from '../account/identity/join-account.ts'
 import { createKeyring } from '../account/identity/keyring.ts'
 import { timesOf } from '../account/sync/clocks.ts'
-import { parsePairingTarget, resolvePeerCa } from '../account/sync/nodes/handlers.ts'
-import { type KnownNode, putNode, readNodes } from '../account/sync/nodes/known-nodes.ts'
+import { createBackfiller } from '../account/sync/fill.ts'
+import { type PairingTarget, reachDirectly } from '../account/sync/nodes/handlers.ts'
+import { dropNode, type KnownNode, parseNodeAddress, putNode, readNodes } from '../account/sync/nodes/known-nodes.ts'
 import { awaitConfirmation, claimPairing } from '../account/sync/nodes/pairing.ts'
 import { syncOnce, unknownPeer } from '../account/sync/outbound.ts'
 import { syncPeer } from '../account/sync/peer.ts'
@@ -18,28 +24,45 @@ import type { ProxySettings } from '../adapters/web/proxies.ts'
 import type { OpenAccount } from '../base/accounts.ts'
 import type { Writer } from '../base/writer.ts'
 import type { syncResponse } from '../contract/api/sync.ts'
-import { VivimError } from '../contract/errors.ts'
+import { isVivimError, VivimError } from '../contract/errors.ts'
 import { eventTypes } from '../contract/events.ts'
 import type { Did } from '../contract/ids.ts'
 import { toBase32 } from '../contract/ids.ts'
-import { fingerprintOf } from '../contract/pairing.ts'
+import { fingerprintOf, isComputerLink } from '../contract/pairing.ts'
+import { awaitedFiles } from '../library/conversations/files/awaited-files.ts'
 import { decodeChunk } from '../log/encoding/chunk.ts'
 import { parseEnvelope } from '../log/encoding/envelope.ts'
+import { readAuthorityEvents } from '../log/stored-authority.ts'
+import type { Details } from '../network/pairing/wire.ts'
+import type { Blobs } from '../ports/blobs.ts'
+import type { MailNetwork } from '../ports/mail.ts'
 import type { LivePeerTransport, Peers } from '../ports/peer-transport.ts'
+import type { KeysOf } from '../ports/sealer.ts'
 import type { Reader } from '../ports/storage.ts'
 import { migrations } from './migrations.ts'
 import { joinPeers } from './network/join-peers.ts'
+import { connectLike, copyFiles } from './pairing/first-copy.ts'
+import { reachByMail } from './pairing/target.ts'
 import { openBlobs, readWholeBlob } from './storage/files.ts'
 import { createWriter } from './workers/writer-core.ts'
+
+const COPY_PARTS = ['blobs', 'store.db-wal', 'store.db-shm', 'store.db']
 
 export interface JoinDeps extends Pick<AccountDeps, 'keychain' | 'clock' | 'random' | 'device'> {
   /** Defaults to direct connections. */
   proxies?: ProxySettings
+  /** For a `vivim://pair/…` link. The data directory `settingsIn` gets the settings that connect this computer. */
+  mail?: { network: MailNetwork; settingsIn: string; silences?: readonly number[] }
+  /** The directory holds nothing but copies, so a complete one in it is the result. */
+  isStaging?: boolean
+  /** The last chance to fail, before the other node counts this one as paired. */
+  beforeFinishing?(): Promise<void>
   wait(milliseconds: number, signal: AbortSignal): Promise<void>
   /** Asks the user to confirm the fingerprint of the other node's CA, which the system does not trust. */
   agree(fingerprint: string): Promise<boolean>
   /** Receives the device fingerprint that the user must confirm on the other node. */
   onFingerprint(fingerprint: string): void
+  onApproved?(): void
   /** Receives the number of events downloaded so far. */
   onProgress(events: number): void
 }
@@ -47,11 +70,18 @@ export interface JoinedAccount {
   did: Did
   /** Number of events downloaded. */
   events: number
+  devices: Did[]
+}
+interface JoinRequest {
+  url: string
+  code: string | undefined
 }
 interface JoinContext extends JoinDeps {
   reader: Reader
   writer: Writer
   peers: Peers
+  blobs: Blobs
+  keysOf: KeysOf
 }
 
 /**
@@ -61,18 +91,46 @@ interface JoinContext extends JoinDeps {
  */
 export async function joinStore(
   directory: string,
-  { url: text, code }: { url: string; code: string | undefined },
+  request: JoinRequest,
   parts: JoinDeps,
   signal: AbortSignal,
 ): Promise<JoinedAccount | undefined> {
-  await using storage = await openSqliteStorage({ directory, migrations })
-  const opened = new Map<Did, OpenAccount>()
-  const accountOf = (did: Did): OpenAccount => {
-    const account = opened.get(did)
-    if (!account) throw new VivimError('internal')
-    return account
+  const { keychain, random } = parts
+  // Every attempt uses the same keys until one succeeds, so an interruption adds no second device to the account.
+  const entry = `joining:${hash('sha256', directory).slice(0, 32)}`
+  async function seed(): Promise<Uint8Array> {
+    const kept = (await keychain.get(entry)) ?? random(32)
+    await keychain.set(entry, kept)
+    return kept
   }
-  const blobs = await openBlobs(directory, accountOf, parts.random)
+  const attempt = () => attemptJoin(directory, request, parts, seed, signal)
+  const joined = await attempt().catch(async (error: unknown) => {
+    // The unfinished copy belongs to another account, or its device was revoked meanwhile.
+    if (!isVivimError(error, 'other-account', 'device-revoked')) throw error
+    for (const name of COPY_PARTS) await rm(join(directory, name), { recursive: true, force: true })
+    await keychain.delete(keychainEntryName(keysFrom(await seed()).device))
+    if (error.code === 'device-revoked') await keychain.delete(entry)
+    return await attempt()
+  })
+  if (joined) await keychain.delete(entry)
+  return joined
+}
+
+function keysFrom(seed: Uint8Array): FreshKeys {
+  let count = 0
+  return freshKeys(() => new Uint8Array(createHmac('sha256', seed).update(`key ${count++}`).digest()))
+}
+
+async function attemptJoin(
+  directory: string,
+  request: JoinRequest,
+  parts: JoinDeps,
+  seed: () => Promise<Uint8Array>,
+  signal: AbortSignal,
+): Promise<JoinedAccount | undefined> {
+  await using storage = await openSqliteStorage({ directory, migrations })
+  const keyring = createKeyring(parts.random)
+  const blobs = await openBlobs(directory, (did) => keyring.get(did), parts.random)
   const core = createWriter({
     storage,
     clock: parts.clock,
@@ -83,69 +141,89 @@ export async function joinStore(
   const writer: Writer = {
     ...core,
     async open(account) {
-      opened.set(account.did, account)
+      keyring.open(account)
       await core.open(account)
     },
   }
-  await using peers = joinPeers(text, parts.proxies)
-  const composed = { ...parts, peers, reader: storage, writer }
-  const unfinished = await unfinishedJoin(composed)
-  if (!unfinished && (await storage.get('SELECT id FROM account LIMIT 1', []))) return undefined
-  const account = unfinished ?? (await pairAndCreateAccount(composed, text, code, signal))
-  const [node] = await readNodes(storage, { id: account.id, sealer: sealerOf(composed, account) })
-  if (!node) throw new VivimError('storage-corrupt', 'The address of the node to join is missing.')
-  return { did: account.did, events: await downloadAccount(composed, account, node, signal) }
+  await using peers = joinPeers(request.url, parts.proxies)
+  const context = { ...parts, peers, blobs, reader: storage, writer, keysOf: keyring.keysOf }
+  const unfinished = await unfinishedJoin(context)
+  if (!unfinished && (await storage.get('SELECT id FROM account LIMIT 1', []))) {
+    const [complete] = parts.isStaging ? (await openAccounts(context)).opened : []
+    return complete && (await describe(context, complete, 0))
+  }
+  const [known] = unfinished ? await readNodes(storage, withSealer(context, unfinished)) : []
+  if (unfinished && known && !isComputerLink(request.url) && parseNodeAddress(request.url).url === known.url) {
+    const peer = peers.at(known.url, known.authority)
+    const who = { ...unfinished, account: unfinished.did, instance: known.instance }
+    return await download(context, unfinished, peer.transport(peerTokens(peer, who, parts.clock, signal)), undefined, signal)
+  }
+  await using target = await reach(context, request, seed, signal)
+  const { account, transport } = await pair(context, target, keysFrom(await seed()), unfinished, signal)
+  return await download(context, account, transport, target.details?.(), signal)
 }
 
-const sealerOf = ({ random }: JoinContext, account: OpenAccount) => {
-  const keyring = createKeyring(random)
-  keyring.open(account)
-  return keyring.keysOf(account.id).sealer
-}
+const withSealer = ({ keysOf }: JoinContext, { id }: OpenAccount) => ({ id, sealer: keysOf(id).sealer })
 
-/** Pairs with the other node and creates the local account rows. */
-async function pairAndCreateAccount(
-  parts: JoinContext,
-  text: string,
-  code: string | undefined,
+async function reach(
+  { mail, clock, random, peers, agree }: JoinContext,
+  request: JoinRequest,
+  seed: () => Promise<Uint8Array>,
   signal: AbortSignal,
-): Promise<OpenAccount> {
+): Promise<PairingTarget & { details?(): Details }> {
+  if (mail && isComputerLink(request.url))
+    return await reachByMail(request.url, { ...mail, clock, random, seed: await seed(), isNew: true }, signal)
+  let reached = await reachDirectly(peers, request, undefined, signal)
+  if ('unknown' in reached && (await agree(reached.unknown)))
+    reached = await reachDirectly(peers, request, reached.unknown, signal)
+  if ('unknown' in reached) throw new VivimError('certificate-unknown', 'Nothing was changed.')
+  return reached
+}
+
+/** Pairs with the other node, and creates the local account rows unless an earlier attempt did. */
+async function pair(
+  parts: JoinContext,
+  { peer, secret, address }: PairingTarget,
+  keys: FreshKeys,
+  unfinished: OpenAccount | undefined,
+  signal: AbortSignal,
+): Promise<{ account: OpenAccount; transport: LivePeerTransport }> {
   const { clock, random, device } = parts
-  const { url, secret } = parsePairingTarget(text, code)
-  const authority = await confirmPeerCa(parts, url, signal)
-  const peer = parts.peers.at(url, authority)
-  const keys = freshKeys(random)
   const claimed = await claimPairing(peer, secret, { ...keys, ...device }, signal)
+  const { account: did, instance } = claimed
+  if (unfinished && (unfinished.did !== did || unfinished.device !== keys.device)) throw new VivimError('other-account')
   parts.onFingerprint(fingerprintOf(keys.device, Buffer.from(keys.encryption).toString('base64url')))
   const grant = await awaitConfirmation(peer, claimed, parts.wait, signal)
-  const { account: did, instance } = claimed
+  parts.onApproved?.()
   const who = { account: did, device: keys.device, deviceKey: keys.deviceKey, instance }
   const transport = peer.transport(peerTokens(peer, who, clock, signal))
-  const recovery = await fetchRecoveryKey(transport, signal)
-  const successor = await fetchSuccessorCommitment(transport, signal)
-  const account = await beginJoin(parts, { did, recovery, successor, grant }, keys)
-  const node: KnownNode = { id: toBase32(random(16)), url, instance, added: clock.now(), authority }
-  await parts.writer.write([putNode({ id: account.id, sealer: sealerOf(parts, account) }, node)])
-  return account
+  async function create(): Promise<OpenAccount> {
+    const [recovery, successor] = await Promise.all([
+      fetchRecoveryKey(transport, signal),
+      fetchSuccessorCommitment(transport, signal),
+    ])
+    return await beginJoin(parts, { did, recovery, successor, grant }, keys)
+  }
+  const account = unfinished ?? (await create())
+  const node: KnownNode = { ...address(), id: toBase32(random(16)), instance, added: clock.now() }
+  const earlier = await readNodes(parts.reader, withSealer(parts, account))
+  await parts.writer.write([...earlier.map(({ id }) => dropNode(account.id, id)), putNode(withSealer(parts, account), node)])
+  return { account, transport }
 }
 
-async function confirmPeerCa(parts: JoinContext, url: string, signal: AbortSignal): Promise<Uint8Array | undefined> {
-  const vouching = await resolvePeerCa(parts.peers, url, undefined, signal)
-  if (vouching.unknown === undefined) return vouching.authority
-  if (!(await parts.agree(vouching.unknown))) throw new VivimError('certificate-unknown', 'Nothing was changed.')
-  const agreed = await resolvePeerCa(parts.peers, url, vouching.unknown, signal)
-  return agreed.unknown === undefined ? agreed.authority : undefined
-}
-
-/** Downloads all events, starts this device's chain and pushes it to the other node. */
-async function downloadAccount(parts: JoinContext, account: OpenAccount, node: KnownNode, signal: AbortSignal): Promise<number> {
+/** Downloads all events, starts this device's chain and pushes it to the other node. Only pairing by mail has `details`. */
+async function download(
+  parts: JoinContext,
+  account: OpenAccount,
+  transport: LivePeerTransport,
+  details: Details | undefined,
+  signal: AbortSignal,
+): Promise<JoinedAccount> {
   const { reader, writer, clock } = parts
-  const peer = parts.peers.at(node.url, node.authority)
-  const transport = peer.transport(peerTokens(peer, { ...account, account: account.did, instance: node.instance }, clock, signal))
   let events = 0
   const outbound = {
     reader,
-    account: { id: account.id, sealer: sealerOf(parts, account) },
+    account: withSealer(parts, account),
     peer: syncPeer(transport),
     clocks: { times: () => timesOf({ reader, clock }, account.id) },
     async accept(...call: Parameters<Writer['accept']>) {
@@ -156,12 +234,23 @@ async function downloadAccount(parts: JoinContext, account: OpenAccount, node: K
     },
   }
   const state = unknownPeer()
-  const pulled = await syncOnce(outbound, state, signal)
-  const [refused] = pulled.refused
-  if (refused) throw new VivimError(refused.code, 'One of the account’s events was rejected.')
-  await finishJoin(parts, account)
-  await syncOnce(outbound, state, signal)
-  return events
+  async function exchange(): Promise<void> {
+    const [refused] = (await syncOnce(outbound, state, signal)).refused
+    if (refused) throw new VivimError(refused.code, 'One of the account’s events was rejected.')
+  }
+  await exchange()
+  if (details) await copyFiles(account, createBackfiller({ ...parts, files: awaitedFiles(parts) }), outbound.peer, signal)
+  await parts.beforeFinishing?.()
+  await finishJoin(parts, account, async () => {
+    await exchange()
+    if (details && parts.mail) await connectLike(parts.mail.settingsIn, details)
+  })
+  return await describe(parts, account, events)
+}
+
+async function describe({ reader, keysOf }: JoinContext, { id, did }: OpenAccount, events: number): Promise<JoinedAccount> {
+  const { devices } = listDevices(did, await readAuthorityEvents(reader, id, keysOf(id).sealer))
+  return { did, events, devices: [...devices.keys()] }
 }
 
 async function fetchRecoveryKey(transport: LivePeerTransport, signal: AbortSignal): Promise<Uint8Array> {

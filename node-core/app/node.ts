@@ -59,6 +59,10 @@ export interface VivimNode extends AsyncDisposable {
   link(account?: Did): string
   /** Like `link`, as a whole URL. Works in a cluster, where it is undefined if the account cannot be reached. */
   signInUrl(origin: string, account?: Did): Promise<string | undefined>
+  /** Resolves when pairing has replaced the account. Close the node, open it again, and pass the result to `acceptLink`. */
+  readonly replaced: Promise<string>
+  /** Makes a sign-in link from a secret that the user's browser already has. */
+  acceptLink(secret: string): void
   /** Sets the background-work policy. */
   setWorkPolicy(workPolicy: WorkPolicyState): void
   /** Syncs with other nodes now, for example after waking or a network change. */
@@ -195,6 +199,8 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
       link: (account = first.did) => sessions.createLink(account, capabilities).link,
       signInUrl: async (url, account = first.did) =>
         cluster ? await cluster.signInUrl(url, account) : url + sessions.createLink(account, capabilities, true).link,
+      replaced: services.replacement.replaced,
+      acceptLink: (secret) => void sessions.createLink(first.did, capabilities, false, secret),
       setWorkPolicy: workPolicy.set,
       syncNow: workPolicy.requestPoll,
       async settle() {

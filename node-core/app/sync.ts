@@ -23,6 +23,7 @@ import { readAuthorityEvents } from '../log/stored-authority.ts'
 import type { PeerHost } from '../network/p2p/index.ts'
 import type { Blobs } from '../ports/blobs.ts'
 import type { ReplicationChannel } from '../ports/live.ts'
+import type { MailNetwork } from '../ports/mail.ts'
 import type { LibraryFeature } from './library.ts'
 import { serveSync, syncPeers } from './network/peer-sync.ts'
 import type { StoreWith } from './storage/store.ts'
@@ -32,6 +33,7 @@ interface SyncDeps {
   library: Pick<LibraryFeature, 'remake'>
   host: Pick<PeerHost, 'peer' | 'current' | 'use'>
   proxies: Proxies
+  mail: MailNetwork
 }
 export type Sync = ReturnType<typeof createSync>
 
@@ -55,7 +57,7 @@ export function createSync(
     | 'write'
     | 'writer'
   >,
-  { blobs, library: { remake }, host, proxies }: SyncDeps,
+  { blobs, library: { remake }, host, proxies, mail }: SyncDeps,
 ) {
   const { reader, writer, keysOf, accountOf, random, clock, write, accept, after, wakeups } = store
   const files = awaitedFiles({ reader, keysOf, writer })
@@ -109,6 +111,7 @@ export function createSync(
   const syncing = syncHandlers({ stalled, reader, keysOf, accountOf, backfiller, scopes, acknowledged, clocks, accept })
   const news = { reader, keysOf, accountOf, scopes, changed: wakeups.next, lacking: backfiller.count }
   const { keychain, accountDeps } = store
+  const mailbox = { network: mail, clock, random, seed: random(32), isNew: false }
   return {
     acknowledged,
     stalled,
@@ -150,6 +153,7 @@ export function createSync(
         after,
         device: accountDeps.device,
         reauthorized,
+        reachByMail: async (link, signal) => (await import('./pairing/target.ts')).reachByMail(link, mailbox, signal),
       }),
   }
 }

@@ -30,3 +30,18 @@ export function readCode(typed: string): string | undefined {
     .replaceAll('8', 'b')
   return pairingCode.test(code) ? code : undefined
 }
+
+/** The start of a link that adds a computer by mail. */
+export const COMPUTER_LINK = 'vivim://pair/'
+export const isComputerLink = (text: string): boolean => text.includes(COMPUTER_LINK)
+
+/** Whether an approved device has shown that pairing worked. A computer writes its first event once it has copied the account. */
+export const hasFinishedPairing = ({
+  kind,
+  state,
+  lastSeen,
+}: {
+  kind: string
+  state: string
+  lastSeen: number | null
+}): boolean => (canHaveFullAccess(kind) ? state === 'active' : lastSeen !== null)

@@ -1,6 +1,7 @@
 import { useEffect } from 'react'
 import { useLocation } from 'wouter'
 import { isGlobalCommand } from '../../node-core/contract/desktop/commands.ts'
+import { isComputerLink } from '../../node-core/contract/pairing.ts'
 import { setPendingQuery } from '../screens/search/pending-query.ts'
 import { setPendingNode } from '../screens/settings/devices/pending-node.ts'
 import { sectionIdsFor, sections } from '../screens/settings/sections.ts'
@@ -29,7 +30,7 @@ export default function HostBridge({ registry }: { registry: CommandRegistry }) 
           go('/search')
         } else if (event.type === 'pair') {
           setPendingNode({ url: event.node, code: event.code })
-          go('/settings/devices')
+          go(isComputerLink(event.node) ? '/join' : '/settings/devices')
         }
       }),
     [host, registry, go],

@@ -13,6 +13,7 @@ const Extension = lazy(() => import('../screens/imports/extension.tsx'))
 const ShareCaptured = lazy(() => import('../screens/imports/share-captured.tsx'))
 const Settings = lazy(() => import('../screens/settings/settings.tsx'))
 const Welcome = lazy(() => import('../screens/welcome/welcome.tsx'))
+const Join = lazy(() => import('../screens/welcome/join.tsx'))
 const Restore = lazy(() => import('../screens/restore/restore.tsx'))
 const Help = lazy(() => import('../screens/help/help.tsx'))
 const Feed = lazy(() => import('../screens/feed/feed.tsx'))
@@ -62,6 +63,7 @@ export const Routes = () => (
     <Route path="/welcome">
       <Welcome />
     </Route>
+    <Route path="/join" component={Join} />
     <Route path="/restore">
       <Restore />
     </Route>

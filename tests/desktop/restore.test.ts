@@ -186,7 +186,7 @@ async function bringAccountBack(page: Page): Promise<void> {
   await heading(page, 'Account restored').waitFor()
   expect(await axeFindings(page)).toEqual([])
   await button(page, 'Go to your devices').press('Enter')
-  await button(page, 'Add a computer').waitFor()
+  await button(page, 'Paste a pairing link').waitFor()
   expect((await ask(page, 'account')).did).toBe(account.did)
   // Once more they would put an empty account in its place.
   await toRestore(page)

@@ -48,7 +48,7 @@ async function pairing(): Promise<string> {
   return code ?? ''
 }
 const ask = async (code: string): Promise<void> => {
-  await button(b, 'Add a computer').click()
+  await button(b, 'Paste a pairing link').click()
   await dialog(b).getByLabel('Pairing link or address').fill(secure)
   await dialog(b).getByLabel('Pairing code (if you have no link)').fill(code)
   await button(dialog(b), 'Request access').click()

@@ -57,6 +57,7 @@ describe('vivim pair', () => {
     expect(screen).not.toMatch(/\u001b\[31m/)
     const [device] = (await owner.json('devices.list')).items.filter(({ did }: { did: string }) => did === phone.did)
     expect(screen).toContain(device.fingerprint)
+    expect(screen).toContain('has not finished yet')
     expect(code).toBe(0)
     expect(await phone.signIn(owner.account)).toMatchObject({ device: phone.did })
   })

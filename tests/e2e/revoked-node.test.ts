@@ -38,7 +38,7 @@ describe('a machine whose device was revoked', () => {
       const page = await here.context.newPage()
       const asked = await mockAddNode(page, { event: 'revoked', data: { changes: 12 } }, { event: 'done', data: added })
       await page.goto(`${here.node.origin}/settings/devices`)
-      await page.getByRole('button', { name: 'Add a computer' }).press('Enter')
+      await page.getByRole('button', { name: 'Paste a pairing link' }).press('Enter')
       await page.getByLabel('Pairing link or address').fill(url)
       await page.keyboard.press('Tab')
       await page.keyboard.press('Tab')

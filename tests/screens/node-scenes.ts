@@ -67,7 +67,7 @@ export const nodeScenes: readonly Scene[] = [
   scene('settings-nodes-german', 'de', (page) => page.getByText('Deine anderen Computer').scrollIntoViewIfNeeded()),
   scene('settings-nodes-arabic', 'ar', (page) => page.getByText('حواسيبك الأخرى').scrollIntoViewIfNeeded()),
   scene('settings-nodes-add', 'en', async (page) => {
-    await page.getByRole('button', { name: 'Add a computer' }).click()
+    await page.getByRole('button', { name: 'Paste a pairing link' }).click()
     await page.getByRole('dialog').getByRole('textbox').first().waitFor()
   }),
   scene('settings-nodes-compare', 'en', adding({ event: 'authority', data: { fingerprint: authority } })),

@@ -248,6 +248,7 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'sync.stream': 'read',
   'nodes.list': 'read',
   'nodes.add': 'admin',
+  'nodes.join': 'admin',
   'nodes.sync': 'write',
   'nodes.remove': 'admin',
   'notifications.list': 'read',

@@ -246,3 +246,13 @@ it('opens the database of release 0.2.0 with its feed, its conversations and its
   await phone.visit()
   expect((await ada.call('notes.list', {})).items).toMatchObject([{ text: 'Written before the update' }])
 })
+
+it('continues a feed that was open when the computer went off with the kept posts', async () => {
+  const [first, second] = [await post('First'), await post('Second'), await post('Third')]
+  await phone.visit()
+  await phone.reload(true)
+  const { next } = await phone.call('feed.list', { limit: 1 })
+  phone.world.online = false
+  const { items } = await phone.call('feed.list', { cursor: next ?? undefined })
+  expect(items.slice(0, 2).map(({ id }) => id)).toEqual([second, first])
+})

@@ -1,5 +1,5 @@
 /**
- * Replaces the store at startup with one staged by `app/restore/restore-in-place.ts`.
+ * Replaces the store at startup with one staged by `app/restore/restore-in-place.ts` or `app/pairing/replace-account.ts`.
  * Invariants: the current store is untouched until staging completes. The next start discards incomplete staging and resumes
  * an interrupted swap. The previous store is kept.
  */
@@ -23,14 +23,16 @@ export const restoreStages = (dataDirectory: string) => ({
 const previousStoreFolder = 'before'
 /** File naming the previous store's final folder. Stays in the data directory until the user is notified. */
 export const restoreNoticeFile = 'restored.txt'
+/** Starts that folder's name if the store held only an unused account, which pairing replaced. The user gets no notice. */
+export const BEFORE_PAIRING = 'before-pairing-'
 /** Backup chain state is specific to a store, so it moves with it. */
 const storeFiles = [...storeParts, 'backup-chains']
 /** Key files needed to reopen the previous store. */
 const keyFiles = ['keychain.txt', 'keychain.json']
 
 /**
- * Swaps in the staged store, if any. Call before opening the node. Returns the previous store's new folder, a data directory
- * with the same keys. Error: `store-locked`.
+ * Swaps in the staged store, if any. Call before opening the node. After a restore, returns the previous store's new folder,
+ * a data directory with the same keys. Error: `store-locked`.
  * @param keepKeys called before that folder exists, to preserve any external secret that unlocks its keys
  */
 export async function applyStagedRestore(
@@ -56,15 +58,17 @@ export async function applyStagedRestore(
     }
     if (!(await pathExists(settling))) return undefined
     for (const name of storeFiles) await move(join(settling, name), join(dataDirectory, name))
-    const kept = join(dataDirectory, await readFile(join(settling, restoreNoticeFile), 'utf8'))
+    const name = await readFile(join(settling, restoreNoticeFile), 'utf8')
+    const isRestore = !name.startsWith(BEFORE_PAIRING)
+    const kept = join(dataDirectory, name)
     await keepKeys(kept)
     await move(join(settling, previousStoreFolder), kept)
-    await copyFile(join(settling, restoreNoticeFile), join(dataDirectory, restoreNoticeFile))
+    if (isRestore) await copyFile(join(settling, restoreNoticeFile), join(dataDirectory, restoreNoticeFile))
     await syncFolder(dataDirectory)
     // Rename first, so a partly deleted folder is not mistaken for a swap in progress.
     await rename(settling, arriving)
     await rm(arriving, { recursive: true, force: true })
-    return kept
+    return isRestore ? kept : undefined
   } finally {
     await lock.release(true)
   }

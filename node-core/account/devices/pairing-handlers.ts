@@ -21,13 +21,22 @@ export interface PairingDeps {
   authorize: Grants['authorize']
   /** This node's URLs, best first, and the page that serves its root certificate. */
   reached(): ReachableAddresses
+  computerLink(account: Did, secret: string, expires: number): Promise<string | null>
 }
 
-export function pairingHandlers({ pairings, instance, authorize, reached }: PairingDeps): Handlers<typeof methods> {
+export function pairingHandlers({ pairings, instance, authorize, reached, computerLink }: PairingDeps): Handlers<typeof methods> {
+  const itemOf = async ({ id, account, expires, secret, code, claim }: OpenPairing): Promise<Pairing> => ({
+    pairing: id,
+    expiresAt: expires,
+    link: secret === undefined ? null : `/#pair=${secret}`,
+    computerLink: secret === undefined ? null : await computerLink(account, secret, expires),
+    code: code ?? null,
+    device: claim ? { did: claim.device, name: claim.name, kind: claim.kind, fingerprint: claim.fingerprint } : null,
+  })
   return {
     'pairings.create': async (_, { account }) => itemOf(pairings.create(account)),
     'pairings.list': async (_, { account }) => ({
-      items: pairings.list(account).map(itemOf),
+      items: await Promise.all(pairings.list(account).map(itemOf)),
       ...reached(),
     }),
     async 'pairings.confirm'({ pairing, fingerprint, full }, { account }) {
@@ -63,11 +72,3 @@ function parseGrant(text: string | undefined): Grant | undefined {
     throw new VivimError('bad-request', 'The grant is malformed.', { cause })
   }
 }
-
-const itemOf = ({ id, expires, secret, code, claim }: OpenPairing): Pairing => ({
-  pairing: id,
-  expiresAt: expires,
-  link: secret === undefined ? null : `/#pair=${secret}`,
-  code: code ?? null,
-  device: claim ? { did: claim.device, name: claim.name, kind: claim.kind, fingerprint: claim.fingerprint } : null,
-})

@@ -25,6 +25,7 @@ const numberOf = ({ device, encryption }: Claim): string => fingerprintOf(device
 const setUp = () => {
   const clock = fakeClock()
   const pairings = createPairings({
+    isRevoked: () => false,
     clock,
     random: seededRandom(1),
     isForked: (_, device) => forked.has(device),

@@ -7,7 +7,7 @@ import { encode } from '@ipld/dag-cbor'
 import { VivimError } from '../../contract/errors.ts'
 import type { Grant } from '../../contract/events.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
-import { fingerprintOf } from '../../contract/pairing.ts'
+import { canHaveFullAccess, fingerprintOf } from '../../contract/pairing.ts'
 import { verifyFor } from '../../crypto/signing.ts'
 import type { Clock, RandomBytes } from '../../ports/clock.ts'
 import { isSameSecret } from '../../util/bytes.ts'
@@ -61,11 +61,12 @@ export interface PairingsDeps {
   random: RandomBytes
   /** Whether a device's chain has forked. If so, it must pair with a new key. */
   isForked(account: Did, device: Did): boolean
+  isRevoked(account: Did, device: Did): boolean
   /** Whether a grant is void. If so, the device must pair with a new key. */
   isVoid(account: Did, grant: Grant): boolean
 }
 
-export function createPairings({ clock, random, isForked, isVoid }: PairingsDeps) {
+export function createPairings({ clock, random, isForked, isRevoked, isVoid }: PairingsDeps) {
   let entries: Entry[] = []
   const current = (): Entry[] => {
     entries = entries.filter(({ expires }) => expires > clock.now())
@@ -98,6 +99,10 @@ export function createPairings({ clock, random, isForked, isVoid }: PairingsDeps
     if (!found && byCode) for (const entry of entries) if (!entry.claimed) entry.misses++
     return found
   }
+  const withSecret = (account: Did, secret: string): Entry | undefined =>
+    current().filter((entry) => isSameSecret(entry.secret, secret) && entry.account === account)[0]
+  const withTicket = (ticket: string): Entry | undefined =>
+    current().filter(({ claimed }) => claimed && isSameSecret(claimed.ticket, ticket))[0]
 
   return {
     create(account: Did): OpenPairing {
@@ -128,7 +133,7 @@ export function createPairings({ clock, random, isForked, isVoid }: PairingsDeps
     /**
      * Claims a pairing with a 64-byte device signature. Only the same device can repeat the claim.
      * Errors: `event-signature` (not counted as a guess); `device-forked`, or `device-revoked` if `grant` is void (retry
-     * with a new key); otherwise `pairing-invalid`.
+     * with a new key); `other-account` if `grant` is for another account; otherwise `pairing-invalid`.
      */
     claim(
       secret: string,
@@ -142,6 +147,8 @@ export function createPairings({ clock, random, isForked, isVoid }: PairingsDeps
       const found = meant(secret)
       if (!found || (found.claimed && (found.claimed.secret !== secret || !same(found.claimed.claim, claim))))
         throw new VivimError('pairing-invalid')
+      if (grant && grant.account !== found.account) throw new VivimError('other-account')
+      if (canHaveFullAccess(claim.kind) && isRevoked(found.account, claim.device)) throw new VivimError('device-revoked')
       if (isForked(found.account, claim.device)) throw new VivimError('device-forked')
       if (grant?.device === claim.device && isVoid(found.account, grant)) throw new VivimError('device-revoked')
       if (!found.claimed) {
@@ -151,9 +158,27 @@ export function createPairings({ clock, random, isForked, isVoid }: PairingsDeps
       return { account: found.account, ticket: found.claimed.ticket, expires: found.expires }
     },
 
+    /** The pairing of a link, with the device that claimed it. */
+    find(account: Did, secret: string): { device: Did | undefined; isConfirmed: boolean } | undefined {
+      const found = withSecret(account, secret)
+      return found && { device: found.claimed?.claim.device, isConfirmed: found.outcome.state === 'confirmed' }
+    },
+
+    /** Keeps a confirmed pairing from expiring while its device copies the account. */
+    extend(account: Did, secret: string): void {
+      const found = withSecret(account, secret)
+      if (found?.outcome.state === 'confirmed') found.expires = clock.now() + pairingLifetime
+    },
+
+    /** Ends a pairing whose device has stopped waiting, unless the user has decided. */
+    withdraw(ticket: string): void {
+      const found = withTicket(ticket)
+      if (found?.outcome.state === 'waiting' && !found.confirming) entries = entries.filter((one) => one !== found)
+    },
+
     /** The state of a ticket's pairing. Error: `pairing-invalid`. */
     progress(ticket: string): Outcome & { expires: number } {
-      const found = current().filter(({ claimed }) => claimed && isSameSecret(claimed.ticket, ticket))[0]
+      const found = withTicket(ticket)
       if (!found) throw new VivimError('pairing-invalid')
       return { ...found.outcome, expires: found.expires }
     },

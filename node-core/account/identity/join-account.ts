@@ -71,13 +71,21 @@ export async function unfinishedJoin(
   return row && bundle?.grant ? await openBundle(parts, row, bundle) : undefined
 }
 
-/** Writes the device's first event. Call after its grant has synced. Errors: `keys-missing`, storage errors. */
-export async function finishJoin({ writer, keychain, reader }: AccountDeps, account: OpenAccount): Promise<void> {
+/**
+ * Writes the device's first event. Call after its grant has synced. The join is finished once `announce` has sent that event.
+ * Errors: `keys-missing`, storage errors.
+ */
+export async function finishJoin(
+  { writer, keychain, reader }: AccountDeps,
+  account: OpenAccount,
+  announce: () => Promise<unknown>,
+): Promise<void> {
   const stored = await keychain.get(keychainEntryName(account.device))
   if (!stored) throw new VivimError('keys-missing')
   const { grant, ...bundle } = decodeBundle(stored)
   const existing = await reader.get('SELECT id FROM device WHERE account = ? AND did = ?', [account.id, account.device])
   if (grant && !existing) await writer.append(account.id, [{ type: 'device.granted', parts: [grantSchema.parse(decode(grant))] }])
+  await announce()
   await keychain.set(keychainEntryName(account.device), encodeBundle(bundle))
 }
 

@@ -25,7 +25,7 @@ const hashOf = (secret: string): Uint8Array => createHash('sha256').update(`vivi
 
 export interface Links {
   /** Returns the new link's secret (43 base64url characters) and expiry in Unix milliseconds. */
-  create(grant: LinkGrant): { secret: string; expires: number }
+  create(grant: LinkGrant, secret?: string): { secret: string; expires: number }
   /** Consumes a link. Returns undefined if the secret is wrong, used or expired. */
   redeem(secret: string): LinkGrant | undefined
   /** Voids every link of an account. */
@@ -35,8 +35,7 @@ export interface Links {
 export function createLinks({ clock, random }: { clock: Clock; random: RandomBytes }): Links {
   let open: PendingLink[] = []
   return {
-    create(grant) {
-      const secret = Buffer.from(random(32)).toString('base64url')
+    create(grant, secret = Buffer.from(random(32)).toString('base64url')) {
       const expires = clock.now() + linkLifetime
       open = [
         ...open.filter((link) => link.expires > clock.now()).slice(1 - MAX_LINKS),

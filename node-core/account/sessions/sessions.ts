@@ -171,8 +171,13 @@ export async function createSessions({
     },
 
     /** Creates a sign-in link and returns its path and fragment. */
-    createLink(account: Did, capabilities: readonly Capability[], proof = false): { link: string; expires: number } {
-      const { secret, expires } = links.create({ account, capabilities, proof })
+    createLink(
+      account: Did,
+      capabilities: readonly Capability[],
+      proof = false,
+      promised?: string,
+    ): { link: string; expires: number } {
+      const { secret, expires } = links.create({ account, capabilities, proof }, promised)
       return { link: `/#link=${secret}`, expires }
     },
 

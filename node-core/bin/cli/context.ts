@@ -22,6 +22,8 @@ export interface OpenKeychainOptions {
   readonly recovering?: boolean
   /** The passphrase, if the user already entered it. */
   readonly typed?: Uint8Array
+  /** Reuses the keychain that this process last opened, so that a restart asks for no passphrase. */
+  readonly again?: boolean
   /** Called while another thread derives the key file's key. */
   readonly onDeriving?: () => void
 }
@@ -66,6 +68,7 @@ export function createContext(needs: {
 }): Context {
   const { terminal, globals, environment, signal, folder, desktop } = needs
   const account = globals.account === undefined ? undefined : didType.parse(globals.account)
+  let lastOpened: OpenStoreKeychain | undefined
   const context: Context = {
     terminal,
     signal,
@@ -138,7 +141,8 @@ export function createContext(needs: {
       const isNew = (await storeState(dataDirectory)) === 'new'
       // If the code fails to load, the second call throws.
       const onDeriving = (): void => void loadNode().catch(() => undefined)
-      const { keychain, remember } = await context.keychain(config, { ...wishes, onDeriving })
+      lastOpened = (wishes?.again && lastOpened) || (await context.keychain(config, { ...wishes, onDeriving }))
+      const { keychain, remember } = lastOpened
       const [{ createNode }, { openLog }] = await loadNode()
       const page = findPage(folder)
       const earlierCopies = await describeUpgradeCopies(dataDirectory)

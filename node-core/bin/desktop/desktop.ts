@@ -153,6 +153,7 @@ async function run(
     })
     // Report ready after registering the listener, so that no request is missed.
     port.postMessage({ type: 'ready', origin: `http://127.0.0.1:${listens}` })
+    void node.replaced.then(() => port.postMessage({ type: 'replaced' }))
     const aside = await readRestoreNotice(config.dataDirectory)
     if (aside !== undefined) port.postMessage({ type: 'restored', aside, ...(await restoredLibrary(client)) })
     const give = ({ accessToken: token, expiresAt }: AccessToken) => port.postMessage({ type: 'session', token, expiresAt })

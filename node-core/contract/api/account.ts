@@ -84,7 +84,13 @@ export const accounts = defineMethods({
         .describe('Text to append to a `vivim` command so that it addresses this node. Empty without the admin capability.'),
       started: time,
       uptime: z.number().min(0).describe('Seconds.'),
-      account: z.object({ did, conversations: count, messages: count, bytes }),
+      account: z.object({
+        did,
+        conversations: count,
+        messages: count,
+        bytes,
+        incomplete: z.literal(true).optional().describe('Some content is still only on another computer.'),
+      }),
       imports: z.object({ running: count, waiting: count }),
       integrity: z.object({
         state: z.enum(['sound', 'checking', 'damaged']),

@@ -21,7 +21,7 @@ import { mail } from './mail.ts'
 import { models } from './models.ts'
 import { network } from './network.ts'
 import { networkCheck } from './network-check.ts'
-import { nodes } from './nodes.ts'
+import { joining, nodes } from './nodes.ts'
 import { pairings } from './pairings.ts'
 import { records } from './records.ts'
 import { roots } from './roots.ts'
@@ -60,6 +60,7 @@ export const api = {
   ...devices,
   ...pairings,
   ...nodes,
+  ...joining,
   ...network,
   ...networkCheck,
   ...mail,

@@ -106,3 +106,36 @@ export const nodes = defineMethods({
     errors: ['not-found'],
   },
 })
+
+export const joining = defineMethods({
+  'nodes.join': {
+    http: 'POST /api/v1/nodes/join',
+    summary:
+      'Replaces this node’s unused account with a copy from another computer, and restarts. Only on the node’s own computer.',
+    kind: 'events',
+    callers: 'session',
+    capability: 'admin',
+    input: z.strictObject({
+      link: z.string().trim().min(1).max(4000).describe('The other computer’s pairing link.'),
+      discardProfile: z
+        .boolean()
+        .default(false)
+        .describe('Also replaces an account that has a profile or a confirmed recovery phrase, and nothing else.'),
+    }),
+    output: z.discriminatedUnion('event', [
+      z.object({ event: z.literal('confirm'), data: z.object({ fingerprint: z.string() }) }),
+      z.object({ event: z.literal('copying'), data: z.object({ events: z.int().nonnegative() }) }),
+      z.object({
+        event: z.literal('done'),
+        data: z.object({
+          did,
+          events: z.int().nonnegative(),
+          devices: z.array(did).describe('The devices that the account has.'),
+          previousInstance: did.describe('The node has restarted when `auth.challenge` names another audience.'),
+          link: z.string().describe('A sign-in link’s path and fragment. It works once “vivim serve” has restarted.'),
+        }),
+      }),
+    ]),
+    errors: ['store-exists', 'pairing-invalid', 'peer-unreachable', 'certificate-unknown', 'conflict'],
+  },
+})

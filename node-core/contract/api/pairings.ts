@@ -26,6 +26,10 @@ const pairing = z
     pairing: pairingId,
     expiresAt: time,
     link: z.string().nullable().describe('Path and fragment: “/#pair=…”; null once it was claimed.'),
+    computerLink: z
+      .string()
+      .nullable()
+      .describe('“vivim://pair/…”, for a computer on any network. Null once claimed, and while this node collects no mail.'),
     code: z
       .string()
       .nullable()
@@ -130,7 +134,7 @@ export const pairings = defineMethods({
       instance: did.describe('This node’s instance DID, used as the audience in signatures.'),
       expiresAt: time,
     }),
-    errors: ['pairing-invalid', 'event-signature', 'device-forked', 'device-revoked'],
+    errors: ['pairing-invalid', 'event-signature', 'device-forked', 'device-revoked', 'other-account'],
   },
   'pairings.progress': {
     http: 'POST /api/v1/pair/progress',

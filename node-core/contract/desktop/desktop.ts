@@ -62,6 +62,8 @@ export const fromNode = z.discriminatedUnion('type', [
   z.object({ type: z.literal('failed'), code: z.string(), text: z.string() }),
   /** The node is stopping with messages that it could not send. */
   z.object({ type: z.literal('unsent'), count: z.int().positive() }),
+  /** Pairing has replaced the account, so the node must be restarted. */
+  z.object({ type: z.literal('replaced') }),
   /** The answer to `busy`. */
   z.object({ type: z.literal('busy'), busy: z.boolean() }),
   ...keysFromNode,

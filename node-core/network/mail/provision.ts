@@ -18,14 +18,14 @@ const RETIRED_MS = 30 * DAY
 const MAX_RETIRED = 4
 const MAX_KEYS = 3
 /** Relays accept only names of this length. */
-const NAME_LENGTH = 9
+export const NAME_LENGTH = 9
 /** An unreachable relay often means that this computer is offline, so it is tried again much sooner than one that said no. */
 const UNREACHABLE_DELAYS = { first: 10_000, most: HOUR }
 const REFUSAL_DELAYS = { first: HOUR, most: 7 * DAY }
 /** For a relay that was replaced, or that refused an automatic sign-up. */
 const LEFT_ALONE_MS = 7 * DAY
 /** Delta Chat's convention. An operator opts out of automatic sign-ups by refusing passwords of that length. */
-const PASSWORD_LENGTH = { automatic: 23, named: 22 }
+export const PASSWORD_LENGTH = { automatic: 23, named: 22 }
 const AUTOMATIC_RELAYS_PER_HOUR = 3
 
 export interface Candidates {

@@ -13,6 +13,7 @@ import type { Handlers, Output } from '../../contract/method.ts'
 import { passphraseBytes } from '../../crypto/passphrase.ts'
 import type { ImportJobs } from '../../library/imports/index.ts'
 import { isForked } from '../../log/forks.ts'
+import { awaitedCount } from '../../log/refill.ts'
 import { readAuthorityEvents } from '../../log/stored-authority.ts'
 import type { Blobs } from '../../ports/blobs.ts'
 import type { Clock } from '../../ports/clock.ts'
@@ -120,7 +121,13 @@ export function statusHandlers(parts: StatusDeps): Handlers<typeof accounts> & P
         reach: parts.reach,
         started: parts.started,
         uptime: (clock.monotonic() - from) / 1000,
-        account: { did, conversations: counts?.conversations ?? 0, messages: counts?.messages ?? 0, bytes: used },
+        account: {
+          did,
+          conversations: counts?.conversations ?? 0,
+          messages: counts?.messages ?? 0,
+          bytes: used,
+          ...((await awaitedCount(reader, account.id)) > 0 && { incomplete: true as const }),
+        },
         imports: parts.jobs.counts(account),
         integrity: parts.integrity(),
         keychain: keychain.name,

@@ -4,6 +4,7 @@ import { feed } from '../../../node-core/contract/api/social/feed.ts'
 import { isVivimError, VivimError } from '../../../node-core/contract/errors.ts'
 import type { Method, Output } from '../../../node-core/contract/method.ts'
 import type { Person } from '../../../node-core/contract/social/person.ts'
+import { recentMap } from '../../app/recent-map.ts'
 import type { Client } from '../../client.ts'
 import { fallbackTimeoutMs } from '../fallback.ts'
 import { notCached } from '../reads.ts'
@@ -35,6 +36,7 @@ export interface SocialClientDeps {
 }
 type Input = Readonly<Record<string, unknown>>
 
+const MAX_FEED_CURSORS = 500
 const kindOf = new Map(Object.entries(actionMethods).map(([kind, method]) => [method as Method, kind as ActionKind]))
 
 export function withSocialCopies(base: Client, deps: SocialClientDeps): Client {
@@ -49,7 +51,12 @@ export function withSocialCopies(base: Client, deps: SocialClientDeps): Client {
   }
   const get: Copies['get'] = async (method, input) =>
     withActions(method, input, await copies.get(method, input), ({ refused }) => !refused)
-  const reads = createSocialReads(get)
+  const feedPages = recentMap<readonly string[]>(MAX_FEED_CURSORS)
+  const reads = createSocialReads(get, feedPages.get)
+  function noteFeedPage({ items, next }: Output<(typeof feed)['feed.list']>): void {
+    const ids = items.map(({ id }) => id)
+    if (next) feedPages.set(next, ids)
+  }
 
   /** A slow request is given up only if there is a copy. Opening a post with a view limit, for one, must not be cut short. */
   async function read<T>(ask: (signal: AbortSignal) => Promise<T>, kept: () => Promise<T | undefined>, signal?: AbortSignal) {
@@ -144,6 +151,7 @@ export function withSocialCopies(base: Client, deps: SocialClientDeps): Client {
     if (!kept) return await base.call(method, input, signal)
     async function ask(limited: AbortSignal): Promise<unknown> {
       const answer = await base.call(method, input, limited)
+      if (method === feed['feed.list']) noteFeedPage(answer as Output<(typeof feed)['feed.list']>)
       if (method === feed['feed.thread']) deps.opened((answer as Output<(typeof feed)['feed.thread']>).post.id)
       return await withActions(method, input, answer, (action) => isDue(action) && !sending.has(action.id))
     }

@@ -16,7 +16,11 @@ import { relations } from './prefetch.ts'
 /** Resolves to undefined if the answer is not kept. */
 type Read = (input: object) => Promise<unknown>
 
-export function createSocialReads(get: Copies['get']): ReadonlyMap<Method, Read> {
+/** `pageBefore` returns the posts of the page with which the node gave out a cursor of the feed. */
+export function createSocialReads(
+  get: Copies['get'],
+  pageBefore: (cursor: string) => readonly string[] | undefined,
+): ReadonlyMap<Method, Read> {
   const reads = new Map<Method, Read>()
   const add = <M extends Method>(method: M, read: (input: z.input<M['input']>) => Promise<Output<M> | undefined>) =>
     reads.set(method, read as Read)
@@ -34,8 +38,16 @@ export function createSocialReads(get: Copies['get']): ReadonlyMap<Method, Read>
   ]
   for (const method of verbatim) reads.set(method, (input) => get(method, input))
 
+  /** The copy is one long page, and an open feed continues from the middle of it. */
+  async function feedFrom(cursor: string | undefined): Promise<Output<(typeof feed)['feed.list']> | undefined> {
+    const whole = await get(feed['feed.list'], {})
+    if (!whole || cursor === undefined) return whole
+    const start = whole.items.findLastIndex(({ id }) => pageBefore(cursor)?.includes(id)) + 1
+    const items = whole.items.slice(start)
+    return start === 0 || (items.length === 0 && whole.next) ? undefined : { ...whole, items }
+  }
   add(feed['feed.list'], async ({ person, circle, tag, cursor }) => {
-    const page = await get(feed['feed.list'], { cursor })
+    const page = await feedFrom(cursor)
     if (!page || !(person ?? circle ?? tag)) return page
     const matches = (post: FeedItem): boolean =>
       (!person || post.author.id === person) && (!circle || post.circle?.id === circle) && (!tag || post.tags.includes(tag))

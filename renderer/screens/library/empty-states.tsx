@@ -4,6 +4,7 @@ import buttons from '../../components/button.module.css'
 import { Button } from '../../components/button.tsx'
 import { Empty } from '../../components/empty.tsx'
 import { SampleOffer } from '../../components/sample-offer.tsx'
+import { useStatus } from '../../queries/status.ts'
 import css from './library.module.css'
 
 /** The list's empty state. */
@@ -48,6 +49,7 @@ export function EmptyList(props: {
 /** The empty library. `alone` adds the notes link that the list header normally provides. */
 export function EmptyLibrary({ alone = false }: { alone?: boolean }) {
   const text = useText()
+  if (useStatus().data?.account.incomplete) return <Empty title={text('app.library')}>{text('nodes.library-follows')}</Empty>
   return (
     <Empty
       title={text('library.empty.title')}

@@ -14,7 +14,7 @@ import { preloadFilters } from '../../components/filters/filter-button.tsx'
 import { Loading } from '../../components/loading.tsx'
 import { preloadConfirm } from '../../components/overlays/confirm.tsx'
 import { useImports } from '../../queries/library/imports.ts'
-import { useStatus } from '../../queries/status.ts'
+import { useArrivingLibrary, useStatus } from '../../queries/status.ts'
 import { preloadMenu } from './actions.tsx'
 import { EmptyLibrary } from './empty-states.tsx'
 import { Home } from './home.tsx'
@@ -42,9 +42,10 @@ export function Library({ conversation }: { conversation?: string | undefined })
   useEffect(() => {
     if (open) rememberOpened(open)
   }, [open])
+  useArrivingLibrary()
   usePreload(preloadComponents, preloadDelayMs)
   // A user with conversations needs no onboarding. Record that to skip the check next time.
-  const has = status !== undefined && status.account.conversations > 0
+  const has = status !== undefined && (status.account.conversations > 0 || status.account.incomplete === true)
   useEffect(() => {
     if (has && !welcomed) prefer({ welcomed: true })
   }, [has, welcomed, prefer])
@@ -53,7 +54,7 @@ export function Library({ conversation }: { conversation?: string | undefined })
   if (!welcomed && conversation === undefined && (statusPending || importsPending)) return <Loading />
   const empty = status?.account.conversations === 0 && conversation === undefined
   if (empty && imports?.length === 0) {
-    if (!welcomed) return <Redirect to="/welcome" replace />
+    if (!welcomed && !has) return <Redirect to="/welcome" replace />
     return (
       <div className={css.empty}>
         <h1 className="visually-hidden">{text('app.library')}</h1>

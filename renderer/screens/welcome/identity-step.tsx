@@ -1,19 +1,23 @@
 import { type Ref, useEffect, useImperativeHandle, useRef, useState } from 'react'
-import { Link, useSearch } from 'wouter'
+import { Link, useLocation, useSearch } from 'wouter'
 import { invites } from '../../../node-core/contract/api/social/invites.ts'
 import { MAX_NAME_LENGTH, people } from '../../../node-core/contract/api/social/people.ts'
+import { isComputerLink } from '../../../node-core/contract/pairing.ts'
 import { MAX_PASTED_LENGTH } from '../../../node-core/contract/social/invite-text.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { handleSubmit } from '../../components/forms/handle-submit.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
+import { Actions } from '../../components/parts.tsx'
 import { Field, TextArea } from '../../components/social/controls.tsx'
 import { profilePath } from '../../components/social/person.tsx'
+import { useIsHostedUser } from '../../queries/hosting.ts'
 import { useAction, useProfile } from '../../queries/social.ts'
 import { acceptInvite, suggestHandle } from '../network/accept-invite.ts'
 import { ConnectConsent, ConnectOverInternet, NetworkChoices, useNetworkStatus } from '../network/connect.tsx'
 import { ConnectionProgress, useConnections } from '../network/connections.tsx'
 import { OpenInviteFile } from '../network/open-invite-file.tsx'
+import { setPendingNode } from '../settings/devices/pending-node.ts'
 import css from './welcome.module.css'
 
 /** Saves the name that was typed, and then calls `go`. An invalid name keeps the step open. */
@@ -30,6 +34,8 @@ interface Props {
 export function IdentityStep({ ref, next, finish }: Props) {
   const text = useText()
   const profile = useProfile().data?.profile
+  const [, navigate] = useLocation()
+  const isHosted = useIsHostedUser()
   const status = useNetworkStatus().data
   const linked = new URLSearchParams(useSearch()).get('invite')
   const { mutate, error, isPending } = useAction()
@@ -42,7 +48,7 @@ export function IdentityStep({ ref, next, finish }: Props) {
   const handle = typedHandle ?? profile?.username ?? suggestHandle(name)
   const hasInvite = invite !== undefined
   const isWaiting = connection !== undefined && connection.state !== 'failed'
-  const accepts = Boolean(invite?.trim()) && !isWaiting
+  const accepts = Boolean(invite?.trim()) && !isComputerLink(invite ?? '') && !isWaiting
   /** Whether accepting may connect over the internet. The form then says what that means. */
   const mayConnect = hasInvite && status?.mode === 'off' && !status.torOnly
 
@@ -61,7 +67,10 @@ export function IdentityStep({ ref, next, finish }: Props) {
   useImperativeHandle(ref, () => leave)
   function submit(): void {
     if (isPending) return
-    if (!accepts) saveThen(next)
+    if (invite && isComputerLink(invite)) {
+      setPendingNode({ url: invite, code: '' })
+      navigate('/join')
+    } else if (!accepts) saveThen(next)
     else
       mutate(async (call) => {
         await call(people['profile.set'], { name, handle })
@@ -98,9 +107,10 @@ export function IdentityStep({ ref, next, finish }: Props) {
             onChange={(event) => setInvite(event.target.value)}
           />
         ) : (
-          <div>
+          <Actions>
             <Button onClick={() => setInvite('')}>{text('welcome.invite')}</Button>
-          </div>
+            {!isHosted && <Button onClick={() => navigate('/join')}>{text('nodes.join.offer')}</Button>}
+          </Actions>
         )}
         {hasInvite && !isWaiting && <OpenInviteFile before={leave} />}
       </div>

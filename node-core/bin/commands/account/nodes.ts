@@ -1,7 +1,9 @@
 /** `vivim device add-node` and related commands: sync with the user's other nodes. */
 
+import { setTimeout as later } from 'node:timers/promises'
 import type { OtherNode, RevokedChanges } from '../../../contract/api/nodes.ts'
-import { VivimError } from '../../../contract/errors.ts'
+import { isVivimError, VivimError } from '../../../contract/errors.ts'
+import { isComputerLink } from '../../../contract/pairing.ts'
 import { command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
 import { formatDateTime, oneLine, pluralize } from '../../cli/format.ts'
@@ -42,22 +44,24 @@ const add = command({
     },
   },
   examples: [
-    ["device add-node 'http://192.168.1.5:4747/#pair=…'", 'the link that “vivim pair” shows at the other node'],
+    ['device add-node vivim://pair/…', 'the link that “vivim pair” shows for a computer; works from any network'],
+    ["device add-node 'http://192.168.1.5:4747/#pair=…'", 'a link to a node that this one can reach'],
     ['device add-node https://vivim.example.org --code ABCD-EFGH', 'its address, and the code'],
   ],
-  more: 'Run this on whichever node can reach the other. Changes sync both ways.',
+  more: 'A vivim:// link connects this computer to the internet as the other one is, and uses the same mail relays.',
   async run({ values, words: [url = ''], context }) {
     const { terminal } = context
     const request = { url, code: values.code, authority: values.authority }
     const joined = await join(context, request, values['generate-passphrase'])
     if (joined) {
       terminal.report(
-        joined,
+        { did: joined.did, events: joined.events },
         `${joined.did} is on this machine now, with ${pluralize(joined.events, 'event')}. “vivim serve” starts the node and keeps it in sync.`,
       )
       return 0
     }
     await using node = await context.connect()
+    if (isComputerLink(url) && (await replaceAccount(context, node, url))) return 0
     const added = await addNode(context, node, request, values.changes)
     terminal.report(
       added,
@@ -71,6 +75,40 @@ interface Request {
   readonly url: string
   readonly code: string | undefined
   readonly authority: string | undefined
+}
+
+/** Replaces the account of a fresh install. Returns false if that account is in use. */
+async function replaceAccount(context: Context, node: NodeClient, link: string): Promise<boolean> {
+  const { terminal, signal } = context
+  const progress = terminal.progress()
+  try {
+    for await (const { event, data } of node.events('nodes.join', { link }, signal)) {
+      if (event === 'confirm') terminal.say(waiting(data.fingerprint))
+      else if (event === 'copying') progress.show({ stage: 'Syncing events', done: data.events, total: null })
+      else {
+        progress.end()
+        const isOpen = node.remote && (await waitForAccount(context, data.did))
+        const next = isOpen ? '“vivim link --open” opens it.' : '“vivim serve” starts the node and keeps it in sync.'
+        terminal.report({ did: data.did, events: data.events }, `${data.did} is on this machine now. ${next}`)
+        return true
+      }
+    }
+  } catch (error) {
+    if (isVivimError(error, 'store-exists')) return false
+    throw error
+  } finally {
+    progress.end()
+  }
+  throw new VivimError('unavailable', 'The node stopped before setup finished.')
+}
+
+/** Waits up to a minute for the running node to restart with this account. */
+async function waitForAccount({ config, signal }: Context, account: string): Promise<boolean> {
+  for (const deadline = AbortSignal.timeout(60_000); !deadline.aborted; await later(250, undefined, { signal })) {
+    await using node = await runningNode(config())
+    if ((await node?.call('account.get', {}, signal).catch(() => undefined))?.did === account) return true
+  }
+  return false
 }
 
 async function addNode(
@@ -122,7 +160,8 @@ async function join(context: Context, request: Request, generate: boolean) {
   if (whole || (await runningNode(config))) return undefined
   const { joinStore } = await import('../../../app/join.ts')
   const { systemClock: clock, systemRandom: random } = await import('../../../adapters/clock.ts')
-  const { setTimeout: later } = await import('node:timers/promises')
+  const { createProxies } = await import('../../../adapters/web/proxies.ts')
+  const { createOutbound } = await import('../../../app/network/outbound.ts')
   await refuseLostStore(config.dataDirectory)
   const { keychain, remember } = await context.keychain(config, { generate })
   const progress = terminal.progress()
@@ -133,6 +172,7 @@ async function join(context: Context, request: Request, generate: boolean) {
       {
         keychain,
         proxies: config,
+        mail: { network: createOutbound(config, createProxies(config), () => null).mail, settingsIn: config.dataDirectory },
         clock,
         random,
         device: { name: config.deviceName, kind: config.deviceKind },

@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { encodeQR } from 'qr'
 import type { Pairing } from '../../../contract/api/pairings.ts'
 import { ignoreErrors, VivimError } from '../../../contract/errors.ts'
-import { canHaveFullAccess, showCode } from '../../../contract/pairing.ts'
+import { canHaveFullAccess, hasFinishedPairing, showCode } from '../../../contract/pairing.ts'
 import { command } from '../../cli/arguments.ts'
 import { formatDateTime, oneLine } from '../../cli/format.ts'
 import type { Terminal } from '../../cli/terminal.ts'
@@ -13,12 +13,18 @@ import { runningNode } from '../../client/connect.ts'
 /** Poll interval while waiting for a device to claim the pairing, in milliseconds. */
 const pollIntervalMs = 500
 
+/** How long to wait for mailboxes that are connecting, and for an approved device. */
+const waitMs = { mailboxes: 15_000, phone: 5000, computer: 120_000 }
+
+const forComputers =
+  'On a new computer, on any network, choose “I already use VIVIM” or run “vivim device add-node” with this link:'
+const notForComputers = 'A link for a computer on another network needs a home node with working mailboxes: see “vivim connect”.'
 const onlyKnown =
   'This node can pair only existing devices. To authorize new ones, run “vivim account root --warm” with your recovery phrase.'
 
 export const pairCommand = command({
   name: 'pair',
-  summary: 'pairs a phone or another browser with your account',
+  summary: 'pairs a phone, a browser or another computer with your account',
   examples: [
     ['pair', 'shows a QR code and a pairing code, then asks you to approve the device'],
     ['pair --json', 'starts pairing from a script; confirm it in the app'],
@@ -33,8 +39,10 @@ export const pairCommand = command({
         'unavailable',
         `No node is running on ${config.dataDirectory}, so no phone can reach it: “vivim serve”.`,
       )
+    await waitForMailboxes(node, signal)
     const opened = await node.call('pairings.create', {}, signal)
     const { addresses, certificate } = await node.call('pairings.list', {}, signal)
+    const { computerLink } = opened
     const [address = ''] = addresses
     const link = `${address}${opened.link ?? ''}`
     const { peerUrl } = await node.call('network.status', {}, signal)
@@ -44,6 +52,7 @@ export const pairCommand = command({
         pairing: opened.pairing,
         link,
         ...(peerLink ? { peerLink } : {}),
+        ...(computerLink ? { computerLink } : {}),
         code: opened.code,
         expiresAt: opened.expiresAt,
         addresses,
@@ -56,7 +65,9 @@ export const pairCommand = command({
     show(terminal, opened, link, needsCertificate ? certificate.page : address)
     if (needsCertificate)
       terminal.say(`A new phone first installs the certificate with this fingerprint: ${certificate.fingerprint}`)
-    if (peerLink) terminal.say(`On another computer, from any network: vivim device add-node "${peerLink}"`)
+    if (peerLink) terminal.say(`On a computer that can reach this one: vivim device add-node "${peerLink}"`)
+    terminal.say(computerLink ? forComputers : notForComputers)
+    if (computerLink) terminal.print(computerLink)
     if (!terminal.interactive) {
       terminal.say('Confirm the device in the app, under Settings → Devices.')
       return 0
@@ -80,6 +91,21 @@ function show(terminal: Terminal, { code, expiresAt, link: path }: Pairing, link
   terminal.say(`Works once, until ${formatDateTime(expiresAt)}.`)
   if (/^https?:\/\/(localhost|127\.|\[::1\])/.test(address))
     terminal.say('The node can be reached from this machine only. “vivim tls setup” opens it to your network.')
+}
+
+async function waitForMailboxes(node: NodeClient, signal: AbortSignal): Promise<void> {
+  const deadline = AbortSignal.timeout(waitMs.mailboxes)
+  while (!deadline.aborted && (await node.call('mail.status', {}, signal)).state === 'connecting') await pause(pollIntervalMs)
+}
+
+async function waitForDevice(node: NodeClient, device: { did: string; kind: string }, signal: AbortSignal): Promise<boolean> {
+  const limit = canHaveFullAccess(device.kind) ? waitMs.computer : waitMs.phone
+  for (const deadline = AbortSignal.timeout(limit); !deadline.aborted; await pause(pollIntervalMs)) {
+    const found = (await node.call('devices.list', {}, signal)).items.find(({ did }) => did === device.did)
+    if (!found || found.state === 'revoked') break
+    if (hasFinishedPairing(found)) return true
+  }
+  return false
 }
 
 async function waitForClaim(node: NodeClient, id: string, signal: AbortSignal): Promise<Pairing> {
@@ -110,6 +136,9 @@ async function decide(terminal: Terminal, node: NodeClient, { pairing, device }:
     full = /^y(es)?$/i.test((await terminal.ask('Allow it to authorize devices? [y/N] ', signal)).trim())
   }
   const { device: made } = await node.call('pairings.confirm', { pairing, fingerprint: device.fingerprint, full }, signal)
-  terminal.say(`“${oneLine(made.name)}” is one of your devices now.`)
+  const name = `“${oneLine(made.name)}”`
+  terminal.say(`Approved. Waiting for ${name} to finish …`)
+  const hasFinished = await waitForDevice(node, made, signal)
+  terminal.say(hasFinished ? `${name} is one of your devices now.` : `${name} has not finished yet. See “vivim device list”.`)
   return 0
 }

@@ -1,6 +1,7 @@
 /** `vivim serve`: runs the node until it is told to stop. */
 import { once } from 'node:events'
 import { commandOptions } from '../../../app/command-options.ts'
+import type { Config } from '../../../config/config.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import { command, type ExitCode } from '../../cli/arguments.ts'
 import { openInBrowser } from '../../cli/browser.ts'
@@ -77,8 +78,7 @@ export const serveCommand = command({
   ],
   more: 'As a systemd service, LoadCredential=vivim-passphrase:FILE gives it the passphrase.',
   async run({ values, context }) {
-    const { terminal, signal } = context
-    const config = context.config({
+    const overrides = {
       ...networkOverrides(values),
       ...clusterOverrides(values),
       host: values.host,
@@ -89,46 +89,68 @@ export const serveCommand = command({
       tlsKey: values['tls-key'],
       ...(values['trusted-proxy'].length > 0 ? { trustedProxies: values['trusted-proxy'] } : {}),
       ...(values['public-name'].length > 0 ? { names: values['public-name'] } : {}),
-    })
+    }
+    const config = context.config(overrides)
     if (config.roles.includes('edge')) return await serveEdge(context, config)
     if (!config.roles.includes('pds')) return await serveRelayOnly(context, config)
     const running = await runningNode(config, context.account)
     if (running) return await alreadyRunning(context, running, config.dataDirectory, values.open)
-    await using node = await context.open(config, { generate: values['generate-passphrase'] })
-    if (config.allowLoopbackPeers)
-      terminal.say(
-        'Warning: loopback peers are allowed, so other nodes can make this one call local services. Use this only for demos and tests.',
-      )
-    const { url } = await node.listen()
-    await writeAddress(config.dataDirectory, url)
-    limitHeap()
-    using _resting = collectWhileIdle()
-    try {
-      const link = values['no-link'] ? undefined : await node.signInUrl(url, context.account)
-      if (terminal.json) terminal.printJson({ url, link })
-      else {
-        terminal.say(`Your node runs at ${url}. Ctrl-C stops it.`)
-        for (const address of node.addresses.filter((one) => one !== url)) terminal.say(`  In your network: ${address}`)
-        if (link) {
-          terminal.say('Sign in with this link; it works once, within five minutes (“vivim link” makes another):')
-          terminal.print(link)
-        } else terminal.say('“vivim link” makes a sign-in link.')
-        if (!config.databaseUrl) await remindOfPhrase(context, inProcessClient(node, context.account))
-      }
-      if (values.open) await openInBrowser(link ?? (await node.signInUrl(url, context.account)) ?? url, terminal, signal)
-      if (!signal.aborted) await once(signal, 'abort')
-      terminal.say('Stopping …')
-      const left = await node.finishSending()
-      if (left > 0)
-        terminal.say(
-          `${pluralize(left, 'message')} could not be sent yet. VIVIM tries again at the next start; see “vivim delivery”.`,
-        )
-    } finally {
-      await removeAddress(config.dataDirectory)
+    let restart = await serveNode(context, config, values)
+    while (restart) {
+      const next = context.config({ ...overrides, port: restart.port })
+      restart = await serveNode({ ...context, account: undefined }, next, { ...values, open: false }, restart.secret)
     }
     return 0
   },
 })
+
+/** Runs the node until it is told to stop, or until pairing replaces its account. In that case it returns how to restart. */
+async function serveNode(
+  context: Context,
+  config: Config,
+  values: Record<'generate-passphrase' | 'no-link' | 'open', boolean>,
+  promisedLink?: string,
+): Promise<{ port: string; secret: string } | undefined> {
+  const { terminal, signal } = context
+  await using node = await context.open(config, { generate: values['generate-passphrase'], again: promisedLink !== undefined })
+  if (promisedLink) node.acceptLink(promisedLink)
+  if (config.allowLoopbackPeers)
+    terminal.say(
+      'Warning: loopback peers are allowed, so other nodes can make this one call local services. Use this only for demos and tests.',
+    )
+  const { url } = await node.listen()
+  await writeAddress(config.dataDirectory, url)
+  limitHeap()
+  using _resting = collectWhileIdle()
+  try {
+    const link = values['no-link'] ? undefined : await node.signInUrl(url, context.account)
+    if (terminal.json) terminal.printJson({ url, link })
+    else {
+      terminal.say(`Your node runs at ${url}. Ctrl-C stops it.`)
+      for (const address of node.addresses.filter((one) => one !== url)) terminal.say(`  In your network: ${address}`)
+      if (link) {
+        terminal.say('Sign in with this link; it works once, within five minutes (“vivim link” makes another):')
+        terminal.print(link)
+      } else terminal.say('“vivim link” makes a sign-in link.')
+      if (!config.databaseUrl) await remindOfPhrase(context, inProcessClient(node, context.account))
+    }
+    if (values.open) await openInBrowser(link ?? (await node.signInUrl(url, context.account)) ?? url, terminal, signal)
+    const secret = signal.aborted || (await Promise.race([once(signal, 'abort'), node.replaced]))
+    if (typeof secret === 'string') {
+      terminal.say('This computer is paired. Opening your account …')
+      return { port: new URL(url).port || String(config.port), secret }
+    }
+    terminal.say('Stopping …')
+    const left = await node.finishSending()
+    if (left > 0)
+      terminal.say(
+        `${pluralize(left, 'message')} could not be sent yet. VIVIM tries again at the next start; see “vivim delivery”.`,
+      )
+  } finally {
+    await removeAddress(config.dataDirectory)
+  }
+  return undefined
+}
 
 async function alreadyRunning(
   { terminal, signal }: Context,

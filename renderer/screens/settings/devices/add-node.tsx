@@ -1,7 +1,8 @@
 import { Dialog, DialogHeading } from '@ariakit/react'
 import { type ComponentProps, useId, useRef, useState } from 'react'
+import { useLocation } from 'wouter'
 import { isVivimError } from '../../../../node-core/contract/errors.ts'
-import { readCode } from '../../../../node-core/contract/pairing.ts'
+import { isComputerLink, readCode } from '../../../../node-core/contract/pairing.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
 import fields from '../../../components/forms/fields.module.css'
@@ -10,8 +11,9 @@ import { useFocusFallback } from '../../../components/hooks/use-focus-fallback.t
 import { ErrorNotice, Notice } from '../../../components/notice.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
 import { type AddNodeState, type NodeRequest, useAddNode } from '../../../queries/nodes.ts'
+import { nodeName } from './node-name.ts'
 import css from './pair-device.module.css'
-import type { PendingNode } from './pending-node.ts'
+import { keepPendingNode, type PendingNode } from './pending-node.ts'
 
 const titles = {
   form: 'nodes.add.title',
@@ -59,7 +61,7 @@ export function AddNode({ begin, close }: { begin: PendingNode; close: () => voi
               </>
             )}
             {adding.step === 'revoked' && <p>{text('nodes.add.revoked', { count: adding.changes })}</p>}
-            {adding.step === 'done' && <p>{text('nodes.add.done', { url: adding.node.url })}</p>}
+            {adding.step === 'done' && <p>{text('nodes.add.done', { url: nodeName(adding.node, text) })}</p>}
           </div>
           <div className={dialog.actions}>
             <Button onClick={close}>{text(adding.step === 'done' ? 'app.done' : 'app.cancel')}</Button>
@@ -94,7 +96,7 @@ interface FieldsProps {
 function Fields({ url, setUrl, code, setCode, error, send, close }: FieldsProps) {
   const text = useText()
   const wrong = code.trim() !== '' && readCode(code) === undefined
-  const linked = url.includes('#pair=')
+  const linked = url.includes('#pair=') || isComputerLink(url)
   const whole = url.trim() !== '' && !wrong && (linked || code.trim() !== '')
   const submit = handleSubmit(() => {
     if (whole) send({ url: url.trim(), code: linked ? undefined : code })
@@ -113,7 +115,7 @@ function Fields({ url, setUrl, code, setCode, error, send, close }: FieldsProps)
           aria-invalid={wrong}
         />
       )}
-      {error !== undefined && <Refused error={error} />}
+      {error !== undefined && <Refused error={error} url={url} />}
       <div className={dialog.actions}>
         <Button onClick={close}>{text('app.cancel')}</Button>
         <Button type="submit" kind="primary" disabled={!whole}>
@@ -157,16 +159,23 @@ const words = {
   'unavailable': 'nodes.add.unavailable',
   'forbidden': 'nodes.add.refused',
   'already-there': 'nodes.add.already',
+  'other-account': 'nodes.add.other-account',
   'bad-request': 'nodes.add.malformed',
 } as const
 
-function Refused({ error }: { error: unknown }) {
+function Refused({ error, url }: { error: unknown; url: string }) {
   const text = useText()
+  const [, navigate] = useLocation()
+  function join(): void {
+    keepPendingNode({ url, code: '' })
+    navigate('/join')
+  }
   const code = isVivimError(error) ? error.code : 'internal'
   if (!Object.hasOwn(words, code)) return <ErrorNotice error={error} />
   return (
     <Notice kind="danger">
       <p>{text(words[code as keyof typeof words])}</p>
+      {code === 'other-account' && <Button onClick={join}>{text('nodes.join.offer')}</Button>}
     </Notice>
   )
 }

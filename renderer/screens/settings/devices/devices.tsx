@@ -65,9 +65,14 @@ function AddDevice() {
   const { data: devices } = useDevices()
   const [{ devicesKnown }, change] = usePreference()
   const [shown, setShown] = useState<'new' | Pairing>()
+  const [forComputer, setForComputer] = useState(false)
   const waiting = data?.items.filter(({ device }) => device !== null) ?? []
   // Reuse an open pairing, since its code may be displayed elsewhere.
   const open = data?.items.find(({ link }) => link !== null)
+  function begin(isComputer: boolean): void {
+    setForComputer(isComputer)
+    setShown(open ?? 'new')
+  }
   return (
     <>
       {shown === undefined &&
@@ -80,13 +85,15 @@ function AddDevice() {
           </Notice>
         ))}
       <Actions>
-        <Button kind="primary" onClick={() => setShown(open ?? 'new')}>
+        <Button kind="primary" onClick={() => begin(false)}>
           {text('devices.add')}
         </Button>
+        <Button onClick={() => begin(true)}>{text('nodes.computer.add')}</Button>
       </Actions>
       {shown !== undefined && (
         <PairDevice
           pending={shown === 'new' ? undefined : shown}
+          forComputer={forComputer}
           paired={(device) => change({ devicesKnown: withKnown(devicesKnown, [device.did], [...(devices ?? []), device]) })}
           close={() => setShown(undefined)}
         />

@@ -1,5 +1,7 @@
 import { useEffect, useState } from 'react'
+import { useLocation } from 'wouter'
 import { catalogue, type ErrorCode } from '../../../../node-core/contract/errors.ts'
+import { canHaveFullAccess } from '../../../../node-core/contract/pairing.ts'
 import { type Text, useText } from '../../../app/language/language.tsx'
 import { useSession } from '../../../app/session/session-context.tsx'
 import { Button } from '../../../components/button.tsx'
@@ -8,14 +10,23 @@ import { Loading } from '../../../components/loading.tsx'
 import { ErrorNotice } from '../../../components/notice.tsx'
 import { Confirm } from '../../../components/overlays/confirm.tsx'
 import { Actions, Entries, Entry, EntryFact, HelpText, PageSection } from '../../../components/parts.tsx'
+import { useDevices } from '../../../queries/devices.ts'
+import { useIsHostedUser } from '../../../queries/hosting.ts'
 import { type OtherNode, useOtherNodes, useRemoveNode, useSyncNode } from '../../../queries/nodes.ts'
+import { useStatus } from '../../../queries/status.ts'
 import { AddNode } from './add-node.tsx'
+import { nodeName } from './node-name.ts'
 import { onPendingNode, type PendingNode, takePendingNode } from './pending-node.ts'
 
 /** Lists, adds and removes the nodes that this one syncs with. */
 export function OtherNodesPart({ may }: { may: boolean }) {
   const text = useText()
   const { data, error, refetch } = useOtherNodes()
+  const [, navigate] = useLocation()
+  const isIncomplete = useStatus().data?.account.incomplete
+  const isHosted = useIsHostedUser()
+  const devices = useDevices().data
+  const hasOther = devices?.some(({ current, kind, state }) => !current && state === 'active' && canHaveFullAccess(kind))
   const [adding, setAdding] = useState<PendingNode>()
   useEffect(() => {
     const take = () => {
@@ -28,6 +39,7 @@ export function OtherNodesPart({ may }: { may: boolean }) {
   return (
     <PageSection title={text('nodes.title')}>
       <HelpText>{text('nodes.text')}</HelpText>
+      {isIncomplete && <p>{text('nodes.library-follows')}</p>}
       {data ? (
         data.length > 0 ? (
           <Entries>
@@ -36,7 +48,7 @@ export function OtherNodesPart({ may }: { may: boolean }) {
             ))}
           </Entries>
         ) : (
-          <p>{text('nodes.none')}</p>
+          <p>{text(hasOther ? 'nodes.inbound' : 'nodes.none')}</p>
         )
       ) : error ? (
         <ErrorNotice error={error} again={() => void refetch()} />
@@ -46,6 +58,7 @@ export function OtherNodesPart({ may }: { may: boolean }) {
       {may && (
         <Actions>
           <Button onClick={() => setAdding({ url: '', code: '' })}>{text('nodes.add')}</Button>
+          {devices?.length === 1 && !isHosted && <Button onClick={() => navigate('/join')}>{text('nodes.join.offer')}</Button>}
         </Actions>
       )}
       {adding && <AddNode key={`${adding.url} ${adding.code}`} begin={adding} close={() => setAdding(undefined)} />}
@@ -59,7 +72,8 @@ function NodeEntry({ node, may }: { node: OtherNode; may: boolean }) {
   const [asking, setAsking] = useState(false)
   const sync = useSyncNode()
   const remove = useRemoveNode()
-  const { id, url, state, behind, lastSynced, trouble, authority } = node
+  const { id, state, behind, lastSynced, trouble, authority } = node
+  const url = nodeName(node, text)
   const inSync = behind === null || behind.here + behind.there === 0
   return (
     <Entry

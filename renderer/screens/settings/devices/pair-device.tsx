@@ -1,6 +1,6 @@
 import { Dialog, DialogHeading } from '@ariakit/react'
 import { useEffect, useState } from 'react'
-import { canHaveFullAccess } from '../../../../node-core/contract/pairing.ts'
+import { canHaveFullAccess, hasFinishedPairing } from '../../../../node-core/contract/pairing.ts'
 import { useHost } from '../../../app/host-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
@@ -10,6 +10,7 @@ import dialog from '../../../components/overlays/dialog.module.css'
 import { type Device, type Pairing, useChangePairing, useDevices, usePairings } from '../../../queries/devices.ts'
 import { useChangeNetwork } from '../../../queries/network.ts'
 import { Choice } from '../choice.tsx'
+import { ComputerLink } from './computer-link.tsx'
 import css from './pair-device.module.css'
 import { PairingOptions } from './pairing-options.tsx'
 import { StayAvailable } from './stay-available.tsx'
@@ -18,9 +19,15 @@ import { StayAvailable } from './stay-available.tsx'
  * The pairing dialog: shows the link and code, then asks to confirm the device. `pending` resumes an open pairing. `paired`
  * receives the new device.
  */
-export function PairDevice(props: { pending: Pairing | undefined; paired: (device: Device) => void; close: () => void }) {
+export function PairDevice(props: {
+  pending: Pairing | undefined
+  forComputer: boolean
+  paired: (device: Device) => void
+  close: () => void
+}) {
   const text = useText()
   const { create, confirm, cancel } = useChangePairing()
+  const [forComputer, setForComputer] = useState(props.forComputer)
   const [id, setId] = useState(props.pending?.pairing)
   const { data, error } = usePairings(id !== undefined)
   const [first] = useState(() => create.mutate)
@@ -28,15 +35,17 @@ export function PairDevice(props: { pending: Pairing | undefined; paired: (devic
     if (id === undefined) first({}, { onSuccess: ({ pairing }) => setId(pairing) })
   }, [id, first])
 
+  function startAgain(): void {
+    setSeen(false)
+    setId(undefined)
+  }
   const network = useChangeNetwork()
   const isDesktop = useHost().offers('network.set')
   const openNetwork = () =>
     network.mutate(true, {
       // The restart discarded the pairing, so create another.
       onSuccess(restarted) {
-        if (!restarted) return
-        setSeen(false)
-        setId(undefined)
+        if (restarted) startAgain()
       },
     })
 
@@ -46,8 +55,8 @@ export function PairDevice(props: { pending: Pairing | undefined; paired: (devic
   if (pairing && !seen) setSeen(true)
   const over = seen && data !== undefined && !pairing && !confirm.isSuccess && !confirm.isPending && !network.isPending
   const close = () => {
-    // Cancel only unclaimed pairings, so closing never rejects a waiting device.
-    if (pairing && !pairing.device && !confirm.isSuccess) cancel.mutate(pairing.pairing)
+    // Closing never rejects a waiting device. A computer's link stays valid, because the user may be carrying it there.
+    if (pairing && !forComputer && !pairing.device && !confirm.isSuccess) cancel.mutate(pairing.pairing)
     props.close()
   }
   const refuse = () => {
@@ -58,24 +67,30 @@ export function PairDevice(props: { pending: Pairing | undefined; paired: (devic
     if (pairing) confirm.mutate({ pairing, full: full === 'yes' }, { onSuccess: props.paired })
   }
   const fault = create.error ?? confirm.error ?? cancel.error ?? network.error ?? error
-  // Approval is only this side's half. The device may still fail, for example because it has another account.
+  // Approval is only this side's half. The device may still fail.
   const hasConnected = useDevices(confirm.isSuccess).data?.some(
-    ({ did, lastSeen }) => did === confirm.data?.did && lastSeen !== null,
+    (device) => device.did === confirm.data?.did && hasFinishedPairing(device),
   )
   const outcome = hasConnected ? 'paired' : 'approved'
+  const title = forComputer ? 'nodes.computer.add' : 'devices.add.title'
+  const isComputer = confirm.data !== undefined && canHaveFullAccess(confirm.data.kind)
   const waits = pairing?.device && !confirm.isSuccess
   return (
     <Dialog open onClose={close} className={dialog.dialog} backdrop={<div className={dialog.backdrop} />}>
       <DialogHeading className={dialog.heading}>
-        {text(waits ? 'devices.confirm.title' : confirm.isSuccess ? `devices.${outcome}.title` : 'devices.add.title')}
+        {text(waits ? 'devices.confirm.title' : confirm.isSuccess ? `devices.${outcome}.title` : title)}
       </DialogHeading>
       {confirm.data ? (
         <>
-          <p role="status">{text(`devices.${outcome}.text`, { name: confirm.data.name })}</p>
+          <p role="status">
+            {text(isComputer ? `nodes.computer.${outcome}` : `devices.${outcome}.text`, { name: confirm.data.name })}
+          </p>
           {confirm.data.kind === 'phone' && <StayAvailable />}
         </>
       ) : pairing?.device ? (
         <Claim device={pairing.device} full={full} setFull={setFull} />
+      ) : pairing?.link && forComputer ? (
+        <ComputerLink pairing={pairing} addresses={data?.addresses ?? []} />
       ) : pairing?.link ? (
         <PairingOptions
           pairing={pairing}
@@ -93,6 +108,16 @@ export function PairDevice(props: { pending: Pairing | undefined; paired: (devic
       )}
       {fault && <ErrorNotice error={fault} />}
       <div className={dialog.actions}>
+        {pairing?.link && !forComputer && (
+          <Button kind="quiet" onClick={() => setForComputer(true)}>
+            {text('nodes.computer.instead')}
+          </Button>
+        )}
+        {over && (
+          <Button kind="primary" onClick={startAgain}>
+            {text('app.again')}
+          </Button>
+        )}
         {waits ? (
           <>
             <Button kind="danger" disabled={cancel.isPending || confirm.isPending} onClick={refuse}>

@@ -88,7 +88,7 @@ export function PairingOptions(props: {
           ) : (
             <p className={css.soft}>{text('devices.add.code.closed')}</p>
           )}
-          <CopyButton content={address + link} what={text(scans ? 'devices.add.copy' : 'devices.add.copy.local')} wide />
+          {scans && <CopyButton content={address + link} what={text('devices.add.copy')} wide />}
         </div>
       </div>
       {needed && (
@@ -118,7 +118,7 @@ export function PairingOptions(props: {
 }
 
 /** A name outside `.local`, such as a tunnel's, is not covered by the node's own certificate. */
-const isPublic = (address: string): boolean => /\.(?!local$)[a-z][a-z\d-]*$/.test(new URL(address).hostname)
+export const isPublic = (address: string): boolean => /\.(?!local$)[a-z][a-z\d-]*$/.test(new URL(address).hostname)
 
 function Certificate({ fingerprint }: { fingerprint: string }) {
   const text = useText()

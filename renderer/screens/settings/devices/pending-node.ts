@@ -7,6 +7,11 @@ export interface PendingNode {
 let node: PendingNode | undefined
 const listeners = new Set<() => void>()
 
+/** For the next screen. The current one is not told. */
+export function keepPendingNode(next: PendingNode): void {
+  node = next
+}
+
 export function setPendingNode(next: PendingNode): void {
   node = next
   for (const listener of [...listeners]) listener()

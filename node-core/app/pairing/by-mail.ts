@@ -1,0 +1,64 @@
+/** Wires up the first computer's side of pairing by mail. */
+import { duplexPair } from 'node:stream'
+import { asSocket, streamPeer } from '../../adapters/peer-http/streams.ts'
+import type { ContextWith, FeatureHooks, Listeners } from '../../base/feature.ts'
+import type { Did } from '../../contract/ids.ts'
+import { peerUrlOf } from '../../contract/peer-url.ts'
+import type { Dispatch } from '../../dispatch/dispatch.ts'
+import type { TransportHost } from '../../network/delivery/index.ts'
+import type { Mail } from '../../network/mail/index.ts'
+import type { PeerHost } from '../../network/p2p/index.ts'
+import { createPairingServer } from '../../network/pairing/server.ts'
+import { watchUnfinishedCopies } from '../../network/pairing/unfinished.ts'
+import type { Details } from '../../network/pairing/wire.ts'
+import type { Devices } from '../devices.ts'
+import { internalApi } from '../internal-api.ts'
+
+interface ByMailDeps {
+  delivery: Pick<TransportHost, 'card' | 'isHome'>
+  mail: Pick<Mail, 'introduce' | 'onIntroduction' | 'status'>
+  host: Pick<PeerHost, 'id' | 'settings' | 'state'>
+  devices: Pick<Devices, 'pairings' | 'pairingHandlers'>
+  dispatch(): Dispatch
+}
+
+export function createPairingByMail(
+  context: ContextWith<'accounts' | 'clock' | 'config' | 'instance' | 'scheduler' | 'storage'>,
+  { delivery, mail, host, devices, dispatch }: ByMailDeps,
+): FeatureHooks & { handlers: ReturnType<Devices['pairingHandlers']> } {
+  let listeners: Listeners | undefined
+  const own = streamPeer(async () => {
+    const [near, far] = duplexPair()
+    near.once('close', () => far.destroy())
+    far.once('close', () => near.push(null))
+    if (listeners) listeners.acceptPeer(Object.assign(asSocket(far), { remoteAddress: 'mail' }))
+    else far.destroy()
+    return near
+  })
+  const unfinished = watchUnfinishedCopies(context, async (account, device) => {
+    const call = internalApi(dispatch(), account)
+    const { items } = await call('devices.list', {})
+    if (items.some(({ did, state }) => did === device && state === 'invited')) await call('devices.revoke', { device })
+  })
+
+  async function details(account: Did): Promise<Details> {
+    const { peerUrl } = await internalApi(dispatch(), account)('network.status', {})
+    const { named, candidates } = mail.status(account)
+    const { ipfs, publicStun, portMapping } = host.settings()
+    return {
+      url: peerUrl ?? context.config.publicUrl ?? peerUrlOf(host.id, []),
+      relays: named ? candidates.map((relay) => relay.host) : [],
+      direct: host.state() === 'off' ? null : { ipfs, publicStun, portMapping },
+    }
+  }
+  const { pairings } = devices
+  const { linkFor } = createPairingServer(context, { delivery, mail, pairings, own, details, onCopying: unfinished.note })
+
+  return {
+    handlers: devices.pairingHandlers(linkFor),
+    start(given) {
+      listeners = given
+      for (const { did } of context.accounts()) unfinished.review(did)
+    },
+  }
+}

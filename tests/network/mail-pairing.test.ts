@@ -1,0 +1,198 @@
+/** Adding a computer whose only route to the first one is mail. */
+import { randomBytes } from 'node:crypto'
+import { Readable } from 'node:stream'
+import { encode } from '@ipld/dag-cbor'
+import { expect, it } from 'vitest'
+import { applyStagedRestore } from '../../node-core/account/backup/staged-restore.ts'
+import { systemClock, systemRandom } from '../../node-core/adapters/clock.ts'
+import { createProxies } from '../../node-core/adapters/web/proxies.ts'
+import { createOutbound } from '../../node-core/app/network/outbound.ts'
+import { changeSettings } from '../../node-core/config/change-settings.ts'
+import { readSettings } from '../../node-core/config/config.ts'
+import { x25519Of } from '../../node-core/crypto/x25519.ts'
+import { cipherTextIn } from '../../node-core/network/mail/format.ts'
+import { openMailChannel } from '../../node-core/network/pairing/client.ts'
+import { formatComputerLink, parseComputerLink } from '../../node-core/network/pairing/link.ts'
+import { paths } from '../../node-core/network/pairing/wire.ts'
+import { connectedToMail, mailMachine, mailNode, relaysOnly, soon } from '../kit/mail/nodes.ts'
+import { mailAuthority, mailRelay, type TestRelay } from '../kit/mail/relay.ts'
+import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
+import { setUpWith } from '../kit/requires.ts'
+
+let relay: TestRelay
+setUpWith('mail', async (cleanup) => {
+  relay = cleanup.use(await mailRelay())
+  relay.rules.rate = { perMinute: 6000, burst: 1000 }
+})
+
+const outbound = async () => ({ dial: relaysOnly, authorities: (await mailAuthority()).pem })
+const freshInstall = async () => socialNode({ settings: { deviceName: 'laptop' }, outbound: await outbound() })
+const newLink = async (node: SocialNode) => (await node.call('pairings.create', {})).computerLink ?? ''
+const states = async (node: SocialNode) => (await node.call('devices.list', {})).items.map(({ state }) => state)
+const claimed = async (node: SocialNode) => (await node.call('pairings.list', {})).items.find(({ device }) => device)
+
+/** Does what the user does on both computers. */
+async function join(
+  first: SocialNode,
+  second: SocialNode,
+  link: string,
+  ending?: 'refuse' | 'leave' | 'interrupt',
+): Promise<void> {
+  for await (const { event, data } of second.client().events('nodes.join', { link })) {
+    if (event === 'copying' && data.events > 0 && ending === 'interrupt') return
+    if (event !== 'confirm') continue
+    if (ending === 'leave') return
+    const pairing = (await claimed(first))?.pairing
+    if (pairing && ending === 'refuse') await first.call('pairings.cancel', { pairing })
+    else if (pairing) await first.call('pairings.confirm', { pairing, fingerprint: data.fingerprint })
+  }
+}
+
+it.concurrent('copies all but imported content, and resumes an interrupted copy as the same device', async () => {
+  await using desktop = await mailNode('ada', [relay])
+  await using laptop = await freshInstall()
+  const chat = JSON.stringify([
+    { role: 'user', content: 'Rye?' },
+    { role: 'assistant', content: 'Yes.' },
+  ])
+  await desktop.client().upload('imports.upload', { name: 'chat.json' }, Readable.from([Buffer.from(chat)]))
+  await soon(async () => (await desktop.call('status.get', {})).account.conversations).toBe(1)
+  // Together they need more than one mail.
+  for (let count = 0; count < 12; count++) await desktop.call('notes.create', { text: 'Sourdough '.repeat(9900) })
+  const { id } = await desktop.call('shares.create', {
+    comment: 'Sourdough post',
+    policy: { circles: [(await desktop.call('circles.create', { name: 'Bakers' })).id] },
+  })
+
+  const link = await newLink(desktop)
+  await join(desktop, laptop, link, 'interrupt')
+  await desktop.stop()
+  await desktop.start()
+  await connectedToMail(desktop, 1)
+  expect(await states(desktop)).toEqual(['active', 'invited'])
+  await expect(join(desktop, laptop, link)).rejects.toMatchObject({ code: 'pairing-invalid' })
+  await join(desktop, laptop, await newLink(desktop))
+  expect(await states(desktop)).toEqual(['active', 'active'])
+  const mailboxes = (await desktop.delivery.card(desktop.did)).mail?.addresses ?? []
+  await desktop.stop()
+
+  await laptop.node.replaced
+  await laptop.stop()
+  await applyStagedRestore(laptop.data, async () => {})
+  await laptop.start()
+  const { call } = laptop.client(desktop.did)
+  expect(laptop.node.accounts).toEqual([desktop.did])
+  expect((await call('notes.list', {})).items).toHaveLength(12)
+  expect(JSON.stringify(await call('posts.open', { post: id }))).toContain('Sourdough post')
+  expect((await call('status.get', {})).account).toMatchObject({ conversations: 0, incomplete: true })
+  expect(readSettings(laptop.data)).toEqual({ mail: true, mailRelays: [relay.name] })
+
+  const senders = relay.submitted.filter(({ to }) => to.some((one) => mailboxes.includes(one))).map(({ from }) => from)
+  expect(new Set(senders).difference(new Set(mailboxes)).size).toBe(1)
+  const inLink = Buffer.from(link.split('/').at(-1) ?? '', 'base64url')
+  expect([...relay.accounts.values()].filter((password) => inLink.includes(password))).toEqual([])
+  const seen = Buffer.concat(relay.submitted.flatMap(({ text }) => cipherTextIn(Buffer.from(text, 'latin1')) ?? []))
+  expect(['Sourdough', desktop.did, 'laptop'].filter((secret) => seen.includes(secret))).toEqual([])
+  expect([...desktop.errors, ...laptop.errors]).toEqual([])
+}, 180_000)
+
+it.concurrent('adds no device for a refused number, a cancelled request, or a used or damaged link', async () => {
+  await using desktop = await mailNode('ada', [relay])
+  await using laptop = await freshInstall()
+  await using other = await freshInstall()
+  const link = await newLink(desktop)
+  await expect(join(desktop, laptop, link.slice(0, -9))).rejects.toMatchObject({ code: 'bad-request' })
+  await expect(join(desktop, laptop, link, 'refuse')).rejects.toMatchObject({ code: 'forbidden' })
+  await expect(join(desktop, other, link)).rejects.toMatchObject({ code: 'pairing-invalid' })
+  await join(desktop, laptop, await newLink(desktop), 'leave')
+  await soon(() => claimed(desktop)).toBeUndefined()
+  expect([await states(desktop), readSettings(laptop.data)]).toEqual([['active'], {}])
+
+  // A computer with another account does not use up the link.
+  const open = await newLink(desktop)
+  await expect(Array.fromAsync(other.client().events('nodes.add', { url: open }))).rejects.toMatchObject({
+    code: 'other-account',
+  })
+  expect((await desktop.call('pairings.list', {})).items).toMatchObject([{ computerLink: open }])
+}, 180_000)
+
+it.concurrent('never replaces an account that holds data, and replaces a bare profile only when asked to', async () => {
+  const tryOn = (node: SocialNode, discardProfile: boolean) =>
+    Array.fromAsync(node.client().events('nodes.join', { link: 'vivim://pair/x', discardProfile })).catch(({ code }) => code)
+  await using named = await mailNode('bo', [relay])
+  expect([await tryOn(named, false), await tryOn(named, true)]).toEqual(['store-exists', 'bad-request'])
+  await named.call('circles.create', { name: 'Bakers' })
+  expect(await tryOn(named, true)).toBe('store-exists')
+
+  await using laptop = await socialNode()
+  const { pairing, link } = await named.call('pairings.create', {})
+  async function writeDuringCopy(): Promise<void> {
+    for await (const { event, data } of laptop.client().events('nodes.join', { link: named.url + link })) {
+      if (event !== 'confirm') continue
+      await laptop.call('notes.create', { text: 'Keep me' })
+      await named.call('pairings.confirm', { pairing, fingerprint: data.fingerprint })
+    }
+  }
+  await expect(writeDuringCopy()).rejects.toMatchObject({ code: 'store-exists' })
+}, 180_000)
+
+it.concurrent('refuses an expired link, revokes a computer that abandoned its copy, and lets it start again', async () => {
+  let offset = -2 * 3_600_000
+  await using desktop = await mailNode('ada', [relay], { clock: { ...systemClock, now: () => Date.now() + offset } })
+  await using laptop = await freshInstall()
+  const expired = await newLink(desktop)
+  offset += 11 * 60_000
+  await expect(join(desktop, laptop, expired)).rejects.toMatchObject({ code: 'pairing-invalid' })
+  offset = 0
+  await join(desktop, laptop, await newLink(desktop), 'interrupt')
+  await desktop.stop()
+  offset = 61 * 60_000
+  await desktop.start()
+  await soon(() => states(desktop)).toEqual(['active', 'revoked'])
+  offset = 0
+  await join(desktop, laptop, desktop.url + (await desktop.call('pairings.create', {})).link)
+  expect(await states(desktop)).toEqual(['active', 'revoked', 'active'])
+}, 180_000)
+
+it.concurrent('asks again after a lost mail, gives an unapproved holder of the link no data, and ignores others', async () => {
+  await using desktop = await mailNode('ada', [relay])
+  const { config } = desktop.context
+  const network = createOutbound(config, createProxies(config), () => null, await outbound()).mail
+  const { signal } = new AbortController()
+  const open = (text: string, silences: number[]) =>
+    openMailChannel(
+      text,
+      { network, clock: systemClock, random: systemRandom, seed: randomBytes(32), isNew: true, silences },
+      signal,
+    )
+  const link = parseComputerLink(await newLink(desktop))
+  let fromDesktop = 0
+  relay.rules.forward = (mail) => (link.mail.addresses.includes(mail.from) && ++fromDesktop === 1 ? [] : [mail])
+
+  // A friend knows the mailboxes and their key, but not the key in the link.
+  await using friend = await open(formatComputerLink({ ...link, key: x25519Of(randomBytes(32)).publicKey }), [3000])
+  await expect(friend.peer.post(paths.claim, '{}', signal)).rejects.toMatchObject({ code: 'unavailable' })
+  expect(fromDesktop).toBe(0)
+
+  await using holder = await open(formatComputerLink(link), [2000, 10_000, 60_000])
+  const { ask } = holder.peer.transport(async () => 'none')
+  expect((await holder.peer.post('/api/v1/pairings', '{}', signal)).status).toBe(404)
+  expect((await ask(paths.exchange, encode({}), signal)).status).toBe(401)
+}, 180_000)
+
+it.concurrent.for(['an empty data directory', 'a running fresh install'])(
+  'pairs %s with “vivim device add-node”',
+  { timeout: 180_000 },
+  async (kind) => {
+    await using desktop = await mailNode('ada', [relay])
+    await using machine = await mailMachine([relay])
+    await changeSettings(machine.data, { allowLoopbackPeers: true })
+    if (kind.includes('running')) await machine.serve()
+    const adding = machine.done(['device', 'add-node', await newLink(desktop), '--json'])
+    await Promise.race([adding, soon(() => claimed(desktop)).toBeDefined()])
+    const { pairing = '', device } = (await claimed(desktop)) ?? {}
+    await desktop.call('pairings.confirm', { pairing, fingerprint: device?.fingerprint ?? '' })
+    expect((await adding).json()).toMatchObject({ did: desktop.did })
+    expect((await machine.done(['status', '--json'])).json().status).toMatchObject({ account: { did: desktop.did } })
+  },
+)
