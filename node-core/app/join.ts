@@ -19,6 +19,7 @@ import { awaitConfirmation, claimPairing } from '../account/sync/nodes/pairing.t
 import { syncOnce, unknownPeer } from '../account/sync/outbound.ts'
 import { syncPeer } from '../account/sync/peer.ts'
 import { peerTokens } from '../account/sync/peer-session.ts'
+import { clockOf, readFirst, readLogSnapshot } from '../account/sync/read.ts'
 import { openSqliteStorage } from '../adapters/storage-sqlite/storage.ts'
 import type { ProxySettings } from '../adapters/web/proxies.ts'
 import type { OpenAccount } from '../base/accounts.ts'
@@ -242,8 +243,14 @@ async function download(
   if (details) await copyFiles(account, createBackfiller({ ...parts, files: awaitedFiles(parts) }), outbound.peer, signal)
   await parts.beforeFinishing?.()
   await finishJoin(parts, account, async () => {
-    await exchange()
-    if (details && parts.mail) await connectLike(parts.mail.settingsIn, details)
+    if (!details || !parts.mail) return await exchange()
+    // The other computer says “Paired” when it gets this event, and may then be closed. So no request may follow.
+    const first = await readFirst(reader, outbound.account, account.device)
+    const vectorClock = clockOf(await readLogSnapshot(reader, account.id))
+    const answer = await outbound.peer.exchange({ cursor: null, vectorClock, changes: first ? [first] : [] }, signal)
+    if (answer.rejected[0]) throw new VivimError(answer.rejected[0].code, 'The other computer rejected this one’s first event.')
+    await outbound.accept(account.id, answer.events, 'none')
+    await connectLike(parts.mail.settingsIn, details)
   })
   return await describe(parts, account, events)
 }

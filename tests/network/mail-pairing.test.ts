@@ -14,7 +14,7 @@ import { cipherTextIn } from '../../node-core/network/mail/format.ts'
 import { openMailChannel } from '../../node-core/network/pairing/client.ts'
 import { formatComputerLink, parseComputerLink } from '../../node-core/network/pairing/link.ts'
 import { paths } from '../../node-core/network/pairing/wire.ts'
-import { connectedToMail, mailMachine, mailNode, relaysOnly, soon } from '../kit/mail/nodes.ts'
+import { connectedToMail, mailMachine, mailNode, relaysOnly, until } from '../kit/mail/nodes.ts'
 import { mailAuthority, mailRelay, type TestRelay } from '../kit/mail/relay.ts'
 import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
 import { setUpWith } from '../kit/requires.ts'
@@ -30,6 +30,15 @@ const freshInstall = async () => socialNode({ settings: { deviceName: 'laptop' }
 const newLink = async (node: SocialNode) => (await node.call('pairings.create', {})).computerLink ?? ''
 const states = async (node: SocialNode) => (await node.call('devices.list', {})).items.map(({ state }) => state)
 const claimed = async (node: SocialNode) => (await node.call('pairings.list', {})).items.find(({ device }) => device)
+const addressesOf = async (node: SocialNode) => (await node.delivery.card(node.did)).mail?.addresses ?? []
+
+/** Does what `vivim serve` does after a pairing. */
+async function restart(laptop: SocialNode): Promise<void> {
+  await laptop.node.replaced
+  await laptop.stop()
+  await applyStagedRestore(laptop.data, async () => {})
+  await laptop.start()
+}
 
 /** Does what the user does on both computers. */
 async function join(
@@ -56,7 +65,7 @@ it.concurrent('copies all but imported content, and resumes an interrupted copy 
     { role: 'assistant', content: 'Yes.' },
   ])
   await desktop.client().upload('imports.upload', { name: 'chat.json' }, Readable.from([Buffer.from(chat)]))
-  await soon(async () => (await desktop.call('status.get', {})).account.conversations).toBe(1)
+  await until(async () => (await desktop.call('status.get', {})).account.conversations === 1)
   // Together they need more than one mail.
   for (let count = 0; count < 12; count++) await desktop.call('notes.create', { text: 'Sourdough '.repeat(9900) })
   const { id } = await desktop.call('shares.create', {
@@ -73,13 +82,10 @@ it.concurrent('copies all but imported content, and resumes an interrupted copy 
   await expect(join(desktop, laptop, link)).rejects.toMatchObject({ code: 'pairing-invalid' })
   await join(desktop, laptop, await newLink(desktop))
   expect(await states(desktop)).toEqual(['active', 'active'])
-  const mailboxes = (await desktop.delivery.card(desktop.did)).mail?.addresses ?? []
+  const mailboxes = await addressesOf(desktop)
   await desktop.stop()
 
-  await laptop.node.replaced
-  await laptop.stop()
-  await applyStagedRestore(laptop.data, async () => {})
-  await laptop.start()
+  await restart(laptop)
   const { call } = laptop.client(desktop.did)
   expect(laptop.node.accounts).toEqual([desktop.did])
   expect((await call('notes.list', {})).items).toHaveLength(12)
@@ -105,7 +111,7 @@ it.concurrent('adds no device for a refused number, a cancelled request, or a us
   await expect(join(desktop, laptop, link, 'refuse')).rejects.toMatchObject({ code: 'forbidden' })
   await expect(join(desktop, other, link)).rejects.toMatchObject({ code: 'pairing-invalid' })
   await join(desktop, laptop, await newLink(desktop), 'leave')
-  await soon(() => claimed(desktop)).toBeUndefined()
+  await until(async () => !(await claimed(desktop)))
   expect([await states(desktop), readSettings(laptop.data)]).toEqual([['active'], {}])
 
   // A computer with another account does not use up the link.
@@ -148,7 +154,7 @@ it.concurrent('refuses an expired link, revokes a computer that abandoned its co
   await desktop.stop()
   offset = 61 * 60_000
   await desktop.start()
-  await soon(() => states(desktop)).toEqual(['active', 'revoked'])
+  await until(async () => (await states(desktop))[1] === 'revoked')
   offset = 0
   await join(desktop, laptop, desktop.url + (await desktop.call('pairings.create', {})).link)
   expect(await states(desktop)).toEqual(['active', 'revoked', 'active'])
@@ -180,6 +186,25 @@ it.concurrent('asks again after a lost mail, gives an unapproved holder of the l
   expect((await ask(paths.exchange, encode({}), signal)).status).toBe(401)
 }, 180_000)
 
+it.concurrent('authorizes a revoked computer again, and keeps what was written on it', async () => {
+  await using desktop = await mailNode('ada', [relay])
+  await using laptop = await freshInstall()
+  await join(desktop, laptop, await newLink(desktop))
+  await restart(laptop)
+  const own = laptop.client(desktop.did)
+  const before = await addressesOf(desktop)
+  await desktop.call('devices.revoke', { device: (await own.call('account.get', {})).device.did })
+  await own.call('notes.create', { text: 'Found again' })
+  await until(async () => !before.includes((await addressesOf(desktop))[0] ?? ''))
+  await connectedToMail(desktop, 1)
+
+  for await (const { event, data } of own.events('nodes.add', { url: await newLink(desktop), changes: 'bring' }))
+    if (event === 'confirm')
+      await desktop.call('pairings.confirm', { pairing: (await claimed(desktop))?.pairing ?? '', fingerprint: data.fingerprint })
+  expect(await states(desktop)).toEqual(['active', 'revoked', 'active'])
+  expect((await desktop.call('notes.list', {})).items).toMatchObject([{ text: 'Found again' }])
+}, 180_000)
+
 it.concurrent.for(['an empty data directory', 'a running fresh install'])(
   'pairs %s with “vivim device add-node”',
   { timeout: 180_000 },
@@ -189,7 +214,7 @@ it.concurrent.for(['an empty data directory', 'a running fresh install'])(
     await changeSettings(machine.data, { allowLoopbackPeers: true })
     if (kind.includes('running')) await machine.serve()
     const adding = machine.done(['device', 'add-node', await newLink(desktop), '--json'])
-    await Promise.race([adding, soon(() => claimed(desktop)).toBeDefined()])
+    await Promise.race([adding, until(async () => (await claimed(desktop)) !== undefined)])
     const { pairing = '', device } = (await claimed(desktop)) ?? {}
     await desktop.call('pairings.confirm', { pairing, fingerprint: device?.fingerprint ?? '' })
     expect((await adding).json()).toMatchObject({ did: desktop.did })

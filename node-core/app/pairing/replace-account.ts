@@ -26,7 +26,14 @@ type JoinEvent = Output<(typeof joining)['nodes.join']>
 /** Holds the copy until it is complete, so that an interrupted one can resume. */
 const STAGE = 'joining'
 /** The records that choosing a name and connecting create. Any other record counts as data. */
-const SETUP_RECORDS = ['people.profile', 'delivery.home', 'delivery.key', 'mail.setup']
+const SETUP_RECORDS = [
+  'people.profile',
+  'delivery.home',
+  'delivery.key',
+  'federation.origins',
+  'mail.setup',
+  'computers.computer',
+]
 const SETUP_EVENTS = ['account.created', 'device.granted', 'device.renamed']
 /** Lets the last event reach the caller before the node stops. */
 const RESTART_DELAY_MS = 300

@@ -93,6 +93,12 @@ export function createNodeAuthorizer({
         throw new VivimError('conflict', 'The other node rejected this device’s key without proof that it is invalid.')
     },
 
+    /** Exchanges events once, for a peer that replication may not reach. */
+    async exchange(peer: PeerAddress, account: ReplicatedAccount, instance: Did, signal: AbortSignal): Promise<void> {
+      const transport = peer.transport(peerTokens(peer, { ...account, account: account.did, instance }, clock, signal))
+      await syncOnce(exchanging(account.id, transport), unknownPeer(), signal)
+    },
+
     /**
      * Whether this device can already sign in to the peer. Throws `node-revoked` if the peer's own device is no longer
      * authorized, for example after a root rotation it has not seen.

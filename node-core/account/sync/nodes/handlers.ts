@@ -38,7 +38,7 @@ export interface NodeDeps extends NodeAuthorizerDeps {
 
 export function nodeHandlers(parts: NodeDeps): Handlers<typeof methods> {
   const { following, accountOf, peers, after, reader, keysOf } = parts
-  const { claim, bringProof, isKnown } = createNodeAuthorizer(parts)
+  const { claim, bringProof, exchange, isKnown } = createNodeAuthorizer(parts)
   /** New grants by account, held while the user decides whether to keep changes made after revocation. */
   const waiting = new Map<Did, Omit<Reauthorization, 'vouches'> & { secret: string; node: Omit<KnownNode, 'id' | 'added'> }>()
   return {
@@ -54,6 +54,11 @@ export function nodeHandlers(parts: NodeDeps): Handlers<typeof methods> {
       }
       await using target = reached
       const { peer, secret } = target
+      async function follow(own: ReplicatedAccount, node: Omit<KnownNode, 'id' | 'added'>, again: boolean) {
+        const data = await following.add(own, node, { again })
+        if (isComputerLink(text)) await exchange(peer, own, node.instance, signal)
+        return { event: 'done' as const, data }
+      }
       let reauthorization = waiting.get(did)
       if (reauthorization?.secret !== secret) {
         const { device, claimed } = await claim(peer, secret, account, signal).catch((error: unknown) => {
@@ -73,7 +78,7 @@ export function nodeHandlers(parts: NodeDeps): Handlers<typeof methods> {
         if (!seeds || !grant) {
           // Check now, so the user sees any failure immediately.
           if (!known) await isKnown(peer, account, instance, signal)
-          yield { event: 'done' as const, data: await following.add(account, node, { again: !known }) }
+          yield await follow(account, node, !known)
           return
         }
         await bringProof(peer, account, { ...device, account: did, instance }, signal)
@@ -88,7 +93,7 @@ export function nodeHandlers(parts: NodeDeps): Handlers<typeof methods> {
       const { node } = reauthorization
       const renewed = await parts.reauthorized(account.id, { ...reauthorization, vouches: changes === 'bring' })
       waiting.delete(did)
-      yield { event: 'done' as const, data: await following.add(renewed, node, { again: true }) }
+      yield await follow(renewed, node, true)
     },
     'nodes.sync': ({ node }, { account, signal }) => following.sync(accountOf(account).id, node, signal),
     async 'nodes.remove'({ node }, { account }) {

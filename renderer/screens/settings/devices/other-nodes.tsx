@@ -26,7 +26,8 @@ export function OtherNodesPart({ may }: { may: boolean }) {
   const isIncomplete = useStatus().data?.account.incomplete
   const isHosted = useIsHostedUser()
   const devices = useDevices().data
-  const hasOther = devices?.some(({ current, kind, state }) => !current && state === 'active' && canHaveFullAccess(kind))
+  const own = devices?.find(({ current }) => current)?.did
+  const hasOther = devices?.some(({ granter, kind, state }) => granter === own && state === 'active' && canHaveFullAccess(kind))
   const [adding, setAdding] = useState<PendingNode>()
   useEffect(() => {
     const take = () => {

@@ -55,8 +55,8 @@ export function PairDevice(props: {
   if (pairing && !seen) setSeen(true)
   const over = seen && data !== undefined && !pairing && !confirm.isSuccess && !confirm.isPending && !network.isPending
   const close = () => {
-    // Closing never rejects a waiting device. A computer's link stays valid, because the user may be carrying it there.
-    if (pairing && !forComputer && !pairing.device && !confirm.isSuccess) cancel.mutate(pairing.pairing)
+    // Cancel only unclaimed pairings, so closing never rejects a waiting device.
+    if (pairing && !pairing.device && !confirm.isSuccess) cancel.mutate(pairing.pairing)
     props.close()
   }
   const refuse = () => {
