@@ -402,6 +402,7 @@ const special: Record<string, Record<string, unknown>> = {
   'chats.delete-message': { message: id },
   'invites.dismiss': { id: values.did },
   'shares.invite-file': { link: 'link' },
+  'nodes.join': { link: 'link' },
   'help-offers.answer': { id: values.did, accept: true },
   'calls.offer': { peer: values.did },
   'calls.poll': { peer: values.did },
