@@ -3,6 +3,7 @@ import { devices } from '../../node-core/contract/api/devices.ts'
 import { type Pairing, pairings } from '../../node-core/contract/api/pairings.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import type { Output } from '../../node-core/contract/method.ts'
+import { canHaveFullAccess } from '../../node-core/contract/pairing.ts'
 import { useClient } from '../app/client-context.tsx'
 import { useItems, useRead, useReload, useWrite } from './api.ts'
 
@@ -11,6 +12,13 @@ export type { Pairing }
 
 /** The account's devices. `watch` also keeps their last-seen times current. */
 export const useDevices = (watch = false) => useItems(devices['devices.list'], { watch })
+
+/** The computers that were added here. They connect to this one, so they are not in its list of nodes. */
+export function useAddedComputers(): Device[] {
+  const all = useDevices().data ?? []
+  const own = all.find(({ current }) => current)?.did
+  return all.filter(({ granter, kind, state }) => granter === own && state === 'active' && canHaveFullAccess(kind))
+}
 
 export const useRevokeDevice = () => useWrite(devices['devices.revoke'], { onSettled: useReload('devices') })
 export const useRenameDevice = () => useWrite(devices['devices.rename'], { onSettled: useReload('devices') })

@@ -142,7 +142,7 @@ describe('the account’s other nodes in the settings', () => {
 
   it('are counted as sync destinations on the Status and Privacy screens', async () => {
     await a.goto(`${there.origin}/settings/status`)
-    await a.getByText('It syncs with no other computer.').waitFor()
+    await a.getByText('It syncs with your other computer.').waitFor()
     await b.goto(`${here.origin}/settings/status`)
     await b.getByText('It syncs with your other computer.').waitFor()
     await b.goto(`${here.origin}/settings/privacy`)

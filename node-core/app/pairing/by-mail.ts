@@ -44,11 +44,11 @@ export function createPairingByMail(
   async function details(account: Did): Promise<Details> {
     const { peerUrl } = await internalApi(dispatch(), account)('network.status', {})
     const { named, candidates } = mail.status(account)
-    const { ipfs, publicStun, portMapping } = host.settings()
+    const { ipfs, publicStun, portMapping, network } = host.settings()
     return {
       url: peerUrl ?? context.config.publicUrl ?? peerUrlOf(host.id, []),
       relays: named ? candidates.map((relay) => relay.host) : [],
-      direct: host.state() === 'off' ? null : { ipfs, publicStun, portMapping },
+      direct: host.state() === 'off' ? null : { ipfs, publicStun, portMapping: portMapping && network === 'internet' },
     }
   }
   const { pairings } = devices

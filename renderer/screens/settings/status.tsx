@@ -8,6 +8,7 @@ import { TimeAgo } from '../../components/format/time-ago.tsx'
 import { Loading } from '../../components/loading.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { Fact, Facts, Page, PageSection } from '../../components/parts.tsx'
+import { useAddedComputers } from '../../queries/devices.ts'
 import { useIsHostedUser } from '../../queries/hosting.ts'
 import { useOtherNodes } from '../../queries/nodes.ts'
 import { type Status, useStatus } from '../../queries/status.ts'
@@ -99,6 +100,7 @@ function Remedy({ code }: { code: Status['warnings'][number]['code'] }) {
 }
 
 function StatusFacts({ status }: { status: Status }) {
+  const added = useAddedComputers()
   const text = useText()
   const intl = useIntl()
   const keychain = useKeychainName(status.keychain)
@@ -114,7 +116,7 @@ function StatusFacts({ status }: { status: Status }) {
           nodes &&
           text(`settings.status.reach.${reach}.more`, {
             address: address ?? text('settings.status.reach.nowhere'),
-            calls: text('settings.status.calls', { count: nodes.length }),
+            calls: text('settings.status.calls', { count: Math.max(nodes.length, added.length) }),
           })
         }
       >

@@ -1,7 +1,6 @@
 import { useEffect, useState } from 'react'
 import { useLocation } from 'wouter'
 import { catalogue, type ErrorCode } from '../../../../node-core/contract/errors.ts'
-import { canHaveFullAccess } from '../../../../node-core/contract/pairing.ts'
 import { type Text, useText } from '../../../app/language/language.tsx'
 import { useSession } from '../../../app/session/session-context.tsx'
 import { Button } from '../../../components/button.tsx'
@@ -10,7 +9,7 @@ import { Loading } from '../../../components/loading.tsx'
 import { ErrorNotice } from '../../../components/notice.tsx'
 import { Confirm } from '../../../components/overlays/confirm.tsx'
 import { Actions, Entries, Entry, EntryFact, HelpText, PageSection } from '../../../components/parts.tsx'
-import { useDevices } from '../../../queries/devices.ts'
+import { useAddedComputers, useDevices } from '../../../queries/devices.ts'
 import { useIsHostedUser } from '../../../queries/hosting.ts'
 import { type OtherNode, useOtherNodes, useRemoveNode, useSyncNode } from '../../../queries/nodes.ts'
 import { useStatus } from '../../../queries/status.ts'
@@ -26,8 +25,7 @@ export function OtherNodesPart({ may }: { may: boolean }) {
   const isIncomplete = useStatus().data?.account.incomplete
   const isHosted = useIsHostedUser()
   const devices = useDevices().data
-  const own = devices?.find(({ current }) => current)?.did
-  const hasOther = devices?.some(({ granter, kind, state }) => granter === own && state === 'active' && canHaveFullAccess(kind))
+  const hasOther = useAddedComputers().length > 0
   const [adding, setAdding] = useState<PendingNode>()
   useEffect(() => {
     const take = () => {
