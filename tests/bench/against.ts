@@ -1,6 +1,7 @@
 /**
  * The headline figures of this build against another commit's. The two builds take turns on the same work, each on a new store.
  * Every figure is a cost, so a ratio above 1 means that this build is worse. `--size` is the number of posts.
+ * Against some releases, a figure has a target below 1.
  */
 import { execFileSync } from 'node:child_process'
 import { rm } from 'node:fs/promises'
@@ -10,16 +11,21 @@ import { builtProgram, RELEASE_COMMIT } from '../kit/nodes/released-node.ts'
 import { generatedExport, runFolder } from './kit/exports.ts'
 import { mebibytes, median, printFigures, rounded, say, timed } from './kit/figures.ts'
 import { importInto } from './kit/importing.ts'
-import { cpuPerPage, oneAtATime, publicPost } from './kit/one-at-a-time.ts'
+import { oneAtATime, publicPost, readPages } from './kit/one-at-a-time.ts'
 import { readOptions } from './kit/options.ts'
 import { program, serve } from './kit/served.ts'
 import { quiet } from './kit/stored.ts'
 
 /** A figure counts as worse if its ratio is above this in every round. */
 const TOLERANCE = 1.05
+/** The highest median ratios, by the commit that they are set against. */
+const targets: Record<string, Record<string, number>> = {
+  '4f3a13ca': { 'one post, CPU ms': 0.8 },
+  '625dfd63': { 'unread page, ms': 0.6 },
+}
 const PAGE = 20
 const MESSAGES_PER_POST = 25
-const feedPage = z.object({ items: z.array(z.unknown()).nonempty(), next: z.string().nullable() })
+const feedPage = z.object({ items: z.array(z.object({ id: z.string() })).nonempty(), next: z.string().nullable() })
 
 const { size, seed, rounds, textOf } = readOptions({ size: 800, seed: 1, rounds: 5 }, [], ['against'])
 const wanted = `${textOf('against') ?? RELEASE_COMMIT}^{commit}`
@@ -41,16 +47,21 @@ async function measure(built: string): Promise<Record<string, number>> {
   await quiet(node)
   const post = await oneAtATime(node, size, publicPost)
   const memory = mebibytes(node.memory().resident)
+  // With no response at all, a page would not have to count any.
+  const [newest] = feedPage.parse(JSON.parse(String((await node.get('/api/v1/feed?limit=1')).body))).items
+  if ((await node.local('POST', `/api/v1/feed/${newest?.id}/like`, {})).status >= 300) throw new Error('The like was refused.')
+  const scroll = () => readPages(node, Math.ceil(size / PAGE), `/api/v1/feed?limit=${PAGE}`, (body) => feedPage.parse(body).next)
+  const page = await scroll()
   await node.stop()
   const restart = await timed(start)
   node = restart.result
-  const page = await cpuPerPage(node, Math.ceil(size / PAGE), `/api/v1/feed?limit=${PAGE}`, (body) => feedPage.parse(body).next)
   return {
     'one post, ms': post.ms,
     'one post, CPU ms': post.cpuMs,
     'memory after posting, MiB': memory,
     'start, ms': restart.milliseconds,
-    'unread page, CPU ms': page,
+    'unread page, ms': page.ms,
+    'unread page after a start, CPU ms': (await scroll()).cpuMs,
     'import, ms': (await timed(() => importInto(node, file.path))).milliseconds,
   }
 }
@@ -65,7 +76,14 @@ const rows = Object.keys(runs.ours[0] ?? {}).map((figure) => {
   const [ours = [], theirs = []] = [runs.ours, runs.theirs].map((side) => side.map((run) => run[figure] ?? Number.NaN))
   const ratios = ours.map((value, round) => rounded(value / (theirs[round] ?? Number.NaN)))
   const spread = { least: Math.min(...ratios), most: Math.max(...ratios) }
-  return { figure, ours: rounded(median(ours)), theirs: rounded(median(theirs)), ratio: median(ratios), ...spread }
+  return {
+    figure,
+    ours: rounded(median(ours)),
+    theirs: rounded(median(theirs)),
+    ratio: median(ratios),
+    ...spread,
+    target: targets[commit]?.[figure],
+  }
 })
 for (const { figure, ratio, least, most } of rows) say(`${figure}: ${ratio}× (${least} to ${most})`)
 printFigures({
@@ -74,7 +92,7 @@ printFigures({
   unit: 'the highest median ratio',
   ours: Math.max(...rows.map(({ ratio }) => ratio)),
   limit: null,
-  target: `no figure above ${TOLERANCE}× that of ${commit} in every round`,
-  ok: rows.every(({ least }) => least <= TOLERANCE),
+  target: `no figure above ${TOLERANCE}× that of ${commit} in every round, and no median above its row’s target`,
+  ok: rows.every(({ least, ratio, target = Infinity }) => least <= TOLERANCE && ratio <= target),
   details: { commit, rows },
 })

@@ -11,7 +11,7 @@ import { freePort } from '../../resources/cluster/service.ts'
 import { pdsPost, pdsVersion, startPds } from './kit/baselines/pds.ts'
 import { benchFolder, runFolder } from './kit/exports.ts'
 import { median, printFigures, rounded, say, timed } from './kit/figures.ts'
-import { cpuPerPage, nextText, oneAtATime, publicPost } from './kit/one-at-a-time.ts'
+import { nextText, oneAtATime, publicPost, readPages } from './kit/one-at-a-time.ts'
 import { readOptions } from './kit/options.ts'
 import { type Served, serve } from './kit/served.ts'
 
@@ -70,9 +70,10 @@ const postBytes = Math.round(((await bytesIn(join(folder, 'node/data'))) - empty
 const restarts: Record<'page' | 'pdsStart' | 'pdsPage', number>[] = []
 for (let round = 0; round < rounds; round++)
   restarts.push({
-    page: await withNode((node) => cpuPerPage(node, pages, `/api/v1/feed?limit=${PAGE}`, (body) => feedPage.parse(body).next)),
+    page: (await withNode((node) => readPages(node, pages, `/api/v1/feed?limit=${PAGE}`, (body) => feedPage.parse(body).next)))
+      .cpuMs,
     pdsStart: await pds.restart(),
-    pdsPage: await cpuPerPage(pds, pages, pds.list, (body) => pdsPage.parse(body).cursor),
+    pdsPage: (await readPages(pds, pages, pds.list, (body) => pdsPage.parse(body).cursor)).cpuMs,
   })
 const of = (figure: keyof (typeof restarts)[number]): number => rounded(median(restarts.map((one) => one[figure])))
 const page = { cpuMs: of('page'), pdsCpuMs: of('pdsPage') }

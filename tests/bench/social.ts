@@ -1,6 +1,6 @@
 /**
- * Public posts from 16 clients, then feed pages of 20 with one post or like per 50 reads, then memory. Bluesky's PDS takes
- * the same posts in turn. It has no feed, so its list of 50 records stands in, with a post per 50 reads.
+ * Public posts from 16 clients, then feed pages of 20 with one post or like per 50 reads, then single posts, then memory.
+ * Bluesky's PDS takes the same posts in turn. It has no feed, so its list of 50 records stands in, with a post per 50 reads.
  *
  * `--size` is the seconds per measurement. `--alone` leaves out the PDS, and `--no-posts` or `--no-feed` that work.
  * `--profile` writes a CPU profile of each of the node's threads.
@@ -14,11 +14,13 @@ import { type Pds, pdsPost, pdsVersion, startPds } from './kit/baselines/pds.ts'
 import { benchFolder, runFolder } from './kit/exports.ts'
 import { median, printFigures, rounded, say } from './kit/figures.ts'
 import { measureLoad, openLoad, type Request } from './kit/load.ts'
+import { oneAtATime } from './kit/one-at-a-time.ts'
 import { readOptions } from './kit/options.ts'
 import { memoryOf, type Served, serve } from './kit/served.ts'
 
 const CLIENTS = 16
 const READS_PER_WRITE = 50
+const SINGLE_POSTS = 200
 const IDLE_MS = 6000
 const PAGE = 20
 /** Readers go this many pages deep. */
@@ -123,6 +125,7 @@ if (pds) await fill(pds, () => theirPost(pds))
 
 const posts = options.has('no-posts') ? undefined : await compare('posts', [node, ourPost], pds && [pds, () => theirPost(pds)])
 const feed = options.has('no-feed') ? undefined : await compare('feed pages', [node, ourReads()], pds && [pds, theirReads(pds)])
+await oneAtATime(node, SINGLE_POSTS, ourPost)
 const after = megabytes(node.pid)
 
 printFigures({
@@ -132,6 +135,6 @@ printFigures({
   ours: (posts ?? feed)?.perSecond.ours ?? Number.NaN,
   limit: pds ? ((posts ?? feed)?.perSecond.pds ?? null) : null,
   target: `posts ≥ ${targets.posts}×, feed pages ≥ ${targets.feed}× the PDS; ≤ ${targets.megabytes} MB after the load`,
-  ok: (posts?.ratio ?? 0) >= targets.posts && (feed?.ratio ?? 0) >= targets.feed && after <= targets.megabytes,
+  ok: (!pds || ((posts?.ratio ?? 0) >= targets.posts && (feed?.ratio ?? 0) >= targets.feed)) && after <= targets.megabytes,
   details: { posts, feed, megabytes: { before, after, pds: pds && megabytes(pds.pid) }, pdsVersion },
 })

@@ -24,6 +24,7 @@ const setups: Record<string, { size?: number; args?: string[]; needs?: Requireme
   'chat-catch-up': { size: 200 },
   'cluster': { programs: postgresPrograms },
   'conversation': { size: 1000 },
+  'day': { size: 100, needs: ['chromium', 'mail', 'network'] },
   'desktop-start': { size: LIBRARY, args: ['--import', '20000'], needs: ['desktop'] },
   'doc': { size: 200 },
   'feed': { size: 1000 },

@@ -24,18 +24,18 @@ export async function oneAtATime(
   return { ms: rounded(median(times)), cpuMs: rounded(((processorTime(server.pid) - before) * 1000) / count) }
 }
 
-/** Follows a list's cursor on a server that has just started. Returns the CPU time for a page, in milliseconds. */
-export async function cpuPerPage(
+/** Follows a list's cursor once the server is at rest. Returns the figures of `oneAtATime`. */
+export async function readPages(
   server: Served | Pds,
   pages: number,
   path: string,
   cursorOf: (page: unknown) => string | null,
-): Promise<number> {
+): ReturnType<typeof oneAtATime> {
   // The background work that follows a start is no part of reading a page.
   await quiet(server)
   let cursor = ''
   const read = (body: Buffer): void => {
     cursor = `&cursor=${encodeURIComponent(cursorOf(JSON.parse(body.toString())) ?? '')}`
   }
-  return (await oneAtATime(server, pages, () => ({ path: path + cursor, read }))).cpuMs
+  return await oneAtATime(server, pages, () => ({ path: path + cursor, read }))
 }

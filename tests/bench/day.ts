@@ -1,0 +1,142 @@
+/**
+ * One person's day in Chromium, just after a start. The node has `--size` conversations and as many posts. For every 50 of them it
+ * has a contact who is offline, and five mails that wait on a relay. Each action is compared with the same on a small, idle node
+ * with networking off. The main thread's stalls count from when the node is ready until it has collected all its mail.
+ *
+ * Needs root, Postfix and Dovecot. `--profile` writes a CPU profile of each of the large node's
+ * threads, and the times of its stalls.
+ */
+import { spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { cp, readFile, rm, writeFile } from 'node:fs/promises'
+import { createServer } from 'node:net'
+import { join } from 'node:path'
+import type { Browser } from 'playwright-core'
+import { changeSettings } from '../../node-core/config/change-settings.ts'
+import { launchChromium } from '../kit/browser/chromium.ts'
+import { until } from '../kit/mail/nodes.ts'
+import { mailAuthority, mailRelay } from '../kit/mail/relay.ts'
+import { linkOf } from '../screens/sign-in.ts'
+import { type Account, accountWith, PER_CONTACT, portOf, USER_PORT } from './kit/day/account.ts'
+import { actions } from './kit/day/actions.ts'
+import type { Stall } from './kit/day/stalls.child.ts'
+import { benchFolder, runFolder } from './kit/exports.ts'
+import { median, printFigures, rounded, say } from './kit/figures.ts'
+import { readOptions } from './kit/options.ts'
+import { type Served, serve } from './kit/served.ts'
+import { processorTime, quiet } from './kit/stored.ts'
+
+const targets = { action: 1.5, stallMs: 50 }
+const FEW_CONTACTS = 2
+const { size, rounds, has } = readOptions({ size: 5000, seed: 1, rounds: 3 }, ['profile', 'in-namespace'])
+const contacts = Math.max(FEW_CONTACTS, Math.ceil(size / PER_CONTACT))
+const probe = ['--import', new URL('kit/day/stalls.child.ts', import.meta.url).href]
+const profiles = join(benchFolder, `profiles-${process.pid}`)
+
+// A connected node announces itself on the local network, so everything runs in a namespace that has only loopback.
+if (!has('in-namespace')) {
+  const command = [process.execPath, ...process.argv.slice(1), '--in-namespace']
+  const { status, error } = spawnSync('unshare', ['--net', 'sh', '-c', 'ip link set lo up && exec "$@"', '-', ...command], {
+    stdio: 'inherit',
+  })
+  if (error) throw error
+  process.exit(status ?? 1)
+}
+
+async function copyOf({ folder }: Account, cleanup: AsyncDisposableStack): Promise<string> {
+  const copy = cleanup.adopt(await runFolder('day'), (path) => rm(path, { recursive: true, force: true }))
+  await cp(folder, copy, { recursive: true })
+  // The node's first commit would otherwise wait for the whole copy to reach the disk.
+  spawnSync('sync', ['--file-system', copy])
+  return copy
+}
+
+async function goThroughDay(browser: Browser, node: Served, account: Account): Promise<Map<string, number>> {
+  await using context = await browser.newContext({ viewport: { width: 1440, height: 900 }, reducedMotion: 'reduce' })
+  const page = await context.newPage()
+  await page.goto(await linkOf(node))
+  await page.getByRole('navigation').first().waitFor()
+  await page.locator('main a[href^="/c/"]').first().waitFor()
+  return new Map(await Array.fromAsync(actions(page, account)))
+}
+
+async function idleDay(browser: Browser, account: Account): Promise<Map<string, number>> {
+  await using cleanup = new AsyncDisposableStack()
+  const node = cleanup.adopt(await serve(await copyOf(account, cleanup), probe), ({ stop }) => stop())
+  await quiet(node)
+  return await goThroughDay(browser, node, account)
+}
+
+async function busyDay(browser: Browser, account: Account) {
+  await using cleanup = new AsyncDisposableStack()
+  const folder = await copyOf(account, cleanup)
+  const relay = cleanup.use(await mailRelay({ from: account.relay }))
+  const waiting = (): Promise<number> => relay.stored(account.address)
+  const mails = await waiting()
+  const settings = { network: 'internet', portMapping: false, mail: true, mailRelays: [relay.name], defaultMailRelays: [] }
+  await changeSettings(join(folder, 'data'), settings)
+  const flags = has('profile') ? [...probe, '--cpu-prof', `--cpu-prof-dir=${profiles}`] : probe
+  const node = await serve(folder, flags, ['--port', String(USER_PORT), '--allow-loopback-peers'])
+  cleanup.defer(node.stop)
+  const times = await goThroughDay(browser, node, account)
+  const mailsLeft = await waiting()
+  await until(async () => (await waiting()) === 0, 300_000)
+  const end = Number(process.hrtime.bigint()) / 1e6
+  const cpuSeconds = processorTime(node.pid)
+  await node.stop()
+  const all: Stall[] = JSON.parse(await readFile(join(folder, 'stalls.json'), 'utf8'))
+  // A stall that began during the start counts from when the node was ready.
+  const stalls = all
+    .filter(({ at, ms }) => at + ms > node.readyAt && at < end)
+    .map((stall) => {
+      const ms = Math.min(stall.ms, stall.at + stall.ms - node.readyAt)
+      return { at: Math.max(stall.at, node.readyAt), ms, cpuMs: Math.min(stall.cpuMs, ms) }
+    })
+  if (has('profile')) await writeFile(join(profiles, `stalls-${node.pid}.json`), JSON.stringify(stalls))
+  const facts = {
+    stallMs: rounded(Math.max(0, ...stalls.map(({ ms }) => ms))),
+    stallCpuMs: rounded(Math.max(0, ...stalls.map(({ cpuMs }) => cpuMs))),
+    stallsOverTarget: stalls.filter(({ ms }) => ms > targets.stallMs).length,
+    mails,
+    mailsLeft,
+    collectedSeconds: rounded((end - node.readyAt) / 1000),
+    cpuSeconds,
+  }
+  return { times, facts }
+}
+
+await using running = new AsyncDisposableStack()
+// Nodes look for agents' sessions in the home folder.
+process.env['HOME'] = running.adopt(await runFolder('home'), (path) => rm(path, { recursive: true, force: true }))
+process.env['NODE_EXTRA_CA_CERTS'] = (await mailAuthority()).file
+const [small, large] = [await accountWith(FEW_CONTACTS), await accountWith(contacts)]
+// A computer that is off does not refuse a connection: it never answers.
+for (let n = 0; n < contacts; n++) {
+  const silent = createServer((socket) => socket.on('error', () => {}).resume())
+  await once(silent.unref().listen(portOf(n), '127.0.0.1'), 'listening')
+}
+if (has('profile')) say(`CPU profiles go to ${profiles}`)
+const browser = running.use(await launchChromium())
+const runs: ({ idle: Map<string, number> } & Awaited<ReturnType<typeof busyDay>>)[] = []
+for (let round = 1; round <= rounds; round++) {
+  say(`Round ${round} …`)
+  runs.push({ idle: await idleDay(browser, small), ...(await busyDay(browser, large)) })
+}
+
+const rows = [...(runs[0]?.times.keys() ?? [])].map((action) => {
+  const of = (side: 'times' | 'idle'): number => median(runs.map((run) => run[side].get(action) ?? Number.NaN))
+  return { action, ms: rounded(of('times')), idleMs: rounded(of('idle')), ratio: rounded(of('times') / of('idle')) }
+})
+for (const { action, ms, idleMs, ratio } of rows) say(`${action}: ${ratio}× (${ms} ms against ${idleMs})`)
+const worst = Math.max(...rows.map(({ ratio }) => ratio))
+const stallMs = median(runs.map(({ facts }) => facts.stallMs))
+printFigures({
+  name: 'day',
+  size,
+  unit: 'the highest ratio of an action',
+  ours: worst,
+  limit: null,
+  target: `each action ≤ ${targets.action}× that on a small, idle node; no stall over ${targets.stallMs} ms`,
+  ok: worst <= targets.action && stallMs <= targets.stallMs,
+  details: { stallMs, rows, rounds: runs.map(({ facts }) => facts) },
+})
