@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest'
-import { score, scoreChats } from '../../../tests/kit/redaction/corpus.ts'
+import { samplesOf, score, scoreChats } from '../../../tests/kit/redaction/corpus.ts'
+import { lintSecrets } from './detect/tokens.ts'
+import { redact } from './redact.ts'
 
 it.each([
   ['secrets.txt', 300],
@@ -17,4 +19,16 @@ it.each([
   const { total, failed } = await scoreChats(file, 1)
   expect(total).toBeGreaterThanOrEqual(least)
   expect(failed.length / total, failed.join('\n')).toBeLessThanOrEqual(0.03)
+})
+
+it('redacts every sample in the same way when the finds that are only listed are left out', async () => {
+  const author = 'Author: Anna Weber <anna@weber.de>\n\nWeber wrote this.'
+  for (const text of [author, 'Lease no: AB-48213', ...samplesOf('secrets.txt'), ...samplesOf('everyday.txt')])
+    expect((await redact([{ text }], { withoutListed: true })).texts).toEqual((await redact([{ text }], {})).texts)
+})
+
+it('skips secretlint only for text in which it finds nothing', async () => {
+  // An underscore makes it run.
+  for (const text of ['xoxb-k4-q7', '_authToken=k4q7', ...samplesOf('secrets.txt')])
+    expect(await lintSecrets(`${text}\n\n`), text).toEqual(await lintSecrets(`${text}\n\n_`))
 })

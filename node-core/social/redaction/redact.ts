@@ -69,11 +69,11 @@ function addForm(entry: Redaction, form: string): void {
 
 async function candidatesIn(
   fields: readonly Field[],
-  { withoutLexicon, scored = [], names = [], accept = [] }: RedactOptions,
+  { withoutLexicon, withoutListed, scored = [], names = [], accept = [] }: RedactOptions,
 ): Promise<Candidates & { hasOtherLanguage: boolean }> {
   const lexicon = await lexiconFor(!withoutLexicon)
   const { people, employers, others } = modelNames(scored, lexicon)
-  const { words, hasOtherLanguage } = otherWordsIn(passagesOf(fields), others, lexicon)
+  const { words, hasOtherLanguage } = otherWordsIn(withoutListed ? [] : passagesOf(fields), others, lexicon)
   const earlier = names.flatMap(({ kind, spellings }) => (kind === 'word' ? spellings : []))
   const otherWords = [...new Map([...words, ...earlier].map((word) => [fold(word), word])).values()]
   const hiddenWords = accept.length > 0 ? otherWords.filter((word) => accept.includes(wordId(word))) : []

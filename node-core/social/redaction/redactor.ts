@@ -6,7 +6,7 @@ import { createJobWorker } from './job-worker.ts'
 import type { Redacted, RedactOptions } from './redact.ts'
 
 export interface Job {
-  fields: Field[]
+  fields: readonly Field[]
   options: RedactOptions
 }
 interface Purpose {
@@ -29,15 +29,22 @@ const worker = createJobWorker<Job, Redacted>(
     new VivimError('unavailable', 'The text could not be checked, so nothing was sent. Try again, or share less.', { cause }),
 )
 
+let rules: typeof import('./redact.ts') | undefined
+async function redactInline(fields: readonly Field[], options: RedactOptions): Promise<Redacted> {
+  // Each `import()` resolves its path again.
+  rules ??= await import('./redact.ts')
+  return await rules.redact(fields, { ...options, withoutLexicon: true })
+}
+
 /** Errors: `too-large`, `too-many-requests`, `bad-request`; `unavailable` if a detector fails or takes too long. */
 export async function redactFields(
-  given: readonly Field[],
+  fields: readonly Field[],
   { textsOnly, ...options }: RedactOptions & Purpose,
   timeLimit?: number,
 ): Promise<Redacted> {
-  const fields = given.map((field) => ({ ...field }))
   const size = fields.reduce((sum, { text, isCopy }) => sum + (isCopy ? 0 : text.length), 0)
   if (size > postLimits.text) throw new VivimError('too-large', 'A share can hold 2 million characters, including text files.')
+  const withoutListed = textsOnly && !options.hidePersonal && !options.anonymous && !options.accept?.length
   if (
     size <= INLINE_CHARACTERS &&
     !options.scored?.length &&
@@ -49,11 +56,11 @@ export async function redactFields(
         (voice === 'user' && (isAboutWriter.test(text) || fields.some((one) => /\p{Lu}/u.test(one.text)))),
     )
   )
-    return (await import('./redact.ts')).redact(fields, { ...options, withoutLexicon: true })
-  if (size <= INLINE_CHARACTERS && textsOnly && !options.hidePersonal && !options.anonymous && !options.accept?.length) {
+    return await redactInline(fields, { ...options, withoutListed })
+  if (size <= INLINE_CHARACTERS && withoutListed) {
     // With these options, a name is removed only if git's output gives it as an author's, which takes no list to see.
     const known = { login: options.known?.login }
-    const result = await (await import('./redact.ts')).redact(fields, { ...options, known, withoutLexicon: true })
+    const result = await redactInline(fields, { ...options, known, withoutListed })
     if (result.redactions.length === 0) return result
   }
   return await worker.run({ fields, options }, timeLimit)

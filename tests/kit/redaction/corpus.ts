@@ -131,3 +131,17 @@ export async function scoreChats(file: string, seed: number) {
   }
   return { total, failed }
 }
+
+/** A file's samples without their marks. */
+export function samplesOf(file: string): string[] {
+  const generate = generator(1)
+  return readFileSync(new URL(file, import.meta.url), 'utf8')
+    .trim()
+    .split('\n')
+    .map((template) =>
+      template
+        .replaceAll('⏎', '\n')
+        .replace(/⟨(\w+)⟩/g, (_, name) => generate(name))
+        .replace(/[⟦⟧]/g, ''),
+    )
+}

@@ -74,6 +74,8 @@ const venue = new RegExp(
 const example =
   /^123 |^1234 (?:Main|Elm)|Muster|Beispiel|Example|Sample|Fake|Any(?:town|where)|Downing St|^221B|^1600 (?:Pennsylvania|Amphitheatre)|Infinite Loop|Apple Park|Microsoft Way|Wallaby Way|Evergreen Terrace|Privet Drive|Falsa 123/i
 
+const anyBritishCode = new RegExp(britishCode)
+
 export function findAddresses({ text, voiceAt, isFiction }: Reading): Span[] {
   const found: Span[] = []
   /** An address recurs as its street alone. */
@@ -107,9 +109,7 @@ export function findAddresses({ text, voiceAt, isFiction }: Reading): Span[] {
       (one, start) =>
         /\p{L}{3}/u.test(one) && !/^0x|[{}<>[\]_]/.test(one) && !taken.subarray(start, start + one.length).includes(1),
     ),
-    ...(new RegExp(britishCode).test(text)
-      ? matchSpans(text, namedHouse, 'address', (one, start) => !taken[start + one.length - 1])
-      : []),
+    ...(anyBritishCode.test(text) ? matchSpans(text, namedHouse, 'address', (one, start) => !taken[start + one.length - 1]) : []),
     ...matchSpans(text, flatAlone, 'address', (_, start) => !taken[start]),
     ...matchSpans(text, labelledCode, 'address', (one) => one !== '12345'),
   )
@@ -126,6 +126,6 @@ export function findAddresses({ text, voiceAt, isFiction }: Reading): Span[] {
   return withRecurrences(text, personal, (address) => {
     const street = streetOf.get(address) ?? address
     const name = street.replace(/^.*?\d\w?,? (?=\p{L})|,? \d.*$/u, '')
-    return [street, address, ...(name.length > 8 ? [name] : []), ...(address.match(new RegExp(britishCode)) ?? [])]
+    return [street, address, ...(name.length > 8 ? [name] : []), ...(address.match(anyBritishCode) ?? [])]
   })
 }

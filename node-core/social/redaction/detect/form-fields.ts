@@ -2,7 +2,7 @@
 import type { Reading } from '../people/context.ts'
 import { fold, isOrdinary, type Lexicon } from '../people/lexicon.ts'
 import { notName, particle } from '../people/names.ts'
-import { anyOf, matchAt, type Span } from './spans.ts'
+import { anyOf, matchAt, matchesOf, type Span } from './spans.ts'
 
 /** A label starts a line or a column, and ends in a colon or at the next column. */
 const field =
@@ -81,7 +81,7 @@ function namesIn(value: string, offset: number, lexicon: Lexicon): Span[] {
 export function findFormFields({ text, voiceAt, isFiction }: Reading, lexicon: Lexicon): Span[] {
   const spans: Span[] = []
   const isMedical = hasPatient.test(text)
-  for (const { 0: lead, 1: written = '', 2: gap = '', 3: line = '', index } of text.matchAll(field)) {
+  for (const { 0: lead, 1: written = '', 2: gap = '', 3: line = '', index } of matchesOf(text, field)) {
     const start = index + lead.length + gap.length
     if (voiceAt(start) !== 'user' || isFiction(start)) continue
     const name = written.replace(/ ?\(.*\)$/, '')

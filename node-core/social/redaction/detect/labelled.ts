@@ -1,5 +1,5 @@
 /** Finds values that a name marks as secret, in configuration, code, prose, tables and SQL. */
-import { anyOf, before, matchAt, type Span } from './spans.ts'
+import { anyOf, before, matchAt, matchesOf, type Span } from './spans.ts'
 import { base64Text, isCode, isLocation, isPasswordLike, isPlaceholder, isRandom, isUuid } from './values.ts'
 
 /** The kind of value expected: a `password` or `salt` may be a word, a `token` has digits or symbols, and a `key` looks random. */
@@ -243,7 +243,7 @@ const insertedRow = /[\s,]{0,40}\(((?:'[^'\n]{0,500}'|\([^()\n]{0,200}\)|[^'()])
 
 function inInsertions(text: string): Span[] {
   const spans: Span[] = []
-  for (const { 0: head, 1: names = '', index } of text.matchAll(insertion)) {
+  for (const { 0: head, 1: names = '', index } of matchesOf(text, insertion)) {
     const columns = columnLabels(names, ',')
     for (
       let row = matchAt(insertedRow, text, index + head.length);
@@ -259,7 +259,7 @@ export function findLabelled(text: string): Span[] {
   const spans: Span[] = []
   const known = new Map<string, Label | undefined>()
   let done = 0
-  for (const { 0: word, index } of text.matchAll(keyword)) {
+  for (const { 0: word, index } of matchesOf(text, keyword)) {
     if (index < done) continue
     let start = index
     while (start > index - 60 && /[\w-]/.test(text[start - 1] ?? '')) start--

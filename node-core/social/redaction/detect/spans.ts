@@ -17,6 +17,21 @@ export interface Span {
   recurs?: boolean
 }
 
+/**
+ * Like `matchAll`, without its copy of the pattern. V8 compiles such a copy again once the original has left its cache, and some
+ * patterns here take many milliseconds to compile.
+ */
+export function matchesOf(text: string, pattern: RegExp): RegExpExecArray[] {
+  if (!pattern.global) throw new TypeError('The pattern needs the g flag.')
+  const matches: RegExpExecArray[] = []
+  pattern.lastIndex = 0
+  for (let match = pattern.exec(text); match; match = pattern.exec(text)) {
+    matches.push(match)
+    if (match[0] === '') pattern.lastIndex += (text.codePointAt(pattern.lastIndex) ?? 0) > 0xffff ? 2 : 1
+  }
+  return matches
+}
+
 /** The matches of `pattern` that `accept` allows. With the `d` flag, the first group that matched is the span. */
 export function matchSpans(
   text: string,
@@ -25,7 +40,7 @@ export function matchSpans(
   accept?: (found: string, start: number) => boolean,
 ): Span[] {
   const spans: Span[] = []
-  for (const match of text.matchAll(pattern)) {
+  for (const match of matchesOf(text, pattern)) {
     const [start, end] = match.indices?.find((range, group) => group > 0 && range) ?? [match.index, match.index + match[0].length]
     if (end > start && (!accept || accept(text.slice(start, end), start))) spans.push({ kind, start, end })
   }

@@ -18,8 +18,12 @@ const config = { rules: rules.filter(({ meta }) => !unusedRules.test(meta.id)).m
 const WINDOW = 20_000
 const OVERLAP = 1000
 const tokenRest = /[\w+/=-]{0,500}/y
+/** Whatever secretlint reports is a long run of characters, or a short one with a separator inside. Plain sentences have neither. */
+const mayHoldToken = /[^\s\0]{16}|_|\w[.:=-]\w/
 
 export async function lintSecrets(text: string): Promise<Span[]> {
+  // For a short post, setting up the rules costs far more than running them.
+  if (text.length < WINDOW && !mayHoldToken.test(text)) return []
   // The profiler would keep the timing marks of every run.
   secretLintProfiler.setEnabled(false)
   const spans: Span[] = []

@@ -1,6 +1,6 @@
 /** What surrounds a possible personal detail: who wrote it, its sentence, and the words for people in one's life. */
 import { countUpTo } from '../detect/decode.ts'
-import { anyOf, before, matchAt } from '../detect/spans.ts'
+import { anyOf, before, matchAt, matchesOf } from '../detect/spans.ts'
 
 /** `user` also covers attached files and the share's own title and comment. */
 export type Voice = 'user' | 'assistant' | 'tool'
@@ -91,7 +91,7 @@ const story = new RegExp(
 export function createReading(text: string, voiceAt: Reading['voiceAt']): Reading {
   const breaks = Array.from(text.matchAll(/\0/g), ({ index }) => index)
   const requests = new Set<number>()
-  for (const { index } of text.matchAll(story)) if (voiceAt(index) === 'user') requests.add(countUpTo(breaks, index))
+  for (const { index } of matchesOf(text, story)) if (voiceAt(index) === 'user') requests.add(countUpTo(breaks, index))
   const [first = Infinity] = requests
   return {
     text,

@@ -1,6 +1,6 @@
 /** Finds passages about the health or the money of the writer or a relative. A general question has no such subject. */
 import { countUpTo, type Range } from '../detect/decode.ts'
-import { before, matchSpans, type Span, withRecurrences } from '../detect/spans.ts'
+import { before, matchesOf, matchSpans, type Span, withRecurrences } from '../detect/spans.ts'
 import {
   arabicRelative,
   around,
@@ -63,7 +63,7 @@ const clauseEnd =
 /** Conditions and drugs in one sentence: those in the lists, and those that a cue announces. */
 function conditionsIn(sentence: string): Range[] {
   const found = matchSpans(sentence, healthTerm, 'health').map((span) => wholeWord(sentence, span))
-  for (const { 0: cue, index, groups } of sentence.matchAll(healthCue)) {
+  for (const { 0: cue, index, groups } of matchesOf(sentence, healthCue)) {
     const start = index + cue.length
     const object =
       groups?.['after'] &&
@@ -87,7 +87,7 @@ function findUnlisted(
   for (const { 0: message, index: offset } of messages) {
     const hasFind = (from: number, to: number): boolean => countUpTo(starts, to) > countUpTo(starts, from - 1)
     if (!hasFind(offset, offset + message.length) && !medicalTopic.test(message)) continue
-    for (const { groups = {}, indices } of message.matchAll(weakHealthCue)) {
+    for (const { groups = {}, indices } of matchesOf(message, weakHealthCue)) {
       const [from = 0, to = 0] = indices?.slice(1).find(Boolean) ?? []
       const [start, end] = [offset + from, offset + to]
       const word = fold(text.slice(start, end)).replace(/['’]s$/, '')
@@ -133,7 +133,7 @@ const messagesOfUser = ({ text, voiceAt }: Pick<Reading, 'text' | 'voiceAt'>): R
 function* sentences(text: string, messages: readonly RegExpExecArray[]): Iterable<Range> {
   const starts = messages.flatMap(({ 0: message, index: offset }) =>
     [healthTerm, healthCue, amount, hardship].flatMap((pattern) =>
-      Array.from(message.matchAll(pattern), ({ index }) => offset + index),
+      Array.from(matchesOf(message, pattern), ({ index }) => offset + index),
     ),
   )
   let end = 0

@@ -17,6 +17,8 @@ export interface PeopleOptions extends Pick<ShareSource, 'names'> {
   known?: KnownNames | undefined
   /** The share does not name its author, so the user's own name is removed by default. */
   anonymous?: boolean | undefined
+  /** Finds that are only listed may be left out, because nobody reads the lists and none of their entries is hidden. */
+  withoutListed?: boolean | undefined
 }
 /** What was collected from the prose before the rules run. */
 export interface Candidates extends Pick<ModelNames, 'people' | 'employers'> {
@@ -31,9 +33,14 @@ export function findPeople(
   reading: Reading,
   { authors, addresses }: { authors: readonly Span[]; addresses: readonly Span[] },
   { lexicon, people, employers, hiddenWords, otherWords }: Candidates,
-  { known, anonymous = false, names: remembered = [] }: PeopleOptions,
+  { known, anonymous = false, withoutListed, names: remembered = [] }: PeopleOptions,
 ): Span[] {
   const { text } = reading
+  const fields = findFormFields(reading, lexicon)
+  const inFields = (...kinds: Span['kind'][]): Span[] => fields.filter(({ kind }) => kinds.includes(kind))
+  const repeated = (...kinds: Span['kind'][]): Span[] => withRecurrences(text, inFields(...kinds), (found) => [found])
+  if (withoutListed && authors.length === 0) return repeated('id', 'address')
+
   const searchable = { ...reading, searched: searchForm(text) }
   const earlier = (kind: Span['kind']): string[] => remembered.flatMap((one) => (one.kind === kind ? one.spellings : []))
   const spansOf = (kind: Span['kind'], names: Iterable<string>): Span[] =>
@@ -41,9 +48,6 @@ export function findPeople(
       .filter((one) => isUpper(text[one.start]) || !isOrdinary(fold(one.name), lexicon) || mayBeName(text, one))
       .map(({ start, end, name }) => ({ kind, start, end, identity: name, recurs: true }))
 
-  const fields = findFormFields(reading, lexicon)
-  const inFields = (...kinds: Span['kind'][]): Span[] => fields.filter(({ kind }) => kinds.includes(kind))
-  const repeated = (...kinds: Span['kind'][]): Span[] => withRecurrences(text, inFields(...kinds), (found) => [found])
   const byRules = [...findOrganizations(reading, lexicon), ...repeated('organization')]
   const taken = new Uint8Array(text.length)
   for (const { start, end } of [...byRules, ...addresses]) taken.fill(1, start, end)

@@ -6,6 +6,7 @@ import { VivimError } from '../../../contract/errors.ts'
 import type { BlobId } from '../../../contract/ids.ts'
 import { withoutCitationMarkers } from '../../../contract/library/inline-markers.ts'
 import { type PostAttachment, type PostContent, type PostUnit, postContent, postLimits } from '../../../contract/social/post.ts'
+import { compiled } from '../../../util/compiled.ts'
 import { type Field, isJson, prepareFile, stripEmbeddedImages } from '../../redaction/index.ts'
 import { type Checks, checkFields, type Finds } from './check.ts'
 import type { Unit } from './select.ts'
@@ -27,25 +28,18 @@ const SHORT_TEXT = 2000
 const sourceFile =
   /\.(?:[cm]?[jt]sx?|py|rb|go|rs|java|kt|swift|[ch](?:pp)?|cs|php|sh|ps1|sql|s?css|jsonl?|ya?ml|toml|ipynb|diff|patch|log)(?:\.txt)?$/i
 
-/** A field that reads and writes a property, or none if the property is empty. */
+/** A property as a field, with a function that writes its redacted text back. None if the property is empty. */
 function fieldOf<Key extends string>(
   holder: { [K in Key]?: string | undefined },
   key: Key,
-  options: Partial<Field> = {},
-): Field[] {
+  options: Omit<Field, 'text'> = {},
+): { field: Field; write(text: string): void }[] {
   if (!holder[key]) return []
   const limit = ['text', 'code', 'comment'].includes(key) ? Infinity : SHORT_TEXT
-  return [
-    {
-      ...options,
-      get text() {
-        return holder[key] ?? ''
-      },
-      set text(text) {
-        holder[key] = text.slice(0, limit).toWellFormed()
-      },
-    },
-  ]
+  function write(text: string): void {
+    holder[key] = text.slice(0, limit).toWellFormed()
+  }
+  return [{ field: { text: holder[key], ...options }, write }]
 }
 
 function postUnitOf({ role, kind, text, code, language, name, title, data, call, error, step }: Unit): PostUnit {
@@ -175,15 +169,19 @@ async function assemble(
       ]
     }),
   ]
-  const { texts, ...finds } = await checkFields(fields, material, source)
-  for (const [index, field] of fields.entries()) field.text = texts[index] ?? ''
+  const { texts, ...finds } = await checkFields(
+    fields.map(({ field }) => field),
+    material,
+    source,
+  )
+  for (const [index, { write }] of fields.entries()) write(texts[index] ?? '')
   draft.model = units.findLast(({ model }) => model)?.model
   const bodies = attached.map(({ attachment, report, bytes = Buffer.from(report.text ?? '') }) => {
     attachment.size = bytes.length
     return bytes
   })
   const json = JSON.stringify(draft)
-  const parsed = postContent.safeParse(JSON.parse(json))
+  const parsed = compiled(postContent).safeParse(JSON.parse(json))
   if (!parsed.success) throw new VivimError('too-large', 'The redacted text is too long.')
   const digest = digestOf(json, bodies)
   return { content: parsed.data, digest, ...finds, files, bodies }
