@@ -24,6 +24,7 @@ import { createCleanupStack } from './cleanup.ts'
 import { createFeatureContext } from './feature-context.ts'
 import { type Core, features, hostedAccess } from './features.ts'
 import { finishSending } from './finish-sending.ts'
+import { markForegroundCalls } from './foreground-calls.ts'
 import { restrictHostedUsers } from './hosted-access.ts'
 import { migrations } from './migrations.ts'
 import { assertWritable, trackCalls } from './monitoring.ts'
@@ -141,7 +142,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
     const openHttp = () =>
       createHttp({
         sessions: bearerTokens(sessions, tokens),
-        dispatch,
+        dispatch: markForegroundCalls(dispatch),
         accounts,
         clock,
         logger,

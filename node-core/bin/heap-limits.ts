@@ -2,12 +2,14 @@
  * Keeps V8's heap small under load. V8 sizes it for the machine: with 16 GB of memory, a busy node's young generation alone
  * grows to 128 MiB. `--max-semi-space-size` would prevent that, but only on Node's own command line.
  */
+import { flushCompileCache } from 'node:module'
 import { PerformanceObserver } from 'node:perf_hooks'
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8'
 import { collect } from '../util/collect.ts'
+import { foreground } from '../util/foreground.ts'
 
 /** The main thread's young generation stops growing once each of its two halves has this size. */
-const SEMI_SPACE_MIB = 8
+const SEMI_SPACE_MIB = 4
 /** The flags apply to every thread, so other threads start with this size, or with their own limit if that is less. */
 const THREAD_SEMI_SPACE_MIB = 16
 /** A full collection runs when the old generation has grown by this much. V8 would wait for up to 300%. */
@@ -24,9 +26,11 @@ function semiSpaceBytes(): number {
 
 /**
  * Call it on the main thread once the node has started: with changed flags, V8 compiles Node's own modules again instead of
- * using their cache. It does nothing if the user has given Node a size.
+ * using their cache. It changes no flag if the user has given Node a size.
  */
 export function limitHeap(): void {
+  // Node otherwise holds a copy of all compiled code until it exits.
+  flushCompileCache()
   if (/semi[-_]space/.test(`${process.execArgv} ${process.env['NODE_OPTIONS']}`)) return
   setFlagsFromString(`--heap-growing-percent=${OLD_GROWTH_PERCENT}`)
   setFlagsFromString(`--min-semi-space-size=${THREAD_SEMI_SPACE_MIB}`)
@@ -36,7 +40,13 @@ export function limitHeap(): void {
   let mayGrow: boolean | undefined
   let collections = 0
   function adjust(): void {
-    if (++collections === COLLECTIONS_BEFORE_SHRINKING && semiSpaceBytes() > 1.5 * SEMI_SPACE_MIB * 2 ** 20) collect()
+    // Shrinking stalls the thread for 100 ms or more. A backlog ends soon, and the idle collection then does it.
+    if (
+      !foreground.hasBacklog() &&
+      ++collections === COLLECTIONS_BEFORE_SHRINKING &&
+      semiSpaceBytes() > 1.5 * SEMI_SPACE_MIB * 2 ** 20
+    )
+      collect()
     const isSmall = semiSpaceBytes() < 0.75 * SEMI_SPACE_MIB * 2 ** 20
     if (isSmall !== mayGrow) setFlagsFromString(`--semi-space-growth-factor=${isSmall ? 2 : 1}`)
     mayGrow = isSmall

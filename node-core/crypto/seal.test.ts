@@ -1,4 +1,4 @@
-import { createSecretKey, randomBytes } from 'node:crypto'
+import { createHmac, createSecretKey, randomBytes } from 'node:crypto'
 import { MessageChannel, receiveMessageOnPort } from 'node:worker_threads'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
@@ -77,6 +77,16 @@ describe('AES encryption of stored values (AesSealer)', () => {
 })
 
 describe('keyedHash', () => {
+  it('equals HMAC-SHA256 for texts of every length, with characters of every width', () => {
+    const hash = keyedHash(first)
+    for (const character of ['a', 'é', '語', '🌱', '\ud800'])
+      for (let length = 300; length >= 0; length--) {
+        const text = character.repeat(length)
+        const expected = createHmac('sha256', first).update(`tag\0${text}`).digest('hex')
+        expect(Buffer.from(hash('tag', text)).toString('hex')).toBe(expected.slice(0, 32))
+      }
+  })
+
   it('returns a different 16-byte hash when the key, the text or the text’s category (such as “tag”) changes', () => {
     const hash = keyedHash(first)
     expect(hash('tag', 'garden')).toHaveLength(16)

@@ -1,7 +1,8 @@
 /** Small encrypted values, padded so that their length does not reveal equal or similar content. */
-import { decode } from '@ipld/dag-cbor'
+
 import type { AccountKeys } from '../ports/sealer.ts'
 import { encode } from './encoding/dag-cbor.ts'
+import { decode } from './encoding/dag-cbor-read.ts'
 
 /** Cells are padded to a multiple of this many bytes. */
 const CELL = 128

@@ -19,7 +19,12 @@ interface Options<V> {
 interface Slot<V> {
   account: number
   loaded: number
-  value: Promise<V>
+  value: V
+}
+/** A value that is being loaded, and its place among those that are loaded with it. */
+interface Pending<V> {
+  values: Promise<V[]>
+  index: number
 }
 
 /** Loading can start background work, such as refreshing a profile, so a value that is in use is loaded again after this. */
@@ -36,47 +41,56 @@ export function createAccountCache<V>({ clock, bytes, sizeOf }: Options<V>): Acc
       if (ids?.delete(id) && ids.size === 0) idsOf.delete(account)
     },
   })
+  const pending = new Map<string, Pending<V>>()
 
-  function put(id: string, slot: Slot<V>, size: number): void {
-    slots.set(id, slot, { size: SLOT_BYTES + id.length + size })
-    if (slots.has(id)) idsOf.set(slot.account, (idsOf.get(slot.account) ?? new Set<string>()).add(id))
+  async function keepWhenLoaded(account: number, keys: string[], values: Promise<V[]>, loaded: number): Promise<void> {
+    const ids = keys.map((key) => `${account} ${key}`)
+    ids.forEach((id, index) => void pending.set(id, { values, index }))
+    // The callers get the error.
+    const found = await values.catch(() => undefined)
+    ids.forEach((id, index) => {
+      if (pending.get(id)?.values !== values) return
+      pending.delete(id)
+      if (!found) return
+      const value = found[index] as V
+      slots.set(id, { account, loaded, value }, { size: SLOT_BYTES + id.length + sizeOf(value) })
+      if (slots.has(id)) idsOf.set(account, (idsOf.get(account) ?? new Set<string>()).add(id))
+    })
   }
-  function find(account: number, key: string, now: number): Promise<V> | undefined {
-    const slot = slots.get(`${account} ${key}`)
-    return slot && slot.loaded <= now && now < slot.loaded + MAX_AGE_MS ? slot.value : undefined
-  }
-  function keep(account: number, key: string, loaded: number, value: Promise<V>): Promise<V> {
-    const id = `${account} ${key}`
-    const slot = { account, loaded, value }
-    put(id, slot, 0)
-    value.then(
-      (result) => slots.peek(id) === slot && put(id, { ...slot }, sizeOf(result)),
-      () => slots.peek(id) === slot && slots.delete(id),
-    )
-    return value
+
+  const getMany: AccountCache<V>['getMany'] = async (account, keys, load) => {
+    const now = clock.now()
+    const found = new Map<string, V>()
+    const waits: Promise<unknown>[] = []
+    const missing: string[] = []
+    for (const key of new Set(keys)) {
+      const id = `${account} ${key}`
+      const [slot, loading] = [slots.get(id), pending.get(id)]
+      if (slot && slot.loaded <= now && now < slot.loaded + MAX_AGE_MS) found.set(key, slot.value)
+      else if (loading) waits.push(loading.values.then((values) => found.set(key, values[loading.index] as V)))
+      else missing.push(key)
+    }
+    if (missing.length > 0) {
+      const loading = load(missing)
+      waits.push(
+        keepWhenLoaded(account, missing, loading, now),
+        loading.then((values) => missing.forEach((key, n) => void found.set(key, values[n] as V))),
+      )
+    }
+    if (waits.length > 0) await Promise.all(waits)
+    return keys.map((key) => found.get(key) as V)
   }
 
   return {
-    get(account, key, load) {
-      const now = clock.now()
-      return find(account, key, now) ?? keep(account, key, now, load())
+    getMany,
+    get: async (account, key, load) => (await getMany(account, [key], async () => [await load()]))[0] as V,
+    delete(account, key) {
+      slots.delete(`${account} ${key}`)
+      pending.delete(`${account} ${key}`)
     },
-    async getMany(account, keys, load) {
-      const now = clock.now()
-      const values = new Map(keys.map((key) => [key, find(account, key, now)]))
-      const missing = [...values.keys()].filter((key) => !values.get(key))
-      if (missing.length > 0) {
-        const loading = load(missing)
-        for (const [n, key] of missing.entries()) {
-          const value = loading.then((loaded) => loaded[n] as V)
-          values.set(key, keep(account, key, now, value))
-        }
-      }
-      return await Promise.all(keys.map((key) => values.get(key) as Promise<V>))
-    },
-    delete: (account, key) => void slots.delete(`${account} ${key}`),
     clear(account) {
       for (const id of idsOf.get(account) ?? []) slots.delete(id)
+      for (const id of pending.keys()) if (id.startsWith(`${account} `)) pending.delete(id)
     },
   }
 }

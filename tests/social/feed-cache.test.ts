@@ -175,6 +175,8 @@ describe('a node that follows Fediverse accounts', async () => {
       await node.call('feed.save', { id: posts[0]?.id ?? '' })
       await postOwn()
     }
+    // The first page also finds out which collections are empty.
+    await feedIds(node)
     for (const filter of [{}, { tag: 'tea' }]) {
       const counts: number[] = []
       for (const limit of [2, 24]) {
@@ -203,8 +205,8 @@ describe('a node that follows Fediverse accounts', async () => {
     await feedIds(node)
     await receive(node, actor(0), likeMessage, { post: refOf(posts[0] as StoredPost), active: true })
     const counting = (await queriesOf(node, () => feedIds(node))).filter((sql) => sql.includes('grouped = v.name'))
-    // A post has three counts, padded to four, in each of the two tiers.
-    expect(counting.map((sql) => sql.match(/\(\d+, \?\)/g)?.length)).toEqual([4, 4])
+    // A post has three counts, padded to four, in the one tier that has any response.
+    expect(counting.map((sql) => sql.match(/\(\d+, \?\)/g)?.length)).toEqual([4])
   })
 
   it('returns the same feed pages from its cache as from the database, after any sequence of changes', async () => {

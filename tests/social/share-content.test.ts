@@ -165,6 +165,9 @@ it('can redact more words from a share after its source conversation was edited 
 it('lists the active shares of a conversation, also after the conversation is deleted', async () => {
   const [live, revoked] = [await publish(ada, 'A', { link: true }, { items }), await publish(ada, 'B', { link: true }, { items })]
   await publish(ada, 'Unrelated', { link: true })
+  // Newer shares push these two off the first page that the search reads.
+  await Promise.all(Array.from({ length: 50 }, () => ada.call('shares.create', { comment: 'Draft', draft: true })))
+  expect((await ada.call('shares.of-conversations', { conversations: items })).items.map(({ id }) => id)).toEqual([revoked, live])
   await ada.call('shares.revoke', { share: revoked })
   await ada.call('conversations.delete', { conversation: items[0] as ConversationId })
   expect((await ada.call('shares.of-conversations', { conversations: items })).items.map(({ id }) => id)).toEqual([live])

@@ -26,6 +26,9 @@ const STOP_TIMEOUT_MS = 10_000
 const NEGOTIATION_TIMEOUT_MS = 10_000
 const LIMITED_OPEN_MS = 15_000
 
+/** No event tells of a new network interface. */
+const ADDRESSES_KEPT_MS = 1000
+
 export async function startPeer(options: PeerOptions): Promise<Peer> {
   const memory = await loadPeerMemory(options.knownPeers)
   const policy = createAddressPolicy(options)
@@ -78,8 +81,20 @@ export async function startPeer(options: PeerOptions): Promise<Peer> {
     using _listener = addAbortListener(signal, () => aborted.reject(new VivimError('peer-unreachable')))
     return await Promise.race([dialer.connect(target), aborted.promise])
   }
-  const addresses = (): string[] => stack.getMultiaddrs().map(String)
   const on = { signal: stopped }
+
+  // Every signed message needs the addresses, and libp2p asks the system for its interfaces once for each listener.
+  let known: { addresses: string[]; until: number } | undefined
+  function addresses(): string[] {
+    if (!known || known.until < performance.now())
+      known = { addresses: stack.getMultiaddrs().map(String), until: performance.now() + ADDRESSES_KEPT_MS }
+    return [...known.addresses]
+  }
+  function forgetAddresses(): void {
+    known = undefined
+  }
+  for (const event of ['transport:listening', 'transport:close', 'connection:close'] as const)
+    stack.addEventListener(event, forgetAddresses, on)
 
   async function openStream(target: PeerTarget, protocol: string, signal: AbortSignal) {
     for (const deadline = performance.now() + LIMITED_OPEN_MS; ; ) {
@@ -110,6 +125,7 @@ export async function startPeer(options: PeerOptions): Promise<Peer> {
       )
     }
     const cause = await listening.catch((error: unknown) => error)
+    forgetAddresses()
     if (!holds(slot)) throw new VivimError('forbidden', 'The relay gave no reservation.', { cause })
   }
   const holds = (slot: string): boolean => Boolean(relayListeners.get(slot)?.getAddrs().length)
@@ -133,6 +149,7 @@ export async function startPeer(options: PeerOptions): Promise<Peer> {
 
   const addressListeners: (() => void)[] = []
   const addressesChanged = (): void => {
+    forgetAddresses()
     for (const listener of addressListeners) listener()
   }
   stack.addEventListener('self:peer:update', addressesChanged, on)

@@ -46,6 +46,8 @@ export interface Cache<T> {
   scan(account: Did, options: ListOptions): Promise<ListedPage<T>>
   count(account: Did, options?: { group?: string; after?: number }): Promise<number>
   countMany(account: Did, groups: readonly string[]): Promise<number[]>
+  /** Cheaper than looking up many keys, each of which must be hashed. */
+  isEmpty(account: Did): Promise<boolean>
   /** Calls `listener` after each change, evictions included, before the call that made it returns. */
   onChange(listener: ChangeListener<T>): void
   /** Applies the limits now. */
@@ -188,6 +190,10 @@ export function createCache<T>(
       const id = idOf(account)
       const names = groups.map((group) => groupOf(id, group))
       return (await selectEach<{ count: number }>(reader, id, names, groupCount)).map(({ count }) => count)
+    },
+    async isEmpty(account) {
+      const [from, parameters] = scope(idOf(account), undefined)
+      return !(await reader.get(`SELECT sort FROM ${from} ORDER BY sort LIMIT 1`, parameters))
     },
     async count(account, { group, after = -1 } = {}) {
       const [from, parameters] = scope(idOf(account), group)

@@ -7,6 +7,7 @@ import { decodeChunk, openChunk } from '../../log/encoding/chunk.ts'
 import type { AccountKeys } from '../../ports/sealer.ts'
 import type { Reader, Value } from '../../ports/storage.ts'
 import { compiled } from '../../util/compiled.ts'
+import { mapInSteps } from '../../util/in-steps.ts'
 import { selectEach } from '../../util/select-each.ts'
 import { type Collection, groupName, recordName } from './collection.ts'
 
@@ -55,6 +56,9 @@ export interface RecordSource {
   account: number
   keys(): AccountKeys
 }
+
+/** Decrypting this many takes a few milliseconds. */
+const ROWS_PER_STEP = 50
 
 interface VersionRow {
   digest: Uint8Array
@@ -159,7 +163,10 @@ export function recordReader(source: RecordSource): RecordReader {
       return (await selectEach<{ count: number }>(reader, account, names, groupCount)).map(({ count }) => count)
     },
     get,
-    all: async (collection, group) => (await list(collection, { group, limit: 2 ** 30 })).items,
+    async all(collection, group) {
+      const { rows } = await scan(collection, { group, limit: 2 ** 30 })
+      return await mapInSteps(rows, ROWS_PER_STEP, (some) => openPage({ rows: some, more: false }).items)
+    },
     async count(collection, group) {
       const [where, parameters] = scope(collection.name, group)
       const sql = `SELECT count(*) AS count FROM record r WHERE ${where} AND ${inSortRange} AND ${isLastWriter}`

@@ -36,6 +36,8 @@ interface UpdateOptions {
 export interface Records extends RecordReader, Memo {
   /** Call this before acting on the absence of a record, such as a block. Error: `unavailable` during a rebuild. */
   assertIndexed(): Promise<void>
+  /** Remembered until the collection changes, so it is cheaper than looking up keys. */
+  isEmpty<T>(collection: Collection<T>): Promise<boolean>
   /**
    * Runs `work`, then commits its writes in one transaction. Nothing is written if it throws. An account's updates run
    * one at a time, so `work` must not wait for the network. Calling `update` inside it fails: pass the batch on instead.
@@ -62,6 +64,7 @@ export function createRecords(deps: RecordsDeps): Records {
   const committed = recordReader(deps)
   const inTurn = createLocks()
   const commits = createCommits((changes, queries) => deps.append(deps.account, changes, undefined, queries))
+  const memo = createMemo()
   let queued = 0
 
   async function run<Result>(work: (batch: RecordBatch) => Result | Promise<Result>, isShared: boolean): Promise<Result> {
@@ -122,7 +125,9 @@ export function createRecords(deps: RecordsDeps): Records {
   return {
     ...committed,
     assertIndexed: () => assertIndexed(deps),
-    ...createMemo(),
+    ...memo,
+    isEmpty: (collection) =>
+      memo.cached([collection], '\0empty', async () => (await committed.scan(collection, { limit: 1 })).rows.length === 0),
     update(work, { subject } = {}) {
       const outer = currentUpdate.getStore()
       if (outer?.active && outer.account === deps.account)

@@ -16,6 +16,7 @@ function matches(text: string, pattern: RegExp): string[] {
 }
 
 /** Lower case, without the #. Code, URL fragments and plain numbers are not hashtags. */
-export const hashtagsIn = (text: string): string[] => matches(text, hashtag).filter((tag) => /\p{L}/u.test(tag))
+export const hashtagsIn = (text: string): string[] =>
+  text.includes('#') ? matches(text, hashtag).filter((tag) => /\p{L}/u.test(tag)) : []
 /** `name` or `name@host`, in lower case. */
-export const mentionsIn = (text: string): string[] => matches(text, mention)
+export const mentionsIn = (text: string): string[] => (text.includes('@') ? matches(text, mention) : [])

@@ -152,12 +152,13 @@ export function createHolders(reader: Reader, keysOf: KeysOf): (account: number)
   return async (account) => {
     const sql = 'SELECT count(*) AS runs, max(finished) AS latest FROM import WHERE account = ? AND state = ?'
     const row = await reader.get<{ runs: number; latest: number | null }>(sql, [account, importStates.indexOf('done')])
-    const version = `${row?.runs} ${row?.latest}`
+    if (!row?.runs) return []
+    const version = `${row.runs} ${row.latest}`
     const cached = known.get(account)
     if (cached?.version === version) return cached.holders
     const records = await importsIn(reader, account, keysOf(account), ['done'])
     const holders = [...new Set(records.flatMap(({ report }) => report?.holder ?? []))]
-    if (records.length > 0) known.set(account, { version, holders })
+    known.set(account, { version, holders })
     return holders
   }
 }

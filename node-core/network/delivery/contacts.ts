@@ -50,8 +50,9 @@ export function createContacts(
   const { reader, writer, clock } = context
   const locked = createLocks()
   const unsaved = new Map<Did, Set<Did>>()
-  /** Part of the name under which cards are remembered, so that a new row outdates them. */
-  let rowsWritten = 0
+  /** Part of the name under which cards are remembered. A new row outdates those whose DIDs end in the same two characters. */
+  const rowsWritten = new Map<string, number>()
+  const versionOf = (who: Did): number => rowsWritten.get(who.slice(-2)) ?? 0
 
   function rowOf(account: Did, who: Did) {
     const { id } = context.accountOf(account)
@@ -70,7 +71,7 @@ export function createContacts(
     return { cached, saved: record && fromStored(record) }
   }
   const stored = (account: Did, who: Did) =>
-    context.records(account).cached([savedCards], `${who} ${rowsWritten}`, () => load(account, who))
+    context.records(account).cached([savedCards], `${who} ${versionOf(who)}`, () => load(account, who))
 
   async function read(account: Did, who: Did): Promise<{ best: Card | undefined; saved: Card | undefined }> {
     const { cached, saved } = await stored(account, who)
@@ -138,7 +139,7 @@ export function createContacts(
             parameters: [id, name, clock.now(), sealer.seal(associatedData, toCbor(toStored(best)))],
           },
         ])
-        rowsWritten++
+        rowsWritten.set(card.account.slice(-2), versionOf(card.account) + 1)
         grew(account, 1)
         // Delayed, so that a contact who keeps changing its card cannot flood the log.
         if (saved) tasks.later(`contact ${account} ${card.account}`, SAVE_DELAY_MS, () => saveChanged(account, card.account))
@@ -150,13 +151,14 @@ export function createContacts(
       const cards: Contact[] = []
       for (const who of await savedIds(account)) {
         const card = await get(account, who)
-        if (card && cards.push(card) % 64 === 0) await setImmediate()
+        if (card && cards.push(card) % 16 === 0) await setImmediate()
       }
       return cards
     },
   }
 
   async function savedIds(account: Did): Promise<ActorId[]> {
-    return (await context.records(account).all(savedCards)).map(({ key }) => key)
+    const { cached, all } = context.records(account)
+    return [...(await cached([savedCards], 'ids', async () => (await all(savedCards)).map(({ key }) => key)))]
   }
 }

@@ -8,6 +8,7 @@ import type { Scheduler } from '../../base/scheduler.ts'
 import { backoff } from '../../contract/backoff.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import { MailError, type MailInbox } from '../../ports/mail.ts'
+import { foreground } from '../../util/foreground.ts'
 import { entryLimit } from '../../util/lru-limit.ts'
 import {
   bouncedIn,
@@ -24,7 +25,8 @@ import type { Link } from './link.ts'
 import { HOUR } from './state.ts'
 
 const MAILS_PER_LISTING = 20_000
-const MAILS_PER_COMMAND = 200
+/** The answer to one command is parsed without a pause. */
+const MAILS_PER_COMMAND = 50
 /** Per mailbox. Further mail from strangers is deleted unread, and further mail from contacts is listed later. */
 const MAX_WAITING = { strangers: 2000, all: 20_000 }
 /** With fewer mails than this waiting, it does not matter who goes first. */
@@ -179,7 +181,10 @@ export function createCollector({ clock, failed }: ContextWith<'clock' | 'failed
       } else mail.due = clock.monotonic() + backoff(RETRY_DELAYS, ++mail.attempts)
     }
     try {
-      for (const one of first) if (!tasks.signal.aborted) await handle(one, true)
+      for (const [at, one] of first.entries()) {
+        if (first.length - at > FEW && !tasks.signal.aborted) await foreground.giveWay(clock)
+        if (!tasks.signal.aborted) await handle(one, true)
+      }
       const deadline = clock.monotonic() + STRANGERS_TURN_MS
       for (const one of last) if (!tasks.signal.aborted && clock.monotonic() <= deadline) await handle(one, false)
     } finally {

@@ -8,6 +8,7 @@ import type { Did } from '../../contract/ids.ts'
 import { operatorPage } from '../../contract/mail.ts'
 import { failureOf, MailError, type MailNetwork } from '../../ports/mail.ts'
 import { hexOf } from '../../util/bytes.ts'
+import { MAX_BACKLOG_DELAY_MS } from '../../util/foreground.ts'
 import type { TransportHost } from '../delivery/index.ts'
 import { createCollector } from './collector.ts'
 import type { bouncedIn, Item } from './format.ts'
@@ -21,7 +22,7 @@ const SAVE_NOTES_MS = 1000
 const PROBE_TIMEOUT_MS = 30_000
 /** How long stopping waits for the last upload. What is left stays in the spool. */
 const LAST_UPLOAD_MS = 4000
-const COLLECT_TIMEOUT_MS = 60_000
+const COLLECT_TIMEOUT_MS = 60_000 + MAX_BACKLOG_DELAY_MS
 /** Senders mail to both relays, so a slow one is not waited for long. */
 const SECOND_RELAY_MS = 3000
 const BOUNCES = { count: 20, age: 7 * DAY }

@@ -4,8 +4,10 @@ import type { ContextWith } from '../../base/feature.ts'
 import type { Listed } from '../../base/records/index.ts'
 import type { Did } from '../../contract/ids.ts'
 import { createAccountCache } from '../../util/account-cache.ts'
+import { mapInSteps } from '../../util/in-steps.ts'
 
 const CACHE_BYTES = 3_000_000
+const ROWS_PER_STEP = 30
 
 export interface Decrypted<T> {
   open(account: Did, rows: readonly Listed<T>[]): Promise<(T | undefined)[]>
@@ -30,7 +32,9 @@ export function createDecrypted<T>({
     open(account, rows) {
       const keys = rows.map(({ cursor, version }) => cursor + version)
       const byKey = new Map(keys.map((key, n) => [key, rows[n]]))
-      return cache.getMany(accountOf(account).id, keys, async (missing) => missing.map((key) => byKey.get(key)?.open()))
+      return cache.getMany(accountOf(account).id, keys, (missing) =>
+        mapInSteps(missing, ROWS_PER_STEP, (some) => some.map((key) => byKey.get(key)?.open())),
+      )
     },
     forget: (account) => cache.clear(accountOf(account).id),
   }

@@ -49,6 +49,9 @@ export const loggedResponses = defineCollection({
 export const reactionId = (kind: ReactionKind, post: string, author: string): string => `${kind} ${post} ${author}`
 export const isReply = (stored: Response | undefined): stored is StoredReply => stored?.body !== undefined
 
+export const unlessEmpty = async <T>(isEmpty: Promise<boolean>, read: () => Promise<T[]>): Promise<T[]> =>
+  (await isEmpty) ? [] : await read()
+
 export type Responses = ReturnType<typeof createResponses>
 
 export function createResponses(context: ContextWith<'clock' | 'records' | 'storage'>, people: People) {
@@ -75,13 +78,13 @@ export function createResponses(context: ContextWith<'clock' | 'records' | 'stor
     (await records(account).count(loggedResponses, `${post} ${kind}`)) +
     (await cache.count(account, { group: `${post} ${kind}` }))
 
-  /** Loads the responses shown on each post's card, in at most four queries. */
+  /** Loads the responses shown on each post's card, in a fixed number of queries. */
   async function countsOf(account: Did, posts: readonly string[]): Promise<ResponseCounts[]> {
     const groups = posts.flatMap((post) => [`${post} reply`, `${post} like`, `${post} reshare`])
     const [logged, cached, reported] = await Promise.all([
-      records(account).countMany(loggedResponses, groups),
-      cache.countMany(account, groups),
-      totals.getMany(account, posts),
+      unlessEmpty(records(account).isEmpty(loggedResponses), () => records(account).countMany(loggedResponses, groups)),
+      unlessEmpty(cache.isEmpty(account), () => cache.countMany(account, groups)),
+      unlessEmpty(totals.isEmpty(account), () => totals.getMany(account, posts)),
     ])
     // The account's own reactions are always in the log, so they are looked for only where it has some.
     const ownIds = posts.flatMap((post, n) => [

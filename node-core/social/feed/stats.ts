@@ -2,7 +2,7 @@
 import type { ConversationId, Did } from '../../contract/ids.ts'
 import { createAccountCache } from '../../util/account-cache.ts'
 import type { FeedDeps } from './deps.ts'
-import { loggedResponses, postOfGroup, type ResponseCounts } from './responses.ts'
+import { loggedResponses, postOfGroup, type ResponseCounts, unlessEmpty } from './responses.ts'
 import { savedPosts } from './save.ts'
 
 export interface PostStats extends ResponseCounts {
@@ -13,7 +13,7 @@ export interface PostStats extends ResponseCounts {
 /** About 4,000 posts. */
 const CACHE_BYTES = 2_000_000
 
-/** Returns a function that gives the stats of posts in order, with at most five queries. */
+/** Returns a function that gives the stats of posts in order, with a fixed number of queries. */
 export function createStats({ context, responses }: FeedDeps): (account: Did, ids: readonly string[]) => Promise<PostStats[]> {
   const cache = createAccountCache<PostStats>({ clock: context.clock, bytes: CACHE_BYTES, sizeOf: () => 150 })
   /** A deleted response does not name its post. */
@@ -30,9 +30,10 @@ export function createStats({ context, responses }: FeedDeps): (account: Did, id
   responses.onCached(outdate)
 
   async function load(account: Did, ids: readonly string[]): Promise<PostStats[]> {
+    const records = context.records(account)
     const [counts, saved] = await Promise.all([
       responses.countsOf(account, ids),
-      context.records(account).getMany(savedPosts, ids),
+      unlessEmpty(records.isEmpty(savedPosts), () => records.getMany(savedPosts, ids)),
     ])
     return counts.map((counted, n) => ({ ...counted, saved: saved[n] }))
   }

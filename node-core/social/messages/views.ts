@@ -5,6 +5,7 @@ import type { Cursor, Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import type { Person } from '../../contract/social/person.ts'
 import { RETRY_FOR_MS, type RecipientState } from '../../network/delivery/index.ts'
+import { mapInSteps } from '../../util/in-steps.ts'
 import { DELIVERED, deliveryStateOf, WAITING } from '../people/index.ts'
 import { excerptOf } from './changes.ts'
 import {
@@ -26,6 +27,7 @@ import type { History } from './history.ts'
 import type { Live } from './live.ts'
 
 const PREVIEW_LENGTH = 200
+const CHATS_PER_STEP = 8
 
 export type Views = ReturnType<typeof createViews>
 
@@ -137,11 +139,11 @@ export function createViews({ context: { records, clock }, people, delivery }: M
         return { items, next: all.length > start + limit ? (String(start + limit) as Cursor) : null }
       }
       const { items, next } = await records(account).list(activityRecords, { cursor, limit })
-      const found = await Promise.all(items.map(({ key }) => history.chat(account, key)))
-      return {
-        items: await Promise.all(found.flatMap((chat) => (chat ? chatView(account, chat) : []))),
-        next: next as Cursor | null,
-      }
+      const views = await mapInSteps(items, CHATS_PER_STEP, async (some) => {
+        const found = await Promise.all(some.map(({ key }) => history.chat(account, key)))
+        return await Promise.all(found.flatMap((chat) => (chat ? chatView(account, chat) : [])))
+      })
+      return { items: views, next: next as Cursor | null }
     },
     'chats.unread': async (_, { account }) => ({
       messages: await records(account).count(unreadRecords),

@@ -5,6 +5,7 @@ import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import { type notifications, type RefreshTopic, refreshTopic } from '../../contract/api/social/notifications.ts'
 import type { Did } from '../../contract/ids.ts'
+import { foreground } from '../../util/foreground.ts'
 import { createLocks } from '../../util/lock.ts'
 import { publishRefresh } from './refresh.ts'
 import type { Notice, Notifications, Senders } from './types.ts'
@@ -13,6 +14,8 @@ const MAX_NOTIFICATIONS = 2000
 const MAX_TEXT_LENGTH = 200
 /** Changes within this many milliseconds share one event. */
 const COALESCE_MS = 250
+/** Each event makes the page load its lists again, which is wasted while hundreds of messages are still to come. */
+const BACKLOG_COALESCE_MS = 2000
 
 const idOf = ({ kind, from, subject, key }: Notice): string =>
   hash('sha256', JSON.stringify([kind, from, subject, key])).slice(0, 32)
@@ -75,7 +78,7 @@ export function createNotifications(
       position = end
       pending.clear()
       if (topics.length > 0) yield { event: 'changed' as const, data: { unread: await unread(account), topics } }
-      await new Promise<void>((resolve) => context.after(COALESCE_MS, resolve))
+      await new Promise<void>((resolve) => context.after(foreground.hasBacklog() ? BACKLOG_COALESCE_MS : COALESCE_MS, resolve))
     }
   }
 

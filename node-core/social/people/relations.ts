@@ -6,6 +6,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import { isDid } from '../../network/delivery/index.ts'
+import { mapInSteps } from '../../util/in-steps.ts'
 import { blocked, followers, following, muted, trusted } from './collections.ts'
 import type { PeopleDeps } from './deps.ts'
 import type { Directory } from './directory.ts'
@@ -15,28 +16,40 @@ import { requireProfile } from './profile.ts'
 import type { Requests } from './requests.ts'
 import { personOf } from './rules.ts'
 
+const PEOPLE_PER_STEP = 16
+
 export function relationHandlers(
   { context: { records }, delivery, notifications, reconcile }: PeopleDeps,
   directory: Directory,
   follows: Follows,
   requests: Requests,
 ) {
-  async function details(account: Did, id: string): Promise<PersonDetails> {
-    const profile = await directory.profile(account, id)
-    const { get } = records(account)
-    return {
-      ...personOf(id, profile),
-      bio: profile?.bio ?? '',
-      url: profile?.url ?? null,
-      vivim: isDid(id),
-      self: id === account,
-      following: (await get(following, id))?.state ?? 'none',
-      follower: (await get(followers, id)) ? 'accepted' : (await follows.isWaiting(account, id)) ? 'pending' : 'none',
-      muted: (await get(muted, id)) ?? false,
-      blocked: (await get(blocked, id)) ?? false,
-      lastHeard: (await delivery.lastHeard(account, id)) ?? null,
+  async function detailsOfAll(account: Did, ids: readonly string[]): Promise<PersonDetails[]> {
+    const { getMany } = records(account)
+    const [followed, followedBy, mutes, blocks] = await Promise.all([
+      getMany(following, ids),
+      getMany(followers, ids),
+      getMany(muted, ids),
+      getMany(blocked, ids),
+    ])
+    async function one(id: string, n: number): Promise<PersonDetails> {
+      const profile = await directory.profile(account, id)
+      return {
+        ...personOf(id, profile),
+        bio: profile?.bio ?? '',
+        url: profile?.url ?? null,
+        vivim: isDid(id),
+        self: id === account,
+        following: followed[n]?.state ?? 'none',
+        follower: followedBy[n] ? 'accepted' : (await follows.isWaiting(account, id)) ? 'pending' : 'none',
+        muted: mutes[n] ?? false,
+        blocked: blocks[n] ?? false,
+        lastHeard: (await delivery.lastHeard(account, id)) ?? null,
+      }
     }
+    return await Promise.all(ids.map(one))
   }
+  const details = async (account: Did, id: string) => (await detailsOfAll(account, [id]))[0] as PersonDetails
 
   const change =
     (apply: (batch: RecordBatch, account: Did, id: string) => void | Promise<void>, find = directory.other) =>
@@ -53,7 +66,8 @@ export function relationHandlers(
   return {
     async 'people.list'({ relation, ...page }, { account }) {
       const { items, next } = await records(account).list<unknown>({ following, followers, muted, blocked }[relation], page)
-      return { items: await Promise.all(items.map(({ key }) => details(account, key))), next: next as Cursor | null }
+      const ids = items.map(({ key }) => key)
+      return { items: await mapInSteps(ids, PEOPLE_PER_STEP, (some) => detailsOfAll(account, some)), next: next as Cursor | null }
     },
     'people.get': ({ person }, { account }) => details(account, person),
     async 'people.lookup'({ who }, { account }) {

@@ -1,5 +1,6 @@
 /** Reads and writes the index rows of one source in one tier: the log or the cache. */
 
+import { setImmediate } from 'node:timers/promises'
 import { openCached } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import { type Entry, loadRecord } from '../../base/records/index.ts'
@@ -15,7 +16,8 @@ const MAX_TEXT = 500_000
 const ROWS_PER_STEP = 100
 /** Ends a step early, so that long posts do not hold up the main thread. */
 const TEXT_PER_STEP = 200_000
-const ROWS_PER_LOAD = 500
+const ROWS_PER_LOAD = 150
+const ROWS_BETWEEN_PAUSES = 20
 
 type RowKey = number | Uint8Array
 export interface Indexed {
@@ -80,7 +82,7 @@ export function createIndexPart(context: ContextWith<'storage'>, source: SearchS
     let handled = 0
     for (const row of rows) {
       if (length > TEXT_PER_STEP) break
-      handled++
+      if (++handled % ROWS_BETWEEN_PAUSES === 0) await setImmediate()
       const entry = await entryOf(account, row)
       const document = entry && (await source.document(account, entry))
       if (onlyComplete && document?.partial) continue

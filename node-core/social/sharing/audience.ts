@@ -5,6 +5,7 @@ import type { Did } from '../../contract/ids.ts'
 import { defaultPermissions, type Policy, rolePermissions } from '../../contract/social/policy.ts'
 import { type PostContent, textOf } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
+import { foreground } from '../../util/foreground.ts'
 import { resolveVivimAccount } from '../circles/index.ts'
 import { mentionAddress } from '../redaction/index.ts'
 import { mayShareTo } from './access.ts'
@@ -72,9 +73,11 @@ export async function awaitMemberChanges(
   const rosters = await Promise.all(policy.circles.map((id) => circles.roster(account, id)))
   const members = rosters.flatMap((roster) => [...(roster?.members ?? [])])
   if (!members.some(([id, { role }]) => id !== account && rolePermissions[role].includes('remove'))) return
-  const timeout = Promise.withResolvers<void>()
-  const cancel = context.after(MAILBOX_WAIT_MS, timeout.resolve)
-  await Promise.race([delivery.repair.collected(account), timeout.promise]).finally(cancel)
+  await foreground.awaitBacklog(async (delayMs) => {
+    const timeout = Promise.withResolvers<void>()
+    const cancel = context.after(MAILBOX_WAIT_MS + delayMs, timeout.resolve)
+    await Promise.race([delivery.repair.collected(account), timeout.promise]).finally(cancel)
+  })
 }
 
 /** The epoch number for each circle, new ones checked against the author's role. Errors: `not-found`, `forbidden`. */

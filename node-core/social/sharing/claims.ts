@@ -1,12 +1,13 @@
 /** Signs what an author says about a post, and notes such claims for reconciliation. */
 
 import { hash } from 'node:crypto'
-import { decode, encode } from '@ipld/dag-cbor'
+import { decode } from '@ipld/dag-cbor'
 import type { z } from 'zod'
 import { encodable } from '../../base/records/index.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
+import { encode } from '../../log/encoding/dag-cbor.ts'
 import { compiled } from '../../util/compiled.ts'
 import { circleScope } from '../circles/index.ts'
 import { type Item, pairScope } from '../reconcile/index.ts'

@@ -12,6 +12,7 @@ import { type PostContent, textOf } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { type Access, loadAccess, stateOf, viewerOf } from './access.ts'
 import { findStakeholders } from './audience.ts'
+import { sharesOf } from './by-conversation.ts'
 import { clip } from './content/excerpt.ts'
 import { notUnderstoodIn } from './content/not-understood.ts'
 import type { AccountCall } from './content/select.ts'
@@ -110,11 +111,11 @@ export function shareHandlers(
       return { content, digest, ...finds, files, omitted, parts, steps, privateQuote, stakeholders, notUnderstood }
     },
     async 'shares.of-conversations'({ conversations }, { account }) {
-      const wanted = new Set<string>(conversations)
       const items: Share[] = []
-      for (const { key, value } of await deps.context.records(account).all(shares))
-        if (value.snapshot?.source.items?.some((item) => wanted.has(item.slice(0, 26))))
-          items.push(await viewOf(await find(account, key)))
+      for (const id of await sharesOf(deps.context.records(account), conversations)) {
+        const access = await loadAccess(deps, account, id)
+        if (access) items.push(await viewOf(access))
+      }
       return { items: items.filter(({ state }) => ['active', 'pending', 'scheduled'].includes(state)), next: null }
     },
     async 'shares.of-circle'({ circle }, { account }) {

@@ -1,9 +1,11 @@
 /** The names that redaction looks for without any context: the user's own, and those of the people whom they follow. */
 import type { Did } from '../../contract/ids.ts'
+import { mapInSteps } from '../../util/in-steps.ts'
 import type { KnownNames } from '../redaction/index.ts'
 import type { SharingDeps } from './deps.ts'
 
 const MAX_CONTACTS = 1000
+const CONTACTS_PER_STEP = 64
 
 /** Of an email address, only a local part such as `anna.weber` is taken for a name. */
 const nameIn = (value: string): string[] =>
@@ -16,11 +18,11 @@ export async function knownNames({ people, identityOf }: SharingDeps, account: D
     people.following(account),
   ])
   const ids = following.slice(0, MAX_CONTACTS)
-  const personOf = await people.persons(account, ids)
+  const contacts = await mapInSteps(ids, CONTACTS_PER_STEP, async (some) => some.map(await people.persons(account, some)))
   return {
     login,
     own: [...(profile ? [profile.name] : []), ...names, ...(profile ? [profile.handle] : [])].flatMap(nameIn),
     // Someone whose profile has not arrived is named after their id.
-    contacts: ids.map((id) => personOf(id).name).filter((name) => !/[:@/]/.test(name)),
+    contacts: contacts.map(({ name }) => name).filter((name) => !/[:@/]/.test(name)),
   }
 }

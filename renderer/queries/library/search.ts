@@ -33,9 +33,11 @@ export function useHits(input: SearchInput, limit: number) {
 }
 
 /** A search box's `onFocus`, which prepares the node for a search. A failure is left for the user's own search to report. */
-export function useWarmUpSearch(): () => void {
+export function useWarmUpSearch(scope: 'all' | 'library' = 'all'): () => void {
   const { call } = useClient()
-  return () => void call(find, warmUpSearch).catch(() => undefined)
+  // No post is that old, so the node only loads their words.
+  const inputs = scope === 'all' ? [warmUpSearch, { ...warmUpSearch, in: 'social', to: 1 } as const] : [warmUpSearch]
+  return () => void Promise.allSettled(inputs.map((input) => call(find, input)))
 }
 
 /** The number of matches. */

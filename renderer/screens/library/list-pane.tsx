@@ -48,7 +48,7 @@ export function ListPane(props: { open: ConversationId | undefined; beside: bool
   const input = useMemo(() => filterInput(filters, now), [filters, now])
   const list = useConversations(input, order, () => handle.current?.visible() ?? 0)
   const byTitle = asked !== ''
-  const warmUp = useWarmUpSearch()
+  const warmUp = useWarmUpSearch('library')
   const hits = useHits({ q: asked, kind: ['title'], ...input }, 50)
   const [status, tell] = useState<StatusMessage>()
   useEffect(() => {

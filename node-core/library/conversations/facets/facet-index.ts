@@ -36,7 +36,7 @@ interface AccountFacets {
   names: Record<FacetKind, Map<string, NumberSet>>
 }
 /** Rows to decrypt before yielding to the event loop. */
-const ROWS_PER_TURN = 500
+const ROWS_PER_TURN = 100
 
 interface Row {
   conversation: number
@@ -60,18 +60,17 @@ export function createFacetIndex(reader: Reader, keysOf: KeysOf): FacetIndex {
       'SELECT conversation, changed, imported, own FROM facet WHERE account = ? AND changed > ? ORDER BY changed',
       [account, index.changed],
     )) {
-      for (const kind of facetKinds) {
-        const names = index.names[kind]
-        if (!first) for (const set of names.values()) set.delete(row.conversation)
-        for (const side of ['imported', 'own'] as const) {
-          const sealed = row[side]
-          if (!sealed) continue
-          for (const name of openNames(account, row.conversation, side, keys, sealed)[kind]) {
-            const set = names.get(name) ?? new NumberSet()
+      if (!first) for (const kind of facetKinds) for (const set of index.names[kind].values()) set.delete(row.conversation)
+      for (const side of ['imported', 'own'] as const) {
+        const sealed = row[side]
+        if (!sealed) continue
+        const names = openNames(account, row.conversation, side, keys, sealed)
+        for (const kind of facetKinds)
+          for (const name of names[kind]) {
+            const set = index.names[kind].get(name) ?? new NumberSet()
             set.add(row.conversation)
-            names.set(name, set)
+            index.names[kind].set(name, set)
           }
-        }
       }
       index.changed = row.changed
       if (++opened % ROWS_PER_TURN === 0) await setImmediate()

@@ -1,10 +1,11 @@
 /** Bounded parsing of untrusted bytes, and the encoding of message bodies. */
 import { hash } from 'node:crypto'
-import { decode, encode } from '@ipld/dag-cbor'
+import { decode } from '@ipld/dag-cbor'
 import { z } from 'zod'
 import { encodable } from '../../../base/records/index.ts'
 import { attempt } from '../../../contract/attempt.ts'
 import { type ErrorCode, VivimError } from '../../../contract/errors.ts'
+import { encode } from '../../../log/encoding/dag-cbor.ts'
 import { isObject } from '../../../util/is-object.ts'
 
 export const MINUTE = 60_000

@@ -1,0 +1,33 @@
+/** Finds the shares of a conversation. The reader asks at every refresh, so each stored share is decrypted only once. */
+import { setImmediate } from 'node:timers/promises'
+import type { Records } from '../../base/records/index.ts'
+import { shares } from './store.ts'
+
+const SHARES_PER_STEP = 50
+
+/** By the version of a share's record, newest share first. */
+type Index = Map<string, { id: string; conversations: string[] }>
+const latest = new WeakMap<Records, Index>()
+
+async function readIndex(records: Records): Promise<Index> {
+  const index: Index = new Map()
+  for (let cursor: string | undefined; ; await setImmediate()) {
+    const { rows, more } = await records.scan(shares, { cursor, limit: SHARES_PER_STEP })
+    for (const { version, open } of rows) {
+      const known = latest.get(records)?.get(version)
+      const { id = '', snapshot } = (known ? undefined : open()?.value) ?? {}
+      index.set(version, known ?? { id, conversations: [...new Set(snapshot?.source.items?.map((item) => item.slice(0, 26)))] })
+    }
+    if (!more) break
+    cursor = rows.at(-1)?.cursor
+  }
+  latest.set(records, index)
+  return index
+}
+
+/** The ids of the shares that hold a part of one of `conversations`. */
+export async function sharesOf(records: Records, conversations: readonly string[]): Promise<string[]> {
+  const wanted = new Set(conversations)
+  const index = await records.cached([shares], 'by conversation', () => readIndex(records))
+  return [...index.values()].flatMap((share) => (share.conversations.some((id) => wanted.has(id)) ? share.id : []))
+}
