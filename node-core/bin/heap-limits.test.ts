@@ -22,12 +22,12 @@ async function youngMebibytes(limitAt: number, ...flags: string[]): Promise<numb
   return Number(stdout)
 }
 
-it('caps V8’s young generation at 16 MiB, unless the user passes --max-semi-space-size', async () => {
+it('caps V8’s young generation at 8 MiB, unless the user passes --max-semi-space-size', async () => {
   const [limited, chosen] = await Promise.all([youngMebibytes(0), youngMebibytes(0, '--max-semi-space-size=32')])
-  expect(limited).toBe(16)
+  expect(limited).toBe(8)
   expect(chosen).toBeGreaterThan(16)
 })
 
 it('shrinks a young generation that grew past the cap before the node was ready', async () => {
-  expect(await youngMebibytes(500_000)).toBeLessThanOrEqual(16)
+  expect(await youngMebibytes(500_000)).toBeLessThanOrEqual(8)
 })

@@ -5,6 +5,7 @@ import { type InboxOptions, type ListedMail, MailError, type MailInbox, type Mai
 import { isObject } from '../../util/is-object.ts'
 import type { Connect } from './tls.ts'
 
+const RESPONSES_PER_STEP = 25
 const COMMAND_TIMEOUT_MS = 30_000
 const DOWNLOAD_TIMEOUT_MS = 180_000
 /** Restarting IDLE keeps a router's mapping open, and notices a dead connection. */
@@ -87,7 +88,7 @@ export async function openInbox(
         const found: ListedMail[] = []
         // A range that ends in * includes the last mail, whatever its UID.
         const mails = client.fetch(`${after + 1}:*`, { size: true, internalDate: true }, { uid: true })
-        for await (const { uid, size = 0, internalDate = 0 } of mails)
+        for await (const { uid, size = 0, internalDate = 0 } of withPauses(mails))
           if (uid > after && found.length < limit)
             found.push({ uid, size, arrived: new Date(internalDate).getTime() || undefined })
         return found.sort((a, b) => a.uid - b.uid)
@@ -96,7 +97,7 @@ export async function openInbox(
       command(async () => {
         const wanted = new Set(uids)
         const found = new Map<number, string>()
-        for await (const { uid, headers } of client.fetch(uids.join(), { headers: [...names] }, { uid: true }))
+        for await (const { uid, headers } of withPauses(client.fetch(uids.join(), { headers: [...names] }, { uid: true })))
           if (headers && wanted.has(uid)) found.set(uid, headers.toString('latin1', 0, MAX_HEADER_BYTES))
         return found
       }),
@@ -126,5 +127,14 @@ export async function openInbox(
         await client.noop()
         return value
       }),
+  }
+}
+
+/** imapflow parses all responses that have arrived without a pause, unless their reader makes one. */
+async function* withPauses<T>(responses: AsyncIterable<T>): AsyncGenerator<T> {
+  let count = 0
+  for await (const response of responses) {
+    yield response
+    if (++count % RESPONSES_PER_STEP === 0) await new Promise((resolve) => setImmediate(resolve))
   }
 }

@@ -25,8 +25,7 @@ import type { Link } from './link.ts'
 import { HOUR } from './state.ts'
 
 const MAILS_PER_LISTING = 20_000
-/** The answer to one command is parsed without a pause. */
-const MAILS_PER_COMMAND = 50
+const MAILS_PER_COMMAND = 200
 /** Per mailbox. Further mail from strangers is deleted unread, and further mail from contacts is listed later. */
 const MAX_WAITING = { strangers: 2000, all: 20_000 }
 /** With fewer mails than this waiting, it does not matter who goes first. */

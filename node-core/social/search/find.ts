@@ -1,4 +1,5 @@
 /** Finds one page of posts, replies, chat messages or people. */
+import { setImmediate } from 'node:timers/promises'
 import { NEAREST_AFTER_EXACT, type search } from '../../contract/api/library/search.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Input, Output } from '../../contract/method.ts'
@@ -16,6 +17,7 @@ export type Place = readonly [rank: number, time: number, id: string]
 
 /** A page ends early after this many candidates that turn out not to match, or to be hidden. */
 const MAX_REJECTED = 500
+const HITS_PER_STEP = 10
 /** A person's name is more likely to be what the user wants than a mention of it. */
 const PERSON_BONUS = 1
 /** An actor's URL can be too long for a cursor. */
@@ -88,6 +90,7 @@ export async function findSocial(
     let last = after
     for (const { document, group, score, place } of remaining) {
       if (hits.length === limit || rejected === MAX_REJECTED) break
+      if ((hits.length + rejected) % HITS_PER_STEP === 0) await setImmediate()
       last = place
       const { part, id, time } = document
       const text = await part.text(account, document)

@@ -15,13 +15,14 @@ export async function facetCounts(
   { reader, facets }: Pick<Library, 'reader' | 'facets'>,
   account: AccountRef,
 ): Promise<Output<(typeof conversations)['facets.get']>> {
+  // The first call reads in steps, so the requests that a page makes with this one are answered before the long query below.
+  const names = await facets.all(account.id)
   const shown = new NumberSet()
   const bySource = new Map<number, number>()
   for (const { id, source } of await reader.all<{ id: number; source: number }>(selectShown, [account.id, states.shown])) {
     shown.add(id)
     bySource.set(source, (bySource.get(source) ?? 0) + 1)
   }
-  const names = await facets.all(account.id)
   const named = (kind: FacetKind) => ordered([...names[kind]].map(([value, set]) => ({ value, count: set.countIn(shown) })))
   return {
     sources: ordered(
