@@ -2,10 +2,12 @@
 
 import type { Browser, BrowserContext, Locator, Page } from 'playwright-core'
 import { describe, expect, it } from 'vitest'
+import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { launchChromium } from '../kit/browser/chromium.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
+import { socketOf } from '../kit/nodes/socket-path.ts'
 import { setUpWith } from '../kit/requires.ts'
 
 let machine: Machine
@@ -32,19 +34,15 @@ const phoneContext = (): Promise<BrowserContext> =>
     userAgent: 'Mozilla/5.0 (Linux; Android 15) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/150.0.0.0 Mobile Safari/537.36',
   })
 const dialog = (): Locator => desktop.getByRole('dialog')
-/** Opens the pairing dialog and returns its link and code. A loopback address gets no QR code. */
+/** Opens the pairing dialog and returns its link and code. A loopback address gets no QR code, and no link to copy. */
 async function begin(): Promise<{ link: string; code: string }> {
   await desktop.goto(`${node.origin}/settings/devices`)
   await desktop.getByRole('button', { name: 'Pair a device' }).click()
-  await desktop.context().grantPermissions(['clipboard-read', 'clipboard-write'])
-  await dialog()
-    .getByRole('button', { name: /^Copy.* link/ })
-    .click()
+  const code = (await dialog().locator('output').textContent()) ?? ''
   expect(await dialog().getByRole('img', { name: 'QR code of the pairing link' }).count()).toBe(0)
-  return {
-    link: await desktop.evaluate(() => navigator.clipboard.readText()),
-    code: (await dialog().locator('output').textContent()) ?? '',
-  }
+  expect(await dialog().getByRole('button', { name: 'Copy link' }).count()).toBe(0)
+  const { items } = await socketClient(socketOf(machine), undefined).call('pairings.list', {})
+  return { link: node.origin + items[0]?.link, code }
 }
 const number = (where: Page | Locator): Promise<string | null> => where.locator('output').textContent()
 const heading = (page: Page, name: string): Locator => page.getByRole('heading', { name })

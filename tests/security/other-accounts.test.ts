@@ -35,7 +35,7 @@ type IdField = (typeof idFields)[number]
 const otherFields = new Set(
   `accountOnly suspended uses group count member earlierPosts stored keepChanges
   accept budget discoverable helpFriends indexable language portMapping program publicStun unchanged withInvite withName words
-  stream subscription route input place pictures site stopped
+  stream subscription route input place pictures site stopped discardProfile
   automatic extent refresh replace reusable hidePersonal me open toolOutput unchecked
   auth content emoji endpoint everyone in p256dh passphrase proof replyTo titles nameModel names
   after alone alt anonymous answer approveFollowers archived at attachments authority bio capabilities caret challenge
