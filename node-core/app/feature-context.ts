@@ -1,8 +1,10 @@
 /** Builds the context that every feature receives. */
+
 import { isDiskFull, releaseReserve } from '../adapters/storage-sqlite/reserve.ts'
 import { currentAllowance } from '../base/allowance.ts'
 import type { FeatureContext } from '../base/feature.ts'
 import { createRecords, type Records } from '../base/records/records.ts'
+import { createSharedRows } from '../base/shared-rows.ts'
 import { isVivimError } from '../contract/errors.ts'
 import { meteredBlobs } from '../operations/hosting/metered-blobs.ts'
 import type { Blobs } from '../ports/blobs.ts'
@@ -51,6 +53,7 @@ export function createFeatureContext(
     scheduler: store.scheduler,
     instance,
     blobs: meteredBlobs(blobs, { reader, accountOf, write, beforeProtective: () => makeRoom(config.dataDirectory) }),
+    sharedRows: createSharedRows(),
     pubsub,
     presence,
     accounts: () => store.keyring.accounts,

@@ -102,15 +102,24 @@ export const features = featureList<Core>()
   })
   .add('mail', {
     hosted: ['mail.status'],
-    async create(context, { delivery, peer: { host }, outbound }) {
+    async create(context, { delivery, peer: { host }, outbound, store }) {
+      const { grantKeysOf } = await import('../account/identity/accounts.ts')
       const { createMail } = await import('../network/mail/mail.ts')
       const { changeSettings } = await import('../config/change-settings.ts')
       return createMail(context, {
         delivery,
         host,
         network: outbound.mail,
+        grantKeysOf: (device) => grantKeysOf(store, device),
         saveSettings: (changes) => changeSettings(context.config.dataDirectory, changes),
       })
+    },
+  })
+  .add('computers', {
+    hosted: ['computers'],
+    async create(context, { delivery, mail, sync: { partialLog: log, scopes, connectionTo } }) {
+      const { createComputers } = await import('../network/computers/computers.ts')
+      return createComputers(context, { delivery, mail: mail.computers, log, scopes, connectionTo })
     },
   })
   // Before invites, which reject every introduction that is not theirs.

@@ -5,11 +5,13 @@ import { repeatRevocations } from '../account/devices/repeat-revocations.ts'
 import { rootKeyOf } from '../account/identity/accounts.ts'
 import { createAcknowledged } from '../account/sync/acknowledged.ts'
 import { createClocks } from '../account/sync/clocks.ts'
+import { createConnections } from '../account/sync/connections.ts'
 import { createBackfiller } from '../account/sync/fill.ts'
 import { syncHandlers } from '../account/sync/handlers.ts'
 import type { HostAuthorization } from '../account/sync/host.ts'
 import { syncChannel } from '../account/sync/live.ts'
 import { type NodeDeps, nodeHandlers } from '../account/sync/nodes/handlers.ts'
+import { createPartialLog } from '../account/sync/partial-log.ts'
 import { createReplication } from '../account/sync/replication.ts'
 import { createStalledDevices } from '../account/sync/stalled-devices.ts'
 import { streamHandlers } from '../account/sync/stream.ts'
@@ -108,7 +110,19 @@ export function createSync(
   })
   const scopes = createScopes({ reader, keysOf })
   const stalled = createStalledDevices()
-  const syncing = syncHandlers({ stalled, reader, keysOf, accountOf, backfiller, scopes, acknowledged, clocks, accept })
+  const connections = createConnections(clock, following.followed)
+  const syncing = syncHandlers({
+    stalled,
+    connections,
+    reader,
+    keysOf,
+    accountOf,
+    backfiller,
+    scopes,
+    acknowledged,
+    clocks,
+    accept,
+  })
   const news = { reader, keysOf, accountOf, scopes, changed: wakeups.next, lacking: backfiller.count }
   const { keychain, accountDeps } = store
   const mailbox = { network: mail, clock, random, seed: random(32), isNew: false }
@@ -117,6 +131,9 @@ export function createSync(
     stalled,
     clocks,
     following,
+    scopes,
+    partialLog: createPartialLog({ reader, keysOf, accountOf, accept, backfiller, files, blobs }),
+    connectionTo: (account: Did, device: Did) => connections.to(accountOf(account).id, device),
     tasks: [{ stop: () => acknowledged.close() }, { stop: () => following.close() }],
     idle: following.idle,
     start: ({ acceptPeer }: Listeners) => serveSync(host, acceptPeer),

@@ -23,6 +23,7 @@ import type { AccountHost, OpenAccount } from './accounts.ts'
 import type { Exporter } from './exporter.ts'
 import type { Records } from './records/index.ts'
 import type { Scheduler } from './scheduler.ts'
+import type { SharedRows } from './shared-rows.ts'
 import type { Writer } from './writer.ts'
 
 /**
@@ -53,6 +54,7 @@ export interface FeatureContext {
   readonly host: AccountHost
   readonly keysOf: KeysOf
   records(account: Did): Records
+  readonly sharedRows: SharedRows
   readonly reader: Reader
   readonly writer: Pick<Writer, 'append' | 'execute'>
   /** A blob that no record or conversation refers to is swept a day after it was stored. */
@@ -109,8 +111,13 @@ export interface FeatureHooks {
   closeAccount?(account: OpenAccount): void | Promise<void>
   /** Called once the node is listening. Not called when a CLI command opens the store without serving it. */
   start?(listeners: Listeners): void | Promise<void>
-  /** Called repeatedly for a few seconds before a stop. Starts to send what waits, without waiting for the network. */
-  sendWaiting?(): Unsent | Promise<Unsent>
+  /** Called once, before the first `sendWaiting`. */
+  prepareStop?(): void
+  /**
+   * Called repeatedly for a few seconds before a stop. Starts to send what waits, without waiting for the network.
+   * `isEarlierSending`: a feature before this one is still at it.
+   */
+  sendWaiting?(isEarlierSending: boolean): Unsent | Promise<Unsent>
   /** Called at shutdown in reverse order, whether or not `start` was. */
   stop?(): void | Promise<void>
 }

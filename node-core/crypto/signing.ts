@@ -22,6 +22,7 @@ export const signingPurposes = [
   'handshake',
   'pickup',
   'share-file',
+  'computer-mail',
 ] as const
 export type SigningPurpose = (typeof signingPurposes)[number]
 

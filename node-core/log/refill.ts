@@ -30,6 +30,16 @@ export const awaitedChunks = (reader: Reader, account: number, after: number, li
 export const awaitedCount = async (reader: Reader, account: number): Promise<number> =>
   (await reader.get<{ count: number }>(countAwaited, chunksOfAccount(account)))?.count ?? 0
 
+/** Whether a chunk with this digest is missing. */
+export async function isAwaited(reader: Reader, account: number, digest: Uint8Array): Promise<boolean> {
+  // Read first, so that a chunk which is indexed meanwhile is found twice instead of missed.
+  const { named = 0 } = (await reader.get<{ named: number }>('SELECT named FROM account WHERE id = ?', [account])) ?? {}
+  const sql = `SELECT 1 FROM chunk_name n JOIN chunk_awaited a ON a.chunk = n.chunk WHERE n.account = ? AND n.digest = ?
+    UNION ALL SELECT 1 FROM chunk_awaited a JOIN chunk k ON k.id = a.chunk WHERE a.chunk BETWEEN ? AND ? AND k.digest = ?`
+  const [first] = chunkKeyRange(account, named + 1, named + 1)
+  return (await reader.get(sql, [account, digest, first, chunksOfAccount(account)[1], digest])) !== undefined
+}
+
 // Several events may share a chunk. Prefer a row that has the bytes.
 const selectNamed = `SELECT k.digest, k.sealed FROM chunk_name n JOIN chunk k ON k.id = n.chunk
   WHERE n.account = ? AND n.digest = ? ORDER BY k.sealed IS NULL LIMIT 1`

@@ -1,19 +1,23 @@
 /**
  * The mail route through two relays of Postfix and Dovecot: a message against a bare trip from SMTP to IMAP, the upload for a
- * 5 MB share to a circle of `--size` members, the mails of a burst and of an idle pair, and memory. Needs root.
+ * 5 MB share to a circle of `--size` members, the mails of a burst and of an idle pair, what a second computer adds to them,
+ * and memory. Needs root.
  */
+
 import { randomBytes } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { setTimeout } from 'node:timers/promises'
+import { applyStagedRestore } from '../../node-core/account/backup/staged-restore.ts'
 import { createMailNetwork } from '../../node-core/adapters/mail/mail-network.ts'
 import { createRouter } from '../../node-core/adapters/web/guarded.ts'
 import { addressOn } from '../../node-core/contract/mail.ts'
 import { x25519Of } from '../../node-core/crypto/x25519.ts'
 import { composeMail, MAX_MAIL_BYTES, withSender } from '../../node-core/network/mail/format.ts'
-import { connectedToMail, exchanged, mailMachine, mailNode, until } from '../kit/mail/nodes.ts'
+import { connectedToMail, exchanged, mailMachine, mailNode, relaysOnly, until } from '../kit/mail/nodes.ts'
 import { mailAuthority, mailRelay, type TestRelay } from '../kit/mail/relay.ts'
 import { noisePicture } from '../kit/network/public-network.ts'
 import { userOn } from '../kit/nodes/process-node.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
 import { withMessaging } from '../kit/social/messaging.ts'
 import { stranger } from '../kit/social/strangers.ts'
 import { median, printFigures, rounded, say, timed } from './kit/figures.ts'
@@ -21,7 +25,7 @@ import { circleWith } from './kit/large-circle.ts'
 import { readOptions } from './kit/options.ts'
 import { memoryOf } from './kit/served.ts'
 
-const targets = { latency: 2, upload: 2, burstMails: 10, megabytes: 45 }
+const targets = { latency: 2, upload: 2, burstMails: 10, secondComputerMails: 1, megabytes: 45 }
 const IDLE_MS = 10_000
 /** Longer than the pause between two mails, and than a relay's rate needs. */
 const BETWEEN_TRIPS_MS = 1200
@@ -84,6 +88,44 @@ async function messages() {
   return { trips, burstMails, idleMails: submitted().length - settled }
 }
 
+/** The mails between two running computers for 100 chat messages and their receipts, when idle, and when the second one quits. */
+async function secondComputer(): Promise<{ burst: number; idle: number; atQuit: number }> {
+  await using desktop = await mailNode('ada', [first], { settings: { ipfs: false } })
+  await using bo = await mailNode('bo', [second])
+  const outbound = { dial: relaysOnly, authorities: (await mailAuthority()).pem }
+  await using laptop = await socialNode({ outbound, settings: { ipfs: false, stunServers: [] } })
+  await bo.call('people.follow', { who: await desktop.invite() })
+  await desktop.call('people.follow', { who: await bo.invite() })
+  const { pairing, computerLink } = await desktop.call('pairings.create', {})
+  for await (const { event, data } of laptop.client().events('nodes.join', { link: computerLink ?? '' }))
+    if (event === 'confirm') await desktop.call('pairings.confirm', { pairing, fingerprint: data.fingerprint })
+  await laptop.node.replaced
+  await laptop.stop()
+  await applyStagedRestore(laptop.data, async () => {})
+  await laptop.start()
+  const { id: chat } = await desktop.call('chats.open', { who: bo.did })
+  for (const node of [bo, desktop, { ...laptop.client(desktop.did), node: laptop.node }, desktop]) await exchanged(node, relays)
+  const own = (await desktop.delivery.card(desktop.did)).mail?.addresses ?? []
+  async function mailsDuring(work: () => Promise<unknown>): Promise<number> {
+    const count = (): number => submitted().filter(({ from, to }) => own.includes(from) && to.includes(from)).length
+    const before = count()
+    await work()
+    return count() - before
+  }
+  async function hasAll(): Promise<boolean> {
+    const { items } = await laptop.client(desktop.did).call('chats.messages', { chat, limit: 100 })
+    return items.filter(({ delivery }) => delivery?.state === 'delivered').length === 100
+  }
+  return {
+    burst: await mailsDuring(async () => {
+      for (let index = 0; index < 100; index++) await desktop.call('chats.send', { chat, text: `Message ${index}` })
+      await until(hasAll, 180_000)
+    }),
+    idle: await mailsDuring(() => setTimeout(2 * IDLE_MS)),
+    atQuit: await mailsDuring(() => laptop.node.finishSending()),
+  }
+}
+
 /** Bytes uploaded for each byte of the picture, over both relays together. */
 async function upload(): Promise<number> {
   await using owner = await mailNode('owner', relays)
@@ -140,6 +182,8 @@ async function memory(byMail: boolean): Promise<{ idle: number; peak: number }> 
 
 say('Messages…')
 const { trips, burstMails, idleMails } = await messages()
+say('A second computer…')
+const secondComputerMails = await secondComputer()
 say('A share to a circle…')
 const uploadRatio = rounded(await upload())
 say('Memory…')
@@ -154,12 +198,14 @@ printFigures({
   limit,
   target:
     `≤ ${targets.latency} × a bare trip; a share uploads ≤ ${targets.upload} × its size; ` +
-    `100 messages in ≤ ${targets.burstMails} mails; none when idle; ≤ ${targets.megabytes} MB more memory`,
+    `100 messages in ≤ ${targets.burstMails} mails, and ≤ ${targets.secondComputerMails} more for a second computer; ` +
+    `none when idle; ≤ ${targets.megabytes} MB more memory`,
   ok:
     ours <= targets.latency * limit &&
     uploadRatio <= targets.upload &&
     burstMails <= targets.burstMails &&
-    idleMails === 0 &&
+    secondComputerMails.burst <= targets.secondComputerMails &&
+    idleMails + secondComputerMails.idle === 0 &&
     (!added || Math.max(added.idle, added.peak) <= targets.megabytes),
-  details: { trips, uploadRatio, burstMails, idleMails, addedMegabytes: added, without, withMail },
+  details: { trips, uploadRatio, burstMails, idleMails, secondComputerMails, addedMegabytes: added, without, withMail },
 })

@@ -33,7 +33,7 @@ const socialFields = ['circle', 'chat', 'share', 'post', 'items', 'omit', 'token
 type IdField = (typeof idFields)[number]
 /** Fields that name nothing private to an account. */
 const otherFields = new Set(
-  `accountOnly suspended uses group count member earlierPosts stored keepChanges
+  `accountOnly suspended uses group count member earlierPosts stored keepChanges remembered
   accept budget discoverable helpFriends indexable language portMapping program publicStun unchanged withInvite withName words
   stream subscription route input place pictures site stopped discardProfile
   automatic extent refresh replace reusable hidePersonal me open toolOutput unchecked
@@ -52,6 +52,7 @@ const otherFields = new Set(
 const inputs: { [Name in keyof Api]?: (a: Record<IdField, string>) => Record<string, unknown>[] } = {
   'conversations.list': ({ import: one }) => [{ import: one }],
   'continuations.prepare': ({ conversation }) => [{ id: conversation }],
+  'computers.send': ({ conversation, device }) => [{ conversation }, { conversation, device }],
   'conversations.get': ({ conversation }) => [{ conversation }],
   'conversations.tree': ({ conversation }) => [{ conversation }],
   'conversations.messages': ({ conversation, message }) => [

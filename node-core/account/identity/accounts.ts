@@ -11,7 +11,7 @@ import type { Did } from '../../contract/ids.ts'
 import { didOf, privateKeyOf } from '../../crypto/ed25519.ts'
 import { signGrant, validImmediately } from '../../crypto/grants.ts'
 import { deriveSeed, newPhrase, parsePhrase, seedOf } from '../../crypto/phrase.ts'
-import { x25519Of } from '../../crypto/x25519.ts'
+import { type X25519KeyPair, x25519Of } from '../../crypto/x25519.ts'
 import type { EventOrigin, Outcome } from '../../log/accept/accept.ts'
 import type { IncomingEvent } from '../../log/accept/check.ts'
 import type { Change } from '../../log/append.ts'
@@ -197,6 +197,13 @@ export async function startAccount(
     if (!taken || taken.code !== undefined) throw new VivimError(taken?.code ?? 'internal', taken?.detail)
   }
   return account
+}
+
+/** The X25519 key pair of a device's grant. Errors: `keys-missing`, keychain errors. */
+export async function grantKeysOf({ keychain }: Pick<AccountDeps, 'keychain'>, device: Did): Promise<X25519KeyPair> {
+  const stored = await keychain.get(keychainEntryName(device))
+  if (!stored) throw new VivimError('keys-missing')
+  return x25519Of(decodeBundle(stored).encryption)
 }
 
 /** An account's root key, or undefined if it is kept offline. Throws keychain errors. */

@@ -12,6 +12,7 @@ import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 import type { Acknowledged } from './acknowledged.ts'
 import type { Clocks } from './clocks.ts'
+import type { Connections } from './connections.ts'
 import type { Backfiller } from './fill.ts'
 import { merkleRoot } from './merkle.ts'
 import { type ChainEnd, clockOf, epochOf, readId, readLogSnapshot, readMissingEvents, readParts, resumePosition } from './read.ts'
@@ -29,6 +30,7 @@ export interface SyncDeps {
   /** Records which devices are fully synced. */
   acknowledged?: Acknowledged
   stalled?: StalledDevices
+  connections?: Pick<Connections, 'heard'>
   /** Clock skew detection. */
   clocks: Pick<Clocks, 'times' | 'heard'>
 }
@@ -45,6 +47,7 @@ export function syncHandlers(parts: SyncDeps): SyncHandlers {
       const { id } = accountOf(call.account)
       if (changes.length > 0 && !call.capabilities.includes('write')) throw new VivimError('forbidden')
       if (call.device) await clocks.heard(id, call.device, times)
+      if (call.device) parts.connections?.heard(id, call.device, vectorClock)
       const outcomes = changes.length > 0 ? await accept(id, changes, call.device ?? 'any') : []
       const epoch = await epochOf(reader, id)
       const held = await readLogSnapshot(reader, id)

@@ -214,6 +214,7 @@ export function createReplication(parts: ReplicationDeps) {
       if ([...all.values()].some(isIt) && (await authorizationOf(account.id, device)) !== 'authorized')
         await restartWhere(account, isIt)
     },
+    followed: (account: number): ReplicatedNode[] => [...all.values()].filter((one) => one.account === account),
     async list(account: number): Promise<OtherNode[]> {
       const held = await readLogSnapshot(reader, account)
       return [...all.values()].filter((one) => one.account === account).map((one) => toNodeStatus(one, held, workPolicy))

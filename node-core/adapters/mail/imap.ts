@@ -1,8 +1,10 @@
 /** An inbox on imapflow. */
+
 import { addAbortListener } from 'node:events'
 import { ImapFlow } from 'imapflow'
 import { type InboxOptions, type ListedMail, MailError, type MailInbox, type MailLogin } from '../../ports/mail.ts'
 import { isObject } from '../../util/is-object.ts'
+import { createLock } from '../../util/lock.ts'
 import type { Connect } from './tls.ts'
 
 const RESPONSES_PER_STEP = 25
@@ -59,7 +61,10 @@ export async function openInbox(
   socket.once('close', () => stopping[Symbol.dispose]())
   client.on('error', close)
 
-  async function command<T>(work: () => Promise<T>, timeout = COMMAND_TIMEOUT_MS): Promise<T> {
+  // A command's time must not run out while it waits for another caller's download.
+  const inTurn = createLock()
+  const command = <T>(work: () => Promise<T>, timeout = COMMAND_TIMEOUT_MS): Promise<T> => inTurn(() => run(work, timeout))
+  async function run<T>(work: () => Promise<T>, timeout: number): Promise<T> {
     const timer = setTimeout(close, timeout)
     try {
       const result = await work()

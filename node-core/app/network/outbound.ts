@@ -8,7 +8,9 @@ import type { DeliveryDeps } from '../../network/delivery/delivery.ts'
 import type { MailNetwork } from '../../ports/mail.ts'
 import type { TxtLookup } from '../../ports/web.ts'
 
-export type OutboundAdapters = Partial<Pick<GuardedDeps, 'names' | 'dial' | 'authorities'> & { txt: TxtLookup }>
+export type OutboundAdapters = Partial<
+  Pick<GuardedDeps, 'names' | 'dial' | 'authorities'> & { txt: TxtLookup; mail: MailNetwork }
+>
 
 export interface Outbound extends DeliveryDeps {
   readonly proxies: Proxies
@@ -23,16 +25,18 @@ export function createOutbound(
   config: Config,
   proxies: Proxies,
   localUrl: () => string | null,
-  { txt = txtLookup(), ...web }: OutboundAdapters = {},
+  { txt = txtLookup(), mail, ...web }: OutboundAdapters = {},
 ): Outbound {
   const common = { names: systemResolver, userAgent: `VIVIM/${config.version}`, ...web }
   return {
     proxies,
     localUrl,
-    mail: createMailNetwork({
-      route: createRouter({ ...common, proxies, loopback: config.allowLoopbackPeers }),
-      authorities: web.authorities,
-    }),
+    mail:
+      mail ??
+      createMailNetwork({
+        route: createRouter({ ...common, proxies, loopback: config.allowLoopbackPeers }),
+        authorities: web.authorities,
+      }),
     // Tor cannot look up TXT records, and a direct query would reveal the name.
     txt: async (name) => (proxies.dialerFor(name) ? [] : await txt(name)),
     createClient: (permit) => createGuardedWeb({ ...common, proxies, permit, loopback: config.allowLoopbackPeers }),

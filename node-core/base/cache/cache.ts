@@ -18,7 +18,7 @@ interface Limits {
   /** Milliseconds. */
   age?: number
 }
-interface CacheOptions<T> {
+export interface CacheOptions<T> {
   /** Stored permanently. Values are not validated on read, so an incompatible type needs a new name. */
   name: string
   /** Orders lists and eviction. Stored unencrypted. */

@@ -1,3 +1,4 @@
-/** Bounded, encrypted storage for data that other people send. It is local to the node and never enters the log. */
+/** Bounded, encrypted storage for data that other people send. It never enters the log. */
 
 export { createCache, openCached } from './cache.ts'
+export { createSharedCache } from './shared.ts'

@@ -9,6 +9,7 @@ import { moveCommands } from './account/move.ts'
 import { nodeCommands } from './account/nodes.ts'
 import { pairCommand } from './account/pair.ts'
 import { rootCommands } from './account/roots.ts'
+import { sendConversation } from './account/send-conversation.ts'
 import { tokenCommands } from './account/tokens.ts'
 import { agentCommands } from './library/agents.ts'
 import { captureCommand } from './library/capture.ts'
@@ -82,6 +83,7 @@ export const topics: readonly Topic[] = [
       ...moveCommands,
       ...rootCommands,
       ...deviceCommands,
+      sendConversation,
       ...nodeCommands,
     ],
   },

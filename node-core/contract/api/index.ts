@@ -3,6 +3,7 @@
 import { accounts } from './account.ts'
 import { auth } from './auth.ts'
 import { backups } from './backups.ts'
+import { computers } from './computers.ts'
 import { connection } from './connection.ts'
 import { devices } from './devices.ts'
 import { firstRun } from './first-run.ts'
@@ -64,6 +65,7 @@ export const api = {
   ...network,
   ...networkCheck,
   ...mail,
+  ...computers,
   ...tunnel,
   ...connection,
   ...conversations,

@@ -42,7 +42,7 @@ export const savedCards = defineCollection({
 export type Contacts = ReturnType<typeof createContacts>
 
 export function createContacts(
-  context: ContextWith<'clock' | 'records' | 'storage'>,
+  context: ContextWith<'clock' | 'records' | 'sharedRows' | 'storage'>,
   identities: Identities,
   tasks: Scheduler,
   grew: (account: Did, rows: number) => void,
@@ -81,6 +81,31 @@ export function createContacts(
   }
   const get = async (account: Did, who: ActorId): Promise<Card | undefined> =>
     isDid(who) ? (await read(account, who)).best : undefined
+
+  async function writeRow(account: Did, card: Card): Promise<void> {
+    const { id, name, sealer, associatedData } = rowOf(account, card.account)
+    await writer.execute([
+      {
+        sql: `INSERT INTO delivery_contact (account, name, created, sealed) VALUES (?, ?, ?, ?)
+              ON CONFLICT (account, name) DO UPDATE SET created = excluded.created, sealed = excluded.sealed`,
+        parameters: [id, name, clock.now(), sealer.seal(associatedData, toCbor(toStored(card)))],
+      },
+    ])
+    rowsWritten.set(card.account.slice(-2), versionOf(card.account) + 1)
+    grew(account, 1)
+  }
+  /** The log has neither strangers' cards nor current prekeys, and the next home node needs both. */
+  const shareCard = context.sharedRows.define<Stored>({
+    name: 'delivery.card',
+    isMinor: true,
+    keys: savedIds,
+    read: (account, who) => get(account, who).then((card) => card && toStored(card)),
+    write: (account, who, value) =>
+      locked(`${account} ${who}`, async () => {
+        const card = value && fromStored(value)
+        if (card) await writeRow(account, mergeCards((await get(account, card.account)) ?? card, card))
+      }),
+  })
 
   async function unsavedCard(account: Did, who: Did): Promise<Card | undefined> {
     const { best, saved } = await read(account, who)
@@ -131,16 +156,9 @@ export function createContacts(
         if (known && revokes(known, card)) throw new VivimError('proof-invalid', 'The signing device was revoked.')
         if (known && compareCards(card, known) <= 0 && sameRevocations(card, known)) return known
         const best = known ? mergeCards(known, card) : card
-        const { id, name, sealer, associatedData } = rowOf(account, card.account)
-        await writer.execute([
-          {
-            sql: `INSERT INTO delivery_contact (account, name, created, sealed) VALUES (?, ?, ?, ?)
-              ON CONFLICT (account, name) DO UPDATE SET created = excluded.created, sealed = excluded.sealed`,
-            parameters: [id, name, clock.now(), sealer.seal(associatedData, toCbor(toStored(best)))],
-          },
-        ])
-        rowsWritten.set(card.account.slice(-2), versionOf(card.account) + 1)
-        grew(account, 1)
+        await writeRow(account, best)
+        if (!known || best.term !== known.term || best.prekey?.until !== known.prekey?.until || !sameRevocations(best, known))
+          await shareCard(account, card.account)
         // Delayed, so that a contact who keeps changing its card cannot flood the log.
         if (saved) tasks.later(`contact ${account} ${card.account}`, SAVE_DELAY_MS, () => saveChanged(account, card.account))
         return best

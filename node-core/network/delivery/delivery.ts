@@ -20,6 +20,7 @@ import { createDiscovery } from './discovery.ts'
 import { createDomains } from './domains.ts'
 import { createGate } from './gate.ts'
 import { createHandshake } from './handshake.ts'
+import { createHomeRole } from './home-role.ts'
 import { createIdentities } from './identities.ts'
 import { createInbox } from './inbox.ts'
 import { createLastHeard } from './last-heard.ts'
@@ -30,6 +31,7 @@ import { httpsTransport } from './outbound/https.ts'
 import { createOutbox } from './outbound/outbox.ts'
 import { createSender, type Sender } from './outbound/sender.ts'
 import { queueStatus, unsentInQueue } from './outbound/status.ts'
+import { createOwnComputers } from './own-computers.ts'
 import { createPeerClocks } from './peer-clocks.ts'
 import { createReceipts, receiptMessage } from './receipts.ts'
 import { createRepair } from './repair.ts'
@@ -79,6 +81,7 @@ export async function createDelivery(
     | 'random'
     | 'records'
     | 'scheduler'
+    | 'sharedRows'
     | 'storage'
   >,
   deps: DeliveryDeps,
@@ -92,6 +95,7 @@ export async function createDelivery(
   const carriers: Carrier[] = []
   const contactListeners: Parameters<Delivery['onContact']>[0][] = []
   const networkListeners: (() => void)[] = []
+  const removalChecks: NonNullable<Extension['isRemoved']>[] = []
   let tunnelUrl: string | undefined
   let mode: NetworkMode = config.network ?? 'off'
 
@@ -122,6 +126,7 @@ export async function createDelivery(
     if (extension.filter) filters.push(extension.filter)
     if (extension.prekey) prekeyProviders.push(extension.prekey)
     if (extension.carrier) carriers.push(extension.carrier)
+    if (extension.isRemoved) removalChecks.push(extension.isRemoved)
     if (extension.bridge) bridges.push(extension.bridge)
   }
   const grew = (account: Did, rows: number): void => maintenance.grew(account, rows)
@@ -152,6 +157,9 @@ export async function createDelivery(
     mailboxesOf: async (account) => transports.find(({ mailboxes }) => mailboxes)?.mailboxes?.(account),
     onMisdated: (account): void => maintenance.review(account),
   })
+  const computers = createOwnComputers(context)
+  const transports: Transport[] = []
+  const role = createHomeRole({ identities, computers, transports, removalChecks })
   const contacts = createContacts(context, identities, tasks, grew)
   const discovery = createDiscovery(context, {
     http,
@@ -168,9 +176,21 @@ export async function createDelivery(
   const answers = createMailedReplyStore(context)
   const confirm = createReceipts(context, tasks, (...attempt) => sender.transmit(...attempt))
   const handshake = createHandshake(context, { http, publicUrl, allowsHost, noteTime: clocks.note })
-  const transports: Transport[] = [httpsTransport(http, handshake)]
+  transports.push(httpsTransport(http, handshake))
   const gate = createGate(context, { domains, discovery, filters, enabled })
-  const inbox = createInbox(context, { identities, contacts, gate, metrics, grew, heardFrom, confirm, clocks, tasks, stopping })
+  const inbox = createInbox(context, {
+    identities,
+    role,
+    contacts,
+    gate,
+    metrics,
+    grew,
+    heardFrom,
+    confirm,
+    clocks,
+    tasks,
+    stopping,
+  })
   const cryptography = createCryptography(clock, identities, contacts)
   const charge = createUploadLimit(context, contacts)
   const mailer = createAnswerMailer(context, {
@@ -182,6 +202,7 @@ export async function createDelivery(
     sign: cryptography.sign,
   })
   const sender: Sender = createSender(context, {
+    role,
     identities,
     contacts,
     discovery,
@@ -199,8 +220,8 @@ export async function createDelivery(
       }),
     mailOnly: mailOnly.signal,
   })
-  const outbox = createOutbox(context, { identities, contacts, sender, tasks, grew })
-  const maintenance = createMaintenance(context, { identities, contacts, outbox, tasks, tidy })
+  const outbox = createOutbox(context, { role, contacts, sender, tasks, grew })
+  const maintenance = createMaintenance(context, { identities, role, contacts, outbox, tasks, tidy })
   inbox.on(cardChanged, () => {})
   inbox.on(answerMessage, answers.put)
   const mailReplies = answerMailedRequests(context, { charge, inbox, contacts, gate, mailer, sender, tasks })
@@ -254,7 +275,12 @@ export async function createDelivery(
     retryNow,
     onCard: maintenance.onCard,
     activate: identities.activate,
-    isHome: identities.isHome,
+    ...computers,
+    confirm,
+    isHome: role.isHome,
+    holdsHomeRole: identities.isHome,
+    describeHome: identities.describeHome,
+    becomeHome: maintenance.becomeHome,
     send: outbox.send,
     cancel: outbox.cancel,
     failUnconfirmed: outbox.failUnconfirmed,
@@ -340,7 +366,7 @@ export async function createDelivery(
         return {}
       },
       async 'delivery.set-home'(_input, { account }) {
-        if (!(await identities.required(account)).here) await maintenance.claimHome(account)
+        await maintenance.becomeHome(account)
         return identities.describeHome(account)
       },
     },

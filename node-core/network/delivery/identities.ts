@@ -26,9 +26,16 @@ const homeSchema = z.object({
   supports: supportsSchema,
   /** The revocations that preceded the key: see `Credentials.epoch`. */
   epoch: z.string(),
+  /** Never stored. A concurrent claim lost, but contacts prefer its card. */
+  isOutranked: z.boolean().optional(),
 })
 type Home = z.infer<typeof homeSchema>
-const homes = defineCollection({ name: 'delivery.home', schema: homeSchema })
+/** Of concurrent claims, the last writer's wins, as in every release. */
+const homes = defineCollection<Home>({
+  name: 'delivery.home',
+  schema: homeSchema,
+  merge: (older, newer) => (older.term >= newer.term ? { ...newer, term: older.term, isOutranked: true } : newer),
+})
 const HOME = 'home'
 /** One record per key, never deleted: keys that two devices create concurrently both survive, and late messages still open. */
 const keyPairs = defineCollection({ name: 'delivery.key', schema: z.object({ publicKey: bytesOf(32), privateKey: bytesOf(32) }) })
@@ -139,7 +146,7 @@ export function createIdentities(
     // Only additions count, because tunnels and relays are missing for a moment after each start.
     const added = (['urls', 'relays'] as const).some((kind) => current[kind].some((one) => !home[kind].includes(one)))
     const hasMoved = added || mailText(home.mail) !== mailText(await mailboxesOf(account))
-    return hasMoved || home.epoch !== epoch || home.instance !== instance.did || isFuture(home.term)
+    return hasMoved || home.epoch !== epoch || home.instance !== instance.did || isFuture(home.term) || home.isOutranked === true
   }
 
   /** Any node can sign. Its card points at the home node, and never outranks that node's own card. */

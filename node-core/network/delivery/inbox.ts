@@ -11,6 +11,7 @@ import { createLocks } from '../../util/lock.ts'
 import { entryLimit } from '../../util/lru-limit.ts'
 import type { Contacts } from './contacts.ts'
 import type { Gate } from './gate.ts'
+import type { HomeRole } from './home-role.ts'
 import type { Identities } from './identities.ts'
 import type { DeliveryMetrics } from './metrics.ts'
 import { isFinal } from './outbound/failures.ts'
@@ -35,6 +36,7 @@ const MAX_IN_FLIGHT = 512
 
 interface InboxDeps {
   identities: Identities
+  role: Pick<HomeRole, 'ownMailRead'>
   contacts: Contacts
   gate: Gate
   metrics: DeliveryMetrics
@@ -222,6 +224,7 @@ export function createInbox(
   const receiveJson: Inbox['receiveJson'] = (json, via) =>
     admitted(async () => {
       const { sender, to: account, time, open } = await verified(json, via)
+      await deps.role.ownMailRead(account)
       const identity = await identities.get(account)
       if (!identity?.here) throw new VivimError('not-home')
       gate.count(sender)

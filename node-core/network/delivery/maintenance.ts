@@ -1,4 +1,5 @@
 /** Keeps each account's home record, card and tables up to date while the node is serving. */
+
 import { z } from 'zod'
 import { withAllowance } from '../../base/allowance.ts'
 import type { ContextWith } from '../../base/feature.ts'
@@ -6,6 +7,7 @@ import { changes } from '../../base/records/index.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Contacts } from './contacts.ts'
+import type { HomeRole } from './home-role.ts'
 import { type Identities, identityCollections } from './identities.ts'
 import type { Outbox } from './outbound/outbox.ts'
 import { outboxMessages } from './outbound/outbox-records.ts'
@@ -20,6 +22,7 @@ const ROWS_BETWEEN_SWEEPS = 10_000
 
 interface MaintenanceDeps {
   identities: Identities
+  role: HomeRole
   contacts: Contacts
   outbox: Outbox
   tasks: Scheduler
@@ -31,7 +34,7 @@ export interface Maintenance {
   /** Reacts to a change in the account's log or in this node's addresses. */
   review(account: Did): void
   /** Makes this node the home node, and tells the account's contacts. */
-  claimHome(account: Did): Promise<void>
+  becomeHome(account: Did): Promise<void>
   /** Counts new rows, and enforces the limits of the tables when there are many. */
   grew(account: Did, rows: number): void
   /** Stops the work for an account that is closing. */
@@ -41,7 +44,7 @@ export interface Maintenance {
 
 export function createMaintenance(
   context: ContextWith<'accountOf' | 'accounts' | 'clock' | 'onCommit' | 'records' | 'writer'>,
-  { identities, contacts, outbox, tasks, tidy }: MaintenanceDeps,
+  { identities, role, contacts, outbox, tasks, tidy }: MaintenanceDeps,
 ): Maintenance {
   const listeners: ((card: Contact) => void)[] = []
   const published = new Map<Did, Contact>()
@@ -55,6 +58,7 @@ export function createMaintenance(
     })
 
   async function update(account: Did): Promise<void> {
+    await role.ownMailRead(account)
     if (!(await identities.get(account))) return
     // This replaces the keys that a revoked device knew.
     if (await identities.needsClaim(account)) await withAllowance('protective', () => claimHome(account))
@@ -96,9 +100,16 @@ export function createMaintenance(
 
   return {
     review,
-    claimHome,
+    async becomeHome(account) {
+      await role.ownMailRead(account)
+      const { here } = await identities.required(account)
+      if (!here) await outbox.review(account, false)
+      // A node that has not read its mail may have lost the role without knowing it.
+      if (!(await role.isHome(account))) await claimHome(account)
+    },
     start() {
       started = true
+      role.start()
       outbox.queue.start()
       for (const { did } of context.accounts()) review(did)
     },

@@ -1,9 +1,11 @@
 /** The interface of delivery: for features, for transports, and for the ActivityPub bridge. */
+
 import type { IncomingHttpHeaders } from 'node:http'
 import type { RecordBatch } from '../../base/records/index.ts'
 import type { ErrorCode } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { HttpClient } from '../../ports/web.ts'
+import type { OwnComputers } from './own-computers.ts'
 import type { Repair } from './repair-types.ts'
 import type { ActorId, ExpectedRequest, Incoming, MessageKind, RequestKind } from './wire/message.ts'
 
@@ -62,6 +64,11 @@ export interface Transport extends Pick<Extension, 'addresses' | 'resolve'> {
   readonly mailboxes?: (account: Did) => Promise<Mailboxes | undefined>
   /** For a mailbox: resolves once the mail that waits for the account is handled. False if it cannot be reached. */
   collected?(account: Did): Promise<boolean>
+  /**
+   * For a mailbox that the account's computers share: resolves once their mail to this one is applied, or cannot be reached. It
+   * waits only after a start, sleep or an outage. Applying that mail never uses `records.update`, so this is safe inside one.
+   */
+  ownMailRead?(account: Did): Promise<void>
   reaches(to: Contact): boolean
   /**
    * Passes the envelope to `receive` on the recipient's node, and returns that result or rethrows that `VivimError`.
@@ -139,6 +146,11 @@ export interface Extension {
   readonly resolve?: Resolver
   readonly filter?: Filter
   readonly carrier?: Carrier
+  /**
+   * Whether `to` is no longer in the group that a queued message is for. Asked only if the account has other computers, because
+   * one of them may have queued it before it heard of a removal on another.
+   */
+  readonly isRemoved?: (account: Did, to: Did, message: { type: string; body(): unknown }) => Promise<boolean>
   /** A prekey for the cards of a home node. Called for every signature, also inside batches. Only the first provider is used. */
   readonly prekey?: (account: Did) => Promise<Prekey | undefined>
   /** The first bridge also receives the inbox requests that are not envelopes. */
@@ -173,10 +185,13 @@ export interface Recipients {
   readonly isPartial: boolean
 }
 
-export interface Messaging {
+export interface Messaging extends Pick<OwnComputers, 'otherComputers'> {
   /** Gives the account an encryption key and a home node, if it has none. Call it in the batch that saves a profile. */
   activate(batch: RecordBatch, account: Did): Promise<void>
-  /** Whether the account is activated and this node is its home node. False for accounts that are not open here. */
+  /**
+   * Whether the account is activated and this node is its home node. False for accounts that are not open here. A node that has
+   * just returned first reads the mail from the account's other computers.
+   */
   isHome(account: Did): Promise<boolean>
   /** Queues a message in `batch` and returns its id. The account may be among the recipients. Error: `too-large`. */
   send<Body>(
@@ -200,6 +215,8 @@ export interface Messaging {
   lastHeard(account: Did, who: ActorId): Promise<number | undefined>
   /** Handles again the messages whose handlers threw `Parked` with this reason. */
   unpark(account: Did, reason: string): void
+  /** Sends the receipt for a message that was left unconfirmed, and has been stored in another way. */
+  confirm(account: Did, to: Did, message: { id: string }): void
   /** Handlers of a kind run in order of registration and must be idempotent. A 4xx error that is not retryable is final. */
   on<Body>(kind: MessageKind<Body>, handler: (message: Incoming<Body>) => void | Promise<void>): void
   /** Leaves a message in a mailbox now, without queueing it or asking for a receipt. Error: `peer-unreachable`. */
@@ -285,7 +302,12 @@ export interface Network {
 export interface Delivery extends Messaging, Cryptography, Network {}
 
 /** The further members that transports and the node's network settings use. */
-export interface TransportHost extends Delivery {
+export interface TransportHost extends Delivery, OwnComputers {
+  /** Like `isHome`, by the log as it is now. */
+  holdsHomeRole(account: Did): Promise<boolean>
+  describeHome(account: Did): Promise<{ device: Did | null; name: string | null; here: boolean }>
+  /** Makes this node the home node. Error: `profile-needed`. */
+  becomeHome(account: Did): Promise<void>
   addTransport(transport: Transport): void
   /** The inbox. Resolves once the message is handled, with the encrypted reply if it was a request. Throws `VivimError`. */
   receive(envelope: Uint8Array, via?: 'mailbox'): Promise<Uint8Array | undefined>

@@ -52,11 +52,17 @@ interface Listing {
 /** `refused`: may be accepted later, for example once a clock is right. `failed`: this node's own trouble. */
 type Outcome = 'done' | 'refused' | 'failed'
 
+/** `leave`: the mail is for another collector, on this computer or another. */
+export type Sorter = (summary: Summary, uid: number) => 'take' | 'leave' | 'delete'
+
 interface CollectorDeps {
   links(): readonly Link[]
   tasks: Scheduler
   /** False once another node has become the home node. */
   mayCollect(): Promise<boolean>
+  sorter(inbox: MailInbox): Promise<Sorter>
+  /** Everything else waits for this mail, so contacts always go first, and without pauses. */
+  isUrgent?: boolean
   decrypt(cipherText: Uint8Array): Promise<Uint8Array | undefined>
   /** Errors count as those of `Delivery.receive`. `arrived` is when the relay stored the mail. */
   receive(item: Item, arrived: number): Promise<unknown>
@@ -70,14 +76,20 @@ export function createCollector({ clock, failed }: ContextWith<'clock' | 'failed
   /** Digests of finished mails, whose copies in the other mailbox need no download. */
   const finished = new LRUCache<string, true>(entryLimit(5000))
   const rounds = { requested: 0, finished: 0 }
+  let roundEnded = Promise.withResolvers<void>()
   function wake(): void {
     rounds.requested++
     tasks.run('collect', round)
   }
   async function round(): Promise<void> {
     const { requested } = rounds
-    await collect().finally(() => Object.assign(rounds, { finished: requested }))
+    await collect().finally(() => {
+      rounds.finished = requested
+      roundEnded.resolve()
+      roundEnded = Promise.withResolvers()
+    })
   }
+  const isBusy = (): boolean => rounds.finished < rounds.requested
 
   async function remove(inbox: MailInbox, uids: number[]): Promise<void> {
     while (uids.length > 0) await inbox.remove(uids.splice(0, MAILS_PER_COMMAND))
@@ -99,12 +111,14 @@ export function createCollector({ clock, failed }: ContextWith<'clock' | 'failed
       const page = found.slice(at, at + MAILS_PER_COMMAND)
       const readable = page.filter(({ size }) => size <= MAX_MAIL_BYTES).map(({ uid }) => uid)
       const headers = readable.length > 0 ? await inbox.headers(readable, HEADER_FIELDS) : undefined
+      const sort = await deps.sorter(inbox)
       for (const { uid, arrived = Infinity } of page) {
         const summary = summarize(headers?.get(uid) ?? '')
-        if (summary.kind === 'junk' || (contacts && !isFrom(contacts, summary) && ++strangers > MAX_WAITING.strangers))
-          junk.push(uid)
-        else waiting.set(uid, { uid, summary, arrived: Math.min(arrived, clock.now()), attempts: 0, due: 0 })
+        const choice = sort(summary, uid)
         listing.lastUid = uid
+        if (choice === 'leave') continue
+        if (choice === 'delete' || (contacts && !isFrom(contacts, summary) && ++strangers > MAX_WAITING.strangers)) junk.push(uid)
+        else waiting.set(uid, { uid, summary, arrived: Math.min(arrived, clock.now()), attempts: 0, due: 0 })
       }
     }
     return room > 0 && found.length === room
@@ -164,12 +178,13 @@ export function createCollector({ clock, failed }: ContextWith<'clock' | 'failed
     )
     const timeOf = ({ summary }: Waiting): number => (summary.kind === 'mail' ? summary.time : 0)
     due.sort((a, b) => timeOf(a.mail) - timeOf(b.mail))
-    const contacts = due.length > FEW ? await known() : undefined
+    const contacts = due.length > (deps.isUrgent ? 0 : FEW) ? await known() : undefined
     const { first = [], last = [] } = Object.groupBy(due, ({ mail }) =>
       contacts && isFrom(contacts, mail.summary) ? 'first' : 'last',
     )
 
     async function handle({ inbox, listing: { waiting }, done, mail }: (typeof due)[number], isContact: boolean): Promise<void> {
+      if (!(await deps.mayCollect())) return
       const outcome = await open(inbox, mail).catch(unlessClosed)
       if (!outcome) return
       const isHopeless = outcome === 'refused' && mail.attempts >= MAX_REFUSALS
@@ -181,7 +196,7 @@ export function createCollector({ clock, failed }: ContextWith<'clock' | 'failed
     }
     try {
       for (const [at, one] of first.entries()) {
-        if (first.length - at > FEW && !tasks.signal.aborted) await foreground.giveWay(clock)
+        if (!deps.isUrgent && first.length - at > FEW && !tasks.signal.aborted) await foreground.giveWay(clock)
         if (!tasks.signal.aborted) await handle(one, true)
       }
       const deadline = clock.monotonic() + STRANGERS_TURN_MS
@@ -198,7 +213,14 @@ export function createCollector({ clock, failed }: ContextWith<'clock' | 'failed
     else if (next < Infinity) tasks.later('collect', next - clock.monotonic(), round)
   }
 
-  return { wake, isBusy: (): boolean => rounds.finished < rounds.requested }
+  return {
+    wake,
+    isBusy,
+    /** Resolves once the contacts' mail that has arrived is handled. A flood from strangers delays it by a few turns at most. */
+    async caughtUp(): Promise<void> {
+      for (let turns = 0; turns < 3 && isBusy(); turns++) await roundEnded.promise
+    },
+  }
 }
 
 const isFrom = (addresses: ReadonlySet<string>, summary: Summary): boolean =>

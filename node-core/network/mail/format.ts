@@ -13,13 +13,16 @@ export const MAX_MAIL_BYTES = 1600 * 1024
 export const MAX_ITEMS = 200
 export const HEADER_FIELDS = ['from', 'message-id', 'content-type'] as const
 
-/** `introduction` is for someone whose contact card is not known yet. `probe` is a test mail to oneself. */
+/**
+ * `introduction` is for someone whose contact card is not known yet. `probe` is a test mail to oneself. `computer` is for another
+ * of the account's computers, and has a mail to itself.
+ */
 export interface Item {
-  readonly kind: 'envelope' | 'parcel' | 'introduction' | 'probe'
+  readonly kind: 'envelope' | 'parcel' | 'introduction' | 'probe' | 'computer'
   readonly bytes: Uint8Array
 }
 const contentSchema = z.array(z.tuple([z.string(), z.instanceof(Uint8Array)])).max(MAX_ITEMS)
-const kindSchema = z.enum(['envelope', 'parcel', 'introduction', 'probe'])
+const kindSchema = z.enum(['envelope', 'parcel', 'introduction', 'probe', 'computer'])
 
 /** Compression takes back the envelopes' base64 and their repeated cards. Their payloads are padded ciphertext, so it reveals nothing. */
 export function packItems(items: readonly Item[]): Promise<Uint8Array> {
@@ -58,18 +61,24 @@ export function cipherTextIn(mail: Buffer): Buffer | undefined {
 /** Names a mail by its content, so that no other mail can pass for a copy of it. */
 export const digestOf = (cipherText: Uint8Array): string => hash('sha256', cipherText).slice(0, 32)
 
+/** Differs for every mail, so a relay that does not know the key cannot tell which computer a mail is for. */
+const tagOf = (digest: string, key: Uint8Array): string => hash('sha256', Buffer.concat([key, Buffer.from(digest)])).slice(0, 16)
+export const isTaggedFor = (summary: Summary, key: Uint8Array): boolean =>
+  summary.kind === 'mail' && summary.tag !== undefined && summary.tag === tagOf(summary.digest, key)
+
 /**
  * A PGP/MIME mail (RFC 3156) without its `From` line, which depends on the relay. No header names a recipient.
  * The Message-ID holds the digest and the time, so that a recipient can skip copies and restore the order before downloading.
+ * With `deviceKey`, it also has the tag of that computer.
  */
-export function composeMail(armoured: string, time: number): Buffer {
+export function composeMail(armoured: string, time: number, deviceKey?: Uint8Array): Buffer {
   const body = Buffer.from(armoured, 'latin1')
   const digest = digestOf(cipherTextIn(body) ?? body)
   const head = [
     'To: "hidden-recipients": ;',
     'Subject: [...]',
     `Date: ${new Date(time).toUTCString().replace('GMT', '+0000')}`,
-    `Message-ID: <${digest}.${time}@localhost>`,
+    `Message-ID: <${digest}.${time}${deviceKey ? `.${tagOf(digest, deviceKey)}` : ''}@localhost>`,
     'MIME-Version: 1.0',
     `Content-Type: multipart/encrypted; protocol="application/pgp-encrypted";\r\n boundary="${digest}"`,
     '',
@@ -88,7 +97,7 @@ export function composeMail(armoured: string, time: number): Buffer {
 
 export const withSender = (from: string, mail: Uint8Array): Buffer => Buffer.concat([Buffer.from(`From: <${from}>\r\n`), mail])
 
-export type Summary = { kind: 'junk' | 'bounce' } | { kind: 'mail'; from: string; digest: string; time: number }
+export type Summary = { kind: 'junk' | 'bounce' } | { kind: 'mail'; from: string; digest: string; time: number; tag?: string }
 
 /** Classifies a mail by its `HEADER_FIELDS`. Relays check `From`. The rest is the sender's claim. */
 export function summarize(headers: string): Summary {
@@ -100,10 +109,10 @@ export function summarize(headers: string): Summary {
       .trim() ?? ''
   const type = field('content-type').toLowerCase()
   if (type.startsWith('multipart/report')) return { kind: 'bounce' }
-  const [, digest, time] = /^<([\da-f]{32})\.(\d{1,15})@localhost>$/.exec(field('message-id')) ?? []
+  const [, digest, time, tag] = /^<([\da-f]{32})\.(\d{1,15})(?:\.([\da-f]{16}))?@localhost>$/.exec(field('message-id')) ?? []
   const [, from] = /^<([^<>\s]{1,128})>$/.exec(field('from')) ?? []
   return digest && from && type.startsWith('multipart/encrypted')
-    ? { kind: 'mail', from, digest, time: Number(time) }
+    ? { kind: 'mail', from, digest, time: Number(time), ...(tag && { tag }) }
     : { kind: 'junk' }
 }
 

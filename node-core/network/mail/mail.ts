@@ -1,10 +1,12 @@
-/** Assembles the mail route: its settings, its transport, and a running route for each account that sends from this node. */
+/** Assembles the mail route: its settings, its transport, and a running route for each account that uses mailboxes. */
+
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { MailStatus, mail as methods } from '../../contract/api/mail.ts'
 import type { IceServer } from '../../contract/api/social/calls.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { operatorPage } from '../../contract/mail.ts'
+import type { X25519KeyPair } from '../../crypto/x25519.ts'
 import { MAX_KEYS_PER_MAIL, type MailNetwork } from '../../ports/mail.ts'
 import { createLock } from '../../util/lock.ts'
 import type { Mailboxes, TransportHost } from '../delivery/index.ts'
@@ -26,7 +28,8 @@ interface MailDeps {
     | 'addressesChanged'
     | 'card'
     | 'contacts'
-    | 'isHome'
+    | 'holdsHomeRole'
+    | 'otherNodes'
     | 'mode'
     | 'onCard'
     | 'receive'
@@ -36,10 +39,31 @@ interface MailDeps {
   >
   host: Pick<PeerHost, 'settings' | 'state'>
   network: MailNetwork
+  grantKeysOf(device: Did): Promise<X25519KeyPair>
   saveSettings(changes: Partial<Settings>): Promise<void>
 }
 
+interface ComputerListener {
+  /** Anyone can send such mail, so this must verify it. Errors count as those of a message's handler. */
+  receive(account: Did, bytes: Uint8Array): Promise<void>
+  /** A mailbox has connected, or the settings have changed. */
+  onChange(account: Did): void
+  /** Mail for the home node stays in a mailbox. */
+  onUncollected(account: Did): void
+}
+/** Mail between an account's own computers. */
+export interface ComputerMail extends Pick<Mail, 'isReady'> {
+  /** The account's current addresses. None if mailboxes are turned off on this node. */
+  addresses(account: Did): Promise<string[]>
+  /** `key` is from the recipient's grant. `known` are the addresses that it reads, if it has said. Error: `peer-unreachable`. */
+  send(account: Did, key: Uint8Array, known: readonly string[] | undefined, bytes: Uint8Array): Promise<void>
+  /** See `Transport.ownMailRead`. */
+  ownMailRead(account: Did): Promise<void>
+  listen(listener: ComputerListener): void
+}
+
 export interface Mail {
+  readonly computers: ComputerMail
   /** Whether the account is connected to one of its mailboxes. */
   isReady(account: Did): boolean
   /** The STUN and TURN servers of the account's relays. None in Tor-only mode. */
@@ -59,13 +83,16 @@ export interface Mail {
 }
 
 export function createMail(
-  context: RouteContext & ContextWith<'accounts' | 'host'>,
-  { delivery, host, network, saveSettings }: MailDeps,
+  context: RouteContext & ContextWith<'accounts' | 'host' | 'onCommit'>,
+  { delivery, host, network, grantKeysOf, saveSettings }: MailDeps,
 ): Mail & Feature<typeof methods> {
   const { config, clock } = context
   const tasks = context.scheduler.scope('starting the mail route')
   const routes = new Map<Did, Route>()
   const introductionHandlers: Parameters<Mail['onIntroduction']>[0][] = []
+  const computerListeners: ComputerListener[] = []
+  const grantKeys = new Map<Did, X25519KeyPair>()
+  const started = Promise.withResolvers<void>()
   const exclusive = createLock()
   let settings: Settings = { mail: config.mail, mailRelays: config.mailRelays }
   let isServing = false
@@ -96,8 +123,25 @@ export function createMail(
   async function receive(account: Did, { kind, bytes }: Item, arrived: number): Promise<void> {
     if (kind === 'envelope') await delivery.receive(bytes, 'mailbox')
     else if (kind === 'parcel') await delivery.receiveParcel(account, bytes)
+    else if (kind === 'computer') for (const listener of computerListeners) await listener.receive(account, bytes)
     else for (const handler of introductionHandlers) await handler(account, bytes, arrived)
   }
+
+  async function deviceKeys(account: Did): Promise<X25519KeyPair> {
+    const { device } = context.accountOf(account)
+    const keys = grantKeys.get(device) ?? (await grantKeysOf(device))
+    grantKeys.set(device, keys)
+    return keys
+  }
+  function tellComputers(event: 'onChange' | 'onUncollected', account: Did): void {
+    for (const listener of computerListeners) listener[event](account)
+  }
+  const mailboxesOf = async (account: Did): Promise<Mailboxes | undefined> =>
+    isEnabled() && mayUse(account) ? publicPart(await readSetup(context.records(account))) : undefined
+  const hasOtherNodes = async (account: Did): Promise<boolean> => (await delivery.otherNodes(account)).length > 0
+  /** Only the home node signs up. The others use the mailboxes that they find in the log. */
+  const needsRoute = async (account: Did): Promise<boolean> =>
+    (await delivery.holdsHomeRole(account)) || ((await hasOtherNodes(account)) && (await mailboxesOf(account)) !== undefined)
 
   async function close(account: Did): Promise<void> {
     await routes.get(account)?.stop()
@@ -108,7 +152,7 @@ export function createMail(
       applyMode()
       for (const account of new Set([...routes.keys(), ...context.accounts().map(({ did }) => did)])) {
         const route = routes.get(account)
-        if (!(isServing && isOn() && mayUse(account) && (await delivery.isHome(account)))) await close(account)
+        if (!(isServing && isOn() && mayUse(account) && (await needsRoute(account)))) await close(account)
         else if (route) route.review()
         else {
           const deps = {
@@ -116,6 +160,9 @@ export function createMail(
             network,
             delivery,
             candidates,
+            deviceKeys: () => deviceKeys(account),
+            onReady: () => tellComputers('onChange', account),
+            onUncollected: () => tellComputers('onUncollected', account),
             receive: (item: Item, arrived: number) => receive(account, item, arrived),
           }
           routes.set(account, await openRoute(context, deps))
@@ -124,10 +171,19 @@ export function createMail(
       if (routes.size > 0) tasks.later('tick', TICK_MS, tick)
     })
   /** Timers stand still while the computer sleeps, so a jump of the clock means that the connections are probably dead. */
-  async function tick(): Promise<void> {
+  function noticeSleep(): void {
     if (lastTick > 0 && clock.now() - lastTick > 4 * TICK_MS) for (const route of routes.values()) route.retry(true)
     lastTick = clock.now()
+  }
+  async function tick(): Promise<void> {
+    noticeSleep()
     await review()
+  }
+  async function ownMailRead(account: Did): Promise<void> {
+    if (!isOn() || !(await hasOtherNodes(account))) return
+    await started.promise
+    noticeSleep()
+    await (routes.get(account) ?? (await exclusive(async () => routes.get(account))))?.ownMailRead()
   }
 
   function routeOf(account: Did): Route {
@@ -155,8 +211,8 @@ export function createMail(
   delivery.addTransport({
     name: 'mail',
     mailbox: true,
-    mailboxes: async (account) =>
-      isEnabled() && mayUse(account) ? publicPart(await readSetup(context.records(account))) : undefined,
+    mailboxes: mailboxesOf,
+    ownMailRead,
     collected: async (account) => (await exclusive(async () => routes.get(account)))?.collected() ?? true,
     reaches: (to) => routes.size > 0 && to.mail !== undefined,
     async send({ mail }, bytes, signal, about) {
@@ -172,11 +228,32 @@ export function createMail(
   delivery.onCard(() => {
     if (isOn()) tasks.run('review', review)
   })
+  // Another computer may have replaced the mailboxes, or become the home node.
+  context.onCommit((_id, _contentOnly, changed) => {
+    if (!changed && isServing && isOn()) tasks.soon('review', 100, review)
+  })
+  const isReady = (account: Did): boolean => routes.get(account)?.isReady() ?? false
 
   return {
+    computers: {
+      isReady,
+      ownMailRead,
+      addresses: async (account) => [...((await mailboxesOf(account))?.addresses ?? [])],
+      listen: (listener) => void computerListeners.push(listener),
+      async send(account, key, known, bytes) {
+        // A computer that has not heard of a replacement still reads the old addresses.
+        const { mailboxes } = await readSetup(context.records(account))
+        const own = mailboxes.filter(({ retired }) => retired === null || !known).map(({ address }) => address)
+        await routeOf(account).upload(
+          [{ key, addresses: [...own, ...(known ?? [])] }],
+          [{ kind: 'computer', bytes }],
+          tasks.signal,
+        )
+      },
+    },
     review,
     status,
-    isReady: (account) => routes.get(account)?.isReady() ?? false,
+    isReady,
     iceServers: async (account) => (await routes.get(account)?.iceServers()) ?? [],
     introduce: async (account, to, bytes) => await routeOf(account).spool.send(to, { kind: 'introduction', bytes }, tasks.signal),
     onIntroduction: (handler) => void introductionHandlers.push(handler),
@@ -194,12 +271,13 @@ export function createMail(
         for (const route of routes.values()) if (isOn()) route.retry()
         await review()
         delivery.addressesChanged()
+        for (const { did } of context.accounts()) tellComputers('onChange', did)
         return status(account)
       },
     },
     async start() {
       isServing = true
-      await review()
+      await review().finally(started.resolve)
     },
     flush: async () => void (await Promise.all([...routes.values()].map(({ spool }) => spool.flush()))),
     sendWaiting() {
@@ -209,6 +287,7 @@ export function createMail(
     closeAccount: ({ did }) => exclusive(() => close(did)),
     async stop() {
       isServing = false
+      started.resolve()
       await exclusive(() => Promise.all([...routes.keys()].map(close)))
       await tasks.stop()
     },

@@ -1,18 +1,19 @@
 /** The running mail route of one account. */
+
 import { setTimeout } from 'node:timers/promises'
 import type { ContextWith, Unsent } from '../../base/feature.ts'
 import type { MailProblem, MailRelay, MailStatus } from '../../contract/api/mail.ts'
 import type { IceServer } from '../../contract/api/social/calls.ts'
 import { isVivimError } from '../../contract/errors.ts'
-import type { Did } from '../../contract/ids.ts'
 import { operatorPage } from '../../contract/mail.ts'
 import { failureOf, MailError, type MailNetwork } from '../../ports/mail.ts'
 import { hexOf } from '../../util/bytes.ts'
 import { MAX_BACKLOG_DELAY_MS } from '../../util/foreground.ts'
 import type { TransportHost } from '../delivery/index.ts'
 import { createCollector } from './collector.ts'
-import type { bouncedIn, Item } from './format.ts'
+import type { bouncedIn } from './format.ts'
 import { createLink, type Link } from './link.ts'
+import { createOwnMail, type OwnMailDeps } from './own-mail.ts'
 import { type Candidates, createProvision } from './provision.ts'
 import { openSpool } from './spool.ts'
 import { createNotesStore, DAY, readSetup, type Setup } from './state.ts'
@@ -28,18 +29,19 @@ const SECOND_RELAY_MS = 3000
 const BOUNCES = { count: 20, age: 7 * DAY }
 
 export type RouteContext = ContextWith<'clock' | 'config' | 'failed' | 'random' | 'records' | 'scheduler' | 'storage'>
-export interface RouteDeps {
-  account: Did
+export interface RouteDeps extends OwnMailDeps {
   network: MailNetwork
-  delivery: Pick<TransportHost, 'addressesChanged' | 'card' | 'contacts' | 'isHome' | 'retryNow'>
+  delivery: Pick<TransportHost, 'addressesChanged' | 'card' | 'contacts' | 'holdsHomeRole' | 'otherNodes' | 'retryNow'>
   candidates(): Candidates
-  receive(item: Item, arrived: number): Promise<unknown>
+  /** Called when the first mailbox connects, also after an outage. */
+  onReady(): void
 }
 /** `lost`: the relay accepted the mail, but it did not arrive in time. */
 export type Probe = { host: string } & ({ milliseconds: number } | { problem: MailProblem | 'lost' | 'daily-limit' })
 export type Route = Awaited<ReturnType<typeof openRoute>>
 
-export async function openRoute(context: RouteContext, { account, network, delivery, candidates, receive }: RouteDeps) {
+export async function openRoute(context: RouteContext, deps: RouteDeps) {
+  const { account, network, delivery, candidates, receive } = deps
   const { clock, records, scheduler } = context
   const work = scheduler.scope('using mail relays')
   // The status shows a relay's failure, so it is not logged.
@@ -76,19 +78,35 @@ export async function openRoute(context: RouteContext, { account, network, deliv
     }
     notebook.changed()
   }
+  const ownMail = createOwnMail(context, deps, () => [...links.values()], work.scope('reading mail from your other computers'))
+  const isHome = (): Promise<boolean> => ownMail.readLatest().then(() => delivery.holdsHomeRole(account))
+  /** Whether the collector has left mail in place, because another node was the home node. */
+  let hasSkipped = false
   const collector = createCollector(context, {
     tasks: work,
     links: () => [...links.values()],
-    mayCollect: () => delivery.isHome(account),
+    async mayCollect() {
+      hasSkipped = !(await isHome())
+      return !hasSkipped
+    },
+    sorter: ownMail.sortForHome,
     decrypt: async (cipherText) => network.decrypt(cipherText, (await readSetup(records(account))).keys),
     receive: async (item, arrived) =>
-      item.kind === 'probe' ? probes.get(hexOf(item.bytes.subarray(0, 16)))?.() : receive(item, arrived),
+      item.kind === 'probe'
+        ? probes.get(hexOf(item.bytes.subarray(0, 16)))?.()
+        : item.kind !== 'computer' && receive(item, arrived),
     contactAddresses: async () => new Set((await delivery.contacts(account)).flatMap(({ mail }) => mail?.addresses ?? [])),
     onBounce: noteBounces,
   })
 
+  function onMail(): void {
+    ownMail.wake()
+    collector.wake()
+  }
   function onChange(): void {
+    ownMail.linksChanged()
     if (isReady() && !wasReady) {
+      deps.onReady()
       delivery.retryNow()
       quiet.run('flush', () => spool.flush())
     }
@@ -101,7 +119,7 @@ export async function openRoute(context: RouteContext, { account, network, deliv
     for (const mailbox of mailboxes) {
       const link =
         links.get(mailbox.address) ??
-        createLink(context, mailbox, { network, notebook, tasks: quiet.scope(() => {}), onMail: collector.wake, onChange })
+        createLink(context, mailbox, { network, notebook, tasks: quiet.scope(() => {}), onMail, onChange })
       link.mailbox = mailbox
       links.set(mailbox.address, link)
     }
@@ -124,7 +142,9 @@ export async function openRoute(context: RouteContext, { account, network, deliv
   function review(): void {
     work.run('provision', async () => {
       try {
-        if (await delivery.isHome(account)) await provision()
+        if (!(await isHome())) return onSetup(await readSetup(records(account)))
+        if (hasSkipped) collector.wake()
+        await provision()
       } finally {
         isProvisioning = false
       }
@@ -163,6 +183,7 @@ export async function openRoute(context: RouteContext, { account, network, deliv
       if (!hasOptedOut && ![...links.values()].some(({ mailbox }) => mailbox.host === host)) avoided.until = 0
     }
     for (const link of links.values()) link.retry(isStale)
+    if (isStale) ownMail.linksChanged(true)
     review()
   }
 
@@ -176,16 +197,20 @@ export async function openRoute(context: RouteContext, { account, network, deliv
     })
   }
 
-  const spool = await openSpool(context, { account, upload: uploader.upload, tasks: quiet.scope(() => {}) })
-  onSetup(await readSetup(records(account)))
+  const upload: typeof uploader.upload = (...mail) => ownMail.read().then(() => uploader.upload(...mail))
+  const setup = await readSetup(records(account))
+  const spool = await openSpool(context, { account, upload, tasks: quiet.scope(() => {}) })
+  onSetup(setup)
   review()
 
   return {
     spool,
     upload: uploader.upload,
+    ownMailRead: ownMail.read,
     isReady,
     /** Resolves once the waiting mail is handled, or after a minute. False if no mailbox can be reached. */
     async collected(): Promise<boolean> {
+      if (hasSkipped) collector.wake()
       const deadline = AbortSignal.any([work.signal, AbortSignal.timeout(COLLECT_TIMEOUT_MS)])
       const connecting = AbortSignal.timeout(SECOND_RELAY_MS)
       const isConnecting = (): boolean => active().some((link) => link.isConnecting()) && !(isReady() && connecting.aborted)
@@ -196,6 +221,8 @@ export async function openRoute(context: RouteContext, { account, network, deliv
     retry,
     /** Connects now, and sends a mail to oneself through each relay. */
     async check(): Promise<Probe[]> {
+      // The home node would take the test mails.
+      if (!(await isHome())) return []
       retry()
       await work.idle()
       await quiet.idle()
@@ -221,7 +248,7 @@ export async function openRoute(context: RouteContext, { account, network, deliv
       const isSigningUp = isProvisioning && active().length === 0
       const isUploading = messages > 0 && active().some((link) => link.waitFor(0) < Infinity)
       // Unread mail may hold a friend's request, whose answer would otherwise wait for the next start.
-      const isCollecting = isReady() ? collector.isBusy() : active().some((link) => link.isConnecting())
+      const isCollecting = isReady() ? collector.isBusy() || ownMail.isBusy() : active().some((link) => link.isConnecting())
       return { messages, isSending: isSigningUp || isUploading || isCollecting }
     },
     /** Stops collecting, and gives the receipts and messages that wait a last chance to leave. */

@@ -139,7 +139,7 @@ export function createUploader(
       const armoured = await network.encrypt(packed, keys).catch((error: unknown) => {
         throw error instanceof MailError ? failure() : error
       })
-      const mail = composeMail(armoured, lastTime)
+      const mail = composeMail(armoured, lastTime, items[0]?.kind === 'computer' ? keys[0] : undefined)
       assertRoom(mail.length)
       // Every address gets a copy, because the sender cannot tell that a recipient's relay has died.
       const addresses = [...new Set(to.flatMap((one) => one.addresses))]

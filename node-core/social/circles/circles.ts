@@ -35,7 +35,9 @@ import type { Circles, Roster } from './types.ts'
 import { forgetFinished, receiveRemovals } from './waiting.ts'
 
 export function createCircles(
-  context: ContextWith<'accounts' | 'clock' | 'failed' | 'onCommit' | 'random' | 'records' | 'scheduler' | 'storage'>,
+  context: ContextWith<
+    'accounts' | 'clock' | 'failed' | 'onCommit' | 'random' | 'records' | 'scheduler' | 'sharedRows' | 'storage'
+  >,
   { host, ...deps }: CirclesDeps & { host: PeerHost },
 ): Circles & { listSteps: ListSteps } & Feature<typeof methods & typeof anonymousPosts> {
   const { delivery, people, reconcile } = deps

@@ -29,7 +29,7 @@ import {
 import type { Circles } from './types.ts'
 
 export function receiveFromOwners(
-  context: ContextWith<'clock' | 'records' | 'storage'>,
+  context: ContextWith<'clock' | 'records' | 'sharedRows' | 'storage'>,
   { delivery, people, notifications, reconcile }: CirclesDeps,
   offers: Offers<Invitation>,
   changed: (account: Did) => Promise<void>,

@@ -1,6 +1,6 @@
 /** Things that wait for the user's answer, such as invitations. Those from strangers stay out of the log until answered. */
 
-import { createCache } from '../../base/cache/index.ts'
+import { createSharedCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { Collection } from '../../base/records/index.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -18,11 +18,16 @@ export interface Offers<T> {
 }
 
 export function createOffers<T extends { id: string; from: string; time: number }>(
-  context: ContextWith<'clock' | 'records' | 'storage'>,
+  context: ContextWith<'clock' | 'records' | 'sharedRows' | 'storage'>,
   people: People,
   collection: Collection<T>,
 ): Offers<T> {
-  const cache = createCache<T>(context, { name: collection.name, time: ({ time }) => time, limits: () => limits })
+  const cache = createSharedCache<T>(context, {
+    name: collection.name,
+    keyOf: ({ id }) => id,
+    time: ({ time }) => time,
+    limits: () => limits,
+  })
   return {
     get: async (account, id) => (await context.records(account).get(collection, id)) ?? cache.get(account, id),
     async put(account, offer) {

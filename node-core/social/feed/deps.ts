@@ -37,7 +37,17 @@ export interface FeedServices {
 }
 export interface FeedDeps extends FeedServices {
   context: ContextWith<
-    'accounts' | 'after' | 'blobs' | 'clock' | 'failed' | 'onCommit' | 'random' | 'records' | 'scheduler' | 'storage'
+    | 'accounts'
+    | 'after'
+    | 'blobs'
+    | 'clock'
+    | 'failed'
+    | 'onCommit'
+    | 'random'
+    | 'records'
+    | 'scheduler'
+    | 'sharedRows'
+    | 'storage'
   >
   responses: Responses
   /** Runs changes to one post and its responses one at a time. Not reentrant. */

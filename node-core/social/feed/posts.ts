@@ -1,7 +1,7 @@
 /** Decides which posts enter the feed, and removes revoked and expired ones. */
 
 import { withAllowance } from '../../base/allowance.ts'
-import { createCache } from '../../base/cache/index.ts'
+import { createSharedCache } from '../../base/cache/index.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Action } from '../../contract/social/policy.ts'
@@ -24,7 +24,7 @@ export type Posts = ReturnType<typeof createPosts>
 export function createPosts(deps: FeedDeps) {
   const { clock, records } = deps.context
   const { delivery, people, notifications, sharing, timeline, responses, withPost } = deps
-  const removedRevisions = createCache<number>(deps.context, {
+  const removedRevisions = createSharedCache<number>(deps.context, {
     name: 'feed.removed',
     time: () => clock.now(),
     limits: () => ({ items: 50_000, bytes: Infinity }),

@@ -1,7 +1,7 @@
 /** Stores replies, likes and reshares: as records if they are the user's, private or from a friend, and otherwise in the cache. */
 import { z } from 'zod'
 import { storeIfRoom, withAllowance } from '../../base/allowance.ts'
-import { createCache } from '../../base/cache/index.ts'
+import { createSharedCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import { defineCollection, type RecordBatch } from '../../base/records/index.ts'
 import { time } from '../../contract/api/fields.ts'
@@ -54,17 +54,19 @@ export const unlessEmpty = async <T>(isEmpty: Promise<boolean>, read: () => Prom
 
 export type Responses = ReturnType<typeof createResponses>
 
-export function createResponses(context: ContextWith<'clock' | 'records' | 'storage'>, people: People) {
+export function createResponses(context: ContextWith<'clock' | 'records' | 'sharedRows' | 'storage'>, people: People) {
   const { records, clock } = context
-  const cache = createCache<Response>(context, {
+  const cache = createSharedCache<Response>(context, {
     name: 'feed.response',
+    keyOf: ({ id }) => id,
     time: () => clock.now(),
     groups: (value) => [groupOf(value), value.author, ...(value.body && !isDid(value.author) ? [`url ${value.body.key}`] : [])],
     limits: () => ({ items: 100_000, bytes: 100_000_000 }),
   })
   /** The counts that a post's author last reported. */
-  const totals = createCache<{ likes: number; reshares: number }>(context, {
+  const totals = createSharedCache<{ likes: number; reshares: number }>(context, {
     name: 'feed.totals',
+    isMinor: true,
     time: () => clock.now(),
     limits: () => ({ items: 50_000, bytes: Infinity }),
   })

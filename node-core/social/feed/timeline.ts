@@ -1,7 +1,7 @@
 /** Stores posts in two tiers: own and accepted private posts as records, and all others in the cache. */
 import { z } from 'zod'
 import { storeIfRoom } from '../../base/allowance.ts'
-import { createCache } from '../../base/cache/index.ts'
+import { createSharedCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import { defineCollection, type Entry, type RecordBatch } from '../../base/records/index.ts'
 import { time } from '../../contract/api/fields.ts'
@@ -66,12 +66,16 @@ type Scanned = TimelineEntry | Entry<TimelineEntry | { id: string }>
 
 export type Timeline = ReturnType<typeof createTimeline>
 
-export function createTimeline(context: ContextWith<'clock' | 'onCommit' | 'records' | 'storage'>, keepProfile: People['keep']) {
+export function createTimeline(
+  context: ContextWith<'clock' | 'onCommit' | 'records' | 'sharedRows' | 'storage'>,
+  keepProfile: People['keep'],
+) {
   const { records } = context
   const decrypted = createDecrypted<Scanned>(context)
   const retentionOf = async (account: Did) => (await records(account).get(settings, 'self')) ?? defaultRetention
-  const cache = createCache<TimelineEntry>(context, {
+  const cache = createSharedCache<TimelineEntry>(context, {
     name: 'feed.post',
+    keyOf: ({ post }) => post.id,
     time: ({ at }) => at,
     groups: ({ post }) => listsOf(post),
     async limits(account) {

@@ -112,6 +112,17 @@ export const unsentKey = (message: string, to: Did): string => `${message} ${to}
 export const unsentGroup = (chat: string, to: Did): string => `${chat} ${to}`
 
 /** By chat id: the device that holds the ratchet state, and for an owner the roster that it last announced. */
-const holderSchema = z.object({ device: did, era: time, revision: time, members: z.array(did) })
+const holderSchema = z.object({
+  device: did,
+  era: time,
+  revision: time,
+  members: z.array(did),
+  /** Never stored. Two computers took over the chat at once, so the members may use either one's keys. */
+  isContested: z.boolean().optional(),
+})
 export type Holder = z.output<typeof holderSchema>
-export const holderRecords = defineCollection({ name: 'chats.holder', schema: holderSchema })
+export const holderRecords = defineCollection<Holder>({
+  name: 'chats.holder',
+  schema: holderSchema,
+  merge: (older, newer) => ({ ...newer, era: Math.max(older.era, newer.era), isContested: true }),
+})

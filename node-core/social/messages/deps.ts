@@ -9,14 +9,27 @@ import type { Reconcile } from '../reconcile/index.ts'
 
 export interface MessagesDeps {
   context: ContextWith<
-    'accounts' | 'after' | 'blobs' | 'clock' | 'failed' | 'onCommit' | 'pubsub' | 'random' | 'records' | 'scheduler' | 'storage'
+    | 'accounts'
+    | 'after'
+    | 'blobs'
+    | 'clock'
+    | 'failed'
+    | 'onCommit'
+    | 'pubsub'
+    | 'random'
+    | 'records'
+    | 'scheduler'
+    | 'sharedRows'
+    | 'storage'
   >
   delivery: Pick<
     Delivery,
     | 'extend'
     | 'answer'
     | 'cancel'
+    | 'confirm'
     | 'contact'
+    | 'otherComputers'
     | 'hasReplies'
     | 'isHome'
     | 'on'

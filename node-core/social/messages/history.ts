@@ -1,6 +1,6 @@
 /** Stores chats and their messages: in the log once accepted, and in the cache while they are a stranger's request. */
 
-import { createCache } from '../../base/cache/index.ts'
+import { createSharedCache } from '../../base/cache/index.ts'
 import type { RecordBatch, RecordReader } from '../../base/records/index.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -51,8 +51,9 @@ export function createHistory(deps: MessagesDeps) {
   const { records, clock, accountOf } = deps.context
   const { people, delivery } = deps
   // `hold` enforces the limits by refusing, because an eviction would leave the request's session behind.
-  const held = createCache<Request>(deps.context, {
+  const held = createSharedCache<Request>(deps.context, {
     name: 'chats.request',
+    keyOf: ({ chat }) => chat.id,
     time: ({ time }) => time,
     groups: ({ from, messages }) => [from, ...(messages.length > 0 ? ['visible'] : [])],
     limits: () => ({ items: 2 * requestLimits.chats, bytes: Infinity }),

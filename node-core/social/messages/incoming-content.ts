@@ -1,4 +1,5 @@
 /** Decrypts and stores other members' messages. One that is not stored and readable is never confirmed. */
+
 import { markProtective } from '../../base/allowance.ts'
 import { chatLimits } from '../../contract/api/social/chats.ts'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
@@ -11,6 +12,7 @@ import type { MessagesDeps } from './deps.ts'
 import { FUTURE_MS, fitsRequest, type History } from './history.ts'
 import { miss, NO_TIME, positionOf } from './missed.ts'
 import { highestIn, includes } from './numbers.ts'
+import type { PassedMail } from './passed-mail.ts'
 import type { Prekeys } from './prekeys.ts'
 import type { Schedule } from './repair.ts'
 import { isHeld } from './restored.ts'
@@ -24,6 +26,7 @@ const MAX_STEP = 1000
 interface ContentDeps {
   history: History
   prekeys: Prekeys
+  passed: Pick<PassedMail, 'pass'>
   schedule: Schedule
   noteAhead(turn: Turn, from: Did, at: wire.Position): Promise<void>
 }
@@ -33,7 +36,9 @@ type Received<Body = unknown> = Incoming<wire.Header & Body> & { from: Did }
 const mayWrite = (chat: StoredChat, from: Did, { series, number = Infinity }: wire.Place): boolean =>
   !!memberOf(chat, from) || !!departureOf(chat, from)?.last.some(([name, last]) => name === series && number <= last)
 
-export function createContentReceiver(deps: MessagesDeps, { history, prekeys, schedule, noteAhead }: ContentDeps) {
+export type ContentReceiver = ReturnType<typeof createContentReceiver>
+
+export function createContentReceiver(deps: MessagesDeps, { history, prekeys, passed, schedule, noteAhead }: ContentDeps) {
   const { clock } = deps.context
 
   /** Whether the message is stored, or was stored and then deleted with the chat. */
@@ -104,6 +109,8 @@ export function createContentReceiver(deps: MessagesDeps, { history, prekeys, sc
   }
 
   return {
+    isKnown,
+    takeContent,
     async takeFirst(turn: Turn, received: Received<{ sealed: Uint8Array }>): Promise<void> {
       const { from, body } = received
       if (!isLive(turn.chat)) turn.refusal = new VivimError('not-found')
@@ -111,7 +118,10 @@ export function createContentReceiver(deps: MessagesDeps, { history, prekeys, sc
       else {
         const plain = await prekeys.open({ chat: body.chat, from, to: turn.account }, body.sealed)
         if (plain) await takeContent(turn, received, plain)
-        else if (!(await isKnown(turn, from, body))) askAgain(turn, received)
+        else if (!(await isKnown(turn, from, body))) {
+          askAgain(turn, received)
+          await passed.pass(turn, received)
+        }
       }
     },
     /** Errors: `not-found` if this account has left, `not-a-member` if the sender has. */
@@ -139,6 +149,7 @@ export function createContentReceiver(deps: MessagesDeps, { history, prekeys, sc
       }
       if (await isKnown(turn, from, body)) return
       askAgain(turn, received)
+      await passed.pass(turn, received)
       if (chat.owner === account) await noteAhead(turn, from, body.at)
       // A numbered message may only have been overtaken by too many others, and its next copy will be readable.
       if (order === 0 && !body.number && !session.missed[from]?.overflow) turn.refusal = new VivimError('message-invalid')

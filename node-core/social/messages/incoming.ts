@@ -9,11 +9,12 @@ import { rememberNames } from '../people/index.ts'
 import { chatRecords, isGroup, isLive, memberOf, type StoredChat } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import type { History } from './history.ts'
-import { createContentReceiver } from './incoming-content.ts'
+import { type ContentReceiver, createContentReceiver } from './incoming-content.ts'
 import { groupName, type Keys } from './keys.ts'
 import { miss, positionOf } from './missed.ts'
 import type { Group, KeyPackageSecrets } from './mls.ts'
 import type { Advance } from './outgoing.ts'
+import type { PassedMail } from './passed-mail.ts'
 import type { Prekeys } from './prekeys.ts'
 import type { Repair, Schedule } from './repair.ts'
 import { askForInvitation, isHeld } from './restored.ts'
@@ -31,6 +32,7 @@ interface IncomingDeps {
   history: History
   keys: Keys
   prekeys: Prekeys
+  passed: PassedMail
   withChatLock: WithChatLock
   advance: Advance
   repair: Repair
@@ -40,8 +42,8 @@ type FromDid<Body> = Incoming<Body> & { from: Did }
 
 export function receiveMessages(
   deps: MessagesDeps,
-  { history, keys, prekeys, withChatLock, advance, repair, schedule }: IncomingDeps,
-): void {
+  { history, keys, prekeys, passed, withChatLock, advance, repair, schedule }: IncomingDeps,
+): ContentReceiver {
   const { records, clock } = deps.context
   const { delivery, people } = deps
   const mayControl = createRateLimiter(clock, CONTROL_MESSAGES_PER_HOUR)
@@ -135,6 +137,7 @@ export function receiveMessages(
     if (!group) return
     const lost = session.group ? session.group.era !== at.era : rejoined || !!holder?.era || keys.mayHaveLost(turn)
     session.group = { ...group, era: at.era, keyed: clock.now() }
+    delete session.isSwitching
     const askedAt = session.asked.time
     // The key package's private keys would open the captured welcome, and with it the whole epoch.
     if (latest) delete session.asked
@@ -166,6 +169,7 @@ export function receiveMessages(
       }
     } else {
       // An invitation, or a commit whose predecessor is missing. A welcome brings this node up to date in both cases.
+      if (update.switched) turn.session.isSwitching = true
       if (commit && group) turn.refusal = new VivimError('commit-out-of-order')
       if (!asked || asked.era < at.era || !commit) await keys.ask(turn, at.era)
       else await noteAhead(turn, turn.chat.owner, at)
@@ -192,6 +196,7 @@ export function receiveMessages(
       if (roster ? !(await takeRoster(turn, roster)) : !isLive(turn.chat)) return
       await rememberNames(people, account, body.names?.filter(({ id }) => memberOf(turn.chat, id)) ?? [])
       if (turn.chat.owner === from) await takeKeys(turn, body)
+      if ((body.welcome || body.commit) && wire.compare(body.at, positionOf(turn)) > 0) await passed.pass(turn, message)
       await advance(turn)
     }
     const create = chatFor(message)
@@ -258,7 +263,7 @@ export function receiveMessages(
     }),
   )
 
-  const content = createContentReceiver(deps, { history, prekeys, schedule, noteAhead })
+  const content = createContentReceiver(deps, { history, prekeys, passed, schedule, noteAhead })
 
   on(wire.firstMessage, async (message) => {
     const { account, from, body } = message
@@ -268,7 +273,7 @@ export function receiveMessages(
       // A restored owner may have added the sender after its backup.
       if (isOwnGroup && !memberOf(chat, from) && isHeld(deps, account, chat)) throw new Parked(chat.id)
       // Only the owner's roster counts, and a former owner's message still carries theirs.
-      if (isOwnGroup || !memberOf(chat, from)) return await content.takeFirst(turn, message)
+      if (isOwnGroup || !memberOf(chat, from) || (isGroup(chat) && !body.roster)) return await content.takeFirst(turn, message)
       if (isGroup(chat)) requireOwner(turn, from, body.roster)
       else if (body.roster) throw new VivimError('forbidden')
       if (created || (body.roster?.revision ?? 0) > chat.revision) {
@@ -293,4 +298,5 @@ export function receiveMessages(
       await askForInvitation(deps, account, body.chat, from)
     throw new Parked(body.chat, false)
   })
+  return content
 }

@@ -67,7 +67,7 @@ export function createKeys({ context: { clock, accountOf }, delivery, people, re
       time: clock.now(),
     }
     // The owner's invitation can cross the first key package in the mail, with the welcome right behind it.
-    const first = !session.group && (session.asked?.first ?? session.asked)
+    const first = session.isSwitching ? session.asked : !session.group && (session.asked?.first ?? session.asked)
     if (first) asked.first = { keyPackage: first.keyPackage, secrets: first.secrets }
     session.asked = asked
     turn.changed = true
@@ -81,7 +81,7 @@ export function createKeys({ context: { clock, accountOf }, delivery, people, re
     const invited: (typeof turn.session.invited)[Did] = { time: clock.now() }
     turn.session.invited[who] = invited
     turn.changed = true
-    sendWithNames(turn, update(turn), [who], (id) => {
+    sendWithNames(turn, update(turn, { switched: turn.session.isSwitching }), [who], (id) => {
       invited.message = id
     })
   }

@@ -74,6 +74,8 @@ export function createMaintenance(deps: MessagesDeps, { history, sessions, preke
 
   async function run(account: Did): Promise<number> {
     await records(account).assertIndexed()
+    // A key package that waits in the mailbox saves the invitation after a switch, and with it a round trip.
+    if (!scans.has(account) && (await delivery.otherComputers(account)).length > 0) await delivery.repair.collected(account)
     const now = clock.now()
     const { device } = accountOf(account)
     const last = scans.get(account)
@@ -103,7 +105,8 @@ export function createMaintenance(deps: MessagesDeps, { history, sessions, preke
     async isHome(account) {
       if (await delivery.isHome(account)) return true
       prekeys.forget(account)
-      if (scans.delete(account)) await sessions.deleteAll(account)
+      // The new home node may pass on mail that needs them.
+      if (scans.delete(account) && (await delivery.otherComputers(account)).length === 0) await sessions.deleteAll(account)
       return false
     },
   })

@@ -18,7 +18,9 @@ import { receiveMessages } from './incoming.ts'
 import { createKeys } from './keys.ts'
 import { createLive } from './live.ts'
 import { createMaintenance } from './maintenance.ts'
+import { openPassedMail } from './open-passed.ts'
 import { createAdvance } from './outgoing.ts'
+import { createPassedMail } from './passed-mail.ts'
 import { createPrekeys } from './prekeys.ts'
 import { createRepair } from './repair.ts'
 import { holdGroups } from './restored.ts'
@@ -47,7 +49,8 @@ export function createMessages(
   const prekeys = createPrekeys(deps, sessions)
   const live = createLive(deps, stopping.signal)
   const files = createFiles(deps, stopping.signal)
-  const views = createViews(deps, history, live)
+  const passed = createPassedMail(deps)
+  const views = createViews(deps, history, live, passed)
   const withChatLock = createTurns(deps, {
     history,
     sessions,
@@ -61,7 +64,7 @@ export function createMessages(
   const repair = createRepair(deps, history, schedule)
   const advance = createAdvance(deps, { keys, prekeys, repair, schedule })
   const maintenance = createMaintenance(deps, { history, sessions, prekeys, withChatLock, advance })
-  receiveMessages(deps, { history, keys, prekeys, withChatLock, advance, repair, schedule })
+  const content = receiveMessages(deps, { history, keys, prekeys, passed, withChatLock, advance, repair, schedule })
   delivery.on(dataMessage, (message) => confirmWithFiles(deps, message))
   delivery.on(firstMessage, (message) => confirmWithFiles(deps, message))
   holdGroups(deps, withChatLock, advance)
@@ -91,7 +94,12 @@ export function createMessages(
     hasChatWith: async (account, peer) =>
       (await context.records(account).get(activityRecords, directId(account, peer))) !== undefined,
     // Tasks stop in reverse order, so waits are aborted first.
-    tasks: [maintenance.task, fetching, { stop: () => stopping.abort() }],
+    tasks: [
+      maintenance.task,
+      fetching,
+      openPassedMail(deps, { passed, prekeys, content, withChatLock }),
+      { stop: () => stopping.abort() },
+    ],
     closeAccount: ({ did }) => maintenance.forget(did),
   }
 }

@@ -4,6 +4,7 @@ import type { Did } from '../../contract/ids.ts'
 import { supports } from '../../network/delivery/index.ts'
 import { toContent } from './changes.ts'
 import {
+  chatRecords,
   isFor,
   isGroup,
   isLive,
@@ -45,6 +46,14 @@ export function createAdvance(deps: MessagesDeps, { keys, prekeys, repair, sched
   const { records } = deps.context
   const { people, delivery } = deps
 
+  delivery.extend({
+    async isRemoved(account, to, { type, body }) {
+      const kind = [dataMessage, firstMessage].find((one) => one.type === type)
+      const chat = kind && (await records(account).get(chatRecords, kind.schema.parse(body()).chat))
+      return chat !== undefined && !memberOf(chat, to)
+    },
+  })
+
   function canRead(turn: Turn, who: Did): boolean {
     const { group, asked, waits } = turn.session
     if (!group?.members.includes(who) || (asked && asked.era > group.era)) return false
@@ -62,6 +71,13 @@ export function createAdvance(deps: MessagesDeps, { keys, prekeys, repair, sched
     if (chat.owner === account) return true
     if (holder?.era) return false
     return !isGroup(chat) || (who === chat.owner && supports(await delivery.contact(account, who), 'early-join'))
+  }
+
+  /** Whether to write to a prekey until the keys that follow a switch of computers are ready. Each switch would restart that wait. */
+  async function bridgesSwitch(turn: Turn, who: Did): Promise<boolean> {
+    const { account, chat, session } = turn
+    if (!session.isSwitching || canRead(turn, who)) return false
+    return !isGroup(chat) || chat.owner === account || supports(await delivery.contact(account, who), 'member-first')
   }
 
   /** Cancels the earlier copies for `to`, so that each member's state is that of their latest copy. */
@@ -144,8 +160,8 @@ export function createAdvance(deps: MessagesDeps, { keys, prekeys, repair, sched
       await repair.requestMissed(turn)
       for (const who of recipients) {
         if (mayBeRemoved(deps, account, chat, who)) continue
-        const prekey =
-          (await isNewcomer(turn, who)) && (fresh || (await hasUnsent(who))) ? await prekeys.of(account, who) : undefined
+        const lacksKeys = (await isNewcomer(turn, who)) || (await bridgesSwitch(turn, who))
+        const prekey = lacksKeys && (fresh || (await hasUnsent(who))) ? await prekeys.of(account, who) : undefined
         if (prekey || canRead(turn, who)) ready.set(who, prekey)
       }
       await flush(turn, ready)

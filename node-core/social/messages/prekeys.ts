@@ -64,6 +64,7 @@ export function createPrekeys({ context, delivery, invites }: MessagesDeps, sess
   invites.addPrekeys(async (account) => (await keysOf(account)).map(({ privateKey }) => privateKey))
 
   return {
+    expire: async (account: Did): Promise<void> => void (await keysOf(account)),
     forget: (account: Did): void => void loaded.delete(account),
     /** The prekey on someone's card or in their invite, if usable. A contact's bad key must not stop a message to the others. */
     async of(account: Did, who: Did): Promise<Uint8Array | undefined> {

@@ -45,6 +45,10 @@ export interface Session {
   overtaken?: Did[]
   /** Members who can decrypt only from this position on. */
   waits: Record<Did, Position>
+  /** The keys are new because this account or the owner has switched computers. A welcome clears it. */
+  isSwitching?: boolean
+  /** Newest first: see `former-keys.ts`. */
+  former?: { group: (Group & { era: number }) | undefined; keyPackages: KeyPackageSecrets[]; retired: number }[]
 }
 export const emptySession = (): Session => ({ invited: {}, joined: {}, missed: {}, waits: {} })
 

@@ -20,6 +20,7 @@ import {
   unsentRecords,
 } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
+import { retire, withoutExpired } from './former-keys.ts'
 import type { History } from './history.ts'
 import type { Authority } from './mls.ts'
 import { emptySession, type Session, type Sessions } from './sessions.ts'
@@ -27,7 +28,7 @@ import { leafStatement } from './wire.ts'
 
 export interface Turn {
   readonly account: Did
-  /** Only the home node has ratchet state. Other nodes change records, and leave the rest to it. */
+  /** Only the home node has current ratchet state. Other nodes change records, and leave the rest to it. */
   readonly home: boolean
   readonly authority: Authority
   /** Whether the chat was unknown before this turn. */
@@ -77,7 +78,7 @@ export const RESEND_SCAN = 2000
 export const loadMls = () => import('./mls.ts')
 
 export function createTurns(deps: MessagesDeps, { history, sessions, began, stored }: TurnDeps): WithChatLock {
-  const { records, accountOf } = deps.context
+  const { records, accountOf, clock } = deps.context
   const { delivery } = deps
   const exclusive = createLocks()
 
@@ -90,22 +91,35 @@ export function createTurns(deps: MessagesDeps, { history, sessions, began, stor
     },
   })
 
+  async function loadSession(
+    account: Did,
+    chat: string,
+    holder: Holder | undefined,
+    home: boolean,
+  ): Promise<Pick<Turn, 'session' | 'changed'>> {
+    // State from before another node was the home node is out of date.
+    const isCurrent = home && holder?.device === accountOf(account).device && !holder.isContested
+    const hasOthers = !isCurrent && holder !== undefined && (await delivery.otherComputers(account)).length > 0
+    const saved = ((isCurrent || hasOthers) && (await sessions.get(account, chat))) || emptySession()
+    const session = withoutExpired(isCurrent ? saved : retire(saved, clock.now()), clock.now())
+    // A restored node's roster may be out of date, so it waits for the owner.
+    if (hasOthers && deps.reconcile.restoredFrom(account) === undefined) session.isSwitching = true
+    return { session, changed: session !== saved }
+  }
+
   async function begin(account: Did, chat: StoredChat, created: boolean): Promise<Turn> {
     const home = await delivery.isHome(account)
     const holder = await records(account).get(holderRecords, chat.id)
-    // State from before another node was the home node is out of date.
-    const current = home && holder?.device === accountOf(account).device
     const turn: Turn = {
       account,
       home,
       chat,
       created,
       holder,
-      changed: false,
       messages: [],
       writes: [],
       authority: authorityOf(account, chat.id),
-      session: (current && (await sessions.get(account, chat.id))) || emptySession(),
+      ...(await loadSession(account, chat.id, holder, home)),
       send(kind, body, to, queued, options) {
         if (to.length === 0) return
         turn.writes.push((batch) => {
@@ -153,7 +167,8 @@ export function createTurns(deps: MessagesDeps, { history, sessions, began, stor
     const { account, chat, session, writes, changed } = turn
     const edited = turn.created || chat !== before.chat
     const { device } = accountOf(account)
-    if (changed && turn.holder?.device !== device) turn.holder = { era: 0, revision: 0, members: [], ...turn.holder, device }
+    if (turn.home && changed && (turn.holder?.device !== device || turn.holder.isContested))
+      turn.holder = { era: 0, revision: 0, members: [], ...turn.holder, device, isContested: undefined }
     const { holder } = turn
     let { messages } = turn
     const wasRequest = before.chat.state === 'request' && chat.state !== 'request'

@@ -1,4 +1,5 @@
 /** The read methods. */
+
 import type { Chat, ChatMessage, chats } from '../../contract/api/social/chats.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
@@ -10,6 +11,7 @@ import { DELIVERED, deliveryStateOf, WAITING } from '../people/index.ts'
 import { excerptOf } from './changes.ts'
 import {
   activityRecords,
+  dueRecords,
   isFor,
   isGroup,
   isListed,
@@ -19,19 +21,26 @@ import {
   type StoredChat,
   type StoredMessage,
   unreadRecords,
+  unsentGroup,
   unsentKey,
   unsentRecords,
 } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import type { History } from './history.ts'
 import type { Live } from './live.ts'
+import type { PassedMail } from './passed-mail.ts'
 
 const PREVIEW_LENGTH = 200
 const CHATS_PER_STEP = 8
 
 export type Views = ReturnType<typeof createViews>
 
-export function createViews({ context: { records, clock }, people, delivery }: MessagesDeps, history: History, live: Live) {
+export function createViews(
+  { context: { records, clock }, people, delivery }: MessagesDeps,
+  history: History,
+  live: Live,
+  passed: PassedMail,
+) {
   async function find(account: Did, id: string): Promise<StoredChat> {
     const chat = await history.chat(account, id)
     if (!chat) throw new VivimError('not-found', 'There is no such chat.')
@@ -107,6 +116,19 @@ export function createViews({ context: { records, clock }, people, delivery }: M
     return views
   }
 
+  async function keyWaitOf(account: Did, chat: StoredChat): Promise<Pick<Chat, 'awaitsKeys'>> {
+    if (chat.state !== 'active' || (await delivery.otherComputers(account)).length === 0) return {}
+    const stored = await records(account).getMany(messageRecords, await passed.messagesIn(account, chat.id))
+    const unopened = stored.filter((message) => !message).length
+    // A chat is marked as due until the home node has looked at it.
+    const isSending = !(await records(account).get(dueRecords, chat.id))
+    const groups: string[] = []
+    for (const who of isSending ? othersIn(chat, account) : [])
+      if (!(await people.isBlocked(account, who))) groups.push(unsentGroup(chat.id, who))
+    const unsent = Math.max(0, ...(await records(account).countMany(unsentRecords, groups)))
+    return unopened + unsent > 0 ? { awaitsKeys: { unopened, unsent } } : {}
+  }
+
   async function chatView(account: Did, chat: StoredChat): Promise<Chat> {
     const { id, state, owner } = chat
     const group = isGroup(chat)
@@ -118,6 +140,7 @@ export function createViews({ context: { records, clock }, people, delivery }: M
       id,
       state,
       members,
+      ...(await keyWaitOf(account, chat)),
       typing: live.typingIn(account, chat),
       lastHeard: (!group && members[0] && (await delivery.lastHeard(account, members[0].id))) || null,
       kind: group ? 'group' : 'direct',

@@ -105,6 +105,8 @@ export const updateMessage = defineMessage(
     welcome: bytes.optional(),
     /** The welcome replaces an earlier leaf of the recipient. */
     rejoined: z.boolean().optional(),
+    /** The invitation follows a switch of computers, so the roster is current. */
+    switched: z.boolean().optional(),
   }),
   { ...inChat, allowance: 'control' },
 )

@@ -1,7 +1,7 @@
 /** Stores notifications in the cache, so that strangers cannot grow the log, and streams refresh hints. */
 
 import { hash } from 'node:crypto'
-import { createCache } from '../../base/cache/index.ts'
+import { createSharedCache } from '../../base/cache/index.ts'
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import { type notifications, type RefreshTopic, refreshTopic } from '../../contract/api/social/notifications.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -21,18 +21,19 @@ const idOf = ({ kind, from, subject, key }: Notice): string =>
   hash('sha256', JSON.stringify([kind, from, subject, key])).slice(0, 32)
 
 export function createNotifications(
-  context: ContextWith<'accounts' | 'after' | 'clock' | 'onCommit' | 'pubsub' | 'storage'>,
+  context: ContextWith<'accounts' | 'after' | 'clock' | 'onCommit' | 'pubsub' | 'sharedRows' | 'storage'>,
   senders: Senders,
 ): Notifications & Feature<typeof notifications> {
   const { clock, pubsub, reader } = context
-  const stored = createCache<Notice & { time: number }>(context, {
+  const stored = createSharedCache<Notice & { time: number }>(context, {
     name: 'notifications.item',
     time: ({ time }) => time,
     groups: ({ from, subject }) => [from, ...(subject === undefined ? [] : [subject])],
     limits: () => ({ items: MAX_NOTIFICATIONS, bytes: Infinity }),
   })
-  const markers = createCache<number>(context, {
+  const markers = createSharedCache<number>(context, {
     name: 'notifications.read',
+    isMinor: true,
     time: (time) => time,
     limits: () => ({ items: 1, bytes: Infinity }),
   })

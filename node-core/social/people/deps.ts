@@ -5,7 +5,18 @@ import type { Reconcile } from '../reconcile/index.ts'
 
 export interface PeopleDeps {
   context: ContextWith<
-    'accounts' | 'after' | 'blobs' | 'clock' | 'failed' | 'host' | 'onCommit' | 'pubsub' | 'random' | 'records' | 'storage'
+    | 'accounts'
+    | 'after'
+    | 'blobs'
+    | 'clock'
+    | 'failed'
+    | 'host'
+    | 'onCommit'
+    | 'pubsub'
+    | 'random'
+    | 'records'
+    | 'sharedRows'
+    | 'storage'
   >
   delivery: Pick<
     Delivery,

@@ -1,6 +1,6 @@
 /** Other people's profiles: look-up, caching and background refresh. */
 
-import { createCache } from '../../base/cache/index.ts'
+import { createSharedCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { RecordBatch } from '../../base/records/index.ts'
 import { MAX_NAME_LENGTH } from '../../contract/api/social/people.ts'
@@ -43,12 +43,14 @@ export interface DirectoryDeps {
 export type Directory = Omit<ReturnType<typeof createDirectory>, 'start' | 'stop'>
 
 export function createDirectory(
-  context: ContextWith<'after' | 'clock' | 'failed' | 'pubsub' | 'random' | 'records' | 'storage'>,
+  context: ContextWith<'after' | 'clock' | 'failed' | 'pubsub' | 'random' | 'records' | 'sharedRows' | 'storage'>,
   { delivery, fediverse }: DirectoryDeps,
 ) {
   const { records, clock, pubsub } = context
-  const seen = createCache<Seen>(context, {
+  const seen = createSharedCache<Seen>(context, {
     name: 'people.seen',
+    keyOf: ({ id }) => id,
+    isMinor: true,
     time: ({ stored }) => stored,
     groups: ({ id, profile }) => (profile.host ? [personOf(id, profile).handle.toLowerCase()] : []),
     limits: () => ({ items: 20_000, bytes: 32 * 1024 * 1024 }),

@@ -9,7 +9,7 @@ import { createDirectory, type DirectoryDeps } from './directory.ts'
 export type Profiles = ReturnType<typeof createProfiles>
 
 export function createProfiles(
-  context: ContextWith<'after' | 'clock' | 'failed' | 'pubsub' | 'random' | 'records' | 'storage'>,
+  context: ContextWith<'after' | 'clock' | 'failed' | 'pubsub' | 'random' | 'records' | 'sharedRows' | 'storage'>,
   deps: DirectoryDeps,
 ) {
   const { start, stop, ...directory } = createDirectory(context, deps)

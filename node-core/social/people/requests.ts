@@ -1,7 +1,7 @@
 /** The bounded queue in which strangers' follows and content wait for the user. A full queue refuses; it never evicts. */
 
 import { hash } from 'node:crypto'
-import { createCache } from '../../base/cache/index.ts'
+import { createSharedCache } from '../../base/cache/index.ts'
 import type { people } from '../../contract/api/social/people.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -28,8 +28,9 @@ export type Requests = ReturnType<typeof createRequests>
 export function createRequests(deps: PeopleDeps, directory: Directory) {
   const { records, clock } = deps.context
   const { notifications } = deps
-  const held = createCache<Held>(deps.context, {
+  const held = createSharedCache<Held>(deps.context, {
     name: 'people.request',
+    keyOf: ({ id }) => id,
     time: ({ time }) => time,
     groups: ({ from }) => [from, hostOf(from) ?? from],
     limits: () => ({ items: requestLimits.total, bytes: Infinity, age: 30 * 86_400_000 }),

@@ -26,7 +26,7 @@ export type Ledger = ReturnType<typeof createLedger>
 
 const toHead = ({ id, version, removed, epoch }: Item): Head => ({ id, version, removed, epoch })
 
-export function createLedger(context: ContextWith<'accounts' | 'clock' | 'storage'>, tasks: Scheduler) {
+export function createLedger(context: ContextWith<'accounts' | 'clock' | 'sharedRows' | 'storage'>, tasks: Scheduler) {
   const { reader, writer } = context
   const exclusive = createLocks()
   const unwritten = new Map<Did, Map<string, Item>>()
@@ -67,7 +67,7 @@ export function createLedger(context: ContextWith<'accounts' | 'clock' | 'storag
     }
   }
 
-  async function write(account: Did, items: readonly Item[]): Promise<void> {
+  async function write(account: Did, items: readonly Item[], isOwnChange = true): Promise<void> {
     const statements: Query[] = []
     const written: [scope: string, head: Head][] = []
     let current: { scope: string; rows: ReturnType<typeof rowsOf> } | undefined
@@ -81,7 +81,22 @@ export function createLedger(context: ContextWith<'accounts' | 'clock' | 'storag
     }
     if (statements.length > 0) await writer.execute(statements)
     for (const [scope, head] of written) trees.peek(`${account} ${scope}`)?.put(head)
+    for (const [scope, { id }] of isOwnChange ? written : []) await share(account, `${scope}\0${id}`)
   }
+  /** The next home node must be able to supply what this one holds. */
+  const share = context.sharedRows.define<Item>({
+    name: 'reconcile.item',
+    isMinor: true,
+    async read(account, key) {
+      const [scope = '', id = ''] = key.split('\0')
+      const { parameters, nameOf } = rowsOf(account, scope)
+      const sql = 'SELECT expires FROM ledger WHERE account = ? AND scope = ? AND name = ?'
+      const { expires } = (await reader.get<{ expires: number | null }>(sql, [...parameters, nameOf(id)])) ?? {}
+      const item = await read(account, scope, id)
+      return item && { ...item, ...(expires && { expires }) }
+    },
+    write: (account, _, item) => exclusive(account, () => write(account, item ? [item] : [], false)),
+  })
 
   const flush = (account: Did): Promise<void> =>
     exclusive(account, async () => {
@@ -124,6 +139,7 @@ export function createLedger(context: ContextWith<'accounts' | 'clock' | 'storag
       if (!supersedes(item, treeOf()?.get(item.id))) return
       batch.execute(upsert(rowsOf(account, item.scope), item))
       batch.afterCommit(() => {
+        tasks.run(`share ${account} ${item.scope} ${item.id}`, () => share(account, `${item.scope}\0${item.id}`))
         const tree = treeOf()
         if (tree) tree.put(toHead(item))
         // A tree that is being read from disk may miss the row.

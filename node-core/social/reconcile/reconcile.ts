@@ -52,7 +52,7 @@ interface ReconcileDeps {
 }
 
 export function createReconcile(
-  context: ContextWith<'accounts' | 'clock' | 'failed' | 'random' | 'records' | 'scheduler' | 'storage'>,
+  context: ContextWith<'accounts' | 'clock' | 'failed' | 'random' | 'records' | 'scheduler' | 'sharedRows' | 'storage'>,
   deps: ReconcileDeps,
 ): Reconcile & Feature<typeof methods> {
   const { clock } = context

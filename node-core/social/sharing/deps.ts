@@ -24,6 +24,7 @@ export interface SharingServices {
     | 'answer'
     | 'cancel'
     | 'card'
+    | 'extend'
     | 'isHome'
     | 'on'
     | 'onCard'
@@ -72,6 +73,7 @@ export interface SharingDeps extends SharingServices {
     | 'random'
     | 'records'
     | 'scheduler'
+    | 'sharedRows'
     | 'storage'
   >
   announce: Announcer

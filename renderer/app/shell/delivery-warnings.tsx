@@ -1,5 +1,7 @@
+import { lazy, Suspense } from 'react'
 import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
+import { computers } from '../../../node-core/contract/api/computers.ts'
 import { delivery } from '../../../node-core/contract/api/social/delivery.ts'
 import { reconcile } from '../../../node-core/contract/api/social/reconcile.ts'
 import { approximateDuration } from '../../../node-core/text/duration.ts'
@@ -10,13 +12,24 @@ import { useRead } from '../../queries/social.ts'
 import { useText } from '../language/language.tsx'
 import css from './new-devices.module.css'
 
-/** Says why nothing is being sent: a wrong clock, or a member list that is in doubt after a restore or a long absence. */
+const HomeAway = lazy(() => import('./home-away.tsx'))
+
+/** Says why nothing is being sent: the home node is away, a wrong clock, or a member list that is in doubt. */
 export default function DeliveryWarnings() {
   const text = useText()
   const { locale } = useIntl()
-  const clock = useRead(delivery['delivery.status'], {}).data?.clock
-  const [group] = useRead(reconcile['reconcile.status'], {}).data?.held ?? []
+  const { clock, home } = useRead(delivery['delivery.status'], {}).data ?? {}
+  const { held = [], restored } = useRead(reconcile['reconcile.status'], {}).data ?? {}
+  const isElsewhere = !!home?.device && !home.here
+  const other = useRead(computers['computers.home'], {}, { enabled: isElsewhere }).data
+  const [group] = isElsewhere ? [] : held
   const resume = useWrite(reconcile['reconcile.resume'])
+  if (isElsewhere && other?.state === 'away')
+    return (
+      <Suspense>
+        <HomeAway name={other.name ?? ''} />
+      </Suspense>
+    )
   if (!clock && !group) return null
   const difference = approximateDuration(clock?.aheadMs ?? 0, locale)
   return (
@@ -26,7 +39,7 @@ export default function DeliveryWarnings() {
         {group && (
           <>
             <p>
-              {text(group.reason === 'away' ? 'repair.held.away' : 'repair.held', {
+              {text(group.reason === 'away' ? 'repair.held.away' : restored?.backup ? 'repair.held' : 'repair.held.recovered', {
                 name: group.name,
                 people: group.silent.map(({ name }) => name).join(', '),
               })}

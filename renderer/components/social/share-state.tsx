@@ -3,6 +3,7 @@ import { people } from '../../../node-core/contract/api/social/people.ts'
 import type { Share } from '../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useRead } from '../../queries/api.ts'
+import { useAwaitedComputer } from '../../queries/computers.ts'
 import { useOwnTrouble } from '../../queries/connection.ts'
 import { LastHeard } from './last-heard.tsx'
 import { PersonRow } from './person.tsx'
@@ -14,6 +15,7 @@ export function useShareState(share: Share): readonly [words: string, icon: Luci
   const { state, delivery, policy, reachable, linkLostAt } = share
   const text = useText()
   const trouble = useOwnTrouble(delivery?.state === 'waiting')
+  const computer = useAwaitedComputer(delivery?.state === 'waiting')
   if (state !== 'active') return [text(`social.state.${state}`), state === 'pending' || state === 'scheduled' ? Clock : Minus]
   if (!delivery?.total) {
     if (policy.link && reachable && linkLostAt) return [text('places.state.link.changed'), CircleAlert]
@@ -28,6 +30,7 @@ export function useShareState(share: Share): readonly [words: string, icon: Luci
   if (delivery.state === 'failed') return [text('places.state.failed'), CircleAlert]
   if (delivery.overdue) return [text('places.state.overdue'), Clock]
   if (delivery.state === 'on-its-way') return [text('places.state.on-its-way'), Clock]
+  if (computer !== undefined) return [text('repair.home.waiting', { name: computer }), Clock]
   if (trouble) return [text('trouble.held-up'), CircleAlert]
   return [text('places.state.waiting-for', { name: outstanding[0]?.person.name ?? '', others: total - 1 }), Clock]
 }

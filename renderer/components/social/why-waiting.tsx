@@ -1,7 +1,9 @@
 /** Says on whose side a message is held up. */
+
 import { Link } from 'wouter'
 import { useNow } from '../../app/clock.tsx'
 import { useText } from '../../app/language/language.tsx'
+import { useAwaitedComputer } from '../../queries/computers.ts'
 import { useConnection, useOwnTrouble } from '../../queries/connection.ts'
 import { Notice } from '../notice.tsx'
 import css from './social.module.css'
@@ -13,7 +15,9 @@ const FIRST_ATTEMPT_MS = 45_000
 export function OwnTrouble({ plain = false }: { plain?: boolean }) {
   const text = useText()
   const trouble = useOwnTrouble()
-  if (!trouble) return null
+  // The notice about the other computer names the cause.
+  const computer = useAwaitedComputer(trouble !== undefined)
+  if (!trouble || (computer !== undefined && trouble !== 'no-network')) return null
   return (
     <Notice kind="warning">
       <p role="status">
@@ -29,7 +33,9 @@ export function WhyWaiting({ inMailbox, since }: { inMailbox: boolean; since: nu
   const connection = useConnection()
   const trouble = useOwnTrouble()
   const now = useNow(5000)
+  const computer = useAwaitedComputer()
   if (inMailbox) return <p className={css.soft}>{text('trouble.mailbox')}</p>
+  if (computer !== undefined) return <p className={css.soft}>{text('repair.home.waiting', { name: computer })}</p>
   if (trouble) return <OwnTrouble />
   const own = connection?.sending === 'off' ? 'social.off' : connection?.sending === 'lan' ? 'trouble.lan' : undefined
   if (!own && now - since < FIRST_ATTEMPT_MS) return <p className={css.soft}>{text('trouble.trying')}</p>

@@ -27,7 +27,7 @@ import { Composer } from './composer.tsx'
 import { Details } from './details.tsx'
 import { EventLine } from './event-line.tsx'
 import type { Composing } from './message-actions.tsx'
-import { Undelivered } from './undelivered.tsx'
+import { AwaitedKeys, Undelivered } from './undelivered.tsx'
 import { useReveal } from './use-reveal.ts'
 
 /** Messages from one person within this time are drawn as one run. */
@@ -107,6 +107,7 @@ export function Thread({ id }: { id: string }) {
       </header>
       <NetworkOff />
       <OwnTrouble />
+      <AwaitedKeys chat={chat} />
       <div
         ref={scroller}
         className={css.scroller}

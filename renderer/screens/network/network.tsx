@@ -20,6 +20,7 @@ import { checked } from './checked.ts'
 import { ConnectOverInternet, NetworkChoices } from './connect.tsx'
 import { HelpOffers, HelpSwitch } from './help.tsx'
 import { Mailboxes } from './mailboxes.tsx'
+import { OtherComputers } from './other-computers.tsx'
 import { CheckRoutes } from './route-check.tsx'
 import { TorOnly } from './web-address/advanced.tsx'
 import { WebAddressSection } from './web-address/section.tsx'
@@ -137,6 +138,7 @@ function Deliveries() {
           <ActionButton label={text('social.network.home')} action={(call) => call(delivery['delivery.set-home'], {})} />
         </div>
       )}
+      <OtherComputers />
     </PageSection>
   )
 }

@@ -15,7 +15,7 @@ import { recoverStore } from '../../../node-core/app/restore/recover.ts'
 import { resetMachineState } from '../../../node-core/app/restore/restore.ts'
 import type { NodeClient } from '../../../node-core/bin/client/client.ts'
 import { inProcessClient } from '../../../node-core/bin/client/in-process.ts'
-import { readConfig } from '../../../node-core/config/config.ts'
+import { readConfig, type Settings } from '../../../node-core/config/config.ts'
 import { VivimError } from '../../../node-core/contract/errors.ts'
 import type { Did } from '../../../node-core/contract/ids.ts'
 import type { Keychain } from '../../../node-core/ports/keychain.ts'
@@ -35,6 +35,7 @@ export interface Surroundings {
   readonly outbound?: OutboundAdapters
   /** The open databases by directory. With it, they outlast a stop, which saves parsing the schema and every statement again. */
   readonly databases?: Map<string, Storage>
+  readonly settings?: Partial<Settings>
   now(): number
   after(milliseconds: number, run: () => void): () => void
   /** Runs at every start. `isAlive` turns false at a crash. */
@@ -82,7 +83,7 @@ export class Machine {
   async start(): Promise<void> {
     const { crashes } = this
     const isAlive = (): boolean => this.crashes === crashes
-    const config = readConfig({ data: this.#directory, deviceName: 'simulated', rateLimit: 1_000_000 })
+    const config = readConfig({ data: this.#directory, deviceName: 'simulated', rateLimit: 1_000_000, ...this.#world.settings })
     const database = await this.#keptDatabase()
     const node = await createNode(config, {
       reader: database,

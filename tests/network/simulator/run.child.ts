@@ -1,6 +1,9 @@
 /** Runs the schedules that `run.ts` sends, one at a time. */
+
 import { on } from 'node:events'
 import { runChatSchedule } from './chat-schedule.ts'
+import { runComputerSchedule } from './computer-schedule.ts'
+import { prepareComputers } from './computer-world.ts'
 import { reuseKeyAgreements } from './reuse-key-agreements.ts'
 import { runSchedule } from './schedule.ts'
 import { runVisitSchedule } from './visit-schedule.ts'
@@ -10,6 +13,7 @@ const kinds = {
   visits: [prepareApart, runVisitSchedule],
   posts: [prepare, runSchedule],
   chats: [prepareChats, runChatSchedule],
+  computers: [prepareComputers, runComputerSchedule],
 } as const
 
 export interface Job {

@@ -13,9 +13,14 @@ const home = command({
   async run({ context: { terminal, signal, connect } }) {
     await using node = await connect()
     const { home } = await node.call('delivery.status', {}, signal)
-    if (terminal.json) terminal.printJson(home)
+    const { state, remembered } = await node.call('computers.home', {}, signal)
+    if (terminal.json) terminal.printJson({ ...home, state, remembered })
     else if (home.device) terminal.print(`${oneLine(home.name ?? home.device)}${home.here ? ' (this node)' : ''}`)
     else terminal.say('There is no home node until you create a profile.')
+    if (terminal.json) return 0
+    if (state === 'away') terminal.say('It is off or not answering. To use this computer: vivim home set')
+    if (state === 'checking') terminal.say('It has not answered yet. To use this computer: vivim home set')
+    if (remembered) terminal.say('This computer takes over when the home node is away. To stop that: vivim home forget')
     return 0
   },
 })
@@ -23,11 +28,30 @@ const home = command({
 const setHome = command({
   name: 'home set',
   summary: 'makes this node the home node',
-  examples: [['home set', 'run it on the node that is online the most']],
-  async run({ context: { terminal, signal, connect } }) {
+  options: { remember: { type: 'boolean', summary: 'also takes over from now on whenever the home node is away' } },
+  examples: [
+    ['home set', 'run it on the node that is online the most'],
+    ['home set --remember', 'on each of two computers that take turns'],
+  ],
+  async run({ values, context: { terminal, signal, connect } }) {
     await using node = await connect()
     const result = await node.call('delivery.set-home', {}, signal)
+    if (values.remember) await node.call('computers.remember', { remembered: true }, signal)
     terminal.report(result, 'This node is now the home node. It tells your contacts while it is running.')
+    return 0
+  },
+})
+
+const forgetHome = command({
+  name: 'home forget',
+  summary: 'undoes “home set --remember”',
+  examples: [['home forget', '']],
+  async run({ context: { terminal, signal, connect } }) {
+    await using node = await connect()
+    terminal.report(
+      await node.call('computers.remember', { remembered: false }, signal),
+      'This node no longer takes over by itself.',
+    )
     return 0
   },
 })
@@ -113,4 +137,4 @@ const doctor = command({
   },
 })
 
-export const deliveryCommands = [home, setHome, status, retry, ...reconcileCommands, doctor]
+export const deliveryCommands = [home, setHome, forgetHome, status, retry, ...reconcileCommands, doctor]

@@ -68,6 +68,13 @@ const chat = z
       .nullable()
       .describe('The latest message, shortened.'),
     typing: z.array(did),
+    awaitsKeys: z
+      .object({
+        unopened: count.describe('Received messages that only another of your computers can open, unless they are sent again.'),
+        unsent: count.describe('Own messages that wait until another member’s node has answered.'),
+      })
+      .optional()
+      .describe('Present while the chat needs a round trip, as after a switch of computers.'),
     lastHeard: time.nullable().describe('In a direct chat, on the home node: when the other person’s node was last heard from.'),
   })
   .meta({ id: 'Chat' })

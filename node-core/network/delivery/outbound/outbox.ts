@@ -12,7 +12,7 @@ import { type Did, toBase32 } from '../../../contract/ids.ts'
 import { entryLimit } from '../../../util/lru-limit.ts'
 import { type EncodedRequest, encodeRequest, listName } from '../answers/wire.ts'
 import type { Contacts } from '../contacts.ts'
-import type { Identities } from '../identities.ts'
+import type { HomeRole } from '../home-role.ts'
 import type { Delivery } from '../types.ts'
 import { CLOCK_SKEW_MS, encodeBody } from '../wire/encoding.ts'
 import { type ActorId, isDid } from '../wire/message.ts'
@@ -44,7 +44,7 @@ interface Progress {
   dirty: Set<string>
 }
 interface OutboxDeps {
-  identities: Identities
+  role: HomeRole
   contacts: Contacts
   sender: Sender
   tasks: Scheduler
@@ -86,7 +86,7 @@ function splitRecipients(recipients: readonly ActorId[]): ActorId[][] {
 
 export function createOutbox(
   context: ContextWith<'accounts' | 'clock' | 'config' | 'failed' | 'random' | 'records' | 'storage'>,
-  { identities, contacts, sender, tasks, grew }: OutboxDeps,
+  { role, contacts, sender, tasks, grew }: OutboxDeps,
 ): Outbox {
   const { reader, writer, clock, accountOf } = context
   /** Has the accounts that this node is delivering for. */
@@ -108,16 +108,18 @@ export function createOutbox(
   }
 
   async function attempt(account: Did, key: string, to: ActorId, use: MailboxUse): Promise<Attempt> {
+    const isHome = await role.isHome(account)
     const reading = cache.get(account + key) ?? context.records(account).get(outboxMessages, key)
     cache.set(account + key, reading)
     const message = await reading
-    if (!message || !(await identities.isHome(account))) {
+    if (!message || !isHome) {
       // If the record is only hidden by an index rebuild, the next scan finds it again.
       progress.get(account)?.known.delete(key)
       return 'gone'
     }
     // It was cancelled for this recipient, so the row's result is never recorded.
     if (!message.to.includes(to)) return 'delivered'
+    if (await role.isRemoved(account, to, message)) throw new VivimError('not-a-member')
     const { id, type, time, body, answers } = message
     const name = account + key + to
     const isLarge = !message.urgent && !message.lasting && (body.length > SMALL_MESSAGE_BYTES || !!answers?.length)
@@ -231,7 +233,13 @@ export function createOutbox(
     const rows: { key: string; error: string | null }[] = []
     const corrected: string[] = []
     for (const { id, error = null } of results) {
-      for (const { key } of await records.all(outboxMessages, id)) rows.push({ key, error })
+      for (const { key, value } of await records.all(outboxMessages, id)) {
+        rows.push({ key, error })
+        // A new home node gets receipts for what the former one sent, before it has queued that itself.
+        const state = progress.get(account)
+        if (value.to.includes(from) && (!state?.known.has(key) || state.fresh.has(key)))
+          await writer.execute(queue.insertions(account, [await toQueue(account, key, { ...value, to: [from] })]))
+      }
       for (const { key, value } of error ? [] : await records.all(outcomes, id)) {
         if (!value.failed.some(([who]) => who === from)) continue
         rows.push({ key, error })
@@ -298,13 +306,17 @@ export function createOutbox(
       const state = progress.get(account)
       if (isHome && state) return tasks.soon(`scan ${account}`, CHECKPOINT_MS, () => scan(account, state))
       if (isHome) {
+        // The receipts in the mailbox keep it from sending again what another computer has sent.
+        await role.collected(account)
         const started: Progress = { known: new Set(), fresh: new Set(), dirty: new Set() }
         progress.set(account, started)
         await scan(account, started)
         await queue.retry(account, false)
-      } else if (progress.delete(account)) {
-        const sql = 'DELETE FROM delivery_queue WHERE account = ? AND due IS NOT NULL'
-        await writer.execute([{ sql, parameters: [accountOf(account).id] }])
+      } else {
+        // The role may have moved while this node was off.
+        const [rows, parameters] = ['FROM delivery_queue WHERE account = ? AND due IS NOT NULL', [accountOf(account).id]]
+        if (progress.delete(account) || (await reader.get(`SELECT 1 ${rows} LIMIT 1`, parameters)))
+          await writer.execute([{ sql: `DELETE ${rows}`, parameters }])
       }
     },
     send(batch, account, kind, value, recipients, options) {

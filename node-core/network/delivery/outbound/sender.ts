@@ -1,4 +1,5 @@
 /** One attempt to reach one recipient, over whichever transport works. */
+
 import { z } from 'zod'
 import type { ContextWith } from '../../../base/feature.ts'
 import { isVivimError, toProblem, VivimError } from '../../../contract/errors.ts'
@@ -7,6 +8,7 @@ import type { Ahead, AnswerMailer } from '../answers/mailer.ts'
 import type { Contacts } from '../contacts.ts'
 import type { Discovery } from '../discovery.ts'
 import type { Gate } from '../gate.ts'
+import type { HomeRole } from '../home-role.ts'
 import type { Identities } from '../identities.ts'
 import type { Inbox } from '../inbox.ts'
 import type { DeliveryMetrics } from '../metrics.ts'
@@ -19,6 +21,7 @@ import { isFinal, remoteError } from './failures.ts'
 
 interface SenderDeps {
   identities: Identities
+  role: Pick<HomeRole, 'ownMailRead'>
   contacts: Contacts
   discovery: Discovery
   gate: Gate
@@ -125,6 +128,7 @@ export function createSender({ clock }: ContextWith<'clock'>, deps: SenderDeps):
   }
 
   const viaAnyRoute: Sender['transmit'] = async (account, to, payload, signal, route = { mailbox: !payload.replyKey }) => {
+    await deps.role.ownMailRead(account)
     await gate.filter({ account, peer: to, direction: 'out', type: payload.type })
     if (!isDid(to)) return viaBridge(account, to, payload, signal)
     if (await identities.isHome(to)) return { reply: await counted('local', deps.inbox.receiveLocal(to, account, payload)) }

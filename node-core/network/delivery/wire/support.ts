@@ -7,6 +7,8 @@ export const supportedHere = [
   'early-join',
   /** Answers a summary of what a contact holds with what they lack, on any route. */
   'catch-up',
+  /** Takes a group message that any member has encrypted to its prekey, not only the owner. */
+  'member-first',
 ] as const
 
 /** A malformed list is ignored, so that a later version can change it. */

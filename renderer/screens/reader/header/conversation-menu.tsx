@@ -4,6 +4,7 @@ import {
   FileDown,
   FileText,
   Info,
+  Laptop,
   Link2,
   MessageSquarePlus,
   Pencil,
@@ -14,7 +15,9 @@ import {
 } from 'lucide-react'
 import { useRef, useState } from 'react'
 import { useLocation } from 'wouter'
+import { computers } from '../../../../node-core/contract/api/computers.ts'
 import { store } from '../../../../node-core/contract/api/store.ts'
+import { isVivimError } from '../../../../node-core/contract/errors.ts'
 import type { MessageId } from '../../../../node-core/contract/ids.ts'
 import { useClient } from '../../../app/client-context.tsx'
 import { useCommands } from '../../../app/commands/command-registry.ts'
@@ -26,6 +29,7 @@ import { Confirm } from '../../../components/overlays/confirm.tsx'
 import { saveFile } from '../../../components/save-file.ts'
 import { LiveShares } from '../../../components/social/live-shares.tsx'
 import { UpgradeCopy } from '../../../components/upgrade-copy.tsx'
+import { useRead } from '../../../queries/api.ts'
 import { type Conversation, useDeleteConversation, useEditConversation } from '../../../queries/library/conversation.ts'
 import { useTitle } from '../../../queries/library/first-words.ts'
 import { useRowActions } from '../actions.ts'
@@ -67,6 +71,12 @@ export function ConversationMenu(props: {
     const download = (signal: AbortSignal) => client.download(store['export.get'], { conversation: [id] }, signal)
     saveFile(fileName(title, 'zip'), download, { signal: new AbortController().signal }).catch(refused)
   }
+  const hasOtherComputer = !!useRead(computers['computers.list'], {}).data?.items.length
+  const send = (): void =>
+    void client.call(computers['computers.send'], { conversation: id }).then(
+      ({ to }) => announce(text('reader.sending', { names: to.map(({ name }) => name).join(', ') })),
+      (error: unknown) => (isVivimError(error, 'too-large') ? announce(text('reader.send.large')) : refused(error)),
+    )
   const acts = {
     'note': () => actions.write(id),
     'tag': () => actions.tag(id),
@@ -106,6 +116,7 @@ export function ConversationMenu(props: {
           ],
           [
             { name: text('reader.link'), icon: Link2, act: acts.link },
+            ...(hasOtherComputer ? [{ name: text('reader.send'), icon: Laptop, act: send }] : []),
             { name: text('reader.export'), icon: FileDown, act: acts['export-one'] },
             { name: text('reader.print'), icon: Printer, keys: isMac ? '⌘ P' : 'Ctrl P', act: print },
             ...(pdf ? [{ name: text('reader.pdf'), icon: FileText, act: pdf }] : []),

@@ -1,0 +1,38 @@
+/** What connections in either direction show about another of the account's nodes. Kept in memory. */
+import { LRUCache } from 'lru-cache'
+import type { VectorClock } from '../../contract/api/sync.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Clock } from '../../ports/clock.ts'
+import { entryLimit } from '../../util/lru-limit.ts'
+import type { ReplicatedNode } from './replicated-node.ts'
+
+const RECENT_MS = 30_000
+
+export interface Connection {
+  /** The vector clocks that it reported last. */
+  clocks: VectorClock[]
+  /** `down`: this node syncs with others, and reaches none of them. */
+  state: 'up' | 'down' | 'unknown'
+}
+export interface Connections {
+  /** Notes a sync request from a device. */
+  heard(account: number, device: Did, clock: VectorClock): void
+  to(account: number, device: Did): Connection
+}
+
+export function createConnections(time: Clock, followed: (account: number) => readonly ReplicatedNode[]): Connections {
+  const callers = new LRUCache<string, { clock: VectorClock; at: number }>(entryLimit(1000))
+  return {
+    heard: (account, device, clock) => void callers.set(`${account} ${device}`, { clock, at: time.now() }),
+    to(account, device) {
+      const caller = callers.get(`${account} ${device}`)
+      const all = followed(account)
+      const own = all.filter(({ host }) => host === device)
+      const isUp = own.some(({ trouble }) => !trouble) || (caller !== undefined && caller.at + RECENT_MS > time.now())
+      return {
+        clocks: [caller?.clock, ...own.map(({ state }) => state.clock)].filter((clock) => clock !== undefined),
+        state: isUp ? 'up' : all.length > 0 && all.every(({ trouble }) => trouble) ? 'down' : 'unknown',
+      }
+    },
+  }
+}

@@ -1,0 +1,63 @@
+/** The account's other computers, which keep this one up to date by mail. */
+import { z } from 'zod'
+import { defineMethods } from '../method.ts'
+import { conversationId, did, time } from './fields.ts'
+
+export const MAX_SENT_CONVERSATION_BYTES = 32 * 1024 * 1024
+
+const computer = z.object({ id: did.describe('Its device.'), name: z.string() })
+const homeStatus = z.object({
+  name: z.string().nullable().describe('The home node’s name. Null until the account has a profile.'),
+  state: z
+    .enum(['here', 'online', 'checking', 'away', 'unknown'])
+    .describe('`away`: it said that it was stopping, or does not answer. `unknown`: this node has no way to ask it.'),
+  remembered: z.boolean().describe('Whether this node takes over by itself when the home node is away.'),
+})
+export type HomeStatus = z.output<typeof homeStatus>
+const reads = { kind: 'json', callers: 'session', capability: 'read' } as const
+
+export const computers = defineMethods({
+  'computers.list': {
+    ...reads,
+    http: 'GET /api/v1/computers',
+    summary: 'The account’s other computers that this one exchanges mail with.',
+    input: z.strictObject({}),
+    output: z.object({
+      items: z.array(
+        computer.extend({
+          lastHeard: time.nullable().describe('When it wrote its latest mail to this computer.'),
+          upToDate: z.boolean().describe('Whether it has confirmed everything but imported content.'),
+          sending: z.array(conversationId).describe('Conversations that were sent to it, and are not confirmed yet.'),
+        }),
+      ),
+      next: z.null(),
+    }),
+    errors: [],
+  },
+  'computers.home': {
+    ...reads,
+    http: 'GET /api/v1/computers/home',
+    summary: 'Whether the home node is running. The first call after a start may ask it by mail.',
+    input: z.strictObject({}),
+    output: homeStatus,
+    errors: [],
+  },
+  'computers.remember': {
+    ...reads,
+    capability: 'admin',
+    http: 'PATCH /api/v1/computers/home',
+    summary: 'Sets whether this node becomes the home node by itself when that is away.',
+    input: z.strictObject({ remembered: z.boolean() }),
+    output: homeStatus,
+    errors: [],
+  },
+  'computers.send': {
+    ...reads,
+    capability: 'write',
+    http: 'POST /api/v1/computers/send',
+    summary: 'Mails one conversation, with its files, to the account’s other computers.',
+    input: z.strictObject({ conversation: conversationId, device: did.optional().describe('Absent: all of them.') }),
+    output: z.object({ to: z.array(computer) }),
+    errors: ['not-found', 'conflict', 'too-large'],
+  },
+})

@@ -1,0 +1,206 @@
+/** Assembles the exchange between an account's computers, and decides when it runs. */
+import { withAllowance } from '../../base/allowance.ts'
+import type { Feature } from '../../base/feature.ts'
+import type { computers as methods } from '../../contract/api/computers.ts'
+import { refreshTopic } from '../../contract/api/social/notifications.ts'
+import type { VectorClock } from '../../contract/api/sync.ts'
+import { ignoreErrors, VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { computerRecords } from '../delivery/index.ts'
+import { createContent } from './content.ts'
+import type { ComputersContext, ComputersDeps } from './deps.ts'
+import { computerHandlers } from './handlers.ts'
+import { createHome } from './home.ts'
+import { createJournal } from './journal.ts'
+import { createPairs, type Pair } from './pairs.ts'
+import { createReceiving } from './receiving.ts'
+import { createSending } from './sending.ts'
+import { DAY, FRESH_MS, HOUR, MINUTE } from './timing.ts'
+
+/** Changes wait for a pause of this length, so that a burst and its receipts share one mail. Those for the home node hurry. */
+const PAUSE_MS = { home: 8000, other: 1500 }
+const LONGEST_WAIT_MS = 5 * MINUTE
+/** Half of the time that a stop allows. */
+const LAST_WAIT_MS = 4000
+/** After this long without mail from a computer, its updates may have expired, so it is asked at the start. */
+const ABSENCE_MS = 20 * DAY
+
+export interface Computers {
+  /** Starts to mail changes to a computer that has just copied the log up to `events`. */
+  add(account: Did, device: Did, events: VectorClock): Promise<void>
+  /** Mails a few bytes to one computer, once. Error: `peer-unreachable`. */
+  signal(account: Did, device: Did, bytes: Uint8Array): Promise<void>
+  /** A relay can repeat a signal. `sentAt` is by its sender's clock. */
+  onSignal(listener: (account: Did, device: Did, bytes: Uint8Array, sentAt: number) => void): void
+  /** Calls `listener` for each fresh update from a computer that is not stopping. */
+  onOnline(listener: (account: Did, device: Did) => void): void
+}
+
+export function createComputers(context: ComputersContext, given: ComputersDeps): Computers & Feature<typeof methods> {
+  const { clock, records } = context
+  const { delivery, mail, log } = given
+  const tasks = context.scheduler.scope('updating your other computers')
+  const journal = createJournal(context)
+  const pairs = createPairs(context, journal.noteExisting)
+  const deps = { ...given, journal, pairs, content: createContent(context, log) }
+  const sending = createSending(context, deps)
+  const home = createHome(context, deps)
+  const signalListeners: Parameters<Computers['onSignal']>[0][] = []
+  const onlineListeners: Parameters<Computers['onOnline']>[0][] = []
+  /** The accounts whose changes wait for a pause. */
+  const bursts = new Map<Did, { since: number; hasGrown: boolean }>()
+  const shownStates = new Map<Did, string>()
+  /** Exchanges that have yet to begin, and the number of those that have. */
+  const requested = new Set<Did>()
+  let running = 0
+  let stoppingSince = 0
+  let phase: 'created' | 'running' | 'stopping' = 'created'
+
+  const isOpen = (account: Did): boolean => context.accounts().some(({ did }) => did === account)
+  const pairsOf = async (account: Did): Promise<Pair[]> =>
+    await Promise.all((await delivery.otherComputers(account)).map((computer) => pairs.get(account, computer)))
+  function refreshScreens(account: Did): void {
+    for (const topic of refreshTopic.options) context.pubsub.publish(`refresh/${account}`, topic)
+  }
+
+  /** Lists this computer while it uses the account's mailboxes, in place of the devices that its store had before a restore. */
+  async function list(account: Did): Promise<void> {
+    if (!isOpen(account)) return
+    const { id, device } = context.accountOf(account)
+    const instance = context.instance.did
+    const listed = await records(account).get(computerRecords, device)
+    const isUsed = (await mail.addresses(account)).length > 0
+    if (isUsed ? listed?.instance === instance : !listed) return
+    const former = await context.reader.all<{ device: Did }>('SELECT device FROM delivery_home WHERE account = ?', [id])
+    const events = await log.clock(account)
+    await records(account).update((batch) => {
+      for (const one of [...former, { device }]) batch.delete(computerRecords, one.device)
+      if (isUsed) batch.put(computerRecords, device, { instance, events })
+    })
+  }
+
+  async function exchange(account: Did): Promise<void> {
+    await mail.ownMailRead(account)
+    if (!isOpen(account) || (await delivery.otherComputers(account)).length === 0) return
+    const isStopping = phase === 'stopping'
+    await home.review(account, isStopping)
+    const times = [clock.now() + HOUR]
+    for (const pair of mail.isReady(account) ? await pairsOf(account) : [])
+      times.push((await sending.send(pair, isStopping).catch(ignoreErrors('peer-unreachable'))) ?? clock.now() + MINUTE)
+    times.push(await home.review(account, isStopping))
+    const { state } = await home.status(account)
+    if (shownStates.get(account) !== state) refreshScreens(account)
+    shownStates.set(account, state)
+    const delay = Math.min(...times) - clock.now()
+    if (delay <= 0) sendNow(account)
+    else tasks.later(`timer ${account}`, delay, async () => sendNow(account))
+  }
+  function sendNow(account: Did): void {
+    if (phase === 'created') return
+    requested.add(account)
+    tasks.run(`exchange ${account}`, async () => {
+      requested.delete(account)
+      running++
+      await exchange(account).finally(() => running--)
+    })
+  }
+
+  async function awaitPause(account: Did): Promise<void> {
+    if (phase === 'stopping') return
+    const burst = bursts.get(account)
+    const hasOthers = (await delivery.otherComputers(account)).length > 0
+    if (burst?.hasGrown && hasOthers && clock.monotonic() - burst.since < LONGEST_WAIT_MS) {
+      burst.hasGrown = false
+      const pause = PAUSE_MS[(await delivery.holdsHomeRole(account)) ? 'home' : 'other']
+      return tasks.soon(`pause ${account}`, pause, () => awaitPause(account))
+    }
+    if (bursts.delete(account) && hasOthers) sendNow(account)
+  }
+  function changed(account: Did): void {
+    if (phase === 'created' || !mail.isReady(account)) return
+    const burst = bursts.get(account)
+    if (burst) burst.hasGrown = true
+    else {
+      bursts.set(account, { since: clock.monotonic(), hasGrown: true })
+      tasks.soon(`pause ${account}`, 250, () => awaitPause(account))
+    }
+  }
+
+  function review(account: Did): void {
+    if (phase === 'created') return
+    tasks.run(`review ${account}`, async () => {
+      await withAllowance('protective', () => list(account)).catch(ignoreErrors())
+      await mail.ownMailRead(account)
+      for (const { state, run } of await pairsOf(account))
+        if (clock.now() - Math.max(state.sentAt, state.heard?.time ?? 0) > ABSENCE_MS) run.question ??= 'due'
+      if (isOpen(account) && (await home.status(account)).state === 'here') changed(account)
+      else sendNow(account)
+    })
+  }
+
+  context.onCommit((id, _, changes) => {
+    const account = context.accounts().find((open) => open.id === id)?.did
+    if (!account) return
+    changed(account)
+    // Until the former home node hears of this one, both act as the home node.
+    if (changes?.some(({ collection }) => collection === 'delivery.home') && phase === 'running') sendNow(account)
+  })
+  context.sharedRows.onChange(async (account, kind, key) => {
+    if ((await delivery.otherComputers(account)).length === 0) return
+    await journal.note(account, kind, key)
+    if (!kind.isMinor) changed(account)
+  })
+  mail.listen({
+    onChange: review,
+    onUncollected: (account) => tasks.run(`ask ${account}`, async () => (await home.ask(account, true)) && sendNow(account)),
+    receive: createReceiving(context, deps, ({ account, computer: { device } }, { signal, summary, time }) => {
+      for (const listener of signalListeners) if (signal) listener(account, device, signal, time)
+      if (summary && !summary.isStopping && Math.abs(clock.now() - time) < FRESH_MS)
+        for (const listener of onlineListeners) listener(account, device)
+      refreshScreens(account)
+      changed(account)
+      if (summary?.wantsReply) tasks.soon(`reply ${account}`, PAUSE_MS.other, async () => sendNow(account))
+    }),
+  })
+
+  return {
+    handlers: computerHandlers(context, { ...deps, home, sending, sendNow }),
+    async add(account, device, events) {
+      await list(account)
+      await records(account).update(async (batch) => {
+        if (!(await batch.get(computerRecords, device))) batch.put(computerRecords, device, { events })
+      })
+    },
+    async signal(account, device, bytes) {
+      const pair = (await pairsOf(account)).find(({ computer }) => computer.device === device)
+      if (!pair) throw new VivimError('peer-unreachable')
+      await sending.signal(pair, bytes)
+    },
+    onSignal: (listener) => void signalListeners.push(listener),
+    onOnline: (listener) => void onlineListeners.push(listener),
+    start() {
+      phase = 'running'
+      if (context.config.databaseUrl === undefined) for (const { did } of context.accounts()) review(did)
+    },
+    async flush() {
+      for (const account of bursts.keys()) sendNow(account)
+    },
+    prepareStop() {
+      if (phase === 'running') phase = 'stopping'
+      stoppingSince = clock.monotonic()
+      for (const { did } of context.accounts()) {
+        changed(did)
+        if (mail.isReady(did)) tasks.run(`take over ${did}`, () => mail.ownMailRead(did).then(() => home.review(did, true)))
+      }
+    },
+    async sendWaiting(isEarlierSending) {
+      // What is still being sent to friends changes the log, and would need a second mail.
+      const mayWait = isEarlierSending && clock.monotonic() < stoppingSince + LAST_WAIT_MS
+      for (const account of mayWait ? [] : [...bursts.keys()])
+        if (bursts.delete(account) && (await delivery.otherComputers(account)).length > 0) sendNow(account)
+      return { messages: 0, isSending: running + requested.size > 0 }
+    },
+    closeAccount: ({ did }) => pairs.forget(did),
+    stop: tasks.stop,
+  }
+}

@@ -1,0 +1,35 @@
+import type { Connection, PartialLog } from '../../account/sync/index.ts'
+import type { ContextWith } from '../../base/feature.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { Scopes } from '../../ports/scopes.ts'
+import type { TransportHost } from '../delivery/index.ts'
+import type { ComputerMail } from '../mail/index.ts'
+import type { Content } from './content.ts'
+import type { Journal } from './journal.ts'
+import type { Pairs } from './pairs.ts'
+
+export type ComputersContext = ContextWith<
+  | 'accounts'
+  | 'blobs'
+  | 'clock'
+  | 'config'
+  | 'instance'
+  | 'onCommit'
+  | 'pubsub'
+  | 'records'
+  | 'scheduler'
+  | 'sharedRows'
+  | 'storage'
+>
+export interface ComputersDeps {
+  delivery: Pick<TransportHost, 'becomeHome' | 'describeHome' | 'holdsHomeRole' | 'otherComputers' | 'otherNodes'>
+  mail: ComputerMail
+  log: PartialLog
+  scopes: Pick<Scopes, 'contentOf'>
+  connectionTo(account: Did, device: Did): Connection
+}
+export interface ExchangeDeps extends ComputersDeps {
+  pairs: Pairs
+  journal: Journal
+  content: Content
+}

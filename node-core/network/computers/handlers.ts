@@ -1,0 +1,70 @@
+/** Handlers for `contract/api/computers.ts`. */
+import { type computers, MAX_SENT_CONVERSATION_BYTES } from '../../contract/api/computers.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { BlobId, Did } from '../../contract/ids.ts'
+import type { Handlers } from '../../contract/method.ts'
+import { sentConversations } from './content.ts'
+import type { ComputersContext, ExchangeDeps } from './deps.ts'
+import type { Home } from './home.ts'
+import type { Sending } from './sending.ts'
+import { MAX_WANTED } from './update.ts'
+
+const MAX_FILES = 1000
+
+interface HandlerDeps extends ExchangeDeps {
+  home: Home
+  sending: Sending
+  sendNow(account: Did): void
+}
+
+export function computerHandlers(
+  { records, blobs, accountOf }: ComputersContext,
+  { delivery, scopes, pairs, home, sending, sendNow }: HandlerDeps,
+): Handlers<typeof computers> {
+  return {
+    async 'computers.list'(_, { account }) {
+      const items = (await delivery.otherComputers(account)).map(async (computer) => {
+        const pair = await pairs.get(account, computer)
+        return {
+          id: computer.device,
+          name: computer.name,
+          lastHeard: pair.state.heard?.time ?? null,
+          upToDate: await sending.isUpToDate(pair),
+          sending: (await records(account).all(sentConversations, computer.device)).map(({ value }) => value.conversation),
+        }
+      })
+      return { items: await Promise.all(items), next: null }
+    },
+    async 'computers.home'(_, { account }) {
+      if (await home.ask(account)) sendNow(account)
+      return await home.status(account)
+    },
+    async 'computers.remember'({ remembered }, { account }) {
+      await home.remember(account, remembered)
+      sendNow(account)
+      return await home.status(account)
+    },
+    async 'computers.send'({ conversation, device: computer }, { account }) {
+      const found = await scopes.contentOf(accountOf(account).id, conversation)
+      if (!found) throw new VivimError('not-found', 'There is no such conversation.')
+      const to = (await delivery.otherComputers(account)).filter(({ device }) => device === (computer ?? device))
+      if (to.length === 0 && computer) throw new VivimError('not-found', 'There is no such computer.')
+      if (to.length === 0) throw new VivimError('conflict', 'No other computer of yours uses this account’s mailboxes.')
+      const files: BlobId[] = []
+      let { bytes } = found
+      for (const blob of found.files) {
+        const size = await blobs.size(account, blob)
+        if (size !== undefined) files.push(blob)
+        bytes += size ?? 0
+      }
+      if (bytes > MAX_SENT_CONVERSATION_BYTES || found.parts.length > MAX_WANTED.parts || files.length > MAX_FILES)
+        throw new VivimError('too-large', 'It is over 32 MiB or 1,000 files, and is copied when both computers are online.')
+      await records(account).update((batch) => {
+        for (const { device } of to)
+          batch.put(sentConversations, `${device} ${conversation}`, { to: device, conversation, parts: found.parts, files })
+      })
+      sendNow(account)
+      return { to: to.map(({ device, name }) => ({ id: device, name })) }
+    },
+  }
+}

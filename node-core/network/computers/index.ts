@@ -1,0 +1,2 @@
+/** Keeps an account's computers up to date with each other by mail. See docs/reference/computers.md. */
+export type { Computers } from './computers.ts'

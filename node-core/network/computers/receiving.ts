@@ -1,0 +1,101 @@
+/** Checks and applies another computer's updates. Applying one twice changes nothing. */
+import { createCache } from '../../base/cache/index.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import type { OwnNode } from '../delivery/index.ts'
+import type { ComputersContext, ExchangeDeps } from './deps.ts'
+import type { Pair } from './pairs.ts'
+import { DAY, FRESH_MS, HOUR, IN_TRANSIT_MS } from './timing.ts'
+import { covers, type Fragment, furthest, type Summary, type Update, unpackUpdate, verifyFragment } from './update.ts'
+
+/** A confirmation waits this long for other news, or until the node stops. */
+const CONFIRM_MS = HOUR
+
+export function createReceiving(
+  context: ComputersContext,
+  { delivery, log, journal, content, pairs }: ExchangeDeps,
+  onUpdate: (pair: Pair, update: Update) => void,
+): (account: Did, signed: Uint8Array) => Promise<void> {
+  const { clock } = context
+  const startedAt = clock.now()
+  const fragments = createCache<{ update: string; bytes: Uint8Array }>(context, {
+    name: 'computers.fragment',
+    time: () => clock.now(),
+    groups: ({ update }) => [update],
+    limits: () => ({ items: 64, bytes: Infinity, age: 7 * DAY }),
+  })
+  const nameOf = ({ from, number }: Fragment): string => `${from} ${number}`
+  const isFresh = ({ time }: Update): boolean => Math.abs(clock.now() - time) < FRESH_MS
+
+  /** Undefined until all fragments have arrived. */
+  async function assemble(fragment: Fragment): Promise<Update | undefined> {
+    const { account, index, count, bytes } = fragment
+    if (count === 1) return await unpackUpdate([bytes])
+    const update = nameOf(fragment)
+    await fragments.put(account, `${update} ${index}`, { update, bytes: new Uint8Array(bytes) })
+    if ((await fragments.count(account, { group: update })) < count) return undefined
+    const keys = Array.from({ length: count }, (_, at) => `${update} ${at}`)
+    return await unpackUpdate((await fragments.getMany(account, keys)).flatMap((one) => one?.bytes ?? []))
+  }
+
+  /** Error: `forbidden`. */
+  async function senderOf({ account, from, count, bytes }: Fragment): Promise<OwnNode> {
+    const find = async () => (await delivery.otherNodes(account)).find(({ device }) => device === from)
+    // A new or restored computer's grant may be among its events. With this origin, those of revoked devices are refused.
+    if (count === 1 && !(await find())) await log.accept(account, (await unpackUpdate([bytes])).events, 'any')
+    const sender = await find()
+    if (!sender) throw new VivimError('forbidden')
+    return sender
+  }
+
+  async function takeSummary(pair: Pair, number: number, update: Update, summary: Summary): Promise<void> {
+    const { state, run } = pair
+    const { has, seen, addresses, isStopping } = summary
+    const { time } = update
+    const wasPartlyLost = summary.isBehind && seen >= state.repeated
+    const wasLost = time > state.sentAt + IN_TRANSIT_MS
+    state.heard = { number, time: Math.min(time, clock.now()), addresses, isStopping }
+    state.confirmed = has
+    state.sent = wasPartlyLost || wasLost ? has : furthest(state.sent, has)
+    state.waiting = covers(has, state.sent) ? undefined : { since: clock.now(), time: state.sentAt, attempts: 1 }
+    if (summary.wantsReply && !isStopping) state.replyAt = 0
+    const isAnswer = typeof run.question === 'object' && seen >= run.question.number
+    if (isStopping) run.onlineAt = undefined
+    else if (isAnswer || (isFresh(update) && time > startedAt)) Object.assign(run, { onlineAt: clock.now(), question: undefined })
+    run.isListening = !isStopping && (summary.wantsReply || run.onlineAt !== undefined)
+    await content.oweAsked(pair, summary.wanted, time)
+  }
+
+  /** False if the update needs an earlier one. */
+  async function apply(pair: Pair, number: number, update: Update): Promise<boolean> {
+    const { account, computer, state } = pair
+    const { base, end, events, rows, summary } = update
+    state.announced = furthest(state.announced, furthest(base, end))
+    if (summary && number > (state.heard?.number ?? 0)) await takeSummary(pair, number, update, summary)
+    if (events.length > 0) await log.accept(account, events, computer.device)
+    if (base.rows <= state.rows)
+      for (const row of rows.filter(({ time }) => time > state.rows)) {
+        await journal.apply(account, row, summary?.has.rows ?? 0)
+        state.rows = row.time
+      }
+    const isInOrder = await content.take(pair, update)
+    const has = { events: await log.clock(account), rows: state.rows }
+    if (events.length + rows.length > 0 && covers(has, end)) state.replyAt ??= clock.now() + CONFIRM_MS
+    return isInOrder && covers(has, base)
+  }
+
+  return async (account, signed) => {
+    const fragment = verifyFragment(signed)
+    if (fragment.account !== account || fragment.to !== context.accountOf(account).device) throw new VivimError('forbidden')
+    const sender = await senderOf(fragment)
+    const update = await assemble(fragment)
+    if (!update) return
+    const listed = (await delivery.otherComputers(account)).find(({ device }) => device === sender.device)
+    const pair = await pairs.get(account, listed ?? { ...sender, events: {} })
+    const isApplied = await pairs.change(pair, () => apply(pair, fragment.number, update))
+    onUpdate(pair, update)
+    // Mail can overtake mail. This one stays in the mailbox, and is tried again.
+    if (!isApplied && isFresh(update)) throw new VivimError('event-missing-cause')
+    if (fragment.count > 1) await fragments.deleteGroup(account, nameOf(fragment))
+  }
+}

@@ -1,0 +1,71 @@
+/** The account's computers that read its mailboxes. Nodes up to 0.2.0 never list themselves, and sync only over a connection. */
+import { z } from 'zod'
+import type { ContextWith } from '../../base/feature.ts'
+import { defineCollection } from '../../base/records/index.ts'
+import { count, did } from '../../contract/api/fields.ts'
+import type { Did } from '../../contract/ids.ts'
+import { createCredentials } from './credentials.ts'
+
+const listingSchema = z.object({
+  /** Absent until the computer has started. */
+  instance: did.optional(),
+  /** Its vector clock when it was listed. */
+  events: z.record(z.string(), count),
+})
+/** By device. */
+export const computerRecords = defineCollection({
+  name: 'computers.computer',
+  schema: listingSchema,
+  merge: (older, newer) => ({ ...older, ...newer }),
+})
+
+/** A device that runs a node, and may act for the account. */
+export interface OwnNode {
+  readonly device: Did
+  readonly name: string
+  /** The X25519 key in its grant. */
+  readonly key: Uint8Array
+}
+export type Computer = OwnNode & z.infer<typeof listingSchema>
+
+export interface OwnComputers {
+  /** None if this node may not act for the account itself. */
+  otherNodes(account: Did): Promise<readonly OwnNode[]>
+  /** Those of them with which this node exchanges mail. */
+  otherComputers(account: Did): Promise<readonly Computer[]>
+}
+
+export function createOwnComputers(context: ContextWith<'accounts' | 'clock' | 'records' | 'storage'>): OwnComputers {
+  const credentialsOf = createCredentials(context)
+
+  async function load(account: Did) {
+    const own = context.accountOf(account).device
+    const all = [...(await credentialsOf(account)).devices.values()].filter(
+      ({ grant: { kind, capabilities }, revoked, forked }) =>
+        !revoked &&
+        forked === undefined &&
+        (kind === 'desktop' || kind === 'server') &&
+        (['read', 'write', 'share'] as const).every((one) => capabilities.includes(one)),
+    )
+    if (all.length < 2 || !all.some((one) => one.did === own)) return []
+    const listed = new Map((await context.records(account).all(computerRecords)).map(({ key, value }) => [key, value]))
+    return all
+      .filter((one) => one.did !== own)
+      .map(({ did: device, name, grant }) => ({
+        node: { device, name, key: grant.encryption },
+        expires: grant.expires ?? Infinity,
+        listing: listed.has(own) ? listed.get(device) : undefined,
+      }))
+  }
+  async function current(account: Did): ReturnType<typeof load> {
+    if (!context.accounts().some((open) => open.did === account)) return []
+    const all = await context.records(account).cached([computerRecords], context.accountOf(account).device, () => load(account))
+    return all.filter(({ expires }) => expires > context.clock.now())
+  }
+
+  return {
+    otherNodes: async (account) => (await current(account)).map(({ node }) => node),
+    otherComputers: async (account) =>
+      (await current(account)).flatMap(({ node, listing }) => (listing ? { ...node, ...listing } : [])),
+  }
+}

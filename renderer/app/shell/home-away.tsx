@@ -1,0 +1,35 @@
+import { useState } from 'react'
+import { computers } from '../../../node-core/contract/api/computers.ts'
+import { delivery } from '../../../node-core/contract/api/social/delivery.ts'
+import { Button } from '../../components/button.tsx'
+import { errorText, Notice } from '../../components/notice.tsx'
+import { Checkbox } from '../../components/social/controls.tsx'
+import { useAction } from '../../queries/api.ts'
+import { useText } from '../language/language.tsx'
+import css from './new-devices.module.css'
+
+/** Says that the home node is away, and offers to move its role to this computer. */
+export default function HomeAway({ name }: { name: string }) {
+  const text = useText()
+  const [remembered, setRemembered] = useState(false)
+  const action = useAction()
+  const takeOver = (): void =>
+    action.mutate(async (call) => {
+      await call(delivery['delivery.set-home'], {})
+      if (remembered) await call(computers['computers.remember'], { remembered })
+    })
+  return (
+    <div className={css.news} role="status">
+      <Notice kind="warning">
+        <p>{text('repair.home.away', { name })}</p>
+        <div className={css.actions}>
+          <Button disabled={action.isPending} onClick={takeOver}>
+            {text('social.network.home')}
+          </Button>
+          <Checkbox label={text('repair.home.remember')} checked={remembered} onChange={() => setRemembered(!remembered)} />
+        </div>
+        {action.error && <p role="alert">{errorText(action.error, text)}</p>}
+      </Notice>
+    </div>
+  )
+}

@@ -1,0 +1,8 @@
+import { computers } from '../../node-core/contract/api/computers.ts'
+import { useRead } from './api.ts'
+
+/** The name of the computer that sends for the account, if that is another one and it is not known to be running. */
+export function useAwaitedComputer(enabled = true): string | undefined {
+  const { data } = useRead(computers['computers.home'], {}, { enabled })
+  return enabled && (data?.state === 'away' || data?.state === 'checking') ? (data.name ?? '') : undefined
+}

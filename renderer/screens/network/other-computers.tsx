@@ -1,0 +1,31 @@
+import { computers } from '../../../node-core/contract/api/computers.ts'
+import { useText } from '../../app/language/language.tsx'
+import { errorText } from '../../components/notice.tsx'
+import { Checkbox } from '../../components/social/controls.tsx'
+import { LastHeard } from '../../components/social/last-heard.tsx'
+import { useAction, useRead } from '../../queries/api.ts'
+
+/** What the account's other computers have confirmed, and whether this one takes over from them by itself. */
+export function OtherComputers() {
+  const text = useText()
+  const items = useRead(computers['computers.list'], {}).data?.items ?? []
+  const remembered = useRead(computers['computers.home'], {}).data?.remembered ?? false
+  const action = useAction()
+  if (items.length === 0) return null
+  return (
+    <>
+      {items.map(({ id, name, upToDate, lastHeard }) => (
+        <div key={id}>
+          <p>{text(upToDate ? 'repair.computer.confirmed' : 'repair.computer.unconfirmed', { name })}</p>
+          <LastHeard time={lastHeard} />
+        </div>
+      ))}
+      <Checkbox
+        label={text('repair.home.always')}
+        checked={remembered}
+        onChange={() => action.mutate((call) => call(computers['computers.remember'], { remembered: !remembered }))}
+      />
+      {action.error && <p role="alert">{errorText(action.error, text)}</p>}
+    </>
+  )
+}

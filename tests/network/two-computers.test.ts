@@ -1,0 +1,244 @@
+/** Ada has a desktop and a laptop, which reach each other and her friends only by mail. Time is simulated. */
+
+import { randomBytes } from 'node:crypto'
+import { Readable } from 'node:stream'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { grantKeysOf } from '../../node-core/account/identity/accounts.ts'
+import { freshKeys } from '../../node-core/account/identity/join-account.ts'
+import { decrypt, encrypt } from '../../node-core/adapters/mail/openpgp.ts'
+import { inProcessClient } from '../../node-core/bin/client/in-process.ts'
+import { packUpdate } from '../../node-core/network/computers/update.ts'
+import { toCbor } from '../../node-core/network/delivery/index.ts'
+import { cipherTextIn, composeMail, packItems, withSender } from '../../node-core/network/mail/format.ts'
+import { readSetup } from '../../node-core/network/mail/state.ts'
+import { postGroup } from '../../node-core/social/sharing/messages.ts'
+import { sized, testSeed } from '../kit/soak.ts'
+import { DAY, HOUR } from './simulator/chance.ts'
+import { runComputerSchedule } from './simulator/computer-schedule.ts'
+import { chatsOf, type PreparedComputers, prepareComputers, startComputerWorld, textsOn } from './simulator/computer-world.ts'
+import type { Machine } from './simulator/machine.ts'
+
+let prepared: PreparedComputers
+let chats: Awaited<ReturnType<typeof chatsOf>>
+beforeAll(async () => {
+  prepared = await prepareComputers()
+  await using world = startComputerWorld(prepared.images)
+  const [desktop, , bo] = world.machines as [Machine, Machine, Machine]
+  chats = await world.visit(bo, () => chatsOf(bo, desktop))
+}, 120_000)
+afterAll(() => prepared[Symbol.dispose]())
+
+function setUp() {
+  const world = startComputerWorld(prepared.images)
+  const [desktop, laptop, bo, cy] = world.machines as [Machine, Machine, Machine, Machine]
+  onTestFinished(async () => {
+    await world[Symbol.asyncDispose]()
+    expect(world.machines.flatMap(({ errors }) => errors)).toEqual([])
+  })
+  return {
+    ...world,
+    desktop,
+    laptop,
+    bo,
+    cy,
+    use: ({ call }: Machine) => call('delivery.set-home', {}).then(() => world.wait(1000)),
+    read: (machine: Machine) => world.visit(machine, () => textsOn(machine)),
+  }
+}
+const nodeOf = ({ node }: Machine) => node ?? expect.unreachable('The machine is off.')
+const deviceOf = (machine: Machine) => nodeOf(machine).context.accountOf(machine.did)
+const grantKeys = (machine: Machine) => grantKeysOf(machine.image(), deviceOf(machine).device)
+const post = ({ call }: Machine, comment: string) => call('shares.create', { comment, policy: { circles: [prepared.group] } })
+const publish = ({ call }: Machine, comment: string) => call('shares.create', { comment, policy: { public: true } })
+const say = ({ call }: Machine, text: string, chat = chats.direct) => call('chats.send', { chat, text })
+const homeAt = async ({ call }: Machine) => (await call('computers.home', {})).state
+
+describe('switching computers', () => {
+  it('sends at once after each of four switches, and ends with everything on both computers and confirmed', async () => {
+    const { desktop, laptop, bo, visit, use, read, wait } = setUp()
+    const written: string[] = []
+    async function write(machine: Machine, mark: string): Promise<void> {
+      await post(machine, `post ${mark}`)
+      await publish(machine, `public ${mark}`)
+      for (const [name, chat] of Object.entries(chats)) await say(machine, `${name} ${mark}`, chat)
+      written.push(...['post', 'public', ...Object.keys(chats)].map((name) => `${name} ${mark}`))
+    }
+    for (const [turn, computer] of [laptop, desktop, laptop, desktop].entries()) {
+      await wait(HOUR)
+      await visit(computer, () => use(computer).then(() => write(computer, `a${turn}`)))
+      await visit(bo, async () => {
+        expect(await textsOn(bo)).toEqual(written.toSorted())
+        await write(bo, `b${turn}`)
+      })
+    }
+    await visit(desktop)
+    for (const computer of [laptop, desktop]) expect(await read(computer)).toEqual(written.toSorted())
+    // Bo first answers the desktop's request for new copies.
+    for (const machine of [bo, desktop]) await visit(machine)
+    const { items } = await visit(bo, () => bo.call('chats.messages', { chat: chats.direct }))
+    expect(items.filter(({ own }) => own).map(({ delivery }) => delivery?.state)).toEqual(Array(4).fill('delivered'))
+  })
+
+  it('passes a chat message for the other computer’s keys on unconfirmed, and says so', async () => {
+    const { desktop, laptop, bo, visit, use, read, relays } = setUp()
+    const stateAtBo = () =>
+      visit(bo, async () => (await bo.call('chats.messages', { chat: chats.direct })).items[0]?.delivery?.state)
+    const waitAtLaptop = async () => (await laptop.call('chats.get', { chat: chats.direct })).awaitsKeys
+    await visit(bo, () => say(bo, 'Hello'))
+    expect(await visit(laptop, () => use(laptop).then(waitAtLaptop))).toEqual({ unopened: 1, unsent: 0 })
+    expect(await stateAtBo()).not.toBe('delivered')
+    relays.lose(({ sender }) => sender === 'bo')
+    expect(await read(desktop)).toEqual(['Hello'])
+    expect(await visit(laptop, async () => [await textsOn(laptop), await waitAtLaptop()])).toEqual([['Hello'], undefined])
+  })
+
+  it('leaves a friend’s mail to the new home node when the former one returns', async () => {
+    const { desktop, laptop, bo, visit, use, read, relays } = setUp()
+    await visit(laptop, () => use(laptop))
+    await visit(bo, () => post(bo, 'For Ada'))
+    expect(await read(desktop)).toEqual([])
+    expect(relays.submitted.filter(({ sender, isOwn }) => sender === 'desktop' && !isOwn)).toEqual([])
+    expect(await read(laptop)).toEqual(['For Ada'])
+  })
+
+  it.each(['online', 'offline'])(
+    'gives a member who was removed on the laptop nothing that the desktop writes %s',
+    async (how) => {
+      const { desktop, laptop, bo, cy, visit, read, offline, start } = setUp()
+      await visit(laptop, async () => {
+        await laptop.call('circles.remove', { circle: prepared.group, who: cy.did })
+        await laptop.call('chats.remove', { chat: chats.own, who: cy.did })
+      })
+      if (how === 'offline') offline.add(desktop)
+      await desktop.start()
+      await Promise.all([post(desktop, 'Secret'), say(desktop, 'Whisper', chats.own)])
+      await visit(desktop)
+      offline.clear()
+      await visit(desktop)
+      await cy.start()
+      const received: string[] = []
+      nodeOf(cy).delivery.extend({ filter: ({ type }) => received.push(type) > 0 })
+      await start(cy)
+      expect(received).toContain('chats.update')
+      expect(received.filter((type) => [postGroup.type, 'chats.data', 'chats.first'].includes(type))).toEqual([])
+      expect(await read(bo)).toEqual(['Secret', 'Whisper'])
+    },
+  )
+
+  it('settles on one home node after both acted as it, and keeps what each confirmed', async () => {
+    const { desktop, laptop, bo, visit, use, read, relays, wait, start } = setUp()
+    await visit(bo, () => Promise.all([post(bo, 'One'), publish(bo, 'Two')]))
+    await visit(laptop, () => use(laptop))
+    relays.lose(({ isOwn }) => isOwn)
+    await visit(bo, () => Promise.all([post(bo, 'Three'), publish(bo, 'Four')]))
+    await start(desktop)
+    // A new address makes the desktop claim the role too.
+    await desktop.call('mail.configure', { relays: ['one.example', 'three.example'] })
+    expect(await read(desktop)).toEqual(['Four', 'Three'])
+    await wait(HOUR)
+    await start(laptop, desktop, bo)
+    expect([await homeAt(desktop), await homeAt(laptop)].filter((state) => state === 'here')).toHaveLength(1)
+    await say(bo, 'Five')
+    for (const pause of [1000, 11_000]) await wait(pause)
+    for (const computer of [desktop, laptop]) expect(await textsOn(computer)).toEqual(['Five', 'Four', 'One', 'Three', 'Two'])
+  })
+
+  it('says when the home node is away, and takes over only then if that is remembered', async () => {
+    const { desktop, laptop, start, wait, quit } = setUp()
+    await start(laptop)
+    expect(await homeAt(laptop)).toBe('checking')
+    for (const pause of [1000, 30_000]) await wait(pause)
+    expect(await laptop.call('computers.home', {})).toEqual({ name: 'desktop', state: 'away', remembered: false })
+    await start(desktop)
+    await laptop.call('computers.remember', { remembered: true })
+    await wait(30_000)
+    expect(await homeAt(laptop)).toBe('online')
+    await quit(desktop)
+    await wait(1000)
+    expect(await homeAt(laptop)).toBe('here')
+  })
+})
+
+describe('updates between computers', () => {
+  it('mails a last change before a stop, one confirmation, and nothing once both are idle', async () => {
+    const { desktop, laptop, cy, start, quit, visit, wait, relays } = setUp()
+    await start(desktop)
+    await desktop.call('people.mute', { who: cy.did })
+    await quit(desktop)
+    const muted = await visit(laptop, () => laptop.call('people.list', { relation: 'muted' }))
+    expect(muted.items.map(({ id }) => id)).toEqual([cy.did])
+    await visit(laptop)
+    await start(desktop, laptop)
+    for (const pause of [HOUR, DAY, 2 * DAY]) await wait(pause)
+    expect(relays.submitted.map(({ sender }) => sender)).toEqual(['desktop', 'laptop'])
+    expect((await desktop.call('computers.list', {})).items).toMatchObject([{ name: 'laptop', upToDate: true }])
+  })
+
+  it('sends a lost update again, and its large file when that is asked for', async () => {
+    const { desktop, laptop, visit, read, wait, relays } = setUp()
+    const bytes = randomBytes(1_200_000)
+    const { blob } = await visit(desktop, async () => {
+      const file = await inProcessClient(nodeOf(desktop), desktop.did).upload('chats.upload', {}, Readable.from([bytes]))
+      await desktop.call('chats.send', {
+        chat: chats.direct,
+        text: 'File',
+        files: [{ blob: file.blob, name: 'a.bin', mime: file.mime }],
+      })
+      return file
+    })
+    relays.lose(({ isOwn }) => isOwn)
+    await wait(DAY + HOUR)
+    await visit(desktop)
+    expect(await read(laptop)).toEqual(['File'])
+    await visit(desktop)
+    expect(await visit(laptop, () => nodeOf(laptop).context.blobs.size(laptop.did, blob))).toBe(bytes.length)
+  })
+
+  it('gives a revoked computer no key to any later mail, and takes none from it, while a third one stays up to date', async () => {
+    const { desktop, laptop, bo, start, visit, read, wait, relays, addComputer } = setUp()
+    await start(desktop)
+    const third = await addComputer(desktop, 'third')
+    await start(third, laptop)
+    const { device } = deviceOf(laptop)
+    const stolen = [await grantKeys(laptop), ...(await readSetup(nodeOf(laptop).context.records(laptop.did))).keys]
+    for (const machine of [third, laptop]) await machine.stop()
+    const before = relays.submitted.length
+    await visit(desktop, () => desktop.call('devices.revoke', { device }))
+    await visit(bo, () => post(bo, 'Later'))
+    await visit(desktop)
+    const later = relays.submitted.slice(before)
+    expect(later.some(({ isOwn }) => isOwn)).toBe(true)
+    for (const { bytes } of later) expect(await decrypt(cipherTextIn(bytes) ?? bytes, stolen)).toBeUndefined()
+    await visit(laptop, () => post(laptop, 'Forged'))
+    await wait(HOUR)
+    expect([await read(third), await read(desktop), await read(laptop)]).toEqual([['Later'], ['Later'], ['Forged']])
+  })
+
+  it('applies an update only if one of the account’s computers signed it', async () => {
+    const { desktop, laptop, bo, start, wait, relays } = setUp()
+    await start(desktop, laptop)
+    const { publicKey } = await grantKeys(desktop)
+    const to = (await desktop.call('mail.status', {})).relays.flatMap(({ address }) => address ?? [])
+    const time = nodeOf(desktop).context.clock.now()
+    const stranger = freshKeys(randomBytes)
+    const signers = { stranger, impostor: { ...stranger, device: deviceOf(laptop).device }, laptop: deviceOf(laptop) }
+    for (const [text, { device: from, deviceKey }] of Object.entries(signers)) {
+      const value = toCbor({ id: text, kind: 'follow', from: bo.did, text, time })
+      const base = { events: {}, rows: 0 }
+      const update = { time, base, end: base, rows: [{ kind: 'people.request', key: text, time, value }] }
+      const header = { account: desktop.did, from, to: deviceOf(desktop).device, number: time }
+      const items = (await packUpdate(update, header, deviceKey)).map((bytes) => ({ kind: 'computer' as const, bytes }))
+      const mail = composeMail(await encrypt(await packItems(items), [publicKey]), time, publicKey)
+      relays.deliver(to, { sender: text, isOwn: true, bytes: withSender(to[0] ?? '', mail) })
+      await wait(1000)
+    }
+    expect((await desktop.call('requests.list', {})).items.map(({ text }) => text)).toEqual(['laptop'])
+    expect(relays.stored()).toEqual([])
+  })
+})
+
+const first = Number(process.env['DELIVERY_SEED'] ?? testSeed)
+it.each(Array.from({ length: Number(process.env['DELIVERY_SCHEDULES'] ?? sized(1, 300)) }, (_, n) => first + n))(
+  'ends random visits, switches and faults with everything on both computers (DELIVERY_SEED=%i)',
+  async (seed) => void (await runComputerSchedule(prepared, seed)),
+)
