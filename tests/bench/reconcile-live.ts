@@ -2,7 +2,9 @@
 import type { Socket } from 'node:net'
 import { directDialer } from '../../node-core/adapters/web/connections.ts'
 import { createLedger } from '../../node-core/social/reconcile/ledger.ts'
+import { marksRequest } from '../../node-core/social/reconcile/messages.ts'
 import { postGroup } from '../../node-core/social/sharing/messages.ts'
+import { until } from '../kit/mail/nodes.ts'
 import { settled, socialNode } from '../kit/nodes/social-node.ts'
 import { circleOf, feedIds } from '../kit/social/feed.ts'
 import { median, printFigures, rounded, say, timed } from './kit/figures.ts'
@@ -48,9 +50,7 @@ async function pairWith(history: number) {
     for (let n = 0; n < history; n++)
       ledger.note(node.did, { scope: `circle ${circle}`, id: `post ${n}`, version: n, removed: false, epoch: 1 })
     await ledger.flush(node.did)
-    say('Restarting…')
     await node.stop()
-    await node.start()
   }
   const traffic = (): number => sockets.reduce((sum, socket) => sum + socket.bytesRead + socket.bytesWritten, 0)
   async function reconcile() {
@@ -59,8 +59,25 @@ async function pairWith(history: number) {
     await settled(author, reader)
     return { milliseconds, bytes: traffic() - before }
   }
-  /** With a new connection and a handshake, as after an idle hour. It also reads both ledgers from disk. */
-  const first = await withLongestStep(reconcile)
+  say('Restarting, and waiting for the hourly comparison…')
+  sockets.length = 0
+  let hasCompared = false
+  for (const node of [author, reader]) {
+    await node.start()
+    node.node.delivery.extend({
+      filter({ type }) {
+        hasCompared ||= type === marksRequest.type
+        return true
+      },
+    })
+  }
+  const first = await withLongestStep(async () => {
+    // It has a new connection and a handshake, as after an idle hour, and reads both ledgers from disk.
+    await until(async () => hasCompared, 120_000)
+    await settled(author, reader)
+    const bytes = traffic()
+    return { bytes, requestedBytes: (await reconcile()).bytes }
+  })
   return {
     first,
     async round() {
@@ -99,5 +116,5 @@ printFigures({
     [bytes, milliseconds].every((one) => one && one.large <= 2 * one.small) &&
     idleBytes < IDLE_BYTES_PER_HOUR &&
     longestStep <= LONGEST_STEP_MS,
-  details: { bytes, milliseconds, idleBytes, longestStep, firstMilliseconds: rounded(large.first.milliseconds) },
+  details: { bytes, milliseconds, idleBytes, longestStep, requestedBytes: large.first.requestedBytes },
 })

@@ -1,6 +1,7 @@
 /**
  * Catching up by mail, on simulated time. First, the bytes for 10 missing posts in a long history, against a history a hundredth
  * as long. Second, the uploads that a member of a large circle causes after 25 days, against the mail that they missed.
+ * The authors' timed resends would be mailed without that return too, so the figure is given with and without them.
  */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
@@ -103,7 +104,18 @@ async function bytesWithHistory(history: number): Promise<number> {
   return await roundTrip(world, reader, [fellow])
 }
 
-async function returnToCircle(): Promise<{ missed: number; uploaded: number }> {
+/** What copies of the authors mail to a reader who stays away. */
+async function mailedAnyway(reader: Machine, authors: Machine[]): Promise<number> {
+  for (const author of authors) await author.stop()
+  const images = [reader, ...authors].map((one) => one.image())
+  await using world = await startWorld(images, images.length, 'off')
+  const [absent, ...visitors] = world.machines as [Machine, ...Machine[]]
+  await world.wait(25 * DAY)
+  for (const one of visitors) await world.visit(one)
+  return waitingBytes(absent)
+}
+
+async function returnToCircle(): Promise<{ missed: number; anyway: number; uploaded: number }> {
   say(`Starting ${MEMBERS} members…`)
   await using world = await startWorld([], MEMBERS)
   const circle = await circleOfAll(world)
@@ -112,11 +124,15 @@ async function returnToCircle(): Promise<{ missed: number; uploaded: number }> {
   await reader.stop()
   for (let n = 0; n < MISSING; n++) await post(authors[n % AUTHORS] ?? assert.fail(), circle, n, has('pictures') && n % 3 === 0)
   await world.wait(1000)
-  return { missed: waitingBytes(reader), uploaded: await roundTrip(world, reader, others, authors) }
+  return {
+    missed: waitingBytes(reader),
+    anyway: await mailedAnyway(reader, authors),
+    uploaded: await roundTrip(world, reader, others, authors),
+  }
 }
 
 const [small, large] = [await bytesWithHistory(Math.ceil(size / 100)), await bytesWithHistory(size)]
-const { missed, uploaded } = await returnToCircle()
+const { missed, anyway, uploaded } = await returnToCircle()
 printFigures({
   name: 'reconcile',
   size,
@@ -124,6 +140,13 @@ printFigures({
   limit: small,
   unit: `bytes mailed to get ${MISSING} posts in one round trip`,
   target: 'at most 2× those at a hundredth of the size; a returning member causes at most 3× the missed bytes',
-  ok: large <= 2 * small && uploaded <= 3 * missed,
-  details: { members: MEMBERS, missed, uploaded, returnRatio: rounded(uploaded / missed) },
+  ok: large <= 2 * small && uploaded - anyway <= 3 * missed,
+  details: {
+    members: MEMBERS,
+    missed,
+    uploaded,
+    anyway,
+    causedRatio: rounded((uploaded - anyway) / missed),
+    totalRatio: rounded(uploaded / missed),
+  },
 })

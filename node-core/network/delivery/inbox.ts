@@ -82,6 +82,8 @@ export function createInbox(
   const handlers = new Map<string, ((message: Incoming<unknown>) => void | Promise<void>)[]>()
   const responders = new Map<string, (request: Incoming<unknown>) => Promise<Uint8Array>>()
   const storable = new Map<string, RequestKind<unknown, unknown>>()
+  /** Their senders are done with them once they are mailed. */
+  const optionalTypes = new Set<string>()
   const answered = new LRUCache<string, true>({ maxSize: 50_000, sizeCalculation: () => 1 })
   const corrected = new LRUCache<string, true>(entryLimit(5000))
   const locked = createLocks()
@@ -164,7 +166,7 @@ export function createInbox(
   /** Nobody waits for the result of a mailbox's message, so the sender gets it as a receipt. */
   async function dispatchMail(account: Did, from: Did, payload: Payload): Promise<undefined> {
     const confirm = (error?: string): void => {
-      if (payload.receipt) deps.confirm(account, from, { id: payload.id, error })
+      if (payload.receipt && !optionalTypes.has(payload.type)) deps.confirm(account, from, { id: payload.id, error })
     }
     try {
       await dispatch(account, from, payload)
@@ -283,6 +285,7 @@ export function createInbox(
         return handle(type, message, options?.again)
       }),
     on(kind, handler) {
+      if (kind.optional) optionalTypes.add(kind.type)
       const listener = (message: Incoming<unknown>): Promise<void> =>
         withAllowance(kind.allowance ?? 'incoming', () => handler(validated(kind, message)))
       handlers.set(kind.type, [...(handlers.get(kind.type) ?? []), listener])

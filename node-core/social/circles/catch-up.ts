@@ -116,6 +116,8 @@ export function catchUpCircles(context: ContextWith<'clock' | 'records'>, deps: 
     if (lacksList && !offer?.members) await updateAsOwner(asked, circle)
     // An owner tells a lost list by its key being unknown, so it gets no key without its list unless a post needs it.
     yield* earlierKeys(asked, circle, isOwner ? { ...theirs, number: epoch.number } : theirs)
+    // This part alone would cost a mail that tells the peer nothing.
+    if (!offer && !theirs.doubt) return
     const after = offer ? (theirs.isWhole ? theirs.number : 0) : Infinity
     const names = await givenNames(people, account, newestMembers(circle, peer, after))
     yield { ...(await versionOf(account, peer, circle)), names, cards: await lists.cardsOf(account, circle, peer, after) }

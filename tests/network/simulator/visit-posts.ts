@@ -130,7 +130,7 @@ export function createPostModel(machines: readonly Machine[], circle: string, { 
       isGuestInvited = true
     },
     async removes() {
-      const member = pick(machines.slice(1))
+      const member = pick(machines.slice(1, isGuestInvited ? undefined : -1))
       removed ??= await owner.call('circles.remove', { circle, who: member.did }).then(() => member)
     },
     'rotates': () => owner.call('circles.rotate', { circle }),

@@ -110,9 +110,13 @@ export async function runVisitSchedule(
     await wait(milliseconds)
   }
 
-  /** All mail expires, and the two members return before the owner does. */
+  /** The owner's last change reaches at most one of the two members. Then all mail expires, and they return before the owner. */
   async function returnWithoutOwner(): Promise<void> {
     const pair = machines.slice(1, -1)
+    const [change, witness] = [plan.pick(['posts', 'revokes', 'removes'] as const), plan.pick([...pair, guest])]
+    steps.push(`${owner.name} ${change}`, `${witness.name} reads`)
+    await visit(owner, change)
+    await visit(witness)
     await pause(25 * DAY)
     steps.push(`${namesOf(pair).join(' and ')} post and return`)
     for (const action of ['posts', undefined] as const) for (const member of pair) await visit(member, action)
