@@ -180,7 +180,7 @@ export const features = featureList<Core>()
     async create(context, { delivery, profiles, notifications }) {
       const { createReconcile } = await import('../social/reconcile/reconcile.ts')
       const refresh = (account: Did): void => notifications.refresh(account, 'circles')
-      return createReconcile(context, { delivery, person: profiles.directory.person, refresh })
+      return createReconcile(context, { delivery, person: profiles.directory.person, isBlocked: profiles.isBlocked, refresh })
     },
   })
   .add('people', {

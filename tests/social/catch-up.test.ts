@@ -214,6 +214,19 @@ it.each(['owner', 'member'])('passes member lists, but no posts, across the %sâ€
   })
 })
 
+it('does not answer a blocked person who shares no circle or group', async () => {
+  await using world = await start()
+  const { ada, di, visit, visits } = world
+  await visit(ada, () =>
+    ada.call('circles.remove', { circle, who: di.did }).then(() => ada.call('people.block', { who: di.did })),
+  )
+  di.mailbox.length = 0
+  await visit(di, () => di.call('reconcile.run', {}))
+  expect(ada.mailbox).not.toHaveLength(0)
+  await visits(ada)
+  expect(di.mailbox).toHaveLength(0)
+})
+
 it('leaves a post with its readers when the author restores a backup from before an exception, and can still revoke it', async () => {
   await using world = await start()
   const { ada, bo, cy, di, visit, visits } = world

@@ -293,7 +293,6 @@ export async function createDelivery(
       lastHeard,
       transports,
       charge,
-      gate,
       parkedFrom: inbox.parking.idsFrom,
       mailReplies,
       sendReceipt: confirm,

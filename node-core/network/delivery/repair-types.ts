@@ -36,8 +36,6 @@ export interface Repair {
   mailAgain(account: Did, to: Did, before: number, parked: readonly string[]): Promise<void>
   /** The ids of the messages from `who` that are parked here. */
   parkedFrom(account: Did, who: Did): Promise<string[]>
-  /** Whether the account refuses ordinary messages from `who`. */
-  isBlocked(account: Did, who: ActorId): Promise<boolean>
 
   /** Those whose receipt is a day late, each with the time of the newest such message. */
   lateReceipts(account: Did): Promise<Map<Did, number>>

@@ -6,7 +6,6 @@ import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { MailedReplyStore } from './answers/stored.ts'
 import type { Charge } from './answers/upload-limit.ts'
 import type { Contacts } from './contacts.ts'
-import type { Gate } from './gate.ts'
 import type { LastHeard } from './last-heard.ts'
 import type { Outbox } from './outbound/outbox.ts'
 import { outboxMessages, outcomes } from './outbound/outbox-records.ts'
@@ -31,7 +30,6 @@ interface RepairDeps {
   lastHeard: LastHeard
   transports: readonly Transport[]
   charge: Charge
-  gate: Gate
   parkedFrom: Repair['parkedFrom']
   mailReplies: Repair['mailFile']
   sendReceipt(account: Did, to: Did, result: { id: string }): void
@@ -64,8 +62,6 @@ export function createRepair(context: ContextWith<'clock' | 'random' | 'records'
   return {
     charge,
     parkedFrom: deps.parkedFrom,
-    isBlocked: async (account, peer) =>
-      !(await deps.gate.filter({ account, peer, direction: 'in', type: '' }).then(() => true, ignoreErrors('forbidden'))),
     sharesMailboxes: sender.sharesMailboxes,
     missingPieces: deps.answers.missing,
     lastPresent: deps.lastHeard.lastRunning,

@@ -34,7 +34,7 @@ export function createPeople(
   const { records } = context
   const { delivery } = deps
   const profile = createProfile(deps)
-  const { directory, has, isHidden } = profiles
+  const { directory, has, isBlocked, isHidden } = profiles
   const media = createMedia(deps, directory)
   const requests = createRequests(deps, directory)
   const follows = createFollows(deps, directory, requests)
@@ -47,7 +47,6 @@ export function createPeople(
     const { cached, all } = records(account)
     return await cached([collection], `keys ${group}`, async () => new Set((await all(collection, group)).map(({ key }) => key)))
   }
-  const isBlocked = (account: Did, id: string) => has(account, blocked, id)
   /** A block made on one node wins over a follow that another node stored concurrently. */
   async function unblocked(account: Did, collection: Collection<unknown>, group?: string): Promise<string[]> {
     const excluded = await keysOf(account, blocked)

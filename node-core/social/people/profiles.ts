@@ -26,6 +26,7 @@ export function createProfiles(
     start,
     stop,
     person: directory.person,
+    isBlocked: (account: Did, id: string) => has(account, blocked, id),
     isHidden: async (account: Did, id: string) => (await has(account, muted, id)) || (await has(account, blocked, id)),
   }
 }

@@ -14,7 +14,7 @@ import { createTree, type Head, supersedes, type Tree } from './tree.ts'
 import type { Item } from './types.ts'
 
 const FLUSH_MS = 500
-const ROWS_PER_STEP = 250
+const ROWS_PER_STEP = 100
 const ITEMS_IN_MEMORY = 300_000
 
 interface Row {

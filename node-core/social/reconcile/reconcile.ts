@@ -48,6 +48,7 @@ interface ReconcileDeps {
     | 'send'
   >
   person(account: Did, id: string): Promise<Person>
+  isBlocked(account: Did, id: string): Promise<boolean>
   refresh(account: Did): void
 }
 
@@ -75,7 +76,7 @@ export function createReconcile(
   const items = createItems({ delivery, ledger, kinds, ask: (...question): Promise<void> => asking.ask(...question) })
   const files = createFileTopic(delivery, fileSources)
   async function topicsFor(account: Did, peer: Did): Promise<Topic[]> {
-    if (await delivery.repair.isBlocked(account, peer)) return topics.filter(({ passesBlock }) => passesBlock)
+    if (await deps.isBlocked(account, peer)) return topics.filter(({ passesBlock }) => passesBlock)
     return [...topics.filter((one) => !one.followsItems), items.topic, ...topics.filter((one) => one.followsItems), files]
   }
   const exchange = createExchange(context, { delivery, topicsFor, isRestored: (account) => !!holds.restoreOf(account) })
@@ -100,7 +101,7 @@ export function createReconcile(
   delivery.extend({
     filter: async ({ account, peer, type }) =>
       !EXCHANGE_TYPES.includes(type) ||
-      !(await delivery.repair.isBlocked(account, peer)) ||
+      !(await deps.isBlocked(account, peer)) ||
       (await holds.groups(account)).some(({ others }) => others.some((who) => who === peer)),
   })
 

@@ -73,7 +73,10 @@ export function createTree() {
   return {
     branch,
     list,
-    all: (firstEpoch: number): Leaf[] => [...byId.values()].filter(({ epoch }) => epoch >= firstEpoch),
+    all(firstEpoch: number): Leaf[] {
+      const heads = [...byId.values()]
+      return branch('', firstEpoch).count === heads.length ? heads : heads.filter(({ epoch }) => epoch >= firstEpoch)
+    },
     get: (id: string): Head | undefined => byId.get(id),
     /** Ignores a head that is not newer than the known one. */
     put({ id, version, removed, epoch }: Head): void {
