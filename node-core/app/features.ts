@@ -125,8 +125,16 @@ export const features = featureList<Core>()
   // Before invites, which reject every introduction that is not theirs.
   .add('pairing', {
     hosted: ['pairings'],
-    create: async (context, { delivery, mail, devices, peer: { host }, dispatch }) =>
-      (await import('./pairing/by-mail.ts')).createPairingByMail(context, { delivery, mail, devices, host, dispatch }),
+    create: async (context, { delivery, mail, computers, sync, devices, peer: { host }, dispatch }) =>
+      (await import('./pairing/by-mail.ts')).createPairingByMail(context, {
+        delivery,
+        mail,
+        computers,
+        sync,
+        devices,
+        host,
+        dispatch,
+      }),
   })
   .add('replacement', {
     async create({ instance }, { store, outbound: { mail }, dispatch }) {

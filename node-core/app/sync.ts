@@ -134,6 +134,7 @@ export function createSync(
     scopes,
     partialLog: createPartialLog({ reader, keysOf, accountOf, accept, backfiller, files, blobs }),
     connectionTo: (account: Did, device: Did) => connections.to(accountOf(account).id, device),
+    lacking: backfiller.count,
     tasks: [{ stop: () => acknowledged.close() }, { stop: () => following.close() }],
     idle: following.idle,
     start: ({ acceptPeer }: Listeners) => serveSync(host, acceptPeer),

@@ -16,6 +16,7 @@ import { formatComputerLink, parseComputerLink } from '../../node-core/network/p
 import { paths } from '../../node-core/network/pairing/wire.ts'
 import { connectedToMail, mailMachine, mailNode, relaysOnly, until } from '../kit/mail/nodes.ts'
 import { mailAuthority, mailRelay, type TestRelay } from '../kit/mail/relay.ts'
+import { LOOPBACK } from '../kit/network/bare-peer.ts'
 import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
 import { setUpWith } from '../kit/requires.ts'
 
@@ -57,9 +58,11 @@ async function join(
   }
 }
 
-it.concurrent('copies all but imported content, and resumes an interrupted copy as the same device', async () => {
-  await using desktop = await mailNode('ada', [relay])
+it.concurrent('resumes an interrupted copy as the same device, and fetches the library once both computers are on', async () => {
+  await using desktop = await mailNode('ada', [relay], { settings: { p2pListen: [LOOPBACK] } })
   await using laptop = await freshInstall()
+  // This also keeps the laptop out of internet mode, which would use the local network.
+  await changeSettings(laptop.data, { p2pListen: [LOOPBACK] })
   const chat = JSON.stringify([
     { role: 'user', content: 'Rye?' },
     { role: 'assistant', content: 'Yes.' },
@@ -91,7 +94,14 @@ it.concurrent('copies all but imported content, and resumes an interrupted copy 
   expect((await call('notes.list', {})).items).toHaveLength(12)
   expect(JSON.stringify(await call('posts.open', { post: id }))).toContain('Sourdough post')
   expect((await call('status.get', {})).account).toMatchObject({ conversations: 0, incomplete: true })
-  expect(readSettings(laptop.data)).toEqual({ mail: true, mailRelays: [relay.name] })
+  expect(readSettings(laptop.data)).toMatchObject({ mail: true, mailRelays: [relay.name] })
+  await connectedToMail({ call }, 1)
+  expect((await call('mail.status', {})).relays.map(({ address }) => address)).toEqual(mailboxes)
+  // The desktop returns on another port, so only mail can bring the two together.
+  await desktop.start()
+  await until(async () => !(await call('status.get', {})).account.incomplete)
+  expect((await call('conversations.list', {})).items).toHaveLength(1)
+  await until(async () => (await call('feed.list', {})).items[0]?.id === id)
 
   const senders = relay.submitted.filter(({ to }) => to.some((one) => mailboxes.includes(one))).map(({ from }) => from)
   expect(new Set(senders).difference(new Set(mailboxes)).size).toBe(1)

@@ -1,30 +1,36 @@
-/** Wires up the first computer's side of pairing by mail. */
+/** Wires up the first computer's side of pairing by mail, and the meeting through which the library follows. */
 import { duplexPair } from 'node:stream'
 import { asSocket, streamPeer } from '../../adapters/peer-http/streams.ts'
 import type { ContextWith, FeatureHooks, Listeners } from '../../base/feature.ts'
 import type { Did } from '../../contract/ids.ts'
 import { peerUrlOf } from '../../contract/peer-url.ts'
 import type { Dispatch } from '../../dispatch/dispatch.ts'
+import type { Computers } from '../../network/computers/index.ts'
 import type { TransportHost } from '../../network/delivery/index.ts'
 import type { Mail } from '../../network/mail/index.ts'
 import type { PeerHost } from '../../network/p2p/index.ts'
+import { meetOwnComputers } from '../../network/pairing/meeting.ts'
 import { createPairingServer } from '../../network/pairing/server.ts'
 import { watchUnfinishedCopies } from '../../network/pairing/unfinished.ts'
 import type { Details } from '../../network/pairing/wire.ts'
+import { findIceServers } from '../../network/turn/index.ts'
 import type { Devices } from '../devices.ts'
 import { internalApi } from '../internal-api.ts'
+import type { Sync } from '../sync.ts'
 
 interface ByMailDeps {
-  delivery: Pick<TransportHost, 'card' | 'isHome'>
-  mail: Pick<Mail, 'introduce' | 'onIntroduction' | 'status'>
-  host: Pick<PeerHost, 'id' | 'settings' | 'state'>
+  delivery: Pick<TransportHost, 'card' | 'isHome' | 'otherComputers'>
+  mail: Pick<Mail, 'iceServers' | 'introduce' | 'isReady' | 'onIntroduction' | 'status'>
+  host: PeerHost
+  computers: Computers
+  sync: Pick<Sync, 'following' | 'lacking'>
   devices: Pick<Devices, 'pairings' | 'pairingHandlers'>
   dispatch(): Dispatch
 }
 
 export function createPairingByMail(
-  context: ContextWith<'accounts' | 'clock' | 'config' | 'instance' | 'scheduler' | 'storage'>,
-  { delivery, mail, host, devices, dispatch }: ByMailDeps,
+  context: ContextWith<'accounts' | 'clock' | 'config' | 'instance' | 'random' | 'scheduler' | 'storage'>,
+  { delivery, mail, host, computers, sync, devices, dispatch }: ByMailDeps,
 ): FeatureHooks & { handlers: ReturnType<Devices['pairingHandlers']> } {
   let listeners: Listeners | undefined
   const own = streamPeer(async () => {
@@ -52,7 +58,24 @@ export function createPairingByMail(
     }
   }
   const { pairings } = devices
-  const { linkFor } = createPairingServer(context, { delivery, mail, pairings, own, details, onCopying: unfinished.note })
+  const { linkFor } = createPairingServer(context, {
+    delivery,
+    mail,
+    pairings,
+    own,
+    details,
+    onCopying: unfinished.note,
+    onCopied: computers.add,
+  })
+  meetOwnComputers(context, {
+    computers,
+    host,
+    otherComputers: delivery.otherComputers,
+    hasMail: mail.isReady,
+    iceServers: (account) => findIceServers(context, host, account, mail.iceServers),
+    lacksContent: async (account) => (await sync.lacking(context.accountOf(account).id)) > 0,
+    syncNow: async (account, signal) => await sync.following.pullAll(context.accountOf(account).id, signal),
+  })
 
   return {
     handlers: devices.pairingHandlers(linkFor),

@@ -4,10 +4,12 @@
  */
 import { createHmac } from 'node:crypto'
 import { setTimeout } from 'node:timers/promises'
+import { decode } from '@ipld/dag-cbor'
 import { LRUCache } from 'lru-cache'
 import type { Pairings } from '../../account/devices/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import { pairings as methods } from '../../contract/api/pairings.ts'
+import { sync, type VectorClock } from '../../contract/api/sync.ts'
 import { attempt } from '../../contract/attempt.ts'
 import { catalogue, type ErrorCode, ignoreErrors } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -43,6 +45,8 @@ interface ServerDeps {
   details(account: Did): Promise<Details>
   /** Called for each request that a computer makes for its first copy. */
   onCopying(account: Did, device: Did): Promise<void>
+  /** Called when a computer has the log up to `events`, and has begun its own chain. */
+  onCopied(account: Did, device: Did, events: VectorClock): Promise<void>
 }
 export interface PairingServer {
   /** Null unless this node collects the account's mail now. */
@@ -53,7 +57,7 @@ const refusal = (code: ErrorCode): Answer => ({ status: catalogue[code].status, 
 
 export function createPairingServer(
   { clock, instance, scheduler }: ContextWith<'clock' | 'instance' | 'scheduler'>,
-  { delivery, mail, pairings, own, details, onCopying }: ServerDeps,
+  { delivery, mail, pairings, own, details, onCopying, onCopied }: ServerDeps,
 ): PairingServer {
   const tasks = scheduler.scope('pairing by mail')
   const { signal } = tasks
@@ -90,6 +94,8 @@ export function createPairingServer(
     pairings.extend(account, secret)
     const device = pairings.find(account, secret)?.device
     if (device && request.isNew) await onCopying(account, device)
+    const events = path === paths.exchange ? clockIn(request) : undefined
+    if (device && events?.[device]) await onCopied(account, device, events)
     return path === paths.claim ? { ...answer, details: await details(account) } : answer
   }
 
@@ -124,6 +130,9 @@ export function createPairingServer(
     },
   }
 }
+
+const clockIn = ({ body }: Request): VectorClock | undefined =>
+  attempt(() => sync['sync.exchange'].input.parse(decode(body ?? new Uint8Array())))?.vectorClock
 
 const ticketIn = ({ body }: Request): string =>
   attempt(() => methods['pairings.progress'].input.parse(JSON.parse(Buffer.from(body ?? []).toString())))?.ticket ?? ''

@@ -49,10 +49,10 @@ export function EmptyList(props: {
 /** The empty library. `alone` adds the notes link that the list header normally provides. */
 export function EmptyLibrary({ alone = false }: { alone?: boolean }) {
   const text = useText()
-  if (useStatus().data?.account.incomplete) return <Empty title={text('app.library')}>{text('nodes.library-follows')}</Empty>
+  const isArriving = useStatus().data?.account.incomplete
   return (
     <Empty
-      title={text('library.empty.title')}
+      title={text(isArriving ? 'app.library' : 'library.empty.title')}
       actions={
         <>
           <Link href="/import" className={[buttons['button'], buttons['primary']].join(' ')}>
@@ -66,12 +66,12 @@ export function EmptyLibrary({ alone = false }: { alone?: boolean }) {
               {text('notes.title')}
             </Link>
           )}
-          <SampleOffer />
-          <Link href="/restore">{text('restore.link')}</Link>
+          {!isArriving && <SampleOffer />}
+          {!isArriving && <Link href="/restore">{text('restore.link')}</Link>}
         </>
       }
     >
-      {text('library.empty.text')}
+      {text(isArriving ? 'nodes.library-follows' : 'library.empty.text')}
     </Empty>
   )
 }
