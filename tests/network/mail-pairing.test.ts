@@ -7,6 +7,7 @@ import { applyStagedRestore } from '../../node-core/account/backup/staged-restor
 import { systemClock, systemRandom } from '../../node-core/adapters/clock.ts'
 import { createProxies } from '../../node-core/adapters/web/proxies.ts'
 import { createOutbound } from '../../node-core/app/network/outbound.ts'
+import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { changeSettings } from '../../node-core/config/change-settings.ts'
 import { readSettings } from '../../node-core/config/config.ts'
 import { x25519Of } from '../../node-core/crypto/x25519.ts'
@@ -17,8 +18,12 @@ import { paths } from '../../node-core/network/pairing/wire.ts'
 import { connectedToMail, mailMachine, mailNode, relaysOnly, until } from '../kit/mail/nodes.ts'
 import { mailAuthority, mailRelay, type TestRelay } from '../kit/mail/relay.ts'
 import { LOOPBACK } from '../kit/network/bare-peer.ts'
+import { newInternet } from '../kit/network/internet.ts'
+import type { Machine } from '../kit/nodes/machine.ts'
+import { userOn } from '../kit/nodes/process-node.ts'
 import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
-import { setUpWith } from '../kit/requires.ts'
+import { socketOf } from '../kit/nodes/socket-path.ts'
+import { requires, requiresPrograms, setUpWith } from '../kit/requires.ts'
 
 let relay: TestRelay
 setUpWith('mail', async (cleanup) => {
@@ -26,11 +31,17 @@ setUpWith('mail', async (cleanup) => {
   relay.rules.rate = { perMinute: 6000, burst: 1000 }
 })
 
+type Caller = Pick<SocialNode, 'call'>
+
+const chat = JSON.stringify([
+  { role: 'user', content: 'Rye?' },
+  { role: 'assistant', content: 'Yes.' },
+])
 const outbound = async () => ({ dial: relaysOnly, authorities: (await mailAuthority()).pem })
 const freshInstall = async () => socialNode({ settings: { deviceName: 'laptop' }, outbound: await outbound() })
 const newLink = async (node: SocialNode) => (await node.call('pairings.create', {})).computerLink ?? ''
 const states = async (node: SocialNode) => (await node.call('devices.list', {})).items.map(({ state }) => state)
-const claimed = async (node: SocialNode) => (await node.call('pairings.list', {})).items.find(({ device }) => device)
+const claimed = async (node: Caller) => (await node.call('pairings.list', {})).items.find(({ device }) => device)
 const addressesOf = async (node: SocialNode) => (await node.delivery.card(node.did)).mail?.addresses ?? []
 
 /** Does what `vivim serve` does after a pairing. */
@@ -63,10 +74,6 @@ it.concurrent('resumes an interrupted copy as the same device, and fetches the l
   await using laptop = await freshInstall()
   // This also keeps the laptop out of internet mode, which would use the local network.
   await changeSettings(laptop.data, { p2pListen: [LOOPBACK] })
-  const chat = JSON.stringify([
-    { role: 'user', content: 'Rye?' },
-    { role: 'assistant', content: 'Yes.' },
-  ])
   await desktop.client().upload('imports.upload', { name: 'chat.json' }, Readable.from([Buffer.from(chat)]))
   await until(async () => (await desktop.call('status.get', {})).account.conversations === 1)
   // Together they need more than one mail.
@@ -215,19 +222,35 @@ it.concurrent('authorizes a revoked computer again, and keeps what was written o
   expect((await desktop.call('notes.list', {})).items).toMatchObject([{ text: 'Found again' }])
 }, 180_000)
 
-it.concurrent.for(['an empty data directory', 'a running fresh install'])(
-  'pairs %s with “vivim device add-node”',
-  { timeout: 180_000 },
-  async (kind) => {
-    await using desktop = await mailNode('ada', [relay])
-    await using machine = await mailMachine([relay])
-    await changeSettings(machine.data, { allowLoopbackPeers: true })
-    if (kind.includes('running')) await machine.serve()
-    const adding = machine.done(['device', 'add-node', await newLink(desktop), '--json'])
-    await Promise.race([adding, until(async () => (await claimed(desktop)) !== undefined)])
-    const { pairing = '', device } = (await claimed(desktop)) ?? {}
-    await desktop.call('pairings.confirm', { pairing, fingerprint: device?.fingerprint ?? '' })
-    expect((await adding).json()).toMatchObject({ did: desktop.did })
-    expect((await machine.done(['status', '--json'])).json().status).toMatchObject({ account: { did: desktop.did } })
-  },
-)
+/** Gives the link to “vivim device add-node”, and returns the account that the machine then opens. */
+async function addByCommand(first: Caller, machine: Machine, link: string): Promise<string> {
+  const adding = machine.done(['device', 'add-node', link])
+  await Promise.race([adding, until(async () => (await claimed(first)) !== undefined)])
+  const { pairing = '', device } = (await claimed(first)) ?? {}
+  await first.call('pairings.confirm', { pairing, fingerprint: device?.fingerprint ?? '' })
+  await adding
+  return (await machine.done(['status', '--json'])).json().status.account.did
+}
+
+it.concurrent('pairs an empty data directory from the command line', async () => {
+  await using desktop = await mailNode('ada', [relay])
+  await using machine = await mailMachine([relay])
+  await changeSettings(machine.data, { allowLoopbackPeers: true })
+  expect(await addByCommand(desktop, machine, await newLink(desktop))).toBe(desktop.did)
+}, 180_000)
+
+it.concurrent('pairs a running fresh install behind a symmetric NAT, and brings the library through TURN', async (test) => {
+  for (const requirement of ['network', 'nat'] as const) await requires(test, requirement)
+  requiresPrograms(test, 'turnserver')
+  await using internet = newInternet()
+  await using far = await mailRelay({ host: internet.publicHost(), turn: true })
+  const inNewHome = () => mailMachine([far], internet.home('symmetric').host())
+  await using desktop = await userOn(await inNewHome(), 'ada', [], { network: 'internet', portMapping: false, mail: true })
+  await desktop.upload('imports.upload', { name: 'chat.json' }, Buffer.from(chat))
+  await using laptop = await inNewHome()
+  await laptop.serve()
+  const [link = ''] = /^vivim:\S+/m.exec((await desktop.machine.done(['pair'])).stdout) ?? []
+  expect(await addByCommand(desktop, laptop, link)).toBe(desktop.did)
+  const { call } = socketClient(socketOf(laptop), undefined)
+  await until(async () => (await call('status.get', {})).account.conversations === 1)
+}, 240_000)

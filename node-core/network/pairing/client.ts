@@ -36,15 +36,16 @@ export async function openMailChannel(
   const pending = new Map<string, Pending>()
   const unsent: Request[] = []
   let details: Details | undefined
-  /** The last question about the user's decision, until another request follows it. */
-  let undecided: Question | undefined
+  let sealing = Promise.resolve()
+  /** The answer to the claim, which holds its ticket. */
+  let claimed: Uint8Array | undefined
 
   function receive(bytes: Uint8Array): void {
     const piece = parsePiece(bytes)
     const waiting = piece && pending.get(piece.id)
     if (!piece || !waiting) return
     for (const one of pending.values()) one.extend()
-    details = piece.details ?? details
+    if (piece.details) [details, claimed] = [piece.details, piece.bytes]
     if (waiting.pieces.set(piece.index, piece.bytes).size < piece.count) return
     const ordered = [...waiting.pieces].sort(([a], [b]) => a - b).map(([, part]) => part)
     waiting.resolve({ status: piece.status, body: Buffer.concat(ordered) })
@@ -60,8 +61,11 @@ export async function openMailChannel(
     body: body ? new Uint8Array(body) : null,
   })
   /** Requests that are made together share a mail. */
-  async function send(request: Request): Promise<void> {
-    if (unsent.push(request) > 1) return
+  function send(request: Request): Promise<void> {
+    if (unsent.push(request) === 1) sealing = sendUnsent()
+    return sealing
+  }
+  async function sendUnsent(): Promise<void> {
     await new Promise(setImmediate)
     void mailbox.send(await Promise.all(unsent.splice(0).map((one) => sealRequest(one, link.key))))
   }
@@ -72,7 +76,6 @@ export async function openMailChannel(
 
   async function ask(question: Question, signal: AbortSignal): Promise<Answer> {
     throwIfCancelled(signal)
-    undecided = question.path === paths.progress ? question : undefined
     const request = requestOf(question)
     const { promise, resolve, reject } = Promise.withResolvers<Answer>()
     let timer: NodeJS.Timeout | undefined
@@ -85,7 +88,7 @@ export async function openMailChannel(
     }
     using _listener = addAbortListener(signal, () => reject(new VivimError('cancelled')))
     pending.set(request.id, { pieces: new Map(), resolve, extend: () => void timer?.refresh() })
-    attempt(silences, undecided ? HOLD_MS : 0)
+    attempt(silences, question.path === paths.progress ? HOLD_MS : 0)
     try {
       return await promise
     } finally {
@@ -114,7 +117,7 @@ export async function openMailChannel(
     },
     async [Symbol.asyncDispose]() {
       // Otherwise the user could approve a computer that no longer waits.
-      if (undecided) await send(requestOf({ ...undecided, path: paths.withdraw }))
+      if (claimed && opening.aborted) await send(requestOf({ path: paths.withdraw, token: null, body: claimed }))
       await mailbox[Symbol.asyncDispose]()
     },
   }

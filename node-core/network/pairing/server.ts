@@ -135,4 +135,4 @@ const clockIn = ({ body }: Request): VectorClock | undefined =>
   attempt(() => sync['sync.exchange'].input.parse(decode(body ?? new Uint8Array())))?.vectorClock
 
 const ticketIn = ({ body }: Request): string =>
-  attempt(() => methods['pairings.progress'].input.parse(JSON.parse(Buffer.from(body ?? []).toString())))?.ticket ?? ''
+  attempt(() => methods['pairings.progress'].input.loose().parse(JSON.parse(Buffer.from(body ?? []).toString())))?.ticket ?? ''

@@ -22,6 +22,8 @@ import type { ComputerLink } from './link.ts'
 import type { Request } from './wire.ts'
 
 const RETRY_MS = 2000
+/** How long closing waits for mail that is being sent or deleted. */
+const LAST_MAIL_MS = 5000
 const SEND_ATTEMPTS = 5
 const MAILS_PER_LISTING = 100
 
@@ -138,7 +140,7 @@ async function logIn(
     replyTo: { key: new Uint8Array(keys.publicKey), addresses: [login.address] },
     send: (requests) => sending(() => send(requests)).catch(() => {}),
     async [Symbol.asyncDispose]() {
-      await Promise.race([Promise.all([sending.idle(), reading.idle()]), setTimeout(RETRY_MS, undefined, { signal })])
+      await Promise.race([Promise.all([sending.idle(), reading.idle()]), setTimeout(LAST_MAIL_MS, undefined, { signal })])
       close()
       submission?.close()
     },
