@@ -7,11 +7,14 @@ const keySuffix = (did: Did): string => did.slice(-16)
 /** Above any realistic device count. Devices over the limit are reported again, never hidden. */
 const maxKnownDevices = 100
 
-/** Authorized devices missing from `known`, excluding this browser (`own`). */
-export const unknownDevices = (devices: readonly Device[], known: string, own: Did | undefined): Device[] =>
-  devices.filter(
-    ({ did, current, state }) => !current && did !== own && isAuthorized(state) && !parseSuffixes(known).includes(keySuffix(did)),
+/** Authorized devices missing from `known`, excluding this browser (`own`) and the computer that added this node. */
+export function unknownDevices(devices: readonly Device[], known: string, own: Did | undefined): Device[] {
+  const expected = [own, devices.find(({ current }) => current)?.granter]
+  return devices.filter(
+    ({ did, current, state }) =>
+      !current && !expected.includes(did) && isAuthorized(state) && !parseSuffixes(known).includes(keySuffix(did)),
   )
+}
 
 /** Adds `acknowledged` to `known` and drops devices that are no longer on the account. */
 export function withKnown(known: string, acknowledged: readonly Did[], devices: readonly Device[]): string {
