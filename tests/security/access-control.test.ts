@@ -386,6 +386,7 @@ const values: Record<string, unknown> = {
 /** Values of fields that another method has by the same name, in another form. */
 const special: Record<string, Record<string, unknown>> = {
   'agents.continue': { program: 'codex' },
+  'computers.remember': { remembered: false },
   'connection.set-lan-access': { open: false },
   'agents.set-up': { target: 'codex' },
   'tokens.pair': { key: 'a'.repeat(64) },
