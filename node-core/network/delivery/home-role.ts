@@ -1,8 +1,8 @@
 /** Keeps a node from acting as the home node on what it knew before the account's other computers wrote to it. */
 import { z } from 'zod'
 import type { Did } from '../../contract/ids.ts'
+import type { OwnComputers } from './computer-types.ts'
 import type { Identities } from './identities.ts'
-import type { OwnComputers } from './own-computers.ts'
 import type { Extension, Transport } from './types.ts'
 import { fromCbor } from './wire/encoding.ts'
 import type { Payload } from './wire/envelope.ts'

@@ -1,9 +1,11 @@
 /** The account's computers that read its mailboxes. Nodes up to 0.2.0 never list themselves, and sync only over a connection. */
+
 import { z } from 'zod'
 import type { ContextWith } from '../../base/feature.ts'
 import { defineCollection } from '../../base/records/index.ts'
 import { count, did } from '../../contract/api/fields.ts'
 import type { Did } from '../../contract/ids.ts'
+import type { OwnComputers } from './computer-types.ts'
 import { createCredentials } from './credentials.ts'
 
 const listingSchema = z.object({
@@ -18,22 +20,6 @@ export const computerRecords = defineCollection({
   schema: listingSchema,
   merge: (older, newer) => ({ ...older, ...newer }),
 })
-
-/** A device that runs a node, and may act for the account. */
-export interface OwnNode {
-  readonly device: Did
-  readonly name: string
-  /** The X25519 key in its grant. */
-  readonly key: Uint8Array
-}
-export type Computer = OwnNode & z.infer<typeof listingSchema>
-
-export interface OwnComputers {
-  /** None if this node may not act for the account itself. */
-  otherNodes(account: Did): Promise<readonly OwnNode[]>
-  /** Those of them with which this node exchanges mail. */
-  otherComputers(account: Did): Promise<readonly Computer[]>
-}
 
 export function createOwnComputers(context: ContextWith<'accounts' | 'clock' | 'records' | 'storage'>): OwnComputers {
   const credentialsOf = createCredentials(context)

@@ -5,7 +5,7 @@ import type { RecordBatch } from '../../base/records/index.ts'
 import type { ErrorCode } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { HttpClient } from '../../ports/web.ts'
-import type { OwnComputers } from './own-computers.ts'
+import type { OwnComputers } from './computer-types.ts'
 import type { Repair } from './repair-types.ts'
 import type { ActorId, ExpectedRequest, Incoming, MessageKind, RequestKind } from './wire/message.ts'
 
