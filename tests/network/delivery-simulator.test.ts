@@ -11,6 +11,8 @@ const first = Number(process.env['DELIVERY_SEED'] ?? testSeed)
 const REGRESSIONS = sampled([48, 1063, 1444, 2054, 9613], 2)
 /** A member who was restored from before joining a group whose owner has not written. */
 const CHAT_REGRESSIONS = [22]
+/** Members who still held a group after its restored owner had sent them the roster. */
+const VISIT_REGRESSIONS = [109]
 let prepared: Prepared
 let chats: Prepared
 let apart: Prepared
@@ -24,7 +26,7 @@ afterAll(() => {
   for (const one of [prepared, chats, apart]) one[Symbol.dispose]()
 })
 
-it.each(Array.from({ length: 2 * schedules }, (_, n) => first + n))(
+it.each([...Array.from({ length: 2 * schedules }, (_, n) => first + n), ...VISIT_REGRESSIONS])(
   'gives people who are never online together exactly their posts and messages within the allowed rounds (DELIVERY_SEED=%i)',
   async (seed) => void (await runVisitSchedule(apart, seed)),
 )

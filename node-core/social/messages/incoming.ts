@@ -211,6 +211,8 @@ export function receiveMessages(
           await withChatLock(account, body.chat, (turn) => applyRemovals(turn, roster))
       },
     )
+    // A restored owner answers no question about the roster, but sends it as soon as its own hold ends.
+    if (roster?.owner === from) await deps.reconcile.confirmMembers(account, body.chat, from, { time: message.time })
   })
 
   on(wire.joinMessage, (message) =>

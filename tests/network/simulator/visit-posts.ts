@@ -145,14 +145,14 @@ export function createPostModel(machines: readonly Machine[], circle: string, { 
       const reached = friend ? [friend] : members.includes(author) ? members : []
       const isLive = viewOf(author).active.includes(id) && dropped.size === 0
       for (const to of reached) {
-        const about = { index, group: friend ? undefined : circle, from: author, to }
+        const about = { index, group: friend ? undefined : circle, from: author, to, isRelayed: !friend && author === guest }
         if (!isLive && to !== author && viewOf(to).feed.includes(id)) yield { ...about, kind: 'revocation' }
         if (!isLive || !entitled.includes(to)) continue
         const shown = wasLost && readers.size === 0 ? viewOf(to).feed : viewOf(to).whole
         if (to !== author && !shown.includes(id)) yield { ...about, kind: hasPicture ? 'picture' : 'post' }
         for (const [reply, writer] of replies)
           if (members.includes(writer) && viewOf(writer).replies.includes(reply) && !viewOf(to).replies.includes(reply))
-            yield { ...about, kind: 'reply', isRelayed: writer !== author && to !== author }
+            yield { ...about, kind: 'reply', isRelayed: about.isRelayed || (writer !== author && to !== author) }
       }
     }
   }

@@ -15,7 +15,7 @@ export interface Missing {
   group: string | undefined
   from: Machine
   to: Machine
-  /** `from` passes on what a third person sent: a reply, or the acceptance of an invitation. */
+  /** A third person must visit in between: a post's author passes on replies, and the owner confirms a new member. */
   isRelayed?: boolean
 }
 export interface Circumstances {
