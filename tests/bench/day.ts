@@ -62,7 +62,7 @@ async function goThroughDay(browser: Browser, node: Served, account: Account): P
 
 async function idleDay(browser: Browser, account: Account): Promise<Map<string, number>> {
   await using cleanup = new AsyncDisposableStack()
-  const node = cleanup.adopt(await serve(await copyOf(account, cleanup), probe), ({ stop }) => stop())
+  const node = cleanup.adopt(await serve(await copyOf(account, cleanup)), ({ stop }) => stop())
   await quiet(node)
   return await goThroughDay(browser, node, account)
 }
@@ -120,7 +120,11 @@ const browser = running.use(await launchChromium())
 const runs: ({ idle: Map<string, number> } & Awaited<ReturnType<typeof busyDay>>)[] = []
 for (let round = 1; round <= rounds; round++) {
   say(`Round ${round} …`)
-  runs.push({ idle: await idleDay(browser, small), ...(await busyDay(browser, large)) })
+  const idle = await idleDay(browser, small)
+  say(`Small node, ms: ${[...idle.values()].map(Math.round).join(' ')}`)
+  const busy = await busyDay(browser, large)
+  say(`Large node, ms: ${[...busy.times.values()].map(Math.round).join(' ')}; longest stall ${busy.facts.stallMs}`)
+  runs.push({ idle, ...busy })
 }
 
 const rows = [...(runs[0]?.times.keys() ?? [])].map((action) => {

@@ -130,7 +130,8 @@ export function createDirectory(
 
   async function profile(account: Did, id: string): Promise<KnownProfile | undefined> {
     if (id === account) {
-      const own = await records(account).get(ownProfile, SELF)
+      const { cached, get } = records(account)
+      const own = await cached([ownProfile], SELF, () => get(ownProfile, SELF))
       return own && publicProfile(own, delivery.publicUrl())
     }
     return refreshed(account, id, await stored(account, id))
