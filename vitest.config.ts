@@ -3,7 +3,11 @@ import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
 import { testFiles } from './tests/kit/suites.ts'
 
-const { unit, ui, node } = testFiles(process.env['VIVIM_SUITE'])
+const { unit, ui, programs, node } = testFiles(process.env['VIVIM_SUITE'])
+
+/** Importing the code takes longer than most tests, so files share processes. Node loads them faster than Vite does. */
+const shared = { isolate: false, experimental: { viteModuleRunner: false, nodeLoader: false } }
+const longTimeouts = { testTimeout: 480_000, hookTimeout: 480_000 }
 
 export default defineConfig({
   test: {
@@ -21,15 +25,13 @@ export default defineConfig({
     setupFiles: ['./tests/kit/seed-properties.ts', './tests/kit/built-workers.ts'],
     reporters: ['default', './tests/kit/counts-reporter.ts'],
     projects: [
-      // Importing the code takes longer than most tests, so these files share processes. Node loads them faster than Vite does.
-      {
-        extends: true,
-        test: { name: 'unit', include: unit, isolate: false, experimental: { viteModuleRunner: false, nodeLoader: false } },
-      },
+      { extends: true, test: { name: 'unit', include: unit, ...shared } },
+      // These drive a browser or another program.
+      { extends: true, test: { name: 'programs', include: programs, ...shared, ...longTimeouts } },
       // These share processes too, but need Vite for JSX and `import.meta.glob`.
       { extends: true, test: { name: 'ui', include: ui, isolate: false } },
-      // Each of these has its own process.
-      { extends: true, test: { name: 'node', include: node, testTimeout: 480_000, hookTimeout: 480_000 } },
+      // Each of these changes global state, and has its own process.
+      { extends: true, test: { name: 'node', include: node, ...longTimeouts } },
       // `npm run test:desktop`: the desktop tests in real Electron.
       { extends: true, test: { name: 'desktop', include: ['tests/desktop/*.test.ts'], env: { VIVIM_DESKTOP: 'electron' } } },
     ],

@@ -15,7 +15,16 @@ const steps = {
   ],
   'dead code and unused dependencies (knip)': [bin('knip/bin/knip.js')],
   'packages of the desktop app (dist:check)': [join(root, 'resources/scripts/run.mjs'), 'dist:check'],
-  'rules of the code (tests/meta)': [bin('vitest/vitest.mjs'), 'run', '--project', 'node', 'tests/meta'],
+  'rules of the code (tests/meta)': [
+    bin('vitest/vitest.mjs'),
+    'run',
+    '--project',
+    'node',
+    '--project',
+    'ui',
+    'meta/ambient',
+    'meta/workflows',
+  ],
 }
 
 /** @returns {Promise<number>} the exit code: 1 when any step failed */

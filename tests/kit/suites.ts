@@ -7,7 +7,7 @@ const root = join(import.meta.dirname, '../..')
 /** The browser tests of the quick suite. */
 const journeys: readonly string[] = ['tests/e2e/social-journey.test.ts', 'tests/e2e/first-page.test.ts']
 
-/** Tests that can share processes. They are in the quick suite unless they are {@link slow}. */
+/** Tests that start few other programs. They are in the quick suite unless they are {@link slow}. */
 const light = (file: string): boolean => !file.startsWith('tests/') || /^tests\/(social|compat|meta)\//.test(file)
 
 /** Files that their folder would put in the quick suite, but that take too long for it. The full suite runs them. */
@@ -81,16 +81,18 @@ export function suiteOf(file: string): 'quick' | 'full' | 'soak' {
 }
 
 /** Source text of a test that may change state for the whole process. */
-const globalChange = /\bvi\.(mock|doMock|stub|useFakeTimers|setSystemTime)|fake-indexeddb|globalThis|process\.(env|chdir|umask)/
+const globalChange =
+  /\bvi\.(mock|doMock|stub|useFakeTimers|setSystemTime)|fake-indexeddb|globalThis|process\.(chdir|umask|env\S* (\?\?)?= )|(delete |assign\()process\.env|needs a process of its own/
 
-/** Source text of a test that needs a browser, another program, or code that only Vite can load. */
+/** Source text of a test that needs a browser or another program. */
 const heavyImport = /requires\.ts|kit\/browser|\/(renderer|main)\/|process-node\.ts|machine\.ts/
 
 /** The Vitest project that runs a file. See `vitest.config.ts`. */
-function projectOf(file: string): 'unit' | 'ui' | 'node' {
+function projectOf(file: string): 'unit' | 'ui' | 'programs' | 'node' {
   const text = readFileSync(join(root, file), 'utf8')
-  const mayShare = light(file) || (/^tests\/(security|network)\//.test(file) && !heavyImport.test(text))
-  if (!mayShare || globalChange.test(text)) return 'node'
+  if (globalChange.test(text)) return 'node'
+  const isInProcess = light(file) || (/^tests\/(security|network)\//.test(file) && !heavyImport.test(text))
+  if (!isInProcess) return 'programs'
   return /^(renderer|tests\/meta)\//.test(file) ? 'ui' : 'unit'
 }
 
@@ -99,5 +101,5 @@ export function testFiles(suite?: string): Record<ReturnType<typeof projectOf>, 
   const files = globSync('{node-core,main,preload,renderer,tests}/**/*.test.{ts,tsx}', { cwd: root })
     .map((file) => file.replaceAll('\\', '/'))
     .filter((file) => !suite || suiteOf(file) === suite)
-  return { unit: [], ui: [], node: [], ...Object.groupBy(files, projectOf) }
+  return { unit: [], ui: [], programs: [], node: [], ...Object.groupBy(files, projectOf) }
 }

@@ -67,6 +67,7 @@ it('a node behind a relay tunnel is reachable over HTTPS by a browser that pairs
   }
 
   const snac = await web.snacOn(social)
+  test.onTestFailed(() => console.error(snac.log()))
   await snac.follow(`alice@${new URL(url).host}`)
   await eventually(async () => JSON.stringify(await alice.call('people.list', { relation: 'followers' }))).toContain(
     'social.test',

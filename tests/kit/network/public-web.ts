@@ -91,7 +91,10 @@ export async function publicWeb(internet: Internet, domains: Record<string, Host
       const data = path('snac')
       await run(['snac', 'init', data], '127.0.0.1\n8001\nsocial.test\n\n\n')
       const password = /password is (\S+)/.exec(await run(['snac', 'adduser', data, 'bob']))?.[1]
-      connected(host).start(['snac', 'httpd', data])
+      let log = ''
+      connected(host)
+        .start(['snac', 'httpd', data], { DEBUG: '1' })
+        .stderr?.on('data', (piece) => (log += piece))
       await proxyOn(host, 8001)
       const admin = (page: string, ...args: string[]) =>
         curl(connected(host), '--fail', '-u', `bob:${password}`, ...args, `https://social.test/bob/admin${page}`)
@@ -99,6 +102,7 @@ export async function publicWeb(internet: Internet, domains: Record<string, Host
       return {
         follow: (who: string) => admin('/action', '-d', 'action=Follow', '--data-urlencode', `actor=${who}`),
         timeline: () => admin(''),
+        log: (): string => log,
       }
     },
     /** Runs OpenSSH. Returns a folder for the client's PATH, whose `ssh` uses a test key in place of the user's. */
