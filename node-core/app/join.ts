@@ -39,8 +39,7 @@ import type { Blobs } from '../ports/blobs.ts'
 import type { MailNetwork } from '../ports/mail.ts'
 import type { LivePeerTransport, Peers } from '../ports/peer-transport.ts'
 import type { KeysOf } from '../ports/sealer.ts'
-import type { Reader } from '../ports/storage.ts'
-import { migrations } from './migrations.ts'
+import type { Migration, Reader } from '../ports/storage.ts'
 import { joinPeers } from './network/join-peers.ts'
 import { connectLike, copyFiles } from './pairing/first-copy.ts'
 import { reachByMail } from './pairing/target.ts'
@@ -50,6 +49,7 @@ import { createWriter } from './workers/writer-core.ts'
 const COPY_PARTS = ['blobs', 'store.db-wal', 'store.db-shm', 'store.db']
 
 export interface JoinDeps extends Pick<AccountDeps, 'keychain' | 'clock' | 'random' | 'device'> {
+  migrations: readonly Migration[]
   /** Defaults to direct connections. */
   proxies?: ProxySettings
   /** For a `vivim://pair/…` link. The data directory `settingsIn` gets the settings that connect this computer. */
@@ -129,7 +129,7 @@ async function attemptJoin(
   seed: () => Promise<Uint8Array>,
   signal: AbortSignal,
 ): Promise<JoinedAccount | undefined> {
-  await using storage = await openSqliteStorage({ directory, migrations })
+  await using storage = await openSqliteStorage({ directory, migrations: parts.migrations })
   const keyring = createKeyring(parts.random)
   const blobs = await openBlobs(directory, (did) => keyring.get(did), parts.random)
   const core = createWriter({

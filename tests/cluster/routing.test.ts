@@ -11,6 +11,7 @@ import { proofBytes } from '../../node-core/account/sessions/proofs.ts'
 import { openFsBlobs } from '../../node-core/adapters/blobs-fs/blobs.ts'
 import { systemClock, systemRandom } from '../../node-core/adapters/clock.ts'
 import { joinStore } from '../../node-core/app/join.ts'
+import { migrations } from '../../node-core/app/migrations.ts'
 import { expose } from '../../node-core/app/workers/rpc.ts'
 import { startImporter } from '../../node-core/app/workers/spawn.ts'
 import type { WriterThread } from '../../node-core/app/workers/writer.ts'
@@ -106,7 +107,7 @@ it('pairs and syncs a laptop through a process other than the one serving the ac
   }
   await using laptop = await socialNode({
     prepare: (data, keychain) =>
-      joinStore(data, { url: two.url + link, code: undefined }, { ...user, keychain }, new AbortController().signal),
+      joinStore(data, { url: two.url + link, code: undefined }, { ...user, keychain, migrations }, new AbortController().signal),
   })
   await laptop.call('notes.create', { text: 'a synced otter' })
   await expect.poll(async () => (await ada.call(two.url, 'search.find', { q: 'otter' })).total, longPoll).toBe(1)

@@ -161,6 +161,7 @@ describe('an account’s second node', () => {
     const directory = join(first.folder, 'cut-off')
     const cut = new AbortController()
     const parts = {
+      migrations,
       keychain: new MemoryKeychain(),
       clock: systemClock,
       random: systemRandom,

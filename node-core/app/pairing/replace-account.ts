@@ -44,7 +44,7 @@ export interface AccountReplacement extends Feature<typeof joining> {
 }
 
 export function createAccountReplacement(
-  store: StoreWith<'accountDeps' | 'after' | 'config' | 'reader'>,
+  store: StoreWith<'accountDeps' | 'after' | 'config' | 'migrations' | 'reader'>,
   { mail, instance, dispatch }: { mail: MailNetwork; instance: Did; dispatch(): Dispatch },
 ): AccountReplacement {
   const { config, reader } = store
@@ -85,6 +85,7 @@ export function createAccountReplacement(
         clock,
         random,
         device,
+        migrations: store.migrations,
         proxies: config,
         mail: { network: mail, settingsIn: config.dataDirectory },
         wait: (milliseconds, ended) => setTimeout(milliseconds, undefined, { signal: ended }),

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { systemClock, systemRandom } from '../../../node-core/adapters/clock.ts'
 import { joinStore } from '../../../node-core/app/join.ts'
+import { migrations } from '../../../node-core/app/migrations.ts'
 import { recoverStore } from '../../../node-core/app/restore/recover.ts'
 import { restoreBackup } from '../../../node-core/app/restore/restore.ts'
 import type { Keychain } from '../../../node-core/ports/keychain.ts'
@@ -40,5 +41,5 @@ export const pairedWith =
       onFingerprint: (fingerprint: string) => void first.call('pairings.confirm', { pairing, fingerprint }),
     }
     const request = { url: first.url + link, code: undefined }
-    await joinStore(data, request, { ...machine, ...user, device, keychain }, AbortSignal.timeout(120_000))
+    await joinStore(data, request, { ...machine, ...user, device, keychain, migrations }, AbortSignal.timeout(120_000))
   }

@@ -159,6 +159,7 @@ async function join(context: Context, request: Request, generate: boolean) {
   const whole = (await storeState(config.dataDirectory)) === 'there' && (await readMarker(config.dataDirectory)) !== undefined
   if (whole || (await runningNode(config))) return undefined
   const { joinStore } = await import('../../../app/join.ts')
+  const { migrations } = await import('../../../app/migrations.ts')
   const { systemClock: clock, systemRandom: random } = await import('../../../adapters/clock.ts')
   const { createProxies } = await import('../../../adapters/web/proxies.ts')
   const { createOutbound } = await import('../../../app/network/outbound.ts')
@@ -171,6 +172,7 @@ async function join(context: Context, request: Request, generate: boolean) {
       request,
       {
         keychain,
+        migrations,
         proxies: config,
         mail: { network: createOutbound(config, createProxies(config), () => null).mail, settingsIn: config.dataDirectory },
         clock,
