@@ -1,5 +1,5 @@
 /** Encryption at rest with an account's numbered data keys, and keyed hashes for lookups. */
-import { createCipheriv, createDecipheriv, createHmac, hash, type KeyObject } from 'node:crypto'
+import { createCipheriv, createDecipheriv, createHmac, type KeyObject } from 'node:crypto'
 import { VivimError } from '../contract/errors.ts'
 import type { RandomBytes } from '../ports/clock.ts'
 import type { KeyedHash, Sealer } from '../ports/sealer.ts'
@@ -79,40 +79,19 @@ export class AesSealer implements Sealer {
 export const tagOf = ({ buffer, byteOffset, length }: Uint8Array): string =>
   Buffer.from(buffer, byteOffset, length).toString('latin1', length - TAG)
 
-const HASH_BLOCK = 64
-const DIGEST = 32
-/** Room for the message in the buffer that short texts share. A character takes at most three bytes. */
-const SHORT_MESSAGE = 768
-
-/**
- * HMAC-SHA256 over `kind 0x00 text`, first 16 bytes. Kinds are constants of the code and hold no zero.
- * A feed page needs over a hundred of these, and `createHmac` spends most of its time on making a native object. So a short text
- * gets the two hashes of RFC 2104 directly. Digests are strings, because allocating a buffer costs as much as the hash.
- */
-export function keyedHash(key: KeyObject): KeyedHash {
-  const secret = key.export()
-  if (secret.length > HASH_BLOCK) throw new RangeError('The key is longer than a block.')
-  const [inner, outer] = [Buffer.alloc(HASH_BLOCK + SHORT_MESSAGE, 0x36), Buffer.alloc(HASH_BLOCK + DIGEST, 0x5c)]
-  for (const [at, byte] of secret.entries()) {
-    inner[at] = byte ^ 0x36
-    outer[at] = byte ^ 0x5c
-  }
-  secret.fill(0)
-
-  function digestOf(kind: string, text: string | Uint8Array): string {
-    if (typeof text !== 'string' || 3 * (kind.length + 1 + text.length) > SHORT_MESSAGE)
-      return createHmac('sha256', key).update(`${kind}\0`).update(text).digest('binary')
-    const end = HASH_BLOCK + inner.write(`${kind}\0${text}`, HASH_BLOCK)
-    outer.write(hash('sha256', inner.subarray(0, end), 'binary'), HASH_BLOCK, 'latin1')
-    return hash('sha256', outer, 'binary')
-  }
-  return (kind, text) => {
-    const digest = digestOf(kind, text)
+/** HMAC-SHA256 over `kind 0x00 text`, first 16 bytes. Kinds are constants of the code and hold no zero. 2 µs. */
+export const keyedHash =
+  (key: KeyObject): KeyedHash =>
+  (kind, text) => {
+    const hmac = createHmac('sha256', key)
+    if (typeof text === 'string') hmac.update(`${kind}\0${text}`)
+    else hmac.update(`${kind}\0`).update(text)
+    // A string, because allocating and collecting a buffer costs as much as the hash.
+    const digest = hmac.digest('binary')
     const name = new Uint8Array(16)
     for (let at = 0; at < name.length; at++) name[at] = digest.charCodeAt(at)
     return name
   }
-}
 
 /** Pools nonces, because requesting twelve random bytes costs more than encrypting a short row. */
 function nonces(random: RandomBytes): (target: Uint8Array, at: number) => void {
