@@ -8,6 +8,7 @@ import { isGroup, isListed, isLive, orderOf, othersIn, type StoredMessage } from
 import type { MessagesDeps } from './deps.ts'
 import type { History } from './history.ts'
 import type { Advance } from './outgoing.ts'
+import { awaitDelayedRemovals } from './restored.ts'
 import type { Turn, WithChatLock } from './turn.ts'
 import type { Views } from './views.ts'
 import { type Change, messageId } from './wire.ts'
@@ -15,9 +16,12 @@ import { type Change, messageId } from './wire.ts'
 type Methods = Pick<typeof chats, 'chats.react' | 'chats.edit' | 'chats.delete-message'>
 
 export function changeHandlers(
-  { context: { random }, people, notifications }: MessagesDeps,
+  deps: MessagesDeps,
   { history, views, withChatLock, advance }: { history: History; views: Views; withChatLock: WithChatLock; advance: Advance },
 ): Handlers<Methods> {
+  const { random } = deps.context
+  const { people, notifications } = deps
+
   async function requireMessage({ account, chat }: Turn, id: string): Promise<StoredMessage> {
     const message = await history.message(account, chat, id)
     if (!message || !isListed(message)) throw new VivimError('not-found', 'There is no such message in this chat.')
@@ -61,6 +65,7 @@ export function changeHandlers(
       return viewOf(account, chat, message)
     },
     async 'chats.edit'({ chat, message, text }, { account }) {
+      await awaitDelayedRemovals(deps, account, chat)
       await send(account, chat, { kind: 'edit', target: message }, text.toWellFormed())
       return viewOf(account, chat, message)
     },

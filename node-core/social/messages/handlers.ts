@@ -24,7 +24,7 @@ import type { History } from './history.ts'
 import type { Live } from './live.ts'
 import type { Numbers } from './numbers.ts'
 import type { Advance } from './outgoing.ts'
-import { isHeld } from './restored.ts'
+import { awaitDelayedRemovals, isHeld } from './restored.ts'
 import { announceLeaving, applyRoster, directChat, nextRevision, without } from './roster.ts'
 import { safetyNumber } from './safety-number.ts'
 import type { Turn, WithChatLock } from './turn.ts'
@@ -217,6 +217,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
         ...(shared && { shared }),
         ...(input.replyTo && { replyTo: input.replyTo }),
       }
+      await awaitDelayedRemovals(deps, account, id)
       const message = await withChatLock(account, id, async (turn) => {
         const { chat } = turn
         if (!isLive(chat)) throw new VivimError('not-a-member')

@@ -4,7 +4,8 @@
  */
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { allChats, isGroup, isLive, othersIn, type StoredChat } from './collections.ts'
+import { foreground } from '../../util/foreground.ts'
+import { allChats, chatRecords, isGroup, isLive, othersIn, type StoredChat } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import { applyRoster } from './roster.ts'
 import type { Turn, WithChatLock } from './turn.ts'
@@ -17,6 +18,12 @@ export const isHeld = ({ reconcile }: MessagesDeps, account: Did, chat: StoredCh
 /** Whether messages for `who` wait, because the mail about their removal may have expired. */
 export const mayBeRemoved = ({ reconcile }: MessagesDeps, account: Did, chat: StoredChat, who: Did): boolean =>
   isGroup(chat) && chat.owner !== account && chat.owner !== who && reconcile.isHeldAfterAbsence(account, chat.id)
+
+/** A member's removal may be in the mail that the app's requests have delayed. Call this before taking the chat's lock. */
+export async function awaitDelayedRemovals({ context }: MessagesDeps, account: Did, id: string): Promise<void> {
+  const chat = foreground.hasBacklog() && (await context.records(account).get(chatRecords, id))
+  if (chat && isGroup(chat) && chat.owner !== account) await foreground.makeUpDelay()
+}
 
 /** Takes a later roster of the group's owner, which a member has passed on. Error: `proof-invalid`. */
 export async function adoptRoster(
