@@ -1,0 +1,108 @@
+/** Keeps a test of each promise in the suites that CI runs. A test is named as "file: part of its name". */
+import { readFileSync } from 'node:fs'
+import { expect, it } from 'vitest'
+import { suiteOf } from '../kit/suites.ts'
+
+const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8')
+
+/** By the first column of the table of defences in SECURITY.md. */
+const defences = {
+  'Stolen disk or backup': [
+    'tests/security/planted-words: appear unencrypted in no file on disk',
+    'node-core/account/backup/backup: is malformed or belongs to another account',
+  ],
+  'Altered store': ['node-core/log/verify: when two events were swapped'],
+  'Another local program or website': ['tests/security/built-node: answers 421 to a foreign Host header'],
+  'Stolen sign-in link': [
+    'tests/e2e/cli: accepts a sign-in link once',
+    'node-core/account/sessions/sessions: are rejected after five minutes',
+  ],
+  'Stolen access token': [
+    'node-core/account/sessions/sessions: are accepted until their expiry time',
+    'node-core/account/sessions/sessions: or signed with the wrong key',
+  ],
+  'Hostile export file': ['tests/security/evil-archives: fails with the matching error code and stores nothing'],
+  'Hostile content': ['tests/security/script-in-content: runs no script injected into an export’s fields'],
+  'A stranger pairing': [
+    'tests/security/pairing: no access before confirmation',
+    'node-core/account/devices/pairings: after too many wrong guesses',
+  ],
+  'A leaked link for a computer': ['tests/network/mail-pairing: gives an unapproved holder of the link no data'],
+  'A stolen computer': ['tests/network/two-computers: gives a revoked computer no key to any later mail'],
+  'Lost device': [
+    'tests/security/pairing: refuses its sign-in once the device is revoked',
+    'node-core/log/authority: is ignored when a device revokes itself',
+    'tests/security/phone-at-rest: holds no plaintext',
+  ],
+  'Copied device key': ['node-core/account/sessions/sessions: for a device that signed conflicting events'],
+  'Eavesdropper on your network': ['tests/e2e/local-network: serves only the certificate and installation instructions'],
+  'An address named by a stranger': [
+    'tests/security/outgoing-requests: even if the DNS answer then turns private',
+    'tests/security/outgoing-requests: when a redirect points to a private address',
+  ],
+  'Forged or replayed activity': ['tests/security/envelopes: rejects duplicates as replays'],
+  'A member who alters what it passes on': ['tests/social/catch-up-input: refuses an altered post'],
+  'An outdated list that names a removed member': [
+    'tests/social/restored-audience: does not send a new circle post to a removed member',
+    'tests/social/catch-up: when the first comes from a removed member',
+  ],
+  'A false or repeated summary': [
+    'tests/social/catch-up-input: repeated summary by name',
+    'tests/social/catch-up-input: stops uploading at a contact’s daily limit',
+  ],
+  'Replayed 0-RTT request': ['tests/network/http3: answers 425 to a POST sent the same way'],
+  'Altered post sent to an edge': ['tests/network/edge: answers 502 when the tunnel alters a post’s text'],
+}
+
+/** By their words in README.md or SECURITY.md. */
+const statements = {
+  'never need to be online together': ['tests/network/mail: though they never run together'],
+  'npm run demo': ['tests/social/demo: starts two connected nodes'],
+  'Your friend reads it at once': ['tests/network/invite-browsers: invites someone new to an imported conversation'],
+  'with secrets redacted': ['tests/e2e/share-commands: redacts private words and a secret'],
+  'From a terminal': ['tests/network/readme-commands: delivers the share of the README’s commands'],
+  'Networking is off until you turn it on': ['tests/network/relay: opens no connection when networking is off'],
+  'They exchange everything else by mail': ['tests/network/two-computer-homes: across four switches'],
+  'tested against snac2 and Fedify': [
+    'tests/network/snac: exchanges follows',
+    'tests/network/fedify: Fedify verifies a signed VIVIM activity',
+  ],
+  'keeps the recovery phrase until you confirm it': ['tests/security/first-run: refuses to show the recovery phrase again'],
+  'it gets only its own account': ['node-core/account/backup/backup: contains only the signed-in account'],
+  'Private content is padded': ['tests/security/padding: pads the encrypted messages'],
+  'hold no content, handles, DIDs or client addresses': ['tests/e2e/private-journey: logs no content'],
+  'Locked windows hold no session': ['node-core/bin/desktop/window-lock: ends the API session before confirming'],
+  'without personal text': ['main/node/scrub: removes user text from a crash report'],
+  'Fuses disable run-as-node': ['tests/security/electron-checklist: the Electron fuses disable'],
+  'Update checks are opt-in and anonymous': ['tests/security/updates: sends the update server no cookie'],
+  'An update must be newer, and signed': ['main/updates/release: is refused when it is unsigned'],
+}
+
+function runsInCi(test: string): boolean {
+  const [name, title = ''] = test.split(': ')
+  const file = `${name}.test.ts`
+  const body = read(file)
+    .split(/^\s*it[.(]/m)
+    .slice(1)
+    .find((text) => text.includes(title))
+  return suiteOf(file) !== 'soak' && body !== undefined && !body.includes('runs in the soak suite')
+}
+
+it('lists every defence of SECURITY.md, and only statements that the documents make', () => {
+  const table =
+    read('SECURITY.md')
+      .split(/^## /m)
+      .find((section) => section.startsWith('Defences')) ?? ''
+  const threats = [...table.matchAll(/^\| (.+?) +\|/gm)].slice(2).map(([, threat]) => threat)
+  expect(Object.keys(defences)).toEqual(threats)
+  const text = (read('README.md') + read('SECURITY.md')).replaceAll(/\s+/g, ' ')
+  expect(Object.keys(statements).filter((words) => !text.includes(words))).toEqual([])
+})
+
+it('runs the tests of every listed promise outside the soak suite', () => {
+  expect(
+    Object.values({ ...defences, ...statements })
+      .flat()
+      .filter((test) => !runsInCi(test)),
+  ).toEqual([])
+})
