@@ -46,7 +46,19 @@ export function turn(id: string, n: number, question: string, more: { uuid?: str
 export function folderKit(store: TestStore, jobs: ImportJobs, clock: FakeClock, options: FolderKitOptions = {}) {
   const timers = new Set<{ at: number; run(): void }>()
   const errors: unknown[] = []
+  /** Opening a database waits in real time, to see whether it is being written. */
+  let recognising = 0
   const workPolicy = createWorkPolicy()
+  const scheduler = createScheduler({
+    clock,
+    after(milliseconds, run) {
+      const timer = { at: clock.monotonic() + milliseconds, run }
+      timers.add(timer)
+      return () => void timers.delete(timer)
+    },
+    failed: () => (error) => void errors.push(error),
+  })
+  const scans = scheduler.scope('scans')
   const watching = createWatching({
     reader: store.reader,
     keysOf: store.keyring.keysOf,
@@ -58,7 +70,10 @@ export function folderKit(store: TestStore, jobs: ImportJobs, clock: FakeClock, 
         return jobs.openPaths(account, name, spoilt ? ['../x.jsonl'] : paths, watched)
       },
     },
-    recognise: (folder, paths) => Promise.all(paths.map((path) => recogniseFile(folder, path))),
+    recognise(folder, paths) {
+      recognising++
+      return Promise.all(paths.map((path) => recogniseFile(folder, path))).finally(() => recognising--)
+    },
     free: options.free ?? (async () => 2 ** 40),
     importing: () => {
       const { running, waiting } = jobs.counts(store.account)
@@ -67,15 +82,7 @@ export function folderKit(store: TestStore, jobs: ImportJobs, clock: FakeClock, 
     version: options.version ?? '1',
     clock,
     workPolicy,
-    scheduler: createScheduler({
-      clock,
-      after(milliseconds, run) {
-        const timer = { at: clock.monotonic() + milliseconds, run }
-        timers.add(timer)
-        return () => void timers.delete(timer)
-      },
-      failed: () => (error) => void errors.push(error),
-    }),
+    scheduler: { ...scheduler, scope: (name) => (name === 'scanning a watched folder' ? scans : scheduler).scope(name) },
     listen: () => ({ cover: () => false, close: () => {} }),
     onError: (error) => void errors.push(error),
   })
@@ -83,12 +90,12 @@ export function folderKit(store: TestStore, jobs: ImportJobs, clock: FakeClock, 
   function busy(): boolean {
     const { running, waiting } = jobs.counts(store.account)
     const onDisk = process.getActiveResourcesInfo().some((name) => /^(FSReq|CloseReq|FileHandleCloseReq)/.test(name))
-    return onDisk || (running + waiting > 0 && !options.held?.())
+    return onDisk || recognising > 0 || (running + waiting > 0 && !options.held?.())
   }
   /** Waits until scans, format detection and imports have finished, so that fake time never overtakes the real disk. */
   async function settle(): Promise<void> {
     // Between two requests, the code may yield to the event loop once.
-    for (let quiet = 0; quiet < 3; quiet = busy() ? 0 : quiet + 1) await setImmediate()
+    for (let quiet = 0; quiet < 3; quiet = busy() ? 0 : quiet + 1) await Promise.all([scans.idle(), setImmediate()])
   }
   /** Moves time on to the next timer. */
   async function step(): Promise<void> {
