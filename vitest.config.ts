@@ -30,7 +30,7 @@ export default defineConfig({
       { extends: true, test: { name: 'programs', include: programs, ...shared, ...longTimeouts } },
       // These share processes too, but need Vite for JSX and `import.meta.glob`.
       { extends: true, test: { name: 'ui', include: ui, isolate: false } },
-      // Each of these changes global state, and has its own process.
+      // Each of these changes global state or needs Vite, and has its own process.
       { extends: true, test: { name: 'node', include: node, ...longTimeouts } },
       // `npm run test:desktop`: the desktop tests in real Electron.
       { extends: true, test: { name: 'desktop', include: ['tests/desktop/*.test.ts'], env: { VIVIM_DESKTOP: 'electron' } } },

@@ -105,7 +105,8 @@ describe('an account’s second node', () => {
   })
 
   it('shrinks on disk by over 4 MiB when a large conversation is deleted, and so does the first node', async () => {
-    const words = Array.from({ length: 2_000 }, () => Buffer.from(systemRandom(2_048)).toString('hex'))
+    // Over 6 MiB even when compressed, because the write-ahead log's size varies meanwhile.
+    const words = Array.from({ length: 3_200 }, () => Buffer.from(systemRandom(2_048)).toString('hex'))
     const messages = words.map((text, n) => ({
       id: `m${n}`,
       parent: n === 0 ? null : `m${n - 1}`,

@@ -139,7 +139,8 @@ describe('switching computers', () => {
     await start(laptop, desktop, bo)
     expect([await homeAt(desktop), await homeAt(laptop)].filter((state) => state === 'here')).toHaveLength(1)
     await say(bo, 'Five')
-    for (const pause of [1000, 11_000]) await wait(pause)
+    // The home node mails a change after up to two pauses of eight seconds.
+    for (const pause of [1000, 9000, 9000]) await wait(pause)
     for (const computer of [desktop, laptop]) expect(await textsOn(computer)).toEqual(['Five', 'Four', 'One', 'Three', 'Two'])
   })
 
