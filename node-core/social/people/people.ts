@@ -53,7 +53,11 @@ export function createPeople(
     return [...(await keysOf(account, collection, group))].filter((id) => !excluded.has(id))
   }
 
-  delivery.extend({ filter: async ({ account, peer, type }) => passesBlock.test(type) || !(await isBlocked(account, peer)) })
+  delivery.extend({
+    // Without a blocked person's receipts, the messages that pass a block would be mailed to them again and again.
+    filter: async ({ account, peer, type, direction }) =>
+      passesBlock.test(type) || (direction === 'in' && type === 'delivery.receipt') || !(await isBlocked(account, peer)),
+  })
 
   return {
     relationSteps,
