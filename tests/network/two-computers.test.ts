@@ -144,6 +144,32 @@ describe('switching computers', () => {
     for (const computer of [desktop, laptop]) expect(await textsOn(computer)).toEqual(['Five', 'Four', 'One', 'Three', 'Two'])
   })
 
+  const heldAt = async ({ call }: Machine) => (await call('reconcile.status', {})).held.map(({ name }) => name)
+
+  it('holds no group when it takes the role back after 24 days in which the other computer read the mail', async () => {
+    const { desktop, laptop, visit, use, wait } = setUp()
+    await visit(laptop, () => use(laptop))
+    for (const comment of ['One', 'Two']) {
+      await wait(12 * DAY)
+      await visit(laptop, () => post(laptop, comment))
+    }
+    await visit(desktop, () => use(desktop))
+    expect(await visit(desktop, () => heldAt(desktop))).toEqual([])
+  })
+
+  it.each(['is still off', 'has just returned'])(
+    'holds a friend’s group on a first takeover after 24 days without either computer, if the home node %s',
+    async (how) => {
+      const { desktop, laptop, visit, use, wait } = setUp()
+      await visit(desktop, () => post(desktop, 'Before'))
+      await visit(laptop)
+      await wait(24 * DAY)
+      if (how === 'has just returned') await visit(desktop, () => post(desktop, 'After'))
+      await visit(laptop, () => use(laptop))
+      expect(await visit(laptop, () => heldAt(laptop))).toEqual(['Other'])
+    },
+  )
+
   it('says when the home node is away, and takes over only then if that is remembered', async () => {
     const { desktop, laptop, start, wait, quit } = setUp()
     await start(laptop)
@@ -173,6 +199,18 @@ describe('updates between computers', () => {
     for (const pause of [HOUR, DAY, 2 * DAY]) await wait(pause)
     expect(relays.submitted.map(({ sender }) => sender)).toEqual(['desktop', 'laptop'])
     expect((await desktop.call('computers.list', {})).items).toMatchObject([{ name: 'laptop', upToDate: true }])
+  })
+
+  it('mails nothing more once a blocked person has confirmed, and enforces the block on the other computer', async () => {
+    const { desktop, laptop, bo, cy, visit, use, read, wait, relays } = setUp()
+    await visit(desktop, () => desktop.call('people.block', { who: cy.did }))
+    for (const machine of [cy, desktop, laptop, desktop]) await visit(machine)
+    const before = relays.submitted.length
+    await visit(desktop, () => wait(3 * DAY))
+    expect(relays.submitted.slice(before).map(({ sender }) => sender)).toEqual([])
+    await visit(laptop, () => use(laptop).then(() => post(laptop, 'Secret')))
+    await visit(cy, async () => say(cy, 'Unwanted', (await cy.call('chats.open', { who: laptop.did })).id))
+    expect([await read(laptop), await read(bo), await read(cy)]).toEqual([['Secret'], ['Secret'], ['Unwanted']])
   })
 
   it('sends a lost update again, and its large file when that is asked for', async () => {

@@ -1,4 +1,4 @@
-/** When each contact was last heard from, and when this node last ran. Both are local to the home node. */
+/** When each contact was last heard from, and when the home node last ran. Neither is in the log. */
 import { LRUCache } from 'lru-cache'
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
@@ -55,7 +55,7 @@ export function createLastHeard(context: ContextWith<'accounts' | 'clock' | 'sto
       return true
     },
     isConnected: (account: Did, who: ActorId): boolean => (direct.get(`${account} ${who}`) ?? 0) > clock.now() - CONNECTED_MS,
-    noteRunning: (account: Did): Promise<unknown> => stored.put(account, RUNNING, clock.now()),
+    noteRunning: (account: Did, time: number): Promise<unknown> => stored.put(account, RUNNING, time),
     lastRunning: (account: Did): Promise<number | undefined> => stored.get(account, RUNNING),
   }
 }

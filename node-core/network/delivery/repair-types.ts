@@ -18,7 +18,7 @@ export interface Repair {
   sharesMailboxes(account: Did, who: ActorId): Promise<boolean>
   /** The time of the last `notePresent`. */
   lastPresent(account: Did): Promise<number | undefined>
-  notePresent(account: Did): Promise<unknown>
+  notePresent(account: Did, time: number): Promise<unknown>
   /** Everyone whom the account has written to. */
   contactIds(account: Did): Promise<ActorId[]>
   /** Counts `who` among those, which gives them a daily limit of their own. */

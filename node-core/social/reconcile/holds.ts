@@ -41,7 +41,7 @@ interface Answers {
 interface State {
   restore: Restore | undefined
   returned: Return | undefined
-  /** When this node last read its mailboxes as the home node. */
+  /** When one of the account's computers last read its mailboxes as the home node. */
   present: number | undefined
   hasBegun?: boolean
 }
@@ -63,7 +63,7 @@ export type Holds = ReturnType<typeof createHolds>
 const judge = (account: Did, { group, reason, answers }: Held) =>
   judgeList(group, answers.by, reason === 'restored' && group.owner === account)
 
-export function createHolds(context: ContextWith<'clock' | 'storage'>, { delivery, wasAway, changed }: HoldsDeps) {
+export function createHolds(context: ContextWith<'clock' | 'sharedRows' | 'storage'>, { delivery, wasAway, changed }: HoldsDeps) {
   const { reader, writer, clock } = context
   const states = new Map<Did, State>()
   const sources: GroupSource[] = []
@@ -114,6 +114,20 @@ export function createHolds(context: ContextWith<'clock' | 'storage'>, { deliver
     const { returned, present = 0 } = states.get(account) ?? {}
     return absence(account) > MAIL_KEPT_MS && clock.now() - Math.max(present, returned?.time ?? 0) > MAIL_KEPT_MS
   }
+  /** A computer that takes over has missed only the mail that the former home node has missed. */
+  const sharePresence = context.sharedRows.define<number>({
+    name: 'reconcile.present',
+    isMinor: true,
+    keys: async () => ['latest'],
+    // Holds are not shared, so the other computer must still see the absence that caused one.
+    read: async (account) => ((await held(account)).length > 0 ? undefined : states.get(account)?.present),
+    async write(account, _, time) {
+      const state = states.get(account)
+      if (!state || typeof time !== 'number' || time <= (state.present ?? 0)) return
+      state.present = Math.min(time, clock.now())
+      await delivery.repair.notePresent(account, state.present)
+    },
+  })
   async function holdGroups(account: Did, state: State): Promise<void> {
     const returned: Return = { time: clock.now(), held: [] }
     const all = await groups(account)
@@ -234,8 +248,10 @@ export function createHolds(context: ContextWith<'clock' | 'storage'>, { deliver
     async notePresent(account: Did): Promise<void> {
       const state = states.get(account)
       if (!state || hasJustReturned(account)) return
+      const isNewDay = Math.floor(clock.now() / DAY) !== Math.floor((state.present ?? 0) / DAY)
       state.present = clock.now()
-      await delivery.repair.notePresent(account)
+      await delivery.repair.notePresent(account, state.present)
+      if (isNewDay) await sharePresence(account, 'latest')
     },
   }
 }
