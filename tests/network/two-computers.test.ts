@@ -138,10 +138,12 @@ describe('switching computers', () => {
     await wait(HOUR)
     await start(laptop, desktop, bo)
     expect([await homeAt(desktop), await homeAt(laptop)].filter((state) => state === 'here')).toHaveLength(1)
-    await say(bo, 'Five')
+    // Either of them may own the direct chat, so the groups cover both cases in every run.
+    for (const chat of Object.values(chats)) await say(bo, 'Five', chat)
     // The home node mails a change after up to two pauses of eight seconds.
     for (const pause of [1000, 9000, 9000]) await wait(pause)
-    for (const computer of [desktop, laptop]) expect(await textsOn(computer)).toEqual(['Five', 'Four', 'One', 'Three', 'Two'])
+    for (const computer of [desktop, laptop])
+      expect(await textsOn(computer)).toEqual(['Five', 'Five', 'Five', 'Four', 'One', 'Three', 'Two'])
   })
 
   const heldAt = async ({ call }: Machine) => (await call('reconcile.status', {})).held.map(({ name }) => name)

@@ -3,7 +3,7 @@
 import { createHomeTask } from '../../base/home-task.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { allChats, dueRecords, holderRecords, othersIn, unsentGroup, unsentRecords } from './collections.ts'
+import { allChats, dueRecords, holderRecords, isLive, othersIn, unsentGroup, unsentRecords } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import type { History } from './history.ts'
 import type { Advance } from './outgoing.ts'
@@ -32,7 +32,7 @@ export function createMaintenance(deps: MessagesDeps, { history, sessions, preke
   const { records, clock, accountOf } = deps.context
   const { delivery, notifications } = deps
   /** The last pass over all chats, while this node is the home node. It skips the `settled` ones. */
-  const scans = new Map<Did, { device: Did; time: number; settled: Set<string> }>()
+  const scans = new Map<Did, { device: Did; time: number; settled: Set<string>; taken: Set<string> }>()
   const timers = new Map<Did, Map<string, number>>()
 
   /** Forgets a request, with its session. */
@@ -72,6 +72,17 @@ export function createMaintenance(deps: MessagesDeps, { history, sessions, preke
     return true
   }
 
+  /** The chats that another computer took over while both acted as the home node. Their members may wait for its keys. */
+  async function takenOver(account: Did, device: Did): Promise<string[]> {
+    if ((await delivery.otherComputers(account)).length === 0) return []
+    return await records(account).cached([holderRecords], `taken from ${device}`, async () => {
+      const live = new Set((await allChats(records(account))).filter(isLive).map(({ id }) => id))
+      return (await records(account).all(holderRecords))
+        .filter(({ key, value }) => live.has(key) && (value.isContested || value.device !== device))
+        .map(({ key }) => key)
+    })
+  }
+
   async function run(account: Did): Promise<number> {
     await records(account).assertIndexed()
     // A key package that waits in the mailbox saves the invitation after a switch, and with it a round trip.
@@ -83,7 +94,11 @@ export function createMaintenance(deps: MessagesDeps, { history, sessions, preke
     const marked = new Set((await records(account).all(dueRecords)).map(({ key }) => key))
     const settled = last?.device === device ? last.settled : new Set<string>()
     const due = new Set([...marked, ...(scanning ? await scan(account) : []).filter((chat) => !settled.has(chat))])
-    if (scanning) scans.set(account, { device, time: now, settled })
+    const taken = new Set(await takenOver(account, device))
+    // Once each: a chat that must wait plans another run, which would try it again without end.
+    for (const chat of taken) if (!last?.taken.has(chat)) due.add(chat)
+    if (last) last.taken = taken
+    if (scanning) scans.set(account, { device, time: now, settled, taken })
     const planned = timers.get(account) ?? new Map<string, number>()
     for (const [chat, at] of planned) if (at <= now && planned.delete(chat)) due.add(chat)
     for (const chat of due) {
