@@ -40,6 +40,18 @@ export const directDialer: Dialer = async ({ host, port, addresses }, signal) =>
   }
 }
 
+/**
+ * Node 24.24 fails a request whose socket has unread bytes when the request takes it, and those can be the server's half of the
+ * handshake. So the socket counts as connecting, which delays the handshake, until the request has it.
+ */
+function startTls(socket: Socket, host: string, ca: string | undefined): Socket {
+  Object.assign(socket, { connecting: true })
+  const secured = connectTls({ socket, host, ca, servername: isIP(host) ? undefined : host })
+  Object.assign(socket, { connecting: false })
+  setImmediate(() => secured.destroyed || socket.emit('connect'))
+  return secured
+}
+
 export function createAgent(
   secure: boolean,
   deps: { route(host: string): Promise<Route>; ca: string | undefined; closed?: AbortSignal },
@@ -48,7 +60,7 @@ export function createAgent(
     const { addresses, dial, proxied } = await deps.route(host)
     const timeout = CONNECT_TIMEOUT_MS + (proxied ? PROXY_DELAY_MS : 0)
     const socket = await withDeadline(timeout, deps.closed, (signal) => dial({ host, port, addresses }, signal))
-    return secure ? connectTls({ socket, host, ca: deps.ca, servername: isIP(host) ? undefined : host }) : socket
+    return secure ? startTls(socket, host, deps.ca) : socket
   }
   const agent = secure ? new SecureAgent(pooling) : new Agent(pooling)
   agent.createConnection = ({ host, port }, callback) => {
