@@ -90,8 +90,8 @@ const heavyImport = /requires\.ts|kit\/browser|\/(renderer|main)\/|process-node\
 /** The Vitest project that runs a file. See `vitest.config.ts`. */
 function projectOf(file: string): 'unit' | 'ui' | 'programs' | 'node' {
   const text = readFileSync(join(root, file), 'utf8')
-  // Only Vite can load the translations.
-  if (globalChange.test(text) || (!light(file) && text.includes('renderer/messages'))) return 'node'
+  // Only Vite can load the translations and the sample library.
+  if (globalChange.test(text) || (!light(file) && /renderer\/messages|resources\/sample/.test(text))) return 'node'
   const isInProcess = light(file) || (/^tests\/(security|network)\//.test(file) && !heavyImport.test(text))
   if (!isInProcess) return 'programs'
   return /^(renderer|tests\/meta)\//.test(file) ? 'ui' : 'unit'
