@@ -11,7 +11,7 @@ const homeStatus = z.object({
   state: z
     .enum(['here', 'online', 'checking', 'away', 'unknown'])
     .describe('`away`: it said that it was stopping, or does not answer. `unknown`: this node has no way to ask it.'),
-  remembered: z.boolean().describe('Whether this node takes over by itself when the home node is away.'),
+  remembered: z.boolean().describe('Whether this node takes over automatically when the home node is away.'),
 })
 export type HomeStatus = z.output<typeof homeStatus>
 const reads = { kind: 'json', callers: 'session', capability: 'read' } as const

@@ -50,7 +50,7 @@ const forgetHome = command({
     await using node = await connect()
     terminal.report(
       await node.call('computers.remember', { remembered: false }, signal),
-      'This node no longer takes over by itself.',
+      'This node no longer takes over automatically.',
     )
     return 0
   },
