@@ -125,3 +125,23 @@ it('sends a member’s first group message to the owner’s prekey alone, and to
   for (const machine of [bo, cy, ada]) await visit(world, machine)
   expect([await textsOf(ada, chat), await textsOf(cy, chat)]).toEqual([['first'], ['first']])
 })
+
+it('reads a message behind the welcome for a key package that was replaced while the welcome was in the mail', async () => {
+  await using world = await startTrio()
+  const { ada, bo } = world
+  const { id: chat } = await ada.call('chats.create', { name: 'Trip', members: [bo.did] })
+  await world.wait(1000)
+  separate(world)
+  await world.wait(8 * DAY)
+  // Bo's keys are old now, so each message asks for new ones.
+  await bo.call('chats.send', { chat, text: 'first' })
+  await world.wait(1000)
+  await visit(world, ada)
+  await ada.call('chats.send', { chat, text: 'reply' })
+  for (let count = 0; count < 5; count++) {
+    await world.wait(3_600_000)
+    await bo.call('chats.send', { chat, text: 'more' })
+  }
+  await visit(world, bo)
+  expect(await textsOf(bo, chat)).toContain('reply')
+})

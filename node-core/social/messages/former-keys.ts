@@ -12,7 +12,7 @@ const MAX_FORMER = 4
 export function retire(stored: Session, now: number): Session {
   const { group, asked, former = [] } = stored
   if (!group && !asked) return stored
-  const keyPackages = [asked, asked?.first].flatMap((one) => (one ? { keyPackage: one.keyPackage, secrets: one.secrets } : []))
+  const keyPackages = asked ? [{ keyPackage: asked.keyPackage, secrets: asked.secrets }, ...(asked.earlier ?? [])] : []
   return { ...emptySession(), former: [{ group, keyPackages, retired: now }, ...former].slice(0, MAX_FORMER) }
 }
 

@@ -132,8 +132,13 @@ export function receiveMessages(
     const join = (own: KeyPackageSecrets): Promise<Group | undefined> =>
       mls.join(turn.authority, groupName(turn.chat.id, at.era), own, welcome).catch(ignoreErrors('message-invalid'))
     const latest = await join(session.asked)
-    const group = latest ?? (session.asked.first && at.era >= session.asked.era ? await join(session.asked.first) : undefined)
     // The welcome may answer an earlier key package. The answer to the latest one is then still to come.
+    const newer: KeyPackageSecrets[] = []
+    let group = latest
+    for (const own of at.era >= session.asked.era ? (session.asked.earlier ?? []) : []) {
+      group ??= await join(own)
+      if (!group) newer.push(own)
+    }
     if (!group) return
     const lost = session.group ? session.group.era !== at.era : rejoined || !!holder?.era || keys.mayHaveLost(turn)
     session.group = { ...group, era: at.era, keyed: clock.now() }
@@ -141,7 +146,7 @@ export function receiveMessages(
     const askedAt = session.asked.time
     // The key package's private keys would open the captured welcome, and with it the whole epoch.
     if (latest) delete session.asked
-    else delete session.asked.first
+    else session.asked.earlier = newer
     turn.changed = true
     // The answer has the epoch of the time of asking or a later one, whatever a sender had claimed by then.
     for (const missed of Object.values(session.missed)) if (latest && missed.noticed <= askedAt) missed.at = positionOf(turn)

@@ -16,6 +16,8 @@ const MINUTE = 60_000
 /** An unanswered invitation or key package is replaced after this time, if there is a reason to. */
 export const RETRY_MS = 10 * MINUTE
 const KEY_AGE_MS = 7 * 24 * 60 * MINUTE
+/** How many replaced key packages are kept. */
+const MAX_EARLIER = 4
 
 export const groupName = (chat: string, era: number): string => `${chat}/${era}`
 
@@ -66,9 +68,12 @@ export function createKeys({ context: { clock, accountOf }, delivery, people, re
       era,
       time: clock.now(),
     }
-    // The owner's invitation can cross the first key package in the mail, with the welcome right behind it.
-    const first = session.isSwitching ? session.asked : !session.group && (session.asked?.first ?? session.asked)
-    if (first) asked.first = { keyPackage: first.keyPackage, secrets: first.secrets }
+    if (session.asked) {
+      // The welcome for a replaced key package may be in the mail already. The oldest stays, as the likeliest to be answered.
+      const { keyPackage, secrets, earlier = [] } = session.asked
+      asked.earlier = [{ keyPackage, secrets }, ...earlier]
+      if (asked.earlier.length > MAX_EARLIER) asked.earlier.splice(-2, 1)
+    }
     session.asked = asked
     turn.changed = true
     turn.send(joinMessage, { chat: chat.id, keyPackage: asked.keyPackage }, [chat.owner], (id) => {

@@ -33,8 +33,8 @@ export interface Missed {
 export interface Session {
   /** `keyed` is when this account's leaf last got new keys. */
   group?: Group & { era: number; keyed: number }
-  /** The key package that awaits a welcome, and its message in the outbox. The owner may still answer the `first` one. */
-  asked?: KeyPackageSecrets & { era: number; time: number; message?: string; first?: KeyPackageSecrets }
+  /** The key package that awaits a welcome, and its message in the outbox. The owner may still answer `earlier` ones, newest first. */
+  asked?: KeyPackageSecrets & { era: number; time: number; message?: string; earlier?: KeyPackageSecrets[] }
   /** The owner's last invitation to each member who has no leaf. */
   invited: Record<Did, { time: number; message?: string }>
   /** The time of the last key package that the owner accepted from each member. */
