@@ -15,6 +15,8 @@ interface Post {
   kind: 'circle' | 'exception' | 'direct'
   /** Whom the author named or its node listed as members, less exceptions and removals that every member knew of. */
   audience: Set<Machine>
+  /** Someone who was invited to the circle, and so may get the post before the author lists them as a member. */
+  invited: Machine | undefined
   /** Those who were seen to have it, and those who were then seen to drop it after its revocation. */
   readers: Set<Machine>
   dropped: Set<Machine>
@@ -50,11 +52,13 @@ export async function runSchedule({ group: circle, images, phrases }: Prepared, 
   const everRemoved = new Set<Machine>()
 
   const restored = new Set<Machine>()
+  let isGuestInvited = false
 
-  async function membersAt({ call }: Machine): Promise<Machine[]> {
+  async function listedAt({ call }: Machine, listed: 'active' | 'invited'): Promise<Machine[]> {
     const { members = [] } = (await call('circles.get', { circle }).catch(allowRefusal)) ?? {}
-    return machines.filter(({ did }) => members.some(({ person, state }) => person.id === did && state === 'active'))
+    return machines.filter(({ did }) => members.some(({ person, state }) => person.id === did && state === listed))
   }
+  const membersAt = (machine: Machine): Promise<Machine[]> => listedAt(machine, 'active')
 
   /** An author also withdraws circle posts from a removed member, so that loss does not prove that a revocation was stored. */
   const showsRevocation = ({ revocation, kind }: Post, reader: Machine): boolean =>
@@ -85,7 +89,7 @@ export async function runSchedule({ group: circle, images, phrases }: Prepared, 
       const feed = await feedOf(machine)
       for (const [index, post] of posts.entries()) {
         if (feed.includes(post.id)) {
-          assert(post.audience.has(machine), `Outsider: ${machine.name} reads post ${index}`)
+          assert(post.audience.has(machine) || post.invited === machine, `Outsider: ${machine.name} reads post ${index}`)
           assert(!post.dropped.has(machine), `Revocation undone: post ${index} is back for ${machine.name}`)
           post.readers.add(machine)
         } else if (showsRevocation(post, machine) && machine !== post.author && post.readers.has(machine))
@@ -99,7 +103,13 @@ export async function runSchedule({ group: circle, images, phrases }: Prepared, 
     for (const one of removed) if (hasWitness && !listed.flat().includes(one)) expelled.add(one)
   }
 
-  async function share(author: Machine, policy: object, audience: Machine[], kind: Post['kind']): Promise<void> {
+  async function share(
+    author: Machine,
+    policy: object,
+    audience: Machine[],
+    kind: Post['kind'],
+    invited?: Machine,
+  ): Promise<void> {
     const { id } = await author.call('shares.create', { comment: `Post ${posts.length}`, policy })
     const confirmed = author.node && 'active'
     posts.push({
@@ -107,6 +117,7 @@ export async function runSchedule({ group: circle, images, phrases }: Prepared, 
       author,
       kind,
       confirmed,
+      invited,
       audience: new Set(audience),
       readers: new Set(),
       dropped: new Set(),
@@ -115,11 +126,14 @@ export async function runSchedule({ group: circle, images, phrases }: Prepared, 
   }
   async function postToCircle(author: Machine, excepted?: Machine): Promise<void> {
     const audience = (await membersAt(author)).filter((one) => one === author || (one !== excepted && !expelled.has(one)))
+    // The owner's signed key names invited people, so the author can know of one whom it does not list yet.
+    const isInvited = everRemoved.has(guest) ? (await listedAt(author, 'invited')).includes(guest) : isGuestInvited
     await share(
       author,
       { circles: [circle], except: excepted ? [excepted.did] : [] },
       audience,
       excepted ? 'exception' : 'circle',
+      isInvited && guest !== excepted && !expelled.has(guest) ? guest : undefined,
     )
   }
   const otherThan = (machine: Machine): Machine => pick(machines.filter((one) => one !== machine))
@@ -140,6 +154,7 @@ export async function runSchedule({ group: circle, images, phrases }: Prepared, 
     },
     async invite() {
       if (removed.has(guest)) return
+      isGuestInvited = true
       await owner.call('circles.invite', { circle, who: guest.did })
       await wait(1000)
       await collect(guest)
