@@ -82,6 +82,17 @@ describe('Markdown exports', () => {
         `**search**\n\n*Request*\n\n${fenced('{}', 'javascript', '````')}\n\n*Response*\n\n${fenced('```\ndues', 'plaintext', '````')}\n\nBecause.`,
       ),
     ],
+    [
+      'a response with several results',
+      browser(`*Response*\n\n${fenced('a', 'plaintext', '````')}\n\n${fenced('b.md\ndues', 'plaintext', '````')}\n\nBecause.`),
+    ],
+    ['a call in one line', browser(`${fenced('Create File: dues', 'plaintext', '````')}\n\nBecause.`)],
+    [
+      'a plugin’s turn',
+      ['You:\nWhy?', 'Plugin (file_search):\ndues', 'ChatGPT:\nBecause.']
+        .map((turn) => `#### ${turn.replace('\n', '\n<time datetime="2026-01-02T10:00:00.000Z">10:00</time>\n\n')}`)
+        .join('\n\n'),
+    ],
     ['quoted thinking', browser('> Thinking:\n> \n> dues\n\nBecause.')],
     ['quoted steps after some text', browser('Because.\n\n> Ran a command\n>\n> - dues\n> - **Done**')],
     ['quoted steps in another language', browser('> **検索しました**\n>\n> dues\n\nBecause.')],
@@ -121,10 +132,28 @@ describe('Markdown exports', () => {
     ['reasoning without an end', browser('**Thinking:**\n\ndues\n\nBecause.')],
     ['an untitled leading quotation', browser('> dues\n\nBecause.')],
     ['nested folds', browser('<details><summary>Tool: a</summary>\n<details>b</details>\ndues\n</details>')],
+    ['an untitled block in the exporter’s fence', browser(`${fenced('dues', 'plaintext', '````')}\n\nBecause.`)],
+    ['a fold with an unknown summary', browser('<details><summary>Ran 2 commands</summary>\ndues\n</details>')],
+    ['VS Code’s commands', 'User: Why?\n\nGitHub Copilot: Wait.\n\nRan terminal command: cat dues'],
+    ['VS Code’s files', 'User: Why?\n\nGitHub Copilot: Read [](file:///dues), lines 1 to 9'],
+    ['Codex’s screen', browser('• Ran cat a\n  └ dues')],
+    ['Gemini CLI’s screen', browser('│ ✓  Shell cat a │\n│ dues │')],
+    ['reasoning as a speaker', '## User\nWhy?\n## Think\ndues\n## Assistant\nBecause.'],
     ['a tool as a speaker', '## User\nWhy?\n## Tool\ndues\n## Assistant\nBecause.'],
     ['a result in the user’s turn', "**User:**\n[read_file for 'a'] Result:\ndues\n\n**Assistant:**\nBecause."],
   ])('warn about %s, which a share would include', async (_, text) => {
     expect((await read('a.md', text)).findings).toEqual(['reasoning-unclear'])
+  })
+
+  it.each([
+    ['set apart', fenced('Thought process: dues', 'plaintext', '````'), { said: exchange, findings: [] }],
+    ['warn about', 'Thinking:\n\ndues', { findings: ['reasoning-unclear'] }],
+  ])('%s reasoning when they are saved as JSON', async (_, start, wanted) => {
+    const messages = [
+      { role: 'Prompt', say: 'Why?' },
+      { role: 'Response', say: `${start}\n\nBecause.` },
+    ]
+    expect(await read('a.json', { messages })).toMatchObject(wanted)
   })
 
   it('do not warn about an answer that only speaks of reasoning and tools', async () => {

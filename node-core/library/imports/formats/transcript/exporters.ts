@@ -12,6 +12,7 @@ const thinking = String.raw`(?:Thought process|Thinking(?: steps| process)?|Thou
 const thinkingTitle = new RegExp(String.raw`^[^\p{L}\n]{0,12}(?:!\w+\]-? )?${thinking}[*_.… ]*(?:[:：]|\n|$)`, 'iu')
 const stepsEnding = /\n(?:- \*\*Done\*\*|(?:Thought|Worked|Reasoned) for .{1,30})$/
 const timeLine = /^(?:> )?(\d[\d./ -]{5,12},? [^\n·]{0,4}\d[:.]\d\d[^\n·]{0,14}?)(?: · ([\w. -]{1,60}?))? *(?:\n+|$)/
+const timeElement = /^<time datetime="([^"\n]{1,40})"[^<>\n]*>[^<>\n]*<\/time> *(?:\n+|$)/
 const footer = /\n(?:--- *\n+)?Powered by \[[^\]\n]{1,40}Exporter\]\([^)\n]*\)$/
 
 const thinkingHeading = String.raw`#{2,6} (?:Thinking|Thought [Pp]rocess|Thinking [Pp]rocess|思考过程) *\n+`
@@ -29,6 +30,10 @@ const blocks = new RegExp(
 
 type Groups = Partial<Record<string, string>>
 
+/** A call that is written as one line, such as “Create File: notes.md”. */
+const callSummary = /^[A-Z][a-z]+(?: [A-Z][a-z]+){0,3}: .*$/
+
+/** `previous`: the step just before this block, with no text between them. */
 function fencedPart({ tool, side, fence, language = '', code = '' }: Groups, previous: Part | undefined): Part | undefined {
   const text = code.trim()
   // Answers about an API have the same headings, but not the exporter's longer fence.
@@ -38,7 +43,10 @@ function fencedPart({ tool, side, fence, language = '', code = '' }: Groups, pre
   if (/^(?:thinking|thoughts?|reasoning)$/.test(language)) return { type: 'reasoning', text }
   if (!/^(?:plaintext|text|) *$/.test(language)) return undefined
   if (thinkingTitle.test(text)) return { type: 'reasoning', text }
-  return fence !== '```' && /^(?:Tool|Web Search):/.test(text) ? { type: 'tool-result', text } : undefined
+  if (fence === '```') return undefined
+  // A search has one block for each result, and a heading only before the first.
+  const isStep = language.trim() === 'plaintext' && (previous?.type === 'tool-result' || callSummary.test(text))
+  return isStep || /^(?:Tool|Web Search):/.test(text) ? { type: 'tool-result', text } : undefined
 }
 
 /** `leads`: the quotation opens an answer in a browser exporter's file, where steps have a summary in any language. */
@@ -68,20 +76,30 @@ function blockPart(groups: Groups, leads: boolean, previous: Part | undefined): 
   return groups['tag'] ? foldedPart(groups) : fencedPart(groups, previous)
 }
 
-function browserParts(answer: string, isExporter: boolean): Part[] {
+function browserParts(original: Part, isExporter: boolean): Part[] {
+  if (original.type !== 'text') return [original]
+  const answer = original.text
   const parts: Part[] = []
   let from = 0
   const addText = (text: string): unknown => text.trim() && parts.push({ type: 'text', text: text.trim() })
   for (const { 0: whole, index, groups = {} } of answer.matchAll(blocks)) {
-    const part = blockPart(groups, isExporter && index === 0, parts.at(-1))
+    const part = blockPart(groups, isExporter && index === 0, answer.slice(from, index).trim() ? undefined : parts.at(-1))
     if (!part) continue
     addText(answer.slice(from, index))
     parts.push(part)
     from = index + whole.length
   }
-  if (from === 0) return [{ type: 'text', text: answer }]
+  if (from === 0) return [original]
   addText(answer.slice(from))
   return parts
+}
+
+/** The ChatGPT Exporter script writes a tool as a speaker, so its output ends the turn before it. */
+function pluginParts(part: Part): Part[] {
+  const at = part.type === 'text' ? part.text.search(/^#### Plugin(?: \([\w.-]{1,100}\))?: *$/m) : -1
+  if (part.type !== 'text' || at < 0) return [part]
+  const [own, output] = [part.text.slice(0, at).trim(), part.text.slice(at)]
+  return [...(own ? [{ ...part, text: own }] : []), { type: 'tool-result', text: output }]
 }
 
 /** Moves each turn's first line into its time. If no date settles the order of day and month, it is only kept in `extra`. */
@@ -89,7 +107,7 @@ function takeTimes(messages: readonly Message[], isExporter: boolean): void {
   const dated = messages.flatMap((message) => {
     const [part] = message.parts
     if (part?.type !== 'text') return []
-    const [line = '', written = '', model] = timeLine.exec(part.text) ?? []
+    const [line = '', written = '', model] = timeLine.exec(part.text) ?? timeElement.exec(part.text) ?? []
     const parsed = parseWrittenTime(written)
     return parsed ? { message, part, line, written, model, order: parsed.order } : []
   })
@@ -118,14 +136,27 @@ export function separateExported(conversation: Conversation, text: string): void
     for (const message of messages)
       message.parts = message.parts.flatMap((part) => (part.type === 'text' ? copilotParts(part.text) : part))
   const guessed = new Set<Message>()
-  for (const message of messages.filter(({ role }) => role === 'assistant'))
-    message.parts = message.parts
-      .flatMap((part) => (part.type === 'text' && isOpencode ? opencodeParts(part.text, () => guessed.add(message)) : part))
-      .flatMap((part) => (part.type === 'text' ? browserParts(part.text, isExporter) : part))
-  // These exporters write steps as a leading quotation, under a summary that can be any sentence.
-  const opensWithQuote = ({ role, parts }: Message): boolean =>
-    isExporter && role === 'assistant' && parts.some((part) => part.type === 'text' && part.text.startsWith('>'))
-  const unclear = messages.filter((message) => guessed.has(message) || opensWithQuote(message) || showsSteps(message))
-  addUnknown(conversation, { unclearReasoning: unclear.length })
+  const hasPlugins = /^#### You: *$/m.test(text)
+  for (const message of messages) {
+    if (hasPlugins) message.parts = message.parts.flatMap(pluginParts)
+    if (isOpencode && message.role === 'assistant')
+      message.parts = message.parts.flatMap((part) =>
+        part.type === 'text' ? opencodeParts(part.text, () => guessed.add(message)) : part,
+      )
+  }
+  separateSteps(conversation, isExporter, guessed)
   showAnswers(conversation)
+}
+
+/** Sets apart the known layouts of steps, and counts the messages that may hold others. Call it after the ids are made. */
+export function separateSteps(conversation: Conversation, isExporter = false, guessed?: ReadonlySet<Message>): void {
+  const { messages } = conversation
+  for (const message of messages.filter(({ role }) => role === 'assistant'))
+    message.parts = message.parts.flatMap((part) => browserParts(part, isExporter))
+  // These exporters write steps as a leading quotation, under a summary that can be any sentence, or in a longer fence.
+  const hasUntitledStep = ({ role, parts }: Message): boolean =>
+    role === 'assistant' &&
+    parts.some((part) => part.type === 'text' && ((isExporter && part.text.startsWith('>')) || /^`{4}plaintext/m.test(part.text)))
+  const unclear = messages.filter((message) => guessed?.has(message) || hasUntitledStep(message) || showsSteps(message))
+  addUnknown(conversation, { unclearReasoning: unclear.length })
 }

@@ -11,6 +11,7 @@ import { put, roleOf } from '../message-builders.ts'
 import { contentParts, toolParts } from '../shared/content-parts.ts'
 import { fileFormat, recordsOf } from '../shared/file-format.ts'
 import { buildMessage, digestOf, linearConversation } from '../shared/linear.ts'
+import { separateSteps } from './exporters.ts'
 
 const listFields = ['messages', 'conversations', 'conversation', 'contents', 'history', 'items']
 const speakerFields = ['role', 'from', 'author', 'sender', 'speaker']
@@ -73,7 +74,9 @@ export const plainMessages: Format = fileFormat({
       else if (speakerIn(record)) loose.push(await readMessage(record, context))
       else yield { type: 'unreadable', ref, reason: importReason('no-messages', { field: 'messages' }) }
     }
-    yield linearConversation('transcript', loose)
+    const conversation = linearConversation('transcript', loose)
+    if (conversation) separateSteps(conversation)
+    yield conversation
   },
 })
 
@@ -86,11 +89,14 @@ async function readConversation(record: JsonObject, list: string, context: Forma
     model: text(record['model']) ?? text(obj(record['model'])?.['id']),
     extra: unmappedFields(record, new Set([list, 'system', 'title', 'model'])),
   })
+  if (!conversation) return undefined
+  // Browser exporters write the same Markdown into their JSON.
+  separateSteps(conversation)
   // Not part of the key, because this may be the date of the export.
-  if (conversation) put(conversation, 'created', conversation.created ?? time(record['date']))
+  put(conversation, 'created', conversation.created ?? time(record['date']))
   // Ids such as "1" recur in unrelated files, so an id only narrows the content-based key.
   const id = ident(record['id'])
-  if (conversation && id) conversation.key += `/${digestOf(id)}`
+  if (id) conversation.key += `/${digestOf(id)}`
   return conversation
 }
 
