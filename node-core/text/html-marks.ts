@@ -9,6 +9,12 @@ export interface Mark {
 /** Maximum open marks. Deeper ones are ignored to bound the cost of malicious nesting. */
 const deepest = 16
 const white = /\s/
+const punctuation = /[\p{P}\p{S}]/u
+/** Markdown ignores emphasis with punctuation just inside its mark and a letter just outside, as is usual in Japanese. */
+const isIgnored = (mark: string, inside = '', outside = ''): boolean =>
+  /^[*~]/.test(mark) && punctuation.test(inside) && /[\p{L}\p{N}]/u.test(outside)
+/** Invisible, and neither punctuation nor a space. */
+const JOINER = '\u2060'
 
 export class MarkedText {
   #pieces: string[] = []
@@ -16,6 +22,8 @@ export class MarkedText {
   #space = ''
   #wanted: Mark[] = []
   #opened: Mark[] = []
+  /** The number of pieces up to and including the latest text, without the closing marks after it. */
+  #textEnd = 0
   readonly #strict: boolean
 
   constructor(strict: boolean) {
@@ -55,13 +63,16 @@ export class MarkedText {
   /** Appends text verbatim. */
   exact(text: string): void {
     if (this.#pieces.length > 0 && this.#space !== '') this.#pieces.push(this.#space)
+    else if (this.#strict && isIgnored(this.#pieces[this.#textEnd] ?? '', this.#pieces[this.#textEnd - 1]?.at(-1), text[0]))
+      this.#pieces.splice(this.#textEnd, 0, JOINER)
     this.#space = ''
-    for (const mark of this.#wanted) {
-      if (this.#opened.includes(mark)) continue
-      this.#append(mark.open)
-      this.#opened.push(mark)
-    }
+    const outside = this.#pieces.at(-1)?.at(-1)
+    const opening = this.#wanted.filter((mark) => !this.#opened.includes(mark))
+    for (const mark of opening) this.#append(mark.open)
+    this.#opened.push(...opening)
+    if (this.#strict && isIgnored(opening.at(-1)?.open ?? '', text[0], outside)) this.#pieces.push(JOINER)
     this.#append(text)
+    this.#textEnd = this.#pieces.length
   }
 
   lineBreak(): void {

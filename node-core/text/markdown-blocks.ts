@@ -10,6 +10,8 @@ interface Container {
   width: number
   /** Whether it has an item or quoted block already. */
   began: boolean
+  /** What follows the numbers. */
+  readonly delimiter: '.' | ')'
 }
 
 /** Maximum nesting. Deeper containers are ignored, because each adds a prefix to every line. */
@@ -20,6 +22,8 @@ export class MarkdownBlocks {
   #containers: Container[] = []
   /** The outermost list containing the previous block. */
   #lastList: Container | undefined
+  /** The containers of the previous block. */
+  #lastContainers: readonly Container[] = []
   readonly #strict: boolean
 
   /** With `strict`, a quote continues across its blocks, and a blank line precedes every list. */
@@ -28,7 +32,11 @@ export class MarkdownBlocks {
   }
 
   open(tag: Container['tag'], start: number): void {
-    if (this.#containers.length < deepest) this.#containers.push({ tag, next: start, marker: '', width: 0, began: false })
+    const depth = this.#containers.length
+    const before = this.#lastContainers[depth]
+    // Markdown joins neighbouring lists and renumbers the second, unless their delimiters differ.
+    const delimiter = this.#strict && before?.tag === 'ol' && before.delimiter === '.' ? ')' : '.'
+    if (depth < deepest) this.#containers.push({ tag, next: start, marker: '', width: 0, began: false, delimiter })
   }
 
   close(tag: Container['tag']): void {
@@ -44,7 +52,7 @@ export class MarkdownBlocks {
       list = this.#containers.at(-1)
     }
     if (!list) return
-    list.marker = list.tag === 'ol' ? `${list.next++}. ` : '- '
+    list.marker = list.tag === 'ol' ? `${list.next++}${list.delimiter} ` : '- '
     list.width = list.marker.length
   }
 
@@ -72,6 +80,7 @@ export class MarkdownBlocks {
     }
     if (this.#blocks.length > 0) this.#blocks.push(begins && list === this.#lastList ? '\n' : `\n${blank}\n`)
     this.#lastList = list
+    this.#lastContainers = [...this.#containers]
     this.#blocks.push(first, rest === '' ? block : block.replaceAll('\n', `\n${rest}`))
   }
 

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { markdownToHtml } from '../markup/to-html.ts'
 import { readContent } from './content.ts'
 
 const quote = 'https://b.example/notes/7'
@@ -29,3 +30,9 @@ it.each([
   ['<ruby>佐渡<rt>さど</rt></ruby>', '佐渡(さど)'],
   ['<ruby>佐渡<rp>（</rp><rt>さど</rt><rp>）</rp></ruby>', '佐渡(さど)'],
 ])('reads %s as %s', (html, markdown) => expect(textOf(html).replace(/\n+/g, ' ')).toBe(markdown))
+
+it.each([
+  '<ol start="4"><li>a</li></ol><ol start="9"><li>b</li></ol><ol><li>c</li></ol>',
+  '<p>「<del>月曜。</del>金曜」</p>',
+  '<p>これは<strong>「本」</strong>です</p>',
+])('shows %s with the same formatting', (html) => expect(markdownToHtml(textOf(html)).text.replace(/[\n\u2060]/g, '')).toBe(html))
