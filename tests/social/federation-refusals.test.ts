@@ -105,6 +105,24 @@ describe('a server that refuses one type of activity', () => {
     expect(server.received).toEqual([])
   })
 
+  it('never gets the text that an edit removed from a share while it was refused', async () => {
+    server.refusals.set('Create', 500)
+    const { id } = await share({ comment: 'First secret' })
+    await eventually(() => expect(server.refused).not.toEqual([]))
+    for (const comment of ['Second secret', 'Harmless']) await node.call('shares.edit', { share: id, comment })
+    await recover()
+    expect(server.received[0].type).toBe('Create')
+    expect(new Set(server.received.map(({ object }) => object.content))).toEqual(new Set(['<p>Harmless</p>']))
+  })
+
+  it('leaves no reply awaiting approval if it refuses that reply for good', async () => {
+    const { id } = await theirPost(reviewed)
+    server.refusals.set('Create', 403)
+    await node.call('feed.reply', { id, text: 'May I?' })
+    await eventually(async () => expect(await repliesTo(id)).toMatchObject([{ delivery: { state: 'failed' } }]))
+    expect((await repliesTo(id))[0]?.approval).toBeUndefined()
+  })
+
   it('is not asked about a quote if the post publishes no rule for quotes', async () => {
     await share({ quote: (await theirPost(reviewed)).id })
     await next(server, 'Create')

@@ -138,25 +138,31 @@ export function createViews(deps: FeedDeps) {
   const deliveryOf = async (account: Did, messages: readonly string[]): Promise<Reply['delivery']> =>
     messages.length > 0 ? deliveryStateOf(people, account, (await deps.delivery.recipients(account, messages)).states) : null
 
-  const replyOf = async (
+  async function replyOf(
     account: Did,
     { id, post, body, unverified, queued, relayed, approval, remote }: StoredReply,
     author: Person,
-  ): Promise<Reply> => ({
-    id,
-    post: post.id,
-    parent: body.parent?.id ?? null,
-    author,
-    own: author.id === account,
-    text: body.text,
-    warning: body.warning,
-    published: Math.min(body.published, clock.now()),
-    public: body.public,
-    verified: !unverified,
-    approval,
-    permissions: remote?.permissions,
-    delivery: await deliveryOf(account, [relayed ?? [], queued ?? []].flat()),
-  })
+  ): Promise<Reply> {
+    const delivery = await deliveryOf(account, [relayed ?? [], queued ?? []].flat())
+    const reviewer = (body.parent ?? post).author
+    const wasRefused = delivery?.outstanding.some(({ person, state }) => person.id === reviewer && state === 'failed')
+    return {
+      id,
+      post: post.id,
+      parent: body.parent?.id ?? null,
+      author,
+      own: author.id === account,
+      text: body.text,
+      warning: body.warning,
+      published: Math.min(body.published, clock.now()),
+      public: body.public,
+      verified: !unverified,
+      // Nobody will decide on a reply that never arrived.
+      approval: approval === 'pending' && wasRefused ? undefined : approval,
+      permissions: remote?.permissions,
+      delivery,
+    }
+  }
 
   async function replies(account: Did, post: string): Promise<Reply[]> {
     const authorsOf = (some: readonly StoredReply[]): string[] => some.map(({ author }) => author)

@@ -3,8 +3,9 @@ import { LRUCache } from 'lru-cache'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { Bridge, Outgoing } from '../../../network/delivery/index.ts'
 import { entryLimit } from '../../../util/lru-limit.ts'
+import { postIdOf, postPublish, postUpdate } from '../../sharing/index.ts'
 import type { BridgeDeps } from '../deps.ts'
-import { findAuthor, found } from '../local.ts'
+import { findAuthor, found, type OwnPost } from '../local.ts'
 import { parseUrl } from '../urls.ts'
 import { type Document, documentsOf, hasType, idOf, isPublic } from '../vocabulary.ts'
 import { type Translation, translations } from './activities.ts'
@@ -23,6 +24,15 @@ interface Prepared {
 /** The origin of the activity that an Undo takes back. Only the same actor can undo it. */
 const undoneAt = (activity: Document): string | undefined =>
   hasType(activity, 'Undo') ? parseUrl(idOf(documentsOf(activity['object'])[0]?.['actor']) ?? '')?.origin : undefined
+
+/** The share that `message` carries, if it has changed since. What an edit removed must not be sent late. */
+async function newerPost({ sharing }: BridgeDeps, { account, type, body }: Outgoing): Promise<OwnPost | undefined> {
+  if (type !== postPublish.type && type !== postUpdate.type) return undefined
+  // The body was validated when it was queued.
+  const { key, revision } = body as OwnPost
+  const current = await sharing.publicPost(account, postIdOf(account, key))
+  return current && current.revision > revision ? current : undefined
+}
 
 export function createSender(deps: BridgeDeps): Bridge['deliver'] {
   const built = new LRUCache<string, Promise<Prepared | undefined>>({ max: 64 })
@@ -67,12 +77,15 @@ export function createSender(deps: BridgeDeps): Bridge['deliver'] {
       throw new VivimError('network-off', 'Fediverse servers can only be reached from a public URL.')
     if (!translation) return forward(message, to, signal)
     const { account, id } = message
+    const newer = await newerPost(deps, message)
+    const current = newer ? { ...message, body: newer } : message
     // An address that no longer answers must not keep the others from being tried.
     const results = await Promise.allSettled(
       (await originsFor(deps, message, to)).map(async (origin) => {
-        const build = (): Promise<Prepared | undefined> => prepare(translation, message, to, origin)
+        const build = (): Promise<Prepared | undefined> => prepare(translation, current, to, origin)
+        const name = `${origin} ${account} ${id} ${newer?.revision}`
         // A retry builds a reply or a request again, because what it quotes may have been taken back.
-        const prepared = await (translation.scope === 'each' ? build() : once(built, `${origin} ${account} ${id}`, build))
+        const prepared = await (translation.scope === 'each' ? build() : once(built, name, build))
         if (prepared) await post(message, to, prepared, signal)
       }),
     )
