@@ -124,6 +124,12 @@ it.for(['nginx', 'traefik'] as const)(
   },
 )
 
+it('announces the public address, and does not blame the proxy while no account has a profile', async () => {
+  expect(node.output()).toContain(`Public address: ${url}`)
+  const { checks } = (await machine.vivim(['doctor', 'network', '--json'])).json()
+  expect(checks.at(-1)).toMatchObject({ route: 'web', status: 'off', remedy: expect.stringContaining('vivim profile set') })
+})
+
 it('names the missing WebSockets and the upload limit with Debian’s proxy_params', async () => {
   // Newer versions of that file drop the port, which only this test has.
   await nginx('include /etc/nginx/proxy_params; proxy_set_header X-Forwarded-Host $http_host;')

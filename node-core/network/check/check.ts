@@ -130,7 +130,11 @@ export function createNetworkCheck(
     const url = delivery.publicUrl()
     if (!url) return off('web', 'This node has no web address.')
     const remedy = 'Check the proxy or tunnel, and try from outside: some routers lack NAT loopback.'
-    const response = await delivery.http.request(`${url}/.well-known/vivim`, { limit: 16 * 1024, signal }).catch(() => undefined)
+    const response = await delivery.http
+      .request(`${url}/.well-known/vivim`, { limit: 16 * 1024, signal })
+      .catch((error: unknown) => (isVivimError(error, 'profile-needed') ? 'no-profile' : undefined))
+    if (response === 'no-profile')
+      return off('web', `Friends can reach this node at ${url} once an account has a profile.`, 'vivim profile set --handle NAME')
     if (response?.status !== 200)
       return fails('web', url, 'unreachable', [`No node answers at ${url} when asked from here.`, remedy])
     return attempt(() => JSON.parse(Buffer.from(response.body).toString()).instance) === instance.did

@@ -127,7 +127,8 @@ async function serveNode(
     if (terminal.json) terminal.printJson({ url, link })
     else {
       terminal.say(`Your node runs at ${url}. Ctrl-C stops it.`)
-      for (const address of node.addresses.filter((one) => one !== url)) terminal.say(`  In your network: ${address}`)
+      for (const address of node.addresses.filter((one) => one !== url))
+        terminal.say(`  ${address === config.publicUrl ? 'Public address' : 'In your network'}: ${address}`)
       if (link) {
         terminal.say('Sign in with this link; it works once, within five minutes (“vivim link” makes another):')
         terminal.print(link)
