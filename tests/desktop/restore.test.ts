@@ -90,6 +90,7 @@ it('gives a fresh installation the backup’s account and conversations, but a n
   expect(await axeFindings(page)).toEqual([])
   const aside = (await readdir(app.data)).find((name) => name.startsWith('before-restore-')) ?? ''
   await page.getByText(join(app.data, aside)).waitFor()
+  await page.getByText('that automatic backups are on').waitFor()
   expect(existsSync(join(app.data, aside, 'store.db'))).toBe(true)
   await button(page, 'Open your library').click()
   await page.getByRole('navigation').first().waitFor()

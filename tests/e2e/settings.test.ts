@@ -185,6 +185,17 @@ describe('the settings screens', () => {
     await own.close()
   })
 
+  it('name a new data directory in every restore command, because the node’s own already holds an account', async () => {
+    await open('backup')
+    await page.getByRole('link', { name: 'Restore an existing account' }).click()
+    await heading('Restore your data').waitFor()
+    expect(await page.locator('main code', { hasText: /^vivim / }).allTextContents()).toEqual([
+      'vivim restore FILE --data DIR',
+      'vivim account recover --data DIR',
+      'vivim serve --data DIR',
+    ])
+  })
+
   it('show the list of sections first on a phone, then a section with a back link', async () => {
     await page.setViewportSize({ width: 390, height: 844 })
     await page.goto(`${node.origin}/settings`)
