@@ -88,7 +88,11 @@ it('publishes the guide with working links and pictures', async () => {
 })
 
 it('uses bold type in the guide only for labels that the app has', () => {
-  const texts = globSync('{renderer/messages/en/*.json,renderer/extension/**/*.{json,ts,html}}', { cwd: root }).map(read).join()
+  const texts = globSync('{main/messages/en.json,renderer/messages/en/*.json,renderer/extension/**/*.{json,ts,html}}', {
+    cwd: root,
+  })
+    .map(read)
+    .join()
   const labels = globSync('docs/guide/*.md', { cwd: root }).flatMap((page) => captures(read(page), /\*\*(.+?)\*\*/g))
   expect(labels.filter((label) => !texts.includes(label))).toEqual([])
 })
