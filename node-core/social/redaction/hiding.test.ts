@@ -43,6 +43,12 @@ it.each([
   ['My daughter Rose is ill.', 'Tell Rose that the rose is for ROSE', 'Tell _ that the rose is for _'],
   ['My son Will is ill.', 'Will you tell Will that it will rain?', 'Will you tell _ that it will rain?'],
   ['My son Mark is ill.', 'Mark 18th birthday at the market', '_ 18th birthday at the market'],
+  ['My son Mark is ill.', 'i gave mark the keys, so please mark the date', 'i gave _ the keys, so please mark the date'],
+  ['My son Mark is ill.', 'Mark we are late. Mark this is bad. Mark the date', '_ we are late. _ this is bad. Mark the date'],
+  ['My son Will is ill.', 'Will to call the school', '_ to call the school'],
+  ['My wife Hope is ill.', 'Hi Hope I am late. Hope to see you', 'Hi _ I am late. Hope to see you'],
+  ['My boss Li Wu is ill.', 'is wu in today', 'is _ in today'],
+  ['My boss Sean O’Brien is ill.', 'see obrien.pdf by OBrien', 'see _.pdf by _'],
   ['鵜飼健太郎と申します。', '鵜飼は来ます', '_は来ます'],
   ['林美咲と申します。', '林が森林に行く', '_が森林に行く'],
 ])('after “%s”, turns “%s” into “%s”', async (first, later, expected) => {
@@ -56,13 +62,14 @@ it.each([
   'the gate code is <4821#>, so type <4821>',
   'The code for the front door is <7731>. The error code is 4040.',
   'my password is <sunflower> and her password is wrong.',
+  'wifi password is <sunflower>. Password for the router is <tigerlily>. Password is required.',
   'I changed my password to <tigerlily> last week',
   'Hi, Hope you are well',
   'Hi <Hope>, how are you',
   'Father’s Name: <Baraka Otieno>\nPlace of birth: <Kisumu>\nUniversity: <Strathmore>\nReferences: Available on request',
   'Lessee: <KWAME BOATENG>\nTenant(s): <Ryo Takeda> and <Mei Long>\nPremises: <Flat 3, Marlowe House>\nDeposit: <£1,300>\nLease No: <L-20931>',
   'Employee Name    <Sunita Raghavan>\nNet Pay\t<£2,480.12>\n| Basic salary | <2,900> |',
-  'Patient: <OKONKWO, Adaeze>\nAccession #: <A24-88123>\nOrdered by: <Ilse Lindqvist>\nSodium   <141 mmol/L>',
+  'Patient: <OKONKWO, Adaeze>\nAccession #: <A24-88123>\nOrdered by: <Ilse Lindqvist>\nPhysician: <R. Gupta>\nSodium   <141 mmol/L>',
 ])('hides exactly the marked parts of %j', async (marked) => {
   expect(await hidden(marked.replaceAll(/[<>]/g, ''))).toEqual([marked.replaceAll(/<.*?>/g, '_')])
 })

@@ -69,7 +69,7 @@ function namesIn(value: string, offset: number, lexicon: Lexicon): Span[] {
     const couldName = (part: string): boolean => lexicon.givenNames.has(fold(part)) || !isOrdinary(fold(part), lexicon)
     const isName =
       parts.some(couldName) &&
-      (parts.length > 1 || /^\p{Lu}\p{Ll}/u.test(name)) &&
+      (parts.length > 1 || /^(?:\p{Lu}[. ]{1,2}){0,3}\p{Lu}\p{Ll}/u.test(name)) &&
       (/^\p{Lu}/u.test(name) || parts.some((part) => lexicon.givenNames.has(fold(part)))) &&
       parts.every((part) => !notName.has(fold(part)) && (/^\p{Lu}/u.test(part) || couldName(part) || part.length < 4))
     if (!isName || lexicon.publicFigures.has(fold(name))) break

@@ -17,7 +17,7 @@ const value = String.raw`["“']?([\p{L}\d][\p{L}\d!@#$%^&*_+-]{3,40})["”']?`
 const clauseEnd = String.raw`(?=[.,;)]? ?(?:$|[\r\n\0])|[.,;] | (?:and|but|if|so|btw|last|yesterday|today)\b)`
 const statedPassword = new RegExp(
   [
-    String.raw`\b(?:my|our|his|her|their|the) (?:[\w'’-]{1,15} ){0,2}${password}${owner}${is} ${value}${clauseEnd}`,
+    String.raw`(?:\b(?:my|our|his|her|their|the) (?:[\w'’-]{1,15} ){0,2}|(?<=^|[\n\0]|[.,!] )(?:wi-?fi )?)${password}${owner}${is} ${value}${clauseEnd}`,
     String.raw`\b(?:changed|reset|set) (?:\w{1,15} ){1,2}${password} to ${value}${clauseEnd}`,
     String.raw`\bus(?:e[sd]?|ing) ${value} as (?:my|our|his|her|the) (?:\w{1,15} )?${password}`,
   ].join('|'),

@@ -30,7 +30,8 @@ export const searchForm = (text: string): string =>
 const umlauts: Record<string, string> = { ä: 'ae', ö: 'oe', ü: 'ue', ß: 'ss', ø: 'oe', å: 'aa' }
 export function spellings(name: string): string[] {
   const composed = name.toLowerCase().replaceAll(/[\u0300-\u036f]/g, '')
-  return [composed, composed.replaceAll(/[äöüßøå]/g, (letter) => umlauts[letter] ?? letter)].map(searchForm)
+  const withoutUmlauts = composed.replaceAll(/[äöüßøå]/g, (letter) => umlauts[letter] ?? letter)
+  return [composed, withoutUmlauts, composed.replaceAll(/['’]/g, '')].map(searchForm)
 }
 
 export const isUnspaced = (text: string): boolean => /^[ぁ-ー一-龯々가-힣]/.test(text)
@@ -86,13 +87,28 @@ const titleBefore = /(?<=(?<![\p{L}\d/._-]|\d )((?:(?:mrs?|ms|mx|dr|prof|engr)(?
 export const titleStart = (text: string, start: number): number => start - (matchAt(titleBefore, text, start)?.[1]?.length ?? 0)
 
 const startsClause = precededBy(String.raw`(?:^|[\n\0.!?:,])[\s"“*>#-]{0,6}`)
-const precedesObject = followedBy(String.raw` (?:you|your|i|we|it|they|s?he|the|this|that|all|every\w+|things|ur?|be|as|to)\b`)
-/** Names that also begin sentences as verbs, as in “Hope you are well”. */
-const verbs = setOf('will may hope mark bill grant chase do go can')
-export const isVerbHere = (text: string, { start, end }: Range): boolean =>
-  verbs.has(fold(text.slice(start, end))) &&
-  (startsClause(text, start) || followsGreeting(text, start)) &&
-  precedesObject(text, end)
+const precedesObject = followedBy(String.raw` (?:you|your|i|we|it|they|s?he|the|this|that|all|every\w+|things|ur?|be|as)\b`)
+const precedesSubject = followedBy(
+  String.raw` (?:i|we|they|s?he|as (?:you|i|we)|(?:you|it|this|that)(?:['’]\w+| (?:is|are|was|were|has|have|can|should|will)))\b`,
+)
+const precedesTo = followedBy(String.raw` to\b`)
+const transitiveVerbs = setOf('mark bill grant chase')
+const otherVerbs = setOf('will may hope do go can')
+
+/** Whether a name that is also a verb is followed as that verb would be: “mark the date”, but not “mark we are late”. */
+function continuesAsVerb(text: string, { start, end }: Range): boolean {
+  const word = fold(text.slice(start, end))
+  if (precedesTo(text, end)) return word === 'hope' || word === 'go'
+  return precedesObject(text, end) && (otherVerbs.has(word) || (transitiveVerbs.has(word) && !precedesSubject(text, end)))
+}
+
+/** A name that begins a sentence as a verb, as in “Hope you are well”. */
+export const isVerbHere = (text: string, range: Range): boolean =>
+  continuesAsVerb(text, range) && (startsClause(text, range.start) || followsGreeting(text, range.start))
+
+/** Like `isVerbHere`, where someone has this name. “Hi Hope I am late” then addresses her. */
+export const isSurelyVerb = (text: string, range: Range): boolean =>
+  continuesAsVerb(text, range) && startsClause(text, range.start)
 
 /** “Hope all is well”. The other verbs may still be worth a look, as in “Hi Mark I am late”. */
 export const opensWish = (text: string, range: Range): boolean =>
@@ -128,10 +144,14 @@ export function isUsedAsName(text: string, range: Range): boolean {
   )
 }
 
+const followsVerbLead = precededBy(
+  `${words("please pls to and or then just also still not \\p{L}+n['’]t \\p{L}+['’]ll will can could should would must let['’]s really")} `,
+)
+
 /** Like `isUsedAsName`, where someone has this name. A doubtful case then counts as the name. */
 export function mayBeName(text: string, range: Range): boolean {
   const { start, end } = range
-  const word = text.slice(start, end)
-  const isWord = functionWords.has(word) || followsArticleOrSubject(text, start) || (verbs.has(word) && precedesObject(text, end))
+  const isVerb = isSurelyVerb(text, range) || (continuesAsVerb(text, range) && followsVerbLead(text, start))
+  const isWord = isVerb || functionWords.has(text.slice(start, end)) || followsArticleOrSubject(text, start)
   return !isWord || isUsedAsName(text, range)
 }

@@ -5,10 +5,10 @@ import { matchSpans, occurrences, type Span } from '../detect/spans.ts'
 import { followedBy, type Reading } from './context.ts'
 import { fold, isOrdinary, type Lexicon } from './lexicon.ts'
 import {
+  isSurelyVerb,
   isUnspaced,
   isUpper,
   isUsedAsName,
-  isVerbHere,
   mayBeName,
   mentionsOf,
   nameEnd,
@@ -189,9 +189,9 @@ export function findPersons(
     if (!isWord && (key.length > 2 || written === person.parts.get(key))) return true
     // In code and its output, `max` and `MAX` are rarely people.
     if (voiceAt(start) === 'tool' && !/^\p{Lu}\p{Ll}/u.test(written)) return !lexicon.words.has(key) || isUsedAsName(text, run)
-    if (isUpper(written[0])) return !isVerbHere(text, run)
+    if (isUpper(written[0])) return !isSurelyVerb(text, run)
     // An assistant writes names with a capital.
-    return voiceAt(start) === 'user' && key.length > 2 ? mayBeName(text, run) : isUsedAsName(text, run)
+    return voiceAt(start) === 'user' && (key.length > 2 || !isWord) ? mayBeName(text, run) : isUsedAsName(text, run)
   }
   /** The same for the user or a contact, whose full name the text does not have. */
   function meansAbsent(person: Person, { start, end, key }: (typeof runs)[number]): boolean {
