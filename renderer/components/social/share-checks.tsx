@@ -42,6 +42,8 @@ export function ShareChecks({
   const isLibraryContent = nameModel !== undefined
   const words = isLibraryContent ? otherWords : []
   const wordsToCheck = words.filter(({ id }) => !source.accept?.includes(id)).length + (moreWords ?? 0)
+  // The offer must be seen before “Hide all”. The progress of reading comes after it, so that its end does not move that button.
+  const isModelMissing = search.model !== undefined && search.model.state !== 'installed'
   return (
     <>
       <NotUnderstood sessions={notUnderstood} />
@@ -60,6 +62,7 @@ export function ShareChecks({
           </section>
         </Notice>
       )}
+      {isModelMissing && <NameModelNotice search={search} />}
       {personal.length > 0 && (
         <PersonalFinds
           finds={personal}
@@ -71,7 +74,7 @@ export function ShareChecks({
       )}
       {words.length > 0 && <OtherWords otherWords={words} moreWords={moreWords} accept={source.accept} change={change} />}
       {isLibraryContent && otherLanguage && <p className={css.soft}>{text('redaction.language')}</p>}
-      <NameModelNotice search={search} />
+      {!isModelMissing && <NameModelNotice search={search} />}
       {secrets.length > 0 && (
         <Notice kind="warning">
           <section aria-label={text('redaction.uncertain')}>
