@@ -105,3 +105,15 @@ it('uses both invites when two files of one author are opened while the author i
   await ada.start()
   for (const { id } of files) await expect.poll(() => replyTexts(ada, id), { timeout: 60_000 }).toEqual(['Thank you'])
 })
+
+it('keeps the author’s name, and does not report the file’s post, when a link to another share follows a file', async () => {
+  await using di = await socialNode({ handle: 'di' })
+  await ada.call('profile.set', { handle: 'ada', name: 'Ada Lovelace' })
+  const [file, other] = [await invited(), await invited()]
+  await ada.stop()
+  await open(di, file.html)
+  const accept = ({ invite }: typeof file) => di.call('invites.accept', { text: invite.link })
+  expect(await accept(file)).toMatchObject({ person: { name: 'Ada Lovelace' }, post: file.id })
+  expect((await accept(other)).post).toBeUndefined()
+  await ada.start()
+})

@@ -231,7 +231,7 @@ export function acceptInvites(
         throw new VivimError('too-large', `Up to ${MAX_ACCEPTED} invites can be accepted in 30 days.`)
       entry.replaced = old && unsentInvites(old, link)
       if (old?.link) entry.early = old.early
-      if (old?.post && old.post.id === (post ?? old.post.id)) entry.post = old.post
+      if (old?.post && (old.link === link || old.post.id === post)) entry.post = old.post
       batch.put(accepted, inviter, entry)
       return old
     })

@@ -85,8 +85,10 @@ export function createDirectory(
 
   async function noteInviter(account: Did, text: string): Promise<void> {
     const { account: id, handle } = inviterIn(text) ?? {}
+    // A name from a file or a member list is better than a link's handle.
+    if (!id || !handle || id === account || (await stored(account, id)).profile) return
     // Every real profile is newer, so it replaces this one and is never replaced by it.
-    if (id && handle && id !== account) await remember(account, id, { handle, name: '', bio: '', updated: 0 })
+    await remember(account, id, { handle, name: '', bio: '', updated: 0 })
   }
 
   /** `address` is a `name@host` that is already known to lead to `id`. */
