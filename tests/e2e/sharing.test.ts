@@ -174,6 +174,17 @@ it('restores a draft post with its picture and recipient after the user closes t
   await expect.poll(async () => (await ada.call('drafts.get', { place: 'share' })).text).toBe('')
 })
 
+it('saves an edit of a share whose only audience is an unused invite', async () => {
+  const { id } = await ada.call('shares.invite', { comment: 'With a tpyo' })
+  await ada.page.goto(new URL(`/shares/${id}`, ada.page.url()).href)
+  await press(ada.page, 'Edit')
+  const dialog = ada.page.getByRole('dialog')
+  await dialog.getByRole('textbox', { name: 'Your post' }).fill('Without a typo')
+  await press(dialog, 'Save')
+  await press(dialog, 'Done')
+  expect(await ada.call('shares.get', { share: id })).toMatchObject({ summary: 'Without a typo', noRecipients: 'invited' })
+})
+
 it('restores the feed’s scroll position when the user goes back from a post, even if that post was revoked meanwhile', async () => {
   const ids: string[] = []
   for (let n = 0; n < 30; n++)

@@ -102,7 +102,9 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
   const involved = shown?.stakeholders ?? []
   const canWait = involved.every(({ reachable }) => reachable) && involved.some(({ reason }) => reason !== 'quoted')
   const rule = draft.rule ?? share?.rule ?? (canWait || source.stakeholders?.length ? 'unanimous' : 'author')
-  const hasAudience = policy.public || invite || policy.friends || policy.link || policy.circles?.length || policy.people?.length
+  const hasInvite = Boolean(invite) || (share?.noRecipients === 'invited' && share.policy.circles.length === 0)
+  const hasAudience =
+    policy.public || hasInvite || policy.friends || policy.link || policy.circles?.length || policy.people?.length
   const isEmpty = hasItems && shown?.parts.shared === 0 && !source.comment?.trim()
   const isCurrent = isWritten && !isEmpty && preview.isReady && previewed === changes
   const [follow, setFollow] = useState<FollowMode>('off')
@@ -126,7 +128,12 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
   const needsPreview =
     shown && (hasItems || source.quote || shown.redactions.length > 0 || shown.uncertain.length > 0 || involved.length > 0)
   const isOnWeb = useWebAddress(policy.public === true)?.state !== 'none'
-  const hint = invite && !policy.link ? 'friends.share.readers' : hasAudience ? readersOf(policy, isOnWeb) : 'places.share.choose'
+  const hint =
+    hasInvite && !policy.link && !policy.public
+      ? 'friends.share.readers'
+      : hasAudience
+        ? readersOf(policy, isOnWeb)
+        : 'places.share.choose'
   const asFile = hasItems && isWritten && <ShareAsFile source={{ ...source, stakeholders: undefined }} />
   return (
     <Modal

@@ -19,7 +19,7 @@ import { ActionButton, Select } from './controls.tsx'
 import type { InviteChoice } from './share-draft.ts'
 import css from './social.module.css'
 
-export type SentShare = Share & { invite?: { id: string; link: string; reachable: boolean } }
+export type SentShare = Share & { invite?: { id: string; link: string; reachable: boolean; expires: number } }
 
 interface Props {
   policy: PolicyInput
@@ -82,7 +82,7 @@ export function CreateInviteButton({ disabled, action }: { disabled: boolean; ac
 /** The two ways to pass an invite on, until it is used. */
 export function SendShareInvite({ share, invite }: { share: Share; invite: NonNullable<SentShare['invite']> }) {
   const text = useText()
-  const { locale } = useIntl()
+  const { locale, formatDate } = useIntl()
   const [saved, setSaved] = useState<string>()
   const usedBy = useRead(invites['invites.list'], {}).data?.items.find(({ id }) => id === invite.id)?.usedBy
   const save: Action = async (call) => {
@@ -94,6 +94,7 @@ export function SendShareInvite({ share, invite }: { share: Share; invite: NonNu
   if (usedBy) return <p role="status">{text('friends.progress.connected', { name: usedBy.name })}</p>
   return (
     <>
+      <p>{text('friends.share.ready.about', { date: formatDate(invite.expires, { dateStyle: 'medium' }) })}</p>
       {share.state === 'active' && share.policy.maxViews === null && (
         <section className={css.card}>
           <h2>{text('friends.share.file')}</h2>
