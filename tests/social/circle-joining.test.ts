@@ -221,6 +221,20 @@ it('says why a share reaches nobody', async () => {
   expect((await share(to)).noRecipients).toBeUndefined()
 })
 
+it('says that a share waits for its invite only until the invite expires or is cancelled', async () => {
+  await using world = await start(4)
+  const [ada] = world.machines
+  const empty = await ada.call('circles.create', { name: 'Empty' })
+  const invite = (policy = {}) => ada.call('shares.invite', { comment: 'Anyone?', days: 1, policy })
+  const [cancelled, unused, withCircle] = [await invite(), await invite(), await invite({ circles: [empty.id] })]
+  const reasons = () =>
+    Promise.all([cancelled, unused, withCircle].map(async ({ id }) => (await ada.call('shares.get', { share: id })).noRecipients))
+  await ada.call('invites.revoke', { id: cancelled.invite.id })
+  expect(await reasons()).toEqual(['invite-ended', 'invited', 'invited'])
+  await world.wait(2 * 86_400_000)
+  expect(await reasons()).toEqual(['invite-ended', 'invite-ended', 'empty-circle'])
+})
+
 it('keeps new posts from a member whom an admin removes while the owner is away', async () => {
   await using world = await start(4)
   const [ada, bo, cy, di] = world.machines

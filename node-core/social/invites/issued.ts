@@ -171,6 +171,11 @@ export function issueInvites(
       if (value.share === share && !value.usedBy && !value.revoked) await revoke(account, key).catch(ignoreErrors('invite-used'))
   }
 
+  const findFor: Invites['findFor'] = async (account, share) => {
+    const invite = (await records(account).all(issued)).find(({ value }) => value.share === share)?.value
+    return invite && { state: stateOf(invite), circle: invite.circle }
+  }
+
   const shareOf: Invites['shareOf'] = async (account, link) => {
     const secret = readInvite(link).short?.once?.secret
     const invite = secret && (await records(account).get(issued, idOf(secret)))
@@ -192,5 +197,5 @@ export function issueInvites(
     },
     'invites.revoke': ({ id }, { account }) => revoke(account, id),
   } satisfies Partial<Handlers<typeof invites & typeof inviteLinks>>
-  return { handlers, redeem, create, revokeFor, shareOf }
+  return { handlers, redeem, create, findFor, revokeFor, shareOf }
 }

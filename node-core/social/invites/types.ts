@@ -1,5 +1,5 @@
 /** What invites offer to sharing and to chats. */
-import type { FriendConnection, invites } from '../../contract/api/social/invites.ts'
+import type { FriendConnection, FriendInvite, invites } from '../../contract/api/social/invites.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Input, Output } from '../../contract/method.ts'
 
@@ -20,6 +20,8 @@ export interface Invites {
   create(account: Did, options: Input<Create> & { share?: string }): Promise<Output<Create>>
   /** Cancels the unused invites that lead to a share. */
   revokeFor(account: Did, share: string): Promise<void>
+  /** The invite that leads to a share. It is forgotten 30 days after it expires. */
+  findFor(account: Did, share: string): Promise<Pick<FriendInvite, 'state' | 'circle'> | undefined>
   /** The share that one of the account's own unused invites leads to. Errors: those of a bad invite. */
   shareOf(account: Did, link: string): Promise<string | undefined>
   /** `post` is the id of the post that came in a file with the invite. */

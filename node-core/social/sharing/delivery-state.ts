@@ -4,6 +4,7 @@ import { MAX_OUTSTANDING_LISTED, type ShareDelivery } from '../../contract/api/s
 import type { Share } from '../../contract/api/social/shares.ts'
 import { DELIVERED, deliveryStateOf, WAITING } from '../people/index.ts'
 import { type Access, readersOf, stateOf } from './access.ts'
+import { hasAudience } from './audience.ts'
 import type { SharingDeps } from './deps.ts'
 import { audienceOf, editionOf, sentTo } from './recipients.ts'
 
@@ -24,13 +25,16 @@ export async function deliveryOf(deps: SharingDeps, access: Access): Promise<Sha
 
 /** For a share without a delivery state. A link is an audience of its own, and so is a public page that others can open. */
 export async function noRecipientsOf(deps: SharingDeps, access: Access, isOnWeb: boolean): Promise<Share['noRecipients']> {
-  const { share, rosters, progress } = access
+  const { account, share, rosters, progress } = access
   const { policy } = share
   if (stateOf(access) !== 'active' || progress.returned || policy.link || (await audienceOf(deps, access, [])).length > 0)
     return undefined
   if (policy.public) return isOnWeb ? undefined : 'no-followers'
   const isAwaited = rosters.some(({ id, awaitedSince }) => awaitedSince <= (share.epochs[id] ?? 0))
-  if (isAwaited || policy.circles.length + policy.people.length === 0) return 'invited'
+  if (isAwaited) return 'invited'
+  const invite = await deps.invites.findFor(account, share.id)
+  if (invite?.state === 'open' && !invite.circle) return 'invited'
+  if (!hasAudience(policy)) return invite && invite.state !== 'used' ? 'invite-ended' : 'excluded'
   return policy.people.length === 0 && rosters.every((roster) => readersOf(roster).length === 1) ? 'empty-circle' : 'excluded'
 }
 

@@ -45,6 +45,7 @@ const CONFIRMATION_POLL_MS = 150
 const noRecipientsTexts: Record<NonNullable<Share['noRecipients']>, string> = {
   'empty-circle': 'Nobody gets this, because the circle is empty. Run “vivim invite --once --circle NAME --earlier-posts”.',
   'invited': 'Nobody has this yet. It is sent once your invite has been accepted.',
+  'invite-ended': 'Nobody gets this, because its invite expired or was cancelled. Share it again with --invite.',
   'no-followers': 'Nobody gets this yet, because you have no followers. Run “vivim invite --once”.',
   'excluded': 'Nobody gets this. “vivim share view-as ID WHO” tells why a person is left out.',
 }

@@ -198,10 +198,10 @@ export const share = z
     views: count.describe('Counted only while there is a view limit.'),
     delivery: shareDelivery.nullable().describe('Null unless the share is active and has recipients.'),
     noRecipients: z
-      .enum(['empty-circle', 'invited', 'no-followers', 'excluded'])
+      .enum(['empty-circle', 'invited', 'invite-ended', 'no-followers', 'excluded'])
       .optional()
       .describe(
-        'Why an active share is being sent to nobody. `invited`: it waits for someone to use an invite. `excluded`: its policy, a block or a later joining leaves everyone out.',
+        'Why an active share is being sent to nobody. `invited`: it waits for someone to use an invite. `invite-ended`: its invite expired or was cancelled. `excluded`: its policy, a block or a later joining leaves everyone out.',
       ),
     notTold: z
       .object({ total: count, people: z.array(person).describe('The first 20.') })
