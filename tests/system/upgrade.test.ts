@@ -87,7 +87,7 @@ it('lets each user of a restored host unlock their account while it runs, and sa
 
   await using machine = await newMachine()
   expect((await machine.done(['restore', backup, '--phrase-file', phraseFile])).stderr).toMatch(
-    /Left to do.*no settings.*backups set.*Unlock 2 other accounts/s,
+    /with the same --data starts it.*Left to do.*no settings.*backups set.*Unlock 2 other accounts/s,
   )
   const node = await machine.serve()
   const operator = await redeem(node.origin, node.link)

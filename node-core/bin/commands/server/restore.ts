@@ -1,5 +1,6 @@
 /** `vivim restore`: restores a backup into an empty data directory. */
 import { resolve } from 'node:path'
+import { dataDirectoryOf } from '../../../config/config.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import { command } from '../../cli/arguments.ts'
 import { bytes, formatDateTime, pluralize } from '../../cli/format.ts'
@@ -44,8 +45,10 @@ export const restoreCommand = command({
       const remaining = remainingSteps(restored.others)
       if (terminal.json) terminal.printJson({ ...restored, remaining })
       else {
+        const isDefault = config.dataDirectory === dataDirectoryOf(undefined)
+        const start = `“vivim serve”${isDefault ? '' : ' with the same --data'} starts it.`
         terminal.say(
-          `Restored into ${config.dataDirectory}, as of ${formatDateTime(restored.created)} (${bytes(restored.bytes)}). “vivim serve” starts it.`,
+          `Restored into ${config.dataDirectory}, as of ${formatDateTime(restored.created)} (${bytes(restored.bytes)}). ${start}`,
         )
         if (isAccountBackup)
           terminal.say(
