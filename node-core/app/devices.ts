@@ -60,6 +60,7 @@ export async function createDevices(
 ) {
   const { acknowledged, following, stalled } = sync
   const { config, keychain, reader, keysOf, accountOf, random, clock, scheduler, append, accept } = store
+  const authorityListeners: ((account: number) => void)[] = []
   const authorization = createDeviceAuthorization({
     reader,
     keysOf,
@@ -69,7 +70,10 @@ export async function createDevices(
       await sessions.endDevice(account, device)
       await following.leave(accountOf(account), device)
     },
-    onChange: ({ id }) => library.remake(id),
+    async onChange({ id }) {
+      await library.remake(id)
+      for (const listener of authorityListeners) listener(id)
+    },
     onError: store.failed('devices'),
   })
   closing.push(() => authorization.close())
@@ -136,6 +140,8 @@ export async function createDevices(
     instance,
     nodeKey,
     authorization,
+    /** Calls `listener` after a device was authorized or revoked. */
+    onAuthorityChange: (listener: (account: number) => void): void => void authorityListeners.push(listener),
     sessions,
     lan,
     reached,

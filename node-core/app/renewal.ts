@@ -1,8 +1,10 @@
 /**
- * Replaces this node's device key. If the root key is available, it authorizes a new key when the chain forks or the device
- * lacks the `grant` capability. Otherwise another node must authorize the new key, as it does for a revoked device.
+ * Replaces this node's device key. If the root key is available, it authorizes a new key when the chain forks, the device's
+ * granter is revoked, or the device lacks the `grant` capability. Otherwise another node must authorize the new key, as it does
+ * for a revoked device.
  */
 
+import { grantChain, listDevices } from '../account/devices/index.ts'
 import { rootHandlers } from '../account/devices/root-handlers.ts'
 import { type AccountDeps, rootKeyOf } from '../account/identity/accounts.ts'
 import { type RenewedDevice, renewByGrant, renewDevice } from '../account/identity/renew-device.ts'
@@ -13,6 +15,7 @@ import type { nodes as nodeMethods } from '../contract/api/nodes.ts'
 import type { roots } from '../contract/api/roots.ts'
 import type { Did } from '../contract/ids.ts'
 import { isForked } from '../log/forks.ts'
+import { readAuthorityEvents } from '../log/stored-authority.ts'
 import { createLock } from '../util/lock.ts'
 import type { Devices } from './devices.ts'
 import type { OpenedStore, StoreWith } from './storage/store.ts'
@@ -35,6 +38,8 @@ export interface RenewedNodes extends Pick<Sync, 'onForked'> {
 export interface Renewal extends Pick<NodeDeps, 'reauthorized'> {
   /** Replaces the device key if needed and the root key is available. Throws keychain and storage errors. */
   renew(account: number): Promise<void>
+  /** Replaces the device key if its granter is revoked. Without `rootSeed` it needs a stored root key. Throws as `renew` does. */
+  replaceGranter(account: number, rootSeed?: Uint8Array): Promise<void>
   /** Checks every account. Call when replication starts. */
   begin(): void
   stop(): Promise<void>
@@ -59,9 +64,18 @@ export function createRenewal(
     if (revokedBy !== undefined && !forked) {
       if (believed.has(revokedBy)) return
       believed.add(revokedBy)
-    } else if (!forked && !(await isWanting(account))) return
+    } else if (!forked && !(await isWanting(account))) return await replaceGranter(id)
     const ends = revokedBy === undefined && !forked
     const renewed = await renewDevice(partsFor(id), account, keysOf(id).sealer, { ends })
+    if (renewed) await adopt(renewed)
+  }
+  /** The log still accepts such a device, but contacts do not, so it could not even tell them of the revocation. */
+  async function replaceGranter(id: number, rootSeed?: Uint8Array): Promise<void> {
+    const account = keyring.accounts.find((one) => one.id === id)
+    if (!account || stopping.signal.aborted || !authorization.grantOf(account.did, account.device)) return
+    const { sealer } = keysOf(id)
+    if (!grantChain(listDevices(account.did, await readAuthorityEvents(reader, id, sealer)), account.device).revoked) return
+    const renewed = await renewDevice(partsFor(id), account, sealer, { ends: true, rootSeed })
     if (renewed) await adopt(renewed)
   }
   /** Whether this device lacks the `grant` capability and holds a root key that can give it. */
@@ -75,10 +89,9 @@ export function createRenewal(
   }
   const partsFor = (id: number) => {
     const alongside = store.first.id === id ? nodeEntryKinds : []
-    return { reader, writer, keychain, clock, random, alongside }
+    return { reader, writer, keychain, clock, random, alongside, onSwitch: keyring.open }
   }
   async function adopt({ account }: RenewedDevice): Promise<void> {
-    keyring.open(account)
     logger.info({ account: account.id }, 'this node’s device has a new key')
     await authorization.refresh(account)
     await nodes.following.restart(account)
@@ -96,6 +109,7 @@ export function createRenewal(
   begin()
   return {
     renew: (id) => exclusive(() => renew(id, undefined)),
+    replaceGranter: (id, rootSeed) => exclusive(() => replaceGranter(id, rootSeed)),
     reauthorized: (id, authorized) =>
       exclusive(async () => {
         const renewed = await renewByGrant(partsFor(id), store.accountAt(id), keysOf(id).sealer, authorized)
@@ -114,13 +128,14 @@ export function createRenewal(
 export function createRenewalFeature(
   store: RenewedStore & StoreWith<'accountDeps' | 'accountOf'>,
   sync: Sync,
-  devices: Pick<Devices, 'authorization'>,
+  devices: Pick<Devices, 'authorization' | 'onAuthorityChange'>,
 ): Feature<typeof roots & typeof nodeMethods> {
   const { keysOf, accountOf, accountDeps } = store
-  const { renew, reauthorized, begin, stop } = createRenewal(store, sync, devices)
+  const { renew, replaceGranter, reauthorized, begin, stop } = createRenewal(store, sync, devices)
+  devices.onAuthorityChange((id) => void replaceGranter(id).catch(store.failed('replacing the device key')))
   return {
     handlers: {
-      ...rootHandlers({ keysOf, accountOf, accountDeps, renew, authorization: devices.authorization }),
+      ...rootHandlers({ keysOf, accountOf, accountDeps, renew, replaceGranter, authorization: devices.authorization }),
       ...sync.nodeHandlers(reauthorized),
     },
     start() {

@@ -2,7 +2,7 @@
 
 import { randomBytes } from 'node:crypto'
 import { Readable } from 'node:stream'
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { grantKeysOf } from '../../node-core/account/identity/accounts.ts'
 import { freshKeys } from '../../node-core/account/identity/join-account.ts'
 import { decrypt, encrypt } from '../../node-core/adapters/mail/openpgp.ts'
@@ -200,7 +200,8 @@ describe('updates between computers', () => {
     await start(desktop, laptop)
     for (const pause of [HOUR, DAY, 2 * DAY]) await wait(pause)
     expect(relays.submitted.map(({ sender }) => sender)).toEqual(['desktop', 'laptop'])
-    expect((await desktop.call('computers.list', {})).items).toMatchObject([{ name: 'laptop', upToDate: true }])
+    const instance = nodeOf(laptop).context.instance.did
+    expect((await desktop.call('computers.list', {})).items).toMatchObject([{ name: 'laptop', instance, upToDate: true }])
   })
 
   it('mails nothing more once a blocked person has confirmed, and enforces the block on the other computer', async () => {
@@ -254,6 +255,27 @@ describe('updates between computers', () => {
     await wait(HOUR)
     expect([await read(third), await read(desktop), await read(laptop)]).toEqual([['Later'], ['Later'], ['Forged']])
   })
+
+  it.each(['the phrase', 'a stored root key', 'a new root key'])(
+    'takes over and tells friends when the laptop revokes the desktop that added it, with %s',
+    async (how) => {
+      const { desktop, laptop, bo, visit, read, wait } = setUp()
+      const [phrase = ''] = prepared.phrases
+      await visit(laptop, async () => {
+        const device = (await laptop.call('devices.list', {})).items.find(({ current }) => !current)?.did ?? laptop.did
+        if (how === 'the phrase') await laptop.call('account.revoke-device', { device, phrase })
+        else if (how === 'a new root key') await laptop.call('account.succeed', { phrase, keep: [] })
+        else await laptop.call('account.set-root', { cold: false, phrase }).then(() => laptop.call('devices.revoke', { device }))
+        await vi.waitUntil(() => wait(1000).then(async () => (await homeAt(laptop)) === 'here'), 30_000)
+        await say(laptop, 'Stolen')
+      })
+      await visit(bo, () => Promise.all([post(bo, 'Later'), say(bo, 'Sorry')]))
+      expect(await visit(desktop, () => post(desktop, 'Forged').then(() => textsOn(desktop)))).toEqual(['Forged'])
+      // The chat needs a round trip for its new keys.
+      for (const machine of [laptop, bo]) await visit(machine)
+      for (const machine of [laptop, bo]) expect(await read(machine)).toEqual(['Later', 'Sorry', 'Stolen'])
+    },
+  )
 
   it('applies an update only if one of the account’s computers signed it', async () => {
     const { desktop, laptop, bo, start, wait, relays } = setUp()

@@ -106,6 +106,7 @@ describe('an account’s signed public record', () => {
       accountOf: () => store.account,
       authorization: { refresh: async () => {} },
       renew: async () => {},
+      replaceGranter: async () => {},
     })
     await succeed({ phrase, keep: [], drop: [] }, call())
     const now = await recordOf()

@@ -29,7 +29,14 @@ function withMethods(store: TestStore) {
   const dispatch = createDispatch(
     { ...roots, ...devices },
     {
-      ...rootHandlers({ accountDeps: store.accountDeps, keysOf, accountOf: () => account, authorization, renew: async () => {} }),
+      ...rootHandlers({
+        accountDeps: store.accountDeps,
+        keysOf,
+        accountOf: () => account,
+        authorization,
+        renew: async () => {},
+        replaceGranter: async () => {},
+      }),
       ...deviceHandlers({
         reader,
         keysOf,

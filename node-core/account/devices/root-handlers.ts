@@ -22,9 +22,12 @@ export interface RootDeps {
   authorization: { refresh(account: { id: number; did: Did }): Promise<void> }
   /** Replaces the device key if needed and the root key is available. */
   renew(account: number): Promise<void>
+  /** Replaces the device key if a device that authorized it is revoked. */
+  replaceGranter(account: number, rootSeed: Uint8Array): Promise<void>
 }
 
-export function rootHandlers({ accountDeps, keysOf, accountOf, authorization, renew }: RootDeps): Handlers<typeof roots> {
+export function rootHandlers(deps: RootDeps): Handlers<typeof roots> {
+  const { accountDeps, keysOf, accountOf, authorization, renew, replaceGranter } = deps
   const { reader, writer } = accountDeps
   const listingOf = async ({ id, did }: OpenAccount): Promise<DeviceListing> =>
     listDevices(did, await readAuthorityEvents(reader, id, keysOf(id).sealer))
@@ -62,10 +65,12 @@ export function rootHandlers({ accountDeps, keysOf, accountOf, authorization, re
       const found = devices.get(device)
       if (!found) throw new VivimError('not-found', 'The account has no such device.')
       const root = currentRootKey(phraseKeys(phrase, did), rootsOf(authority))
-      if (found.revoked) return {}
-      const revocation = { device, ...(await endOfChain(reader, account.id, device)) }
-      await writer.append(account.id, [{ type: 'device.revoked', parts: [revocation] }], root)
-      await authorization.refresh(account)
+      if (!found.revoked) {
+        const revocation = { device, ...(await endOfChain(reader, account.id, device)) }
+        await writer.append(account.id, [{ type: 'device.revoked', parts: [revocation] }], root)
+        await authorization.refresh(account)
+      }
+      await replaceGranter(account.id, root.seed)
       return {}
     },
 
@@ -105,6 +110,7 @@ export function rootHandlers({ accountDeps, keysOf, accountOf, authorization, re
       await authorization.refresh(account)
       const after = await listingOf(account)
       const gone = [...after.devices.values()].filter((one) => one.revoked && !before.devices.get(one.did)?.revoked)
+      await replaceGranter(account.id, root.seed)
       return { root: root.did, gone: gone.map((one) => one.did) }
     },
   }

@@ -1,6 +1,7 @@
 /**
- * Replaces this node's device key when it is forked, revoked, or lacks the `grant` capability although the root key is
- * available (docs/reference/protocol.md, Events). The root key or another node authorizes the new key.
+ * Replaces this node's device key when it is forked or revoked, when its granter is revoked, or when it lacks the `grant`
+ * capability although the root key is available (docs/reference/protocol.md, Events). The root key or another node authorizes
+ * the new key.
  * Invariant: the new keys are in the keychain and their grant is in the log before the store switches. An earlier
  * interruption leaves the old device in place.
  */
@@ -26,6 +27,8 @@ import { reSignVoidEvents } from './re-sign.ts'
 export interface RenewDeps extends Pick<AccountDeps, 'reader' | 'writer' | 'keychain' | 'clock' | 'random'> {
   /** Prefixes of other per-device keychain entries to copy to the new device. */
   alongside: readonly string[]
+  /** Called before the old device is revoked, so that whatever reacts to that commit already signs as the new one. */
+  onSwitch(account: OpenAccount): void
 }
 /** New device keys and the grant another node issued for them. */
 export interface Reauthorization {
@@ -44,20 +47,21 @@ export interface RenewedDevice {
 /**
  * Switches to a new device authorized by the root key. Returns undefined if this node lacks the current root key. `ends`
  * revokes the old device after its last event; do not set it after a fork, as the other branch may have unseen events.
- * Throws keychain and storage errors.
+ * `rootSeed` stands in for a stored root key, and is not stored. Throws keychain and storage errors.
  */
 export async function renewDevice(
   parts: RenewDeps,
   account: OpenAccount,
   sealer: Sealer,
-  { ends }: { ends: boolean },
+  { ends, rootSeed }: { ends: boolean; rootSeed?: Uint8Array | undefined },
 ): Promise<RenewedDevice | undefined> {
   const { reader, keychain, clock, random } = parts
   const stored = await keychain.get(keychainEntryName(account.device))
   const bundle = stored && decodeBundle(stored)
-  if (!bundle?.root) return undefined
+  const seed = rootSeed ?? bundle?.root
+  if (!bundle || !seed) return undefined
   const authority = authorityFrom(account.did, await readAuthorityEvents(reader, account.id, sealer))
-  const root = privateKeyOf(bundle.root)
+  const root = privateKeyOf(seed)
   const before = authority.grants.get(account.device)
   // A replaced root cannot issue valid grants.
   if (!before || rootsOf(authority).at(-1)?.did !== didOf(root)) return undefined
@@ -66,7 +70,7 @@ export async function renewDevice(
   const encryption = x25519Of(fresh.encryption).publicKey
   const device = didOf(privateKeyOf(fresh.device))
   // A device holding the root key gets every capability.
-  const may = { capabilities: [...capabilities], issuer: didOf(root) }
+  const may = { capabilities: bundle.root ? [...capabilities] : before.capabilities, issuer: didOf(root) }
   const grant = signGrant({ ...unsigned, ...validImmediately(clock.now()), device, encryption, ...may }, root)
   const renewed = await switchDevice(parts, account, sealer, { fresh, grant, vouches: false })
   if (ends) {
@@ -115,5 +119,6 @@ async function switchDevice(
   await writer.write([{ sql: 'UPDATE account SET device = ? WHERE id = ?', parameters: [device, account.id] }])
   const opened: OpenAccount = { ...account, device, deviceKey }
   await writer.open(opened)
+  parts.onSwitch(opened)
   return { account: opened, first }
 }

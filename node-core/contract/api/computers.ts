@@ -25,6 +25,7 @@ export const computers = defineMethods({
     output: z.object({
       items: z.array(
         computer.extend({
+          instance: did.nullable().describe('As in `nodes.list`. Null until it has started.'),
           lastHeard: time.nullable().describe('When it wrote its latest mail to this computer.'),
           upToDate: z.boolean().describe('Whether it has confirmed everything but imported content.'),
           sending: z.array(conversationId).describe('Conversations that were sent to it, and are not confirmed yet.'),

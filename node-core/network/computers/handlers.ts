@@ -28,6 +28,7 @@ export function computerHandlers(
         return {
           id: computer.device,
           name: computer.name,
+          instance: computer.instance ?? null,
           lastHeard: pair.state.heard?.time ?? null,
           upToDate: await sending.isUpToDate(pair),
           sending: (await records(account).all(sentConversations, computer.device)).map(({ value }) => value.conversation),

@@ -5,6 +5,7 @@ import { withAllowance } from '../../base/allowance.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import { changes } from '../../base/records/index.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
+import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Contacts } from './contacts.ts'
 import type { HomeRole } from './home-role.ts'
@@ -41,6 +42,9 @@ export interface Maintenance {
   forget(account: Did): void
   onCard(listener: (card: Contact) => void): void
 }
+
+const cannotSendMessage =
+  'Contacts do not accept this computer’s key. If the computer that added it was revoked, run “vivim account root --warm” here.'
 
 export function createMaintenance(
   context: ContextWith<'accountOf' | 'accounts' | 'clock' | 'onCommit' | 'records' | 'writer'>,
@@ -103,6 +107,7 @@ export function createMaintenance(
     async becomeHome(account) {
       await role.ownMailRead(account)
       const { here } = await identities.required(account)
+      if (!(await identities.canSign(account))) throw new VivimError('keys-missing', cannotSendMessage)
       if (!here) await outbox.review(account, false)
       // A node that has not read its mail may have lost the role without knowing it.
       if (!(await role.isHome(account))) await claimHome(account)

@@ -111,7 +111,7 @@ export const delivery = defineMethods({
     summary: 'Makes this node the account’s home node, which sends and receives its messages.',
     input: z.strictObject({}),
     output: home,
-    errors: ['profile-needed'],
+    errors: ['profile-needed', 'keys-missing'],
   },
   'domains.list': {
     ...administers,
