@@ -1,5 +1,11 @@
 import { computers } from '../../node-core/contract/api/computers.ts'
+import type { Output } from '../../node-core/contract/method.ts'
 import { useRead } from './api.ts'
+
+export type OtherComputer = Output<(typeof computers)['computers.list']>['items'][number]
+
+/** The account's other computers that share its mailboxes. */
+export const useOtherComputers = (): readonly OtherComputer[] => useRead(computers['computers.list'], {}).data?.items ?? []
 
 /** The name of the computer that sends for the account, if that is another one and it is not known to be running. */
 export function useAwaitedComputer(enabled = true): string | undefined {

@@ -232,11 +232,14 @@ async function addByCommand(first: Caller, machine: Machine, link: string): Prom
   return (await machine.done(['status', '--json'])).json().status.account.did
 }
 
-it.concurrent('pairs an empty data directory from the command line', async () => {
+it.concurrent('pairs an empty data directory from the command line, and warns that a backup there lacks the library', async () => {
   await using desktop = await mailNode('ada', [relay])
   await using machine = await mailMachine([relay])
+  await desktop.client().upload('imports.upload', { name: 'chat.json' }, Readable.from([Buffer.from(chat)]))
+  await until(async () => (await desktop.call('status.get', {})).account.conversations === 1)
   await changeSettings(machine.data, { allowLoopbackPeers: true })
   expect(await addByCommand(desktop, machine, await newLink(desktop))).toBe(desktop.did)
+  expect((await machine.done(['backup', 'first.backup'])).stderr).toContain('still on your other computer')
 }, 180_000)
 
 it.concurrent('pairs a running fresh install behind a symmetric NAT, and brings the library through TURN', async (test) => {

@@ -13,6 +13,7 @@ import { ActionButton, Checkbox, Field, Fold, Form, Pending, TextArea } from '..
 import { PersonRow } from '../../components/social/person.tsx'
 import css from '../../components/social/social.module.css'
 import { OwnTrouble } from '../../components/social/why-waiting.tsx'
+import { useOtherComputers } from '../../queries/computers.ts'
 import { useOwnTrouble } from '../../queries/connection.ts'
 import { useRole } from '../../queries/hosting.ts'
 import { useRead } from '../../queries/social.ts'
@@ -107,9 +108,11 @@ function Deliveries() {
   const text = useText()
   const { data } = useRead(delivery['delivery.status'], {}, watched)
   const trouble = useOwnTrouble()
+  const computers = useOtherComputers()
   if (!data?.home.device) return null
   const { home, failed, items } = data
-  const pending = data.pending + data.overdue
+  // Only the home node knows which of the messages that it has are still unsent.
+  const pending = computers.some(({ id, upToDate }) => id === home.device && upToDate) ? 0 : data.pending + data.overdue
   const isEmpty = pending + failed === 0
   function reasonOf({ state, nextAttempt, error: code }: (typeof items)[number]): string {
     if (state === 'pending' && nextAttempt === null) return text('places.state.overdue.text')

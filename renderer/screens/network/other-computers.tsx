@@ -4,22 +4,28 @@ import { errorText } from '../../components/notice.tsx'
 import { Checkbox } from '../../components/social/controls.tsx'
 import { LastHeard } from '../../components/social/last-heard.tsx'
 import { useAction, useRead } from '../../queries/api.ts'
+import { type OtherComputer, useOtherComputers } from '../../queries/computers.ts'
+
+export function ComputerStates({ items }: { items: readonly OtherComputer[] }) {
+  const text = useText()
+  return items.map(({ id, name, upToDate, lastHeard }) => (
+    <div key={id}>
+      <p>{text(upToDate ? 'repair.computer.confirmed' : 'repair.computer.unconfirmed', { name })}</p>
+      <LastHeard time={lastHeard} />
+    </div>
+  ))
+}
 
 /** What the account's other computers have confirmed, and whether this one takes over from them by itself. */
 export function OtherComputers() {
   const text = useText()
-  const items = useRead(computers['computers.list'], {}).data?.items ?? []
+  const items = useOtherComputers()
   const remembered = useRead(computers['computers.home'], {}).data?.remembered ?? false
   const action = useAction()
   if (items.length === 0) return null
   return (
     <>
-      {items.map(({ id, name, upToDate, lastHeard }) => (
-        <div key={id}>
-          <p>{text(upToDate ? 'repair.computer.confirmed' : 'repair.computer.unconfirmed', { name })}</p>
-          <LastHeard time={lastHeard} />
-        </div>
-      ))}
+      <ComputerStates items={items} />
       <Checkbox
         label={text('repair.home.always')}
         checked={remembered}

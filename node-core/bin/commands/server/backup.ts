@@ -44,6 +44,8 @@ const backup = command({
         `Written: ${written.path} (${bytes(written.bytes)}${what}) in ${duration(written.seconds)}. Restoring it requires your recovery phrase.`,
       )
     }
+    if ((await node.call('status.get', {}, signal)).account.incomplete)
+      terminal.say('This backup leaves out the part of your library that is still on your other computer. Back up there too.')
     return 0
   },
 })

@@ -3,6 +3,7 @@ import { useText } from '../../../app/language/language.tsx'
 import { Notice } from '../../../components/notice.tsx'
 import { HelpText, Page, PageSection } from '../../../components/parts.tsx'
 import { useAccount } from '../../../queries/account.ts'
+import { useStatus } from '../../../queries/status.ts'
 import { PhraseSteps } from '../keys/phrase-steps.tsx'
 import { CheckBackup } from './check-backup.tsx'
 import { MakeBackup } from './make-backup.tsx'
@@ -12,12 +13,18 @@ import { ScheduledBackupSettings } from './scheduled-backups.tsx'
 export function BackupSection() {
   const text = useText()
   const { data: account } = useAccount()
+  const isIncomplete = useStatus().data?.account.incomplete
   return (
     <Page title={text('settings.backup')} lead={text('settings.backup.lead')}>
       {account && !account.phraseConfirmed && (
         <Notice kind="warning">
           <p>{text('settings.backup.words')}</p>
           <PhraseSteps />
+        </Notice>
+      )}
+      {isIncomplete && (
+        <Notice kind="warning">
+          <p>{text('settings.backup.incomplete')}</p>
         </Notice>
       )}
       <PageSection title={text('settings.backup.make')}>

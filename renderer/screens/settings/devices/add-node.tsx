@@ -10,6 +10,7 @@ import { handleSubmit } from '../../../components/forms/handle-submit.ts'
 import { useFocusFallback } from '../../../components/hooks/use-focus-fallback.ts'
 import { ErrorNotice, Notice } from '../../../components/notice.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
+import { useOtherComputers } from '../../../queries/computers.ts'
 import { type AddNodeState, type NodeRequest, useAddNode } from '../../../queries/nodes.ts'
 import { nodeName } from './node-name.ts'
 import css from './pair-device.module.css'
@@ -28,6 +29,7 @@ const titles = {
 export function AddNode({ begin, close }: { begin: PendingNode; close: () => void }) {
   const text = useText()
   const { adding, ask } = useAddNode()
+  const computers = useOtherComputers()
   const [url, setUrl] = useState(begin.url)
   const [code, setCode] = useState(begin.code)
   const heading = useRef<HTMLHeadingElement>(null)
@@ -61,7 +63,7 @@ export function AddNode({ begin, close }: { begin: PendingNode; close: () => voi
               </>
             )}
             {adding.step === 'revoked' && <p>{text('nodes.add.revoked', { count: adding.changes })}</p>}
-            {adding.step === 'done' && <p>{text('nodes.add.done', { url: nodeName(adding.node, text) })}</p>}
+            {adding.step === 'done' && <p>{text('nodes.add.done', { url: nodeName(adding.node, text, computers) })}</p>}
           </div>
           <div className={dialog.actions}>
             <Button onClick={close}>{text(adding.step === 'done' ? 'app.done' : 'app.cancel')}</Button>

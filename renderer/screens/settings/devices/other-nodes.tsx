@@ -9,10 +9,12 @@ import { Loading } from '../../../components/loading.tsx'
 import { ErrorNotice } from '../../../components/notice.tsx'
 import { Confirm } from '../../../components/overlays/confirm.tsx'
 import { Actions, Entries, Entry, EntryFact, HelpText, PageSection } from '../../../components/parts.tsx'
+import { useOtherComputers } from '../../../queries/computers.ts'
 import { useAddedComputers, useDevices } from '../../../queries/devices.ts'
 import { useIsHostedUser } from '../../../queries/hosting.ts'
 import { type OtherNode, useOtherNodes, useRemoveNode, useSyncNode } from '../../../queries/nodes.ts'
 import { useStatus } from '../../../queries/status.ts'
+import { ComputerStates } from '../../network/other-computers.tsx'
 import { AddNode } from './add-node.tsx'
 import { nodeName } from './node-name.ts'
 import { onPendingNode, type PendingNode, takePendingNode } from './pending-node.ts'
@@ -26,6 +28,7 @@ export function OtherNodesPart({ may }: { may: boolean }) {
   const isHosted = useIsHostedUser()
   const devices = useDevices().data
   const hasOther = useAddedComputers().length > 0
+  const computers = useOtherComputers()
   const [adding, setAdding] = useState<PendingNode>()
   useEffect(() => {
     const take = () => {
@@ -38,6 +41,7 @@ export function OtherNodesPart({ may }: { may: boolean }) {
   return (
     <PageSection title={text('nodes.title')}>
       <HelpText>{text('nodes.text')}</HelpText>
+      <ComputerStates items={computers} />
       {isIncomplete && <p>{text('nodes.library-follows')}</p>}
       {data ? (
         data.length > 0 ? (
@@ -47,7 +51,7 @@ export function OtherNodesPart({ may }: { may: boolean }) {
             ))}
           </Entries>
         ) : (
-          <p>{text(hasOther ? 'nodes.inbound' : 'nodes.none')}</p>
+          computers.length === 0 && <p>{text(hasOther ? 'nodes.inbound' : 'nodes.none')}</p>
         )
       ) : error ? (
         <ErrorNotice error={error} again={() => void refetch()} />
@@ -72,7 +76,7 @@ function NodeEntry({ node, may }: { node: OtherNode; may: boolean }) {
   const sync = useSyncNode()
   const remove = useRemoveNode()
   const { id, state, behind, lastSynced, trouble, authority } = node
-  const url = nodeName(node, text)
+  const url = nodeName(node, text, useOtherComputers())
   const inSync = behind === null || behind.here + behind.there === 0
   return (
     <Entry
