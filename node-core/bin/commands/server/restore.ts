@@ -73,6 +73,7 @@ export const restoreCommand = command({
 function remainingSteps(locked: readonly string[]): string[] {
   const steps = [
     'A backup holds no settings. Before you start the node, set publicUrl, trustedProxies and any others again with “vivim config set”.',
+    'Networking is off. If this node used “vivim connect”, run that again once it has started.',
     'Automatic backups are off. Turn them on with “vivim backups set FOLDER”.',
     'Create API tokens, pair phones and add watched folders again.',
   ]
