@@ -14,7 +14,7 @@ interface HomeTask {
   /** Prefixes of the collections that the task reads. After a local change to others only, it runs later. */
   watches?: readonly string[]
   /** Returns the time of the next run, or Infinity. */
-  run(account: Did): Promise<number>
+  run(account: Did, signal: AbortSignal): Promise<number>
 }
 
 export function createHomeTask(
@@ -27,7 +27,7 @@ export function createHomeTask(
     context.accounts().some(({ did }) => did === account) && (await isHome(account))
 
   async function runOnce(account: Did): Promise<void> {
-    const next = (await isOpenHome(account)) ? await run(account) : Infinity
+    const next = (await isOpenHome(account)) ? await run(account, tasks.signal) : Infinity
     if (next < Infinity)
       tasks.later(account, Math.min(MAX_DELAY, Math.max(0, next - context.clock.now())), () => runOnce(account))
   }

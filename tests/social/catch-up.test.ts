@@ -11,6 +11,7 @@ import { circleOf, feedIds, replyTexts } from '../kit/social/feed.ts'
 import { deliveryAt, textsAt } from '../kit/social/simulated-chats.ts'
 import { DAY } from '../network/simulator/chance.ts'
 import type { Machine } from '../network/simulator/machine.ts'
+import { startTrio } from '../network/simulator/world.ts'
 
 /** Ada is friends with the others, who are in her circle. Bo and Cy are also in her group chat. */
 const { prepared, start: startCopy } = await prepareWorld(async ({ machines, circleOf, follow, settle }) => {
@@ -427,4 +428,27 @@ it('shows an invited friend no post that only its author may supply until they a
   await bo.call('circles.accept', { circle })
   await world.settle()
   expect(await feedIds(bo)).toEqual([withException, earlier])
+})
+
+it('stops while a summary waits for a mailbox that never answers, and does not send that summary', async () => {
+  await using world = await startTrio()
+  const { ada, bo } = world
+  await ada.stop()
+  const waiting = Promise.withResolvers()
+  nodeOf(bo).delivery.addTransport({
+    name: 'silent mailbox',
+    mailbox: true,
+    reaches: () => false,
+    send: async () => undefined,
+    collected() {
+      waiting.resolve(undefined)
+      return new Promise(() => {})
+    },
+  })
+  await bo.call('reconcile.run', {})
+  const working = bo.idle()
+  await waiting.promise
+  await bo.stop()
+  await working
+  expect([ada.mailbox, bo.errors]).toEqual([[], []])
 })

@@ -12,8 +12,11 @@ export interface Unconfirmed {
 }
 
 export interface Repair {
-  /** Resolves once the mail that waits for the account is handled. False if its mailboxes cannot be reached. */
-  collected(account: Did): Promise<boolean>
+  /**
+   * Resolves once the mail that waits for the account is handled. False if its mailboxes cannot be reached. A background task
+   * passes its signal, which rejects the wait: features stop before mail does, and would hold up the stop for a minute.
+   */
+  collected(account: Did, signal?: AbortSignal): Promise<boolean>
   /** Whether each of the two accounts can leave mail for the other. */
   sharesMailboxes(account: Did, who: ActorId): Promise<boolean>
   /** The time of the last `notePresent`. */

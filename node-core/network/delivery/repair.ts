@@ -1,4 +1,5 @@
 /** What catching up needs from delivery. See `Repair`. */
+import { addAbortListener } from 'node:events'
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
@@ -68,8 +69,12 @@ export function createRepair(context: ContextWith<'clock' | 'random' | 'records'
     notePresent: deps.lastHeard.noteRunning,
     contactIds: deps.contacts.savedIds,
     keepContact: (account, who) => deps.contacts.saveNow(account, who),
-    collected: async (account) =>
-      (await Promise.all(deps.transports.map((one) => one.collected?.(account) ?? true))).every(Boolean),
+    async collected(account, signal = deps.stopping) {
+      const aborted = Promise.withResolvers<never>()
+      using _ = addAbortListener(signal, () => aborted.reject(signal.reason))
+      const results = Promise.all(deps.transports.map((one) => one.collected?.(account) ?? true))
+      return (await Promise.race([results, aborted.promise])).every(Boolean)
+    },
     mailFile: (...file) => deps.mailReplies(...file).catch(ignoreErrors('too-many-requests', 'mailbox-full', 'blob-awaited')),
     async sendNow(account, to, { type, schema }, value) {
       const body = encodeBody(schema, value, MAX_REQUEST_BYTES)

@@ -83,10 +83,11 @@ export function createMaintenance(deps: MessagesDeps, { history, sessions, preke
     })
   }
 
-  async function run(account: Did): Promise<number> {
+  async function run(account: Did, signal: AbortSignal): Promise<number> {
     await records(account).assertIndexed()
     // A key package that waits in the mailbox saves the invitation after a switch, and with it a round trip.
-    if (!scans.has(account) && (await delivery.otherComputers(account)).length > 0) await delivery.repair.collected(account)
+    if (!scans.has(account) && (await delivery.otherComputers(account)).length > 0)
+      await delivery.repair.collected(account, signal)
     const now = clock.now()
     const { device } = accountOf(account)
     const last = scans.get(account)

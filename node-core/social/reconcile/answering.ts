@@ -79,7 +79,7 @@ export function createAnswering(
 
   async function answerWaiting(account: Did, peer: Did, failures = 0): Promise<void> {
     // The mailbox may still hold a revocation, or this contact's removal.
-    await delivery.repair.collected(account)
+    await delivery.repair.collected(account, tasks.signal)
     const stored = (await delivery.isHome(account)) && (await waiting.get(account, peer))
     if (!stored) return
     try {

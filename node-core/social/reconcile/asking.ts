@@ -96,7 +96,7 @@ export function createAsking(context: ContextWith<'clock' | 'records' | 'storage
   async function send(account: Did, question: Question): Promise<void> {
     const { peer } = question
     // What still waits in the mailbox must not be asked for.
-    await delivery.repair.collected(account)
+    await delivery.repair.collected(account, tasks.signal)
     if (question.state !== 'due' || !(await delivery.isHome(account)) || !mayAsk(account, peer)) return
     Object.assign(question, { state: 'sending', time: clock.now(), attempts: question.attempts + 1 })
     const byMail = await canMail(account, peer)

@@ -115,7 +115,7 @@ export function createReconcile(
   /** Mail can overtake mail, so `work` waits until the mailbox is read. */
   const afterCollecting = (account: Did, key: string, delay: number, work: () => Promise<unknown>): void =>
     sending.soon(`${account} ${key}`, delay, async () => {
-      await delivery.repair.collected(account)
+      await delivery.repair.collected(account, tasks.signal)
       if (await delivery.isHome(account)) await work()
     })
 

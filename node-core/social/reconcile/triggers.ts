@@ -146,7 +146,7 @@ export function createTriggers({ clock, random }: ContextWith<'clock' | 'random'
       for (const { group } of await holds.held(account)) for (const older of deps.olderNodes) await older.askOwner(account, group)
       tasks.later(`held ${account}`, HELD_RETRY.first, () => compareWhileHeld(account, 2))
     }
-    const isConnected = await delivery.repair.collected(account)
+    const isConnected = await delivery.repair.collected(account, tasks.signal)
     const absence = holds.absence(account)
     if (holds.restoreOf(account)) await askAfterRestore(account)
     if (absence >= ABSENCE_MS && isConnected) await askAfterAbsence(account, absence)
@@ -190,7 +190,7 @@ export function createTriggers({ clock, random }: ContextWith<'clock' | 'random'
     }
     const question = (await asking.questions(account)).get(peer)
     if (!question || question.state === 'answered') return
-    await delivery.repair.collected(account)
+    await delivery.repair.collected(account, tasks.signal)
     // They have been online since the question, so it or its answer was lost.
     const isLost = mailedAt === undefined ? mayTry(account, `open ${peer}`) : mailedAt > question.time + HOUR
     if (!isLost || !['sent', 'unsent'].includes(question.state)) return

@@ -61,7 +61,7 @@ export function startComputerWorld(images: readonly Image[] = []) {
     for (let round = 0, before = -1; before !== relays.submitted.length; round++) {
       if (round > MAX_ROUNDS) throw new Error('The nodes never stop sending.')
       before = relays.submitted.length
-      for (const machine of machines) await (machine.node?.idle() ?? machine.stop())
+      for (const machine of machines) await machine.idle()
     }
   }
   async function start(...some: Machine[]): Promise<void> {

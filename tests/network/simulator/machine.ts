@@ -64,6 +64,7 @@ export class Machine {
   readonly #world: Surroundings
   readonly #clock = { now: () => this.#world.now() + this.skew, monotonic: () => this.#world.now() }
   readonly #crashed: VivimNode[] = []
+  #nextCrash = Promise.withResolvers<void>()
   #directory: string
   #keychain: Keychain
 
@@ -106,6 +107,13 @@ export class Machine {
     this.hasChanged = true
     this.#world.connect(this, node, isAlive)
     await node.start({ acceptPeer: drop, acceptTunnel: drop, acceptBrowser: drop })
+  }
+
+  /** Waits until the node has nothing to do. A crashed node is stopped instead, because its work may wait for simulated time. */
+  async idle(): Promise<void> {
+    const { node } = this
+    if (node) await Promise.race([node.idle(), this.#nextCrash.promise])
+    if (!this.node) await this.stop()
   }
 
   async stop(): Promise<void> {
@@ -154,6 +162,8 @@ export class Machine {
     this.node = undefined
     this.crashIn = Infinity
     this.crashes++
+    this.#nextCrash.resolve()
+    this.#nextCrash = Promise.withResolvers()
   }
 
   #copy(directory: string | undefined, folder = this.#world.folder): string {

@@ -83,7 +83,7 @@ export async function startWorld(
     for (let round = 0, before = -1; before !== envelopes; round++) {
       if (round > MAX_ROUNDS) throw new Error('The nodes never stop sending.')
       before = envelopes
-      for (const machine of machines) await (machine.node?.idle() ?? machine.stop())
+      for (const machine of machines) await machine.idle()
     }
   }
 
