@@ -452,3 +452,26 @@ it('stops while a summary waits for a mailbox that never answers, and does not s
   await working
   expect([ada.mailbox, bo.errors]).toEqual([[], []])
 })
+
+it('shows a reply that was confirmed before its post arrived', async () => {
+  await using world = await start()
+  const { ada, bo, visit, visits } = world
+  const id = await visit(ada, () => postPicture(ada))
+  const delayed = bo.mailbox.splice(0)
+  await visit(ada, () => ada.call('feed.reply', { id, text: 'One more thing' }))
+  await visits(bo)
+  bo.mailbox.push(...delayed)
+  expect(await visit(bo, () => replyTexts(bo, id))).toEqual(['One more thing'])
+})
+
+it('offers a post that came back to its restored author to a member who had already answered without it', async () => {
+  await using world = await start()
+  const { ada, bo, cy, di, visit, visits } = world
+  const restore = await world.backUp(ada)
+  const id = await visit(ada, () => post(ada))
+  for (const member of [cy, di]) member.mailbox.length = 0
+  await visit(bo)
+  await restore()
+  await visits(ada, cy, di, ada, cy, di, bo, ada, cy, ada)
+  expect(await visit(cy, () => feedIds(cy))).toEqual([id])
+})

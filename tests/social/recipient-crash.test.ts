@@ -40,3 +40,9 @@ it('lets an author restored from a backup recover a revocation from a crashed re
   const revoke = (ada, id) => ada.call('shares.revoke', { share: id }).then(() => ({ id }))
   expect(await outcomes(share, revoke)).toEqual(['Ada false, Bo false', 'Ada true, Bo true'])
 })
+
+it('lets an author restored from a backup recover a circle post from its only reader, who crashed after storing it', async () => {
+  const setUp = ({ machines: [ada, bo], circleOf }) => circleOf(ada, 'Us', [bo])
+  const share = (ada, circle) => ada.call('shares.create', { comment: 'For us', policy: { circles: [circle] } })
+  expect(await outcomes(setUp, share)).toEqual(['Ada false, Bo false', 'Ada true, Bo true'])
+})

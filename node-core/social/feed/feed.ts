@@ -83,9 +83,10 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
     await new Promise<void>((resolve) => void pulled.then(resolve).then(context.after(PULL_WAIT_MS, resolve)))
   }
 
-  sharing.onPost((account, post) => {
+  sharing.onPost(async (account, post) => {
     scheduleSweep()
-    return posts.put(account, post)
+    await posts.put(account, post)
+    await threads.applyEarly(account, post)
   })
   sharing.onNewPost(async (batch, account, post) => {
     // A listener must hear of the post even if the node crashes right after the commit.
@@ -102,6 +103,7 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
     const reply = await responses.get(account, withdrawal.id)
     if (reply?.author === withdrawal.author) await replies.withdrawn(account, reply.post.id, reply)
     await posts.remove(account, withdrawal)
+    await threads.forgetEarly(account, withdrawal.id)
   })
 
   const itemOf = async (account: Did, id: string) => await views.item(account, await posts.require(account, id, 'view'))

@@ -13,6 +13,7 @@ import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { pairScope } from '../reconcile/index.ts'
 import { postIdOf } from '../sharing/index.ts'
 import type { FeedDeps } from './deps.ts'
+import { createEarlyUpdates } from './early-updates.ts'
 import {
   MAX_THREAD_REPLIES,
   type ReplyBody,
@@ -67,6 +68,7 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
   const { clock } = deps.context
   const { delivery, people, notifications, sharing, responses, withPost } = deps
   const mayRelay = createRateLimiter(clock, PUBLIC_RELAYS_PER_HOUR)
+  const early = createEarlyUpdates(deps.context)
 
   /** Queues a change for the audience, if the post is the account's own. Returns the message's id. */
   async function relay(
@@ -161,9 +163,11 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     return { ...replyOf(relayed.from, relayed.time, relayed.body), unverified: true }
   }
 
-  const apply = (account: Did, from: string, { post: id, replies, deleted, likes, reshares }: ThreadUpdate): Promise<void> =>
-    withPost(account, id, async () => {
+  const apply = (account: Did, from: string, update: ThreadUpdate): Promise<void> =>
+    withPost(account, update.post, async () => {
+      const { post: id, replies, deleted, likes, reshares } = update
       const post = (await posts.find(account, id))?.post
+      if (!post) await early.keep(account, from, update)
       if (post?.author !== from) return
       for (const relayed of replies) {
         const reply = await unwrap(account, post, relayed)
@@ -183,6 +187,14 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     if (!(await posts.find(account, body.post))) await sharing.parkWhileJoining(account, from, wasParked)
     await apply(account, from, body)
   })
+
+  /** Applies the updates that came before this post. */
+  async function applyEarly(account: Did, { id, author }: StoredPost): Promise<void> {
+    const updates = author !== account && isDid(author) ? await early.list(account, id) : []
+    if (updates.length === 0 || !(await posts.find(account, id))) return
+    for (const { from, update } of updates) await apply(account, from, update).catch(ignoreErrors('forbidden'))
+    await early.forget(account, id)
+  }
 
   sharing.onNewReaders(async (batch, account, id, readers) => {
     const post = (await posts.find(account, id))?.post
@@ -242,5 +254,5 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     }
   }
 
-  return { add, apply, remove, relay, verified, pull }
+  return { add, apply, applyEarly, forgetEarly: early.forget, remove, relay, verified, pull }
 }

@@ -135,6 +135,11 @@ export function createReconcile(
     forgetScope: ledger.forgetScope,
     request: (account, peer) =>
       sending.run(`request ${account} ${peer}`, async () => isAllowed(account, peer) && (await asking.ask(account, peer))),
+    requestIfAnswered: (account, peer) =>
+      afterCollecting(account, `again ${peer}`, BATCH_MS, async () => {
+        const isAnswered = (await asking.questions(account)).get(peer)?.state === 'answered'
+        if (isAnswered && isAllowed(account, peer)) await asking.ask(account, peer)
+      }),
     requestCircle: (account, circle, { isOpen, ...about }) =>
       afterCollecting(account, `circle ${circle} ${about.author}`, BATCH_MS, async () => {
         if (!(await isOpen()) || !isAllowed(account, about.author)) return

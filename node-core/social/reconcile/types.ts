@@ -145,6 +145,8 @@ export interface Reconcile {
   forgetScope(account: Did, scope: string): void
   /** Sends one account a summary, in the background. */
   request(account: Did, peer: Did): void
+  /** Like `request`, for when the account has something new to offer. An unanswered summary leads to that anyway. */
+  requestIfAnswered(account: Did, peer: Did): void
   /** Asks `author` and a few of a circle's members about a gap, unless the rest of the mailbox closes it. `reason` names the gap. */
   requestCircle(account: Did, circle: string, gap: { author: Did; reason: string; isOpen(): Promise<boolean> }): void
   /** Asks for a file whose author is offline. Repeated calls send nothing while the question is open. */

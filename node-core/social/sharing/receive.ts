@@ -75,9 +75,9 @@ export function receivePosts(deps: SharingDeps, downloads: Downloads): Receiver 
   }
 
   const store: Receiver['store'] = async (account, post, proofs = [], { inline, addition } = {}) => {
-    // Only this node can return a direct copy to a restored author, who could otherwise never revoke it.
-    const direct = proofs.filter(({ claim }) => claim.scope === 'direct')
-    for (const item of await itemsOf(account, post.author, post.key, direct, post.circle !== undefined))
+    // This node may be the only one that can return a private post to a restored author, who could otherwise never revoke it.
+    const privateProofs = proofs.filter(({ claim }) => claim.scope !== 'public')
+    for (const item of await itemsOf(account, post.author, post.key, privateProofs, post.circle !== undefined))
       await reconcile.noteAhead(account, item)
     await deps.announce.post(account, post)
     if (!isDid(post.author)) return

@@ -4,6 +4,7 @@ import type { RecordBatch } from '../../base/records/index.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Policy } from '../../contract/social/policy.ts'
+import { isDid } from '../../network/delivery/index.ts'
 import { accessOf, loadAccess } from './access.ts'
 import { ownerOnly } from './audience.ts'
 import type { SharingDeps } from './deps.ts'
@@ -68,7 +69,14 @@ export function createTakeBack(deps: SharingDeps, open: OpenPackage, publish: Pu
   }
 
   /** Stores the share as if this node had sent the edition, so that nothing is sent again. */
-  async function adopt(account: Did, share: StoredShare, { version }: Claim, post: WirePost, batch: RecordBatch): Promise<void> {
+  async function adopt(
+    account: Did,
+    from: Did,
+    share: StoredShare,
+    { version }: Claim,
+    post: WirePost,
+    batch: RecordBatch,
+  ): Promise<void> {
     const before = await batch.get(progresses, share.id)
     const { policy } = share
     const rosters = (await Promise.all(policy.circles.map((id) => deps.circles.roster(account, id)))).flatMap((one) => one ?? [])
@@ -88,6 +96,11 @@ export function createTakeBack(deps: SharingDeps, open: OpenPackage, publish: Pu
     const access = { account, share, progress, rosters, facts, answers: [] }
     const sent = await sentTo(batch, share.id)
     for (const one of await audienceOf(deps, access, sent.keys())) sent.set(one.id, rightsOf(one))
+    // Those who have answered without returning it never got it.
+    const members = before?.returned ? [] : rosters.flatMap((roster) => [...roster.members.keys()].filter(isDid))
+    batch.afterCommit(() => {
+      for (const who of members) if (who !== from) deps.reconcile.requestIfAnswered(account, who)
+    })
     batch.put(shares, share.id, share)
     batch.put(progresses, share.id, { ...progress, scopes: await scopesOf(deps, access, post.published) })
     await saveSent(batch, share.id, sent)
@@ -171,7 +184,7 @@ export function createTakeBack(deps: SharingDeps, open: OpenPackage, publish: Pu
       const policy = canonicalPolicy({ ...audience, permissions: live.permissions, expires: post.expires ?? null })
       const epochs = scope === 'public' || scope === 'direct' ? share.epochs : { ...share.epochs, [scope]: claim.epoch }
       const taken = { ...share, policy, askedPolicy: policy, epochs, draft: false, mentions: post.mentions ?? [] }
-      await adopt(account, { ...taken, snapshot: (isSame && known?.snapshot) || snapshot }, claim, post, batch)
+      await adopt(account, from, { ...taken, snapshot: (isSame && known?.snapshot) || snapshot }, claim, post, batch)
     })
     await publish(account)
     const access = await loadAccess(deps, account, id)
