@@ -149,10 +149,12 @@ export function createPostModel(machines: readonly Machine[], circle: string, { 
         if (!isLive && to !== author && viewOf(to).feed.includes(id)) yield { ...about, kind: 'revocation' }
         if (!isLive || !entitled.includes(to)) continue
         const shown = wasLost && readers.size === 0 ? viewOf(to).feed : viewOf(to).whole
-        if (to !== author && !shown.includes(id)) yield { ...about, kind: hasPicture ? 'picture' : 'post' }
+        const lacksPost = to !== author && !shown.includes(id)
+        const post = lacksPost && { needsFile: hasPicture, isReturned: wasLost ?? false }
+        if (lacksPost) yield { ...about, ...post, kind: hasPicture ? 'picture' : 'post' }
         for (const [reply, writer] of replies)
           if (members.includes(writer) && viewOf(writer).replies.includes(reply) && !viewOf(to).replies.includes(reply))
-            yield { ...about, kind: 'reply', isRelayed: about.isRelayed || (writer !== author && to !== author) }
+            yield { ...about, ...post, kind: 'reply', isRelayed: about.isRelayed || (writer !== author && to !== author) }
       }
     }
   }

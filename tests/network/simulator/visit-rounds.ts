@@ -17,6 +17,10 @@ export interface Missing {
   to: Machine
   /** A third person must visit in between: a post's author passes on replies, and the owner confirms a new member. */
   isRelayed?: boolean
+  /** It is a post with a picture, or a reply under one. */
+  needsFile?: boolean
+  /** Its post must first come back to a restored author. */
+  isReturned?: boolean
 }
 export interface Circumstances {
   order: readonly Machine[]
@@ -28,14 +32,16 @@ export interface Circumstances {
 }
 
 export function roundsAllowed(
-  { kind, from, to, isRelayed }: Missing,
+  { kind, from, to, isRelayed = false, needsFile = false, isReturned = false }: Missing,
   { order, heldUntil, isOwnerRestored, needsKeys }: Circumstances,
 ): number {
   // A restored owner can confirm the member list only after the round trip that ends its own hold.
   if (kind === 'end of a hold') return ROUNDS + Number(isOwnerRestored && to !== from)
   // A loss that only the sender notices takes four visits, because files are not mailed again unasked: ask, answer, send, read.
-  const askingFirst = Number(kind === 'picture' && order.indexOf(to) < order.indexOf(from))
+  const askingFirst = Number(needsFile && order.indexOf(to) < order.indexOf(from))
   // New keys take an invitation, a key package and a welcome, before a message can be asked for again.
   const rejoining = kind === 'message' && needsKeys ? 2 : 0
-  return ROUNDS + Math.max(heldUntil, askingFirst) + Number(isRelayed ?? false) + rejoining
+  // The author then asks those who had answered without it.
+  const askingAgain = isReturned ? 2 : 0
+  return ROUNDS + Math.max(heldUntil, askingFirst) + Number(isRelayed) + rejoining + askingAgain
 }

@@ -12,6 +12,8 @@ import { type Missing, ROUNDS, roundsAllowed } from './visit-rounds.ts'
 import { type Prepared, startWorld } from './world.ts'
 
 const STEPS = 12
+/** A schedule that has missed its bound continues this long, to tell a delay from a loss. */
+const MAX_ROUNDS = 10
 /** A writer does not send a confirmed message again after this time, so a restored node cannot get it back. */
 const RESEND_AGE_MS = 30 * DAY
 const ANYONES = [
@@ -137,16 +139,18 @@ export async function runVisitSchedule(
         isOwnerRestored: restored === owner,
         needsKeys: one.group === chat ? hasGroupChanged || !!restored : restored === one.from || restored === one.to,
       })
+    let delay: string | undefined
     for (let round = 1; ; round++) {
       await wait(2 * DAY)
       for (const machine of order) await visit(machine)
       for (const [{ name }, groups] of held) for (const group of groups) lastHeld.set(name + group, round)
       if (round < ROUNDS) continue
       const all = [...missing()]
-      if (all.length === 0) return round
+      if (all.length === 0) return delay ? assert.fail(`${delay}. Complete after ${round}.`) : round
       const late = all.filter((one) => allowed(one) <= round)
       const faults = late.map(({ to, kind, index, from }) => `${to.name} lacks ${kind} ${index ?? ''} of ${from.name}`)
-      assert(late.length === 0, `After ${round} rounds: ${faults.join('; ')}`)
+      if (late.length > 0) delay ??= `After ${round} rounds: ${faults.join('; ')}`
+      assert(late.length === 0 || round < MAX_ROUNDS, `Lost: ${faults.join('; ')}`)
     }
   }
 
