@@ -45,7 +45,9 @@ export default function DeliveryWarnings() {
               })}
             </p>
             <div className={css.actions}>
-              <Link href={`/${group.kind === 'circle' ? 'circles' : 'messages'}/${group.id}`}>{text('repair.held.check')}</Link>
+              <Link href={group.kind === 'circle' ? `/circles/${group.id}?tab=members` : `/messages/${group.id}`}>
+                {text('repair.held.check')}
+              </Link>
               <Button kind="quiet" onClick={() => resume.mutate({ group: group.id })}>
                 {text('repair.held.resume')}
               </Button>

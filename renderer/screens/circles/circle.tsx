@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import { useLocation } from 'wouter'
+import { useLocation, useSearch } from 'wouter'
 import type { CircleDetail } from '../../../node-core/contract/api/social/circles.ts'
 import { assignableRole, circles } from '../../../node-core/contract/api/social/circles.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
@@ -27,21 +27,26 @@ const MAX_FACES = 5
 export default function CircleScreen({ id: circle }: { id: string }) {
   const text = useText()
   const { data, error } = useRead(circles['circles.get'], { circle })
+  const opensMembers = new URLSearchParams(useSearch()).get('tab') === 'members'
   const isShown = data && !isVivimError(error, 'not-found')
   return (
     <ErrorSubject value="circle">
       <SocialPage back={<BackLink to="/circles" name={text('social.nav.circles')} />}>
-        {isShown ? <CirclePage circle={data} /> : <Pending error={error} />}
+        {isShown ? (
+          <CirclePage key={String(opensMembers)} circle={data} opensMembers={opensMembers} />
+        ) : (
+          <Pending error={error} />
+        )}
       </SocialPage>
     </ErrorSubject>
   )
 }
 
-function CirclePage({ circle }: { circle: CircleDetail }) {
+function CirclePage({ circle, opensMembers }: { circle: CircleDetail; opensMembers: boolean }) {
   const text = useText()
   const [, navigate] = useLocation()
   const { id, name, description, members, memberCount, invitedCount, openLinks, can } = circle
-  const [tab, setTab] = useState<'posts' | 'members' | 'settings'>(members.length > 1 ? 'posts' : 'members')
+  const [tab, setTab] = useState<'posts' | 'members' | 'settings'>(members.length > 1 && !opensMembers ? 'posts' : 'members')
   const ending = circle.role === 'owner' ? 'delete' : 'leave'
   return (
     <>
