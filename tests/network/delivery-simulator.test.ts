@@ -12,7 +12,7 @@ const REGRESSIONS = sampled([48, 1063, 1444, 2054, 9613], 2)
 /** A member who was restored from before joining a group whose owner has not written. */
 const CHAT_REGRESSIONS = [22]
 /** Members who still held a group after its restored owner had sent them the roster. */
-const VISIT_REGRESSIONS = [109]
+const VISIT_REGRESSIONS = [109, 1611]
 let prepared: Prepared
 let chats: Prepared
 let apart: Prepared

@@ -138,6 +138,8 @@ export function reconcilePosts(deps: SharingDeps, receiver: Receiver, takeBack: 
     // A stranger's share waits for approval when it is sent, and must not return once declined.
     if (!role && !(await people.isTrusted(account, author))) return
     const stored = await deps.posts.find(account, postIdOf(author, claim.key))
+    // A crash may have come between storing the post and fetching its files.
+    if (stored?.revision === claim.version && !(await receiver.isComplete(account, stored))) receiver.keepPackage(account, stored)
     if ((stored?.revision ?? -1) >= claim.version || (await people.isBlocked(account, author)))
       return noteProof(deps, account, author, account, proof)
     const audience = claim.scope === 'public' ? 'public' : 'direct'

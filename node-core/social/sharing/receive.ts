@@ -41,7 +41,7 @@ interface Carried {
   addition?: Uint8Array | undefined
 }
 
-export interface Receiver extends Pick<Downloads, 'isComplete'> {
+export interface Receiver extends Pick<Downloads, 'isComplete' | 'keepPackage'> {
   store(account: Did, post: StoredPost, proofs?: readonly PostProof[], content?: Carried): Promise<void>
   withdraw(account: Did, author: string, key: string, revision: number, proofs?: readonly PostProof[]): Promise<void>
 }
@@ -154,5 +154,5 @@ export function receivePosts(deps: SharingDeps, downloads: Downloads): Receiver 
   })
 
   delivery.on(postDelete, ({ account, from, body }) => withdraw(account, from, body.key, body.revision, body.proofs))
-  return { store, withdraw, isComplete: downloads.isComplete }
+  return { store, withdraw, isComplete: downloads.isComplete, keepPackage: downloads.keepPackage }
 }
