@@ -3,7 +3,7 @@
 import { resolve } from 'node:path'
 import { isFolder } from '../../../adapters/optional-file.ts'
 import type { backups } from '../../../contract/api/backups.ts'
-import { catalogue } from '../../../contract/errors.ts'
+import { catalogue, ignoreErrors } from '../../../contract/errors.ts'
 import type { Output } from '../../../contract/method.ts'
 import { command, type ExitCode } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
@@ -44,7 +44,8 @@ const backup = command({
         `Written: ${written.path} (${bytes(written.bytes)}${what}) in ${duration(written.seconds)}. Restoring it requires your recovery phrase.`,
       )
     }
-    if ((await node.call('status.get', {}, signal)).account.incomplete)
+    // The backup is written, so nothing may fail the command now, such as a store whose several accounts need `--account`.
+    if ((await node.call('status.get', {}, signal).catch(ignoreErrors()))?.account.incomplete)
       terminal.say('This backup leaves out the part of your library that is still on your other computer. Back up there too.')
     return 0
   },
