@@ -1,5 +1,5 @@
 /** From a fresh install to a friend's reply in three visits, in browsers and by mail alone. */
-import { readFile } from 'node:fs/promises'
+import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Page } from 'playwright-core'
@@ -13,6 +13,7 @@ import { fileFolder } from '../kit/cleanup.ts'
 import { mailMachine } from '../kit/mail/nodes.ts'
 import { mailRelay } from '../kit/mail/relay.ts'
 import { newInternet } from '../kit/network/internet.ts'
+import type { Machine } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
 
 const file = join(fileFolder(), 'shared.html')
@@ -25,6 +26,12 @@ async function importChats(page: Page): Promise<void> {
     .locator('main input[type=file]')
     .first()
     .setInputFiles({ name: 'session.jsonl', mimeType: 'text/plain', buffer: await readFile(path) })
+}
+
+async function importNewerChats(machine: Machine): Promise<void> {
+  const paths = ['one', 'two', 'three'].map((name) => join(machine.folder, `${name}.md`))
+  for (const path of paths) await writeFile(path, `## User\n\nWhat is in ${path}?\n\n## Assistant\n\nThis chat.\n`)
+  await machine.done(['import', ...paths])
 }
 
 it('invites someone new to an imported conversation by a file, and reads their reply on visit 3', {
@@ -43,20 +50,20 @@ it('invites someone new to an imported conversation by a file, and reads their r
       ipfsBootstrap: [`/ip4/${relay.ip}/tcp/4001/p2p/QmNnooDu7bfjPFoTZYxMNLWUQJyrVwtbZg5gBMjTezGAJN`],
       stunServers: [`${relay.ip}:3478`],
     })
-    return async (work: (page: Page) => Promise<void>): Promise<void> => {
+    return async (work: (page: Page, machine: Machine) => Promise<void>): Promise<void> => {
       await using node = await machine.serve()
       await using browser = await launchChromiumAt(machine.folder, host.place)
       const page = await (await browser.newContext()).newPage()
       page.setDefaultTimeout(60_000)
       await page.goto(node.link)
-      await work(page).catch(async (cause: unknown) => {
+      await work(page, machine).catch(async (cause: unknown) => {
         throw new Error(`${await page.locator('body').ariaSnapshot()}\n${node.output()}`, { cause })
       })
     }
   }
   const [ada, bo] = [await user(), await user()]
 
-  await ada(async (page) => {
+  await ada(async (page, machine) => {
     await page.getByLabel('Display name').fill('Ada')
     await press(page, 'Continue')
     await page.getByRole('heading', { name: 'Import your chats' }).waitFor()
@@ -65,6 +72,8 @@ it('invites someone new to an imported conversation by a file, and reads their r
     await press(page, 'Share')
     const dialog = page.getByRole('dialog')
     await dialog.getByRole('checkbox', { name: 'Someone new' }).check()
+    // The dialog stays open while an import brings newer conversations.
+    await importNewerChats(machine)
     await press(dialog, 'Connect over the internet')
     await dialog.getByText('Friends can reach you over the internet.').waitFor()
     await press(dialog, 'Create an invite')

@@ -12,21 +12,26 @@ interface Props {
   /** The audience to start with. */
   circle?: string
   kind?: ButtonProps['kind'] | 'icon'
+  onOpen?: () => void
 }
 
 /** Opens the share dialog for new content, or for an existing `share`. */
-export function ShareButton({ label, source, share, circle, kind = 'quiet' }: Props) {
+export function ShareButton({ label, source, share, circle, kind = 'quiet', onOpen }: Props) {
   const [open, setOpen] = useState(false)
+  function show(): void {
+    setOpen(true)
+    onOpen?.()
+  }
   const Icon = source.quote && !share ? Quote : source.items && !share ? Share2 : SquarePen
   const icon = <Icon size={kind === 'icon' && !source.quote ? 18 : 16} strokeWidth={1.75} aria-hidden />
   return (
     <>
       {kind === 'icon' ? (
-        <IconButton label={label} onClick={() => setOpen(true)}>
+        <IconButton label={label} onClick={show}>
           {icon}
         </IconButton>
       ) : (
-        <Button kind={kind} onClick={() => setOpen(true)}>
+        <Button kind={kind} onClick={show}>
           {icon}
           <span>{label}</span>
         </Button>

@@ -1,4 +1,4 @@
-import { useEffect } from 'react'
+import { useEffect, useState } from 'react'
 import { conversations } from '../../../node-core/contract/api/library/conversations.ts'
 import { useText } from '../../app/language/language.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
@@ -14,7 +14,10 @@ import css from './welcome.module.css'
 export function StartStep({ toImport }: { toImport: () => void }) {
   const text = useText()
   const [{ welcomed }, change] = usePreference()
-  const { data } = useRead(conversations['conversations.list'], { limit: 3 })
+  const { data: newest } = useRead(conversations['conversations.list'], { limit: 3 })
+  // A running import would push a conversation off the list, and its open dialog with it.
+  const [kept, keep] = useState<typeof newest>()
+  const data = kept ?? newest
   useEffect(() => {
     if (!welcomed) change({ welcomed: true })
   }, [welcomed, change])
@@ -34,7 +37,7 @@ export function StartStep({ toImport }: { toImport: () => void }) {
         {data?.items.map(({ id, title }) => (
           <div key={id} className={css.conversation}>
             <bdi>{title ?? text('library.untitled')}</bdi>
-            <ShareButton label={text('welcome.share.button')} source={{ items: [id] }} />
+            <ShareButton label={text('welcome.share.button')} source={{ items: [id] }} onOpen={() => keep(data)} />
           </div>
         ))}
         {data?.items.length === 0 && (
