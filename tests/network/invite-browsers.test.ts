@@ -29,9 +29,16 @@ async function importChats(page: Page): Promise<void> {
 }
 
 async function importNewerChats(machine: Machine): Promise<void> {
-  const paths = ['one', 'two', 'three'].map((name) => join(machine.folder, `${name}.md`))
-  for (const path of paths) await writeFile(path, `## User\n\nWhat is in ${path}?\n\n## Assistant\n\nThis chat.\n`)
-  await machine.done(['import', ...paths])
+  const [path, time] = [join(machine.folder, 'conversations.json'), new Date().toISOString()]
+  const chats = ['one', 'two', 'three'].map((name) => ({
+    uuid: name,
+    name,
+    created_at: time,
+    updated_at: time,
+    chat_messages: [{ uuid: `${name}-1`, sender: 'human', text: name, created_at: time }],
+  }))
+  await writeFile(path, JSON.stringify(chats))
+  await machine.done(['import', path])
 }
 
 it('invites someone new to an imported conversation by a file, and reads their reply on visit 3', {
