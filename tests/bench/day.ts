@@ -133,7 +133,7 @@ const rows = [...(runs[0]?.times.keys() ?? [])].map((action) => {
 })
 for (const { action, ms, idleMs, ratio } of rows) say(`${action}: ${ratio}× (${ms} ms against ${idleMs})`)
 const worst = Math.max(...rows.map(({ ratio }) => ratio))
-const stallMs = median(runs.map(({ facts }) => facts.stallMs))
+const stallMs = Math.max(...runs.map(({ facts }) => facts.stallMs))
 printFigures({
   name: 'day',
   size,
