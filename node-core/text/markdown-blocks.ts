@@ -10,7 +10,7 @@ interface Container {
   width: number
   /** Whether it has an item or quoted block already. */
   began: boolean
-  /** What follows the numbers. */
+  /** The punctuation after each number of an ordered list. */
   readonly delimiter: '.' | ')'
 }
 

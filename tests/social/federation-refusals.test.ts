@@ -115,7 +115,7 @@ describe('a server that refuses one type of activity', () => {
     expect(new Set(server.received.map(({ object }) => object.content))).toEqual(new Set(['<p>Harmless</p>']))
   })
 
-  it('leaves no reply awaiting approval if it refuses that reply for good', async () => {
+  it('does not show a permanently refused reply as awaiting approval', async () => {
     const { id } = await theirPost(reviewed)
     server.refusals.set('Create', 403)
     await node.call('feed.reply', { id, text: 'May I?' })
