@@ -44,7 +44,8 @@ const defences = {
   'A member who alters what it passes on': ['tests/social/catch-up-input: refuses an altered post'],
   'An outdated list that names a removed member': [
     'tests/social/restored-audience: does not send a new circle post to a removed member',
-    'tests/social/catch-up: when the first comes from a removed member',
+    'tests/social/catch-up-holds: when the first comes from a removed member',
+    'tests/social/catch-up-chats: to nobody whom only the backup lists',
   ],
   'A false or repeated summary': [
     'tests/social/catch-up-input: repeated summary by name',

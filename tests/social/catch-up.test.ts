@@ -3,64 +3,15 @@ import { randomBytes } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { expect, it } from 'vitest'
-import { inProcessClient } from '../../node-core/bin/client/in-process.ts'
-import { noisePicture } from '../kit/network/public-network.ts'
-import { nodeOf, prepareWorld } from '../kit/nodes/prepared-world.ts'
+import { nodeOf } from '../kit/nodes/prepared-world.ts'
 import { settled, socialNode } from '../kit/nodes/social-node.ts'
 import { circleOf, feedIds, replyTexts } from '../kit/social/feed.ts'
 import { deliveryAt, textsAt } from '../kit/social/simulated-chats.ts'
+import { clientOf, hasPicture, heldAt, picture, prepareVisits, receivers } from '../kit/social/visiting-friends.ts'
 import { DAY } from '../network/simulator/chance.ts'
-import type { Machine } from '../network/simulator/machine.ts'
 import { startTrio } from '../network/simulator/world.ts'
 
-/** Ada is friends with the others, who are in her circle. Bo and Cy are also in her group chat. */
-const { prepared, start: startCopy } = await prepareWorld(async ({ machines, circleOf, follow, settle }) => {
-  const [ada, bo, cy, di] = machines
-  for (const friend of [bo, cy, di]) await follow(friend, ada).then(() => follow(ada, friend))
-  const circle = await circleOf(ada, 'Friends', [bo, cy, di])
-  const { id: group } = await ada.call('chats.create', { name: 'Trip', members: [bo.did, cy.did] })
-  const { id: direct } = await ada.call('chats.open', { who: bo.did })
-  await settle()
-  return { circle, group, direct, phrases: await Promise.all(machines.map(({ call }) => call('account.phrase', {}))) }
-})
-const { circle, group, direct } = prepared
-const clientOf = (machine: Machine) => inProcessClient(nodeOf(machine), machine.did)
-const heldAt = async ({ call }: Machine) => (await call('reconcile.status', {})).held
-const post = async ({ call }: Machine, more = {}) =>
-  (await call('shares.create', { comment: 'Hello', policy: { circles: [circle] }, ...more })).id
-const receivers = async ({ call }: Machine, share: string) =>
-  (await call('shares.get', { share })).delivery?.received.map(({ id }) => id)
-const picture = noisePicture(300)
-const postPicture = async (author: Machine, more = {}) =>
-  post(author, { ...more, pictures: [await clientOf(author).upload('shares.add-picture', {}, Readable.from([picture]))] })
-const hasPicture = async (reader: Machine, id: string) =>
-  picture.equals(await buffer((await clientOf(reader).download('posts.file', { post: id, index: 0 })).bytes))
-
-async function start() {
-  const world = await startCopy(4, 'off')
-  const { machines, visit } = world
-  const [ada, bo, cy, di] = machines
-  return {
-    ...world,
-    ada,
-    bo,
-    cy,
-    di,
-    async visits(...visitors: Machine[]): Promise<void> {
-      for (const machine of visitors) await visit(machine)
-    },
-    /** Makes a backup, and returns the function that restores it. */
-    async backUp(machine: Machine) {
-      const image = machine.image()
-      await world.wait(1000)
-      return () => machine.restore(image, prepared.phrases[machines.indexOf(machine)]?.phrase ?? '')
-    },
-    async [Symbol.asyncDispose](): Promise<void> {
-      await world[Symbol.asyncDispose]()
-      expect(machines.flatMap(({ errors }) => errors)).toEqual([])
-    },
-  }
-}
+const { circle, group, direct, post, postPicture, start, startOnline } = await prepareVisits()
 
 it('gives a restored member the revocation, post, own reply and group message that were confirmed after the backup', async () => {
   await using world = await start()
@@ -86,26 +37,6 @@ it('gives a restored member the revocation, post, own reply and group message th
   })
 })
 
-it('ends a restored owner’s holds once members have answered on separate visits, and keeps a later removal and post', async () => {
-  await using world = await start()
-  const { ada, bo, cy, di, visit, visits } = world
-  const restore = await world.backUp(ada)
-  const lost = await visit(ada, () => ada.call('circles.remove', { circle, who: di.did }).then(() => postPicture(ada)))
-  di.mailbox.length = 0
-  await visits(bo, cy)
-  await restore()
-  const waiting = await visit(ada, () => post(ada))
-  await visit(di)
-  expect(await visit(ada, () => heldAt(ada))).toMatchObject([{ reason: 'restored' }, { reason: 'restored' }])
-  await visits(bo, ada, cy)
-  await visit(ada, async () => {
-    expect(await heldAt(ada)).toEqual([])
-    expect(await hasPicture(ada, lost)).toBe(true)
-  })
-  expect(await visit(bo, () => feedIds(bo))).toEqual([waiting, lost])
-  expect(await visit(di, () => feedIds(di))).toEqual([])
-})
-
 it('gets a post and a revocation from a fellow member after 25 days, while the author stays away', async () => {
   await using world = await start()
   const { ada, bo, cy, visit, visits } = world
@@ -120,82 +51,6 @@ it('gets a post and a revocation from a fellow member after 25 days, while the a
     expect(await feedIds(bo)).toEqual([later, byCy])
     expect(await hasPicture(bo, later)).toBe(true)
   })
-})
-
-it('holds a post after the mail about a removal has expired, and then sends it to the remaining members only', async () => {
-  await using world = await start()
-  const { ada, bo, cy, di, visit } = world
-  await visit(ada, () => ada.call('circles.remove', { circle, who: di.did }))
-  await world.wait(6 * DAY)
-  await visit(cy)
-  await world.wait(19 * DAY)
-  const waiting = await visit(bo, () => post(bo))
-  // Di has been away too, so her answer is not enough.
-  await visit(di)
-  expect(await visit(bo, () => heldAt(bo))).toMatchObject([{ id: circle, reason: 'away' }, { id: group }])
-  await visit(cy)
-  expect(await visit(bo, () => heldAt(bo))).toEqual([])
-  expect(await visit(cy, () => feedIds(cy))).toEqual([waiting])
-  expect(await visit(di, () => feedIds(di))).toEqual([])
-})
-
-it('keeps holding a post while only members who also missed a removal have answered', async () => {
-  await using world = await start()
-  const { ada, bo, cy, di, visit, visits } = world
-  await visit(ada, () => ada.call('circles.remove', { circle, who: di.did }))
-  await world.wait(25 * DAY)
-  const waiting = await visit(bo, () => post(bo))
-  await visits(cy, di, bo)
-  expect(await visit(di, () => feedIds(di))).toEqual([])
-  await visits(ada, bo)
-  expect(await visit(cy, () => feedIds(cy))).toEqual([waiting])
-})
-
-it('waits for a second answer when the first comes from a removed member who does not know it', async () => {
-  await using world = await start()
-  const { ada, bo, cy, di, visit, visits } = world
-  await visit(ada, () => ada.call('circles.remove', { circle, who: di.did }))
-  di.mailbox.length = 0
-  await world.wait(6 * DAY)
-  await visits(cy, di)
-  await world.wait(15 * DAY)
-  const waiting = await visit(bo, () => post(bo))
-  await visits(di, bo, cy)
-  await world.wait(3 * DAY)
-  await visit(bo)
-  expect([await visit(cy, () => feedIds(cy)), await visit(di, () => feedIds(di))]).toEqual([[waiting], []])
-})
-
-it('ends a hold two days after a single member’s answer if nobody contradicts it', async () => {
-  await using world = await start()
-  const { bo, cy, visit, visits } = world
-  await world.wait(6 * DAY)
-  await visit(cy)
-  await world.wait(15 * DAY)
-  await visits(bo, cy, bo)
-  await world.wait(2 * DAY)
-  expect(await visit(bo, () => heldAt(bo))).toEqual([])
-})
-
-it.each(['the owner', 'a member'])('holds a group message after an absence, until %s tells of a removal', async (witness) => {
-  await using world = await start()
-  const { ada, bo, cy, di, visit, visits } = world
-  await visit(ada, () => ada.call('chats.add', { chat: group, who: di.did }))
-  await visits(di, ada, bo, cy)
-  await visit(ada, () => ada.call('chats.remove', { chat: group, who: cy.did }))
-  await world.wait(6 * DAY)
-  await visit(di)
-  await world.wait(15 * DAY)
-  await visit(bo, () => bo.call('chats.send', { chat: group, text: 'Back again' }))
-  expect(await visit(cy, () => textsAt(cy, group))).toEqual([])
-  await visit(witness === 'the owner' ? ada : di)
-  await visit(bo, async () => {
-    expect((await heldAt(bo)).map(({ id }) => id)).not.toContain(group)
-    expect((await bo.call('chats.get', { chat: group })).members.map(({ id }) => id)).not.toContain(cy.did)
-  })
-  // Only the owner can make the keys that leave Cy out.
-  if (witness === 'a member') await visits(ada, bo)
-  expect(await visit(di, () => textsAt(di, group))).toEqual(['Back again'])
 })
 
 it.each(['owner', 'member'])('passes member lists, but no posts, across the %s’s block', async (blocker) => {
@@ -283,31 +138,6 @@ it('mails a post’s files only once to an invited friend who takes weeks to acc
   expect(network.mailedBytes - before).toBeLessThan(picture.length)
   await visit(bo, () => bo.call('circles.accept', { circle }))
   expect(await visit(bo, () => hasPicture(bo, id))).toBe(true)
-})
-
-it('keeps a restored owner’s hold through a long absence, and takes back a post from a friend who answers after two months', async () => {
-  await using world = await start()
-  const { ada, bo, visit } = world
-  const restore = await world.backUp(ada)
-  const lost = await visit(ada, () => post(ada))
-  await visit(bo)
-  await restore()
-  await visit(ada)
-  await world.wait(31 * DAY)
-  expect(await visit(ada, () => heldAt(ada))).toHaveLength(2)
-  await world.wait(31 * DAY)
-  expect(await visit(ada, () => heldAt(ada))).toEqual([])
-  await visit(bo)
-  expect(await visit(ada, () => feedIds(ada))).toEqual([lost])
-})
-
-it('sends a held post when the user chooses to, and does not hold an owner whose list nobody else can change', async () => {
-  await using world = await start()
-  const { ada, bo, visit } = world
-  await world.wait(21 * DAY)
-  const id = await visit(bo, () => post(bo))
-  await visit(bo, () => bo.call('reconcile.resume', { group: circle }))
-  expect(await visit(ada, async () => [await feedIds(ada), await heldAt(ada)])).toEqual([[id], []])
 })
 
 it('shows a message and a post as delivered only once their expired files have been sent again', async () => {
@@ -417,7 +247,7 @@ it('gives a restored member the earlier posts that came with the invitation, and
 })
 
 it('shows an invited friend no post that only its author may supply until they accept', async () => {
-  await using world = await startCopy()
+  await using world = await startOnline()
   const [ada, bo, cy] = world.machines
   const { id: circle } = await ada.call('circles.create', { name: 'Choir' })
   const earlier = await world.publish(ada, 'Earlier', { circles: [circle] })
@@ -474,4 +304,19 @@ it('offers a post that came back to its restored author to a member who had alre
   await restore()
   await visits(ada, cy, di, ada, cy, di, bo, ada, cy, ada)
   expect(await visit(cy, () => feedIds(cy))).toEqual([id])
+})
+
+it('takes a circle that was deleted after the backup, and its posts, from a restored member', async () => {
+  await using world = await start()
+  const { ada, bo, visit, visits } = world
+  await visit(ada, () => post(ada))
+  await visit(bo)
+  const restore = await world.backUp(bo)
+  await visit(ada, () => ada.call('circles.delete', { circle }))
+  const shown = async () => [(await bo.call('circles.list', {})).items, await feedIds(bo), await heldAt(bo)]
+  expect(await visit(bo, shown)).toEqual([[], [], []])
+  await visit(ada)
+  await restore()
+  await visits(bo, ada)
+  expect(await visit(bo, shown)).toEqual([[], [], []])
 })

@@ -9,11 +9,11 @@ import { entryLimit } from '../../util/lru-limit.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { givenName, givenNames, rememberNames } from '../people/index.ts'
 import { type Answered, type Asked, MAX_SUBJECTS } from '../reconcile/index.ts'
-import { type SignedEpoch, signedEpoch, statement } from './messages.ts'
+import { circleRemoved, type SignedEpoch, signedEpoch, statement } from './messages.ts'
 import type { Owner } from './owner.ts'
 import { CARDS_PER_ANSWER, createPassingOn, newestMembers, type PassingOnDeps } from './passing-on.ts'
 import { activeMembers, can, findMember, type StoredCircle } from './rules.ts'
-import { circleScope, circles, epochKeys, epochName, hasCurrentKey, joinedCircles } from './store.ts'
+import { circleScope, circles, deletedCircles, epochKeys, epochName, hasCurrentKey, joinedCircles } from './store.ts'
 import type { Circles } from './types.ts'
 import { waitingIn } from './waiting.ts'
 
@@ -123,10 +123,18 @@ export function catchUpCircles(context: ContextWith<'clock' | 'records'>, deps: 
     yield { ...(await versionOf(account, peer, circle)), names, cards: await lists.cardsOf(account, circle, peer, after) }
   }
 
+  async function repeatDeletion({ account, peer }: Asked, id: string): Promise<void> {
+    const { nonce, versions } = (await records(account).get(deletedCircles, id)) ?? {}
+    const version = versions?.[peer]
+    if (nonce && version && mayUpdate(account, id + peer))
+      await records(account).update((batch) => delivery.send(batch, account, circleRemoved, { nonce, version }, [peer]))
+  }
+
   async function refuse(asked: Asked, { circle: id, doubt }: HeldCircle): Promise<Part> {
     const { account, peer } = asked
     const circle = await find(account, id)
     if (circle && findMember(circle, peer)?.state === 'removed') await updateAsOwner(asked, circle)
+    if (!circle) await repeatDeletion(asked, id)
     // If both nodes were restored, this one may have joined again since its backup.
     if (!circle && !(doubt === 'restored' && reconcile.isHeld(account, id))) await lists.leaveAgain(account, peer, id)
     return { circle: id, refused: 'not-a-member' }

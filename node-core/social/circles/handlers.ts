@@ -19,6 +19,7 @@ import {
   type CirclesDeps,
   circleIdOf,
   circleScope,
+  deletedCircles,
   forgetCircle,
   formerCircles,
   grantName,
@@ -225,6 +226,8 @@ export function circleHandlers(
         const { nonce, members } = await ownedCircle(batch, account, circle)
         const to = members.filter(({ id, state }) => id !== account && state !== 'removed').map(({ id }) => id)
         if (to.length > 0) delivery.send(batch, account, circleRemoved, { nonce, version: Number.MAX_SAFE_INTEGER }, to)
+        const versions = members.map(({ id, version }) => [id, to.includes(id) ? Number.MAX_SAFE_INTEGER : version])
+        batch.put(deletedCircles, circle, { nonce, versions: Object.fromEntries(versions) })
         await forgetCircle(batch, circle)
       })
       reconcile.forgetScope(account, circleScope(circle))

@@ -74,6 +74,12 @@ export const grantPosts = (batch: RecordBatch, { id, epoch }: StoredCircle, who:
 /** By circle id: the owner of a circle that the account declined, left or was removed from. */
 export const formerCircles = defineCollection({ name: 'circles.former', schema: did })
 
+/** By the id of a circle that the account deleted: the removal that each person was sent, for those who lose it in a restore. */
+export const deletedCircles = defineCollection({
+  name: 'circles.deleted',
+  schema: z.object({ nonce: invitationBody.shape.nonce, versions: z.record(z.string(), count) }),
+})
+
 export const circleIdOf = (owner: string, nonce: string): string => scopedId('circle', owner, nonce)
 export const rosterHash = (members: readonly Member[]): string =>
   scopedId('circle-roster', ...activeMembers(members).map(({ id, role }) => `${id} ${role}`))

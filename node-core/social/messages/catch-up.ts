@@ -13,7 +13,7 @@ import { miss, NO_TIME, positionOf } from './missed.ts'
 import { highestIn, lacking, numbers } from './numbers.ts'
 import type { Advance } from './outgoing.ts'
 import type { Repair } from './repair.ts'
-import { adoptRoster, askForInvitation, isHeld, restoreRoster } from './restored.ts'
+import { adoptRoster, askForInvitation, isHeld, restoreRoster, takeRemoval } from './restored.ts'
 import { directChat } from './roster.ts'
 import type { Turn, WithChatLock } from './turn.ts'
 import { compare, directId, position, roster } from './wire.ts'
@@ -25,8 +25,15 @@ const SAME_START_MS = 10 * 60_000
 const heldChat = z.object({ id: chatId, at: position.optional(), have: numbers.optional() })
 /** With `wantsLost`, the recipient invites the sender to the chats that are not listed. */
 const heldChats = z.object({ chats: z.array(heldChat).max(MAX_SUBJECTS), wantsLost: z.boolean() })
-/** Which roster a node has. The owner's signature comes with a revision that the asker lacks. */
-const returnedRoster = z.object({ id: chatId, revision: time, signed: roster.shape.signed, isSure: z.boolean().optional() })
+/** Which roster a node has, or 0 if none names the asker. The owner's signature comes with a revision that the asker lacks. */
+const returnedRoster = z.object({
+  id: chatId,
+  revision: time,
+  signed: roster.shape.signed,
+  isSure: z.boolean().optional(),
+  /** From the owner: the asker's membership ended after this revision, which is the one that they named. */
+  removedAfter: time.optional(),
+})
 
 interface CatchUpDeps {
   history: History
@@ -55,6 +62,10 @@ export function catchUpChats(deps: MessagesDeps, { history, keys, repair, withCh
   const wantsLost = async (account: Did, peer: Did): Promise<boolean> =>
     reconcile.restoredFrom(account) !== undefined && (await people.isTrusted(account, peer))
 
+  const doubtsRoster = (account: Did, peer: Did, chat: StoredChat): boolean =>
+    reconcile.isHeldAfterAbsence(account, chat.id) ||
+    (chat.owner === peer && isLive(chat) && reconcile.lostSince(account) !== undefined)
+
   async function totalFrom(account: Did, chat: string, sender: Did): Promise<number> {
     const seen = await history.numbersFrom(account, chat, sender)
     return seen.reduce((sum, [series]) => sum + highestIn(seen, series), 0)
@@ -73,15 +84,21 @@ export function catchUpChats(deps: MessagesDeps, { history, keys, repair, withCh
     }
   }
 
-  async function resendMissing({ account, peer, time }: Asked, { id, at, have }: z.output<typeof heldChat>): Promise<void> {
+  async function resendMissing(asked: Asked, { id, at, have }: z.output<typeof heldChat>): Promise<void> {
+    const { account, peer, time } = asked
     const own = await history.numbersFrom(account, id, account)
     if (!at || !have || own.every(([series]) => lacking(have, series, highestIn(own, series)).next().done)) return
     await withChatLock(account, id, async (turn) => {
-      // Without keys of this era, they could not read the copies, and ask once they have rejoined.
-      const isWelcomed = (turn.session.joined[peer] ?? 0) > time - SAME_START_MS
-      if (isLive(turn.chat) && at.era < Math.max(1, positionOf(turn).era) && !isWelcomed) return
-      if (compare(at, positionOf(turn)) > 0 && turn.chat.owner !== account) miss(turn, peer, clock.now(), { at, ids: [] })
-      await repair.resend(turn, peer, { chat: id, after: NO_TIME, at, have }, time)
+      const { chat, session } = turn
+      const here = positionOf(turn)
+      // Someone who is online rejoins at once and then asks, which keeps the copies within MLS.
+      const isWelcomed = (session.joined[peer] ?? 0) > time - SAME_START_MS
+      if (asked.isLive && isLive(chat) && at.era < Math.max(1, here.era) && !isWelcomed) return
+      if (!asked.isLive && compare(at, here) !== 0) session.withOtherKeys = [...new Set(session.withOtherKeys).add(peer)]
+      if (compare(at, here) > 0 && chat.owner !== account) miss(turn, peer, clock.now(), { at, ids: [] })
+      // What was mailed after their summary is of no use to someone who has lost its keys.
+      const before = asked.isRestored && at.era !== here.era ? Infinity : time
+      await repair.resend(turn, peer, { chat: id, after: NO_TIME, at, have }, before)
     })
     // The new copies must replace the old ones before the outbox mails those again.
     await withChatLock(account, id, advance)
@@ -92,6 +109,9 @@ export function catchUpChats(deps: MessagesDeps, { history, keys, repair, withCh
     const find = () => records(account).get(chatRecords, id)
     const chat = await find()
     const isMember = chat && chat.owner !== account
+    if (isMember && given.removedAfter !== undefined)
+      return await takeRemoval(withChatLock, account, id, peer, given.removedAfter)
+    if (isMember && revision === 0) return
     if (!(isMember ? reconcile.isHeldAfterAbsence(account, id) : reconcile.isHeld(account, id))) return
     if (signed && revision > (chat?.revision ?? 0))
       await (isMember ? adoptRoster : restoreRoster)(deps, withChatLock, account, id, signed)
@@ -103,7 +123,7 @@ export function catchUpChats(deps: MessagesDeps, { history, keys, repair, withCh
   reconcile.addTopic({
     name: 'chats',
     passesBlock: true,
-    /** The revisions of the sender's own groups, and of those that it holds after an absence. */
+    /** The revisions of the sender's own groups, and of those whose roster it doubts. */
     holdings: z.array(z.tuple([chatId, time])).max(MAX_SUBJECTS),
     part: returnedRoster,
     nothing: [],
@@ -111,7 +131,7 @@ export function catchUpChats(deps: MessagesDeps, { history, keys, repair, withCh
       new Map((await groupsOwnedBy(account, peer, account, peer)).map(({ id, revision }) => [id, String(revision)])),
     holds: async ({ account, peer }) =>
       (await chatsWith(account, peer))
-        .filter((chat) => isGroup(chat) && (chat.owner === account || reconcile.isHeldAfterAbsence(account, chat.id)))
+        .filter((chat) => isGroup(chat) && (chat.owner === account || doubtsRoster(account, peer, chat)))
         .map(({ id, revision }): [string, number] => [id, revision]),
     /** A former member still tells the owner, for whom it may be the only witness. */
     async *supply({ account, peer, isRestored }, theirs) {
@@ -121,6 +141,14 @@ export function catchUpChats(deps: MessagesDeps, { history, keys, repair, withCh
         if (owner === peer ? !isRestored : !known.has(id) || !isLive(chat) || isHeld(deps, account, chat)) continue
         const isSure = isLive(chat) && !reconcile.isHeld(account, id) && !reconcile.isHeldAfterAbsence(account, id)
         yield { id, revision, isSure, signed: revision > (known.get(id) ?? 0) ? signed : undefined }
+      }
+      for (const [id, revision] of known) {
+        const chat = await records(account).get(chatRecords, id)
+        if (chat && memberOf(chat, peer)) continue
+        const isOwnGroup = chat?.owner === account && isGroup(chat) && !isHeld(deps, account, chat)
+        if (isOwnGroup && chat.revision > revision) yield { id, revision: 0, removedAfter: revision }
+        // A restored owner must not wait for a member whose invitation never arrived.
+        else if (isRestored) yield { id, revision: 0 }
       }
     },
     take: ({ account, peer, time }, given) => takeRoster(account, peer, given, time),

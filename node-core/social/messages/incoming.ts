@@ -279,6 +279,9 @@ export function receiveMessages(
       const isOwnGroup = isGroup(chat) && chat.owner === account
       // A restored owner may have added the sender after its backup.
       if (isOwnGroup && !memberOf(chat, from) && isHeld(deps, account, chat)) throw new Parked(chat.id)
+      // The sender's addition may come with the keys that this node lacks.
+      const isBehind = !isOwnGroup && isLive(chat) && wire.compare(body.at, positionOf(turn)) > 0
+      if (isBehind && isGroup(chat) && !memberOf(chat, from)) throw new Parked(chat.id, false)
       // Only the owner's roster counts, and a former owner's message still carries theirs.
       if (isOwnGroup || !memberOf(chat, from) || (isGroup(chat) && !body.roster)) return await content.takeFirst(turn, message)
       if (isGroup(chat)) requireOwner(turn, from, body.roster)

@@ -1,7 +1,6 @@
 /** Encrypts the account's messages for the members who have keys, and keeps the rest until they do. */
 
 import type { Did } from '../../contract/ids.ts'
-import { supports } from '../../network/delivery/index.ts'
 import { toContent } from './changes.ts'
 import {
   chatRecords,
@@ -22,14 +21,15 @@ import { piecesOf } from './files.ts'
 import type { Keys } from './keys.ts'
 import { positionOf } from './missed.ts'
 import type { Prekeys } from './prekeys.ts'
+import { canRead, needsPrekey } from './recipient-keys.ts'
 import type { Repair, Schedule } from './repair.ts'
 import { isHeld, mayBeRemoved } from './restored.ts'
 import { loadMls, type Turn } from './turn.ts'
-import { compare, dataMessage, firstMessage, placeOf } from './wire.ts'
+import { dataMessage, firstMessage, placeOf } from './wire.ts'
 
 const MESSAGES_PER_TURN = 50
 
-/** Those who can be sent messages now. A member without a leaf has a prekey. */
+/** Those who can be sent messages now. A member who lacks this node's MLS keys has a prekey. */
 type Ready = ReadonlyMap<Did, Uint8Array | undefined>
 
 /** Does all of a chat's pending work, and sends `fresh` if given. */
@@ -53,32 +53,6 @@ export function createAdvance(deps: MessagesDeps, { keys, prekeys, repair, sched
       return chat !== undefined && !memberOf(chat, to)
     },
   })
-
-  function canRead(turn: Turn, who: Did): boolean {
-    const { group, asked, waits } = turn.session
-    if (!group?.members.includes(who) || (asked && asked.era > group.era)) return false
-    // Nothing is encrypted to an epoch that a removed member can still read.
-    if (!group.members.every((member) => memberOf(turn.chat, member))) return false
-    return !waits[who] || compare(waits[who], positionOf(turn)) <= 0
-  }
-
-  /**
-   * Whether `who` has yet to share keys with this account. In a group, only the owner knows that the roster is current, so a
-   * member writes to the owner alone. Release 0.2.0 refuses that.
-   */
-  async function isNewcomer({ account, chat, holder, session }: Turn, who: Did): Promise<boolean> {
-    if (session.waits[who] || session.group?.members.includes(who)) return false
-    if (chat.owner === account) return true
-    if (holder?.era) return false
-    return !isGroup(chat) || (who === chat.owner && supports(await delivery.contact(account, who), 'early-join'))
-  }
-
-  /** Whether to write to a prekey until the keys that follow a switch of computers are ready. Each switch would restart that wait. */
-  async function bridgesSwitch(turn: Turn, who: Did): Promise<boolean> {
-    const { account, chat, session } = turn
-    if (!session.isSwitching || canRead(turn, who)) return false
-    return !isGroup(chat) || chat.owner === account || supports(await delivery.contact(account, who), 'member-first')
-  }
 
   /** Cancels the earlier copies for `to`, so that each member's state is that of their latest copy. */
   async function replaceCopies(turn: Turn, message: StoredMessage, to: readonly Did[]): Promise<void> {
@@ -160,7 +134,12 @@ export function createAdvance(deps: MessagesDeps, { keys, prekeys, repair, sched
       await repair.requestMissed(turn)
       for (const who of recipients) {
         if (mayBeRemoved(deps, account, chat, who)) continue
-        const lacksKeys = (await isNewcomer(turn, who)) || (await bridgesSwitch(turn, who))
+        const { session } = turn
+        if (session.withOtherKeys?.includes(who) && !(await hasUnsent(who))) {
+          session.withOtherKeys = session.withOtherKeys.filter((one) => one !== who)
+          turn.changed = true
+        }
+        const lacksKeys = await needsPrekey(turn, who, () => delivery.contact(account, who))
         const prekey = lacksKeys && (fresh || (await hasUnsent(who))) ? await prekeys.of(account, who) : undefined
         if (prekey || canRead(turn, who)) ready.set(who, prekey)
       }

@@ -43,6 +43,14 @@ export async function adoptRoster(
   })
 }
 
+/** Ends a membership on the owner's word. A later roster may have added the account again, so the revision must match. */
+export const takeRemoval = (withChatLock: WithChatLock, account: Did, id: string, from: Did, revision: number): Promise<void> =>
+  withChatLock(account, id, async (turn) => {
+    const { chat } = turn
+    if (isGroup(chat) && isLive(chat) && chat.owner === from && chat.revision === revision)
+      await applyRoster(turn, { ...chat, members: chat.members.filter((member) => member.id !== account) })
+  })
+
 /** Asks about a group that is newer than the backup. Only its owner answers. */
 export async function askForInvitation({ context, delivery }: MessagesDeps, account: Did, chat: string, who: Did): Promise<void> {
   const body = { chat, after: 0, at: { era: 0, epoch: 0 } }

@@ -45,6 +45,8 @@ export interface Session {
   overtaken?: Did[]
   /** Members who can decrypt only from this position on. */
   waits: Record<Did, Position>
+  /** Members who asked by mail while their keys differed from these. What they lack goes to their prekeys. */
+  withOtherKeys?: Did[] | undefined
   /** The keys are new because this account or the owner has switched computers. A welcome clears it. */
   isSwitching?: boolean
   /** Newest first: see `former-keys.ts`. */

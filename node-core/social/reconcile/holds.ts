@@ -54,8 +54,8 @@ interface Held {
 }
 interface HoldsDeps {
   delivery: Pick<Delivery, 'contact' | 'repair'>
-  /** Called when a long absence is noticed, so that `begin` follows. */
-  wasAway(account: Did): void
+  /** Has `begin` called soon, and `release` once the mailbox is read. */
+  review(account: Did): void
   changed(account: Did): void
 }
 export type Holds = ReturnType<typeof createHolds>
@@ -63,7 +63,7 @@ export type Holds = ReturnType<typeof createHolds>
 const judge = (account: Did, { group, reason, answers }: Held) =>
   judgeList(group, answers.by, reason === 'restored' && group.owner === account)
 
-export function createHolds(context: ContextWith<'clock' | 'sharedRows' | 'storage'>, { delivery, wasAway, changed }: HoldsDeps) {
+export function createHolds(context: ContextWith<'clock' | 'sharedRows' | 'storage'>, { delivery, review, changed }: HoldsDeps) {
   const { reader, writer, clock } = context
   const states = new Map<Did, State>()
   const sources: GroupSource[] = []
@@ -166,8 +166,9 @@ export function createHolds(context: ContextWith<'clock' | 'sharedRows' | 'stora
     await returns.put(account, 'latest', returned)
   }
   /** Ends the hold on the groups that enough members have confirmed, and on those that are `chosen`. */
-  async function release(account: Did, chosen: (one: Held) => boolean = () => false): Promise<void> {
+  async function release(account: Did, chosen: (one: Held) => boolean = () => false, only?: string): Promise<void> {
     for (const one of await held(account)) {
+      if (only !== undefined && one.group.id !== only) continue
       if (!chosen(one) && judge(account, one) !== 'confirmed') continue
       await exempt(account, one.group.id)
       await resume(account, one.group)
@@ -177,16 +178,19 @@ export function createHolds(context: ContextWith<'clock' | 'sharedRows' | 'stora
 
   const confirmMembers: Reconcile['confirmMembers'] = async (account, id, who, { time = Infinity, answer } = {}) => {
     if (!needsRecovery(account, id) && !states.get(account)?.returned?.held.includes(id)) return
-    await exclusive(account + id, async () => {
+    const answered = await exclusive(account + id, async () => {
       const one = (await held(account)).find(({ group }) => group.id === id && group.others.includes(who))
-      if (!one || time < Math.min(one.answers.since, clock.now())) return
+      if (!one || time < Math.min(one.answers.since, clock.now())) return undefined
       const { answers } = one
       answers.by[who] = answer ?? ((await canCatchUp(account, who)) ? 'unsure' : 'sure')
       answers.likely = judge(account, one) === 'likely' ? (answers.likely ?? clock.now()) : undefined
       await storedAnswers.put(account, id, answers)
       changed(account)
+      return one
     })
-    await release(account)
+    // The rest of the mailbox may replace the chat's keys, and the members could then not read what was held.
+    if (answered?.group.kind === 'chat' && answered.reason === 'away') review(account)
+    else await release(account, undefined, id)
   }
 
   return {
@@ -211,7 +215,7 @@ export function createHolds(context: ContextWith<'clock' | 'sharedRows' | 'stora
     absence,
     isHeldAfterAbsence(account: Did, group: string): boolean {
       if (!hasJustReturned(account)) return states.get(account)?.returned?.held.includes(group) ?? false
-      wasAway(account)
+      review(account)
       return true
     },
     addGroups: (source: GroupSource): void => void sources.push(source),

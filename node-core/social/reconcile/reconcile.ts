@@ -72,7 +72,7 @@ export function createReconcile(
   const review = (account: Did): void => triggers.review(account)
   const ledger = createLedger(context, tasks)
   const problems = createProblems(clock)
-  const holds = createHolds(context, { delivery, wasAway: review, changed: deps.refresh })
+  const holds = createHolds(context, { delivery, review, changed: deps.refresh })
   const items = createItems({ delivery, ledger, kinds, ask: (...question): Promise<void> => asking.ask(...question) })
   const files = createFileTopic(delivery, fileSources)
   async function topicsFor(account: Did, peer: Did): Promise<Topic[]> {

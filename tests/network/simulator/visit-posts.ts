@@ -141,6 +141,8 @@ export function createPostModel(machines: readonly Machine[], circle: string, { 
     for (const to of members)
       if (namesOf(viewOf(to).members).join() !== namesOf(members).join())
         yield { kind: 'member list', group: circle, from: owner, to, isRelayed: isGuestInvited }
+    if (removed && !members.includes(removed) && viewOf(removed).members.includes(removed))
+      yield { kind: 'removal', group: circle, from: owner, to: removed }
     for (const [index, { id, author, to: friend, entitled, dropped, hasPicture, replies, wasLost, readers }] of posts.entries()) {
       const reached = friend ? [friend] : members.includes(author) ? members : []
       const isLive = viewOf(author).active.includes(id) && dropped.size === 0

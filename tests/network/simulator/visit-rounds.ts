@@ -8,7 +8,7 @@ export const ROUNDS = 2
 
 /** Something that `to` is entitled to, and lacks. */
 export interface Missing {
-  kind: 'member list' | 'end of a hold' | 'post' | 'picture' | 'revocation' | 'reply' | 'message'
+  kind: 'member list' | 'removal' | 'end of a hold' | 'post' | 'picture' | 'revocation' | 'reply' | 'message'
   /** Which post or message. */
   index?: number
   /** Its circle or chat. */
@@ -27,21 +27,17 @@ export interface Circumstances {
   /** The last round after which `from` still held the group, or 0. */
   heldUntil: number
   isOwnerRestored: boolean
-  /** Someone in the chat was restored, or its members changed. */
-  needsKeys: boolean
 }
 
 export function roundsAllowed(
   { kind, from, to, isRelayed = false, needsFile = false, isReturned = false }: Missing,
-  { order, heldUntil, isOwnerRestored, needsKeys }: Circumstances,
+  { order, heldUntil, isOwnerRestored }: Circumstances,
 ): number {
   // A restored owner can confirm the member list only after the round trip that ends its own hold.
   if (kind === 'end of a hold') return ROUNDS + Number(isOwnerRestored && to !== from)
   // A loss that only the sender notices takes four visits, because files are not mailed again unasked: ask, answer, send, read.
   const askingFirst = Number(needsFile && order.indexOf(to) < order.indexOf(from))
-  // New keys take an invitation, a key package and a welcome, before a message can be asked for again.
-  const rejoining = kind === 'message' && needsKeys ? 2 : 0
   // The author then asks those who had answered without it.
   const askingAgain = isReturned ? 2 : 0
-  return ROUNDS + Math.max(heldUntil, askingFirst) + Number(isRelayed) + rejoining + askingAgain
+  return ROUNDS + Math.max(heldUntil, askingFirst) + Number(isRelayed) + askingAgain
 }

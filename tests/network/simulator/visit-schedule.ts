@@ -7,6 +7,7 @@ import assert from 'node:assert/strict'
 import { allowRefusal, chanceOf, DAY, HOUR, namesOf } from './chance.ts'
 import { createChatModel } from './chat-model.ts'
 import type { Image, Machine } from './machine.ts'
+import { trace, watchTraffic } from './trace.ts'
 import { createPostModel } from './visit-posts.ts'
 import { type Missing, ROUNDS, roundsAllowed } from './visit-rounds.ts'
 import { type Prepared, startWorld } from './world.ts'
@@ -41,9 +42,10 @@ export async function runVisitSchedule(
   const posts = createPostModel(machines, circle, chance)
   const chats = createChatModel(machines, chat)
   const held = new Map<Machine, string[]>()
+  /** The group's members, as each node showed them last. */
+  const rosters = new Map<Machine, string[]>()
   const steps: string[] = []
   let restored: Machine | undefined
-  let hasGroupChanged = false
   let now = 0
 
   async function write(writer: Machine, chat: string): Promise<void> {
@@ -64,7 +66,6 @@ export async function runVisitSchedule(
     },
     async 'changes the group'() {
       const one = pick([guest, ...machines.slice(1)])
-      hasGroupChanged = true
       if (one === guest) chats.noteAdded(owner, guest)
       else chats.departed.add(one)
       await owner.call(one === guest ? 'chats.add' : 'chats.remove', { chat, who: one.did })
@@ -74,6 +75,7 @@ export async function runVisitSchedule(
   async function visit(machine: Machine, action?: keyof typeof actions, fault = ''): Promise<void> {
     if (fault === 'lost mailbox') machine.mailbox.length = 0
     if (!machine.node) await machine.start()
+    const traffic = watchTraffic(machine, machines)
     if (fault === 'crash') machine.crashIn = 1 + below(20)
     if (fault === 'bad mailbox') await chance.collectBadly(world, machine)
     await world.collect(machine)
@@ -82,11 +84,14 @@ export async function runVisitSchedule(
     if (action && machine === guest) await guest.call('circles.accept', { circle }).catch(allowRefusal)
     if (action) await actions[action](machine).catch(allowRefusal)
     await wait(11_000)
+    trace(`${machine.name} ${action ?? 'reads'}${fault && ` (${fault})`}: ${traffic.join(' ')}`)
     if (!machine.node) return await machine.stop()
     now = machine.node.context.clock.now()
     await posts.observe(machine)
     await chats.observe()
     if (machine === owner && restored === owner) await chats.noteLostMembers(owner)
+    const { members = [], state } = (await machine.call('chats.get', { chat }).catch(allowRefusal)) ?? {}
+    rosters.set(machine, state === 'active' ? [machine.did, ...members.map(({ id }) => id)] : [])
     held.set(
       machine,
       (await machine.call('reconcile.status', {})).held.map(({ id }) => id),
@@ -95,16 +100,26 @@ export async function runVisitSchedule(
     machine.hasChanged = false
   }
 
+  /** A new or restored member writes to the others once the owner has answered its key package. */
+  const awaitsOwner = (writer: Machine, to: Machine): boolean =>
+    writer !== owner && to !== owner && (writer === restored || writer === guest || to === guest)
+
   function* missing(): Iterable<Missing> {
     yield* posts.missing()
     for (const { index, chat, writer, to, readers, time } of chats.missing())
       if (to !== restored || !readers.has(to) || time > now - RESEND_AGE_MS)
-        yield { kind: 'message', index, group: chat, from: writer, to }
+        yield { kind: 'message', index, group: chat, from: writer, to, isRelayed: awaitsOwner(writer, to) }
+    for (const [to, roster] of rosters)
+      if (roster.includes(to.did) && !rosters.get(owner)?.includes(to.did))
+        yield { kind: 'removal', group: chat, from: owner, to }
     for (const [to, groups] of held)
       for (const group of groups)
         if (group === circle ? posts.members().includes(to) : !chats.departed.has(to))
           yield { kind: 'end of a hold', group, from: owner, to }
   }
+
+  const describe = ({ to, kind, index, from, group }: Missing): string =>
+    `${to.name} lacks ${kind} ${index ?? ''} of ${from.name}${group === chat ? ' in the group' : ''}`
 
   async function pause(milliseconds: number): Promise<void> {
     if (milliseconds >= DAY) steps.push(`${milliseconds / DAY} d`)
@@ -137,18 +152,18 @@ export async function runVisitSchedule(
         order,
         heldUntil: lastHeld.get(one.from.name + one.group) ?? 0,
         isOwnerRestored: restored === owner,
-        needsKeys: one.group === chat ? hasGroupChanged || !!restored : restored === one.from || restored === one.to,
       })
     let delay: string | undefined
     for (let round = 1; ; round++) {
       await wait(2 * DAY)
       for (const machine of order) await visit(machine)
       for (const [{ name }, groups] of held) for (const group of groups) lastHeld.set(name + group, round)
-      if (round < ROUNDS) continue
       const all = [...missing()]
+      trace(`After round ${round}: ${all.map(describe).join('; ')}`)
+      if (round < ROUNDS) continue
       if (all.length === 0) return delay ? assert.fail(`${delay}. Complete after ${round}.`) : round
       const late = all.filter((one) => allowed(one) <= round)
-      const faults = late.map(({ to, kind, index, from }) => `${to.name} lacks ${kind} ${index ?? ''} of ${from.name}`)
+      const faults = late.map(describe)
       if (late.length > 0) delay ??= `After ${round} rounds: ${faults.join('; ')}`
       assert(late.length === 0 || round < MAX_ROUNDS, `Lost: ${faults.join('; ')}`)
     }
@@ -180,6 +195,7 @@ export async function runVisitSchedule(
     }
     if (seed % 5 === 0) await returnWithoutOwner()
     const rounds = await heal()
+    trace(`Seed ${seed} took ${rounds} rounds: ${steps.join(', ')}`)
     assert.deepEqual(
       machines.flatMap(({ errors }) => errors),
       [],

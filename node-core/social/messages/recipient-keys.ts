@@ -1,0 +1,34 @@
+/** Decides for each member of a chat whether messages go through MLS, go to their prekey, or wait. */
+import type { Did } from '../../contract/ids.ts'
+import { type Contact, supports } from '../../network/delivery/index.ts'
+import { isGroup, memberOf } from './collections.ts'
+import { positionOf } from './missed.ts'
+import type { Turn } from './turn.ts'
+import { compare } from './wire.ts'
+
+/** Whether `who` can decrypt what this node encrypts with MLS now, as far as it knows. */
+export function canRead(turn: Turn, who: Did): boolean {
+  const { group, asked, waits } = turn.session
+  if (!group?.members.includes(who) || (asked && asked.era > group.era)) return false
+  // Nothing is encrypted to an epoch that a removed member can still read.
+  if (!group.members.every((member) => memberOf(turn.chat, member))) return false
+  return !waits[who] || compare(waits[who], positionOf(turn)) <= 0
+}
+
+/** Whether `who` has yet to share keys with this account, in a case in which release 0.2.0 also takes a message to its prekey. */
+function isNewcomer({ account, chat, holder, session }: Turn, who: Did): boolean {
+  if (session.waits[who] || session.group?.members.includes(who)) return false
+  return chat.owner === account || (!isGroup(chat) && !holder?.era)
+}
+
+/** Whether to write to the prekey of `who`, because agreeing on keys would cost a round trip. */
+export async function needsPrekey(turn: Turn, who: Did, cardOf: () => Promise<Contact | undefined>): Promise<boolean> {
+  const { account, chat, session } = turn
+  const hasAsked = session.withOtherKeys?.includes(who) ?? false
+  if (canRead(turn, who) && !hasAsked) return false
+  if (isNewcomer(turn, who) || (session.isSwitching && (!isGroup(chat) || chat.owner === account))) return true
+  if (!supports(await cardOf(), 'member-first')) return false
+  if (session.isSwitching || chat.owner === account || chat.owner === who) return true
+  // Without keys, the roster may come from a backup and name a removed person. A member without a leaf may not know the group yet.
+  return session.group !== undefined && (hasAsked || session.group.members.includes(who))
+}

@@ -1,0 +1,141 @@
+import { expect, it } from 'vitest'
+import { nodeOf } from '../kit/nodes/prepared-world.ts'
+import { feedIds } from '../kit/social/feed.ts'
+import { textsAt } from '../kit/social/simulated-chats.ts'
+import { hasPicture, heldAt, prepareVisits } from '../kit/social/visiting-friends.ts'
+import { DAY } from '../network/simulator/chance.ts'
+
+const { circle, group, post, postPicture, start } = await prepareVisits()
+
+it('ends a restored owner’s holds once members have answered on separate visits, and keeps a later removal and post', async () => {
+  await using world = await start()
+  const { ada, bo, cy, di, visit, visits } = world
+  const restore = await world.backUp(ada)
+  const lost = await visit(ada, () => ada.call('circles.remove', { circle, who: di.did }).then(() => postPicture(ada)))
+  di.mailbox.length = 0
+  await visits(bo, cy)
+  await restore()
+  const waiting = await visit(ada, () => post(ada))
+  await visit(di)
+  expect(await visit(ada, () => heldAt(ada))).toMatchObject([{ reason: 'restored' }, { reason: 'restored' }])
+  await visits(bo, ada, cy)
+  await visit(ada, async () => {
+    expect(await heldAt(ada)).toEqual([])
+    expect(await hasPicture(ada, lost)).toBe(true)
+  })
+  expect(await visit(bo, () => feedIds(bo))).toEqual([waiting, lost])
+  expect(await visit(di, () => feedIds(di))).toEqual([])
+})
+
+it('holds a post after the mail about a removal has expired, and then sends it to the remaining members only', async () => {
+  await using world = await start()
+  const { ada, bo, cy, di, visit } = world
+  await visit(ada, () => ada.call('circles.remove', { circle, who: di.did }))
+  await world.wait(6 * DAY)
+  await visit(cy)
+  await world.wait(19 * DAY)
+  const waiting = await visit(bo, () => post(bo))
+  // Di has been away too, so her answer is not enough.
+  await visit(di)
+  expect(await visit(bo, () => heldAt(bo))).toMatchObject([{ id: circle, reason: 'away' }, { id: group }])
+  await visit(cy)
+  expect(await visit(bo, () => heldAt(bo))).toEqual([])
+  expect(await visit(cy, () => feedIds(cy))).toEqual([waiting])
+  expect(await visit(di, () => feedIds(di))).toEqual([])
+})
+
+it('keeps holding a post while only members who also missed a removal have answered', async () => {
+  await using world = await start()
+  const { ada, bo, cy, di, visit, visits } = world
+  await visit(ada, () => ada.call('circles.remove', { circle, who: di.did }))
+  await world.wait(25 * DAY)
+  const waiting = await visit(bo, () => post(bo))
+  await visits(cy, di, bo)
+  expect(await visit(di, () => feedIds(di))).toEqual([])
+  await visits(ada, bo)
+  expect(await visit(cy, () => feedIds(cy))).toEqual([waiting])
+})
+
+it('waits for a second answer when the first comes from a removed member who does not know it', async () => {
+  await using world = await start()
+  const { ada, bo, cy, di, visit, visits } = world
+  await visit(ada, () => ada.call('circles.remove', { circle, who: di.did }))
+  di.mailbox.length = 0
+  await world.wait(6 * DAY)
+  await visits(cy, di)
+  await world.wait(15 * DAY)
+  const waiting = await visit(bo, () => post(bo))
+  await visits(di, bo, cy)
+  await world.wait(3 * DAY)
+  await visit(bo)
+  expect([await visit(cy, () => feedIds(cy)), await visit(di, () => feedIds(di))]).toEqual([[waiting], []])
+})
+
+it('ends a hold two days after a single member’s answer if nobody contradicts it', async () => {
+  await using world = await start()
+  const { bo, cy, visit, visits } = world
+  await world.wait(6 * DAY)
+  await visit(cy)
+  await world.wait(15 * DAY)
+  await visits(bo, cy, bo)
+  await world.wait(2 * DAY)
+  expect(await visit(bo, () => heldAt(bo))).toEqual([])
+})
+
+it.each(['the owner', 'a member'])('holds a group message after an absence, until %s tells of a removal', async (witness) => {
+  await using world = await start()
+  const { ada, bo, cy, di, visit, visits } = world
+  await visit(ada, () => ada.call('chats.add', { chat: group, who: di.did }))
+  await visits(di, ada, bo, cy)
+  await visit(ada, () => ada.call('chats.remove', { chat: group, who: cy.did }))
+  await world.wait(6 * DAY)
+  await visit(di)
+  await world.wait(15 * DAY)
+  await visit(bo, () => bo.call('chats.send', { chat: group, text: 'Back again' }))
+  expect(await visit(cy, () => textsAt(cy, group))).toEqual([])
+  await visit(witness === 'the owner' ? ada : di)
+  await visit(bo, async () => {
+    expect((await heldAt(bo)).map(({ id }) => id)).not.toContain(group)
+    expect((await bo.call('chats.get', { chat: group })).members.map(({ id }) => id)).not.toContain(cy.did)
+  })
+  expect(await visit(di, () => textsAt(di, group))).toEqual(['Back again'])
+  expect(await visit(cy, () => textsAt(cy, group))).toEqual([])
+})
+
+it('keeps a restored owner’s hold through a long absence, and takes back a post from a friend who answers after two months', async () => {
+  await using world = await start()
+  const { ada, bo, visit } = world
+  const restore = await world.backUp(ada)
+  const lost = await visit(ada, () => post(ada))
+  await visit(bo)
+  await restore()
+  await visit(ada)
+  await world.wait(31 * DAY)
+  expect(await visit(ada, () => heldAt(ada))).toHaveLength(2)
+  await world.wait(31 * DAY)
+  expect(await visit(ada, () => heldAt(ada))).toEqual([])
+  await visit(bo)
+  expect(await visit(ada, () => feedIds(ada))).toEqual([lost])
+})
+
+it('sends a held post when the user chooses to, and does not hold an owner whose list nobody else can change', async () => {
+  await using world = await start()
+  const { ada, bo, visit } = world
+  await world.wait(21 * DAY)
+  const id = await visit(bo, () => post(bo))
+  await visit(bo, () => bo.call('reconcile.resume', { group: circle }))
+  expect(await visit(ada, async () => [await feedIds(ada), await heldAt(ada)])).toEqual([[id], []])
+})
+
+it('ends a restored owner’s hold on a group when the last answer is from a member whose invitation was lost', async () => {
+  await using world = await start()
+  const { ada, bo, cy, di, visit, visits } = world
+  const { id } = await visit(ada, () => ada.call('chats.create', { name: 'Lunch', members: [bo.did, di.did] }))
+  await visits(bo, ada)
+  di.mailbox.length = 0
+  await (await world.backUp(ada))()
+  nodeOf(ada).delivery.extend({ filter: ({ peer, type }) => peer !== di.did || type !== 'chats.update' })
+  await visits(ada, bo, cy, di)
+  expect(await visit(di, async () => (await di.call('chats.list', {})).items.map((chat) => chat.id))).not.toContain(id)
+  expect(await visit(ada, () => heldAt(ada))).toEqual([])
+})
