@@ -105,3 +105,12 @@ it('ends a membership only on the owner’s word about the current roster', asyn
   expect(await stateAfterClaim(ada, revision - 1)).toBe('active')
   expect(await stateAfterClaim(ada, revision)).toBe('removed')
 })
+
+it('gives a new member another member’s message at their first visit, and nothing from before', async () => {
+  await using world = await start()
+  const { ada, bo, di, visit } = world
+  await visit(bo, () => say(bo, group, 'Before'))
+  await visit(ada, () => ada.call('chats.add', { chat: group, who: di.did }))
+  await visit(bo, () => say(bo, group, 'Welcome'))
+  expect(await visit(di, () => textsAt(di, group))).toEqual(['Welcome'])
+})

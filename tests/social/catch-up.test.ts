@@ -320,3 +320,14 @@ it('takes a circle that was deleted after the backup, and its posts, from a rest
   await visits(bo, ada)
   expect(await visit(bo, shown)).toEqual([[], [], []])
 })
+
+it('tells a member of their removal again when both its mail and the owner’s disk were lost', async () => {
+  await using world = await start()
+  const { ada, bo, cy, visit, visits } = world
+  const restore = await world.backUp(ada)
+  await visit(ada, () => ada.call('circles.remove', { circle, who: cy.did }))
+  cy.mailbox.length = 0
+  await restore()
+  await visits(ada, bo, ada)
+  expect((await visit(cy, () => cy.call('circles.list', {}))).items).toEqual([])
+})

@@ -118,10 +118,11 @@ it('does not confirm a message that it cannot decrypt while the group’s owner 
   expect(await deliveryAt(bo, chat, id)).toMatchObject({ total: 3, delivered: 2 })
 })
 
-it('still shows a message as waiting after 40 days if a member has never joined, and sends it when they do', async () => {
+it('still shows a message as waiting after 40 days if a member has neither joined nor a valid prekey, and sends it when they join', async () => {
   await using world = await start()
   const { ada, bo, di, group: chat, say, visit } = world
   await di.stop()
+  for (let week = 0; week < 5; week++) await world.wait(6.5 * DAY)
   await ada.call('chats.add', { chat, who: di.did })
   await world.wait(1000)
   const id = await say(bo, chat, 'welcome')

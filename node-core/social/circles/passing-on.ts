@@ -9,7 +9,7 @@ import type { RecordBatch } from '../../base/records/index.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
-import { circleCommand, joinStatement, rosterStatement, type SignedEpoch } from './messages.ts'
+import { circleCommand, circleRemoved, joinStatement, rosterStatement, type SignedEpoch } from './messages.ts'
 import type { Offers } from './offers.ts'
 import { activeMembers, can, findMember, invitedReaders, type StoredCircle, withLostRoster, withNewerRoster } from './rules.ts'
 import {
@@ -118,6 +118,10 @@ export function createPassingOn(context: ContextWith<'clock' | 'records'>, deps:
         // Two lists with one number: no key fits both, so the next rotation sends everyone the merged list.
         const isFork = epoch.number === known.epoch.number
         batch.put(circles, id, isFork ? { ...merged, epoch: { ...merged.epoch, roster: epoch.id } } : merged)
+        // The outbox that would have repeated these removals is lost.
+        for (const { id: who, state, version } of merged.members)
+          if (state === 'removed' && findMember(known, who)?.state !== 'removed')
+            delivery.send(batch, account, circleRemoved, { nonce, version }, [who])
       }
       return true
     }

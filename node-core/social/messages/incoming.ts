@@ -293,8 +293,8 @@ export function receiveMessages(
       await content.takeFirst(turn, message)
     }
     const create = chatFor(message)
-    // The group may be newer than the backup that this node was restored from.
-    if (!create && deps.reconcile.isHeld(account, body.chat) && !(await history.chat(account, body.chat)))
+    // The owner's invitation may still be on its way, or the group is newer than the backup that this node was restored from.
+    if (!create && !(await history.chat(account, body.chat)))
       throw new Parked(body.chat, false)
     await withChatLock(account, body.chat, take, create)
   })

@@ -24,11 +24,10 @@ function isNewcomer({ account, chat, holder, session }: Turn, who: Did): boolean
 /** Whether to write to the prekey of `who`, because agreeing on keys would cost a round trip. */
 export async function needsPrekey(turn: Turn, who: Did, cardOf: () => Promise<Contact | undefined>): Promise<boolean> {
   const { account, chat, session } = turn
-  const hasAsked = session.withOtherKeys?.includes(who) ?? false
-  if (canRead(turn, who) && !hasAsked) return false
+  if (canRead(turn, who) && !session.withOtherKeys?.includes(who)) return false
   if (isNewcomer(turn, who) || (session.isSwitching && (!isGroup(chat) || chat.owner === account))) return true
   if (!supports(await cardOf(), 'member-first')) return false
   if (session.isSwitching || chat.owner === account || chat.owner === who) return true
-  // Without keys, the roster may come from a backup and name a removed person. A member without a leaf may not know the group yet.
-  return session.group !== undefined && (hasAsked || session.group.members.includes(who))
+  // Without keys, the roster may come from a backup and name a removed person.
+  return session.group !== undefined
 }
