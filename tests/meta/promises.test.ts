@@ -28,7 +28,10 @@ const defences = {
     'node-core/account/devices/pairings: after too many wrong guesses',
   ],
   'A leaked link for a computer': ['tests/network/mail-pairing: gives an unapproved holder of the link no data'],
-  'A stolen computer': ['tests/network/two-computers: gives a revoked computer no key to any later mail'],
+  'A stolen computer': [
+    'tests/network/two-computers: gives a revoked computer no key to any later mail',
+    'tests/network/revoked-computer: refuses a later message that is dated before the revocation',
+  ],
   'Lost device': [
     'tests/security/pairing: refuses its sign-in once the device is revoked',
     'node-core/log/authority: is ignored when a device revokes itself',

@@ -378,8 +378,9 @@ export async function createDelivery(
     start: maintenance.start,
     async sendWaiting() {
       tasks.later('mail only', DIRECT_BEFORE_STOP_MS, async () => mailOnly.abort())
+      const isQueueing = maintenance.isReviewing() || outbox.isExpanding()
       const { messages, isSending } = await unsentInQueue(context)
-      return { messages, isSending: isSending || sender.isConfirming() }
+      return { messages, isSending: isQueueing || isSending || sender.isConfirming() }
     },
     async stop() {
       const stopped = tasks.stop()

@@ -34,6 +34,8 @@ export interface Maintenance {
   start(): void
   /** Reacts to a change in the account's log or in this node's addresses. */
   review(account: Did): void
+  /** A review may be about to queue messages, such as the news of a revocation. */
+  isReviewing(): boolean
   /** Makes this node the home node, and tells the account's contacts. */
   becomeHome(account: Did): Promise<void>
   /** Counts new rows, and enforces the limits of the tables when there are many. */
@@ -54,6 +56,7 @@ export function createMaintenance(
   const published = new Map<Did, Contact>()
   const added = new Map<Did, number>()
   let started = false
+  let reviewing = 0
 
   const claimHome = (account: Did): Promise<void> =>
     context.records(account).update(async (batch) => {
@@ -77,7 +80,11 @@ export function createMaintenance(
     for (const listener of listeners) listener(card)
   }
   function review(account: Did): void {
-    if (started) tasks.run(`review ${account}`, () => update(account))
+    if (!started) return
+    tasks.run(`review ${account}`, async () => {
+      reviewing++
+      await update(account).finally(() => reviewing--)
+    })
   }
 
   async function sweep(account: Did): Promise<void> {
@@ -104,6 +111,7 @@ export function createMaintenance(
 
   return {
     review,
+    isReviewing: () => reviewing > 0,
     async becomeHome(account) {
       await role.ownMailRead(account)
       const { here } = await identities.required(account)

@@ -1,6 +1,7 @@
 /**
- * Empties an account's mailboxes. A mail is deleted once its items are stored here or can never be. Contacts' mail goes first,
- * in the order in which it was sent, and junk is deleted by its size and headers without being downloaded.
+ * Empties an account's mailboxes. A mail is deleted once its items are stored here or can never be. Mail is handled in the order
+ * in which it was sent, so that nothing overtakes the revocation of its signer. Only a flood from strangers waits for contacts' mail.
+ * Junk is deleted by its size and headers without being downloaded.
  */
 import { LRUCache } from 'lru-cache'
 import type { ContextWith } from '../../base/feature.ts'
@@ -22,7 +23,7 @@ import {
   unpackItems,
 } from './format.ts'
 import type { Link } from './link.ts'
-import { HOUR } from './state.ts'
+import { HOUR, MINUTE } from './state.ts'
 
 const MAILS_PER_LISTING = 20_000
 const MAILS_PER_COMMAND = 200
@@ -32,6 +33,8 @@ const MAX_WAITING = { strangers: 2000, all: 20_000 }
 const FEW = 16
 /** New mail from a contact waits for no more than one such turn of strangers' mail. */
 const STRANGERS_TURN_MS = 500
+/** A mail's date is its sender's claim, so it counts as at most this long before the relay stored the mail. */
+const MAX_TRANSIT_MS = MINUTE
 const RETRY_DELAYS = { first: 2000, most: HOUR }
 /** A mail that this node keeps refusing is dropped after about an hour. Its sender gets no receipt, and sends it again. */
 const MAX_REFUSALS = 12
@@ -105,6 +108,7 @@ export function createCollector({ clock, failed }: ContextWith<'clock' | 'failed
     const { waiting } = listing
     const room = Math.min(MAILS_PER_LISTING, MAX_WAITING.all - waiting.size)
     const found = room > 0 ? await inbox.list(listing.lastUid, room) : []
+    const now = clock.now()
     const contacts = waiting.size + found.length > MAX_WAITING.strangers ? await known() : undefined
     let strangers = contacts ? [...waiting.values()].filter(({ summary }) => !isFrom(contacts, summary)).length : 0
     for (let at = 0; at < found.length; at += MAILS_PER_COMMAND) {
@@ -118,7 +122,7 @@ export function createCollector({ clock, failed }: ContextWith<'clock' | 'failed
         listing.lastUid = uid
         if (choice === 'leave') continue
         if (choice === 'delete' || (contacts && !isFrom(contacts, summary) && ++strangers > MAX_WAITING.strangers)) junk.push(uid)
-        else waiting.set(uid, { uid, summary, arrived: Math.min(arrived, clock.now()), attempts: 0, due: 0 })
+        else waiting.set(uid, { uid, summary, arrived: Math.min(arrived, now), attempts: 0, due: 0 })
       }
     }
     return room > 0 && found.length === room
@@ -176,20 +180,20 @@ export function createCollector({ clock, failed }: ContextWith<'clock' | 'failed
     const due = sessions.flatMap((session) =>
       [...session.listing.waiting.values()].filter((mail) => mail.due <= clock.monotonic()).map((mail) => ({ ...session, mail })),
     )
-    const timeOf = ({ summary }: Waiting): number => (summary.kind === 'mail' ? summary.time : 0)
-    due.sort((a, b) => timeOf(a.mail) - timeOf(b.mail))
+    due.sort((a, b) => sentAt(a.mail) - sentAt(b.mail) || dateOf(a.mail) - dateOf(b.mail))
     const contacts = due.length > (deps.isUrgent ? 0 : FEW) ? await known() : undefined
-    const { first = [], last = [] } = Object.groupBy(due, ({ mail }) =>
-      contacts && isFrom(contacts, mail.summary) ? 'first' : 'last',
-    )
+    const isContact = ({ summary }: Waiting): boolean => contacts !== undefined && isFrom(contacts, summary)
+    // An unknown address may be a contact's new one.
+    const keepsOrder = contacts && !deps.isUrgent && due.filter(({ mail }) => !isContact(mail)).length <= FEW
+    const { first = [], last = [] } = Object.groupBy(due, ({ mail }) => (keepsOrder || isContact(mail) ? 'first' : 'last'))
 
-    async function handle({ inbox, listing: { waiting }, done, mail }: (typeof due)[number], isContact: boolean): Promise<void> {
+    async function handle({ inbox, listing: { waiting }, done, mail }: (typeof due)[number]): Promise<void> {
       if (!(await deps.mayCollect())) return
       const outcome = await open(inbox, mail).catch(unlessClosed)
       if (!outcome) return
       const isHopeless = outcome === 'refused' && mail.attempts >= MAX_REFUSALS
       const isCrowding = (): boolean => [...waiting.values()].filter(({ attempts }) => attempts > 0).length > MAX_POSTPONED
-      if (outcome === 'done' || isHopeless || (contacts && !isContact && isCrowding())) {
+      if (outcome === 'done' || isHopeless || (contacts && !isContact(mail) && isCrowding())) {
         waiting.delete(mail.uid)
         if (done.push(mail.uid) >= MAILS_PER_COMMAND) await remove(inbox, done).catch(unlessClosed)
       } else mail.due = clock.monotonic() + backoff(RETRY_DELAYS, ++mail.attempts)
@@ -197,10 +201,10 @@ export function createCollector({ clock, failed }: ContextWith<'clock' | 'failed
     try {
       for (const [at, one] of first.entries()) {
         if (!deps.isUrgent && first.length - at > FEW && !tasks.signal.aborted) await foreground.giveWay(clock)
-        if (!tasks.signal.aborted) await handle(one, true)
+        if (!tasks.signal.aborted) await handle(one)
       }
       const deadline = clock.monotonic() + STRANGERS_TURN_MS
-      for (const one of last) if (!tasks.signal.aborted && clock.monotonic() <= deadline) await handle(one, false)
+      for (const one of last) if (!tasks.signal.aborted && clock.monotonic() <= deadline) await handle(one)
     } finally {
       await Promise.all(sessions.map(({ inbox, done }) => remove(inbox, done).catch(unlessClosed)))
     }
@@ -222,6 +226,9 @@ export function createCollector({ clock, failed }: ContextWith<'clock' | 'failed
     },
   }
 }
+
+const dateOf = ({ summary }: Waiting): number => (summary.kind === 'mail' ? summary.time : 0)
+const sentAt = (mail: Waiting): number => Math.max(dateOf(mail), mail.arrived - MAX_TRANSIT_MS)
 
 const isFrom = (addresses: ReadonlySet<string>, summary: Summary): boolean =>
   summary.kind === 'mail' && addresses.has(summary.from)

@@ -16,7 +16,7 @@ import { createLink, type Link } from './link.ts'
 import { createOwnMail, type OwnMailDeps } from './own-mail.ts'
 import { type Candidates, createProvision } from './provision.ts'
 import { openSpool } from './spool.ts'
-import { createNotesStore, DAY, readSetup, type Setup } from './state.ts'
+import { createNotesStore, DAY, MINUTE, readSetup, type Setup } from './state.ts'
 import { createUploader } from './uploader.ts'
 
 const SAVE_NOTES_MS = 1000
@@ -26,6 +26,8 @@ const LAST_UPLOAD_MS = 4000
 const COLLECT_TIMEOUT_MS = 60_000 + MAX_BACKLOG_DELAY_MS
 /** Senders mail to both relays, so a slow one is not waited for long. */
 const SECOND_RELAY_MS = 3000
+/** Long enough to tell a few hundred contacts of a revocation. */
+const FORMER_SENDER_MS = 10 * MINUTE
 const BOUNCES = { count: 20, age: 7 * DAY }
 
 export type RouteContext = ContextWith<'clock' | 'config' | 'failed' | 'random' | 'records' | 'scheduler' | 'storage'>
@@ -60,13 +62,22 @@ export async function openRoute(context: RouteContext, deps: RouteDeps) {
 
   const active = (): Link[] => [...links.values()].filter(({ mailbox }) => mailbox.retired === null)
   const isReady = (): boolean => active().some((link) => link.inbox())
+  /** News of a revocation leaves from the replaced addresses, because contacts may put off mail from one that they do not know. */
+  function senders(): Link[] {
+    const wasJustReplaced = ({ mailbox: { retired, accountKey } }: Link): boolean =>
+      retired !== null &&
+      Math.abs(clock.now() - retired) < FORMER_SENDER_MS &&
+      active().some(({ mailbox }) => mailbox.accountKey !== accountKey)
+    const former = [...links.values()].filter((link) => wasJustReplaced(link) && !link.status().problem)
+    return former.length > 0 ? former : active()
+  }
   const uploader = createUploader(context, {
     network,
     notebook,
     tasks: quiet,
     onRefused: noteBounces,
     dailyBytes: context.config.mailDailyBytes,
-    links: () => (prefersLast ? active().reverse() : active()),
+    links: () => (prefersLast ? senders().reverse() : senders()),
   })
 
   async function noteBounces(failures: ReturnType<typeof bouncedIn>): Promise<void> {

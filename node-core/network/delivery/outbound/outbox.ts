@@ -57,6 +57,8 @@ export interface Outbox extends Pick<Delivery, 'send' | 'cancel' | 'failUnconfir
   wasMailedSince(account: Did, key: string, to: ActorId, time: number): boolean
   /** Mails messages again because their recipient lacks them. */
   mailAgain(account: Did, to: ActorId, keys: readonly string[]): Promise<void>
+  /** Whether some messages are about to get their queue rows. */
+  isExpanding(): boolean
   /** Drops cached records. Call it after every commit. */
   invalidate(): void
   /** Starts or stops delivering for the account, and looks for messages that its other nodes wrote. */
@@ -301,6 +303,7 @@ export function createOutbox(
     checkpoint,
     settle,
     forget: (account) => void progress.delete(account),
+    isExpanding: () => progress.values().some(({ fresh }) => fresh.size > 0),
     invalidate: () => cache.clear(),
     async review(account, isHome) {
       const state = progress.get(account)
