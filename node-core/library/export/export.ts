@@ -4,6 +4,7 @@ import type { Exporter } from '../../base/exporter.ts'
 import type { store } from '../../contract/api/store.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers, Input } from '../../contract/method.ts'
+import { awaitedCount } from '../../log/refill.ts'
 import type { Blobs } from '../../ports/blobs.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { AccountRef, Library, VisibleConversation } from '../conversations/index.ts'
@@ -36,6 +37,7 @@ export function exportHandlers({
       const account = accountOf(did)
       const now = clock.now()
       const filtered = Object.values(filters).some((value) => value !== undefined)
+      const isPartial = (await awaitedCount(library.reader, account.id)) > 0
       const chosen = conversation
         ? await named(library, account, conversation, filtered ? filters : undefined)
         : await all(library, account, filtered ? filters : undefined)
@@ -45,7 +47,7 @@ export function exportHandlers({
         filename: `vivim-export-${dateOf(now) ?? now}.zip`,
         open(_, signal) {
           const others = withNotes ? exporters().map((exporter) => exporter(did, now, signal)) : []
-          return archiveOf(exportFiles({ library, blobs, account, chosen, withNotes, now, others }), signal)
+          return archiveOf(exportFiles({ library, blobs, account, chosen, withNotes, isPartial, now, others }), signal)
         },
       }
     },

@@ -25,6 +25,8 @@ export interface ExportDeps {
   chosen: readonly number[]
   /** Whether to include standalone notes. */
   withNotes: boolean
+  /** Some imported content has not been copied to this node yet. */
+  isPartial?: boolean
   /** Files from other features. */
   others?: readonly AsyncIterable<ArchiveEntry>[]
   /** Milliseconds since 1970. */
@@ -42,7 +44,7 @@ export async function* exportFiles(parts: ExportDeps): AsyncGenerator<ArchiveEnt
     exported: now,
     account: account.did,
     counts: { conversations: 0, documents: 0, messages: 0, notes: 0, blobs: 0 },
-    incomplete: [],
+    incomplete: parts.isPartial ? [{ path: 'conversations/', what: 'some imported content is still on another computer' }] : [],
   }
   const files = blobFiles(parts, manifest)
   yield { path: 'README.md', time: 0, compress: true, content: once(readme) }

@@ -15,6 +15,9 @@ import { refuseExisting } from '../../cli/new-file.ts'
 import type { Progress } from '../../cli/progress.ts'
 import { validators } from '../../cli/values/validators.ts'
 
+const incompleteWarning =
+  'This export leaves out the imported content that is still on your other computer. Export there, or keep both on until it is copied.'
+
 export const exportCommand = command({
   name: 'export',
   summary: 'exports Markdown, JSON and attachments as a ZIP that can be imported again',
@@ -47,15 +50,17 @@ export const exportCommand = command({
     if (piped && terminal.shown) throw new VivimError('bad-request', 'Cannot write a ZIP to a terminal; name a file.')
     if (!piped) await refuseExisting(path)
     await using node = await connect()
+    const { incomplete } = (await node.call('status.get', {}, signal)).account
     const download = await node.download('export.get', input, signal)
     const progress = terminal.progress()
     try {
       const seen = counting(download.bytes, download.size, progress)
       const size = piped ? await toStream(seen, terminal.streams.output) : await toFile(seen, path)
       progress.end()
+      if (incomplete) terminal.say(incompleteWarning)
       if (piped) return 0
       terminal.report(
-        { path, bytes: size },
+        { path, bytes: size, incomplete },
         `Written: ${path} (${bytes(size)}). It is not encrypted; only you can read the file here.`,
       )
       return 0
