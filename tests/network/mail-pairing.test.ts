@@ -209,17 +209,20 @@ it.concurrent('authorizes a revoked computer again, and keeps what was written o
   await join(desktop, laptop, await newLink(desktop))
   await restart(laptop)
   const own = laptop.client(desktop.did)
+  await connectedToMail(own, 1)
   const before = await addressesOf(desktop)
   await desktop.call('devices.revoke', { device: (await own.call('account.get', {})).device.did })
   await own.call('notes.create', { text: 'Found again' })
   await until(async () => !before.includes((await addressesOf(desktop))[0] ?? ''))
   await connectedToMail(desktop, 1)
+  await until(async () => (await own.call('delivery.status', {})).revoked === true)
 
   for await (const { event, data } of own.events('nodes.add', { url: await newLink(desktop), changes: 'bring' }))
     if (event === 'confirm')
       await desktop.call('pairings.confirm', { pairing: (await claimed(desktop))?.pairing ?? '', fingerprint: data.fingerprint })
   expect(await states(desktop)).toEqual(['active', 'revoked', 'active'])
   expect((await desktop.call('notes.list', {})).items).toMatchObject([{ text: 'Found again' }])
+  expect((await own.call('delivery.status', {})).revoked).toBeUndefined()
 }, 180_000)
 
 /** Gives the link to “vivim device add-node”, and returns the account that the machine then opens. */
@@ -232,7 +235,7 @@ async function addByCommand(first: Caller, machine: Machine, link: string): Prom
   return (await machine.done(['status', '--json'])).json().status.account.did
 }
 
-it.concurrent('pairs an empty data directory from the command line, and warns that a backup there lacks the library', async () => {
+it.concurrent('pairs an empty data directory from the command line, and warns that a backup or export there lacks the library', async () => {
   await using desktop = await mailNode('ada', [relay])
   await using machine = await mailMachine([relay])
   await desktop.client().upload('imports.upload', { name: 'chat.json' }, Readable.from([Buffer.from(chat)]))
@@ -240,6 +243,9 @@ it.concurrent('pairs an empty data directory from the command line, and warns th
   await changeSettings(machine.data, { allowLoopbackPeers: true })
   expect(await addByCommand(desktop, machine, await newLink(desktop))).toBe(desktop.did)
   expect((await machine.done(['backup', 'first.backup'])).stderr).toContain('still on your other computer')
+  const exported = await machine.done(['export', 'first.zip', '--json'])
+  expect(exported.stderr).toContain('still on your other computer')
+  expect(exported.json()).toMatchObject({ incomplete: true })
 }, 180_000)
 
 it.concurrent('pairs a running fresh install behind a symmetric NAT, and brings the library through TURN', async (test) => {

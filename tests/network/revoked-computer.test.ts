@@ -101,3 +101,32 @@ describe('a friend whose mailbox holds the revocation', () => {
     },
   )
 })
+
+describe('the notice to a revoked computer', () => {
+  const isWarned = async ({ call }: Machine) => (await call('delivery.status', {})).revoked === true
+
+  it.each(['online', 'offline'])('is mailed once after an %s revocation, and its warning outlasts a restart', async (how) => {
+    const { desktop, laptop, visit, relays, offline, writeOnLaptop } = setUp()
+    if (how === 'offline') offline.add(desktop)
+    else await writeOnLaptop([])
+    await visit(desktop, () => revokeLaptop(desktop))
+    offline.clear()
+    for (const machine of [desktop, desktop, laptop, laptop])
+      expect(await visit(machine, () => isWarned(machine))).toBe(machine === laptop)
+    const before = relays.submitted.length
+    await visit(desktop)
+    expect(relays.submitted.slice(before).filter(({ isOwn }) => isOwn)).toEqual([])
+  })
+
+  it('is ignored by another computer, and if it was altered', async () => {
+    const { desktop, laptop, start, offline } = setUp()
+    offline.add(laptop)
+    await start(desktop, laptop)
+    await revokeLaptop(desktop)
+    const { device } = nodeOf(laptop).context.accountOf(laptop.did)
+    const notice = (await nodeOf(desktop).delivery.revocationNotice(desktop.did, device)) ?? expect.unreachable()
+    const take = (machine: Machine, bytes: Uint8Array) => nodeOf(machine).delivery.takeRevocationNotice(machine.did, bytes)
+    const altered = notice.with(-1, (notice.at(-1) ?? 0) ^ 1)
+    expect([await take(desktop, notice), await take(laptop, altered), await take(laptop, notice)]).toEqual([false, false, true])
+  })
+})

@@ -8,8 +8,9 @@ import { freshKeys } from '../../node-core/account/identity/join-account.ts'
 import { decrypt, encrypt } from '../../node-core/adapters/mail/openpgp.ts'
 import { inProcessClient } from '../../node-core/bin/client/in-process.ts'
 import { packUpdate } from '../../node-core/network/computers/update.ts'
-import { toCbor } from '../../node-core/network/delivery/index.ts'
-import { cipherTextIn, composeMail, packItems, withSender } from '../../node-core/network/mail/format.ts'
+import { fromCbor, toCbor } from '../../node-core/network/delivery/index.ts'
+import { provenRevocation, revocationProof } from '../../node-core/network/delivery/wire/card.ts'
+import { cipherTextIn, composeMail, packItems, unpackItems, withSender } from '../../node-core/network/mail/format.ts'
 import { readSetup } from '../../node-core/network/mail/state.ts'
 import { postGroup } from '../../node-core/social/sharing/messages.ts'
 import { sized, testSeed } from '../kit/soak.ts'
@@ -236,7 +237,7 @@ describe('updates between computers', () => {
     expect(await visit(laptop, () => nodeOf(laptop).context.blobs.size(laptop.did, blob))).toBe(bytes.length)
   })
 
-  it('gives a revoked computer no key to any later mail, and takes none from it, while a third one stays up to date', async () => {
+  it('gives a revoked computer no key to any later mail but its revocation, and takes none from it, while a third one stays up to date', async () => {
     const { desktop, laptop, bo, start, visit, read, wait, relays, addComputer } = setUp()
     await start(desktop)
     const third = await addComputer(desktop, 'third')
@@ -250,7 +251,11 @@ describe('updates between computers', () => {
     await visit(desktop)
     const later = relays.submitted.slice(before)
     expect(later.some(({ isOwn }) => isOwn)).toBe(true)
-    for (const { bytes } of later) expect(await decrypt(cipherTextIn(bytes) ?? bytes, stolen)).toBeUndefined()
+    const opened = await Promise.all(later.map(({ bytes }) => decrypt(cipherTextIn(bytes) ?? bytes, stolen)))
+    const items = (await Promise.all(opened.flatMap((packed) => (packed ? unpackItems(packed) : [])))).flat()
+    expect(items.map(({ bytes }) => provenRevocation(desktop.did, fromCbor(revocationProof.strict(), bytes)))).toEqual([
+      expect.stringContaining(device),
+    ])
     await visit(laptop, () => post(laptop, 'Forged'))
     await wait(HOUR)
     expect([await read(third), await read(desktop), await read(laptop)]).toEqual([['Later'], ['Later'], ['Forged']])

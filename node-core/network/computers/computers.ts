@@ -4,7 +4,7 @@ import type { Feature } from '../../base/feature.ts'
 import type { computers as methods } from '../../contract/api/computers.ts'
 import { refreshTopic } from '../../contract/api/social/notifications.ts'
 import type { VectorClock } from '../../contract/api/sync.ts'
-import { ignoreErrors, VivimError } from '../../contract/errors.ts'
+import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { computerRecords } from '../delivery/index.ts'
 import { createContent } from './content.ts'
@@ -79,6 +79,28 @@ export function createComputers(context: ComputersContext, given: ComputersDeps)
     })
   }
 
+  /** A revoked computer stays listed until the home node has mailed it the revocation. */
+  async function tellRevoked(account: Did): Promise<void> {
+    if (!isOpen(account) || !mail.isReady(account) || !(await delivery.holdsHomeRole(account))) return
+    for (const { device, key } of await delivery.revokedNodes(account)) {
+      if (!(await records(account).get(computerRecords, device))) continue
+      const notice = await delivery.revocationNotice(account, device)
+      if (notice) await mail.sendNotice(account, key, notice)
+      await withAllowance('protective', () => records(account).update((batch) => batch.delete(computerRecords, device)))
+    }
+  }
+  function reviewRevoked(account: Did): void {
+    tasks.run(`revoked ${account}`, async () => {
+      running++
+      await tellRevoked(account)
+        .catch((error: unknown) => {
+          if (!isVivimError(error, 'peer-unreachable')) throw error
+          tasks.later(`retry revoked ${account}`, MINUTE, async () => reviewRevoked(account))
+        })
+        .finally(() => running--)
+    })
+  }
+
   async function exchange(account: Did): Promise<void> {
     await mail.ownMailRead(account)
     if (!isOpen(account) || (await delivery.otherComputers(account)).length === 0) return
@@ -131,6 +153,7 @@ export function createComputers(context: ComputersContext, given: ComputersDeps)
     tasks.run(`review ${account}`, async () => {
       await withAllowance('protective', () => list(account)).catch(ignoreErrors())
       await mail.ownMailRead(account)
+      reviewRevoked(account)
       for (const { state, run } of await pairsOf(account))
         if (clock.now() - Math.max(state.sentAt, state.heard?.time ?? 0) > ABSENCE_MS) run.question ??= 'due'
       if (isOpen(account) && (await home.status(account)).state === 'here') changed(account)
@@ -142,25 +165,30 @@ export function createComputers(context: ComputersContext, given: ComputersDeps)
     const account = context.accounts().find((open) => open.id === id)?.did
     if (!account) return
     changed(account)
+    if (!changes?.some(({ collection }) => collection === 'delivery.home')) return
+    // The home node renews its claim after each revocation.
+    reviewRevoked(account)
     // Until the former home node hears of this one, both act as the home node.
-    if (changes?.some(({ collection }) => collection === 'delivery.home') && phase === 'running') sendNow(account)
+    if (phase === 'running') sendNow(account)
   })
   context.sharedRows.onChange(async (account, kind, key) => {
     if ((await delivery.otherComputers(account)).length === 0) return
     await journal.note(account, kind, key)
     if (!kind.isMinor) changed(account)
   })
+  const receiveUpdate = createReceiving(context, deps, ({ account, computer: { device } }, { signal, summary, time }) => {
+    for (const listener of signalListeners) if (signal) listener(account, device, signal, time)
+    if (summary && !summary.isStopping && Math.abs(clock.now() - time) < FRESH_MS)
+      for (const listener of onlineListeners) listener(account, device)
+    refreshScreens(account)
+    changed(account)
+    if (summary?.wantsReply) tasks.soon(`reply ${account}`, PAUSE_MS.other, async () => sendNow(account))
+  })
   mail.listen({
     onChange: review,
     onUncollected: (account) => tasks.run(`ask ${account}`, async () => (await home.ask(account, true)) && sendNow(account)),
-    receive: createReceiving(context, deps, ({ account, computer: { device } }, { signal, summary, time }) => {
-      for (const listener of signalListeners) if (signal) listener(account, device, signal, time)
-      if (summary && !summary.isStopping && Math.abs(clock.now() - time) < FRESH_MS)
-        for (const listener of onlineListeners) listener(account, device)
-      refreshScreens(account)
-      changed(account)
-      if (summary?.wantsReply) tasks.soon(`reply ${account}`, PAUSE_MS.other, async () => sendNow(account))
-    }),
+    receive: async (account, bytes) =>
+      (await delivery.takeRevocationNotice(account, bytes)) ? refreshScreens(account) : await receiveUpdate(account, bytes),
   })
 
   return {

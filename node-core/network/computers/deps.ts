@@ -22,7 +22,17 @@ export type ComputersContext = ContextWith<
   | 'storage'
 >
 export interface ComputersDeps {
-  delivery: Pick<TransportHost, 'becomeHome' | 'describeHome' | 'holdsHomeRole' | 'otherComputers' | 'otherNodes'>
+  delivery: Pick<
+    TransportHost,
+    | 'becomeHome'
+    | 'describeHome'
+    | 'holdsHomeRole'
+    | 'otherComputers'
+    | 'otherNodes'
+    | 'revocationNotice'
+    | 'revokedNodes'
+    | 'takeRevocationNotice'
+  >
   mail: ComputerMail
   log: PartialLog
   scopes: Pick<Scopes, 'contentOf'>

@@ -20,3 +20,12 @@ export interface OwnComputers {
   /** Those of them with which this node exchanges mail. */
   otherComputers(account: Did): Promise<readonly Computer[]>
 }
+
+export interface RevocationNotices {
+  revokedNodes(account: Did): Promise<readonly OwnNode[]>
+  /** Undefined unless the contact card has that device's revocation. */
+  revocationNotice(account: Did, device: Did): Promise<Uint8Array | undefined>
+  /** False unless `bytes` prove that this node's device was revoked. */
+  takeRevocationNotice(account: Did, bytes: Uint8Array): Promise<boolean>
+  hasRevocationNotice(account: Did): Promise<boolean>
+}

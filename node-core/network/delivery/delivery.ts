@@ -35,6 +35,7 @@ import { createOwnComputers } from './own-computers.ts'
 import { createPeerClocks } from './peer-clocks.ts'
 import { createReceipts, receiptMessage } from './receipts.ts'
 import { createRepair } from './repair.ts'
+import { createRevocationNotices } from './revocation-notices.ts'
 import { deliveryRoutes } from './routes.ts'
 import type {
   Addresses,
@@ -158,6 +159,7 @@ export async function createDelivery(
     onMisdated: (account): void => maintenance.review(account),
   })
   const computers = createOwnComputers(context)
+  const notices = createRevocationNotices(context, identities)
   const transports: Transport[] = []
   const role = createHomeRole({ identities, computers, transports, removalChecks })
   const contacts = createContacts(context, identities, tasks, grew)
@@ -276,6 +278,7 @@ export async function createDelivery(
     onCard: maintenance.onCard,
     activate: identities.activate,
     ...computers,
+    ...notices,
     confirm,
     isHome: role.isHome,
     holdsHomeRole: identities.isHome,
@@ -358,6 +361,7 @@ export async function createDelivery(
         enabled: enabled(),
         publicUrl: publicUrl() ?? null,
         clock: clocks.problem(),
+        ...((await notices.hasRevocationNotice(account)) && { revoked: true as const }),
         ...(await queueStatus(context, outbox.queue, account)),
       }),
       async 'delivery.retry'(_input, { account }) {

@@ -5,7 +5,7 @@ import type { RecordBatch } from '../../base/records/index.ts'
 import type { ErrorCode } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { HttpClient } from '../../ports/web.ts'
-import type { OwnComputers } from './computer-types.ts'
+import type { OwnComputers, RevocationNotices } from './computer-types.ts'
 import type { Repair } from './repair-types.ts'
 import type { ActorId, ExpectedRequest, Incoming, MessageKind, RequestKind } from './wire/message.ts'
 
@@ -302,7 +302,7 @@ export interface Network {
 export interface Delivery extends Messaging, Cryptography, Network {}
 
 /** The further members that transports and the node's network settings use. */
-export interface TransportHost extends Delivery, OwnComputers {
+export interface TransportHost extends RevocationNotices, Delivery, OwnComputers {
   /** Like `isHome`, by the log as it is now. */
   holdsHomeRole(account: Did): Promise<boolean>
   describeHome(account: Did): Promise<{ device: Did | null; name: string | null; here: boolean }>

@@ -12,6 +12,7 @@ import { createLock } from '../../util/lock.ts'
 import type { Mailboxes, TransportHost } from '../delivery/index.ts'
 import type { PeerHost } from '../p2p/index.ts'
 import type { Item } from './format.ts'
+import { noticeTagKey } from './own-mail.ts'
 import type { Candidates } from './provision.ts'
 import { openRoute, type Probe, type Route, type RouteContext } from './route.ts'
 import { publicPart, readSetup } from './state.ts'
@@ -35,6 +36,7 @@ interface MailDeps {
     | 'receive'
     | 'receiveParcel'
     | 'retryNow'
+    | 'revokedNodes'
     | 'setMode'
   >
   host: Pick<PeerHost, 'settings' | 'state'>
@@ -57,6 +59,8 @@ export interface ComputerMail extends Pick<Mail, 'isReady'> {
   addresses(account: Did): Promise<string[]>
   /** `key` is from the recipient's grant. `known` are the addresses that it reads, if it has said. Error: `peer-unreachable`. */
   send(account: Did, key: Uint8Array, known: readonly string[] | undefined, bytes: Uint8Array): Promise<void>
+  /** Like `send`, for a revoked computer. */
+  sendNotice(account: Did, key: Uint8Array, bytes: Uint8Array): Promise<void>
   /** See `Transport.ownMailRead`. */
   ownMailRead(account: Did): Promise<void>
   listen(listener: ComputerListener): void
@@ -192,6 +196,20 @@ export function createMail(
     return route
   }
 
+  async function sendToComputer(
+    account: Did,
+    key: Uint8Array,
+    known: readonly string[] | undefined,
+    bytes: Uint8Array,
+    tagKey = key,
+  ): Promise<void> {
+    // A computer that has not heard of a replacement still reads the old addresses.
+    const { mailboxes } = await readSetup(context.records(account))
+    const own = mailboxes.filter(({ retired }) => retired === null || !known).map(({ address }) => address)
+    const to = { key, tagKey, addresses: [...own, ...(known ?? [])] }
+    await routeOf(account).upload([to], [{ kind: 'computer', bytes }], tasks.signal)
+  }
+
   function status(account: Did): MailStatus {
     const { hosts, named } = candidates()
     return {
@@ -240,16 +258,8 @@ export function createMail(
       ownMailRead,
       addresses: async (account) => [...((await mailboxesOf(account))?.addresses ?? [])],
       listen: (listener) => void computerListeners.push(listener),
-      async send(account, key, known, bytes) {
-        // A computer that has not heard of a replacement still reads the old addresses.
-        const { mailboxes } = await readSetup(context.records(account))
-        const own = mailboxes.filter(({ retired }) => retired === null || !known).map(({ address }) => address)
-        await routeOf(account).upload(
-          [{ key, addresses: [...own, ...(known ?? [])] }],
-          [{ kind: 'computer', bytes }],
-          tasks.signal,
-        )
-      },
+      send: sendToComputer,
+      sendNotice: (account, key, bytes) => sendToComputer(account, key, undefined, bytes, noticeTagKey(key)),
     },
     review,
     status,

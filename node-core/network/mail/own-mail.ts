@@ -19,10 +19,13 @@ const CONNECT_MS = { first: 10_000, second: 3000 }
 /** A running home node has collected a mail by then. */
 const UNCOLLECTED_MS = 30_000
 
+/** A revocation notice has a tag of its own, because the home node deletes all other mail for a revoked computer. */
+export const noticeTagKey = (key: Uint8Array): Uint8Array => Buffer.concat([Buffer.from('revoked'), key])
+
 export interface OwnMailDeps {
   account: Did
   network: Pick<MailNetwork, 'decrypt'>
-  delivery: Pick<TransportHost, 'holdsHomeRole' | 'otherNodes'>
+  delivery: Pick<TransportHost, 'holdsHomeRole' | 'otherNodes' | 'revokedNodes'>
   /** The key pair of this device's grant. */
   deviceKeys(): Promise<X25519KeyPair>
   receive(item: Item, arrived: number): Promise<unknown>
@@ -69,7 +72,7 @@ export function createOwnMail(
       return (summary, uid) => {
         if (summary.kind === 'mail' && !summary.tag && !isHome)
           tasks.later('uncollected', UNCOLLECTED_MS, () => checkCollected(inbox, uid))
-        return isTaggedFor(summary, publicKey) ? 'take' : 'leave'
+        return isTaggedFor(summary, publicKey) || isTaggedFor(summary, noticeTagKey(publicKey)) ? 'take' : 'leave'
       }
     },
     decrypt: async (cipherText) => network.decrypt(cipherText, [await deviceKeys()]),
@@ -122,7 +125,9 @@ export function createOwnMail(
     },
     async sortForHome() {
       const keys = (await delivery.otherNodes(account)).map(({ key }) => key)
-      if (keys.length > 0) keys.push((await deviceKeys()).publicKey)
+      const own = keys.length > 0 ? (await deviceKeys()).publicKey : undefined
+      if (own) keys.push(own, noticeTagKey(own))
+      for (const { key } of await delivery.revokedNodes(account)) keys.push(noticeTagKey(key))
       return (summary) => {
         if (summary.kind !== 'mail') return summary.kind === 'junk' ? 'delete' : 'take'
         return !summary.tag ? 'take' : keys.some((key) => isTaggedFor(summary, key)) ? 'leave' : 'delete'

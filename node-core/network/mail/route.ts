@@ -33,7 +33,10 @@ const BOUNCES = { count: 20, age: 7 * DAY }
 export type RouteContext = ContextWith<'clock' | 'config' | 'failed' | 'random' | 'records' | 'scheduler' | 'storage'>
 export interface RouteDeps extends OwnMailDeps {
   network: MailNetwork
-  delivery: Pick<TransportHost, 'addressesChanged' | 'card' | 'contacts' | 'holdsHomeRole' | 'otherNodes' | 'retryNow'>
+  delivery: Pick<
+    TransportHost,
+    'addressesChanged' | 'card' | 'contacts' | 'holdsHomeRole' | 'otherNodes' | 'retryNow' | 'revokedNodes'
+  >
   candidates(): Candidates
   /** Called when the first mailbox connects, also after an outage. */
   onReady(): void

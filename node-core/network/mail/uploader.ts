@@ -31,6 +31,9 @@ const isTemporary = ({ status }: RefusedRecipient): boolean => status.startsWith
 const failure = (cause?: unknown): VivimError =>
   new VivimError('peer-unreachable', 'No mail relay takes the message now.', { cause })
 
+/** With `tagKey`, the mail is tagged for one of the account's own computers. */
+type Recipient = Mailboxes & { tagKey?: Uint8Array }
+
 interface UploaderDeps {
   network: MailNetwork
   notebook: Notebook
@@ -42,7 +45,7 @@ interface UploaderDeps {
 }
 export interface Uploader {
   /** Resolves when a relay has accepted the mail for some address. Errors: `peer-unreachable`; with `via`, a `MailError`. */
-  upload(to: readonly Mailboxes[], items: readonly Item[], signal: AbortSignal, via?: Link): Promise<void>
+  upload(to: readonly Recipient[], items: readonly Item[], signal: AbortSignal, via?: Link): Promise<void>
   today(): MailStatus['today']
 }
 
@@ -139,7 +142,7 @@ export function createUploader(
       const armoured = await network.encrypt(packed, keys).catch((error: unknown) => {
         throw error instanceof MailError ? failure() : error
       })
-      const mail = composeMail(armoured, lastTime, items[0]?.kind === 'computer' ? keys[0] : undefined)
+      const mail = composeMail(armoured, lastTime, to[0]?.tagKey)
       assertRoom(mail.length)
       // Every address gets a copy, because the sender cannot tell that a recipient's relay has died.
       const addresses = [...new Set(to.flatMap((one) => one.addresses))]

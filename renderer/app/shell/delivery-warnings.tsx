@@ -14,16 +14,25 @@ import css from './new-devices.module.css'
 
 const HomeAway = lazy(() => import('./home-away.tsx'))
 
-/** Says why nothing is being sent: the home node is away, a wrong clock, or a member list that is in doubt. */
+/** Says why nothing is being sent: a revocation, the home node is away, a wrong clock, or a member list that is in doubt. */
 export default function DeliveryWarnings() {
   const text = useText()
   const { locale } = useIntl()
-  const { clock, home } = useRead(delivery['delivery.status'], {}).data ?? {}
+  const { clock, home, revoked } = useRead(delivery['delivery.status'], {}).data ?? {}
   const { held = [], restored } = useRead(reconcile['reconcile.status'], {}).data ?? {}
   const isElsewhere = !!home?.device && !home.here
   const other = useRead(computers['computers.home'], {}, { enabled: isElsewhere }).data
   const [group] = isElsewhere ? [] : held
   const resume = useWrite(reconcile['reconcile.resume'])
+  if (revoked)
+    return (
+      <div className={css.news} role="status">
+        <Notice kind="warning">
+          <p>{text('repair.revoked')}</p>
+          <Link href="/settings/devices">{text('repair.revoked.pair')}</Link>
+        </Notice>
+      </div>
+    )
   if (isElsewhere && other?.state === 'away')
     return (
       <Suspense>

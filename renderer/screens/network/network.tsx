@@ -109,7 +109,7 @@ function Deliveries() {
   const { data } = useRead(delivery['delivery.status'], {}, watched)
   const trouble = useOwnTrouble()
   const computers = useOtherComputers()
-  if (!data?.home.device) return null
+  if (!data?.home.device || data.revoked) return null
   const { home, failed, items } = data
   // Only the home node knows which of the messages that it has are still unsent.
   const pending = computers.some(({ id, upToDate }) => id === home.device && upToDate) ? 0 : data.pending + data.overdue

@@ -5,9 +5,15 @@ import { command } from '../../cli/arguments.ts'
 import { number, oneLine } from '../../cli/format.ts'
 import type { NodeClient } from '../../client/client.ts'
 
-/** A wrong clock, held circles and groups, and contacts who sent something invalid. */
+const revokedWarning = {
+  what: 'This computer was revoked. Your friends and your other computers refuse what you write here.',
+  remedy: 'To use it again, pair it with another of your computers: vivim device add-node LINK',
+}
+
+/** A revocation, a wrong clock, held circles and groups, and contacts who sent something invalid. */
 export async function deliveryWarnings(node: NodeClient, signal: AbortSignal): Promise<{ what: string; remedy: string }[]> {
-  const { clock } = await node.call('delivery.status', {}, signal)
+  const { clock, revoked } = await node.call('delivery.status', {}, signal)
+  if (revoked) return [revokedWarning]
   const { held, problems } = await node.call('reconcile.status', {}, signal)
   const warnings = [
     ...held.map(({ id, name, reason, silent }) => ({

@@ -75,6 +75,7 @@ export const delivery = defineMethods({
         .object({ aheadMs: z.int().describe('Negative if it is behind.'), peers: count })
         .nullable()
         .describe('Set if most contacts and relays differ from this computer’s clock by more than five minutes.'),
+      revoked: z.literal(true).optional().describe('Another computer has mailed proof that this one was revoked.'),
       pending: count,
       onItsWay: count.describe('Deliveries that are in a mailbox, and await the recipient’s receipt.'),
       overdue: count.describe('Deliveries that wait until their recipient is heard from. Their items have no `nextAttempt`.'),

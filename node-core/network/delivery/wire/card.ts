@@ -20,6 +20,7 @@ import { supportsSchema } from './support.ts'
 
 export const MAX_CARD_BYTES = 32 * 1024
 export const cardLimits = { urls: 4, peers: 16, relays: 4, revocations: 8, addressLength: 512 } as const
+export const revocationProof = z.object({ envelope: anyBytes, chunk: anyBytes })
 
 const address = z.string().max(cardLimits.addressLength)
 const origin = address.refine((text) => /^https?:/.test(text) && URL.parse(text)?.origin === text)
@@ -45,7 +46,7 @@ const fieldsSchema = z.object({
   grants: z.array(grantSchema).min(1).max(16),
   roots: accountRecordSchema.shape.roots,
   /** The latest `device.revoked` events. */
-  revocations: z.array(z.object({ envelope: anyBytes, chunk: anyBytes })).max(cardLimits.revocations),
+  revocations: z.array(revocationProof).max(cardLimits.revocations),
 })
 const signedSchema = z.tuple([anyBytes, bytesOf(64)])
 export type CardFields = z.infer<typeof fieldsSchema>
@@ -102,7 +103,8 @@ export function verifyCard(bytes: Uint8Array, now: number): Card {
   return card
 }
 
-function provenRevocation(account: Did, { envelope, chunk }: CardFields['revocations'][number]): string {
+/** Returns an entry for `Card.revoked`. Error: `record-invalid`. */
+export function provenRevocation(account: Did, { envelope, chunk }: CardFields['revocations'][number]): string {
   try {
     const event = parseEnvelope(envelope)
     const { owner, type, device, chunks } = event.envelope
