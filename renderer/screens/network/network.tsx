@@ -13,7 +13,6 @@ import { ActionButton, Checkbox, Field, Fold, Form, Pending, TextArea } from '..
 import { PersonRow } from '../../components/social/person.tsx'
 import css from '../../components/social/social.module.css'
 import { OwnTrouble } from '../../components/social/why-waiting.tsx'
-import { useOtherComputers } from '../../queries/computers.ts'
 import { useOwnTrouble } from '../../queries/connection.ts'
 import { useRole } from '../../queries/hosting.ts'
 import { useRead } from '../../queries/social.ts'
@@ -108,11 +107,10 @@ function Deliveries() {
   const text = useText()
   const { data } = useRead(delivery['delivery.status'], {}, watched)
   const trouble = useOwnTrouble()
-  const computers = useOtherComputers()
   if (!data?.home.device || data.revoked) return null
   const { home, failed, items } = data
-  // Only the home node knows which of the messages that it has are still unsent.
-  const pending = computers.some(({ id, upToDate }) => id === home.device && upToDate) ? 0 : data.pending + data.overdue
+  // Only the home node knows which messages are still unsent.
+  const pending = home.here ? data.pending + data.overdue : 0
   const isEmpty = pending + failed === 0
   function reasonOf({ state, nextAttempt, error: code }: (typeof items)[number]): string {
     if (state === 'pending' && nextAttempt === null) return text('places.state.overdue.text')
