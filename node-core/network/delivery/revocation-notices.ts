@@ -9,7 +9,7 @@ import type { Did } from '../../contract/ids.ts'
 import type { RevocationNotices } from './computer-types.ts'
 import { createCredentials } from './credentials.ts'
 import type { Identities } from './identities.ts'
-import { provenRevocation, revocationProof, revokes } from './wire/card.ts'
+import { parseCard, provenRevocation, revocationProof, revokes } from './wire/card.ts'
 import { fromCbor, toCbor } from './wire/encoding.ts'
 
 export function createRevocationNotices(
@@ -39,7 +39,7 @@ export function createRevocationNotices(
     async takeRevocationNotice(account, bytes) {
       const proven = attempt(() => provenRevocation(account, fromCbor(revocationProof, bytes)))
       if (!proven?.endsWith(` ${ownDevice(account)}`)) return false
-      const { card } = await identities.signer(account)
+      const card = parseCard((await identities.signer(account)).card.bytes)
       if (!revokes({ ...card, revoked: [proven] }, card)) return false
       await received.put(account, ownDevice(account), true)
       return true
