@@ -4,11 +4,12 @@
  * with networking off. The main thread's stalls count from when the node is ready until it has collected all its mail.
  *
  * Needs root, Postfix and Dovecot. `--profile` writes a CPU profile of each of the large node's
- * threads, and the times of its stalls.
+ * threads, and the times of its stalls, actions and requests.
  */
 import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { cp, readFile, rm, writeFile } from 'node:fs/promises'
+import { stripTypeScriptTypes } from 'node:module'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import type { Browser } from 'playwright-core'
@@ -18,7 +19,7 @@ import { until } from '../kit/mail/nodes.ts'
 import { mailAuthority, mailRelay } from '../kit/mail/relay.ts'
 import { linkOf } from '../screens/sign-in.ts'
 import { type Account, accountWith, PER_CONTACT, portOf, USER_PORT } from './kit/day/account.ts'
-import { actions } from './kit/day/actions.ts'
+import { actions, type Timing } from './kit/day/actions.ts'
 import type { Stall } from './kit/day/stalls.child.ts'
 import { benchFolder, runFolder } from './kit/exports.ts'
 import { median, printFigures, rounded, say } from './kit/figures.ts'
@@ -30,7 +31,9 @@ const targets = { action: 1.5, stallMs: 50 }
 const FEW_CONTACTS = 2
 const { size, rounds, has } = readOptions({ size: 5000, seed: 1, rounds: 3 }, ['profile', 'in-namespace'])
 const contacts = Math.max(FEW_CONTACTS, Math.ceil(size / PER_CONTACT))
-const probe = ['--import', new URL('kit/day/stalls.child.ts', import.meta.url).href]
+// Every thread of the node imports this. As TypeScript, it would make each of them load Node's TypeScript compiler first.
+const probeCode = stripTypeScriptTypes(await readFile(new URL('kit/day/stalls.child.ts', import.meta.url), 'utf8'))
+const probe = ['--import', `data:text/javascript,${encodeURIComponent(probeCode)}`]
 const profiles = join(benchFolder, `profiles-${process.pid}`)
 
 // A connected node announces itself on the local network, so everything runs in a namespace that has only loopback.
@@ -51,7 +54,7 @@ async function copyOf({ folder }: Account, cleanup: AsyncDisposableStack): Promi
   return copy
 }
 
-async function goThroughDay(browser: Browser, node: Served, account: Account): Promise<Map<string, number>> {
+async function goThroughDay(browser: Browser, node: Served, account: Account): Promise<Map<string, Timing>> {
   await using context = await browser.newContext({ viewport: { width: 1440, height: 900 }, reducedMotion: 'reduce' })
   const page = await context.newPage()
   await page.goto(await linkOf(node))
@@ -60,7 +63,7 @@ async function goThroughDay(browser: Browser, node: Served, account: Account): P
   return new Map(await Array.fromAsync(actions(page, account)))
 }
 
-async function idleDay(browser: Browser, account: Account): Promise<Map<string, number>> {
+async function idleDay(browser: Browser, account: Account): Promise<Map<string, Timing>> {
   await using cleanup = new AsyncDisposableStack()
   const node = cleanup.adopt(await serve(await copyOf(account, cleanup)), ({ stop }) => stop())
   await quiet(node)
@@ -90,13 +93,24 @@ async function busyDay(browser: Browser, account: Account) {
     .filter(({ at, ms }) => at + ms > node.readyAt && at < end)
     .map((stall) => {
       const ms = Math.min(stall.ms, stall.at + stall.ms - node.readyAt)
-      return { at: Math.max(stall.at, node.readyAt), ms, cpuMs: Math.min(stall.cpuMs, ms) }
+      return { at: Math.max(stall.at, node.readyAt), ms, cpuMs: Math.min(stall.cpuMs, ms), gcMs: Math.min(stall.gcMs, ms) }
     })
-  if (has('profile')) await writeFile(join(profiles, `stalls-${node.pid}.json`), JSON.stringify(stalls))
+  if (has('profile'))
+    for (const [name, list] of Object.entries({ stalls, actions: [...times].map(([action, timing]) => ({ action, ...timing })) }))
+      await writeFile(join(profiles, `${name}-${node.pid}.json`), JSON.stringify(list))
   const facts = {
     stallMs: rounded(Math.max(0, ...stalls.map(({ ms }) => ms))),
     stallCpuMs: rounded(Math.max(0, ...stalls.map(({ cpuMs }) => cpuMs))),
     stallsOverTarget: stalls.filter(({ ms }) => ms > targets.stallMs).length,
+    longestStalls: stalls
+      .toSorted((a, b) => b.ms - a.ms)
+      .slice(0, 3)
+      .map(({ at, ms, cpuMs, gcMs }) => ({
+        afterSeconds: rounded((at - node.readyAt) / 1000),
+        ms: rounded(ms),
+        cpuMs: rounded(cpuMs),
+        gcMs: rounded(gcMs),
+      })),
     mails,
     mailsLeft,
     collectedSeconds: rounded((end - node.readyAt) / 1000),
@@ -117,18 +131,20 @@ for (let n = 0; n < contacts; n++) {
 }
 if (has('profile')) say(`CPU profiles go to ${profiles}`)
 const browser = running.use(await launchChromium())
-const runs: ({ idle: Map<string, number> } & Awaited<ReturnType<typeof busyDay>>)[] = []
+const runs: ({ idle: Map<string, Timing> } & Awaited<ReturnType<typeof busyDay>>)[] = []
 for (let round = 1; round <= rounds; round++) {
   say(`Round ${round} …`)
   const idle = await idleDay(browser, small)
-  say(`Small node, ms: ${[...idle.values()].map(Math.round).join(' ')}`)
+  say(`Small node, ms: ${[...idle.values()].map(({ ms }) => Math.round(ms)).join(' ')}`)
   const busy = await busyDay(browser, large)
-  say(`Large node, ms: ${[...busy.times.values()].map(Math.round).join(' ')}; longest stall ${busy.facts.stallMs}`)
+  say(
+    `Large node, ms: ${[...busy.times.values()].map(({ ms }) => Math.round(ms)).join(' ')}; longest stall ${busy.facts.stallMs}`,
+  )
   runs.push({ idle, ...busy })
 }
 
 const rows = [...(runs[0]?.times.keys() ?? [])].map((action) => {
-  const of = (side: 'times' | 'idle'): number => median(runs.map((run) => run[side].get(action) ?? Number.NaN))
+  const of = (side: 'times' | 'idle'): number => median(runs.map((run) => run[side].get(action)?.ms ?? Number.NaN))
   return { action, ms: rounded(of('times')), idleMs: rounded(of('idle')), ratio: rounded(of('times') / of('idle')) }
 })
 for (const { action, ms, idleMs, ratio } of rows) say(`${action}: ${ratio}× (${ms} ms against ${idleMs})`)

@@ -10,17 +10,39 @@ const TIMEOUT_MS = 30_000
 type Target = [selector: string, text?: string]
 type Step = { open: string } | { click: Target } | { type: string }
 
-function timeInPage({ step, until, timeout }: { step: Step; until: Target; timeout: number }): Promise<number> {
+export interface Timing {
+  /** Its start, in milliseconds of the system's monotonic clock. */
+  at: number
+  ms: number
+  /** The API requests that ended meanwhile. `after` counts from the action's start. */
+  requests: { path: string; after: number; ms: number }[]
+}
+
+/** Here `at` counts from 1970, because a page cannot read the monotonic clock. */
+function timeInPage({ step, until, timeout }: { step: Step; until: Target; timeout: number }): Promise<Timing> {
   const find = ([selector, text = '']: Target) =>
     [...document.querySelectorAll<HTMLElement>(selector)].find((one) => new RegExp(text).test(one.textContent ?? ''))
   if (find(until)) throw new Error(`${until} is there before the action.`)
+  performance.clearResourceTimings()
   const started = performance.now()
+  const timing = (): Timing => ({
+    at: performance.timeOrigin + started,
+    ms: performance.now() - started,
+    requests: performance
+      .getEntriesByType('resource')
+      .map(({ name, startTime, duration }) => ({
+        path: name.slice(location.origin.length),
+        after: startTime - started,
+        ms: duration,
+      }))
+      .filter(({ path }) => path.startsWith('/api/')),
+  })
   if ('open' in step) history.pushState(null, '', step.open)
   else if ('click' in step) find(step.click)?.click()
   else document.execCommand('insertText', false, step.type)
   return new Promise((resolve, reject) => {
     function look(): void {
-      if (find(until)) requestAnimationFrame(() => resolve(performance.now() - started))
+      if (find(until)) requestAnimationFrame(() => resolve(timing()))
       else if (performance.now() - started > timeout)
         reject(new Error(`No ${until} in:\n${document.body.textContent.slice(-1500)}`))
       else requestAnimationFrame(look)
@@ -29,11 +51,12 @@ function timeInPage({ step, until, timeout }: { step: Step; until: Target; timeo
   })
 }
 
-/** Goes through the day once, in a page that shows the library. Yields each action's name and milliseconds. */
-export async function* actions(page: Page, { post, chat, conversation }: Account): AsyncGenerator<[string, number]> {
-  async function time(step: Step, until: Target): Promise<number> {
+/** Goes through the day once, in a page that shows the library. Yields each action's name and timing. */
+export async function* actions(page: Page, { post, chat, conversation }: Account): AsyncGenerator<[string, Timing]> {
+  async function time(step: Step, until: Target): Promise<Timing> {
     await page.waitForTimeout(PAUSE_MS)
-    return await page.evaluate(timeInPage, { step, until, timeout: TIMEOUT_MS })
+    const timing = await page.evaluate(timeInPage, { step, until, timeout: TIMEOUT_MS })
+    return { ...timing, at: timing.at - Date.now() + Number(process.hrtime.bigint()) / 1e6 }
   }
   yield ['open the feed', await time({ open: '/feed' }, ['main article[data-post]'])]
   yield ['open a post', await time({ open: `/post/${post}` }, ['main:has(article) form', 'Send'])]

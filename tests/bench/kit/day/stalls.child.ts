@@ -9,6 +9,8 @@ export interface Stall {
   ms: number
   /** The rest of `ms` was spent waiting for a core or for the disk. */
   cpuMs: number
+  /** The part of `ms` that garbage collection took. */
+  gcMs: number
 }
 
 const INTERVAL_MS = 5
@@ -20,7 +22,14 @@ function now(): { at: number; cpu: number } {
 }
 
 if (isMainThread) {
-  const stalls: Stall[] = []
+  const stalls: Omit<Stall, 'gcMs'>[] = []
+  const collections: PerformanceEntry[] = []
+  new PerformanceObserver((list) => collections.push(...list.getEntries())).observe({ type: 'gc' })
+  const clockOffset = performance.now() - now().at
+  const gcWithin = (at: number, ms: number): number =>
+    collections
+      .filter(({ startTime }) => startTime - clockOffset >= at && startTime - clockOffset < at + ms)
+      .reduce((sum, { duration }) => sum + duration, 0)
   let last = now()
   setInterval(() => {
     const tick = now()
@@ -28,5 +37,10 @@ if (isMainThread) {
     last = tick
   }, INTERVAL_MS).unref()
   const data = process.argv[process.argv.indexOf('--data') + 1] ?? ''
-  process.once('exit', () => writeFileSync(join(data, '../stalls.json'), JSON.stringify(stalls)))
+  process.once('exit', () =>
+    writeFileSync(
+      join(data, '../stalls.json'),
+      JSON.stringify(stalls.map((stall) => ({ ...stall, gcMs: gcWithin(stall.at, stall.ms) }))),
+    ),
+  )
 }
