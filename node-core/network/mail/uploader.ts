@@ -77,7 +77,7 @@ export function createUploader(
     while (remaining.length > 0) {
       assertRoom(mail.length)
       const wait = link.waitFor(mail.length)
-      if (wait > 0 && wait <= MAX_WAIT_MS) await setTimeout(wait, undefined, { signal })
+      if (wait > 0 && wait <= MAX_WAIT_MS) await setTimeout(wait, undefined, { signal: AbortSignal.any([signal, tasks.signal]) })
       const refused = await link.send(remaining.slice(0, limit), mail)
       const taken = remaining.splice(0, limit).filter((one) => !refused.some(({ address }) => address === one))
       accepted.push(...taken)
@@ -96,6 +96,8 @@ export function createUploader(
 
   /** Stays with one relay while it is free, which keeps mails in order. */
   function choose(size: number): Link | undefined {
+    // The outbox stops after the mail route, so its uploads would otherwise hold up the route's stop.
+    if (tasks.signal.aborted) return undefined
     const cost = (link: Link): number => link.waitFor(size) + (link.inbox() ? 0 : MAX_WAIT_MS)
     return links()
       .filter((link) => link.waitFor(size) <= MAX_WAIT_MS)
