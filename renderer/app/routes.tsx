@@ -1,7 +1,9 @@
 /** Maps URLs to screens. URLs contain only ids and screen names, never library content. */
 import { lazy } from 'react'
 import { Redirect, Route, Switch } from 'wouter'
+import { Loading } from '../components/loading.tsx'
 import { Library } from '../screens/library/library.tsx'
+import { lazyComponent } from './lazy-component.tsx'
 
 const Search = lazy(() => import('../screens/search/search.tsx'))
 const Notes = lazy(() => import('../screens/notes/notes.tsx'))
@@ -16,11 +18,11 @@ const Welcome = lazy(() => import('../screens/welcome/welcome.tsx'))
 const Join = lazy(() => import('../screens/welcome/join.tsx'))
 const Restore = lazy(() => import('../screens/restore/restore.tsx'))
 const Help = lazy(() => import('../screens/help/help.tsx'))
-const Feed = lazy(() => import('../screens/feed/feed.tsx'))
-const Thread = lazy(() => import('../screens/feed/thread.tsx'))
+const Feed = lazyComponent(() => import('../screens/feed/feed.tsx')).Part
+const Thread = lazyComponent(() => import('../screens/feed/thread.tsx')).Part
 const Notifications = lazy(() => import('../screens/feed/notifications.tsx'))
 const People = lazy(() => import('../screens/people/people.tsx'))
-const Chats = lazy(() => import('../screens/chats/chats.tsx'))
+const Chats = lazyComponent(() => import('../screens/chats/chats.tsx')).Part
 const Circles = lazy(() => import('../screens/circles/circles.tsx'))
 const Circle = lazy(() => import('../screens/circles/circle.tsx'))
 const Shares = lazy(() => import('../screens/shares/shares.tsx'))
@@ -31,7 +33,9 @@ export const Routes = () => (
   <Switch>
     {/* A single route keeps the list mounted while conversations open. */}
     <Route path={library}>{({ conversation }) => <Library conversation={conversation} />}</Route>
-    <Route path="/feed" component={Feed} />
+    <Route path="/feed">
+      <Feed meanwhile={<Loading />} />
+    </Route>
     <Route path="/notifications" component={Notifications} />
     <Route path="/people" component={People} />
     <Route path="/circles" component={Circles} />
@@ -39,8 +43,8 @@ export const Routes = () => (
     <Route path="/network">
       <Redirect to="/settings/network" replace />
     </Route>
-    <Route path="/post/:id">{({ id }) => <Thread key={id} id={id} />}</Route>
-    <Route path="/messages/:id?">{({ id }) => <Chats id={id} />}</Route>
+    <Route path="/post/:id">{({ id }) => <Thread key={id} id={id} meanwhile={<Loading />} />}</Route>
+    <Route path="/messages/:id?">{({ id }) => <Chats id={id} meanwhile={<Loading />} />}</Route>
     <Route path="/circles/:id">{({ id }) => <Circle key={id} id={id} />}</Route>
     <Route path="/shares/:id?">{({ id }) => <Shares key={id} id={id} />}</Route>
     <Route path="/search">
