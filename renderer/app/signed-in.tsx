@@ -7,6 +7,7 @@ import { toBase32 } from '../../node-core/contract/ids.ts'
 import type { Client } from '../client.ts'
 import { ErrorBoundary } from '../components/boundary.tsx'
 import { ToastProvider } from '../components/overlays/toasts.tsx'
+import { useWarmUpSearch } from '../queries/library/search.ts'
 import { createInvalidator } from '../queries/topics.ts'
 import { ClientProvider } from './client-context.tsx'
 import { useClock } from './clock.tsx'
@@ -105,6 +106,7 @@ export function SignedIn({ client }: { client: Client }) {
         <LiveProvider value={live}>
           <ToastProvider>
             {!alone && <PreloadPalette />}
+            {path === '/search' && <WarmUpSearch />}
             <UpdatePrompt />
             <RegistryProvider value={registry}>
               <UploadsProvider>
@@ -134,6 +136,13 @@ export function SignedIn({ client }: { client: Client }) {
       </QueryClientProvider>
     </ClientProvider>
   )
+}
+
+/** Lets the node prepare for a search while the search screen's code loads. */
+function WarmUpSearch() {
+  const warmUp = useWarmUpSearch()
+  useEffect(warmUp, [warmUp])
+  return null
 }
 
 /** Preloads the palette so it opens instantly. */

@@ -212,6 +212,17 @@ describe('the command palette', () => {
     await page.close()
   })
 
+  it('starts a search while the code of the search screen is still loading', async () => {
+    const page = await open('/')
+    await page.route('**/assets/*.js', () => {})
+    await Promise.all([
+      page.waitForRequest((request) => new URL(request.url()).searchParams.get('q') === warmUpSearch.q),
+      page.evaluate(() => history.pushState(null, '', '/search')),
+    ])
+    expect(await field(page).count()).toBe(0)
+    await page.close()
+  })
+
   it('switches the theme, opens a settings screen or opens the full search when the matching command is chosen', async () => {
     const page = await open('/')
     const say = (words: string) => sayToPalette(page, words)

@@ -78,9 +78,10 @@ export async function findSocial(
     candidates.flatMap((candidate) => {
       const { time, id, terms, part } = candidate.document
       const matched = scoreOf(terms)
+      if (matched === 0) return []
       const score = matched + (part.source.kind === 'person' ? PERSON_BONUS : 0)
       const place: Place = [input.order === 'newest' ? 0 : score, time, id.slice(-PLACE_ID_LENGTH)]
-      return matched > 0 ? { ...candidate, score, place } : []
+      return { ...candidate, score, place }
     })
 
   async function pageOf(scored: readonly Scored[], { query }: Ranking, nearest: boolean, limit = input.limit) {

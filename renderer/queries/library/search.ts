@@ -1,4 +1,5 @@
 import { useInfiniteQuery } from '@tanstack/react-query'
+import { useCallback } from 'react'
 import type { z } from 'zod'
 import { search, warmUpSearch } from '../../../node-core/contract/api/library/search.ts'
 import type { Cursor } from '../../../node-core/contract/ids.ts'
@@ -35,9 +36,11 @@ export function useHits(input: SearchInput, limit: number) {
 /** A search box's `onFocus`, which prepares the node for a search. A failure is left for the user's own search to report. */
 export function useWarmUpSearch(scope: 'all' | 'library' = 'all'): () => void {
   const { call } = useClient()
-  // No post is that old, so the node only loads their words.
-  const inputs = scope === 'all' ? [warmUpSearch, { ...warmUpSearch, in: 'social', to: 1 } as const] : [warmUpSearch]
-  return () => void Promise.allSettled(inputs.map((input) => call(find, input)))
+  return useCallback(() => {
+    // No post is that old, so the node only loads their words.
+    const inputs = scope === 'all' ? [warmUpSearch, { ...warmUpSearch, in: 'social', to: 1 } as const] : [warmUpSearch]
+    void Promise.allSettled(inputs.map((input) => call(find, input)))
+  }, [call, scope])
 }
 
 /** The number of matches. */

@@ -119,9 +119,15 @@ export function occurrencesOf(text: string, query: Query): Occurrence[] {
   return found
 }
 
+/** One query for each clause, so that it is compiled once for all texts. */
+const exactQueries = new WeakMap<Clause, Query>()
+
 /** Whether a text matches a clause, without allowing for typos. */
-export function matchesText(text: string, { or = [], ...clause }: Clause): boolean {
-  return occurrencesOf(text, { required: [clause, ...or].map((one) => ({ ...one, typos: 0 })), excluded: [] }).length > 0
+export function matchesText(text: string, clause: Clause): boolean {
+  const { or = [], ...first } = clause
+  const query = exactQueries.get(clause) ?? { required: [first, ...or].map((one) => ({ ...one, typos: 0 })), excluded: [] }
+  exactQueries.set(clause, query)
+  return occurrencesOf(text, query).length > 0
 }
 
 /** Calls `see` for each token until it returns false. */
