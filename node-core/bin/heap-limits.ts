@@ -18,6 +18,8 @@ const OLD_GROWTH_PERCENT = 50
 const POOL_BYTES = 8192
 /** Starting grows the young generation past its limit. A node that stays busy shrinks it after this many collections. */
 const COLLECTIONS_BEFORE_SHRINKING = 10
+/** A node that uses mail is busy connecting at first, and finds its backlog only then. */
+const CONNECTING_MS = 10_000
 
 function semiSpaceBytes(): number {
   const young = getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space')
@@ -28,7 +30,7 @@ function semiSpaceBytes(): number {
  * Call it on the main thread once the node has started: with changed flags, V8 compiles Node's own modules again instead of
  * using their cache. It changes no flag if the user has given Node a size.
  */
-export function limitHeap(): void {
+export function limitHeap({ usesMail = false } = {}): void {
   // Node otherwise holds a copy of all compiled code until it exits.
   flushCompileCache()
   if (/semi[-_]space/.test(`${process.execArgv} ${process.env['NODE_OPTIONS']}`)) return
@@ -39,9 +41,14 @@ export function limitHeap(): void {
   Buffer.poolSize = POOL_BYTES
   let mayGrow: boolean | undefined
   let collections = 0
+  let isConnecting = usesMail
+  setTimeout(() => {
+    isConnecting = false
+  }, CONNECTING_MS).unref()
   function adjust(): void {
     // Shrinking stalls the thread for 100 ms or more. A backlog ends soon, and the idle collection then does it.
     if (
+      !isConnecting &&
       !foreground.hasBacklog() &&
       ++collections === COLLECTIONS_BEFORE_SHRINKING &&
       semiSpaceBytes() > 1.5 * SEMI_SPACE_MIB * 2 ** 20

@@ -120,7 +120,7 @@ async function serveNode(
     )
   const { url } = await node.listen()
   await writeAddress(config.dataDirectory, url)
-  limitHeap()
+  limitHeap({ usesMail: config.mail === true })
   using _resting = collectWhileIdle()
   try {
     const link = values['no-link'] ? undefined : await node.signInUrl(url, context.account)
