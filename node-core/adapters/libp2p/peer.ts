@@ -1,6 +1,6 @@
 /** The peer port on js-libp2p. Import this module lazily: it is large. */
 import { addAbortListener, setMaxListeners } from 'node:events'
-import { setTimeout as delay } from 'node:timers/promises'
+import { setTimeout as delay, setImmediate } from 'node:timers/promises'
 import type { Connection, Listener, Stream } from '@libp2p/interface'
 import { multiaddr } from '@multiformats/multiaddr'
 import { VivimError } from '../../contract/errors.ts'
@@ -67,6 +67,7 @@ export async function startPeer(options: PeerOptions): Promise<Peer> {
       },
     )
   await handle(RESUMABLE_PROTOCOL, acceptResumable(handlers, stopped), 128)
+  await setImmediate()
   await stack.start()
   if (options.listen.length > 0 && transports.getAddrs().length === 0) {
     stopping.abort()

@@ -1,8 +1,9 @@
-/** Assembles js-libp2p: transports, services and limits. */
+/** Assembles js-libp2p: transports, services and limits. Loading each part blocks the thread, so requests get a turn in between. */
 
 import crypto from 'node:crypto'
+import { setImmediate } from 'node:timers/promises'
 import { type CircuitRelayService, circuitRelayServer, circuitRelayTransport } from '@libp2p/circuit-relay-v2'
-import { generateKeyPairFromSeed } from '@libp2p/crypto/keys'
+import { privateKeyFromRaw } from '@libp2p/crypto/keys'
 import { dcutr } from '@libp2p/dcutr'
 import type { GossipSub } from '@libp2p/gossipsub'
 import { identify, identifyPush } from '@libp2p/identify'
@@ -54,6 +55,7 @@ async function nativeTransports({ key, listen, stunServers }: PeerOptions) {
   // Both open sockets on every interface, which a peer confined to loopback must not do unasked.
   const confined = listen.length > 0 && listen.every(isLoopback)
   const wants = (name: string): boolean => !confined || listen.some((address) => address.includes(name))
+  await setImmediate()
   if (wants('/quic-v1')) {
     try {
       const { quic } = await import('@chainsafe/libp2p-quic')
@@ -62,13 +64,17 @@ async function nativeTransports({ key, listen, stunServers }: PeerOptions) {
       missing.push('QUIC')
     }
   }
+  await setImmediate()
   if (wants('/webrtc-direct') && !(await supportsWebRtc())) missing.push('WebRTC')
   else if (wants('/webrtc-direct')) {
     try {
+      await setImmediate()
       const { webRTC } = await import('@libp2p/webrtc')
       const { lastingWebRtcDirect } = await import('./webrtc-listener.ts')
       services['webRtcLifetime'] = (await import('./webrtc-lifetime.ts')).webRtcLifetime
-      const certificate = (await import('../x509/webrtc-certificate.ts')).webRtcCertificate(key)
+      const { webRtcCertificate } = await import('../x509/webrtc-certificate.ts')
+      await setImmediate()
+      const certificate = webRtcCertificate(key)
       // Without an explicit list, both transports contact public STUN servers.
       transports.push(lastingWebRtcDirect({ certificate, rtcConfiguration: { iceServers: [] } }))
       const rtcConfiguration = async () => ({ iceServers: ((await stunServers?.()) ?? []).map((urls) => ({ urls })) })
@@ -92,6 +98,7 @@ export async function createStack(
 ): Promise<{ stack: Stack; missing: string[]; hasWebRtc: boolean }> {
   const { relayFor, listen } = options
   const { transports, services, missing, hasWebRtc } = await nativeTransports(options)
+  await setImmediate()
   const announcesLoopback = options.allowLoopback === true || listen.some(isLoopback)
 
   /** libp2p withholds public listening addresses until AutoNAT confirms them, which takes more peers than a small network has. */
@@ -114,9 +121,10 @@ export async function createStack(
     ? { maxReservations: quota.members, defaultDataLimit: BigInt(quota.bytes), defaultDurationLimit: quota.milliseconds }
     : { maxReservations: 1024, applyDefaultLimit: false }
 
-  const privateKey = await generateKeyPairFromSeed(
-    'Ed25519',
-    Buffer.from(options.key.export({ format: 'jwk' }).d ?? '', 'base64url'),
+  // From the seed alone, libp2p would compute the public key in JavaScript, which is slow the first time.
+  const { d: seed = '', x: publicKey = '' } = options.key.export({ format: 'jwk' })
+  const privateKey = privateKeyFromRaw(
+    new Uint8Array([...Buffer.from(seed, 'base64url'), ...Buffer.from(publicKey, 'base64url')]),
   )
 
   // libp2p's types cannot express optional services.

@@ -1,4 +1,5 @@
 /** Signs claims for the live shares that a release without reconciliation published, so that they are reconciled too. */
+import { setImmediate } from 'node:timers/promises'
 import { z } from 'zod'
 import { withAllowance } from '../../base/allowance.ts'
 import type { FeatureHooks } from '../../base/feature.ts'
@@ -53,6 +54,8 @@ export function signEarlierShares(deps: SharingDeps): FeatureHooks {
         if (!page.next) batch.put(finished, '', true)
       })
       cursor = page.next ?? undefined
+      // A page with nothing to sign never waits for the writer.
+      if (cursor) await setImmediate()
     } while (cursor)
   }
 
