@@ -1,5 +1,6 @@
 /** The home node's background work: rejoining, sending what other nodes wrote, and expiring requests. */
 
+import { setImmediate } from 'node:timers/promises'
 import { createHomeTask } from '../../base/home-task.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -111,6 +112,8 @@ export function createMaintenance(deps: MessagesDeps, { history, sessions, preke
       }).catch((error: unknown) => {
         if (!isVivimError(error, 'not-found')) deps.context.failed('maintaining a chat')(error)
       })
+      // SQLite's reads never wait, so a pass over many chats would otherwise block every request.
+      await setImmediate()
     }
     return Math.min((scans.get(account)?.time ?? now) + HOUR, ...(timers.get(account)?.values() ?? []))
   }
