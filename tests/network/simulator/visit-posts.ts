@@ -53,6 +53,9 @@ export function createPostModel(machines: readonly Machine[], circle: string, { 
   let removal: 'mailed' | 'expired' | 'uncertain' = 'mailed'
   let isGuestInvited = false
   let postsInBackup = 0
+  let isGuestInBackup = false
+  /** A restored owner cannot repeat the removal of someone who was both added and removed after the backup. */
+  let isRemovalForgotten = false
 
   async function listedAt({ call }: Machine, ...states: string[]): Promise<Machine[]> {
     const { members = [] } = (await call('circles.get', { circle }).catch(allowRefusal)) ?? {}
@@ -141,7 +144,7 @@ export function createPostModel(machines: readonly Machine[], circle: string, { 
     for (const to of members)
       if (namesOf(viewOf(to).members).join() !== namesOf(members).join())
         yield { kind: 'member list', group: circle, from: owner, to, isRelayed: isGuestInvited }
-    if (removed && !members.includes(removed) && viewOf(removed).members.includes(removed))
+    if (removed && !isRemovalForgotten && !members.includes(removed) && viewOf(removed).members.includes(removed))
       yield { kind: 'removal', group: circle, from: owner, to: removed }
     for (const [index, { id, author, to: friend, entitled, dropped, hasPicture, replies, wasLost, readers }] of posts.entries()) {
       const reached = friend ? [friend] : members.includes(author) ? members : []
@@ -179,10 +182,12 @@ export function createPostModel(machines: readonly Machine[], circle: string, { 
     },
     noteBackup(): void {
       postsInBackup = posts.length
+      isGuestInBackup = isGuestInvited
     },
     noteRestored(machine: Machine): void {
       for (const post of posts.slice(postsInBackup)) post.wasLost = post.author === machine
       if (machine === owner) removal = 'uncertain'
+      isRemovalForgotten = machine === owner && removed === guest && !isGuestInBackup
       views.delete(machine)
       for (const { dropped } of posts) dropped.delete(machine)
     },

@@ -27,17 +27,21 @@ export interface Circumstances {
   /** The last round after which `from` still held the group, or 0. */
   heldUntil: number
   isOwnerRestored: boolean
+  /** It belongs to a group chat that someone joins, or rejoins after a restore. */
+  areKeysChanging: boolean
 }
 
 export function roundsAllowed(
   { kind, from, to, isRelayed = false, needsFile = false, isReturned = false }: Missing,
-  { order, heldUntil, isOwnerRestored }: Circumstances,
+  { order, heldUntil, isOwnerRestored, areKeysChanging }: Circumstances,
 ): number {
   // A restored owner can confirm the member list only after the round trip that ends its own hold.
   if (kind === 'end of a hold') return ROUNDS + Number(isOwnerRestored && to !== from)
   // A loss that only the sender notices takes four visits, because files are not mailed again unasked: ask, answer, send, read.
   const askingFirst = Number(needsFile && order.indexOf(to) < order.indexOf(from))
+  // The recipient may lack the keys of a message that was written meanwhile, and asks for it again.
+  const newCopy = Number(kind === 'message' && areKeysChanging)
   // The author then asks those who had answered without it.
   const askingAgain = isReturned ? 2 : 0
-  return ROUNDS + Math.max(heldUntil, askingFirst) + Number(isRelayed) + askingAgain
+  return ROUNDS + Math.max(heldUntil, askingFirst, newCopy) + Number(isRelayed) + askingAgain
 }

@@ -152,6 +152,7 @@ export async function runVisitSchedule(
         order,
         heldUntil: lastHeld.get(one.from.name + one.group) ?? 0,
         isOwnerRestored: restored === owner,
+        areKeysChanging: one.group === chat && (!!restored || !!rosters.get(owner)?.includes(guest.did)),
       })
     let delay: string | undefined
     for (let round = 1; ; round++) {
