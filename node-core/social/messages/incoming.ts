@@ -294,8 +294,7 @@ export function receiveMessages(
     }
     const create = chatFor(message)
     // The owner's invitation may still be on its way, or the group is newer than the backup that this node was restored from.
-    if (!create && !(await history.chat(account, body.chat)))
-      throw new Parked(body.chat, false)
+    if (!create && !(await history.chat(account, body.chat))) throw new Parked(body.chat, false)
     await withChatLock(account, body.chat, take, create)
   })
 
