@@ -96,7 +96,7 @@ export function catchUpChats(deps: MessagesDeps, { history, keys, repair, withCh
       if (asked.isLive && isLive(chat) && at.era < Math.max(1, here.era) && !isWelcomed) return
       if (!asked.isLive && compare(at, here) !== 0) session.withOtherKeys = [...new Set(session.withOtherKeys).add(peer)]
       if (compare(at, here) > 0 && chat.owner !== account) miss(turn, peer, clock.now(), { at, ids: [] })
-      // What was mailed after their summary is of no use to someone who has lost its keys.
+      // A restored member has lost the chat keys, so messages written after their summary need new copies too.
       const before = asked.isRestored && at.era !== here.era ? Infinity : time
       await repair.resend(turn, peer, { chat: id, after: NO_TIME, at, have }, before)
     })

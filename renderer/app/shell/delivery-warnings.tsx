@@ -14,7 +14,7 @@ import css from './new-devices.module.css'
 
 const HomeAway = lazy(() => import('./home-away.tsx'))
 
-/** Says why nothing is being sent: a revocation, the home node is away, a wrong clock, or a member list that is in doubt. */
+/** Warns when this computer is revoked, the home node is away, the clock is wrong, or a member list is unconfirmed. */
 export default function DeliveryWarnings() {
   const text = useText()
   const { locale } = useIntl()
