@@ -1,7 +1,7 @@
 /**
  * The mail route through two relays of Postfix and Dovecot: a message against a bare trip from SMTP to IMAP, the upload for a
  * 5 MB share to a circle of `--size` members, the mails of a burst and of an idle pair, what a second computer adds to them,
- * and memory. Needs root.
+ * and memory. With `--older-relays`, the relays state no limit of recipients. Needs root.
  */
 
 import { randomBytes } from 'node:crypto'
@@ -29,7 +29,7 @@ const targets = { latency: 2, upload: 2, burstMails: 10, secondComputerMails: 1,
 const IDLE_MS = 10_000
 /** Longer than the pause between two mails, and than a relay's rate needs. */
 const BETWEEN_TRIPS_MS = 1200
-const { size, rounds, has } = readOptions({ size: 50, seed: 1, rounds: 9 }, ['no-memory'])
+const { size, rounds, has } = readOptions({ size: 50, seed: 1, rounds: 9 }, ['no-memory', 'older-relays'])
 
 await using first = await mailRelay()
 await using second = await mailRelay()
@@ -126,8 +126,9 @@ async function secondComputer(): Promise<{ burst: number; idle: number; atQuit: 
   }
 }
 
-/** Bytes uploaded for each byte of the picture, over both relays together. */
+/** Bytes uploaded for each byte of the picture, over both relays together. Each member has two addresses. */
 async function upload(): Promise<number> {
+  if (has('older-relays')) for (const { rules } of relays) rules.maxRecipients = undefined
   await using owner = await mailNode('owner', relays)
   const members = Array.from({ length: size }, () => {
     const addresses = relays.map((relay) => {

@@ -48,6 +48,8 @@ async function uploaderOn(relay: TestRelay) {
 it('keeps to the relay’s limit of recipients or else to 50, and sends again to only those who got a 452', async () => {
   const relay = forTest(await mailRelay())
   relay.rules.rate.burst = 100
+  expect(await (await uploaderOn(relay))(100)).toEqual([100])
+  relay.rules.maxRecipients = undefined
   expect(await (await uploaderOn(relay))(60)).toEqual([50, 10])
   relay.rules.maxRecipients = '4'
   const send = await uploaderOn(relay)

@@ -99,8 +99,8 @@ export async function mailRelay({
     refusal: undefined as string | undefined,
     /** The reply with which to refuse one recipient, if any. */
     recipient: (_to: string, _mail: Mail): string | undefined => undefined,
-    /** The limit that the IMAP metadata states. */
-    maxRecipients: undefined as string | undefined,
+    /** The limit that the IMAP metadata states. Chatmail states Postfix's default, and its older versions state none. */
+    maxRecipients: '1000' as string | undefined,
     /** Replaces a submitted mail with the mails to forward: none to lose it, two to double it. */
     forward: (mail: Mail): Mail[] => [mail],
   }
