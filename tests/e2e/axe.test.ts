@@ -287,7 +287,7 @@ const states: readonly State[] = [
     covered: true,
     async show(screen) {
       await screen.at('/import')
-      await screen.page.getByRole('main').locator('a[href^="/import/"]').first().click()
+      await screen.page.getByRole('main').locator('a[href^="/import/"]:not([href$="/extension"])').first().click()
       await screen.page.getByText(screen.say('imports.figures'), { exact: true }).waitFor()
     },
   },

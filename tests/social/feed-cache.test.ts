@@ -209,7 +209,9 @@ describe('a node that follows Fediverse accounts', async () => {
     expect(counting.map((sql) => sql.match(/\(\d+, \?\)/g)?.length)).toEqual([4])
   })
 
-  it('returns the same feed pages from its cache as from the database, after any sequence of changes', async () => {
+  it('returns the same feed pages from its cache as from the database, after any sequence of changes', {
+    timeout: sized(2, 20) * 60_000,
+  }, async () => {
     type Target = (typeof posts)[number]
     const toggle = (collection: typeof muted, who: string, on: boolean) =>
       records(node.did).update((batch) => (on ? batch.put(collection, who, true) : batch.delete(collection, who)))

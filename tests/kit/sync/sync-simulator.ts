@@ -155,7 +155,7 @@ export const partsIn = async ({ reader }: TestStore): Promise<string[]> =>
 async function renewed(device: Device, family: SimulatedDevices): Promise<boolean> {
   const { reader, account, accountDeps, keys } = device.store
   if (!(await isForked(reader, account.id, account.device))) return false
-  await renewDevice({ ...accountDeps, alongside: [] }, account, keys.sealer, { ends: false })
+  await renewDevice({ ...accountDeps, alongside: [], onSwitch() {} }, account, keys.sealer, { ends: false })
   device.store = await family.restarted(device)
   return true
 }
