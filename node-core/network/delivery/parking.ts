@@ -82,7 +82,9 @@ export function createParking(context: ContextWith<'accounts' | 'clock' | 'stora
     /** Error: `unavailable` if there is no room, so that the sender keeps the message. */
     park: (account: Did, message: ParkedMessage, onlyIfRoom = false): Promise<void> =>
       exclusive(account, async () => {
-        if (await parked.get(account, keyOf(message))) return
+        const earlier = await parked.get(account, keyOf(message))
+        // The age counts from the latest copy, because the sender now waits before it sends another.
+        if (earlier) return await parked.put(account, keyOf(message), earlier)
         const used = Math.max(
           (await parked.count(account)) / parkingLimits.messages,
           (await parked.count(account, { group: message.from })) / parkingLimits.perSender,
