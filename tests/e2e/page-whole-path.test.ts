@@ -184,6 +184,8 @@ describe('importing, searching, annotating and exporting in the browser', () => 
       await choose(page, method, 'Choose a folder', sessions.path)
       await past(page, sessions.path).waitFor()
       for (const { path, truth } of [sessions, chatgpt, claude]) {
+        // These sections load on their own, and push the list down.
+        for (const name of ['Auto-import', 'Sources']) await page.getByRole('heading', { name, exact: true }).waitFor()
         await method.press(past(page, path))
         await heading(page, basename(path)).waitFor()
         await reads(page, truth)
