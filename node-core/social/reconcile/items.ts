@@ -75,7 +75,7 @@ export function createItems({ delivery, ledger, kinds, ask }: ItemDeps) {
       if (!item || !(isLive || help || author === account || author === peer)) continue
       const body = await kind.provide(account, peer, item)
       if (!body) continue
-      // Over a live connection, the peer downloads the files itself. An author takes a post back only once, so it needs them now.
+      // Over a live connection, the peer downloads the files itself.
       if (!isLive && (author === account || author === peer || help?.filesOf === 'all' || help?.filesOf === author))
         await delivery.repair.mailFile(account, peer, (await kind.fileOf?.(account, item)) ?? [])
       yield { scope, id, version: item.version, removed: item.removed, body }

@@ -158,8 +158,11 @@ export function reconcilePosts(deps: SharingDeps, receiver: Receiver, takeBack: 
       const { get } = context.records(account)
       const id = postIn(item)
       const own = (await get(shares, id))?.snapshot
-      const post = item.removed ? undefined : (own ?? (await deps.posts.find(account, id)))
-      if (!post?.package || !needsPackage(post)) return []
+      const received = own ? undefined : await deps.posts.find(account, id)
+      const post = own ?? received
+      if (item.removed || !post?.package || !needsPackage(post)) return []
+      // Its pieces may have come in the same visit as the question, and are put together here.
+      if (received && !(await receiver.isComplete(account, received))) return []
       const isPublic = item.scope.startsWith('public ')
       // Followers fetch a large public package only when they open it, and a view limit needs a request for each view.
       const isWanted = own

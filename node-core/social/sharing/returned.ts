@@ -12,6 +12,7 @@ import { type Claim, type PostProof, postDelete, postIdOf, type wirePost } from 
 import { needsPackage, newKey, type OpenPackage, storePackage } from './packages.ts'
 import { markDue, type Publish, showInOwnFeed } from './publisher.ts'
 import { audienceOf, editionOf, rightsOf, saveSent, scopesOf, sentTo } from './recipients.ts'
+import type { ReturnedFiles } from './returned-files.ts'
 import { canonicalPolicy } from './rules.ts'
 import { asRevoked, type Progress, progresses, type Snapshot, type StoredShare, shares } from './store.ts'
 
@@ -26,7 +27,7 @@ function widened(policy: Policy, scope: string, from: Did): Policy {
   return { ...policy, ...added, public: false }
 }
 
-export function createTakeBack(deps: SharingDeps, open: OpenPackage, publish: Publish): TakeBack {
+export function createTakeBack(deps: SharingDeps, open: OpenPackage, publish: Publish, files: ReturnedFiles): TakeBack {
   const { records } = deps.context
 
   const blank = (id: string, key: string, created: number): StoredShare => ({
@@ -43,20 +44,22 @@ export function createTakeBack(deps: SharingDeps, open: OpenPackage, publish: Pu
     mentions: [],
   })
 
-  /** Without its package, a share keeps its excerpt, so that it can at least be seen and revoked. */
+  /** Until its package arrives, a share has only its excerpt, so that it can at least be seen and revoked. */
   async function snapshotOf(account: Did, from: Did, id: string, post: WirePost): Promise<Snapshot | undefined> {
     if (!post.package) return undefined
     const common = { time: post.updated ?? post.published, source: {}, selection: { count: 0, hash: '' }, digest: '' }
+    const whole = { ...common, content: post.content, truncated: post.truncated ?? false, package: post.package }
     try {
       if (needsPackage(post)) {
         await open(account, { id, author: from }, post.package)
-        return { ...common, content: post.content, truncated: post.truncated ?? false, package: post.package }
+        return whole
       }
     } catch (error) {
       if (!isVivimError(error)) throw error
     }
     const content = { ...post.content, attachments: [] }
     const ref = await storePackage(deps, account, id, { content, files: [], published: post.published })
+    if (needsPackage(post)) await files.add(account, { id, from, whole, excerpt: ref.blob })
     return { ...common, content, truncated: false, package: ref }
   }
 

@@ -29,6 +29,7 @@ import { createReaders } from './readers.ts'
 import { receivedPost, receivePosts } from './receive.ts'
 import { sentTo } from './recipients.ts'
 import { createTakeBack } from './returned.ts'
+import { createReturnedFiles } from './returned-files.ts'
 import { decide } from './rules.ts'
 import { answerRequests, linkRoutes } from './serve.ts'
 import { consentRequests, progresses, shares } from './store.ts'
@@ -62,7 +63,8 @@ export function createSharing(
   const downloads = createDownloads(deps, openPackage, stopping.signal)
   const receiver = receivePosts(deps, downloads)
   const invited = shareInviteHandlers(deps, { open: openPackage, publish, receiver, view: own.view })
-  reconcilePosts(deps, receiver, createTakeBack(deps, openPackage, publish))
+  const returnedFiles = createReturnedFiles(deps, openPackage, stopping.signal)
+  reconcilePosts(deps, receiver, createTakeBack(deps, openPackage, publish, returnedFiles))
   receiveAnswers(deps, publish)
   answerRequests(deps)
   circles.onChange(publish)
@@ -77,7 +79,14 @@ export function createSharing(
 
   return {
     // Tasks stop in reverse order, so waits are aborted first.
-    tasks: [task, downloads.task, signEarlierShares(deps), ...updates.tasks, { stop: () => stopping.abort() }],
+    tasks: [
+      task,
+      downloads.task,
+      returnedFiles.task,
+      signEarlierShares(deps),
+      ...updates.tasks,
+      { stop: () => stopping.abort() },
+    ],
     ...events,
     ...reader,
     keepPackage: downloads.keepPackage,

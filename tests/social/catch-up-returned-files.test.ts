@@ -1,0 +1,38 @@
+import { expect, it } from 'vitest'
+import { hasPicture, prepareVisits } from '../kit/social/visiting-friends.ts'
+import { DAY } from '../network/simulator/chance.ts'
+
+const { circle, postPicture, start } = await prepareVisits()
+
+/** Ada has lost a post, and has it back from Bo, whose relay had deleted its picture. Cy has the picture. */
+async function returnedWithoutPicture() {
+  const world = await start()
+  const { ada, bo, cy, visit, visits } = world
+  const restore = await world.backUp(ada)
+  const id = await visit(ada, () => postPicture(ada))
+  await visit(cy)
+  await world.wait(10 * DAY)
+  await restore()
+  await visits(ada, bo)
+  const attachments = () =>
+    visit(ada, async () => (await ada.call('feed.list', {})).items.find((post) => post.id === id)?.content.attachments)
+  expect(await attachments()).toEqual([])
+  return { ...world, id, attachments }
+}
+
+it.each([0, 2, 25])('takes a returned post’s picture from a second member who answers after %i days', async (days) => {
+  await using world = await returnedWithoutPicture()
+  const { ada, cy, visit, visits, id } = world
+  await world.wait(days * DAY)
+  await visits(ada, cy)
+  expect(await world.attachments()).toHaveLength(1)
+  expect(await visit(ada, () => hasPicture(ada, id))).toBe(true)
+})
+
+it('adds no picture to a returned post whose audience the author has changed since', async () => {
+  await using world = await returnedWithoutPicture()
+  const { ada, cy, di, visit, id } = world
+  await visit(ada, () => ada.call('shares.edit', { share: id, policy: { circles: [circle], people: [di.did] } }))
+  await visit(cy)
+  expect(await world.attachments()).toEqual([])
+})
