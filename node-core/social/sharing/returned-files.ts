@@ -19,7 +19,7 @@ const limits = { items: 200, bytes: Infinity, age: 120 * 86_400_000 }
 
 interface Incomplete {
   id: string
-  /** Who returned the share. */
+  /** The contact that sent the share back after the restore. */
   from: Did
   whole: Snapshot
   /** The package of the excerpt that the share has meanwhile. */
