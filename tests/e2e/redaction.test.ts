@@ -66,7 +66,13 @@ it('hides everyone in a letter with one press, and sends a document in a chat on
   await offerAndList.nth(1).waitFor()
   expect(await offerAndList.first().getAttribute('aria-label')).toBe('Name model')
   await press(dialog, 'Hide all personal details')
-  await dialog.getByRole('checkbox', { name: 'Do this for every new share' }).check()
+  const isTickedAtOnce = await dialog
+    .getByRole('checkbox', { name: 'Do this for every new share' })
+    .evaluate((box: HTMLInputElement) => {
+      box.click()
+      return box.checked
+    })
+  expect(isTickedAtOnce).toBe(true)
   await expect.poll(() => call('shares.get-words', {})).toMatchObject({ hidePersonal: true })
   expect(await axeFindings(page)).toEqual([])
   await dialog.getByRole('checkbox', { name: 'Public' }).check()

@@ -3,6 +3,7 @@ import { useEffect, useRef } from 'react'
 import { type Redaction, type ShareSource, shares } from '../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useSnapshot, useWrite } from '../../queries/api.ts'
+import { usePendingValue } from '../../queries/pending-value.ts'
 import { Button } from '../button.tsx'
 import { ErrorNotice, Notice } from '../notice.tsx'
 import { Checkbox } from './controls.tsx'
@@ -81,17 +82,18 @@ export function PersonalFinds({ finds, wordsToCheck, source, change, reveal }: P
 
 function useHideByDefault() {
   const stored = useSnapshot('hide-personal', shares['shares.get-words'], {})
-  const save = useWrite(shares['shares.set-words'], { onSuccess: () => stored.refetch() })
-  return { isRemembered: Boolean(save.isPending ? save.variables.hidePersonal : stored.data?.hidePersonal), save }
+  const write = useWrite(shares['shares.set-words'], { onSuccess: () => stored.refetch() })
+  const [pending, save] = usePendingValue(write)
+  return { isRemembered: Boolean((pending ?? stored.data)?.hidePersonal), save, error: write.error }
 }
 
 /** The account's setting, which new shares start from. */
 export function HideByDefault({ label }: { label: string }) {
-  const { isRemembered, save } = useHideByDefault()
+  const { isRemembered, save, error } = useHideByDefault()
   return (
     <>
-      <Checkbox label={label} checked={isRemembered} onChange={({ target }) => save.mutate({ hidePersonal: target.checked })} />
-      {save.error && <ErrorNotice error={save.error} />}
+      <Checkbox label={label} checked={isRemembered} onChange={({ target }) => save({ hidePersonal: target.checked })} />
+      {error && <ErrorNotice error={error} />}
     </>
   )
 }

@@ -3,8 +3,9 @@ import { useText } from '../../app/language/language.tsx'
 import { errorText } from '../../components/notice.tsx'
 import { Checkbox } from '../../components/social/controls.tsx'
 import { LastHeard } from '../../components/social/last-heard.tsx'
-import { useAction, useRead } from '../../queries/api.ts'
+import { useRead, useReload, useWrite } from '../../queries/api.ts'
 import { type OtherComputer, useOtherComputers } from '../../queries/computers.ts'
+import { usePendingValue } from '../../queries/pending-value.ts'
 
 export function ComputerStates({ items }: { items: readonly OtherComputer[] }) {
   const text = useText()
@@ -21,15 +22,16 @@ export function OtherComputers() {
   const text = useText()
   const items = useOtherComputers()
   const remembered = useRead(computers['computers.home'], {}).data?.remembered ?? false
-  const action = useAction()
+  const action = useWrite(computers['computers.remember'], { onSuccess: useReload('social') })
+  const [pending, save] = usePendingValue(action)
   if (items.length === 0) return null
   return (
     <>
       <ComputerStates items={items} />
       <Checkbox
         label={text('repair.home.always')}
-        checked={remembered}
-        onChange={() => action.mutate((call) => call(computers['computers.remember'], { remembered: !remembered }))}
+        checked={pending?.remembered ?? remembered}
+        onChange={({ target }) => save({ remembered: target.checked })}
       />
       {action.error && <p role="alert">{errorText(action.error, text)}</p>}
     </>

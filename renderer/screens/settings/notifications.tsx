@@ -5,6 +5,7 @@ import { ErrorNotice } from '../../components/notice.tsx'
 import { HelpText, Page, PageSection } from '../../components/parts.tsx'
 import { useReload } from '../../queries/api.ts'
 import { useHostRead } from '../../queries/host.ts'
+import { usePendingValue } from '../../queries/pending-value.ts'
 import { Choice } from './choice.tsx'
 import { PushSettings } from './push.tsx'
 
@@ -33,6 +34,7 @@ function NotificationForm() {
     mutationFn: (value: keyof typeof settingsOf) => host.call('notifications.set', settingsOf[value]),
     onSettled: useReload('notifications.get'),
   })
+  const [pending, save] = usePendingValue(set)
   const failed = set.error ?? error
   return (
     <PageSection title={text('settings.notices')}>
@@ -40,8 +42,8 @@ function NotificationForm() {
         <Choice
           name={text('settings.notices')}
           quiet
-          value={data.quiet ? 'none' : data.details ? 'details' : 'plain'}
-          change={(value) => set.mutate(value)}
+          value={pending ?? (data.quiet ? 'none' : data.details ? 'details' : 'plain')}
+          change={save}
           options={[
             { value: 'plain', label: text('settings.notices.plain'), more: text('settings.notices.plain.more') },
             { value: 'details', label: text('settings.notices.details'), more: text('settings.notices.details.more') },

@@ -7,6 +7,7 @@ import { useText } from '../../app/language/language.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { HelpText, PageSection } from '../../components/parts.tsx'
 import { browserSubscription, canPush, PushRefused, subscribeBrowser } from '../../offline/push.ts'
+import { usePendingValue } from '../../queries/pending-value.ts'
 import { Choice } from './choice.tsx'
 
 const modes = ['off', 'plain', 'content'] as const
@@ -48,6 +49,7 @@ function PushForm() {
     },
     onSettled: () => state.refetch(),
   })
+  const [pending, save] = usePendingValue(change)
   const { data } = state
   const error = change.error ?? state.error
   return (
@@ -56,8 +58,8 @@ function PushForm() {
         <Choice
           quiet
           name={text('push.title')}
-          value={change.isPending ? change.variables.mode : data.mode}
-          change={(mode) => change.mutate({ mode, publicKey: data.publicKey })}
+          value={(pending ?? data).mode}
+          change={(mode) => save({ mode, publicKey: data.publicKey })}
           options={modes.map((value) => ({ value, label: text(`push.${value}`), more: text(`push.${value}.more`) }))}
         />
       )}

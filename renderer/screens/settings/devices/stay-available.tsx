@@ -4,6 +4,7 @@ import { useHost } from '../../../app/host-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import { ErrorNotice } from '../../../components/notice.tsx'
 import { useHostRead } from '../../../queries/host.ts'
+import { usePendingValue } from '../../../queries/pending-value.ts'
 import { Option } from '../../pair/option.tsx'
 import css from './pair-device.module.css'
 
@@ -16,8 +17,9 @@ export function StayAvailable() {
     mutationFn: (next: Partial<ComputerChoices>) => host.call('computer.set', next),
     onSettled: () => refetch(),
   })
+  const [pending, save] = usePendingValue(change)
   if (!data) return null
-  const choices = { ...data.choices, ...(change.isPending && change.variables) }
+  const choices = { ...data.choices, ...pending }
   return (
     <fieldset className={css.where}>
       <legend>{text('phone.available')}</legend>
@@ -27,7 +29,7 @@ export function StayAvailable() {
           label={text(`phone.available.${name}`)}
           more={text(`phone.available.${name}.more`)}
           checked={choices[name]}
-          change={(on) => change.mutate({ [name]: on })}
+          change={(on) => save({ [name]: on })}
         />
       ))}
       {change.error && <ErrorNotice error={change.error} />}
