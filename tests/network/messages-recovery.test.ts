@@ -6,6 +6,7 @@ import Database from 'better-sqlite3'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { systemClock, systemRandom } from '../../node-core/adapters/clock.ts'
 import { restoreBackup } from '../../node-core/app/restore/restore.ts'
+import { resendMessage } from '../../node-core/social/messages/wire.ts'
 import { testFolder } from '../kit/cleanup.ts'
 import { pairedWith } from '../kit/nodes/restores.ts'
 import { settled, socialNode } from '../kit/nodes/social-node.ts'
@@ -57,6 +58,32 @@ it('sends and receives chat messages after an account moves message delivery fro
     await expect.poll(() => sessions(former), soon).toBe(0)
   }
   expect([laptop, server, bo].flatMap(({ errors }) => errors)).toEqual([])
+})
+
+it('keeps no chat state on the former home node when a request is being handled during the move', async () => {
+  const [direct = ''] = chats
+  const [arrived, moved, handled] = [Promise.withResolvers<void>(), Promise.withResolvers<void>(), Promise.withResolvers<void>()]
+  await settled(laptop, bo)
+  laptop.delivery.on(resendMessage, () => handled.resolve())
+  laptop.delivery.extend({
+    async filter({ type, direction }) {
+      if (type !== 'chats.resend' || direction !== 'in') return true
+      arrived.resolve()
+      return await moved.promise.then(() => true)
+    },
+  })
+  const request = { chat: direct, after: 0, at: { era: 1, epoch: 0 } }
+  await bo.context.records(bo.did).update((batch) => bo.delivery.send(batch, bo.did, resendMessage, request, [laptop.did]))
+  await arrived.promise
+  await server.call('delivery.set-home', {})
+  await expect.poll(() => sessions(laptop), soon).toBe(0)
+  moved.resolve()
+  await handled.promise
+  await expect.poll(() => sessions(laptop), soon).toBe(0)
+  await exchange(server, bo, 'moved')
+  await exchange(bo, laptop, 'seen')
+  await laptop.call('delivery.set-home', {})
+  await exchange(laptop, bo, 'moved back')
 })
 
 it('after a restore from a backup, which has no chat session keys, rejoins each chat and recovers missed messages', async () => {

@@ -34,6 +34,8 @@ export function createMaintenance(deps: MessagesDeps, { history, sessions, preke
   const { delivery, notifications } = deps
   /** The last pass over all chats, while this node is the home node. It skips the `settled` ones. */
   const scans = new Map<Did, { device: Did; time: number; settled: Set<string>; taken: Set<string> }>()
+  /** The accounts with keys to delete once this node is not their home node. */
+  const withKeys = new Set<Did>()
   const timers = new Map<Did, Map<string, number>>()
 
   /** Forgets a request, with its session. */
@@ -122,10 +124,14 @@ export function createMaintenance(deps: MessagesDeps, { history, sessions, preke
     name: 'maintaining chats',
     run,
     async isHome(account) {
-      if (await delivery.isHome(account)) return true
+      if (await delivery.isHome(account)) {
+        withKeys.add(account)
+        return true
+      }
+      scans.delete(account)
+      // Another computer may pass on mail that needs them.
+      if (withKeys.delete(account) && (await delivery.otherComputers(account)).length === 0) await sessions.deleteAll(account)
       prekeys.forget(account)
-      // The new home node may pass on mail that needs them.
-      if (scans.delete(account) && (await delivery.otherComputers(account)).length === 0) await sessions.deleteAll(account)
       return false
     },
   })
@@ -133,11 +139,19 @@ export function createMaintenance(deps: MessagesDeps, { history, sessions, preke
   return {
     task,
     discard,
+    /** Work that began on the home node can end after a move, when the other keys are deleted already. */
+    keysStored(account: Did): void {
+      const open = deps.context.accounts().find(({ did }) => did === account)
+      if (!open || withKeys.has(account)) return
+      withKeys.add(account)
+      void task.openAccount?.(open)
+    },
     /** Includes a chat in the next pass again. */
     unsettle: (account: Did, chat: string): void => void scans.get(account)?.settled.delete(chat),
     forget(account: Did): void {
       scans.delete(account)
       timers.delete(account)
+      withKeys.delete(account)
       prekeys.forget(account)
     },
     /** Advances a chat at `at`, or shortly if that has passed. */

@@ -44,7 +44,7 @@ export function createMessages(
   const { delivery } = deps
   const stopping = new AbortController()
   const history = createHistory(deps)
-  const sessions = createSessions(context)
+  const sessions = createSessions(context, (account): void => maintenance.keysStored(account))
   const keys = createKeys(deps, history)
   const prekeys = createPrekeys(deps, sessions)
   const live = createLive(deps, stopping.signal)

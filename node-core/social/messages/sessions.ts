@@ -62,7 +62,11 @@ const PREKEYS = 'prekeys'
 
 export type Sessions = ReturnType<typeof createSessions>
 
-export function createSessions({ accountOf, keysOf, reader, writer, random }: ContextWith<'random' | 'storage'>) {
+/** `stored` is called after each write has committed. */
+export function createSessions(
+  { accountOf, keysOf, reader, writer, random }: ContextWith<'random' | 'storage'>,
+  stored: (account: Did) => void = () => {},
+) {
   const keys = new WeakMap<KeyObject, Uint8Array>()
   function rowOf(account: Did, chat: string) {
     const { id, deviceKey } = accountOf(account)
@@ -95,11 +99,15 @@ export function createSessions({ accountOf, keysOf, reader, writer, random }: Co
   }
   return {
     get: read<Session>,
-    put: (batch: RecordBatch, account: Did, chat: string, session: Session): void =>
-      batch.execute(upsert(account, chat, session)),
+    put(batch: RecordBatch, account: Did, chat: string, session: Session): void {
+      batch.execute(upsert(account, chat, session))
+      batch.afterCommit(() => stored(account))
+    },
     getPrekeys: async (account: Did): Promise<StoredPrekey[]> => (await read<StoredPrekey[]>(account, PREKEYS)) ?? [],
-    putPrekeys: (account: Did, prekeys: readonly StoredPrekey[]): Promise<unknown> =>
-      writer.execute([upsert(account, PREKEYS, prekeys)]),
+    async putPrekeys(account: Did, prekeys: readonly StoredPrekey[]): Promise<void> {
+      await writer.execute([upsert(account, PREKEYS, prekeys)])
+      stored(account)
+    },
     async delete(account: Did, chat: string): Promise<void> {
       const { parameters } = rowOf(account, chat)
       await writer.execute([{ sql: 'DELETE FROM mls_session WHERE account = ? AND name = ?', parameters }])
