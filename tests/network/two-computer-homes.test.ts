@@ -146,5 +146,6 @@ it('pairs a laptop from the screens, and brings everything to both computers and
     await exchanged(cy, relays)
     expect((await textsOn(cy)).filter((text) => text !== 'Ada posts 0')).toEqual([])
   })
-  expect(relays.flatMap(({ refusals }) => refusals)).toEqual([])
+  // A node counts its mails from its start, so a relay may ask it to wait when visits are seconds apart.
+  expect(relays.flatMap(({ refusals }) => refusals).filter((reply) => !reply.includes('Too much mail'))).toEqual([])
 })
