@@ -11,8 +11,8 @@ const first = Number(process.env['DELIVERY_SEED'] ?? testSeed)
 const REGRESSIONS = sampled([48, 1063, 1444, 2054, 9613], 2)
 /** A member who was restored from before joining a group whose owner has not written. */
 const CHAT_REGRESSIONS = [22]
-/** Holds that outlasted a restored owner's roster, messages under outdated keys, and a parked post that expired early. */
-const VISIT_REGRESSIONS = [109, 1611, 1135, 1321, 2095]
+/** Holds that ended too late or too early, messages under outdated keys, and a parked post that expired early. */
+const VISIT_REGRESSIONS = [109, 1611, 1135, 1321, 2095, 3179]
 let prepared: Prepared
 let chats: Prepared
 let apart: Prepared

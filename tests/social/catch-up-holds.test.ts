@@ -44,6 +44,22 @@ it('holds a post after the mail about a removal has expired, and then sends it t
   expect(await visit(di, () => feedIds(di))).toEqual([])
 })
 
+it.for(['an absence', 'a restore'])(
+  'after %s, does not mail a held post to a member whose removal follows the answer',
+  async (cause) => {
+    await using world = await start()
+    const { ada, bo, cy, di, visit } = world
+    await (cause === 'a restore' ? (await world.backUp(bo))() : world.wait(25 * DAY))
+    const waiting = await visit(bo, () => post(bo))
+    await visit(ada)
+    await visit(ada, () => ada.call('circles.remove', { circle, who: di.did }))
+    di.mailbox.length = 0
+    await visit(bo)
+    expect(di.mailbox).toHaveLength(0)
+    expect(await visit(cy, () => feedIds(cy))).toEqual([waiting])
+  },
+)
+
 it('keeps holding a post while only members who also missed a removal have answered', async () => {
   await using world = await start()
   const { ada, bo, cy, di, visit, visits } = world

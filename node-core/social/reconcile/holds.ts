@@ -60,8 +60,8 @@ interface HoldsDeps {
 }
 export type Holds = ReturnType<typeof createHolds>
 
-const judge = (account: Did, { group, reason, answers }: Held) =>
-  judgeList(group, answers.by, reason === 'restored' && group.owner === account)
+const isRestoredOwner = (account: Did, { group, reason }: Held): boolean => reason === 'restored' && group.owner === account
+const judge = (account: Did, one: Held) => judgeList(one.group, one.answers.by, isRestoredOwner(account, one))
 
 export function createHolds(context: ContextWith<'clock' | 'sharedRows' | 'storage'>, { delivery, review, changed }: HoldsDeps) {
   const { reader, writer, clock } = context
@@ -178,9 +178,9 @@ export function createHolds(context: ContextWith<'clock' | 'sharedRows' | 'stora
 
   const confirmMembers: Reconcile['confirmMembers'] = async (account, id, who, { time = Infinity, answer } = {}) => {
     if (!needsRecovery(account, id) && !states.get(account)?.returned?.held.includes(id)) return
-    const answered = await exclusive(account + id, async () => {
-      const one = (await held(account)).find(({ group }) => group.id === id && group.others.includes(who))
-      if (!one || time < Math.min(one.answers.since, clock.now())) return undefined
+    const hold = await exclusive(account + id, async () => {
+      const one = (await held(account)).find(({ group }) => group.id === id)
+      if (!one?.group.others.includes(who) || time < Math.min(one.answers.since, clock.now())) return one
       const { answers } = one
       answers.by[who] = answer ?? ((await canCatchUp(account, who)) ? 'unsure' : 'sure')
       answers.likely = judge(account, one) === 'likely' ? (answers.likely ?? clock.now()) : undefined
@@ -188,8 +188,8 @@ export function createHolds(context: ContextWith<'clock' | 'sharedRows' | 'stora
       changed(account)
       return one
     })
-    // The rest of the mailbox may replace the chat's keys, and the members could then not read what was held.
-    if (answered?.group.kind === 'chat' && answered.reason === 'away') review(account)
+    // The rest of the mailbox may hold a later removal or later keys. A restored owner needs its list now, to answer the members.
+    if (hold && !isRestoredOwner(account, hold)) review(account)
     else await release(account, undefined, id)
   }
 
