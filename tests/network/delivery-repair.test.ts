@@ -133,7 +133,7 @@ describe.each(['HTTPS', 'libp2p'] as const)('delivery over the transport %s', (t
     const next = await share(owner, 'After the restore', { circles: [circle] })
     await eventually(() => feedIds(ada)).toEqual([next, missed])
     await eventually(() => deliveryOf(owner, next)).toMatchObject({ state: 'delivered' })
-    expect(await held(ada)).toEqual([])
+    await eventually(() => held(ada)).toEqual([])
   })
 
   it('sends nothing new to a removed circle or group chat member after the owner restores a pre-removal backup', async () => {
