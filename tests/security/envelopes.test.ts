@@ -130,7 +130,9 @@ it('answers an encrypted request with a tamper-proof reply, and rejects a replay
 })
 
 it('accepts or refuses an incoming message, never with an internal error, when one field holds an arbitrary value', async () => {
-  const valid = await envelope()
+  // A long run uses up its sender's allowance of messages.
+  const from = stranger()
+  const valid = await envelope(from)
   const fields = fc.constantFrom(...Object.keys(valid), 'urls', 'grants', 'roots', 'key', 'revocations', 'time', 'replyKey')
   const values = fc.oneof(
     fc.jsonValue({ maxDepth: 2 }).map((value) => JSON.parse(JSON.stringify(value))),
@@ -141,9 +143,9 @@ it('accepts or refuses an incoming message, never with an internal error, when o
       const changes = { [field]: value }
       const inputs = [
         { ...valid, ...changes },
-        signedAgain({ ...valid, ...changes }),
+        signedAgain({ ...valid, ...changes }, from),
         await envelope(stranger(changes)),
-        await envelope(sender, changes),
+        await envelope(from, changes),
       ]
       for (const input of inputs) expect(['accepted', 'refused']).toContain(await receive(bytesOf(input)))
     }),
