@@ -2,6 +2,7 @@
  * Writes the compatibility fixtures of a release, from a built checkout of it. The accounts are throwaway ones.
  * Usage: `node tests/compat/make-fixtures.child.ts CHECKOUT tests/compat/VERSION`
  */
+import 'fake-indexeddb/auto'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { gzipSync } from 'node:zlib'
@@ -12,7 +13,9 @@ import { toCbor } from '../../node-core/network/delivery/wire/encoding.ts'
 import { zipOf } from '../kit/exports/zip.ts'
 import { type Machine, newMachine } from '../kit/nodes/machine.ts'
 import { type ProcessNode, userOn } from '../kit/nodes/process-node.ts'
+import { recordComputers } from './computers-scenario.ts'
 import { recordMail } from './mail-scenario.ts'
+import { recordPhone } from './phone-scenario.ts'
 import { constructedSamples, delivered, fillStores, image, saveStore, sendOtherKinds } from './scenario.ts'
 import { snapshot, socialSnapshot } from './snapshot.ts'
 import { type WireSamples, wireKinds } from './wire-kinds.ts'
@@ -25,10 +28,14 @@ const save = (name: string, content: string | Uint8Array): Promise<void> => writ
 const saveCompressed = (name: string, value: unknown): Promise<void> => save(name, gzipSync(JSON.stringify(value)))
 
 const program = join(checkout, 'out/node/vivim.js')
-async function recordingMachine(): Promise<Machine> {
+async function recordingMachine(options?: { bare: boolean }): Promise<Machine> {
   const recorder = join(import.meta.dirname, 'record-wire.child.ts')
-  const machine = await newMachine({ program, place: ([node = '', ...rest]) => [node, '--import', recorder, ...rest] })
-  await machine.done(['config', 'set', 'deviceName', 'Fixture'])
+  const machine = await newMachine({
+    ...options,
+    program,
+    place: ([node = '', ...rest]) => [node, '--import', recorder, ...rest],
+  })
+  if (!options?.bare) await machine.done(['config', 'set', 'deviceName', 'Fixture'])
   return machine
 }
 async function recorded({ machine }: ProcessNode): Promise<{ part: string; type: string; bytes: string }[]> {
@@ -87,6 +94,7 @@ await save(
   'share-file.html.gz',
   gzipSync((await ada.call('shares.file', { items: [id], withName: true, withInvite: true })).html),
 )
+await save('phone.bin.gz', await recordPhone(ada, made.chat))
 await save('phrase.txt', `${(await ada.call('account.phrase', {})).phrase}\n`)
 await save('content.json', `${JSON.stringify(await snapshot(machine), null, 2)}\n`)
 
@@ -122,8 +130,11 @@ await saveCompressed('social.json.gz', {
 await sendOtherKinds(ada, bo, made)
 await using cleanup = new AsyncDisposableStack()
 const byMail = await recordMail(join(target, 'mail'), recordingMachine, cleanup)
+const withComputers = await recordComputers(join(target, 'computers'), recordingMachine, cleanup)
 // The longest sample of each kind has the most optional fields.
-const all = (await Promise.all([ada, bo, ...byMail].map(recorded))).flat().sort((a, b) => b.bytes.length - a.bytes.length)
+const all = (await Promise.all([ada, bo, ...byMail, ...withComputers].map(recorded)))
+  .flat()
+  .sort((a, b) => b.bytes.length - a.bytes.length)
 const find = (type: string, part: string): string | undefined => all.find((one) => one.type === type && one.part === part)?.bytes
 const constructed = constructedSamples(made, cardInInvite(await ada.invite()).bytes, (type) =>
   decode(Buffer.from(find(type, 'body') ?? '', 'base64')),

@@ -1,6 +1,7 @@
 /** The actions of Ada and Bo while a release's fixtures are recorded. */
 import { execFileSync } from 'node:child_process'
 import { setTimeout } from 'node:timers/promises'
+import { verifyCard } from '../../node-core/network/delivery/wire/card.ts'
 import type { ProcessNode } from '../kit/nodes/process-node.ts'
 
 /** A PNG of one pixel, without metadata. */
@@ -111,6 +112,9 @@ export function constructedSamples(
   const signedEpoch = { signed, key, members, joined: bytes(200) }
   const actor = 'https://social.example/users/ada'
   return {
+    'catch-up.get-page': { body: bytes(200), reply: bytes(200) },
+    'catch-up.page': { body: bytes(200) },
+    'catch-up.summary': { body: bytes(200) },
     'chats.first': { body: { ...header, roster: sent('chats.roster'), sealed } },
     'chats.get-roster': { body: { chat }, reply: bytes(200) },
     'chats.resend': { body: { chat, after: 0, at: sent('chats.data')['at'] } },
@@ -121,6 +125,7 @@ export function constructedSamples(
     'circle.get-roster': { body: { circle }, reply: { epoch: signedEpoch, cards: [card] } },
     'circle.key': { body: signedEpoch },
     'circle.key-wanted': { body: { circle, epoch } },
+    'circle.removing': { body: { circle, who: verifyCard(card, Date.now()).account, epoch: 1, version: 1 } },
     'circle.refresh': { body: { circle } },
     'delivery.answer': { body: { request: 'A'.repeat(43), reply: bytes(200) } },
     'delivery.ask': { body: { requests: [{ type: 'post.fetch', body: bytes(20) }] } },
@@ -131,6 +136,8 @@ export function constructedSamples(
     'federation.account-delete': { body: {} },
     'federation.forward': { body: { activity: '{"type":"Create"}' } },
     'federation.quote-approved': { body: { key: 'key' } },
+    'federation.quote-request': { body: { key: 'key' } },
+    'feed.reply-update': { body: sent('feed.reply') },
     'feed.member-reply': { body: { post, proof: bytes(200) } },
     'feed.member-reply-delete': { body: { post, key: 'key' } },
     'post.knows-additions': { body: {}, reply: true },

@@ -8,7 +8,7 @@ import { mailRelay } from '../kit/mail/relay.ts'
 import { LOOPBACK } from '../kit/network/bare-peer.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { type ProcessNode, userOn } from '../kit/nodes/process-node.ts'
-import { releasedMachine } from '../kit/nodes/released-node.ts'
+import { releasedMachine, releases } from '../kit/nodes/released-node.ts'
 import { settled, socialNode } from '../kit/nodes/social-node.ts'
 import { requires } from '../kit/requires.ts'
 import { publish } from '../kit/social/feed.ts'
@@ -101,7 +101,8 @@ async function changeMessages(one: ProcessNode, other: ProcessNode, chat: string
 }
 
 it.for([
-  ['625dfd63', 'libp2p'],
+  [releases['0.3.0'], 'libp2p'],
+  [releases['0.2.0'], 'libp2p'],
   ['4f3a13ca', 'https'],
 ] as const)(
   'exchanges follows, shares, replies, revocations and chats with a node of release %s over the transport %s',
@@ -152,14 +153,19 @@ it('a release without mailboxes accepts an invite and a card that carry mail add
   expect(relay.submitted).toEqual([])
 })
 
-it.for(['released', 'current'])(
-  'joins, shares, chats and revokes by mail alone when the %s node invites',
-  async (who, context) => {
+it.for((['0.2.0', '0.3.0'] as const).flatMap((version) => ['released', 'current'].map((who) => [version, who] as const)))(
+  'joins, shares, chats and revokes with %s by mail alone when the %s node invites',
+  async ([version, who], context) => {
     for (const requirement of ['release', 'mail'] as const) await requires(context, requirement)
     await using relay = await mailRelay()
     // Neither address can be reached, so mail is the only route.
     const settings = { mail: true, publicUrl: 'https://127.0.0.1:1' }
-    await using released = await userOn(await trusting([relay], await releasedMachine()), 'released', undefined, settings)
+    await using released = await userOn(
+      await trusting([relay], await releasedMachine({}, releases[version])),
+      'released',
+      undefined,
+      settings,
+    )
     await using current = await mailNode('current', [relay], { settings: { publicUrl: 'https://127.0.0.1:2' } })
     await connectedToMail(released, 1)
     const [inviter, friend] = who === 'released' ? [released, current] : [current, released]
@@ -192,7 +198,7 @@ it.for(['released', 'current'])(
 
 it('gives a released node the posts since its invitation after it joins, and a newcomer’s post after the owner confirms', async (context) => {
   await requires(context, 'release')
-  await using old = await userOn(await releasedMachine(), 'old')
+  await using old = await userOn(await releasedMachine({}, releases['0.2.0']), 'old')
   await using owner = await socialNode({ handle: 'owner' })
   await using newcomer = await socialNode({ handle: 'newcomer' })
   const { id: circle } = await owner.call('circles.create', { name: 'Family' })

@@ -8,7 +8,7 @@ import { migrations } from '../../node-core/app/migrations.ts'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { httpCaller, redeem, signInWithPhrase, signUp } from '../kit/nodes/hosting.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
-import { releasedMachine } from '../kit/nodes/released-node.ts'
+import { releasedMachine, releases } from '../kit/nodes/released-node.ts'
 import { socketOf } from '../kit/nodes/socket-path.ts'
 import { requires } from '../kit/requires.ts'
 
@@ -16,7 +16,7 @@ vi.setConfig({ testTimeout: 300_000 })
 
 it('announces the copy from an upgrade, goes back to the release with it, and removes it after a week', async (context) => {
   await requires(context, 'release')
-  await using old = await releasedMachine()
+  await using old = await releasedMachine({}, releases['0.2.0'])
   await using current = await newMachine()
   const same = { data: old.data }
   let node = await old.serve()

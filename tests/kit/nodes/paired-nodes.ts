@@ -1,6 +1,6 @@
 /** Pairs two machines' nodes, as a user at both machines would. */
-import { expect } from 'vitest'
 import { socketClient } from '../../../node-core/bin/client/socket.ts'
+import { until } from '../mail/nodes.ts'
 import type { Machine } from './machine.ts'
 import { socketOf } from './socket-path.ts'
 
@@ -18,7 +18,7 @@ export async function openPairing(machine: Machine, origin: string) {
     claimed,
     /** Returns the confirmed number. */
     async confirm(): Promise<string> {
-      await expect.poll(claimed, longPoll).toBeTruthy()
+      await until(async () => Boolean(await claimed()))
       const fingerprint = (await claimed())?.fingerprint ?? ''
       await local.call('pairings.confirm', { pairing, fingerprint })
       return fingerprint

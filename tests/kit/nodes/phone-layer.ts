@@ -4,7 +4,7 @@ import type { InputOf } from '../../../node-core/bin/client/client.ts'
 import { type Api, api } from '../../../node-core/contract/api/index.ts'
 import type { Did } from '../../../node-core/contract/ids.ts'
 import { createClient, type Fetch } from '../../../renderer/client.ts'
-import { makeDeviceKeys } from '../../../renderer/device/key.ts'
+import { makeDeviceKeys, type PairedDevice } from '../../../renderer/device/key.ts'
 import { signInDevice } from '../../../renderer/device/sign-in.ts'
 import { type Layer, openLayer } from '../../../renderer/offline/layer.ts'
 import type { CacheStats } from '../../../renderer/offline/stats.ts'
@@ -13,7 +13,9 @@ import type { SocialNode } from './social-node.ts'
 export const random = (length: number) => crypto.getRandomValues(new Uint8Array(length))
 export const soon = <T>(check: () => T | Promise<T>): Promise<T> => vi.waitFor(check, { timeout: 40_000, interval: 20 })
 
-export async function phoneOf(node: SocialNode) {
+type PhonesNode = Pick<SocialNode, 'url' | 'did' | 'call'>
+
+async function pair(node: PhonesNode): Promise<PairedDevice> {
   const keys = await makeDeviceKeys(crypto)
   if (!keys) throw new Error('no keys')
   const { grant } = await node.call('devices.grant', {
@@ -24,7 +26,11 @@ export async function phoneOf(node: SocialNode) {
     encryption: keys.encryption,
   })
   const { alsoKnownAs } = (await (await fetch(`${node.url}/.well-known/did.json`)).json()) as { alsoKnownAs: [Did] }
-  const device = { ...keys, name: 'Phone', account: node.did, instance: alsoKnownAs[0], grant }
+  return { ...keys, name: 'Phone', account: node.did, instance: alsoKnownAs[0], grant }
+}
+
+export async function phoneOf(node: PhonesNode, paired?: PairedDevice) {
+  const device = paired ?? (await pair(node))
   /** `losesAnswer`: the node handles the next matching POST, and then the phone loses its connection. */
   const world = { online: true, hangs: false, losesAnswer: undefined as RegExp | undefined, quota: 2 ** 30, clockAhead: 0 }
   const send: Fetch = async (path, init) => {
@@ -69,6 +75,7 @@ export async function phoneOf(node: SocialNode) {
     return layer
   }
   return {
+    device,
     world,
     reload,
     layer: current,
