@@ -50,7 +50,9 @@ it.for(globSync('*/mail', { cwd: import.meta.dirname }))(
     const id = await publish(ada, 'After the upgrade', { circles: [made.circle] })
     for (const node of [bo, cy, di]) await soon(() => feedIds(node)).toContain(id)
     for (const node of [ada, bo, cy, di]) await exchanged(node, [relay])
-    for (const node of [cy, di]) expect(await feedIds(node)).toEqual([id])
+    // An invite of 0.2.0 grants no post from before the join. A later one grants the posts since it was made.
+    const sinceInvite = folder.startsWith('0.2.0') ? [] : [made.waitingPost, made.updatedPost]
+    for (const node of [cy, di]) expect(await feedIds(node)).toEqual([id, ...sinceInvite])
     expect([ada, bo, cy, di].flatMap(({ errors }) => errors)).toEqual([])
   },
 )

@@ -1,5 +1,5 @@
 /** An account with several computers, beside released nodes. */
-import { expect, it } from 'vitest'
+import { it } from 'vitest'
 import { connectedToMail, mailMachine, soon, trusting } from '../kit/mail/nodes.ts'
 import { mailRelay } from '../kit/mail/relay.ts'
 import type { Machine } from '../kit/nodes/machine.ts'
