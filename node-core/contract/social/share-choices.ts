@@ -5,20 +5,27 @@ import type { ShareSource } from '../api/social/shares.ts'
 
 type Unit = z.output<typeof unit>
 
-/** The choices that a unit needs. `head` is the first unit of its message. */
-function requiredChoices({ role, kind, file }: Unit, head: Unit): NonNullable<ShareSource['include']> {
-  const choices: ShareSource['include'] = []
-  if (role === 'system') choices.push('system')
-  if (kind === 'reasoning') choices.push('reasoning')
+type Choice = NonNullable<ShareSource['include']>[number]
+
+/** What a unit is, if it is neither a prompt nor an answer. Its kind decides first. Only plain words take after their message. */
+function choiceFor({ role, kind, file }: Unit, head: Unit): Choice | undefined {
+  if (kind === 'reasoning') return 'reasoning'
+  // Documents, drafts, questions with choices and generated images are the answer, whatever tool carried them.
+  if (kind === 'artifact' || (role === 'tool' && file?.kind === 'image')) return undefined
   // Providers add memories and reminders to a prompt as blocks of their own types.
-  else if (kind === 'unknown' && role === 'user') choices.push('system')
-  // Generated images arrive as tool messages, but are part of the answer.
-  else if (['tool-call', 'tool-result', 'unknown'].includes(kind) || (role === 'tool' && file?.kind !== 'image'))
-    choices.push('tools')
-  else if (head.folded && role !== 'system' && role !== 'tool') choices.push(role === 'user' ? 'system' : 'tools')
-  if (head.hidden) choices.push('hidden')
-  return choices
+  if (kind === 'unknown' && role === 'user') return 'system'
+  if (kind === 'tool-call' || kind === 'tool-result' || kind === 'unknown' || role === 'tool') return 'tools'
+  if (!head.folded || role === 'system') return undefined
+  return role === 'user' ? 'system' : 'tools'
 }
+
+/** The choices that a unit needs. `head` is the first unit of its message. */
+const requiredChoices = (one: Unit, head: Unit): Choice[] =>
+  [
+    one.role === 'system' ? ('system' as const) : undefined,
+    choiceFor(one, head),
+    head.hidden ? ('hidden' as const) : undefined,
+  ].filter((choice) => choice !== undefined)
 
 /** Whether a unit that is not named individually is shared. Without `toolOutput`, a call is the only tool content that is. */
 export function isIncluded(
