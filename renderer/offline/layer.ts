@@ -96,9 +96,8 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
     const figures = await social
       .stats()
       .then((stats) => readCacheStats(held, outbox, storage, stats))
-      .catch((error: unknown) => {
-        if (!closing.signal.aborted) throw error
-      })
+      // The database may be closed for a moment. The next change reads the figures again.
+      .catch(() => undefined)
     if (figures && !closing.signal.aborted)
       onStats({ ...figures, away, lastContact, capabilities, evicted: before && database.fresh }, content)
   }
@@ -263,7 +262,7 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
     if (!id) return
     const fresh = !read.has(id)
     read.set(id, now())
-    void held.use(id, now())
+    void held.use(id, now()).catch(() => {})
     if (fresh) attempts.whenQuiet()
   }
   await social.start()

@@ -1,6 +1,7 @@
 import 'fake-indexeddb/auto'
 import { Readable } from 'node:stream'
 import { Dexie } from 'dexie'
+import { forceCloseDatabase } from 'fake-indexeddb'
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest'
 import { api } from '../../node-core/contract/api/index.ts'
 import { openDatabase, removeDatabase } from '../../renderer/offline/database.ts'
@@ -255,4 +256,19 @@ it('continues a feed that was open when the computer went off with the kept post
   phone.world.online = false
   const { items } = await phone.call('feed.list', { cursor: next ?? undefined })
   expect(items.slice(0, 2).map(({ id }) => id)).toEqual([second, first])
+})
+
+it('sends a queued message after the browser closed the database and failed once to open it again', async () => {
+  const transactions = vi.spyOn(IDBDatabase.prototype, 'transaction')
+  await phone.visit()
+  await phone.call('chats.send', { chat, text: 'Written before the pause' })
+  const opening = vi.spyOn(indexedDB, 'open').mockImplementation(() => {
+    throw new DOMException('Connection to Indexed Database server lost.', 'UnknownError')
+  })
+  for (const connection of new Set(transactions.mock.contexts)) forceCloseDatabase(connection as never)
+  await soon(() => expect(phone.layer().unsent()).rejects.toThrow())
+  opening.mockRestore()
+  phone.world.online = true
+  phone.layer().retry()
+  await soon(async () => expect(await texts(ada)).toContain('Written before the pause'))
 })
