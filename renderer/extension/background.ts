@@ -7,6 +7,14 @@ import { siteAt } from './pages.ts'
 import { captureTab, type Outcome } from './save.ts'
 import { settingOf } from './site-settings.ts'
 
+/** Browsers end this script after 30 seconds without an event or a call to the extension API, even while it saves. */
+const KEEP_ALIVE_MS = 10_000
+
+function keptAlive<T>(work: Promise<T>): Promise<T> {
+  const timer = setInterval(() => browser.runtime.getPlatformInfo(), KEEP_ALIVE_MS)
+  return work.finally(() => clearInterval(timer))
+}
+
 async function saveOnClick(tab: number, url: string | undefined): Promise<Outcome> {
   const outcome = await captureTab(tab)
   const site = siteAt(url)
@@ -19,10 +27,12 @@ browser.runtime.onMessage.addListener((message, { url, tab }, reply) => {
   const site = siteAt(url)
   if ('tab' in message) {
     if (url !== browser.runtime.getURL('popup.html')) return false
-    saveOnClick(message.tab, message.url).then(reply, (error: unknown) => reply({ fault: 'refused', detail: String(error) }))
+    keptAlive(saveOnClick(message.tab, message.url)).then(reply, (error: unknown) =>
+      reply({ fault: 'refused', detail: String(error) }),
+    )
   } else if (!site || !tab || tab.incognito) reply('off')
   else if (message.watcher === 'left') void showOnIcon(tab.id, '', 'VIVIM').then(reply)
-  else saveAutomatically(site, tab.id).then(reply, () => reply('unchanged'))
+  else keptAlive(saveAutomatically(site, tab.id)).then(reply, () => reply('unchanged'))
   return true
 })
 browser.runtime.onInstalled.addListener(({ reason }) => {

@@ -12,6 +12,9 @@ type Script<Result> = { files: string[] } | { func: (mode: ReadMode) => Promise<
 
 interface Browser {
   runtime: {
+    /** Undefined in a tab's script once the extension is updated or removed. */
+    id?: string
+    getPlatformInfo(): Promise<unknown>
     onInstalled: Listeners<(details: { reason: string }) => void>
     onMessage: Listeners<(message: Message, sender: { url?: string; tab?: Tab }, reply: (answer: unknown) => void) => boolean>
     sendMessage<Answer>(message: Message): Promise<Answer>

@@ -19,7 +19,10 @@ async function capture(): Promise<void> {
   actions.replaceChildren()
   showStatus(text('saving'))
   const [tab] = await browser.tabs.query({ active: true, currentWindow: true })
-  const outcome: Outcome = tab ? await browser.runtime.sendMessage({ tab: tab.id, url: tab.url }) : { fault: 'unreadable' }
+  const refused = (error: unknown): Outcome => ({ fault: 'refused', detail: String(error) })
+  const outcome: Outcome = tab
+    ? await browser.runtime.sendMessage<Outcome>({ tab: tab.id, url: tab.url }).catch(refused)
+    : { fault: 'unreadable' }
   const site = siteAt(tab?.url)
   if (site && !tab?.incognito) void showSwitches([site])
   if ('fault' in outcome) {

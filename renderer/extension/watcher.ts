@@ -6,6 +6,10 @@ import { type SaveResult, SaveSchedule } from './save-schedule.ts'
 /** The least time between two looks at a changing page. */
 const LOOK_MS = 500
 
+/** A message fails if the background script ends before it answers. The next message starts that script again. */
+const ask = (watcher: 'save' | 'left'): Promise<SaveResult | 'off'> =>
+  browser.runtime.sendMessage<SaveResult | 'off'>({ watcher }).catch(() => (browser.runtime?.id ? 'later' : 'off'))
+
 function watch(): () => void {
   const stopping = new AbortController()
   const { signal } = stopping
@@ -16,11 +20,11 @@ function watch(): () => void {
 
   async function look(): Promise<void> {
     const conversation = isTemporaryPage() ? undefined : openConversation()
-    if (shown && conversation !== shown) await browser.runtime.sendMessage({ watcher: 'left' })
+    if (shown && conversation !== shown) await ask('left')
     shown = conversation
     const wait = schedule.observe({ conversation, ending: endingOfPage(), isAnswering: isAnswering() }, Date.now())
     if (wait === 0) {
-      const result = await browser.runtime.sendMessage<SaveResult | 'off'>({ watcher: 'save' })
+      const result = await ask('save')
       if (result === 'off') return stopping.abort()
       schedule.finish(result, Date.now())
     }
