@@ -23,6 +23,7 @@ let machine: Machine
 let node: Serving
 let proxy: Service | undefined
 let port: number
+let plainPort: number
 let url: string
 const serve = (): Promise<Serving> => machine.serve(['--public-url', url, '--trusted-proxy', '127.0.0.1'])
 
@@ -37,6 +38,7 @@ beforeEach(async (context) => {
     { cwd: folder },
   )
   port = await freePort()
+  plainPort = await freePort()
   url = `https://localhost:${port}`
   machine = await newMachine()
   Object.assign(machine.environment, { NODE_EXTRA_CA_CERTS: certificate, VIVIM_RATE_LIMIT: String(RATE_LIMIT) })
@@ -52,7 +54,8 @@ const shipped = (name: string): string =>
   readFileSync(join(import.meta.dirname, '../../resources/deploy', name), 'utf8')
     .replaceAll(/\/etc\/(letsencrypt\/live\/vivim.example.org|traefik)/g, folder)
     .replaceAll('vivim.example.org', 'localhost')
-    .replace(/ *listen \[::\].*\n/, '')
+    .replaceAll(/ *listen \[::\].*\n/g, '')
+    .replace('listen 80', `listen 127.0.0.1:${plainPort}`)
     .replace(/(listen |"):?443/, (_, before) => `${before}127.0.0.1:${port}`)
     .replace('http://127.0.0.1:4747', node.origin)
 
@@ -123,6 +126,18 @@ it.for(['nginx', 'traefik'] as const)(
     expect((await fetch(`${node.origin}/metrics`)).status).toBe(200)
   },
 )
+
+it('redirects plain HTTP with the recipe for nginx', async () => {
+  await nginx()
+  expect(await curl('-o', '/dev/null', '-w', '%{redirect_url}', `http://localhost:${plainPort}/feed?a=1`)).toBe(
+    'https://localhost/feed?a=1',
+  )
+})
+
+it('opens the app for 2,000 Japanese characters from a share sheet, behind the recipe for nginx', async () => {
+  await nginx()
+  expect(await statusOf(`/import/paste?text=${encodeURIComponent('あ'.repeat(2000))}`, '-H', 'accept: text/html')).toBe('200')
+})
 
 it('announces the public address, and does not blame the proxy while no account has a profile', async () => {
   expect(node.output()).toContain(`Public address: ${url}`)

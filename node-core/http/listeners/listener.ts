@@ -10,9 +10,14 @@ import { errorLogFields, type Logger, toVivimError } from '../problems.ts'
 
 export type Handler = (request: IncomingMessage, response: ServerResponse) => void
 
-/** Requests have no timeout because uploads can be slow. Headers and idle sockets do. */
+/**
+ * Requests have no timeout because uploads can be slow. Headers and idle sockets do.
+ * A phone's share sheet puts the shared text into the URL, where a Japanese character takes nine bytes.
+ */
+const limits = { requestTimeout: 0, headersTimeout: 30_000, keepAliveTimeout: 30_000, maxHeaderSize: 256 * 1024 } as const
+
 export function newServer(handler: Handler, stopping: AbortSignal): Server {
-  return createServer({ requestTimeout: 0, headersTimeout: 30_000, keepAliveTimeout: 30_000 }, (request, response) => {
+  return createServer(limits, (request, response) => {
     if (stopping.aborted) response.setHeader('connection', 'close')
     handler(request, response)
   })
@@ -24,7 +29,7 @@ const tlsLimits = { minVersion: 'TLSv1.2' } as const
 export function newSecureServer(handler: Handler, stopping: AbortSignal, tls: Tls): SecureServer {
   const contextOf = ({ byName }: TlsPair) => byName && createSecureContext({ ...byName, ...tlsLimits })
   let named = contextOf(tls.pair)
-  const options = { ...tls.pair, ...tlsLimits, requestTimeout: 0, headersTimeout: 30_000, keepAliveTimeout: 30_000 } as const
+  const options = { ...tls.pair, ...tlsLimits, ...limits }
   const server = createSecureServer({ ...options, SNICallback: (_name, done) => done(null, named) }, (request, response) => {
     if (stopping.aborted) response.setHeader('connection', 'close')
     handler(request, response)
@@ -104,9 +109,12 @@ const reasons: Readonly<Record<string, string>> = {
 const codeOf = (cause: Error): string => ('code' in cause && typeof cause.code === 'string' ? cause.code : '')
 
 /** Responds with 400 to malformed HTTP, which never reaches a route. */
-export function refuseMalformed(_error: Error, socket: Duplex): void {
+export function refuseMalformed(error: NodeJS.ErrnoException, socket: Duplex): void {
   if (!socket.writable) return void socket.destroy()
-  const body = JSON.stringify(toProblem(new VivimError('bad-request')))
+  const tooLong = 'The address or the headers are too long. If you shared a text, copy it and paste it under Import instead.'
+  const body = JSON.stringify(
+    toProblem(new VivimError('bad-request', error.code === 'HPE_HEADER_OVERFLOW' ? tooLong : undefined)),
+  )
   socket.end(
     `HTTP/1.1 400 Bad Request\r\ncontent-type: application/problem+json\r\ncontent-length: ${Buffer.byteLength(body)}\r\nconnection: close\r\n\r\n${body}`,
   )
