@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, vi } from 'vitest'
 import { openSqliteStorage } from '../../node-core/adapters/storage-sqlite/storage.ts'
+import { listUpgradeCopies } from '../../node-core/adapters/storage-sqlite/upgrade-copies.ts'
 import { migrations } from '../../node-core/app/migrations.ts'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { httpCaller, redeem, signInWithPhrase, signUp } from '../kit/nodes/hosting.ts'
@@ -54,6 +55,17 @@ it('announces the copy from an upgrade, goes back to the release with it, and re
   expect(upgradeCopies).toMatchObject([{ kind: 'before' }])
   await current.done(['backups', 'remove-copy'], same)
   expect([kept, upgradeCopies[0].path].filter(existsSync)).toEqual([])
+})
+
+it('keeps the newer database of each of two rollbacks', async () => {
+  await using machine = await newMachine()
+  mkdirSync(machine.data, { recursive: true, mode: 0o700 })
+  const kept: string[] = []
+  for (const steps of [migrations.slice(0, -1), migrations, migrations]) {
+    await (await openSqliteStorage({ directory: machine.data, migrations: steps }))[Symbol.asyncDispose]()
+    if (steps === migrations) kept.push((await machine.done(['backups', 'roll-back', '--yes', '--json'])).json().kept)
+  }
+  expect((await listUpgradeCopies(machine.data)).map(({ path }) => path).sort()).toEqual(kept.sort())
 })
 
 it('refuses to go back to the copy from an earlier upgrade if this release never opened the database', async () => {

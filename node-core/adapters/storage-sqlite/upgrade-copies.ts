@@ -22,7 +22,7 @@ export async function listUpgradeCopies(directory: string): Promise<UpgradeCopy[
   const { backups } = storeFiles(directory)
   const copies: UpgradeCopy[] = []
   for (const name of (await pathExists(backups)) ? await readdir(backups) : []) {
-    const [, kind, version] = /^store-(\w+)-v(\d+)\.db$/.exec(name) ?? []
+    const [, kind, version] = /^store-(\w+)-v(\d+)(?:-\d+)?\.db$/.exec(name) ?? []
     if (kind !== 'before' && kind !== 'after') continue
     const path = join(backups, name)
     const { size: bytes, mtime } = await stat(path)

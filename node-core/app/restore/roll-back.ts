@@ -5,6 +5,7 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { syncFolder } from '../../adapters/durable-file.ts'
+import { pathExists } from '../../adapters/optional-file.ts'
 import { rename } from '../../adapters/rename.ts'
 import { copyStore } from '../../adapters/storage-sqlite/copy.ts'
 import { makePrivateDirectory, removeStore, storeFiles } from '../../adapters/storage-sqlite/files.ts'
@@ -25,7 +26,6 @@ const RESTORES_SINCE = 18
 export async function rollBack(directory: string, copy: UpgradeCopy, random: RandomBytes): Promise<string> {
   const { store, backups } = storeFiles(directory)
   const stage = join(backups, 'rolling-back')
-  const kept = join(backups, `store-after-v${copy.version}.db`)
   const lock = await lockDirectory(directory)
   try {
     assertUpgraded(directory)
@@ -33,7 +33,7 @@ export async function rollBack(directory: string, copy: UpgradeCopy, random: Ran
     await makePrivateDirectory(stage)
     await copyStore(copy.path, storeFiles(stage).store)
     await markAsRestored(stage, copy, random)
-    await removeStore(kept)
+    const kept = await unusedPath(join(backups, `store-after-v${copy.version}`))
     await copyStore(store, kept)
     for (const end of ['-wal', '-shm']) await rm(store + end, { force: true })
     await rename(storeFiles(stage).store, store)
@@ -44,6 +44,13 @@ export async function rollBack(directory: string, copy: UpgradeCopy, random: Ran
     await rm(stage, { recursive: true, force: true })
     await lock.release(true)
   }
+}
+
+/** An earlier rollback's copy may hold the only trace of what was written then, so a later one gets a number. */
+async function unusedPath(stem: string): Promise<string> {
+  let path = `${stem}.db`
+  for (let number = 2; await pathExists(path); number++) path = `${stem}-${number}.db`
+  return path
 }
 
 /** If this release has not upgraded the database, the newest copy is from an earlier upgrade, and may be months old. */
