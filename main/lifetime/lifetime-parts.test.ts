@@ -74,14 +74,17 @@ describe('enabling start at login for a portable Windows build', () => {
     const own = items()
     const login = systemLogin(own, [], 'D:\\VIVIM.exe')
     login.set(true)
-    expect(login.on).toBe(true)
     expect(own.asked).toEqual([
       { openAtLogin: true, path: 'D:\\VIVIM.exe', args: ['--hidden'] },
       { path: 'D:\\VIVIM.exe', args: ['--hidden'] },
     ])
     const other = items()
-    systemLogin(other, ['--data=/x']).set(false)
-    expect(other.asked).toEqual([{ openAtLogin: false, args: ['--data=/x', '--hidden'] }])
+    systemLogin(other, ['--data=/x']).set(true)
+    expect(other.asked[0]).toEqual({ openAtLogin: true, args: ['--data=/x', '--hidden'] })
+  })
+
+  it('reports an error if the system ignores the change', () => {
+    expect(() => systemLogin(items(), []).set(false)).toThrow(expect.objectContaining({ code: 'login-item-refused' }))
   })
 })
 

@@ -2,6 +2,7 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { attempt } from '../../node-core/contract/attempt.ts'
+import { VivimError } from '../../node-core/contract/errors.ts'
 import { desktopEntry, startsAtLogin } from './desktop-entry.ts'
 
 export interface Login {
@@ -28,7 +29,11 @@ export function systemLogin(items: LoginItems, options: readonly string[], porta
     get on() {
       return items.getLoginItemSettings(started).openAtLogin
     },
-    set: (on) => items.setLoginItemSettings({ openAtLogin: on, ...started }),
+    set(on) {
+      items.setLoginItemSettings({ openAtLogin: on, ...started })
+      // Electron reports no failure, and macOS may refuse an app that is not signed.
+      if (this.on !== on) throw new VivimError('login-item-refused')
+    },
   }
 }
 

@@ -29,6 +29,10 @@ export const catalogue = {
   'connection-behind': entry(503, 'The connection did not keep up with what was sent, and was closed. Nothing was lost.', true),
   'unavailable': entry(503, 'The node is starting or stopping.', true),
   'certificate-unknown': entry(502, 'The other node’s certificate is not trusted.'),
+  'login-item-refused': entry(
+    409,
+    'The system did not change whether VIVIM starts at login. Change it in the system’s settings.',
+  ),
   // the name model
   'model-damaged': entry(422, 'A file of the name model failed its check, and was not used.'),
   'model-unreachable': entry(502, 'The name model could not be downloaded. Another attempt resumes the download.', true),
