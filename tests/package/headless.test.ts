@@ -77,18 +77,30 @@ async function selfTest(code: number) {
 it('passes the self-test from the installed package, and leaves no file behind', { timeout: 300_000 }, async () => {
   const { keychain, WebRTC, ...others } = await selfTest(0)
   expect(new Set(Object.values(others))).toEqual(new Set(['ok']))
-  expect(Object.keys(others)).toEqual(expect.arrayContaining(['backup and restore', 'large share', 'QUIC']))
+  expect(Object.keys(others)).toEqual(expect.arrayContaining(['backup and restore', 'large share', 'QUIC', 'ONNX Runtime']))
   if (process.platform === 'linux') expect({ keychain, WebRTC }).toEqual({ keychain: 'unavailable', WebRTC: 'ok' })
 })
 
 it('fails the self-test and names each part when the native modules are removed', { timeout: 300_000 }, async () => {
   using restore = new DisposableStack()
-  for (const name of ['better-sqlite3', '@napi-rs', '@chainsafe', '@node-datachannel']) {
+  for (const name of [
+    'better-sqlite3',
+    '@napi-rs',
+    '@chainsafe',
+    '@node-datachannel',
+    'vivim/out/node/ort-wasm-simd-threaded.wasm',
+  ]) {
     renameSync(join(installed, name), join(installed, `${name}-removed`))
     restore.defer(() => renameSync(join(installed, `${name}-removed`), join(installed, name)))
   }
   const states = await selfTest(1)
-  expect(states).toMatchObject({ database: 'failed', keychain: 'failed', QUIC: 'failed', node: 'skipped' })
+  expect(states).toMatchObject({
+    database: 'failed',
+    keychain: 'failed',
+    QUIC: 'failed',
+    'ONNX Runtime': 'failed',
+    node: 'skipped',
+  })
   expect(states['WebRTC']).not.toBe('ok')
 })
 

@@ -4,6 +4,7 @@ import { Tokenizer } from '@huggingface/tokenizers'
 import * as onnx from 'onnxruntime-web'
 import { fold, type Lexicon, lexiconFor, rarelyNames } from '../people/lexicon.ts'
 import { isUsedAsName } from '../people/name-forms.ts'
+import { elementTypes, writeOnnx } from './onnx.ts'
 
 /** A word's position in its passage, and two probabilities in percent. */
 export type ScoredWord = [start: number, end: number, person: number, organization: number]
@@ -31,10 +32,21 @@ function recased(word: string, standsAsName: () => boolean, { english, givenName
   return isWord ? lower : lower.charAt(0).toUpperCase() + lower.slice(1)
 }
 
+function openSession(graph: Uint8Array): Promise<onnx.InferenceSession> {
+  onnx.env.wasm.numThreads = 1
+  return onnx.InferenceSession.create(graph, { logSeverityLevel: 3 })
+}
+
+/** Runs a graph that converts one number. It throws if ONNX Runtime or its WebAssembly file is missing or broken. */
+export async function checkRuntime(): Promise<void> {
+  const session = await openSession(writeOnnx(({ input, apply }) => apply('Cast', [input('ids')], { to: elementTypes.float })))
+  const [output] = Object.values(await session.run({ ids: new onnx.Tensor(Int32Array.of(7)) }))
+  if (output?.data[0] !== 7) throw new Error('ONNX Runtime gave a wrong result.')
+}
+
 /** Both files must have passed their check. */
 export async function loadModel(graph: Uint8Array, vocabulary: Buffer): Promise<(passage: string) => Promise<ScoredWord[]>> {
-  onnx.env.wasm.numThreads = 1
-  const session = await onnx.InferenceSession.create(graph, { logSeverityLevel: 3 })
+  const session = await openSession(graph)
   const tokenizer = new Tokenizer(JSON.parse(vocabulary.toString()), {})
   const lexicon = await lexiconFor(true)
 

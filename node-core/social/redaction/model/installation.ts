@@ -14,6 +14,16 @@ import type { ModelJob } from './model-thread.ts'
 
 const entry = new URL(import.meta.url.endsWith('.ts') ? './model-thread.ts' : './model-thread.js', import.meta.url)
 
+/** The self-test's check that the model's thread can run a graph. It needs no model. */
+export async function checkModelRuntime(): Promise<void> {
+  const worker = createJobWorker<ModelJob, ScoredWord[]>(
+    'self-test',
+    entry,
+    (cause) => new VivimError('model-failed', String(cause)),
+  )
+  await worker.run('self-test').finally(worker.end)
+}
+
 export interface Installation {
   status(): Promise<Model>
   /** Also true of a damaged model: the user relies on it, so it must fail and not be skipped. */

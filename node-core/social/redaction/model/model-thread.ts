@@ -6,7 +6,7 @@ import { answerJobs } from '../job-worker.ts'
 import { graph, type PinnedFile, readChecked, sizeOf, vocabulary, weights } from './files.ts'
 import type { loadModel, ScoredWord } from './inference.ts'
 
-export type ModelJob = { folder: string } & ({ installFrom: string } | { passage: string })
+export type ModelJob = 'self-test' | ({ folder: string } & ({ installFrom: string } | { passage: string }))
 
 /** `from` holds the published files, or is a copy of an installed model. */
 async function install(from: string, folder: string): Promise<void> {
@@ -28,7 +28,9 @@ async function install(from: string, folder: string): Promise<void> {
 
 let read: Awaited<ReturnType<typeof loadModel>> | undefined
 
-answerJobs(async ({ folder, ...job }: ModelJob): Promise<ScoredWord[]> => {
+answerJobs(async (job: ModelJob): Promise<ScoredWord[]> => {
+  if (job === 'self-test') return await (await import('./inference.ts')).checkRuntime().then(() => [])
+  const { folder } = job
   if ('installFrom' in job) return await install(job.installFrom, folder).then(() => [])
   if (!read) {
     const files = [await readChecked(folder, graph), await readChecked(folder, vocabulary)] as const
