@@ -13,9 +13,13 @@ const exported = [
   { ext: 'jsonl', name: 'Conversation log', role: 'Viewer', rank: 'Alternate' },
 ]
 const entitlements = (/** @type {boolean} */ adHoc) => `resources/package/entitlements.mac${adHoc ? '-ad-hoc' : ''}.plist`
-/** These lists replace electron-builder's, which lack ALSA and GBM. Electron does not start without those. */
+/**
+ * These lists replace electron-builder's, which lack ALSA and GBM. Electron does not start without those.
+ * The prebuilt SQLite module needs glibc 2.34.
+ */
 const depends = {
   deb: [
+    'libc6 (>= 2.34)',
     'libgtk-3-0',
     'libnotify4',
     'libnss3',
@@ -30,6 +34,7 @@ const depends = {
     'libgbm1',
   ],
   rpm: [
+    'glibc >= 2.34',
     'gtk3',
     'libnotify',
     'nss',

@@ -7,6 +7,15 @@ import { build } from 'vite'
 import { ZipFile } from 'yazl'
 
 /**
+ * Browsers accept only numbers as an extension's version, so a pre-release's full version becomes its displayed name.
+ * @param {string} version
+ */
+export function manifestVersion(version) {
+  const numbers = version.replace(/[-+].*/, '')
+  return { version: numbers, ...(numbers !== version && { version_name: version }) }
+}
+
+/**
  * Writes `vivim-extension.zip` beside the built page, where the app offers it.
  * @param {string} root of the project
  * @param {string} folder the built page
@@ -38,8 +47,11 @@ export async function bundleExtension(root, folder, browser) {
   for (const name of ['options.html', 'popup.html', 'style.css']) add(name, read(`renderer/extension/${name}`))
   for (const size of [32, 128]) add(`icon-${size}.png`, read(`resources/package/icons/${size}x${size}.png`))
   const { version } = JSON.parse(read('package.json').toString())
-  const manifest = { ...JSON.parse(read('renderer/extension/manifest.json').toString()), version }
-  const foreign = { chromium: ['scripts', 'browser_specific_settings'], firefox: ['service_worker', 'minimum_chrome_version'] }
+  const manifest = { ...JSON.parse(read('renderer/extension/manifest.json').toString()), ...manifestVersion(version) }
+  const foreign = {
+    chromium: ['scripts', 'browser_specific_settings'],
+    firefox: ['service_worker', 'minimum_chrome_version', 'version_name'],
+  }
   add(
     'manifest.json',
     JSON.stringify(manifest, (key, value) => (browser && foreign[browser].includes(key) ? undefined : value), 2),

@@ -44,3 +44,9 @@ it.for([
     `VIVIM_SITE_URL=${site}\n`,
   )
 })
+
+it('takes the tag from the release event when it publishes, because the ref can be empty', () => {
+  const publish = read('.github/workflows/publish.yml')
+  expect(publish).not.toMatch(/github\.ref/)
+  expect(publish).toMatch(/checkout@v\d+\s+with:\s+ref: .*github\.event\.release\.tag_name/)
+})

@@ -22,6 +22,17 @@ describe('the packaged desktop app', () => {
     expect(inspectStaged(app)).toEqual([])
   })
 
+  it('declares the newest glibc that a native module needs, in the deb and the rpm', () => {
+    const needed = filesIn(app)
+      .filter((path) => path.endsWith('.node'))
+      .flatMap((path) =>
+        [...readFileSync(join(app, path), 'latin1').matchAll(/GLIBC_2\.(\d+)/g)].map(([, minor]) => Number(minor)),
+      )
+    const { deb, rpm } = configuration({ app, output: folder, electronVersion: '1.0.0' })
+    expect(deb?.depends).toContain(`libc6 (>= 2.${Math.max(...needed)})`)
+    expect(rpm?.depends).toContain(`glibc >= 2.${Math.max(...needed)}`)
+  })
+
   it('fails the package check when a file is missing, is unexpected, or imports a module that is not packaged', () => {
     const broken = join(folder, 'broken')
     cpSync(app, broken, { recursive: true })

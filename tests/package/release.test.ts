@@ -8,6 +8,7 @@ import { filesFolder, findOffer } from '../../main/updates/addresses.ts'
 import { offerOf, releaseKey } from '../../main/updates/release.ts'
 import { withPublishedImage } from '../../resources/package/deploy-files.mjs'
 import { writeReleases } from '../../resources/package/release.mjs'
+import { manifestVersion } from '../../resources/scripts/bundle-extension.mjs'
 import { fileFolder } from '../kit/cleanup.ts'
 
 const folder = fileFolder()
@@ -89,3 +90,10 @@ it.for(['compose.yaml', 'cluster/compose.yaml', 'kubernetes/kustomization.yaml']
     expect(shipped).not.toContain('pull_policy')
   },
 )
+
+it.each([
+  ['1.2.3', { version: '1.2.3' }],
+  ['1.2.3-beta.1', { version: '1.2.3', version_name: '1.2.3-beta.1' }],
+])('gives the extension of %s a version of numbers only', (version, fields) => {
+  expect(manifestVersion(version)).toEqual(fields)
+})
