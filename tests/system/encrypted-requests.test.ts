@@ -1,7 +1,8 @@
 /** The browser's transports against the built node: key authentication, failures, and what a caller is allowed to do. */
-import { generateKeyPairSync, randomBytes } from 'node:crypto'
+import { createCipheriv, createDecipheriv, generateKeyPairSync, randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { Readable } from 'node:stream'
+import { Aes256Gcm, CipherSuite, DhkemX25519HkdfSha256, HkdfSha256 } from '@hpke/core'
 import { encode } from '@ipld/dag-cbor'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { imports } from '../../node-core/contract/api/library/imports.ts'
@@ -44,6 +45,35 @@ beforeAll(async () => {
   instance = (await fetchRequestKey(plain)).instance
 })
 afterAll(() => machine?.[Symbol.asyncDispose]())
+
+it('answers a client that follows only the protocol’s description', async () => {
+  const key = Buffer.from((await (await plain('/encrypted/key')).json()).key, 'base64url')
+  const suite = new CipherSuite({ kem: new DhkemX25519HkdfSha256(), kdf: new HkdfSha256(), aead: new Aes256Gcm() })
+  const bytesOf = (value: string | Buffer) => Uint8Array.from(Buffer.from(value)).buffer
+  const recipientPublicKey = await suite.kem.deserializePublicKey(bytesOf(key))
+  const hpke = await suite.createSenderContext({ recipientPublicKey, info: bytesOf('vivim/v1/request') })
+  const [sending, receiving] = await Promise.all(['request', 'response'].map((label) => hpke.export(bytesOf(label), 32)))
+  const number = (value: number, length: number) => Buffer.from(value.toString(16).padStart(2 * length, '0'), 'hex')
+  const frames = [JSON.stringify({ method: 'GET', target: '/api/v1/devices', headers: signedIn() }), ''].flatMap(
+    (text, index) => {
+      const cipher = createCipheriv('aes-256-gcm', Buffer.from(sending), number(index, 12))
+      return [number(text.length + 16, 4), cipher.update(text), cipher.final(), cipher.getAuthTag()]
+    },
+  )
+  const body = Buffer.concat([key, Buffer.from(hpke.enc), ...frames])
+  const headers = { 'content-type': 'application/vnd.vivim.encrypted' }
+  let rest = Buffer.from(await (await plain('/encrypted', { method: 'POST', headers, body })).arrayBuffer())
+  const texts: string[] = []
+  while (rest.length > 0) {
+    const end = 4 + rest.readUInt32BE()
+    const cipher = createDecipheriv('aes-256-gcm', Buffer.from(receiving), number(texts.length, 12))
+    cipher.setAuthTag(rest.subarray(end - 16, end))
+    texts.push(`${cipher.update(rest.subarray(4, end - 16))}${cipher.final()}`)
+    rest = rest.subarray(end)
+  }
+  expect([JSON.parse(texts[0]).status, texts.at(-1)]).toEqual([200, ''])
+  expect(JSON.parse(texts.slice(1).join('')).items).toHaveLength(1)
+})
 
 it('refuses to send a request when the server’s encryption key is not signed by the paired node', async () => {
   const asked: unknown[] = []
