@@ -1,6 +1,6 @@
 /**
- * Redacts 2 million characters of several kinds, against the two libraries that release 3a448a35 ran on plain text.
- * Prose is also compared with release 4f3a13ca, which looked for no people. That needs the git history.
+ * Redacts 2 million characters of several kinds, against the two libraries that it builds on, run on plain text.
+ * Prose is also compared with version 0.1.0, which looked for no people. That needs the git history.
  * If VIVIM_MODELS_DIR names a folder with the name model, previews with the model are measured too.
  */
 

@@ -50,16 +50,26 @@ const dialogue = {
   qa: [{ question: 'When was the fennel sown?', category: 1, evidence: ['D1:1'] }],
 }
 
+/** Stands in for the data sets of `name-quality`. */
+const labelledNames = {
+  'PUPA_TNB.csv': 'user_query\nWhen is fennel sown?\n',
+  'en_ewt-ud-test.iob2': '# newdoc id = email-1\n# text = Thanks Maria\n1\tThanks\tO\n2\tMaria\tB-PER\n',
+}
+
 it.for(names)('the benchmark %s runs to its end and prints its figures', async (name, test) => {
   if (!soak) leaveOut(test, 'runs in the soak suite')
   const { size = DEFAULT_SIZE, args = [], needs = [], programs = [] } = setups[name] ?? {}
   for (const need of needs) await requires(test, need)
   requiresPrograms(test, ...programs)
   const data = testFolder()
-  await writeFile(join(data, 'dialogue.json'), JSON.stringify(dialogue))
+  for (const [file, content] of Object.entries({ 'dialogue.json': JSON.stringify(dialogue), ...labelledNames }))
+    await writeFile(join(data, file), content)
 
   const command = ['--expose-gc', join(folder, `${name}.ts`), '--size', String(size), '--rounds', '1', ...args]
-  const child = spawn(process.execPath, command, { env: { ...process.env, SEARCH_DATA: data }, signal: test.signal })
+  const child = spawn(process.execPath, command, {
+    env: { ...process.env, SEARCH_DATA: data, NAME_DATA: data },
+    signal: test.signal,
+  })
   const [output, log, [code]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'exit')])
   expect(output, log).toContain('"target"')
   const figures = JSON.parse(output)
