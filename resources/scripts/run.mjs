@@ -11,6 +11,7 @@ import { ensureInstalled } from './install.mjs'
 import { cache, callerFolder, fail, root, runNode, say } from './runtime.mjs'
 import { start } from './start.mjs'
 import { test } from './test.mjs'
+import { verify } from './verify.mjs'
 
 /** @type {Record<string, (args: string[]) => Promise<number>>} */
 const commands = {
@@ -46,6 +47,7 @@ const commands = {
     return (await fetchElectron()) ? await test(['--maxWorkers=1', ...args], { projects: ['desktop'] }) : 1
   },
   check,
+  verify,
   /** npm runs this when it installs the project from a Git URL. */
   async prepare() {
     await ensureBuilt()

@@ -26,7 +26,7 @@ const maxListedFailures = 20
 export async function test(args, { suite, projects = ['unit', 'ui', 'programs', 'node'], environment } = {}) {
   mkdirSync(cache, { recursive: true })
   const chosen = projects.flatMap((project) => ['--project', project])
-  const variables = { ...environment, VIVIM_BUILT: '1', VIVIM_SUITE: suite && !hasFileFilter(args) ? suite : '' }
+  const variables = { VIVIM_BUILT: '1', VIVIM_SUITE: suite && !hasFileFilter(args) ? suite : '', ...environment }
   const first = await run([...chosen, ...args], variables)
   const ci = process.env['CI'] === 'true'
   const again = ci ? filesToRetry(first.counts) : []

@@ -1,4 +1,4 @@
-/** A node of the last release and a current node, as two processes, on each transport. */
+/** A released node and a current node, as two processes, on each transport. */
 
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'

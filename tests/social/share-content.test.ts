@@ -14,7 +14,7 @@ afterAll(() => ada.close())
 
 const makeMessage = (role: string, text: string, more = {}) => ({ role, parts: [{ type: 'text', text }], ...more })
 const rollback = { lines: [{ type: 'event_msg', payload: { type: 'thread_rolled_back', num_turns: 1 } }] }
-/** A Codex session as release 3a448a35 stored it: injected text as the user's, and a rolled-back turn in line. */
+/** A Codex session as version 0.1.0 stored it: injected text as the user's, and a rolled-back turn in line. */
 const messages = [
   makeMessage('user', '# AGENTS.md instructions for /home/mirela\n\n<INSTRUCTIONS>\n\nPayroll is secret\n\n</INSTRUCTIONS>'),
   makeMessage('user', 'Add a schedule\n\n<system-reminder>\nBe brief\n\nand kind\n</system-reminder>'),

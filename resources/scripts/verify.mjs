@@ -1,0 +1,32 @@
+// @ts-check
+// `npm run verify [-- BASE]`: the checks, and the tests that the changes since BASE affect.
+import { execFileSync } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { ensureBuilt } from './build.mjs'
+import { check } from './check.mjs'
+import { root, say } from './runtime.mjs'
+import { test } from './test.mjs'
+
+const git = (/** @type {string[]} */ ...args) => execFileSync('git', args, { cwd: root, encoding: 'utf8' }).trim().split('\n')
+
+/**
+ * Runs the quick suite's tests that import a changed file. Of the full suite it runs those that changed or lie beside a changed
+ * file of the same name. Tests of the built program import nothing of it, so only `.ci/run` is sure to cover them.
+ * @param {string[]} args
+ * @returns {Promise<number>} the exit code
+ */
+export async function verify([base = 'main']) {
+  const [since = ''] = git('merge-base', 'HEAD', base)
+  const changed = [...git('diff', '--name-only', since), ...git('ls-files', '--others', '--exclude-standard')]
+  const ownTests = changed
+    .filter((path) => /\.tsx?$/.test(path))
+    .map((path) => path.replace(/(\.test)?(\.tsx?)$/, '.test$2'))
+    .filter((path) => existsSync(join(root, path)))
+  await ensureBuilt()
+  const codes = [await check(), await test([`--changed=${since}`, '--passWithNoTests'], { suite: 'quick' })]
+  if (ownTests.length > 0) codes.push(await test(['--passWithNoTests', ...ownTests], { environment: { VIVIM_SUITE: 'full' } }))
+  const passed = codes.every((code) => code === 0)
+  say(passed ? 'The checks and the affected tests passed.' : 'A check or a test failed: see above.')
+  return passed ? 0 : 1
+}
