@@ -8,7 +8,8 @@ import { cache, root, runNode, say } from './runtime.mjs'
 const bin = (/** @type {string} */ path) => join(root, 'node_modules', path)
 const steps = {
   'format and lint (biome)': [bin('@biomejs/biome/bin/biome'), 'check', '--error-on-warnings', '.'],
-  'types (tsc)': [bin('typescript/bin/tsc'), '--build'],
+  // The native compiler is several times faster. The other tools need the JavaScript API of the package `typescript`.
+  'types (tsc)': [bin('typescript-native/bin/tsc'), '--build'],
   'import layers (dependency-cruiser)': [
     bin('dependency-cruiser/bin/dependency-cruiser.mjs'),
     ...['--config', '.dependency-cruiser.mjs', '--output-type', 'err', 'node-core', 'main', 'preload', 'renderer', 'tests'],
