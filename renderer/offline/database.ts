@@ -91,7 +91,7 @@ class ReopeningDexie extends Dexie {
 /** Opens the database, creating it and its encryption key if needed. */
 export async function openDatabase(random: (length: number) => Uint8Array<ArrayBuffer>): Promise<Database> {
   // By default Chromium acknowledges writes before flushing. Saved changes must survive a power cut.
-  const database = new ReopeningDexie(databaseName, { chromeTransactionDurability: 'strict' })
+  const database: Dexie = new ReopeningDexie(databaseName, { chromeTransactionDurability: 'strict' })
   database.version(1).stores({
     pieces: 'id, conversation',
     held: 'id, used',
