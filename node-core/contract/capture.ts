@@ -12,8 +12,6 @@ export interface Capture {
   /** `page` is a page's HTML, and `text` is copied text. */
   site: ChatSite | 'page' | 'text'
   /** Response bodies, verbatim, in the order of the requests. */
-  /** For pasted text: the label of the user's own turns. */
-  me?: string | undefined
   replies: string[]
   /** The conversation's id in the page's address. */
   id?: string | undefined

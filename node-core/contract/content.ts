@@ -37,6 +37,7 @@ export const sources = [
   'cline',
   'goose',
   'zed',
+  'qwen',
 ] as const
 export type Source = (typeof sources)[number]
 

@@ -1,14 +1,20 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { testSeed } from '../../tests/kit/soak.ts'
-import { labelsToConfirm } from './speaker-labels.ts'
+import { Labels, speakerChoices } from './speaker-labels.ts'
+
+const offered = (text: string) => speakerChoices(text)[0]?.speakers.map(({ label }) => label)
+const chat = (user: string, assistant: string, exchanges = 2) =>
+  Array.from({ length: exchanges }, (_, n) =>
+    `${user}\n\nWhy ${n}?\n\n${assistant}\n\nBecause ${n}.`.replaceAll('§', `${n + 1}`),
+  ).join('\n\n')
 
 it('finds two unknown labels that take turns, on their own lines or before the text', () => {
   const words = fc.array(fc.constantFrom('Why is that?', 'Note: it rains.', '', '- a list'), { maxLength: 1 })
   fc.assert(
     fc.property(fc.array(words, { minLength: 6, maxLength: 12 }), fc.constantFrom(': ', ':\n', '\n', '：'), (turns, gap) => {
       const text = turns.map((more, at) => `${at % 2 ? 'Robo' : 'Ada'}${gap}${at} words\n${at < 2 ? more.join('\n') : ''}`)
-      expect(labelsToConfirm(text.join('\n'))).toEqual(['Ada', 'Robo'])
+      expect(offered(text.join('\n'))).toEqual(['Ada', 'Robo'])
     }),
     { seed: testSeed },
   )
@@ -19,4 +25,48 @@ it.each([
   ['common labels', 'User: 1\nAssistant: 2\nUser: 3\nAssistant: 4'],
   ['labels that do not take turns', 'Ada: 1\nAda: 2\nRobo: 3\nRobo: 4'],
   ['one exchange', 'Ada: 1\nRobo: 2'],
-])('asks nothing about %s', (_, text) => expect(labelsToConfirm(text)).toBeUndefined())
+])('asks nothing about %s', (_, text) => expect(offered(text)).toBeUndefined())
+
+it.each([
+  ['## [USER]', '## [ASSISTANT]'],
+  ['**human** (2026-01-0§ 10:00:00)', '**assistant** (2026-01-0§ 10:00:05)'],
+  ['> [!QUESTION] User', '> [!NOTE] Claude'],
+  ['### 🧑‍💻 Turn § — User', '### 🤖 Turn § — GPT-4o'],
+  ['[10:0§] You:', '[10:0§] Bot:'],
+  ['=== USER ===', '=== ASSISTANT ==='],
+  ['## Prompt §', '## Response §'],
+  ['## User', '### Assistant · model-§'],
+  ['**用户：**', '**助手：**'],
+  ['## The curious user', '## The helpful assistant'],
+])('is certain that “%s” and “%s” are labels', (user, assistant) => {
+  expect(Labels.of(chat(user, assistant)).certain()).toMatchObject({ user: { role: 'user' }, assistant: { role: 'assistant' } })
+})
+
+it.each([
+  ['an interview', chat('**Q:**', '**A:**', 5)],
+  [
+    'a README’s sections',
+    '# Tool\n\n## User guide\n\nRun it.\n\n## AI model\n\nSmall.\n\n## User\n\nAn account.\n\n## Model\n\nA table.',
+  ],
+  [
+    'a README’s example',
+    '# Tool\n\nA small program that answers questions.\n\n## Example\n\nUser: Why?\nAssistant: Because.\n\n## Licence\n\nMIT',
+  ],
+])('does not split %s without asking', (_, text) => expect(Labels.of(text).certain()).toBeUndefined())
+
+it.each([
+  ['Option A:', 'Option B:'],
+  ['**Pros:**', '**Cons:**'],
+])('does not offer “%s” and “%s” as speakers', (first, second) => expect(offered(chat(first, second, 3))).toBeUndefined())
+
+it('shows each offered speaker’s first words', () => {
+  expect(speakerChoices(chat('## Speaker 1', '## Speaker 2'))).toEqual([
+    {
+      speakers: [
+        { label: 'Speaker 1', example: 'Why 0?' },
+        { label: 'Speaker 2', example: 'Because 0.' },
+      ],
+      turns: 4,
+    },
+  ])
+})

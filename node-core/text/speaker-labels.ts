@@ -1,102 +1,274 @@
-/** Finds the labels by which text copied from a chat site names its two speakers. */
+/**
+ * Infers who speaks in a saved chat. Lines of one shape that take turns are labels. If they name the two roles, the text is split
+ * at once. Otherwise the person is asked, so that notes and interviews are never cut up by a guess.
+ */
+import { type Label, type LabelRole, labelIn } from './label-line.ts'
+import { markdownLines } from './markdown-lines.ts'
 
-export interface SpeakerLabels {
-  user: string
-  assistant: string
+/** Two speakers that take turns, in the order in which they first speak. */
+export interface SpeakerChoice {
+  speakers: { label: string; example: string }[]
+  turns: number
 }
 
-/** "You said" as chat sites write it for screen readers. Copying a page copies it too. */
-const youSaid = new RegExp(
-  `^(?:${[
-    'you (?:said|asked)|vous avez dit|tu as dit|du hast gesagt|sie haben gesagt|du sagtest|sie sagten|(?:tú )?dijiste|has dicho',
-    'você disse|disse|disseste|hai detto|(?:jij|je|u) zei|du sa(?:de|gde)?|sinä sanoit|sanoit|powiedziałeś\\S{0,5}|napisałeś\\S{0,5}',
-    'ai spus|siz dediniz|dediniz ki|anda berkata|anda bilang|bạn đã nói|вы сказали|ви сказали|είπατε|قلت|لقد قلت|אמרת|आपने कहा',
-    'คุณพูดว่า|あなた|あなたの発言|あなたのプロンプト|[你您][说說]|나의 말|말씀하신 내용',
-  ].join('|')})$`,
-  'iu',
-)
-const assistantName = /(?:^|[^a-z])(?:chatgpt|claude|gemini|copilot|grok|deepseek|perplexity|le chat)(?![a-z])/i
-/** Without a colon, only these words make an assistant's name a label. */
-const said = /(?:said|responded|response|a dit|gesagt|dijo|dicho|disse|detto|zei|сказал|[说說]|回答|응답)$/i
-
-const MAX_LABEL_LENGTH = 40
-const MAX_CANDIDATES = 50
-
-export interface LabelledLine {
-  label: string
-  /** The text after the label's colon. */
-  rest: string
-  hasColon: boolean
+/** The labels of one shape and name, by line. */
+interface Speaker {
+  label: Label
+  lines: number[]
+}
+export interface Speakers {
+  user: Label
+  assistant: Label
 }
 
-/** A line's possible label: the words before its first colon, or the whole of a short line. */
-export function labelIn(line: string): LabelledLine | undefined {
-  const plain = line.slice(0, 200).replace(/^#{1,6} +/, '')
-  const colon = plain.search(/:(?=\s|\*\*|$)|：/)
-  const label = (colon < 0 ? plain : plain.slice(0, colon)).replace(/^\*\*|\*\*$/g, '').trimEnd()
-  if (label.length > MAX_LABEL_LENGTH || !/^\p{L}/u.test(label)) return undefined
-  const rest = colon < 0 ? '' : line.slice(Math.min(line.length, 200) - plain.length + colon + 1).replace(/^\*\*/, '')
-  return { label, rest: rest.trim(), hasColon: colon >= 0 }
+/** The speakers that are compared with each other. This keeps the time linear. */
+const MAX_COMPARED = 24
+const MAX_CHOICES = 3
+const EXAMPLE_LENGTH = 80
+/** A chat's first label comes within this many lines, or early in a long text. */
+const PREAMBLE_LINES = 30
+
+export const exampleOf = (text: string): string => {
+  const start = text
+    .trimStart()
+    .slice(0, 4 * EXAMPLE_LENGTH)
+    .replace(/\s+/g, ' ')
+    .trim()
+  return start.length > EXAMPLE_LENGTH ? `${start.slice(0, EXAMPLE_LENGTH).toWellFormed()}…` : start
 }
 
-/** Whether the line is a chat site's own label of an answer, such as "ChatGPT said:", and unlikely to be prose. */
-export function isSiteAnswerLabel(line: string): boolean {
-  const { label = '', rest } = labelIn(line) ?? {}
-  if (label === 'Claude responded') return true
-  return !rest && /^(?:ChatGPT|Gemini|Copilot) ?\S+(?: \S+)?$/.test(label) && said.test(label) && !/response$/i.test(label)
-}
+const firstLine = ({ lines }: Speaker): number => lines[0] ?? 0
+const isHeading = ({ shape }: Label): boolean => shape.startsWith('#')
+/** Whether two speakers' labels are written alike. A site's own labels have a colon in some languages only. */
+const areAlike = (a: Label, b: Label): boolean =>
+  a.shape === b.shape || (isHeading(a) && isHeading(b)) || (a.isSpoken && b.isSpoken)
 
-/** The labels of a known site, if the first of them is within `preamble` lines. */
-export function knownLabels(lines: readonly string[], preamble: number): SpeakerLabels | undefined {
-  const isPromptLabel = (line: string): boolean => youSaid.test(labelIn(line)?.label ?? '')
-  const start = lines.slice(0, preamble).findIndex((line) => isPromptLabel(line) || isSiteAnswerLabel(line))
-  if (start < 0) return undefined
-  // A copy of one exchange may have only the answer's label.
-  const user = labelIn(lines.find(isPromptLabel) ?? '')?.label ?? 'You said'
-  // A message may name an assistant too. The label is the one that follows the most prompts.
-  const followed = new Map<string, Set<number>>()
-  let prompts = 0
-  for (const line of lines.slice(start)) {
-    const { label = '', hasColon } = labelIn(line) ?? {}
-    if (label === user) prompts++
-    else if (assistantName.test(label) && (hasColon || said.test(label)) && label.split(' ').length <= 4)
-      followed.set(label, (followed.get(label) ?? new Set<number>()).add(prompts))
+/** How often the speaker changes. */
+function changesOf(a: Speaker, b: Speaker): number {
+  let [i, j, changes] = [0, 0, -1]
+  let wasFirst: boolean | undefined
+  while (i < a.lines.length || j < b.lines.length) {
+    const isFirst = (a.lines[i] ?? Infinity) < (b.lines[j] ?? Infinity)
+    if (isFirst) i++
+    else j++
+    if (isFirst !== wasFirst) changes++
+    wasFirst = isFirst
   }
-  const score = ([label, after]: [string, Set<number>]): number => after.size + (said.test(label) ? 0.5 : 0)
-  const [best] = [...followed].sort((a, b) => score(b) - score(a))
-  return best && { user, assistant: best[0] }
+  return changes
 }
 
-/** Two labels that take turns, at least twice each, in the order in which they first appear. Who is who is not known. */
-export function alternatingLabels(lines: readonly string[]): [string, string] | undefined {
-  const places = new Map<string, number[]>()
-  for (const [at, line] of lines.entries()) {
-    const label = labelIn(line)?.label
-    if (label && !places.get(label)?.push(at)) places.set(label, [at])
-  }
-  const repeated = [...places].filter(([, at]) => at.length >= 2).slice(0, MAX_CANDIDATES)
-  const speaks = (from: number, to: number): boolean => to > from + 1 || Boolean(labelIn(lines[from] ?? '')?.rest)
-  let best: { labels: [string, string]; turns: number } | undefined
-  for (const [index, [first, a]] of repeated.entries())
-    for (const [second, b] of repeated.slice(index + 1)) {
-      const turns = a.length + b.length
-      if (turns <= (best?.turns ?? 0) || a.length < b.length || a.length > b.length + 1) continue
-      if (b.every((at, n) => (a[n] ?? at) < at && at < (a[n + 1] ?? Infinity) && speaks(a[n] ?? at, at)))
-        best = { labels: [first, second], turns }
+/** Headings that repeat in answers and notes. They are never offered as speakers. */
+const notAName =
+  /^(?:option|step|example|note|tip|pros?|cons?|before|after|goal|result|why|how|what|problem|solution|fix|issue|cause|reason|summary|description|title|name|type|date|time|status|source|file|url|link|parameters?|returns?|usage|added|changed|fixed|copy|edit|retry|share|show)\b/i
+/** Documents and interviews use these words for their parts too. */
+const isInterview = ({ user, assistant }: Speakers): boolean => user.isGeneric && assistant.isGeneric && user.key !== 'prompt'
+const isCommonHeading = ({ key }: Label): boolean => /(?:model|agent)$/.test(key)
+
+/** The possible labels of one text. */
+export class Labels {
+  readonly #lines: readonly string[]
+  readonly #speakers: Speaker[]
+
+  /** `lines` has an empty line in place of each line of code. */
+  constructor(lines: readonly string[]) {
+    this.#lines = lines
+    const speakers = new Map<string, Speaker>()
+    for (const [at, line] of lines.entries()) {
+      const label = line === '' ? undefined : labelIn(line)
+      if (!label) continue
+      const id = `${label.shape} ${label.key}`
+      if (!speakers.get(id)?.lines.push(at)) speakers.set(id, { label, lines: [at] })
     }
-  return best?.labels
+    this.#speakers = [...speakers.values()].filter(({ label, lines }) => label.isPlain || lines.length > 1)
+  }
+
+  static of(text: string): Labels {
+    return new Labels(markdownLines(text, { findsStray: true }).map(({ line, fenced }) => (fenced ? '' : line)))
+  }
+
+  /** The speakers, if the text leaves no doubt about them. `isExport`: its header shows that it is a chat. */
+  certain(isExport = false): Speakers | undefined {
+    const [users, assistants] = [this.#withRole('user'), this.#withRole('assistant')]
+    const pairs = users.flatMap((user) => {
+      const scoreOf = (one: Speaker): number =>
+        changesOf(user, one) +
+        (one.label.isGeneric === user.label.isGeneric ? 1.5 : 0) +
+        (one.label.shape === user.label.shape ? 0.5 : 0) +
+        (one.label.isSpoken ? 0.3 : 0) +
+        (isCommonHeading(one.label) ? 0 : 0.2) +
+        // A quiz inside an answer takes more turns than the chat around it, but starts later.
+        (areAlike(user.label, one.label) && !one.label.isGeneric && one.label.isPlain ? user.lines.length : 0)
+      const [assistant] = assistants.filter((one) => this.#isPair(user, one, isExport)).sort((a, b) => scoreOf(b) - scoreOf(a))
+      return assistant ? { user, assistant, start: Math.min(firstLine(user), firstLine(assistant)) } : []
+    })
+    // The outermost pair is the chat. Later ones are quoted in it.
+    const [pair] = pairs.sort((a, b) => a.start - b.start || firstLine(a.user) - firstLine(b.user))
+    if (!pair) return this.#fromOneSide([...users, ...assistants], isExport)
+    const speakers = { user: pair.user.label, assistant: pair.assistant.label }
+    if (isExport || speakers.user.isSpoken || speakers.assistant.isSpoken) return speakers
+    return isInterview(speakers) || this.#isQuoted(pair.start, changesOf(pair.user, pair.assistant), speakers.user)
+      ? undefined
+      : speakers
+  }
+
+  /** What to offer if the speakers are not certain, best first. */
+  choices(): SpeakerChoice[] {
+    const taken = new Set<Speaker>()
+    const choices: SpeakerChoice[] = []
+    for (const pair of this.#pairs().filter(([a, b]) => this.#isPlausible(a, b))) {
+      if (choices.length === MAX_CHOICES || pair.some((one) => taken.has(one))) continue
+      for (const one of pair) taken.add(one)
+      choices.push({
+        speakers: pair.map((one) => ({ label: one.label.name, example: this.#exampleOf(one) })),
+        turns: pair[0].lines.length + pair[1].lines.length,
+      })
+    }
+    return choices
+  }
+
+  /** The speakers that the person named. Without `assistant`, it is the one who takes turns with them. */
+  chosen(me: string, assistant?: string): Speakers | undefined {
+    const named = (name: string): Speaker[] => {
+      const key = labelIn(name)?.key
+      return this.#speakers.filter(({ label }) => label.key === key).sort((a, b) => b.lines.length - a.lines.length)
+    }
+    const [users, others] = [named(me), assistant === undefined ? undefined : named(assistant)]
+    const pairs = this.#pairs()
+      .sort((x, y) => Number(this.#isPlausible(...y)) - Number(this.#isPlausible(...x)))
+      .flatMap(([a, b]) => (users.includes(a) ? [[a, b]] : users.includes(b) ? [[b, a]] : []))
+    const [user, other] = pairs.find(([, one]) => !others || (one && others.includes(one))) ?? [users[0], others?.[0]]
+    return user && other && user !== other ? { user: user.label, assistant: other.label } : undefined
+  }
+
+  #withRole(role: LabelRole): Speaker[] {
+    const all = this.#speakers.filter(({ label }) => label.role === role)
+    return [...all.filter(({ label }) => label.isPlain), ...all.filter(({ label }) => !label.isPlain)].slice(0, MAX_COMPARED)
+  }
+
+  /** The less a label proves, the more regularly it must take turns. */
+  #isPair(user: Speaker, assistant: Speaker, isExport: boolean): boolean {
+    const [a, b] = [user.label, assistant.label]
+    const changes = changesOf(user, assistant)
+    const takesTurns = changes >= 3 && changes + 1 >= 1.6 * Math.min(user.lines.length, assistant.lines.length)
+    if (!areAlike(a, b)) return (takesTurns && !b.isGeneric) || (a.isSpoken && b.isPlain && !b.isGeneric && b.shape === ':')
+    if (!a.isPlain || !b.isPlain) return takesTurns || (a.isSpoken && !b.isGeneric)
+    const isWeak =
+      a.shape === '-' || (a.shape === '' && !a.isSpoken) || (isCommonHeading(b) && !(isExport && b.rest.trim() === ''))
+    return takesTurns || !isWeak
+  }
+
+  /** A copy of one exchange may have only the answer's label, and an export only prompts. */
+  #fromOneSide(speakers: readonly Speaker[], isExport: boolean): Speakers | undefined {
+    const { label } =
+      speakers.find(
+        ({ label }) => label.isSpoken && label.role === 'assistant' && (!label.rest.trim() || label.key === 'claude responded'),
+      ) ??
+      speakers.find(({ label }) => isExport && label.isPlain && !label.rest.trim()) ??
+      {}
+    if (!label) return undefined
+    const other = { ...label, key: label.isSpoken ? 'you said' : '', name: '' }
+    return label.role === 'user' ? { user: label, assistant: other } : { user: other, assistant: label }
+  }
+
+  #startsLate(start: number): boolean {
+    const size = (lines: readonly string[]): number => lines.reduce((sum, line) => sum + line.length, 0)
+    return start >= PREAMBLE_LINES && size(this.#lines.slice(0, start)) > 0.2 * size(this.#lines)
+  }
+
+  /** Whether the dialogue is an example in a document: it starts late, or is short and fills one of several sections. */
+  #isQuoted(start: number, changes: number, label: Label): boolean {
+    if (this.#startsLate(start)) return true
+    const before = this.#lines.slice(0, start)
+    const section = /^#{2,6} /.exec(before.findLast((line) => /^#{1,6} /.test(line)) ?? '')?.[0]
+    const hasProse = before.some((line) => /^\p{L}[^:]{20,}[.:]\s*$/u.test(line))
+    const goesOn = section !== undefined && this.#lines.slice(start).some((line) => line.startsWith(section))
+    return changes <= 5 && hasProse && (goesOn || (section !== undefined && !isHeading(label)))
+  }
+
+  /** Speakers that take turns, each pair in the order of its first lines. */
+  #pairs(): [Speaker, Speaker][] {
+    const compared = [
+      ...new Set([
+        ...this.#speakers.toSorted((a, b) => b.lines.length - a.lines.length).slice(0, MAX_COMPARED),
+        ...this.#speakers.slice(0, MAX_COMPARED),
+      ]),
+    ].sort((a, b) => firstLine(a) - firstLine(b))
+    return compared
+      .flatMap((a, at) => compared.slice(at + 1).map((b) => ({ a, b, changes: changesOf(a, b) })))
+      .filter(({ a, b, changes }) => {
+        const [fewer, more] = [Math.min(a.lines.length, b.lines.length), Math.max(a.lines.length, b.lines.length)]
+        const hasRole = a.label.isPlain || b.label.isPlain
+        return (
+          (areAlike(a.label, b.label) || hasRole) &&
+          changes + 1 >= 1.5 * (hasRole ? fewer : more) &&
+          (changes >= 3 || (a.label.isPlain && b.label.isPlain))
+        )
+      })
+      .sort(
+        (x, y) =>
+          Number(y.a.label.isPlain || y.b.label.isPlain) - Number(x.a.label.isPlain || x.b.label.isPlain) ||
+          y.changes - x.changes,
+      )
+      .map(({ a, b }) => [a, b])
+  }
+
+  #isPlausible(a: Speaker, b: Speaker): boolean {
+    if (a.label.isPlain && b.label.isPlain) return a.label.role !== b.label.role && areAlike(a.label, b.label)
+    const [first = '', second] = [a, b].map(({ label }) => label.key.split(' ')[0])
+    const isNumbered = first === second && !/^(?:speaker|person|participant)$/.test(first)
+    const speaks = (one: Speaker): boolean => this.#exampleOf(one) !== '' && (one.label.isPlain || !notAName.test(one.label.key))
+    return !isNumbered && speaks(a) && speaks(b) && a.label.shape !== '-' && !this.#startsLate(firstLine(a))
+  }
+
+  /** The start of the speaker's first message. It is empty if the next line repeats too, as a row of buttons does. */
+  #exampleOf(speaker: Speaker): string {
+    const at = firstLine(speaker)
+    if (speaker.label.rest.trim()) return exampleOf(speaker.label.rest)
+    const next = this.#lines.slice(at + 1, at + 50).find((line) => /\p{L}|\d$/u.test(line)) ?? ''
+    return this.#speakers.some(({ label, lines }) => this.#lines[lines[1] ?? -1] === next && label.shape === speaker.label.shape)
+      ? ''
+      : exampleOf(next)
+  }
 }
 
-/** Whether the text has labels that need no confirmation: a known site's, or words such as `User` and `Assistant`. */
-const isObvious = (lines: readonly string[], [first, second]: [string, string]): boolean =>
-  knownLabels(lines, lines.length) !== undefined ||
-  (/^(?:user|you|me|human|prompt|question|q)$/i.test(first) &&
-    (/^(?:assistant|agent|ai|bot|model|response|answer|a)$/i.test(second) || assistantName.test(second)))
+export const isPage = (text: string): boolean =>
+  /^\s*(?:<\?xml[^<>]*>\s*)?(?:<!--[^>]{0,2000}>\s*){0,5}<(?:!doctype html|html|head|body|meta|!-- saved from)/i.test(text)
+/** Whether the text is a page or JSON, whose lines are not labels. */
+export const isMarkup = (text: string): boolean => isPage(text) || /^\s*(?:\{\s*"|\[\s*[{[])/.test(text)
 
-/** The labels to ask the user about before pasted text is saved. */
-export function labelsToConfirm(text: string): [string, string] | undefined {
-  if (/^\s*</.test(text)) return undefined
-  const lines = text.split(/\r\n?|\n/)
-  const labels = alternatingLabels(lines)
-  return labels && !isObvious(lines, labels) ? labels : undefined
+/** What to ask before pasted text is saved. Empty if there is nothing to ask. */
+export function speakerChoices(text: string): SpeakerChoice[] {
+  if (isMarkup(text)) return []
+  const labels = Labels.of(text)
+  return labels.certain() ? [] : labels.choices()
+}
+
+/** Each line's role, if it is a label of these speakers. A prompt that the usual assistant does not answer may have another's answer. */
+export function rolesOf(labels: readonly (Label | undefined)[], { user, assistant }: Speakers): (LabelRole | undefined)[] {
+  const is = (label: Label, usual: Label): boolean =>
+    label.key === usual.key && (label.shape === usual.shape || (label.isSpoken && usual.isSpoken))
+  const roles = labels.map((label): LabelRole | undefined => {
+    if (!label) return undefined
+    if (is(label, user)) return 'user'
+    if (is(label, assistant)) return 'assistant'
+    return label.role === 'system' && label.isPlain && label.shape === user.shape && !user.isSpoken ? 'system' : undefined
+  })
+  let stranger: number | undefined
+  let isAnswered = true
+  for (let at = 0; at <= labels.length; at++) {
+    const label = labels[at]
+    if (at === labels.length || roles[at] === 'user') {
+      if (!isAnswered && stranger !== undefined) roles[stranger] = 'assistant'
+      isAnswered = false
+      stranger = undefined
+    } else if (roles[at] === 'assistant') isAnswered = true
+    else if (
+      label?.role === 'assistant' &&
+      label.isPlain &&
+      label.shape === assistant.shape &&
+      (!label.isGeneric || assistant.isGeneric)
+    )
+      stranger ??= at
+  }
+  return roles
 }

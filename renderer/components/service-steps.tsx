@@ -5,7 +5,7 @@ import type { Source } from '../../node-core/contract/content.ts'
 import { useText } from '../app/language/language.tsx'
 import type { MessageId } from '../messages/shape.ts'
 import { CodeLine } from './command.tsx'
-import { sourceNames } from './format/source-name.ts'
+import { sourceName } from './format/source-name.ts'
 import css from './service-steps.module.css'
 
 interface Service {
@@ -113,7 +113,7 @@ export function ServiceSteps() {
           <DisclosureProvider>
             <Disclosure className={css.name}>
               <ChevronRight size={16} strokeWidth={1.75} aria-hidden />
-              {sourceNames[source]}
+              {sourceName(source, text)}
             </Disclosure>
             <DisclosureContent className={css.steps}>
               <ol>
@@ -125,7 +125,7 @@ export function ServiceSteps() {
               {page && (
                 <p>
                   <a href={page} target="_blank" rel="noopener noreferrer">
-                    {text('imports.steps.open', { service: sourceNames[source] })}
+                    {text('imports.steps.open', { service: sourceName(source, text) })}
                   </a>
                 </p>
               )}

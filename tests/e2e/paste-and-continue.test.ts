@@ -25,7 +25,7 @@ it('imports a chat transcript shared to the web app, and offers a “codex resum
     `${origin}${action}?${new URLSearchParams({ [params.text]: 'You said:\nHow far?\nChatGPT said:\nTen miles.' })}`,
   )
   await press('Add to library')
-  await page.getByText('Saved. Messages: 2.').waitFor()
+  await page.getByText('Added 2 messages.').waitFor()
   expect(page.url()).toBe(origin + action)
   await checkAccessibility()
   await page.getByRole('link', { name: 'Open the conversation' }).click()

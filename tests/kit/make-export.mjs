@@ -156,6 +156,8 @@ async function chatgpt(r, n, out, sharded) {
   }
   await zip.add('user.json', JSON.stringify({ id: 'user-x', email: 'person@example.org', chatgpt_plus_user: true }))
   await zip.add('message_feedback.json', '[]')
+  await zip.add('chat.html', `<html><head><title>ChatGPT Data Export</title><script>var jsonData = [{"title": "A", "mapping": {}}];</script></head><body></body></html>`)
+  for (const name of ['model_comparisons', 'shared_conversations', 'shopping', 'sora', 'user_settings']) await zip.add(`${name}.json`, '[ ]')
   const names = {}
   for (const im of images) { if (sharded) { names[im.id + '.dat'] = im.name; await zip.add(im.id + '.dat', PNG) } else await zip.add(`${im.id}-${im.name}`, PNG) }
   if (sharded) { await zip.add('conversation_asset_file_names.json', JSON.stringify(names)); await zip.add('export_manifest.json', JSON.stringify({ export_files: zip.dir.map((e) => ({ path: e.nameB.toString(), size_bytes: e.u })), logical_files: { conversations: { files: zip.dir.map((e) => e.nameB.toString()).filter((f) => f.startsWith('conversations-')), sharded: true } } })) }
@@ -176,7 +178,7 @@ async function claude(r, n, out) {
   }
   await zip.add('conversations.json', JSON.stringify(all))
   await zip.add('projects.json', JSON.stringify([{ uuid: r.uuid(), name: 'A project', description: 'About ' + title(r), prompt_template: 'Be brief.', is_private: true, docs: [{ uuid: r.uuid(), filename: 'notes.md', content: prose(r, 5) }] }]))
-  await zip.add('users.json', '[]'); await zip.add('memories.json', JSON.stringify([{ account_uuid: 'acc', conversations_memory: prose(r, 3) }]))
+  await zip.add('users.json', '[]'); await zip.add('login_history.json', '{"login_events": []}'); await zip.add('memories.json', JSON.stringify([{ account_uuid: 'acc', conversations_memory: prose(r, 3) }]))
   await zip.end(); return truth
 }
 // Claude and similar formats hold one turn's thinking, tool calls and text as blocks of one message.
@@ -207,7 +209,7 @@ async function gemini(r, n, out) {
     if (r.chance(0.1)) rows.push({ header: 'Gemini Apps', title: 'Gave feedback: Good response', time: iso(c.updated + 5), products: ['Gemini Apps'] })
   }
   delete truth.conversations
-  const zip = new Zip(out); await zip.add('Takeout/My Activity/Gemini Apps/MyActivity.json', JSON.stringify(rows.reverse())); await zip.add('Takeout/archive_browser.html', '<html></html>'); await zip.end(); return truth
+  const zip = new Zip(out); await zip.add('Takeout/My Activity/Gemini Apps/MyActivity.json', JSON.stringify(rows.reverse())); for (const name of ['archive_browser', 'Gemini/gemini_gems_data', 'Gemini/gemini_scheduled_actions_data']) await zip.add(`Takeout/${name}.html`, '<html></html>'); await zip.end(); return truth
 }
 async function claudeCode(r, n, out) {
   const clock = { t: 1735000000 }, truth = blank('claude-code'), zip = new Zip(out)
@@ -257,7 +259,7 @@ async function deepseek(r, n, out) {
 async function grok(r, n, out) {
   const clock = { t: 1745000000 }, truth = blank('grok'), all = []
   for (let i = 0; i < n; i++) { const c = tree(r, clock, { branches: false, extras: false }); count(truth, c); all.push({ conversation: { id: c.id, title: c.title ?? '', create_time: iso(c.created), modify_time: iso(c.updated) }, responses: c.messages.map((m) => ({ response: { _id: m.id, conversation_id: c.id, message: m.text, sender: m.role === 'user' ? 'human' : 'ASSISTANT', create_time: { $date: { $numberLong: String(Math.round(m.time * 1000)) } }, parent_response_id: m.parent, model: 'grok' } })) }) }
-  const zip = new Zip(out); await zip.add('ttl/30d/export_data/x/prod-grok-backend.json', JSON.stringify({ conversations: all, projects: [], tasks: [] })); await zip.end(); return truth
+  const zip = new Zip(out); await zip.add('ttl/30d/export_data/x/prod-grok-backend.json', JSON.stringify({ conversations: all, projects: [], tasks: [] })); for (const name of ['auth-mgmt-api', 'billing']) await zip.add(`ttl/30d/export_data/x/prod-mc-${name}.json`, '{"user": {}}'); await zip.end(); return truth
 }
 async function copilot(r, n, out) {
   const clock = { t: 1750000000 }, truth = blank('copilot'), rows = []

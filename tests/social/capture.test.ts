@@ -234,7 +234,7 @@ describe('pasting text or a link to import it', () => {
   it('splits a copied chat into messages at the labels “You said:” and “ChatGPT said:”', async () => {
     expect(await texts((await paste('You said:\nHow far?\nChatGPT said:\nTen miles.')).id)).toEqual(['How far?', 'Ten miles.'])
     const whole = await paste('Only an answer.')
-    expect(whole).toMatchObject({ messages: 1, incomplete: true })
+    expect(whole).toMatchObject({ messages: 1, incomplete: false, warnings: [{ code: 'kept-whole' }] })
     expect((await node.call('conversations.get', { conversation: whole.id as ConversationId })).updated).toBeGreaterThan(0)
   })
 
@@ -245,7 +245,7 @@ describe('pasting text or a link to import it', () => {
     const turns = '<div data-testid="user-message"><p>Why?</p></div><div class="a font-claude-response"><div>Because.</div></div>'
     expect(await importFile('page.html', shell + turns)).toMatchObject({
       messages: { added: 2 },
-      warnings: [{ code: 'capture-incomplete' }],
+      warnings: [],
     })
     await expect(paste(`${shell}Loading`)).rejects.toMatchObject({ code: 'site-changed' })
   })

@@ -29,6 +29,7 @@ export interface ImporterData {
   import: Uint8Array
   /** Local paths, selected files in one folder, or a staged upload with its original name. */
   input: StartImport['input']
+  answer: StartImport['answer']
 }
 export type ImporterNotification =
   | { news: 'format'; format: string }
@@ -84,6 +85,7 @@ async function run(): Promise<RunReport> {
   const report = await runImport(
     {
       source,
+      answer: data.answer,
       intake,
       store: files.store,
       clock: systemClock,

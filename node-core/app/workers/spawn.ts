@@ -67,7 +67,15 @@ export function startImporter(
   const { port1, port2 } = new MessageChannel()
   const linked = writer.connect(port1)
   const worker = new Worker(threadEntry('importer'), {
-    workerData: { dataDirectory, shared, account, writer: port2, import: run.import, input: run.input } satisfies ImporterData,
+    workerData: {
+      dataDirectory,
+      shared,
+      account,
+      writer: port2,
+      import: run.import,
+      input: run.input,
+      answer: run.answer,
+    } satisfies ImporterData,
     transferList: [port2],
     name: 'importer',
     resourceLimits: { maxOldGenerationSizeMb: IMPORTER_HEAP, maxYoungGenerationSizeMb: IMPORTER_YOUNG },

@@ -46,7 +46,7 @@ describe('a conversation printed as terminal text', () => {
     const folded = read(units)
     expect(folded).not.toContain('You are')
     expect(folded).toContain('(1 message hidden; --all shows it.)')
-    expect(folded).toContain('[reasoning] Let me think about this\n[tool call python] {"code":"1+1"}\nTwo.\n')
+    expect(folded).toContain('[reasoning]\n[tool call python] {"code":"1+1"}\nTwo.\n')
     expect(read(units, { all: true })).toContain('system · folded\n')
     expect(read(units, { all: true })).toContain('You are a system prompt')
   })

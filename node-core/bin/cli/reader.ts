@@ -106,7 +106,8 @@ export function bodyOf(unit: UnitView, look: TextStyle, all: boolean): string {
   }
   switch (kind) {
     case 'reasoning':
-      return folded('reasoning', text)
+      // As in a share, reasoning is left out unless it is asked for.
+      return folded('reasoning', all ? text : '')
     case 'tool-call':
       return folded('tool call', data === undefined ? text : JSON.stringify(data, null, all ? 2 : undefined))
     case 'tool-result':

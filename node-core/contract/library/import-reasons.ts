@@ -1,3 +1,5 @@
+import type { SpeakerChoice } from '../../text/speaker-labels.ts'
+
 /**
  * Import problems by code, with their English text. The UI translates them by code. `{name}` is a text placeholder and
  * `{name, number}` a numeric one.
@@ -114,6 +116,15 @@ export const importReasons = {
   'fence-unclosed': 'code blocks that are still open at a speaker’s label, so turns may be split wrongly: {count, number}',
   'reasoning-unclear': 'messages that may be mixed with reasoning or tool output, so check them before sharing: {count, number}',
   'labels-unknown': 'saved as one message; to split it at “{first}” and “{second}”, paste it again and say which of them is you',
+  'kept-whole': 'kept as one document, without speakers',
+  'speakers-unclear':
+    'not imported yet: “{first}” and “{second}” take turns in it, so import it on its own and say which of them is you',
+  'speakers-none': 'no speakers were found in it, but it can be kept as one document',
+  'answer-empty': 'empty answers: {count, number}; the first is message {message, number}, after “{example}”',
+  'text-lost': 'text that is in no message: {characters, number} characters, first at line {line, number}: “{example}”',
+  'fields-lost':
+    'text that is kept but not shown: {characters, number} characters, first in message {message, number}: “{example}”',
+  'compacted': 'earlier turns are missing, because the conversation was compacted before the export; its session file has them',
   'stopped': 'the import was stopped: these counts cover the items saved so far',
 } as const satisfies Record<string, string>
 
@@ -135,6 +146,8 @@ export interface ImportReason {
 export interface ImportFault {
   readonly ref: string
   readonly reason: ImportReason
+  /** Present if the import can go on once the person says who speaks. */
+  readonly choices?: SpeakerChoice[]
 }
 
 /** Characters of a word out of an export: a report is no place for more. */

@@ -6,8 +6,8 @@ import type { Captured, capture, SourceList } from '../../contract/api/library/c
 import { type ChatSite, captureLimits } from '../../contract/capture.ts'
 import { catalogue, type ErrorCode, VivimError } from '../../contract/errors.ts'
 import { type ConversationId, type Did, type ImportId, toBase32 } from '../../contract/ids.ts'
+import { answerIn } from '../../contract/library/speakers.ts'
 import type { HttpClient } from '../../ports/web.ts'
-import { labelsToConfirm } from '../../text/speaker-labels.ts'
 import type { ImportJobs } from '../imports/index.ts'
 import { fetchShare, linkIn } from './share-links.ts'
 import { createSources } from './sources.ts'
@@ -75,6 +75,7 @@ export function createCapture(
       messages: report.messages.total,
       incomplete: report.warnings.some(({ code }) => code === 'capture-incomplete'),
       missingFiles: report.attachments.missing,
+      ...(report.warnings.length > 0 && { warnings: report.warnings }),
       ...(automatic && record.conversations === 0 && { unchanged: true }),
     }
   }
@@ -91,17 +92,12 @@ export function createCapture(
         return {}
       },
       'sources.list': async (_, { account }) => ({ ...(await sources.list(account)), stoppedFolders: stoppedFolders(account) }),
-      async 'captures.paste'({ me }, { account, body, signal }) {
+      async 'captures.paste'(input, { account, body, signal }) {
+        const answer = answerIn(input)
         const text = await readText(limited(body.bytes))
         if (text.trim() === '') throw new VivimError('import-empty')
-        const labels = me === undefined ? undefined : labelsToConfirm(text)
-        if (me !== undefined && !labels?.includes(me))
-          throw new VivimError(
-            'bad-request',
-            labels ? `me: must be “${labels[0]}” or “${labels[1]}”.` : 'me: no two unknown labels take turns in the text.',
-          )
         const link = linkIn(text)
-        const captured = link ? await fetchShare(web, link, signal) : { site: 'text', replies: [text], me }
+        const captured = link ? await fetchShare(web, link, signal) : { site: 'text', replies: [text], ...answer }
         return await save(account, link ? 'Share link' : 'Pasted text', [Buffer.from(JSON.stringify(captured))], signal)
       },
     },

@@ -2,7 +2,6 @@
 import type { Conversation, Message } from '../../contract/content.ts'
 import { proseMatches } from './formats/shared/markdown-lines.ts'
 import { addUnknown } from './formats/shared/unknown.ts'
-import { activePath } from './rules.ts'
 
 const unknownMarkup = new RegExp(
   [
@@ -37,8 +36,7 @@ function countAnswersOffBranch({ messages }: Conversation, path: readonly Messag
   return messages.filter((message) => isAnswer(message) && unanswered.delete(prompts.get(message.id))).length
 }
 
-export function noteDoubts(conversation: Conversation): void {
-  const path = activePath(conversation)
+export function noteDoubts(conversation: Conversation, path: readonly Message[]): void {
   const marked = path.filter(
     (message) =>
       isAnswer(message) && message.parts.some((part) => part.type === 'text' && proseMatches(part.text, unknownMarkup)),

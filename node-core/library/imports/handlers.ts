@@ -3,6 +3,7 @@ import { basename, isAbsolute } from 'node:path'
 import type { imports } from '../../contract/api/library/imports.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type Cursor, type Did, fromBase32, type ImportId, toBase32 } from '../../contract/ids.ts'
+import { answerIn } from '../../contract/library/speakers.ts'
 import type { Handlers } from '../../contract/method.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
@@ -39,13 +40,14 @@ export function importHandlers({ jobs, reader, keysOf, accountOf, clock, pack }:
     }
   }
   return {
-    'imports.upload': async ({ name }, { account, body }) => runView(await jobs.receive(accountOf(account), name, body.bytes)),
+    'imports.upload': async ({ name, ...answer }, { account, body }) =>
+      runView(await jobs.receive(accountOf(account), name, body.bytes, { answer: answerIn(answer) })),
     'imports.upload-files': async ({ name }, { account, body }) =>
       runView(await jobs.receive(accountOf(account), name, pack(folderEntries(name, body.files)))),
-    async 'imports.open'({ paths }, { account }) {
+    async 'imports.open'({ paths, ...answer }, { account }) {
       if (!paths.every((path) => isAbsolute(path))) throw new VivimError('bad-request', 'paths: must be absolute.')
       const name = paths.length === 1 ? basename(paths[0] ?? '') : `${basename(paths[0] ?? '')} and ${paths.length - 1} more`
-      return runView(await jobs.openPaths(accountOf(account), name, paths))
+      return runView(await jobs.openPaths(accountOf(account), name, paths, { answer: answerIn(answer) }))
     },
     async 'imports.list'({ cursor, limit }, { account: did }) {
       const account = accountOf(did)
@@ -68,7 +70,8 @@ export function importHandlers({ jobs, reader, keysOf, accountOf, clock, pack }:
       return { ...record.report, state: record.state }
     },
     'imports.cancel': async ({ import: id }, { account }) => runView(await jobs.cancel(accountOf(account), fromBase32(id))),
-    'imports.resume': async ({ import: id }, { account }) => runView(await jobs.resume(accountOf(account), fromBase32(id))),
+    'imports.resume': async ({ import: id, ...answer }, { account }) =>
+      runView(await jobs.resume(accountOf(account), fromBase32(id), answerIn(answer))),
     'imports.undo': async ({ import: id }, { account }) => runView(await jobs.undo(accountOf(account), fromBase32(id))),
     async *'imports.events'({ import: id }, { account: did, signal }) {
       const account = accountOf(did)

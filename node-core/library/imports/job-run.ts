@@ -66,12 +66,13 @@ export function createJobRun(parts: ImportJobsDeps, isClosing: (job: Job) => boo
     job.record = { ...job.record, state: 'checking' }
     job.progress = { ...job.progress, phase: 'checking', bytes: 0, since: clock.monotonic() }
     await saveJob(parts, job)
-    const { id, name, format, staged, paths, within } = job.record
+    const { id, name, format, staged, paths, within, answer } = job.record
     await append(account.id, [{ type: 'imports.started', parts: [{ import: id, name, format }] }])
     job.running = parts.start({
       account,
       import: id,
       input: staged ? { staged, name } : { paths, ...(within !== undefined && { within }) },
+      answer,
       onFormat(found) {
         job.record = { ...job.record, format: found }
       },
@@ -97,8 +98,8 @@ export function createJobRun(parts: ImportJobsDeps, isClosing: (job: Job) => boo
     if (state !== 'interrupted' && report)
       changes.push({ type: 'imports.completed', parts: [{ import: id, report: reportForEvent(report) }] })
     if (changes.length > 0) await append(account.id, changes)
-    // A resumable import keeps its staged file.
-    const over = state === 'done' || state === 'failed'
+    // A resumable import keeps its staged file, and so does one that waits for an answer.
+    const over = state === 'done' || (state === 'failed' && !job.record.error?.choices)
     if (over) job.record = { ...job.record, staged: '' }
     await saveJob(parts, job)
     // If removal fails, the next startup deletes the unreferenced file.

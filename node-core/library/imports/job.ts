@@ -19,6 +19,7 @@ export interface StartImport {
   import: Uint8Array
   /** `within` is a base folder that the paths must not escape. */
   input: { paths: string[]; within?: string } | { staged: string; name: string }
+  answer?: ImportRecord['answer']
   onFormat(format: string): void
   onProgress(progress: RunProgress): void
 }
@@ -70,7 +71,13 @@ export interface Job {
 export function toReportError(failure: unknown): NonNullable<ImportRecord['error']> {
   const { code, title, detail } = toProblem(failure)
   const fault = isVivimError(failure) ? failure.fault : undefined
-  return { code, title, ...(detail ? { detail } : {}), ...(fault ? { finding: findingOf(fault) } : {}) }
+  return {
+    code,
+    title,
+    ...(detail ? { detail } : {}),
+    ...(fault ? { finding: findingOf(fault) } : {}),
+    ...(fault?.choices && { choices: fault.choices }),
+  }
 }
 
 export const saveJob = ({ write, keysOf }: Pick<ImportJobsDeps, 'write' | 'keysOf'>, { account, record }: Job): Promise<void> =>

@@ -16,20 +16,21 @@ export interface ImportJobs {
     account: ImportOwner,
     name: string,
     bytes: AsyncIterable<Uint8Array>,
-    watched?: { watched: true; session?: string },
+    options?: Pick<ImportRecord, 'watched' | 'session' | 'answer'>,
   ): Promise<ImportRecord>
   /** Queues local files and folders. */
   openPaths(
     account: ImportOwner,
     name: string,
     paths: string[],
-    /** Set for auto-imports, which manual imports preempt. */
-    watched?: { within: string; watched: true; session?: string },
+    /** `watched` is set for auto-imports, which manual imports preempt. */
+    options?: Pick<ImportRecord, 'within' | 'watched' | 'session' | 'answer'>,
   ): Promise<ImportRecord>
   /** Deletes the records of finished reads of `latest.session` before `latest`. What they imported stays. */
   forgetEarlier(account: ImportOwner, latest: ImportRecord): Promise<void>
   cancel(account: ImportOwner, id: Uint8Array): Promise<ImportRecord>
-  resume(account: ImportOwner, id: Uint8Array): Promise<ImportRecord>
+  /** An import that asked who speaks is replaced by a new one with the `answer`. */
+  resume(account: ImportOwner, id: Uint8Array, answer?: ImportRecord['answer']): Promise<ImportRecord>
   undo(account: ImportOwner, id: Uint8Array): Promise<ImportRecord>
   /** Returns the record, plus progress if the job is active. Error: `not-found`. */
   get(account: ImportOwner, id: Uint8Array): Promise<{ record: ImportRecord; progress: LiveProgress | null }>
@@ -173,8 +174,8 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
   return {
     get,
     idle,
-    async receive(account, name, bytes, watched) {
-      const job = begin(account, { ...newRecord(name, 'receiving'), ...watched })
+    async receive(account, name, bytes, options) {
+      const job = begin(account, { ...newRecord(name, 'receiving'), ...options })
       let staged: string | undefined
       try {
         const received = await parts.staged.put(account, bytes, (total) => {
@@ -192,8 +193,8 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
         throw error
       }
     },
-    async openPaths(account, name, paths, watched) {
-      const job = begin(account, { ...newRecord(name, 'waiting'), paths, ...watched })
+    async openPaths(account, name, paths, options) {
+      const job = begin(account, { ...newRecord(name, 'waiting'), paths, ...options })
       await enqueue(job)
       return job.record
     },
@@ -237,9 +238,17 @@ export function createImportJobs(parts: ImportJobsDeps): ImportJobs {
       while (live.has(hexOf(id))) await new Promise<void>((resolve) => job.listeners.add(resolve))
       return (await get(account, id)).record
     },
-    async resume(account, id) {
+    async resume(account, id, answer) {
       const { record } = await get(account, id)
       if (activeStates.includes(record.state)) throw new VivimError('import-running')
+      if (answer && record.state === 'failed' && record.error?.choices) {
+        // A failed import is undone in the log, so its id cannot be used again.
+        const { name, staged, paths } = record
+        const job = begin(account, { ...newRecord(name, 'waiting'), staged, paths, answer })
+        await enqueue(job)
+        await write([deleteQuery(account.id, keysOf(account.id), record)])
+        return job.record
+      }
       if (record.state !== 'cancelled' && record.state !== 'interrupted') throw new VivimError('import-not-resumable')
       const job = begin(account, record)
       await enqueue(job)

@@ -1,6 +1,7 @@
 /** Stores import records, one row each. Identifying details are encrypted. */
-import { type ImportFinding, type ImportReport, importStates } from '../../contract/api/library/imports.ts'
+import { type ImportReport, importStates } from '../../contract/api/library/imports.ts'
 import type { Did } from '../../contract/ids.ts'
+import type { SpeakerAnswer } from '../../contract/library/speakers.ts'
 import type { AccountKeys, KeysOf } from '../../ports/sealer.ts'
 import type { Query, Reader } from '../../ports/storage.ts'
 import { type StoredImportReport, upgradeStoredReport } from './findings.ts'
@@ -24,9 +25,11 @@ export interface ImportRecord {
   watched?: true
   /** Names what is read repeatedly: a shared agent session, or a site's open chats. Only its latest such record is kept. */
   session?: string
+  /** Who speaks in a text, as the person answered. */
+  answer?: SpeakerAnswer | undefined
   format: string | null
   report: ImportReport | null
-  error: { code: string; title: string; detail?: string; finding?: ImportFinding } | null
+  error: NonNullable<ImportReport['error']> | null
 }
 export interface ImportOwner {
   id: number
@@ -51,7 +54,7 @@ const associatedData = (account: number, name: Uint8Array): string =>
 /** The statement that stores a run. */
 export function putQuery(account: number, keys: AccountKeys, record: ImportRecord): Query {
   const name = hashOf(keys, record.id)
-  const { name: title, paths, within, watched, session, format, report, error } = record
+  const { name: title, paths, within, watched, session, answer, format, report, error } = record
   const sealed = keys.sealer.seal(
     associatedData(account, name),
     Buffer.from(
@@ -62,6 +65,7 @@ export function putQuery(account: number, keys: AccountKeys, record: ImportRecor
         within,
         watched,
         session,
+        answer,
         format,
         report,
         error,
@@ -92,7 +96,7 @@ export const deleteQuery = (account: number, keys: AccountKeys, { id }: ImportRe
 
 function open(account: number, keys: AccountKeys, row: Row): ImportRecord {
   // Authenticated data that this node wrote, so it needs no validation.
-  const inside: Pick<ImportRecord, 'name' | 'paths' | 'within' | 'watched' | 'session' | 'format' | 'error'> & {
+  const inside: Pick<ImportRecord, 'name' | 'paths' | 'within' | 'watched' | 'session' | 'answer' | 'format' | 'error'> & {
     id: string
     report: StoredImportReport | null
   } = JSON.parse(Buffer.from(keys.sealer.open(associatedData(account, row.name), row.sealed)).toString())

@@ -189,7 +189,7 @@ const samples: [source: string, name: string, content: unknown][] = [
       ],
     },
   ],
-  ['transcript', 'chat.md', '**You:** Why\n\n---\n\n**Claude:** Because'],
+  ['claude', 'chat.md', '**You:** Why\n\n---\n\n**Claude:** Because'],
   [
     'transcript',
     'list.json',
@@ -276,13 +276,6 @@ it.each(['### Question', '## Question', '## Answer', '### User', '### System'])(
     ])
   },
 )
-
-it('treats “Q:” and “A:” as speaker labels when importing a transcript, unless the transcript uses other labels', async () => {
-  for (const text of ['**Q:** Why\n\n**A:** Because', 'Q: Why\nA: Because', '## Q\nWhy\n## A\nBecause'])
-    expect((await imported({ 'chat.md': text })).shown).toEqual([exchange('transcript')])
-  const { shown } = await imported({ 'quiz.md': 'Question: Quiz\nAnswer: Pick one\nQ: Colour?\nA: Red' })
-  expect(shown).toEqual(['transcript Quiz user:Quiz assistant:Pick one\nQ: Colour?\nA: Red'])
-})
 
 it('imports two chats as separate conversations when they start with the same messages and then differ', async () => {
   const chat = (...texts: string[]) => ({

@@ -2,11 +2,18 @@
  * Assigns each file of a source to a format and reads them all.
  * Invariant: every file is read, stored as an attachment, known to hold no conversations, or named in the report.
  */
+
+import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { importReason } from '../../contract/library/import-reasons.ts'
+import type { SpeakerAnswer } from '../../contract/library/speakers.ts'
+import { savedPage } from './formats/capture/capture.ts'
 import { baseName, dirName, headText } from './formats/detect.ts'
 import { damaged } from './formats/documents.ts'
 import type { ExportFile, ExportSource, Format, FormatContext, ImportItem } from './formats/format.ts'
 import { detectFormat, formats } from './formats/index.ts'
+import { answeredText, choicesIn, isSavedText, unclearReason } from './formats/saved.ts'
+import { markdownText } from './formats/shared/markdown-lines.ts'
+import { importError } from './reading/errors.ts'
 import { isArchiveName, isDatabaseName, isDataName } from './reading/names.ts'
 
 export interface Routes {
@@ -21,6 +28,7 @@ const companion = new RegExp(
   `(?:^|/)(?:${[
     '(?:users?|user_settings|message_feedback|model_comparisons|shared_conversations|group_chats|library_files)\\.json',
     '(?:conversation_asset_file_names|export_manifest|manifest[^/]*|projects|memories|sessions-index|prod-mc-[^/]*)\\.json',
+    '(?:sora|shopping|ads|login_history|user_profile)\\.json|gemini_(?:gems|scheduled_actions)_data\\.html|user-data-[^/]*\\.xlsx',
     'readme\\.txt|(?:chat|archive_browser)\\.html|(?:session_index|history)\\.jsonl|agent-[^/]*\\.meta\\.json|logs\\.json|workspace\\.(?:json|yaml)',
     '(?:ui_messages|task_metadata|history_item|context_history)\\.json|[^/]*\\.(?:db|vscdb|sqlite3?)(?:-wal|-shm|-journal|\\.backup)',
   ].join('|')})$`,
@@ -31,14 +39,24 @@ const UNUSED_NAMED = 50
 /** The findings that are held back while a format has found no message. */
 const MAX_HELD = 1000
 
-/** Errors: `import-unknown-format`, `import-empty`. */
-export async function routeFiles(source: ExportSource, signal: AbortSignal): Promise<Routes> {
+/** Errors: `import-unknown-format`, which has `choices` if an `answer` would help, and `import-empty`. */
+export async function routeFiles(source: ExportSource, signal: AbortSignal, answer?: SpeakerAnswer): Promise<Routes> {
   const owners = new Map<string, Format>()
   for (const file of source.files) {
     signal.throwIfAborted()
-    if (owners.has(file.path) || !(isDataName(file.path) || isDatabaseName(file.path)) || file.path.includes('/tool-results/'))
+    if (
+      owners.has(file.path) ||
+      !(isDataName(file.path) || isDatabaseName(file.path) || (answer && source.files.length === 1)) ||
+      file.path.includes('/tool-results/')
+    )
       continue
-    const format = await ownerOf(file)
+    const known = await ownerOf(file)
+    const isAsked =
+      answer &&
+      (known
+        ? source.files.length === 1 && known.source === 'transcript'
+        : !companion.test(file.path) || source.files.length === 1)
+    const format = isAsked && (await isSavedText(file)) ? answeredText : known
     if (!format) continue
     owners.set(file.path, format)
     // A VIVIM export also renders each conversation as Markdown, which must not be imported as a transcript.
@@ -48,7 +66,24 @@ export async function routeFiles(source: ExportSource, signal: AbortSignal): Pro
           owners.set(path, format)
   }
   const found = new Set(owners.values())
-  return { owners, formats: found.size > 0 ? formats.filter((format) => found.has(format)) : [await detectFormat(source)] }
+  return { owners, formats: found.size > 0 ? formats.filter((format) => found.has(format)) : [await detectOrAsk(source, signal)] }
+}
+
+/** The speakers to offer for a file that no format recognizes. Undefined if it is no saved text. */
+const choicesFor = async (file: ExportFile, signal: AbortSignal): Promise<ReturnType<typeof choicesIn>> =>
+  (await isSavedText(file)) ? choicesIn(await markdownText(file, signal)) : undefined
+
+async function detectOrAsk(source: ExportSource, signal: AbortSignal): Promise<Format> {
+  try {
+    return await detectFormat(source)
+  } catch (error) {
+    const [file, other] = source.files
+    const choices =
+      isVivimError(error) && error.fault?.reason.code === 'no-format' && file && !other && (await choicesFor(file, signal))
+    if (!choices) throw error
+    const { code, detail, fault } = importError('import-unknown-format', source.name, unclearReason(choices))
+    throw new VivimError(code, detail, fault && { fault: { ...fault, choices } })
+  }
 }
 
 const alone = (file: ExportFile): ExportSource => ({ name: file.path, files: [file] })
@@ -63,6 +98,7 @@ export async function* readRoutes(
   source: ExportSource,
   { formats: found, owners }: Routes,
   contextFor: (format: Format) => FormatContext,
+  signal: AbortSignal,
 ): AsyncIterable<{ item: ImportItem; format?: Format }> {
   const used = new Set<string>()
   for (const format of found) {
@@ -75,10 +111,12 @@ export async function* readRoutes(
       },
     }
     let reading = ''
+    // These read a whole file to judge it, which would count as using it.
+    const takesOnlyOwn = owners.size > 0 && (format === answeredText || format === savedPage)
     const files = source.files.map(
       (file): ExportFile => ({
         ...file,
-        foreign: used.has(file.path) || (owners.get(file.path) ?? format) !== format,
+        foreign: used.has(file.path) || (owners.get(file.path) ?? (takesOnlyOwn ? undefined : format)) !== format,
         stream(signal) {
           if (owners.get(file.path) === format) used.add(file.path)
           else if (isDataName(file.path)) reading = file.path
@@ -106,7 +144,7 @@ export async function* readRoutes(
   const unused = source.files.filter(
     ({ path, size }) => size > 2 && !used.has(path) && !owners.has(path) && !companion.test(path),
   )
-  for await (const item of reportUnused(unused)) yield { item }
+  for await (const item of reportUnused(unused, signal)) yield { item }
 }
 
 type Routed = { item: ImportItem; format: Format }
@@ -155,11 +193,14 @@ async function* readAlone(format: Format, file: ExportFile, context: FormatConte
   }
 }
 
-async function* reportUnused(files: readonly ExportFile[]): AsyncIterable<ImportItem> {
+async function* reportUnused(files: readonly ExportFile[], signal: AbortSignal): AsyncIterable<ImportItem> {
   let others = 0
   for (const file of files) {
     if (await mayHoldConversations(file)) yield { type: 'unreadable', ref: file.path, reason: importReason('file-unknown') }
-    else if (++others <= UNUSED_NAMED) yield { type: 'warning', ref: file.path, reason: importReason('file-unused') }
+    else if (++others <= UNUSED_NAMED) {
+      const choices = isDataName(file.path) ? await choicesFor(file, signal) : undefined
+      yield { type: 'warning', ref: file.path, reason: choices?.length ? unclearReason(choices) : importReason('file-unused') }
+    }
   }
   if (others > UNUSED_NAMED)
     yield { type: 'warning', ref: '', reason: importReason('files-unused', { files: others - UNUSED_NAMED }) }

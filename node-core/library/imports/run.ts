@@ -5,6 +5,7 @@ import { type Conversation, documentKindOf, type Json } from '../../contract/con
 import { isVivimError } from '../../contract/errors.ts'
 import { type ImportReason, importReason } from '../../contract/library/import-reasons.ts'
 import { agentNameOf, doubtsIn, type UnknownShape } from '../../contract/library/not-understood.ts'
+import type { SpeakerAnswer } from '../../contract/library/speakers.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { Intake } from '../../ports/intake.ts'
 import { readAccountHolder } from './account-holder.ts'
@@ -13,13 +14,16 @@ import { noteDoubts } from './doubts.ts'
 import { findingOf } from './findings.ts'
 import type { ExportFile, ExportSource, Format, FormatContext } from './formats/format.ts'
 import { put } from './formats/message-builders.ts'
+import { showCarried } from './formats/shared/carried.ts'
 import { showReplies } from './formats/shared/replies.ts'
+import { removeStrayMarkers } from './formats/shared/stray-markers.ts'
 import { mergeShapes, noteUnknown, unknownIn } from './formats/shared/unknown.ts'
+import { lossesIn } from './lost-text.ts'
 import { matchPositionalIds } from './positional-ids.ts'
 import { validateSource } from './reading/check.ts'
 import { decodeSource } from './reading/encoding.ts'
 import { readRoutes, routeFiles } from './routing.ts'
-import { countConversation } from './rules.ts'
+import { activePath, countConversation } from './rules.ts'
 import { fallbackTitle } from './titles.ts'
 
 export interface RunProgress {
@@ -37,6 +41,7 @@ export type RunReport = Pick<
 
 export interface RunDeps {
   source: ExportSource
+  answer?: SpeakerAnswer | undefined
   intake: Intake
   /** Stores an attachment and returns its blob id. */
   store(bytes: AsyncIterable<Uint8Array>): Promise<string>
@@ -52,7 +57,7 @@ const PROGRESS_EVERY = 100
 
 /** Validates, parses and stores an export. Propagates read errors. Stores nothing if validation fails. */
 export async function runImport(
-  { source: saved, intake, store, clock, onFormat, onProgress }: RunDeps,
+  { source: saved, answer, intake, store, clock, onFormat, onProgress }: RunDeps,
   signal: AbortSignal,
 ): Promise<RunReport> {
   const progress: RunProgress = { phase: 'checking', bytes: 0, totalBytes: 0, conversations: 0, messages: 0 }
@@ -60,7 +65,7 @@ export async function runImport(
     onProgress({ ...progress })
   })
   const source = await decodeSource(saved, signal)
-  const routes = await routeFiles(source, signal)
+  const routes = await routeFiles(source, signal, answer)
   onFormat(routes.formats.map(({ name }) => name).join(', '))
   const { bytes, warnings } = await validateSource(source, signal, (done, total) => {
     Object.assign(progress, { bytes: done, totalBytes: total })
@@ -79,6 +84,7 @@ export async function runImport(
   for (const { ref, reason } of [...(saved.skipped ?? []), ...source.warnings, ...warnings]) warn(ref, reason)
   const contextFor = (format: Format): FormatContext => ({
     signal,
+    answer,
     attach: (file: ExportFile) => store((file.original ?? file).stream(signal)),
     holding: (messages) => intake.holding(format.source, messages),
     find: intake.find,
@@ -93,18 +99,18 @@ export async function runImport(
   const addShapes = (from: string, more: readonly UnknownShape[]): void =>
     void shapes.set(from, mergeShapes([...(shapes.get(from) ?? []), ...more]))
   /** The steps that the sessions of all agent programs need. */
-  const finishSession = (ref: string, conversation: Conversation, program: string): void => {
+  const finishSession = (ref: string, conversation: Conversation, program: string, isCompacted: boolean): void => {
     showReplies(conversation)
     noteUnknown(conversation, unknownParts(conversation))
     const { records = 0, missingHistory = false, shapes: found = [] } = unknownIn(conversation) ?? {}
     if (records > 0) warn(ref, importReason('records-unknown', { program, records }))
-    if (missingHistory) warn(ref, importReason('history-missing'))
+    if (missingHistory && !isCompacted) warn(ref, importReason('history-missing'))
     if (found.length > 0) addShapes(conversation.source, found)
   }
-  const add = async (ref: string, conversation: Conversation, repaired: readonly ImportReason[] = []): Promise<void> => {
+  const add = async (ref: string, conversation: Conversation, findings: readonly ImportReason[]): Promise<void> => {
     const rejected = await rejectionReason(intake.add(conversation))
     if (rejected) return unreadable(ref, rejected)
-    for (const reason of [...repaired, ...doubtsIn(unknownIn(conversation))]) warn(ref, reason)
+    for (const reason of [...findings, ...doubtsIn(unknownIn(conversation))]) warn(ref, reason)
     if (isDocument(conversation)) return
     count(tally, conversation)
     progress.conversations++
@@ -112,7 +118,7 @@ export async function runImport(
   }
   const productive = new Set<Format>()
   try {
-    for await (const { item, format } of readRoutes(read, routes, contextFor)) {
+    for await (const { item, format } of readRoutes(read, routes, contextFor, signal)) {
       signal.throwIfAborted()
       if (format && item.type === 'conversation') productive.add(format)
       if (item.type === 'unreadable') unreadable(item.ref, item.reason)
@@ -122,12 +128,23 @@ export async function runImport(
       } else if (item.type === 'personal') await intake.personal(item.personal)
       else {
         const { conversation } = item
+        const findings = [...(item.repaired ?? [])]
         if (format?.source !== 'vivim' && !isDocument(conversation)) await matchPositionalIds(conversation, intake.thread)
         const program = agentNameOf(format?.source ?? '')
-        if (program) finishSession(item.ref, conversation, program)
+        if (program)
+          finishSession(
+            item.ref,
+            conversation,
+            program,
+            findings.some(({ code }) => code === 'compacted'),
+          )
         if (format?.source !== 'vivim') {
           linkContinuation(conversation)
-          noteDoubts(conversation)
+          showCarried(conversation, program !== undefined)
+          removeStrayMarkers(conversation)
+          const path = activePath(conversation)
+          noteDoubts(conversation, path)
+          if (!isDocument(conversation)) findings.push(...lossesIn(conversation, path, item.sourceText))
         }
         if (format?.titleFromPrompt && !conversation.title)
           put(
@@ -135,7 +152,7 @@ export async function runImport(
             'title',
             fallbackTitle(conversation, (await intake.find(conversation.source, conversation.key))?.title),
           )
-        await add(item.ref, conversation, item.repaired)
+        await add(item.ref, conversation, findings)
       }
       tell()
     }

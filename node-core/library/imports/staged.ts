@@ -21,6 +21,7 @@ export async function sweepStaged(
       'importing',
       'interrupted',
       'cancelled',
+      'failed',
     ]))
       staged.add(record.staged)
   }

@@ -1,7 +1,7 @@
 import { X } from 'lucide-react'
 import { type IntlShape, useIntl } from 'react-intl'
 import { type Text, useText } from '../../app/language/language.tsx'
-import { sourceNames } from '../format/source-name.ts'
+import { sourceName } from '../format/source-name.ts'
 import type { FilterProps } from './filter-panel.tsx'
 import css from './filters.module.css'
 import { countFilters, type Filters, facets, toggled } from './filters.ts'
@@ -51,7 +51,7 @@ function chipsOf(filters: Filters, defaults: Filters, text: Text, intl: IntlShap
       chips.push({
         key: `${facet} ${value}`,
         kind: text(`library.filter.${facet}`),
-        label: facet === 'source' ? sourceNames[value as keyof typeof sourceNames] : value,
+        label: facet === 'source' ? sourceName(value as Parameters<typeof sourceName>[0], text) : value,
         without: toggled(filters, facet, value as never),
       })
   for (const role of filters.role)

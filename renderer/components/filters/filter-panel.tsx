@@ -3,7 +3,7 @@ import { useIntl } from 'react-intl'
 import { type Role, roles } from '../../../node-core/contract/content.ts'
 import { useText } from '../../app/language/language.tsx'
 import { type Facets, useFacets } from '../../queries/library/facets.ts'
-import { sourceNames } from '../format/source-name.ts'
+import { sourceName } from '../format/source-name.ts'
 import { SearchField } from '../forms/search-field.tsx'
 import css from './filters.module.css'
 import { archivedChoices, type Facet, type Filters, periods, toggled } from './filters.ts'
@@ -56,7 +56,7 @@ function FacetSection({ facet, facets, filters, change }: FilterProps & { facet:
   const choices = [...found, ...missing].map(({ value, count }) => ({
     value,
     count,
-    label: facet === 'source' ? sourceNames[value as keyof typeof sourceNames] : value,
+    label: facet === 'source' ? sourceName(value as Parameters<typeof sourceName>[0], text) : value,
   }))
   if (choices.length === 0) return null
   const name = text(`library.filter.${facet}`)

@@ -1,7 +1,8 @@
 import type { Source } from '../../../node-core/contract/content.ts'
+import type { Text } from '../../app/language/language.tsx'
 
 /** The services' own names, the same in every language. */
-export const sourceNames: Readonly<Record<Source, string>> = {
+export const sourceNames: Readonly<Record<Exclude<Source, 'transcript'>, string>> = {
   'vivim': 'VIVIM',
   'chatgpt': 'ChatGPT',
   'claude': 'Claude',
@@ -30,5 +31,9 @@ export const sourceNames: Readonly<Record<Source, string>> = {
   'cline': 'Cline / Roo Code',
   'goose': 'Goose',
   'zed': 'Zed',
-  'transcript': 'JSON / Markdown',
+  'qwen': 'Qwen',
 }
+
+/** A text that names no service is called “Pasted”. */
+export const sourceName = (source: Source, text: Text): string =>
+  source === 'transcript' ? text('imports.pasted') : sourceNames[source]

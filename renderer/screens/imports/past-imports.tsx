@@ -32,11 +32,15 @@ export function PastImports() {
   )
 }
 
-function PastImport({ run: { id, name, state, format, started, conversations, watched, unreadable } }: { run: ImportRun }) {
+function PastImport({
+  run: { id, name, state, format, started, conversations, watched, unreadable, error },
+}: {
+  run: ImportRun
+}) {
   const text = useText()
   const intl = useIntl()
   const facts = [
-    formatName(format),
+    formatName(format, text),
     intl.formatDate(started, { dateStyle: 'medium' }),
     // Failed imports store nothing.
     state !== 'failed' && text('imports.count', { conversations }),
@@ -53,7 +57,11 @@ function PastImport({ run: { id, name, state, format, started, conversations, wa
         </span>
         {(state !== 'done' || unreadable) && (
           <span className={css.state} data-state={state}>
-            {text(`imports.state.${state === 'done' ? 'partial' : state}`)}
+            {text(
+              state === 'failed' && error?.choices
+                ? 'imports.speakers.waiting'
+                : `imports.state.${state === 'done' ? 'partial' : state}`,
+            )}
           </span>
         )}
       </Link>

@@ -2,16 +2,19 @@ import { useMutation } from '@tanstack/react-query'
 import { useDeferredValue, useMemo, useState } from 'react'
 import { Link } from 'wouter'
 import { type Captured, capture } from '../../../node-core/contract/api/library/capture.ts'
-import { labelsToConfirm } from '../../../node-core/text/speaker-labels.ts'
+import type { SpeakerAnswer } from '../../../node-core/contract/library/speakers.ts'
+import { speakerChoices } from '../../../node-core/text/speaker-labels.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { Actions } from '../../components/parts.tsx'
-import { Select, TextArea } from '../../components/social/controls.tsx'
+import { TextArea } from '../../components/social/controls.tsx'
 import { ShareButton } from '../../components/social/share-button.tsx'
 import { isUnsent } from '../../offline/social/unsent.ts'
 import css from './paste-form.module.css'
+import { SpeakerQuestion } from './speaker-question.tsx'
+import { useReason } from './use-reason.ts'
 
 /** Saves a share link, a share page's HTML or copied text. */
 export function PasteForm({ initial = '' }: { initial?: string }) {
@@ -19,11 +22,12 @@ export function PasteForm({ initial = '' }: { initial?: string }) {
   const client = useClient()
   const [pasted, setPasted] = useState(initial)
   const settled = useDeferredValue(pasted)
-  const labels = useMemo(() => labelsToConfirm(settled), [settled])
-  const [chosen, setChosen] = useState('')
-  const me = labels?.find((label) => label === chosen)
+  const choices = useMemo(() => speakerChoices(settled), [settled])
+  const [chosen, setChosen] = useState<SpeakerAnswer>()
+  const isOffered = choices.some(({ speakers }) => speakers.some(({ label }) => label === chosen?.me))
+  const answer = isOffered ? chosen : choices.length > 0 ? { document: true } : undefined
   const save = useMutation({
-    mutationFn: () => client.upload(capture['captures.paste'], { me }, new Blob([pasted])),
+    mutationFn: () => client.upload(capture['captures.paste'], answer ?? {}, new Blob([pasted])),
     onSuccess: () => setPasted(''),
   })
   return (
@@ -34,17 +38,7 @@ export function PasteForm({ initial = '' }: { initial?: string }) {
         value={pasted}
         onChange={(event) => setPasted(event.target.value)}
       />
-      {labels && (
-        <Select
-          label={text('extension.paste.who', { first: labels[0], second: labels[1] })}
-          value={me ?? ''}
-          onChange={(event) => setChosen(event.target.value)}
-          options={[
-            ['', text('extension.paste.whole')],
-            ...labels.map((label) => [label, text('extension.paste.me', { label })] as const),
-          ]}
-        />
-      )}
+      {choices.length > 0 && <SpeakerQuestion choices={choices} answer={answer} choose={setChosen} />}
       <Actions>
         <Button disabled={save.isPending || pasted.trim() === ''} onClick={() => save.mutate()}>
           {text('extension.paste.save')}
@@ -63,13 +57,14 @@ export function PasteForm({ initial = '' }: { initial?: string }) {
   )
 }
 
-function Saved({ id, messages, incomplete, missingFiles }: Captured) {
+function Saved({ id, messages, missingFiles, warnings = [] }: Captured) {
   const text = useText()
+  const say = useReason()
   return (
-    <Notice kind={incomplete ? 'warning' : 'note'}>
+    <Notice kind={warnings.some(({ code }) => code !== 'kept-whole') ? 'warning' : 'note'}>
       <p role="status">
         {id ? text('extension.paste.saved', { count: messages }) : text('extension.paste.queued')}{' '}
-        {incomplete && text('extension.paste.incomplete')}{' '}
+        {warnings.map((warning) => say(warning).words).join(' ')}{' '}
         {missingFiles > 0 && text('extension.paste.files', { count: missingFiles })}
       </p>
       {id && (

@@ -20,6 +20,7 @@ import { ImportedConversations } from './imported-conversations.tsx'
 import css from './report.module.css'
 import { ReportActions } from './report-actions.tsx'
 import { Summary } from './summary.tsx'
+import { Unanswered } from './unanswered.tsx'
 import { Unreadable } from './unreadable.tsx'
 
 export default function ImportReport({ run }: { run: string }) {
@@ -54,11 +55,13 @@ function Report({ id }: { id: ImportId }) {
 }
 
 function ReportBody({ run }: { run: ImportRun }) {
+  const text = useText()
   const intl = useIntl()
   const { id, name, state, format, started } = run
   const ended = !isInProgress(run)
   const { data: report, error, refetch } = useImportReport(id, ended)
   const when = intl.formatDate(started, { dateStyle: 'long', timeStyle: 'short' })
+  const choices = state === 'failed' ? run.error?.choices : undefined
   const kept = state === 'done' || state === 'cancelled' || state === 'interrupted'
   return (
     <>
@@ -67,14 +70,14 @@ function ReportBody({ run }: { run: ImportRun }) {
           <bdi>{name}</bdi>
         </h1>
         <p>
-          <DotSeparated facts={[formatName(format), when]} />
+          <DotSeparated facts={[formatName(format, text), when]} />
         </p>
       </header>
       {!ended && <RunningImport run={run} />}
-      {state === 'failed' && <Failure run={run} />}
+      {state === 'failed' && (choices ? <Unanswered id={id} choices={choices} /> : <Failure run={run} />)}
       {error && !isVivimError(error, 'not-found') && <ErrorNotice error={error} again={() => void refetch()} />}
       {report && state !== 'failed' && <Summary report={report} state={state} />}
-      {ended && <ReportActions run={run} report={report} />}
+      {ended && !choices && <ReportActions run={run} report={report} />}
       {report && state !== 'failed' && (
         <>
           <Unreadable report={report} />

@@ -5,7 +5,7 @@ import { useNow } from '../../app/clock.tsx'
 import { shortcuts } from '../../app/commands/commands.ts'
 import { useText } from '../../app/language/language.tsx'
 import { formatWhen } from '../../components/format/day.ts'
-import { sourceNames } from '../../components/format/source-name.ts'
+import { sourceName } from '../../components/format/source-name.ts'
 import { Keys } from '../../components/keys.tsx'
 import { SampleOffer } from '../../components/sample-offer.tsx'
 import { useListPending, useSummary } from '../../queries/library/conversations.ts'
@@ -34,7 +34,7 @@ export function Home() {
   const recent = useRecentlyOpened()
   if (!status) return null
   const { conversations, messages } = status.account
-  const names = (facets?.sources ?? []).slice(0, mostSources).map(({ value }) => sourceNames[value])
+  const names = (facets?.sources ?? []).slice(0, mostSources).map(({ value }) => sourceName(value, text))
   return (
     <div className={css.home}>
       <p className={css.holds}>{text('library.home.holds', { conversations, messages })}</p>
@@ -83,6 +83,7 @@ export function Home() {
 }
 
 function Recent({ id }: { id: ConversationId }) {
+  const text = useText()
   const { data } = useSummary(id)
   const title = useTitle(id, data?.title)
   if (!data) return null
@@ -90,7 +91,7 @@ function Recent({ id }: { id: ConversationId }) {
     <li>
       <Link href={`/c/${id}`}>
         <span dir="auto">{title}</span>
-        <small>{sourceNames[data.source]}</small>
+        <small>{sourceName(data.source, text)}</small>
       </Link>
     </li>
   )

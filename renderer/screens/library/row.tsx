@@ -5,7 +5,7 @@ import { Link } from 'wouter'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { useText } from '../../app/language/language.tsx'
 import { formatWhen } from '../../components/format/day.ts'
-import { sourceNames } from '../../components/format/source-name.ts'
+import { sourceName } from '../../components/format/source-name.ts'
 import { Highlighted } from '../../components/highlighted.tsx'
 import { useSummary } from '../../queries/library/conversations.ts'
 import { useTitle } from '../../queries/library/first-words.ts'
@@ -82,7 +82,7 @@ function Row({ entry, now, grouped, open, active, onActive, onMenu, selected, on
           </time>
         )}
         <span className={css.facts}>
-          <span>{sourceNames[entry.source]}</span>
+          <span>{sourceName(entry.source, text)}</span>
           {summary && <span>{text('library.messages', { count: summary.messages })}</span>}
           {/* Isolate user text so separators follow the page direction. */}
           {summary?.project && (

@@ -4,7 +4,7 @@ import { Link } from 'wouter'
 import { useNow } from '../../app/clock.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { formatWhen } from '../../components/format/day.ts'
-import { sourceNames } from '../../components/format/source-name.ts'
+import { sourceName } from '../../components/format/source-name.ts'
 import { Notice } from '../../components/notice.tsx'
 import { useSources } from '../../queries/library/sources.ts'
 import css from './sources.module.css'
@@ -23,7 +23,7 @@ export function Sources() {
       <dl className={css.sources}>
         {items.map(({ source, last }) => (
           <div key={source}>
-            <dt>{sourceNames[source]}</dt>
+            <dt>{sourceName(source, text)}</dt>
             <dd>{text('library.sources.last', { when: formatWhen(last, now, intl) })}</dd>
           </div>
         ))}
@@ -41,7 +41,8 @@ export function StoppedSources() {
       <Notice kind="warning">
         {stoppedSites.map(({ site, reason }) => (
           <p key={site}>
-            <strong>{text('library.sources.stopped', { name: sourceNames[site] })}</strong> {text(`library.sources.${reason}`)}
+            <strong>{text('library.sources.stopped', { name: sourceName(site, text) })}</strong>{' '}
+            {text(`library.sources.${reason}`)}
           </p>
         ))}
         {[...new Set(stoppedFolders.map(({ name }) => name))].map((name) => (

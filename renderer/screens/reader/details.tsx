@@ -6,7 +6,7 @@ import { Link } from 'wouter'
 import type { MessageId } from '../../../node-core/contract/ids.ts'
 import { useText } from '../../app/language/language.tsx'
 import buttons from '../../components/button.module.css'
-import { sourceNames } from '../../components/format/source-name.ts'
+import { sourceName } from '../../components/format/source-name.ts'
 import dialogs from '../../components/overlays/dialog.module.css'
 import type { Conversation } from '../../queries/library/conversation.ts'
 import { useImport } from '../../queries/library/imports.ts'
@@ -34,7 +34,7 @@ export function Details(props: {
         </DialogDismiss>
       </div>
       <dl className={css.facts}>
-        <Fact name={text('reader.details.source')}>{sourceNames[source]}</Fact>
+        <Fact name={text('reader.details.source')}>{sourceName(source, text)}</Fact>
         <Fact name={text('reader.details.key')}>
           <code dir="ltr">{key}</code>
         </Fact>

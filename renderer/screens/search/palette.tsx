@@ -32,7 +32,7 @@ import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
 import { formatWhen } from '../../components/format/day.ts'
-import { sourceNames } from '../../components/format/source-name.ts'
+import { sourceName } from '../../components/format/source-name.ts'
 import { Highlighted } from '../../components/highlighted.tsx'
 import { useThrottled } from '../../components/hooks/use-throttled.ts'
 import dialog from '../../components/overlays/dialog.module.css'
@@ -246,6 +246,7 @@ function CommandItem({ command, run }: { command: Command; run: (command: Comman
 }
 
 function RecentItem({ id, open }: { id: ConversationId; open: () => void }) {
+  const text = useText()
   const { data } = useSummary(id)
   const title = useTitle(id, data?.title)
   if (!data) return null
@@ -254,7 +255,7 @@ function RecentItem({ id, open }: { id: ConversationId; open: () => void }) {
       <span className={css.name} dir="auto">
         {title}
       </span>
-      <small>{sourceNames[data.source]}</small>
+      <small>{sourceName(data.source, text)}</small>
     </Item>
   )
 }
@@ -298,7 +299,7 @@ function FoundItem({ found: { conversation, title, hits }, open }: { found: HitG
       <span className={css.name} dir="auto">
         {title ? <Highlighted {...title} /> : (conversation?.title ?? text('library.untitled'))}
       </span>
-      <Facts name={conversation && sourceNames[conversation.source]} time={hits[0]?.time} />
+      <Facts name={conversation && sourceName(conversation.source, text)} time={hits[0]?.time} />
       {snippet && (
         <span className={css.snippet} dir="auto">
           <Highlighted {...readableSnippet(snippet, text('places.formula'))} />

@@ -2,7 +2,7 @@ import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
 import { useText } from '../../app/language/language.tsx'
 import { formatWhen } from '../../components/format/day.ts'
-import { sourceNames } from '../../components/format/source-name.ts'
+import { sourceName } from '../../components/format/source-name.ts'
 import { Highlighted } from '../../components/highlighted.tsx'
 import { addressOf, type Line } from './hit-groups.ts'
 import { readableSnippet } from './readable-snippet.ts'
@@ -81,7 +81,7 @@ function Facts({ line: { found, hit, first }, now }: { line: Line; now: number }
   const intl = useIntl()
   const time = hit ? hit.time : found.time
   const facts = [
-    first && found.conversation ? sourceNames[found.conversation.source] : undefined,
+    first && found.conversation ? sourceName(found.conversation.source, text) : undefined,
     hit?.kind === 'note' && found.conversation ? text('search.note') : undefined,
     hit?.role ? text(`library.role.${hit.role}`) : undefined,
     time === null ? undefined : formatWhen(time, now, intl),

@@ -2,6 +2,7 @@
 import { statSync } from 'node:fs'
 import { basename } from 'node:path'
 import type { Conversation } from '../../../node-core/contract/content.ts'
+import type { SpeakerAnswer } from '../../../node-core/contract/library/speakers.ts'
 import type { ExportSource } from '../../../node-core/library/imports/formats/format.ts'
 import { createIntake } from '../../../node-core/library/imports/intake/intake.ts'
 import { memorySpool } from '../../../node-core/library/imports/reading/archives/spool.ts'
@@ -12,7 +13,7 @@ import { runImport } from '../../../node-core/library/imports/run.ts'
 import type { TestStore } from './store.ts'
 
 /** Imports a path or a source. Returns the report, and the conversations as the formats gave them to the store. */
-export async function importInto(store: TestStore, from: string | ExportSource) {
+export async function importInto(store: TestStore, from: string | ExportSource, answer?: SpeakerAnswer) {
   const inputOf = async (path: string): Promise<Input> =>
     statSync(path).isDirectory()
       ? { kind: 'folder', path }
@@ -24,6 +25,7 @@ export async function importInto(store: TestStore, from: string | ExportSource) 
   const report = await runImport(
     {
       source: opened ?? (from as ExportSource),
+      answer,
       intake: {
         ...intake,
         add(conversation) {

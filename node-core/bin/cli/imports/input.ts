@@ -1,22 +1,18 @@
 /** Decides whether standard input is an export or pasted text. */
 import { isUtf8 } from 'node:buffer'
 import { isVivimError } from '../../../contract/errors.ts'
-import { knownLabels } from '../../../text/speaker-labels.ts'
 
 /** Anything longer is an export. */
 const MAX_PASTED_BYTES = 1 << 20
 
-/** Whether the labels are those of a chat site. */
-const isCopied = (text: string): boolean => knownLabels(text.split(/\r?\n/), Infinity) !== undefined
-
-/** Text that no importer knows, or that was copied from a chat site. Unknown JSON and binary data stay errors. */
+/** Text that no importer knows. Unknown JSON and binary data stay errors. */
 async function isPlainText(bytes: Buffer): Promise<boolean> {
-  if (!isUtf8(bytes) || bytes.includes(0) || !/^\s*[^\s{[]/.test(bytes.toString())) return false
+  if (!isUtf8(bytes) || bytes.includes(0) || !/\S/.test(bytes.toString())) return false
+  if (/^\s*(?:\{|\[\s*[^\s\p{L}\d]|\[[\d\s,]*(?:\]\s*)?$)/u.test(bytes.toString())) return false
   const { detectFormat } = await import('../../../library/imports/formats/index.ts')
   const { memoryFile } = await import('../../../library/imports/reading/export-file.ts')
   return await detectFormat({ name: 'export', files: [memoryFile('export', bytes)] }).then(
-    // Pasted text may have been saved as one message before, which only a paste repairs.
-    ({ name }) => name === 'markdown' && isCopied(bytes.toString()),
+    () => false,
     (error: unknown) => isVivimError(error, 'import-unknown-format'),
   )
 }

@@ -49,7 +49,21 @@ export function reportLines(report: ImportReport, look: Pick<Terminal, 'bold'>):
             .join(' ')}`,
         ]
       : []),
+    ...questionLines(report.error?.choices),
   ]
+}
+
+/** The flags that answer the question about a text's speakers, each with an example of what it would mean. */
+function questionLines(choices: NonNullable<ImportReport['error']>['choices']): string[] {
+  if (!choices) return []
+  const quoted = (label: string): string => `'${oneLine(label).replaceAll("'", "'\\''")}'`
+  const lines = choices.flatMap(({ speakers, turns }) =>
+    speakers.map(({ label, example }, at) => {
+      const flags = `--me ${quoted(label)} --assistant ${quoted(speakers[1 - at]?.label ?? '')}`
+      return `    ${flags}  ${pluralize(turns, 'message')}; you wrote “${oneLine(example)}”`
+    }),
+  )
+  return [`  Run the command again with${lines.length > 0 ? ' one of' : ''}:`, ...lines, '    --document  keeps the text whole']
 }
 
 export const shapeLines = ({ notUnderstood }: ImportReport): string[] =>

@@ -4,6 +4,7 @@ import { stat } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { Readable } from 'node:stream'
 import { VivimError } from '../../../contract/errors.ts'
+import { answerIn } from '../../../contract/library/speakers.ts'
 import { linkIn } from '../../../library/capture/share-links.ts'
 import { command } from '../../cli/arguments.ts'
 import { readInput } from '../../cli/imports/input.ts'
@@ -22,8 +23,10 @@ export const importCommand = command({
       type: 'string',
       value: 'LABEL',
       takes: validators.name,
-      summary: 'your label in copied text, if two unknown labels take turns',
+      summary: 'the label of your turns, if the speakers of a text are unclear',
     },
+    'assistant': { type: 'string', value: 'LABEL', takes: validators.name, summary: 'with --me: the label of the answers' },
+    'document': { type: 'boolean', summary: 'keeps a text whole, without speakers' },
   },
   examples: [
     ['import ~/Downloads/export.zip', 'an export as it was downloaded'],
@@ -31,7 +34,8 @@ export const importCommand = command({
     ['import ~/.claude/projects', 'a folder of session files'],
     ['import https://chatgpt.com/share/ID', 'a public share link'],
     ['import - < copied.txt', 'copied text, or a link'],
-    ['import - --me Ada < copied.txt', 'copied text in which “Ada:” starts your turns'],
+    ['import chat.txt --me Ada', 'a text in which “Ada:” starts your turns'],
+    ['import notes.md --document', 'a text without speakers'],
     ['import --json export.zip', 'the report as JSON'],
     ['import - --name conversations.json < conversations.json', 'from a pipe'],
   ],
@@ -43,8 +47,7 @@ export const importCommand = command({
     const piped = words[0] === '-'
     if (words.includes('-') && words.length > 1)
       throw new VivimError('bad-request', '“-” (standard input) cannot be combined with other files.')
-    if (values.me !== undefined && !piped)
-      throw new VivimError('bad-request', '--me needs copied text on standard input: “vivim import - --me LABEL < FILE”.')
+    const answer = answerIn(values)
     const isLink = words.length === 1 && isAddress(words[0] ?? '')
     const paths = words.map((path) => resolve(path))
     if (!piped && !isLink) await Promise.all(paths.map(assertExists))
@@ -54,13 +57,13 @@ export const importCommand = command({
         ? await readInput(terminal.streams.input, values.name)
         : undefined
     await using node = await context.connect()
-    if (input && (input.pasted || values.me !== undefined)) {
-      const saved = await node.upload('captures.paste', { me: values.me }, input.bytes, signal)
+    if (input && (input.pasted || (answer && values.name === undefined))) {
+      const saved = await node.upload('captures.paste', answer ?? {}, input.bytes, signal)
       return await trackImport(context, node, saved.import)
     }
     const run = input
-      ? await node.upload('imports.upload', { name: values.name ?? 'export' }, input.bytes, signal)
-      : await node.call('imports.open', { paths }, signal)
+      ? await node.upload('imports.upload', { name: values.name ?? 'export', ...answer }, input.bytes, signal)
+      : await node.call('imports.open', { paths, ...answer }, signal)
     return await trackImport(context, node, run.id)
   },
 })

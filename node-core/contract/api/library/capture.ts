@@ -3,16 +3,19 @@
 import { z } from 'zod'
 import { chatSites, extensionKeyPattern, extensionRoot, stopReasons } from '../../capture.ts'
 import { sources } from '../../content.ts'
+import { speakerAnswer } from '../../library/speakers.ts'
 import { defineMethods } from '../../method.ts'
 import { conversationId, count, importId, label, nothing, time } from '../fields.ts'
+import { finding } from './imports.ts'
 
 const captured = z
   .object({
     id: conversationId.nullable().describe('Null while the capture waits behind another import, and if `deleted`.'),
     import: importId,
     messages: count.describe('Messages in the capture, of all branches.'),
-    incomplete: z.boolean().describe('True if messages may be missing.'),
+    incomplete: z.boolean().describe('True if there is a sign that messages are missing.'),
     missingFiles: count.describe('Files that the conversation refers to and the capture lacks.'),
+    warnings: z.array(finding).optional().describe('The warnings of the import’s report, if it has any.'),
     unchanged: z.literal(true).optional().describe('An automatic save brought nothing new.'),
     deleted: z.literal(true).optional().describe('An automatic save was skipped, because the conversation was deleted.'),
   })
@@ -40,9 +43,7 @@ export const capture = defineMethods({
     kind: 'upload',
     callers: 'session',
     capability: 'write',
-    input: z.strictObject({
-      me: label.optional().describe('If two unknown labels take turns in copied text: the one that is the user’s.'),
-    }),
+    input: speakerAnswer,
     output: captured,
     errors: [...importErrors, 'site-challenge', 'not-found', 'peer-unreachable'],
   },

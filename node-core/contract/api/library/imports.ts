@@ -1,6 +1,7 @@
 /** Importing exports: uploads, local paths, progress, reports and undo. */
 import { z } from 'zod'
 import { unknownShape } from '../../library/not-understood.ts'
+import { speakerAnswer, speakerChoices } from '../../library/speakers.ts'
 import { defineMethods } from '../../method.ts'
 import { bytes, count, cursor, importId, label, limitOf, pageOf, time } from '../fields.ts'
 
@@ -25,7 +26,7 @@ export const importStates = [
   'erased',
 ] as const
 
-const finding = z
+export const finding = z
   .object({
     ref: z.string().describe('The location in the export; empty if not specific.'),
     reason: z.string().describe('In English.'),
@@ -39,8 +40,14 @@ const finding = z
 export type ImportFinding = z.output<typeof finding>
 
 const failure = z
-  .object({ code: z.string(), title: z.string(), detail: z.string().optional(), finding: finding.optional() })
-  .describe('Why the import failed. `finding` is `detail` in machine-readable form.')
+  .object({
+    code: z.string(),
+    title: z.string(),
+    detail: z.string().optional(),
+    finding: finding.optional(),
+    choices: speakerChoices.optional(),
+  })
+  .describe('Why the import failed. `finding` is `detail` in machine-readable form. With `choices`, resume it with an answer.')
 
 const run = z
   .object({
@@ -121,7 +128,7 @@ export const imports = defineMethods({
     kind: 'upload',
     callers: 'session',
     capability: 'write',
-    input: z.strictObject({ name: label.describe('The file’s name.') }),
+    input: speakerAnswer.extend({ name: label.describe('The file’s name.') }),
     output: run,
     errors: ['import-empty', 'too-large', 'storage-full', 'quota-exceeded'],
   },
@@ -142,7 +149,7 @@ export const imports = defineMethods({
     summary: 'Imports local files or folders. Several paths form one multi-part export.',
     kind: 'json',
     callers: 'local',
-    input: z.strictObject({ paths: z.array(z.string().min(1).max(4096)).min(1).max(1000).describe('Absolute paths.') }),
+    input: speakerAnswer.extend({ paths: z.array(z.string().min(1).max(4096)).min(1).max(1000).describe('Absolute paths.') }),
     output: run,
     errors: ['not-found', 'import-empty', 'storage-full', 'quota-exceeded'],
   },
@@ -188,11 +195,11 @@ export const imports = defineMethods({
   },
   'imports.resume': {
     http: 'POST /api/v1/imports/{import}/resume',
-    summary: 'Resumes a cancelled or interrupted import.',
+    summary: 'Resumes a cancelled or interrupted import. Answers one that failed with `choices`, which starts a new import.',
     kind: 'json',
     callers: 'session',
     capability: 'write',
-    input: one,
+    input: one.extend(speakerAnswer.shape),
     output: run,
     errors: ['not-found', 'import-running', 'import-not-resumable', 'storage-full', 'quota-exceeded'],
   },

@@ -9,7 +9,7 @@ import type { Conversation } from '../../../contract/content.ts'
 import { withoutMarkers } from '../../../contract/library/inline-markers.ts'
 import { createIntake } from '../intake/intake.ts'
 import { elementLimit } from '../reading/limits.ts'
-import { transcriptOf } from './transcript/markdown.ts'
+import { transcriptOf } from './transcript/turns.ts'
 
 const folder = join(import.meta.dirname, '../../../../tests/fixtures/formats')
 const sample = (name: string) => readFileSync(join(folder, name), 'utf8')
@@ -35,10 +35,16 @@ async function read(name: string, content: unknown) {
 const exchange = ['user: Why?', 'assistant: Because.']
 const fenced = (text: string, language = '', fence = '```') => `${fence}${language}\n${text}\n${fence}`
 
-for (const { file, right, expect: wanted } of JSON.parse(sample('cases.json')))
+const casesIn = (name: string) =>
+  JSON.parse(sample(`../${name}/cases.json`)).map((one: { file: string }) => ({ ...one, file: `../${name}/${one.file}` }))
+
+for (const { file, right, expect: wanted } of [...casesIn('formats'), ...casesIn('answers')])
   it(`imports the sample ${file} with the expected result “${right}”`, async () => {
     const { report } = await importInto(store, join(folder, file))
-    expect(report).toMatchObject({ warnings: [], conversations: { imported: wanted.conversations } })
+    expect(report).toMatchObject({
+      warnings: wanted.warns ? [expect.anything()] : [],
+      conversations: { imported: wanted.conversations, unreadableTotal: 0 },
+    })
     const [summary] = await listed()
     if (wanted.messages) expect(summary?.messages).toBe(wanted.messages)
     if (wanted.title) expect(summary?.title).toBe(wanted.title)

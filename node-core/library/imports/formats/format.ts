@@ -6,6 +6,7 @@
 import type { Conversation, Source } from '../../../contract/content.ts'
 import type { ImportFault, ImportReason } from '../../../contract/library/import-reasons.ts'
 import type { UnknownShape } from '../../../contract/library/not-understood.ts'
+import type { SpeakerAnswer } from '../../../contract/library/speakers.ts'
 import type { ExistingThread, Intake } from '../../../ports/intake.ts'
 
 /** A file of an export: an entry of an archive, a file of a folder, or the single file that was given. */
@@ -39,8 +40,9 @@ export interface ExportSource {
 
 /** An item yielded by a format, in export order. */
 export type ImportItem =
-  /** `ref` is a readable location such as `conversations.json #17 “Title”`. `repaired` lists any repairs. */
-  | { type: 'conversation'; ref: string; conversation: Conversation; repaired?: readonly ImportReason[] }
+  /** `ref` is a readable location such as `conversations.json #17 “Title”`. `repaired` lists any repairs. A reader of text gives
+   * its `sourceText`, which is compared with the conversation. */
+  | { type: 'conversation'; ref: string; conversation: Conversation; repaired?: readonly ImportReason[]; sourceText?: string }
   /** An unreadable entry. The import continues. */
   | { type: 'unreadable'; ref: string; reason: ImportReason }
   /** Something was assumed or skipped, but no conversation content is known to be lost. `unknown` describes an unknown table. */
@@ -61,6 +63,8 @@ export interface ImportedAnnotations {
 
 export interface FormatContext {
   signal: AbortSignal
+  /** What the person said about a text whose speakers are unclear. */
+  answer?: SpeakerAnswer | undefined
   /** Stores an attachment and returns its blob id. Formats leave `Attachment.blob` unset for references they cannot resolve. */
   attach(file: ExportFile): Promise<string>
   /**

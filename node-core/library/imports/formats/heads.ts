@@ -32,10 +32,10 @@ export async function anyHead(
 
 /**
  * Maps the key paths in possibly truncated JSON to their first scalar value (up to 80 characters, empty for containers).
- * `[{"chat": {"id": 1}}]` gives `[].chat` and `[].chat.id`. JSON inside strings is ignored.
+ * `[{"chat": {"id": 1}}]` gives `[].chat` and `[].chat.id`. JSON inside strings or a page's scripts is ignored.
  */
 export function shapeOf(text: string): ReadonlyMap<string, string> {
-  if (latest?.text !== text) latest = { text, shape: scanShape(text) }
+  if (latest?.text !== text) latest = { text, shape: scanShape(/^\s*</.test(text) ? '' : text) }
   return latest.shape
 }
 

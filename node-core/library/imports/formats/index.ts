@@ -6,7 +6,7 @@ import { importError } from '../reading/errors.ts'
 import { aiStudio } from './ai-studio/ai-studio.ts'
 import { aider } from './aider/aider.ts'
 import { antigravity } from './antigravity/antigravity.ts'
-import { capture, sharePage } from './capture/capture.ts'
+import { capture, savedPage } from './capture/capture.ts'
 import { chatgpt } from './chatgpt/chatgpt.ts'
 import { claude } from './claude/claude.ts'
 import { claudeCode } from './claude-code/claude-code.ts'
@@ -32,13 +32,16 @@ import { librechat } from './librechat/librechat.ts'
 import { lmstudio } from './lmstudio/lmstudio.ts'
 import { opencodeDatabase } from './opencode/database.ts'
 import { opencode } from './opencode/opencode.ts'
-import { openwebui } from './openwebui/openwebui.ts'
+import { openwebui, qwen } from './openwebui/openwebui.ts'
+import { perplexity } from './perplexity/markdown.ts'
 import { perplexityAccount } from './perplexity/perplexity.ts'
 import { pi } from './pi/pi.ts'
 import { qwenCode } from './qwen-code/qwen-code.ts'
+import { answeredText } from './saved.ts'
 import { shareFile } from './share-file/share-file.ts'
 import { sillytavern } from './sillytavern/sillytavern.ts'
-import { markdown, perplexity } from './transcript/markdown.ts'
+import { inferredList } from './transcript/inferred-list.ts'
+import { markdown } from './transcript/markdown.ts'
 import { plainMessages } from './transcript/messages.ts'
 import { vivim } from './vivim/vivim.ts'
 import { zed } from './zed/zed.ts'
@@ -56,6 +59,7 @@ export const formats: readonly Format[] = [
   qwenCode,
   claudeCode,
   codex,
+  qwen,
   openwebui,
   librechat,
   grok,
@@ -78,12 +82,14 @@ export const formats: readonly Format[] = [
   zed,
   sillytavern,
   aider,
-  sharePage,
+  savedPage,
   perplexity,
   perplexityAccount,
   claudeCodeText,
   markdown,
   plainMessages,
+  inferredList,
+  answeredText,
 ]
 
 /** Detects a source's format. Errors: `import-unknown-format`, `import-empty`, and those of a database that cannot be opened. */

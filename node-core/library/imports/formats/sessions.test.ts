@@ -6,13 +6,13 @@ import { sourceOf } from '../../../../tests/kit/exports/exports.ts'
 import { importInto, jsonLines, shownTurns } from '../../../../tests/kit/store/importing.ts'
 import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
 import type { Conversation } from '../../../contract/content.ts'
+import { markdownLines } from '../../../text/markdown-lines.ts'
 import { continuationOf } from '../../agents/history.ts'
 import { loadOpencodeReader } from '../index.ts'
 import { createIntake } from '../intake/intake.ts'
 import { memoryFile } from '../reading/export-file.ts'
-import { markdownLines } from './shared/markdown-lines.ts'
 import { structureOf } from './shared/unknown.ts'
-import { transcriptOf } from './transcript/markdown.ts'
+import { transcriptOf } from './transcript/turns.ts'
 
 const folder = join(import.meta.dirname, '../../../../tests/fixtures/sessions')
 let store: TestStore

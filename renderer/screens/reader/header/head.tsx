@@ -3,7 +3,7 @@ import { lazy, type ReactNode, type Ref, Suspense } from 'react'
 import { FormattedDateTimeRange } from 'react-intl'
 import { useText } from '../../../app/language/language.tsx'
 import { ErrorBoundary } from '../../../components/boundary.tsx'
-import { sourceNames } from '../../../components/format/source-name.ts'
+import { sourceName } from '../../../components/format/source-name.ts'
 import type { Conversation } from '../../../queries/library/conversation.ts'
 import { ContinuedFrom } from './continued-from.tsx'
 import css from './head.module.css'
@@ -33,7 +33,7 @@ export function Head(props: {
         )}
       </div>
       <ul className={css.facts}>
-        <li>{sourceNames[source]}</li>
+        <li>{sourceName(source, text)}</li>
         {models.length > 0 && <Models models={models} />}
         {project && (
           <li>

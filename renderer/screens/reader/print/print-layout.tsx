@@ -3,7 +3,7 @@ import { useIntl } from 'react-intl'
 import { Sources } from '../../../../node-core/view/markdown/elements.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { UnitContent } from '../../../components/content/unit-content.tsx'
-import { sourceNames } from '../../../components/format/source-name.ts'
+import { sourceName } from '../../../components/format/source-name.ts'
 import type { Conversation } from '../../../queries/library/conversation.ts'
 import { useTitle } from '../../../queries/library/first-words.ts'
 import type { Unit } from '../../../queries/library/units.ts'
@@ -32,7 +32,7 @@ export function PrintLayout({ conversation, units, annotations, shown, showHidde
   const intl = useIntl()
   const { source, models, created } = conversation
   const day = (time: number) => intl.formatDate(time, { dateStyle: 'long' })
-  const facts = [sourceNames[source], ...models.slice(0, 3), ...(created === null ? [] : [day(created)])]
+  const facts = [sourceName(source, text), ...models.slice(0, 3), ...(created === null ? [] : [day(created)])]
   return (
     <div className={css.paper} aria-hidden data-print={units && shown >= units.length ? 'ready' : 'soon'}>
       <h1 dir="auto">{useTitle(conversation.id, conversation.title)}</h1>

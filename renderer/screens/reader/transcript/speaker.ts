@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { people } from '../../../../node-core/contract/api/social/people.ts'
 import { useText } from '../../../app/language/language.tsx'
-import { sourceNames } from '../../../components/format/source-name.ts'
+import { sourceName } from '../../../components/format/source-name.ts'
 import type { Conversation } from '../../../queries/library/conversation.ts'
 import type { Unit } from '../../../queries/library/units.ts'
 import { useRead } from '../../../queries/social.ts'
@@ -23,7 +23,8 @@ export function useSpeaker({ source, extra }: Pick<Conversation, 'source' | 'ext
   const asker = useAsker(extra)
   return ({ role, author, model }) => {
     if (role === 'user') return author ?? asker
-    if (role === 'assistant') return author ?? model ?? sourceNames[source]
+    if (role === 'assistant')
+      return author ?? model ?? (source === 'transcript' ? text('library.role.assistant') : sourceName(source, text))
     return author ?? text(role === 'system' ? 'reader.system' : 'reader.tool')
   }
 }

@@ -2,7 +2,7 @@ import { Select, SelectItem, SelectItemCheck, SelectLabel, SelectPopover, Select
 import { useIntl } from 'react-intl'
 import { type Source, sources } from '../../../../node-core/contract/content.ts'
 import { useText } from '../../../app/language/language.tsx'
-import { sourceNames } from '../../../components/format/source-name.ts'
+import { sourceName } from '../../../components/format/source-name.ts'
 import fields from '../../../components/forms/fields.module.css'
 import type { ExportChoice } from '../../../queries/library/export.ts'
 import { useFacets } from '../../../queries/library/facets.ts'
@@ -27,7 +27,7 @@ export function ExportChoices({ choice, change }: { choice: ExportChoice; change
         name={text('settings.export.source')}
         offered={facets.sources}
         chosen={source}
-        shown={(value) => (isSource(value) ? sourceNames[value] : value)}
+        shown={(value) => (isSource(value) ? sourceName(value, text) : value)}
         change={(values) => change({ ...choice, source: values.filter(isSource) })}
       />
       <Choices

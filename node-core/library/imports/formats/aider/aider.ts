@@ -3,11 +3,12 @@
  * `>`; the rest is the model's.
  */
 import type { Message, Role } from '../../../../contract/content.ts'
+import { markdownLines } from '../../../../text/markdown-lines.ts'
 import { time } from '../fields.ts'
 import type { Format } from '../format.ts'
 import { fileFormat } from '../shared/file-format.ts'
 import { buildMessage, digestOf, linearConversation } from '../shared/linear.ts'
-import { markdownLines, markdownText } from '../shared/markdown-lines.ts'
+import { markdownText } from '../shared/markdown-lines.ts'
 
 const sessionStart = /^# aider chat started at (.+)$/m
 

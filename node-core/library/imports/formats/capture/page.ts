@@ -1,22 +1,19 @@
-/** Reads a conversation from a page's HTML or from copied text. Pages unmount old turns, so either may be incomplete. */
+/** Reads a conversation from a page's HTML. The page is only parsed: nothing in it runs or is loaded. */
 
 import { Parser } from 'htmlparser2'
 import type { Role } from '../../../../contract/content.ts'
-import { importReason } from '../../../../contract/library/import-reasons.ts'
 import { htmlToMarkdown } from '../../../../text/html-to-markdown.ts'
-import { labelsToConfirm } from '../../../../text/speaker-labels.ts'
-import { fallbackTitle } from '../../titles.ts'
-import { claudeCodeText } from '../claude-code/text-export.ts'
-import { put } from '../message-builders.ts'
 import { buildMessage, linearConversation } from '../shared/linear.ts'
-import { markdownLines } from '../shared/markdown-lines.ts'
-import { copiedTurns } from '../transcript/copied.ts'
-import { separateExported } from '../transcript/exporters.ts'
-import { markdown, transcriptOf } from '../transcript/markdown.ts'
-import { importFile, type Parsed, type Reader, readChatgpt } from './sites.ts'
+import { separateSteps } from '../transcript/exporters.ts'
+import { readTranscript, serviceIn } from '../transcript/markdown.ts'
+import { nameService } from '../transcript/stored-ids.ts'
+import { type Reader, readChatgpt } from './sites.ts'
 
+type Attributes = Readonly<Record<string, string>>
 /** `either`: the site marks messages but not their speakers, who then alternate. */
-function speakerOf(tag: string, attributes: Readonly<Record<string, string>>): Role | 'either' | undefined {
+type Marker = (tag: string, attributes: Attributes) => Role | 'either' | undefined
+
+const siteMarker: Marker = (tag, attributes) => {
   const marks = `${tag} ${attributes['data-testid'] ?? ''} ${attributes['class'] ?? ''}`.split(/\s+/)
   const has = (...names: string[]): boolean => names.some((name) => marks.includes(name))
   const role = attributes['data-message-author-role']
@@ -26,15 +23,34 @@ function speakerOf(tag: string, attributes: Readonly<Record<string, string>>): R
   return has('ds-message', 'message-bubble') ? 'either' : undefined
 }
 
-function scan(html: string): { turns: { role: Role; html: string }[]; title: string } {
-  const turns: { role: Role; html: string }[] = []
+/** An exporter's own page names the role in a class or an attribute, such as `class="turn user"`. */
+const roleMarker: Marker = (_, attributes) => {
+  const named = ['data-role', 'data-author', 'data-sender', 'data-turn'].map((name) => attributes[name] ?? '').join(' ')
+  const marks = `${named} ${/message|msg|turn|bubble|chat/i.test(attributes['class'] ?? '') ? attributes['class'] : ''}`
+  if (/(?:^|[\s_-])(?:user|human)(?![a-z])/i.test(marks)) return 'user'
+  return /(?:^|[\s_-])(?:assistant|ai|bot|model|claude|chatgpt|gemini)(?![a-z])/i.test(marks) ? 'assistant' : undefined
+}
+
+interface Page {
+  turns: { role: Role; html: string }[]
+  title: string
+  /** The places for turns. ChatGPT empties those that are scrolled out of view. */
+  places: number
+}
+
+/** Parsing takes time in proportion to the depth for each tag, and no real page nests this far. */
+const MAX_DEPTH = 1000
+
+function scan(html: string, markerOf: Marker): Page {
+  const turns: Page['turns'] = []
   let open: { role: Role; depth: number; start: number } | undefined
-  let [depth, title, inTitle] = [0, '', false]
+  let [depth, places, title, inTitle] = [0, 0, '', false]
   const parser = new Parser({
     onopentag(tag, attributes) {
-      depth++
+      if (++depth > MAX_DEPTH) parser.pause()
       inTitle = tag === 'title' && title === ''
-      const speaker = open ? undefined : speakerOf(tag, attributes)
+      if (attributes['data-testid']?.startsWith('conversation-turn-')) places++
+      const speaker = open ? undefined : markerOf(tag, attributes)
       const next = turns.at(-1)?.role === 'user' ? 'assistant' : 'user'
       if (speaker) open = { role: speaker === 'either' ? next : speaker, depth, start: parser.endIndex + 1 }
     },
@@ -49,54 +65,51 @@ function scan(html: string): { turns: { role: Role; html: string }[]; title: str
     },
   })
   parser.end(html)
-  return { turns, title: title.trim().slice(0, 200) }
+  return { turns, title: title.trim().slice(0, 200), places: depth > MAX_DEPTH ? Infinity : places }
 }
 
-function partial(turns: readonly { role: Role; text: string }[], url?: string, title?: string): Parsed | undefined {
-  const messages = turns.filter(({ text }) => text !== '').map(({ role, text }) => buildMessage(role, [{ type: 'text', text }]))
-  const conversation = linearConversation('transcript', messages, {
-    // A site's front page shows a different conversation each time.
-    key: url && URL.parse(url)?.pathname !== '/' ? `page:${url}` : undefined,
-    title: title || undefined,
-    extra: url ? { url } : undefined,
-  })
-  return conversation && { conversation, incomplete: true }
+const hasBothSides = ({ turns }: Page): boolean => ['user', 'assistant'].every((side) => turns.some(({ role }) => role === side))
+
+/** The turns by a chat site's marks, or else by marks that name both roles. */
+export function pageOf(html: string): Page {
+  const page = scan(html, siteMarker)
+  if (hasBothSides(page)) return page
+  const other = scan(html, roleMarker)
+  return hasBothSides(other) ? other : page
 }
 
+/** The label that a page shows at the top of a turn, or reads out to a screen reader. */
+const ownLabel =
+  /^(?:#+ |\*\*)?(?:\p{Extended_Pictographic}\S* )?(?:You|User|Human|Assistant|ChatGPT|Claude|Gemini|AI)(?: said)?[:*]{0,3} *\n+/u
+
+/** `shared`: the page was saved or fetched, and is not the extension's last resort on an open page. */
 export const readPage: Reader = async ({ replies, url, title, shared }, context) => {
   const [html = ''] = replies
   const embedded = await readChatgpt({ site: 'chatgpt', replies, shared: true }, context)
   if (embedded) return embedded
-  const page = scan(html)
+  const page = pageOf(html)
   const turns = page.turns.map((turn) => ({ role: turn.role, text: htmlToMarkdown(turn.html).trim() }))
-  // A share page without turns is the empty shell that the site fills by script.
-  if (turns.length === 0 && !shared) turns.push({ role: 'user', text: htmlToMarkdown(html).trim() })
-  return partial(turns, url, title ?? page.title)
-}
-
-export const readText: Reader = async (captured, context) => {
-  const [text = ''] = captured.replies
-  if (/^\s*<(?:!doctype html|html|!-- saved from)/i.test(text)) return await readPage({ ...captured, shared: true }, context)
-  const whole = partial([{ role: 'user', text: text.trim() }])
-  const labels = labelsToConfirm(text)
-  const assistant = labels?.includes(captured.me ?? '') ? labels.find((label) => label !== captured.me) : undefined
-  const conversation =
-    captured.me && assistant
-      ? transcriptOf(copiedTurns(markdownLines(text, { findsStray: true }), { user: captured.me, assistant }))
-      : (
-          (await importFile(claudeCodeText, 'pasted.txt', text, context)) ??
-          (await importFile(markdown, 'pasted.md', text, context))
-        )?.conversation
-  if (!conversation)
-    return whole && labels
-      ? { ...whole, warning: importReason('labels-unknown', { first: labels[0], second: labels[1] }) }
-      : whole
-  if (assistant) separateExported(conversation, text)
-  // The same text may be stored as one message. That becomes a branch, and keeps its notes.
-  if (whole && (await context.find?.('transcript', whole.conversation.key))) {
-    conversation.source = whole.conversation.source
-    conversation.key = whole.conversation.key
-    put(conversation, 'title', conversation.title ?? fallbackTitle(conversation, undefined))
+  const sourceText = htmlToMarkdown(html).trim()
+  if (turns.length === 0 && shared) {
+    const labelled = await readTranscript(sourceText, context)
+    return labelled && { conversation: labelled, incomplete: false, sourceText }
   }
-  return { conversation, incomplete: true }
+  if (turns.length === 0) turns.push({ role: 'user', text: sourceText })
+  const messages = turns.filter(({ text }) => text !== '').map(({ role, text }) => buildMessage(role, [{ type: 'text', text }]))
+  const conversation = linearConversation('transcript', messages, {
+    // A site's front page shows a different conversation each time.
+    key: url && URL.parse(url)?.pathname !== '/' ? `page:${url}` : undefined,
+    title: (title ?? page.title) || undefined,
+    extra: url ? { url } : undefined,
+  })
+  if (!conversation) return undefined
+  for (const part of messages.flatMap(({ parts }) => parts)) if (part.type === 'text') part.text = part.text.replace(ownLabel, '')
+  separateSteps(conversation)
+  await nameService(
+    conversation,
+    serviceIn(url ?? /<(?:!-- saved from|link[^<>]{0,40}canonical)[^<>]{0,300}/.exec(html)?.[0] ?? ''),
+    context,
+  )
+  const hasGap = messages[0]?.role !== 'user' || messages.length < Math.max(page.places, turns.length)
+  return { conversation, incomplete: !shared || hasGap, ...(shared && { sourceText }) }
 }

@@ -4,7 +4,6 @@
  */
 import { type Capture, listAt, parseOrUndefined, textAt, valueAt } from '../../../../contract/capture.ts'
 import type { Conversation } from '../../../../contract/content.ts'
-import type { ImportReason } from '../../../../contract/library/import-reasons.ts'
 import { memoryFile } from '../../reading/export-file.ts'
 import { chatgpt } from '../chatgpt/chatgpt.ts'
 import { claude } from '../claude/claude.ts'
@@ -17,7 +16,8 @@ export interface Parsed {
   conversation: Conversation
   /** True if messages may be missing. */
   incomplete: boolean
-  warning?: ImportReason
+  /** The text that it was read from. */
+  sourceText?: string
 }
 /** Returns undefined if the replies have an unknown shape. */
 export type Reader = (capture: Capture, context: FormatContext) => Promise<Parsed | undefined>
@@ -25,12 +25,7 @@ export type Reader = (capture: Capture, context: FormatContext) => Promise<Parse
 const objectOf = (value: unknown): object => (typeof value === 'object' && value !== null ? value : {})
 
 /** Reads the first conversation of a file. A message whose parent is absent shows that the reply was partial. */
-export async function importFile(
-  format: Format,
-  name: string,
-  text: string,
-  context: FormatContext,
-): Promise<Parsed | undefined> {
+async function importFile(format: Format, name: string, text: string, context: FormatContext): Promise<Parsed | undefined> {
   for await (const item of format.read({ name, files: [memoryFile(name, Buffer.from(text))] }, context))
     if (item.type === 'conversation') return { conversation: item.conversation, incomplete: Boolean(item.repaired?.length) }
   return undefined

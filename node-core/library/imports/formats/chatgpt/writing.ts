@@ -1,5 +1,5 @@
 /** ChatGPT wraps a draft in a `:::writing{…}` directive, which it shows as a card. */
-import { markdownLines } from '../shared/markdown-lines.ts'
+import { markdownLines } from '../../../../text/markdown-lines.ts'
 
 /** Replaces each directive with its subject or title, if it has one, and its text. */
 export function withoutWritingBlocks(markdown: string): string {

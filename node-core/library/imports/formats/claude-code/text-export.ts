@@ -1,11 +1,14 @@
 /** Imports the text that Claude Code's `/export` writes: its screen, where a sign in the first column starts each entry. */
 import { stripVTControlCharacters } from 'node:util'
-import type { Message, Part } from '../../../../contract/content.ts'
+import type { Message, Part, Role } from '../../../../contract/content.ts'
+import { importReason } from '../../../../contract/library/import-reasons.ts'
 import type { Format } from '../format.ts'
+import { chain, put } from '../message-builders.ts'
 import { fileFormat } from '../shared/file-format.ts'
 import { separateInjected } from '../shared/injected.ts'
 import { buildMessage, digestOf, linearConversation } from '../shared/linear.ts'
 import { markdownText } from '../shared/markdown-lines.ts'
+import { addUnknown } from '../shared/unknown.ts'
 
 interface Entry {
   kind: 'prompt' | 'answer' | 'reasoning' | 'screen'
@@ -78,17 +81,55 @@ function messagesOf(entry: Entry): Message[] {
   return parts.map((part) => buildMessage(part.type === 'text' ? 'user' : 'tool', [part]))
 }
 
+const answersHeading = /^User (?:answered Claude's questions|has answered your questions):?$/
+const toolNotice =
+  /^(?:Background (?:command|task|agent)|Agent|Task|Monitor) "[\s\S]*" (?:completed|finished|failed|was (?:stopped|killed)|stream ended)\b[^\n]{0,80}$/
+const compaction = /^[✻═─ ]+(?:Previous )?[Cc]onversation compacted/m
+
+/** Turns a notice into tool output, and the person's answers into their messages. It runs after the ids are made, so they stay. */
+function withOwnSpeakers(message: Message): Message[] {
+  const [first, output] = message.parts
+  if (message.role !== 'assistant' || first?.type !== 'text') return [message]
+  if (toolNotice.test(first.text)) message.parts[0] = { type: 'tool-result', text: first.text }
+  if (!answersHeading.test(first.text) || output?.type !== 'tool-result') return [message]
+  const replies = output.text.split(/^\s*· /m).flatMap((entry, at) => {
+    const [question = '', ...answer] = entry.replace(/\s*\n\s*/g, ' ').split(/ ?→ /)
+    const said = (role: Role, text: string, name: string): Message[] =>
+      text.trim() ? [buildMessage(role, [{ type: 'text', text: text.trim() }], { id: `${message.id}-${name}-${at}` })] : []
+    return [...said('assistant', question, 'question'), ...said('user', answer.join(' → '), 'reply')]
+  })
+  const [question, ...rest] = replies
+  return question ? [{ ...question, id: message.id, extra: { around: first.text, written: [output.text] } }, ...rest] : [message]
+}
+
 export const claudeCodeText: Format = fileFormat({
   source: 'claude-code',
   name: 'claude-code-text',
   endings: ['.txt', '.md'],
   matches: (head) => isExport(stripVTControlCharacters(head)),
   async *read(file, { signal }) {
-    const messages = entriesOf(stripVTControlCharacters(await markdownText(file, signal))).flatMap(messagesOf)
+    const sourceText = stripVTControlCharacters(await markdownText(file, signal))
+    const messages = entriesOf(sourceText).flatMap(messagesOf)
     const conversation = linearConversation('claude-code', messages)
     // Many sessions start with the same command and its output, so the first answer in words identifies one.
     const answer = messages.find(({ role, parts }) => role === 'assistant' && parts[0]?.type === 'text')
-    if (conversation && answer) conversation.key = digestOf(answer.id)
-    yield separateInjected(conversation)
+    if (!conversation) return
+    if (answer) conversation.key = digestOf(answer.id)
+    conversation.messages = messages.flatMap(withOwnSpeakers)
+    chain(conversation.messages)
+    put(conversation, 'current', conversation.messages.at(-1)?.id)
+    // A later compaction leaves the turns before it on the screen.
+    const isCompacted = compaction.test(sourceText.slice(0, Math.max(0, sourceText.search(/^[⏺●]/m))))
+    addUnknown(conversation, { missingHistory: isCompacted })
+    separateInjected(conversation)
+    // The banner is dropped on purpose.
+    const turnsText = sourceText.replace(/^[╭│╰].*/gm, '')
+    yield {
+      type: 'conversation',
+      ref: file.path,
+      conversation,
+      sourceText: turnsText,
+      repaired: isCompacted ? [importReason('compacted')] : [],
+    }
   },
 })

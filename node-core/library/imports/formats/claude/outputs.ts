@@ -39,6 +39,12 @@ function cardLines(value: Json, depth = 0): string[] {
   return words ? [`- ${words}`, ...inner.map((line) => `  ${line}`)] : inner
 }
 
+/** A recipe's steps name an ingredient by its id, as `{0001}`. */
+function withIngredients(card: string, input: JsonObject): string {
+  const names = new Map(objects(input['ingredients']).map(({ id, name }) => [`{${id}}`, text(name)]))
+  return card.replace(/\{\w{1,20}\}/g, (mark) => names.get(mark) ?? mark)
+}
+
 /** Follows the files of one conversation. */
 export class Outputs {
   readonly #files = new Map<string, string>()
@@ -65,7 +71,7 @@ export class Outputs {
         ? { type: 'artifact', id: title ?? 'document', kind, text: content, raw: input, ...(title && { title }) }
         : undefined
     if (/^message_compose_v\d+$/.test(name)) return card(draftsIn(input))
-    if (/^\w+_display_v\d+$/.test(name)) return card(cardLines(input).join('\n'))
+    if (/^\w+_display_v\d+$/.test(name)) return card(withIngredients(cardLines(input).join('\n'), input))
     return name === 'visualize:show_widget' ? card(str(input['widget_code']), 'text/html') : undefined
   }
 

@@ -1,8 +1,8 @@
 /** Removes the markup that Codex's own screen does not show as text. */
 import { attempt } from '../../../../contract/attempt.ts'
 import type { Json, Message, Part } from '../../../../contract/content.ts'
+import { markdownLines } from '../../../../text/markdown-lines.ts'
 import { objects, text } from '../fields.ts'
-import { markdownLines } from '../shared/markdown-lines.ts'
 
 const anyMarkup = /<oai-mem-citation>|:codex-file-citation\{|【F:|^::[a-z]|<\/?proposed_plan>/m
 /** Inline code is matched too, so that an answer about the markup stays whole. */

@@ -14,6 +14,7 @@ const messageFields = new Set([
   'role',
   'content',
   'output',
+  'content_list',
   'timestamp',
   'model',
   'modelName',
@@ -37,7 +38,9 @@ export async function readMessage(raw: JsonObject, id: string, files: FilesByNam
   const output = objects(raw['output'])
   const content = raw['content']
   // `output` holds what `content` repeats as <details> blocks.
-  if (output.length > 0) for (const item of output) outputParts(item, message.parts)
+  const phases = objects(raw['content_list'])
+  if (phases.length > 0) message.parts.push(...phaseParts(phases, str(content)))
+  else if (output.length > 0) for (const item of output) outputParts(item, message.parts)
   else if (typeof content === 'string') message.parts.push(...(role === 'assistant' ? detailParts(content) : plain(content)))
   else for (const part of arr(content) ?? []) await contentPart(part, message, files, context)
   const sources = arr(raw['sources']) ?? arr(raw['citations'])
@@ -67,6 +70,18 @@ export async function readMessage(raw: JsonObject, id: string, files: FilesByNam
 }
 
 const plain = (written: string): Part[] => (written === '' ? [] : [{ type: 'text', text: written }])
+
+/** Qwen Chat writes an answer in phases. Those that are neither the answer nor thinking are its tools. */
+function phaseParts(phases: readonly JsonObject[], flat = ''): Part[] {
+  const parts = phases.flatMap((one): Part[] => {
+    const [phase = 'answer', written] = [text(one['phase']), text(one['content'])]
+    if (!written) return []
+    // A generated image or video is given by its address.
+    if (phase === 'answer' || /^(?:image|video)_gen$/.test(phase)) return plain(written)
+    return [/think/i.test(phase) ? { type: 'reasoning', text: written } : { type: 'tool-result', name: phase, text: written }]
+  })
+  return parts.some(({ type }) => type === 'text') ? parts : [...parts, ...plain(flat)]
+}
 
 function cite(message: Message, sources: readonly Json[]): void {
   const at = message.parts.findLast((part) => part.type === 'text')

@@ -1,16 +1,17 @@
 /**
  * Open WebUI: an array of chats (or one chat), each with a tree of messages in `chat.history`. Parallel models are
- * siblings, several roots are legal, and broken links are repaired.
+ * siblings, several roots are legal, and broken links are repaired. Qwen Chat's export has the same tree, with answers in phases.
  */
 
 import type { Conversation, JsonObject } from '../../../../contract/content.ts'
 import { type ImportReason, importReason } from '../../../../contract/library/import-reasons.ts'
 import type { FilesByName } from '../embedded.ts'
 import { arr, bool, ident, obj, objects, refOf, text, time, unmappedFields } from '../fields.ts'
-import type { FormatContext } from '../format.ts'
+import type { Format, FormatContext } from '../format.ts'
 import { shapeOf } from '../heads.ts'
 import { chain, put, uniqueIds } from '../message-builders.ts'
 import { jsonFormat } from '../shared/json-format.ts'
+import { nameService } from '../transcript/stored-ids.ts'
 import { orderTree, repaired, type TreeNode } from '../tree.ts'
 import { readMessage } from './message.ts'
 
@@ -22,18 +23,34 @@ const isChats = (head: string) => {
   )
 }
 
-export const openwebui = jsonFormat('openwebui', isChats, async function* ({ raw, file, index, files, isAlone }, context) {
-  const chat = obj(raw?.['chat']) ?? raw
-  const ref = refOf(file.path, index, text(raw?.['title']) ?? text(chat?.['title']))
-  if (!raw || !chat || !(obj(obj(chat['history'])?.['messages']) ?? arr(chat['messages']))) {
-    if (raw?.['chat'] !== undefined || isAlone)
-      yield { type: 'unreadable', ref, reason: importReason('no-messages', { field: 'messages' }) }
-    return
-  }
-  const conversation = await readChat(raw, chat, files, context)
-  if ('reason' in conversation) yield { type: 'unreadable', ref, reason: conversation.reason }
-  else yield { type: 'conversation', ref, conversation, ...repaired(conversation) }
-})
+/** Qwen's own export wraps its chats in `data`. */
+const isQwen = (head: string): boolean =>
+  shapeOf(head).has('data[].chat.history') ||
+  shapeOf(head).has('data.chat.history') ||
+  (isChats(head) && /"content_list"\s*:\s*\[|"chat_type"\s*:\s*"t2/.test(head))
+
+const chatsFormat = (source: 'openwebui' | 'qwen', matches: (head: string) => boolean): Format =>
+  jsonFormat(source, matches, async function* ({ raw: outer, file, index, files, isAlone }, context) {
+    const wrapped = source === 'qwen' && !outer?.['chat'] ? outer?.['data'] : undefined
+    for (const [at, raw] of (wrapped ? objects(arr(wrapped) ?? [wrapped]) : [outer]).entries()) {
+      const chat = obj(raw?.['chat']) ?? raw
+      const ref = refOf(file.path, index + at, text(raw?.['title']) ?? text(chat?.['title']))
+      if (!raw || !chat || !(obj(obj(chat['history'])?.['messages']) ?? arr(chat['messages']))) {
+        if (raw?.['chat'] !== undefined || isAlone)
+          yield { type: 'unreadable', ref, reason: importReason('no-messages', { field: 'messages' }) }
+        continue
+      }
+      const conversation = await readChat(raw, chat, files, context)
+      if ('reason' in conversation) yield { type: 'unreadable', ref, reason: conversation.reason }
+      else {
+        if (source === 'qwen') await nameService(conversation, source, context)
+        yield { type: 'conversation', ref, conversation, ...repaired(conversation) }
+      }
+    }
+  })
+
+export const qwen = chatsFormat('qwen', isQwen)
+export const openwebui = chatsFormat('openwebui', isChats)
 
 const recordFields = new Set([
   'id',

@@ -14,6 +14,8 @@ interface FileFormat {
   name?: string
   /** Extensions to look at when there are several files. */
   endings: readonly string[]
+  /** Larger files never match. */
+  maxSize?: number
   matches(head: string): boolean
   /** Whether a start that does not match is reason to test more of the file. */
   readsFurther?(head: string): boolean
@@ -25,8 +27,9 @@ const FURTHER_BYTES = 4 * 1024 * 1024
 
 async function isMatch(
   file: ExportFile,
-  { matches, readsFurther }: Pick<FileFormat, 'matches' | 'readsFurther'>,
+  { matches, readsFurther, maxSize = Infinity }: Pick<FileFormat, 'matches' | 'readsFurther' | 'maxSize'>,
 ): Promise<boolean> {
+  if (file.size > maxSize) return false
   const head = await headText(file)
   return (
     matches(head) || (file.size > head.length && readsFurther?.(head) === true && matches(await headText(file, FURTHER_BYTES)))

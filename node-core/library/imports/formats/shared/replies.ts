@@ -6,11 +6,14 @@ import type { Conversation, Json, JsonObject, Message, Part, Role } from '../../
 import { withoutInjected } from '../../../../text/injected.ts'
 import { arr, obj, objects, str, text } from '../fields.ts'
 import { emptyMessage, parsedJson, put } from '../message-builders.ts'
+import { choicesOf } from './carried.ts'
 
 type Call = Extract<Part, { type: 'tool-call' }>
 type Result = Extract<Part, { type: 'tool-result' }>
 interface Reply {
   question?: string | undefined
+  /** A question with choices is shown even if it was not answered. */
+  hasChoices?: boolean
   answer: string
 }
 
@@ -57,7 +60,11 @@ function answersTo({ input }: Call, result: Result): Reply[] {
       : (answerInSentence(result.text, question, questions.slice(at + 1).map(wording)) ??
         /(?:^User (?:selected|responded):|\n\*\*Answer:\*\*) ([\s\S]*)/.exec(result.text)?.[1] ??
         result.text.split(`\n**${str(one['header'])}**: `)[1]?.split('\n**')[0])
-    return { question, answer: [...wordsIn(given), ...wordsIn(annotations?.[question])].filter(Boolean).join('\n\n') }
+    return {
+      question: `${question}\n\n${choicesOf(one)}`.trim(),
+      hasChoices: choicesOf(one) !== '',
+      answer: [...wordsIn(given), ...wordsIn(annotations?.[question])].filter(Boolean).join('\n\n'),
+    }
   })
 }
 
@@ -80,7 +87,7 @@ function followersOf(message: Message, replies: readonly Reply[], end: number): 
   }
   for (const [at, { question, answer }] of replies.entries()) {
     if (question) add(`question-${at}`, 'assistant', [{ type: 'text', text: question }])
-    add(`reply-${at}`, 'user', [{ type: 'text', text: answer.trim() }])
+    if (answer.trim()) add(`reply-${at}`, 'user', [{ type: 'text', text: answer.trim() }])
   }
   if (message.parts.slice(end).some(({ type }) => type === 'text')) add('rest', message.role, message.parts.splice(end))
   return added
@@ -110,7 +117,7 @@ export function showReplies(conversation: Conversation): void {
         calls.set(part.id, part)
         waiting.push(part)
       } else if (part.type === 'tool-result') {
-        const found = repliesIn(part, callOf(part)).filter(({ answer }) => answer.trim() !== '')
+        const found = repliesIn(part, callOf(part)).filter(({ answer, hasChoices }) => hasChoices || answer.trim() !== '')
         replies.push(...found)
         if (found.length > 0) end = at + 1
       }

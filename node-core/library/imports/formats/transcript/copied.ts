@@ -1,15 +1,13 @@
-/** Splits text that was copied from a chat site at its speakers' labels. */
-import type { Role } from '../../../../contract/content.ts'
-import { labelIn, type SpeakerLabels } from '../../../../text/speaker-labels.ts'
+/** Removes what copying from a chat site adds to a turn: a preview of it, buttons, times and summaries of the model's thinking. */
+import type { Conversation, Part, Role } from '../../../../contract/content.ts'
+import type { Label } from '../../../../text/label-line.ts'
 import { time } from '../fields.ts'
-import type { MarkdownLine } from '../shared/markdown-lines.ts'
+import { codePattern } from '../shared/markdown-lines.ts'
 
 export interface Turn {
   role: Role
   lines: string[]
   time?: number | undefined
-  /** The line of its label. */
-  at?: number
 }
 
 const lettersOf = (text: string): string => text.replace(/[^\p{L}\p{N}]/gu, '')
@@ -51,15 +49,26 @@ function withTime(turn: Turn): Turn {
   return written ? { ...turn, lines, time: written } : turn
 }
 
-/** `before`: the lines before the first label. */
-export function copiedTurns(lines: readonly MarkdownLine[], labels: SpeakerLabels): { before: string[]; turns: Turn[] } {
-  const before: string[] = []
-  const turns: Turn[] = []
-  for (const { line, fenced } of lines) {
-    const found = fenced ? undefined : labelIn(line)
-    const role = found?.label === labels.user ? 'user' : found?.label === labels.assistant ? 'assistant' : undefined
-    if (found && role) turns.push({ role, lines: [found.rest] })
-    else (turns.at(-1)?.lines ?? before).push(line)
-  }
-  return { before, turns: turns.map(withTime).map((turn) => tidy(turn, /claude/i.test(labels.assistant))) }
+export const tidyCopied = (turn: Turn, hasPreview: boolean): Turn => tidy(withTime(turn), hasPreview)
+
+/** Claude's summary stands twice in a row. Other sites head an answer with the time that the model thought. */
+const doubled = String.raw`^(?<summary>\p{L}[^\n]{7,300})\n\n?\k<summary>$`
+const duration = String.raw`(?<![\s\S])(?<summary>(?:Thought|Reasoned|Worked) for (?:a (?:few|couple of) seconds|a second|\d[\w ]{1,20})|Show thinking) ?[>›]?$`
+
+/** Makes reasoning of those summaries, in place. */
+export function separateSummaries({ messages }: Conversation, assistant: Label): void {
+  const pattern = new RegExp(`${codePattern}|${assistant.key === 'claude responded' ? doubled : duration}`, 'gmu')
+  for (const message of messages.filter(({ role }) => role === 'assistant'))
+    message.parts = message.parts.flatMap((part): Part[] => {
+      if (part.type !== 'text') return [part]
+      const parts: Part[] = []
+      let from = 0
+      for (const { 0: whole, index, groups } of part.text.matchAll(pattern)) {
+        if (!groups?.['summary']) continue
+        parts.push({ type: 'text', text: part.text.slice(from, index).trim() }, { type: 'reasoning', text: groups['summary'] })
+        from = index + whole.length
+      }
+      parts.push({ type: 'text', text: part.text.slice(from).trim() })
+      return from === 0 ? [part] : parts.filter((one) => one.type !== 'text' || one.text !== '')
+    })
 }

@@ -1,19 +1,19 @@
-/** Sets apart what exporting programs write into a Markdown turn beside its words: reasoning, tool calls, times and a footer. */
+/** Sets apart what exporting programs write into a Markdown turn beside its words: reasoning, tool calls and times. */
 import type { Conversation, Message, Part } from '../../../../contract/content.ts'
 import { parseWrittenTime } from '../../reading/dates.ts'
 import { showAnswers } from '../chatgpt/answers.ts'
 import { parsedJson, put } from '../message-builders.ts'
+import { removeStrayMarkers } from '../shared/stray-markers.ts'
 import { addUnknown } from '../shared/unknown.ts'
 import { copilotParts, isCopilotExport } from './copilot.ts'
 import { isOpencodeExport, opencodeParts } from './opencode.ts'
 import { showsSteps } from './step-signs.ts'
 
 const thinking = String.raw`(?:Thought process|Thinking(?: steps| process)?|Thoughts?|(?:Thought|Worked|Reasoned) for [^\n]{1,30}|思考过程|已深度思考[^\n]{0,30})`
-const thinkingTitle = new RegExp(String.raw`^[^\p{L}\n]{0,12}(?:!\w+\]-? )?${thinking}[*_.… ]*(?:[:：]|\n|$)`, 'iu')
+const thinkingTitle = new RegExp(String.raw`^[^\p{L}\n]{0,12}(?:!\w+\]-? )?${thinking}[*_.…\] ]*(?:[:：]|\n|$)`, 'iu')
 const stepsEnding = /\n(?:- \*\*Done\*\*|(?:Thought|Worked|Reasoned) for .{1,30})$/
 const timeLine = /^(?:> )?(\d[\d./ -]{5,12},? [^\n·]{0,4}\d[:.]\d\d[^\n·]{0,14}?)(?: · ([\w. -]{1,60}?))? *(?:\n+|$)/
 const timeElement = /^<time datetime="([^"\n]{1,40})"[^<>\n]*>[^<>\n]*<\/time> *(?:\n+|$)/
-const footer = /\n(?:--- *\n+)?Powered by \[[^\]\n]{1,40}Exporter\]\([^)\n]*\)$/
 
 const thinkingHeading = String.raw`#{2,6} (?:Thinking|Thought [Pp]rocess|Thinking [Pp]rocess|思考过程) *\n+`
 
@@ -128,8 +128,7 @@ export const isBrowserExport = (text: string): boolean => /^\*\*Exported:\*\* /m
 export function separateExported(conversation: Conversation, text: string): void {
   const { messages } = conversation
   const [isOpencode, isExporter] = [isOpencodeExport(text), isBrowserExport(text)]
-  const last = messages.at(-1)?.parts.at(-1)
-  if (last?.type === 'text') last.text = last.text.replace(footer, '').trimEnd()
+  removeStrayMarkers(conversation)
   takeTimes(messages, isExporter)
   put(conversation, 'created', conversation.created ?? messages[0]?.time)
   if (isCopilotExport(text))

@@ -2,7 +2,7 @@
  * Decides which speaker labels are inside a code block. Exporters do not escape fences, so a quoted file or an interrupted answer
  * upsets their pairing. They are therefore paired turn by turn, and a block reaches past a label only if a later turn closes it.
  */
-import { type Fence, fencesIn, type MarkdownLine } from '../shared/markdown-lines.ts'
+import { type Fence, fencesIn, type MarkdownLine } from '../../../../text/markdown-lines.ts'
 
 /** The lines from one possible label to the next. */
 interface Section {
@@ -43,10 +43,10 @@ function findClosing(open: Fence[], later: readonly Section[]): { section: Secti
 /** `fenced` is exact only for labels. `doubts` counts the blocks whose end had to be guessed. */
 export function markQuotedLabels(
   text: readonly string[],
-  isLabel: (line: string) => boolean,
+  isLabel: (at: number) => boolean,
 ): { lines: MarkdownLine[]; doubts: number } {
   const lines = text.map((line) => ({ line, fenced: false }))
-  const starts = text.flatMap((line, at) => (at === 0 || isLabel(line) ? at : []))
+  const starts = text.flatMap((_, at) => (at === 0 || isLabel(at) ? at : []))
   const unpaired = starts
     .map(
       (start, n): Section => ({ start, end: starts[n + 1] ?? text.length, fences: fencesIn(text.slice(start, starts[n + 1])) }),

@@ -1,7 +1,8 @@
 /** Sets apart the tool calls and reasoning in an answer of opencode's Markdown export. */
 import type { Part } from '../../../../contract/content.ts'
+import { fencesIn } from '../../../../text/markdown-lines.ts'
 import { parsedJson } from '../message-builders.ts'
-import { codePattern, fencesIn } from '../shared/markdown-lines.ts'
+import { codePattern } from '../shared/markdown-lines.ts'
 import { leftOpen } from './fences.ts'
 
 export const isOpencodeExport = (text: string): boolean =>

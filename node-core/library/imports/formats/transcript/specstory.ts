@@ -1,6 +1,6 @@
 /** SpecStory writes tool calls, reasoning and subagents' messages into an answer's Markdown. This sets them apart. */
 import type { Message, Part } from '../../../../contract/content.ts'
-import { type MarkdownLine, markdownLines } from '../shared/markdown-lines.ts'
+import { type MarkdownLine, markdownLines } from '../../../../text/markdown-lines.ts'
 import { isRefusal } from '../shared/replies.ts'
 
 /** A speaker's label, which no message holds by chance. Older versions continue an answer under an empty one. */

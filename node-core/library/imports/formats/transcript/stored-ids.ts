@@ -1,29 +1,100 @@
-/** Keeps a transcript's stored ids when it is now split into other turns than before. */
-import type { Conversation, Message } from '../../../../contract/content.ts'
-import type { FormatContext } from '../format.ts'
-
 /**
- * Earlier releases missed the labels after a stray or nested fence, and ids are made from the text. If such a reading is stored, its key
- * and ids are taken over, so that it is repaired in place. `places` holds each message's line, in all readings.
+ * Ids are made from a transcript's text. If an earlier release cut the same text at other lines, this finds the stored conversation
+ * and takes over its key and ids, so that it is repaired in place.
  */
-export async function adoptStoredIds(
+import type { Conversation, Source } from '../../../../contract/content.ts'
+import type { ExistingThread } from '../../../../ports/intake.ts'
+import type { FormatContext } from '../format.ts'
+import { chain } from '../message-builders.ts'
+import { buildMessage, digestOf, linearConversation } from '../shared/linear.ts'
+import { type Cut, messageOf, transcriptOf, turnAt } from './turns.ts'
+
+/** How many labels a stored turn may have swallowed, unless it reaches to the end: the first answer, and any later turn. */
+const MAX_SWALLOWED = { first: 6, later: 40 }
+
+export interface Reading {
+  lines: readonly string[]
+  /** Where the turns start now. */
+  cuts: readonly Cut[]
+  /** Those, and every other line that names a role in the same shape. */
+  possible: readonly Cut[]
+}
+
+/** The lines at which a turn that starts at `possible[index]` may have ended. */
+const endsOf = ({ lines, possible }: Reading, index: number, most: number): number[] => [
+  ...possible.slice(index + 1, index + 2 + most).map(({ at }) => at),
+  lines.length,
+]
+
+async function findStored(
   conversation: Conversation,
-  readings: readonly Conversation[],
-  places: ReadonlyMap<Message, number | undefined>,
+  reading: Reading,
   context: FormatContext,
-): Promise<void> {
-  const stored = (await Promise.all(readings.map(({ source, key }) => context.thread?.(source, key)))).find(Boolean)
+): Promise<ExistingThread | undefined> {
+  const { lines, cuts, possible } = reading
+  const stored = await context.thread?.(conversation.source, conversation.key)
+  // The key is made from the turns up to the first answer.
+  const last = cuts.findIndex(({ role }) => role === 'user') + 1
+  const answer = cuts[last]
+  if (stored || !answer) return stored
+  const before = lines.slice(0, cuts[0]?.at)
+  const turns = cuts.slice(0, last).map((cut, n) => turnAt(lines, cut, cuts[n + 1]?.at))
+  for (const end of endsOf(
+    reading,
+    possible.findIndex(({ at }) => at === answer.at),
+    MAX_SWALLOWED.first,
+  )) {
+    const earlier = transcriptOf({ before, turns: [...turns, turnAt(lines, answer, end)] })
+    const found = earlier && (await context.thread?.(earlier.source, earlier.key))
+    if (found) return found
+  }
+  return undefined
+}
+
+/** The stored ids by the line of their label. Each id covers its text and all before it, so a match is exact. */
+function storedIdsIn(reading: Reading, { messages }: ExistingThread): Map<number, string> {
+  const { lines, cuts, possible } = reading
+  const ids = new Set(messages.map(({ id }) => id))
+  const indexes = new Map(possible.map(({ at }, index) => [at, index]))
+  const found = new Map<number, string>()
+  let previous: string | undefined
+  for (let index = indexes.get(cuts[0]?.at ?? -1); index !== undefined; ) {
+    const cut = possible[index]
+    if (!cut) break
+    const idUpTo = (end: number): string => digestOf([previous, cut.role, messageOf(turnAt(lines, cut, end)).parts])
+    const end = endsOf(reading, index, MAX_SWALLOWED.later).find((one) => ids.has(idUpTo(one)))
+    if (end === undefined) break
+    previous = idUpTo(end)
+    found.set(cut.at, previous)
+    index = indexes.get(end)
+  }
+  return found
+}
+
+export async function adoptStoredIds(conversation: Conversation, reading: Reading, context: FormatContext): Promise<void> {
+  const stored = await findStored(conversation, reading, context)
   if (!stored) return
-  const ids = new Set(stored.messages.map(({ id }) => id))
-  const known = readings.flatMap(({ messages }) => messages).filter(({ id }) => ids.has(id))
-  const byPlace = new Map(known.map((message) => [places.get(message), message.id]))
+  const { messages } = conversation
+  const ids = storedIdsIn(reading, stored)
   conversation.key = stored.key
   // Of two undated copies the longer one wins, and the stored reading may have split a quotation into turns.
-  const isUndated = conversation.messages.every(({ time }) => time === undefined)
-  if (isUndated && byPlace.size > conversation.messages.length) conversation.asOf = byPlace.size
-  for (const [at, message] of conversation.messages.entries()) {
-    message.id = byPlace.get(places.get(message)) ?? message.id
-    message.parent = conversation.messages[at - 1]?.id ?? null
+  if (ids.size > messages.length && messages.every(({ time }) => time === undefined)) conversation.asOf = ids.size
+  for (const [n, message] of messages.entries()) {
+    message.id = ids.get(reading.cuts[n]?.at ?? -1) ?? message.id
     conversation.current = message.id
   }
+  chain(messages)
+}
+
+/** A text without known speakers, as one message. */
+export const wholeText = (text: string): Conversation | undefined =>
+  text.trim() ? linearConversation('transcript', [buildMessage('user', [{ type: 'text', text: text.trim() }])]) : undefined
+
+/** The source is part of a conversation's id, so one that is stored under a less exact source keeps it. */
+export async function nameService(
+  conversation: Conversation,
+  service: Source | undefined,
+  context: FormatContext,
+): Promise<void> {
+  if (service && !(await context.find?.(conversation.source, conversation.key))) conversation.source = service
 }

@@ -3,7 +3,7 @@ import { sourceOf } from '../../../../../tests/kit/exports/exports.ts'
 import { importInto } from '../../../../../tests/kit/store/importing.ts'
 import { type TestStore, testStore } from '../../../../../tests/kit/store/store.ts'
 import { createIntake } from '../../intake/intake.ts'
-import { transcriptOf } from './markdown.ts'
+import { transcriptOf } from './turns.ts'
 
 let store: TestStore
 beforeEach(async () => {
