@@ -57,7 +57,7 @@ const kindWords: readonly (readonly [LabelRole, RegExp])[] = [
 ]
 /** Words that a label may have beside its role: its kind, and parts of a model's name. */
 const filler = anyOf(
-  'message|turn|from|the|my|your|input|output|request|at|on|am|pm|utc|hat|ha|heeft|github|google|microsoft|openai|code|chat|cli',
+  'message|turn|from|the|my|your|input|output|request|at|on|utc|hat|ha|heeft|github|google|microsoft|openai|code|chat|cli',
   'opus|sonnet|haiku|pro|flash|mini|turbo|preview|thinking|[ovrb]',
 )
 
@@ -66,9 +66,9 @@ const MAX_NAME_LENGTH = 40
 const MAX_WORDS = 5
 
 const details =
-  /\((?:[^()]|\([^()]{0,60}\)){0,160}\)|（[^（）]{0,160}）|\[![\w-]{1,20}\][+-]?|<\/?(?:a|b|p|h\d|em|div|span|strong|small|sub|summary|details|img|font)\b[^<>]{0,160}>/g
+  /\((?:[^()]|\([^()]{0,60}\)){0,160}\)|（[^（）]{0,160}）|\[![\w-]{1,20}\][+-]?|<\/?(?:a|b|p|h\d|em|div|span|strong|small|sub|sup|time|kbd|center|summary|details|img|font)\b[^<>]{0,160}>/g
 const dates =
-  /\b(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)[a-z]{0,6}\.? \d[\d, ]{0,8}|\d{1,4}(?:[-/.:T_]\d{1,6}){2,7}Z?|\d\d?:\d\d/g
+  /\b(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)[a-z]{0,6}\.? \d[\d, ]{0,8}|(?:\d{1,4}(?:[-/.:T_]\d{1,6}){2,7}Z?|\d\d?:\d\d)(?:\s?[AaPp][Mm]\b)?/g
 const colon = /(?<!\d)[:：](?!\/\/)(?=[\s*_<\]]|\P{ASCII}|$)|：|(?<=\d):(?=[\s*_]|$)/u
 /** A name in brackets or bold, with the message after it. */
 const enclosed =
@@ -106,8 +106,8 @@ const wordsIn = (name: string): string[] =>
 
 export function labelIn(written: string): Label | undefined {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: text from a terminal has colour codes
-  const line = written.replace(/\x1b\[[\d;]*m/g, '').replace(/^\s{1,3}(?=\S)/, '')
-  if (!/^[^\s|`]/.test(line)) return undefined
+  const line = written.replace(/\x1b\[[\d;]*m/g, '').replace(/^[ \ufeff]{1,3}(?=\S)/, '')
+  if (!/^[^\s|`"]/.test(line)) return undefined
   const start = line
     .slice(0, MAX_LINE_LENGTH)
     .replace(/\u00a0|\ufe0f/g, ' ')
@@ -122,11 +122,10 @@ export function labelIn(written: string): Label | undefined {
   const pieces = start
     .slice(0, end)
     .split(/ [-–—·•|/@] |\] ?\[|\*\*_? (?=.)/)
-    .map((piece) => piece.replace(/^\P{L}+|[^\p{L}\p{M}\p{N}]+$/gu, ''))
+    .map((piece) => piece.replace(/^\P{L}+|[^\p{L}\p{M}\p{N}]+$/gu, '').replace(/\s+/g, ' '))
     .filter((piece) => piece !== '')
   if (pieces.length > 4 || pieces.some((piece) => piece.length > MAX_NAME_LENGTH)) return undefined
-  const read = pieces.map((piece) => {
-    const name = piece.replace(/\s+/g, ' ')
+  const read = pieces.map((name) => {
     const words = wordsIn(name)
     return { name, words, ...meaningOf(name, words) }
   })
@@ -140,6 +139,11 @@ export function labelIn(written: string): Label | undefined {
     shape,
     // Numbers count a role's turns, but tell “Speaker 1” from “Speaker 2”.
     key: meaning.role ? words.join(' ') : meaning.name.toLowerCase(),
-    rest: hasOwnLine ? '' : line.slice(isEnclosed ? end : end + 1).replace(/^(?:(?:\*\*|__)_?|\]|<\/\w+>)+|^[*_](?=\s|$)/, '').trimStart(),
+    rest: hasOwnLine
+      ? ''
+      : line
+          .slice(isEnclosed ? end : end + 1)
+          .replace(/^(?:(?:\*\*|__)_?|\]|<\/\w+>)+|^[*_](?=\s|$)/, '')
+          .trimStart(),
   }
 }

@@ -34,6 +34,7 @@ it.each([
   ['### 🧑‍💻 Turn § — User', '### 🤖 Turn § — GPT-4o'],
   ['[10:0§] You:', '[10:0§] Bot:'],
   ['=== USER ===', '=== ASSISTANT ==='],
+  ['## User <sup>5/2§/2026, 7:42:54 PM</sup>', '## Assistant <sup>5/2§/2026, 7:43:03 PM</sup>'],
   ['## Prompt §', '## Response §'],
   ['## User', '### Assistant · model-§'],
   ['**用户：**', '**助手：**'],

@@ -19,6 +19,8 @@ interface Speaker {
 export interface Speakers {
   user: Label
   assistant: Label
+  /** The keys of further assistants, in a chat with several. */
+  others?: readonly string[]
 }
 
 /** The speakers that are compared with each other. This keeps the time linear. */
@@ -79,7 +81,7 @@ export class Labels {
       const id = `${label.shape} ${label.key}`
       if (!speakers.get(id)?.lines.push(at)) speakers.set(id, { label, lines: [at] })
     }
-    this.#speakers = [...speakers.values()].filter(({ label, lines }) => label.isPlain || lines.length > 1)
+    this.#speakers = [...speakers.values()].filter(({ label, lines }) => label.role || lines.length > 1)
   }
 
   static of(text: string): Labels {
@@ -102,7 +104,10 @@ export class Labels {
       return assistant ? { user, assistant, start: Math.min(firstLine(user), firstLine(assistant)) } : []
     })
     // The outermost pair is the chat. Later ones are quoted in it.
-    const [pair] = pairs.sort((a, b) => a.start - b.start || firstLine(a.user) - firstLine(b.user))
+    const [outermost] = pairs.sort((a, b) => a.start - b.start || firstLine(a.user) - firstLine(b.user))
+    const [pair] = pairs
+      .filter(({ assistant }) => assistant === outermost?.assistant)
+      .sort((a, b) => changesOf(b.user, b.assistant) - changesOf(a.user, a.assistant))
     if (!pair) return this.#fromOneSide([...users, ...assistants], isExport)
     const speakers = { user: pair.user.label, assistant: pair.assistant.label }
     if (isExport || speakers.user.isSpoken || speakers.assistant.isSpoken) return speakers
@@ -137,7 +142,18 @@ export class Labels {
       .sort((x, y) => Number(this.#isPlausible(...y)) - Number(this.#isPlausible(...x)))
       .flatMap(([a, b]) => (users.includes(a) ? [[a, b]] : users.includes(b) ? [[b, a]] : []))
     const [user, other] = pairs.find(([, one]) => !others || (one && others.includes(one))) ?? [users[0], others?.[0]]
-    return user && other && user !== other ? { user: user.label, assistant: other.label } : undefined
+    return user && other && user !== other ? { user: user.label, assistant: other.label, others: this.#standIns(user, other) } : undefined
+  }
+
+  /** The speakers who repeatedly answer a prompt that the assistant does not. */
+  #standIns(user: Speaker, assistant: Speaker): string[] {
+    const withAssistant = (one: Speaker): Speaker => ({ ...one, lines: [...one.lines, ...assistant.lines].sort((a, b) => a - b) })
+    const changes = changesOf(user, assistant)
+    return this.#speakers
+      .filter((one) => one !== user && one.label.shape === assistant.label.shape && one.lines.length > 2 && !notAName.test(one.label.key))
+      .slice(0, MAX_COMPARED)
+      .filter((one) => changesOf(user, withAssistant(one)) >= changes + 4)
+      .map(({ label }) => label.key)
   }
 
   #withRole(role: LabelRole): Speaker[] {
@@ -198,22 +214,21 @@ export class Labels {
       .filter(({ a, b, changes }) => {
         const [fewer, more] = [Math.min(a.lines.length, b.lines.length), Math.max(a.lines.length, b.lines.length)]
         const hasRole = a.label.isPlain || b.label.isPlain
-        return (
-          (areAlike(a.label, b.label) || hasRole) &&
-          changes + 1 >= 1.5 * (hasRole ? fewer : more) &&
-          (changes >= 3 || (a.label.isPlain && b.label.isPlain))
-        )
+        // A bare line, or one of a message's several parts, repeats by chance more easily.
+        const least = hasRole && a.label.role && b.label.role ? 1 : a.label.shape === '' && !hasRole ? 5 : 3
+        const isBalanced = hasRole || more <= 2 * fewer
+        return (areAlike(a.label, b.label) || hasRole) && isBalanced && changes >= least && changes + 1 >= 1.5 * fewer
       })
       .sort(
         (x, y) =>
           Number(y.a.label.isPlain || y.b.label.isPlain) - Number(x.a.label.isPlain || x.b.label.isPlain) ||
-          y.changes - x.changes,
+          y.changes - x.changes || x.b.lines.length - y.b.lines.length,
       )
       .map(({ a, b }) => [a, b])
   }
 
   #isPlausible(a: Speaker, b: Speaker): boolean {
-    if (a.label.isPlain && b.label.isPlain) return a.label.role !== b.label.role && areAlike(a.label, b.label)
+    if (a.label.role && b.label.role && (a.label.isPlain || b.label.isPlain)) return a.label.role !== b.label.role && (areAlike(a.label, b.label) || changesOf(a, b) >= 3)
     const [first = '', second] = [a, b].map(({ label }) => label.key.split(' ')[0])
     const isNumbered = first === second && !/^(?:speaker|person|participant)$/.test(first)
     const speaks = (one: Speaker): boolean => this.#exampleOf(one) !== '' && (one.label.isPlain || !notAName.test(one.label.key))
@@ -225,7 +240,7 @@ export class Labels {
     const at = firstLine(speaker)
     if (speaker.label.rest.trim()) return exampleOf(speaker.label.rest)
     const next = this.#lines.slice(at + 1, at + 50).find((line) => /\p{L}|\d$/u.test(line)) ?? ''
-    return this.#speakers.some(({ label, lines }) => this.#lines[lines[1] ?? -1] === next && label.shape === speaker.label.shape)
+    return this.#speakers.some(({ label, lines }) => [0, 1].every((n) => this.#lines[lines[n] ?? -1] === next) && label.shape === speaker.label.shape)
       ? ''
       : exampleOf(next)
   }
@@ -244,15 +259,19 @@ export function speakerChoices(text: string): SpeakerChoice[] {
 }
 
 /** Each line's role, if it is a label of these speakers. A prompt that the usual assistant does not answer may have another's answer. */
-export function rolesOf(labels: readonly (Label | undefined)[], { user, assistant }: Speakers): (LabelRole | undefined)[] {
+export function rolesOf(labels: readonly (Label | undefined)[], { user, assistant, others }: Speakers): (LabelRole | undefined)[] {
   const is = (label: Label, usual: Label): boolean =>
     label.key === usual.key && (label.shape === usual.shape || (label.isSpoken && usual.isSpoken))
   const roles = labels.map((label): LabelRole | undefined => {
     if (!label) return undefined
     if (is(label, user)) return 'user'
-    if (is(label, assistant)) return 'assistant'
+    if (is(label, assistant) || (label.shape === assistant.shape && others?.includes(label.key))) return 'assistant'
     return label.role === 'system' && label.isPlain && label.shape === user.shape && !user.isSpoken ? 'system' : undefined
   })
+  // Before the first prompt, “Assistant: Claude” is a header's field if the real labels have their own lines.
+  const first = roles.indexOf('user')
+  if (first > 0 && !labels[first]?.rest && !labels[roles.indexOf('assistant', first)]?.rest)
+    for (let at = 0; at < first; at++) if (labels[at]?.rest && !labels[at]?.isSpoken) roles[at] = undefined
   let stranger: number | undefined
   let isAnswered = true
   for (let at = 0; at <= labels.length; at++) {

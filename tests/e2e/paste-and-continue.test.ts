@@ -40,6 +40,15 @@ it('imports a chat transcript shared to the web app, and offers a “codex resum
   await page.getByText('codex resume').waitFor()
   await checkAccessibility()
 
+  await page.goto(`${origin}/import`)
+  const buffer = Buffer.from('Ada: Why is the honey dark?\nRobo: It is from buckwheat.\nAda: Is it safe?\nRobo: Yes.')
+  await page.locator('input[type=file]').first().setInputFiles({ name: 'chat.txt', mimeType: 'text/plain', buffer })
+  await page.getByRole('radio', { name: /I am “Ada”.*Why is the honey dark/ }).or(page.getByRole('link', { name: /Needs your answer/ })).click()
+  await page.getByRole('radio', { name: /I am “Ada”/ }).check()
+  await checkAccessibility()
+  await press('Add to library')
+  await page.getByRole('link', { name: /Why is the honey dark/ }).waitFor()
+
   await page.goto(`${origin}/settings/api`)
   await press('Add Codex')
   await page.getByText('[mcp_servers.vivim]').waitFor()

@@ -250,6 +250,15 @@ describe('pasting text or a link to import it', () => {
     await expect(paste(`${shell}Loading`)).rejects.toMatchObject({ code: 'site-changed' })
   })
 
+  it('imports an uploaded file as a new import once its question is answered', async () => {
+    const asked = await importFile('chat.txt', 'Ada: Why?\nRobo: Rain.\nAda: When?\nRobo: Today.')
+    expect(asked).toMatchObject({ state: 'failed', error: { choices: [{ speakers: [{ label: 'Ada' }, { label: 'Robo' }] }] } })
+    const { id } = await node.call('imports.resume', { import: asked.id, me: 'Ada' })
+    for await (const _ of node.client().events('imports.events', { import: id }));
+    expect(await node.call('imports.report', { import: id })).toMatchObject({ state: 'done', messages: { added: 4 } })
+    await expect(node.call('imports.get', { import: asked.id })).rejects.toMatchObject({ code: 'not-found' })
+  })
+
   it('decodes any JSON value embedded in a ChatGPT share page, and returns undefined for a circular reference', () => {
     fc.assert(
       fc.property(fc.dictionary(fc.string(), fc.jsonValue()), (value) => {

@@ -8,6 +8,7 @@ import { aider } from './aider/aider.ts'
 import { antigravity } from './antigravity/antigravity.ts'
 import { capture, savedPage } from './capture/capture.ts'
 import { chatgpt } from './chatgpt/chatgpt.ts'
+import { chatgptPage } from './chatgpt/page.ts'
 import { claude } from './claude/claude.ts'
 import { claudeCode } from './claude-code/claude-code.ts'
 import { claudeCodeText } from './claude-code/text-export.ts'
@@ -52,6 +53,7 @@ export const formats: readonly Format[] = [
   vivim,
   shareFile,
   chatgpt,
+  chatgptPage,
   claude,
   gemini,
   geminiWorkspace,

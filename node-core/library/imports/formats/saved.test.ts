@@ -61,6 +61,7 @@ it.each([
     'a.md',
     '## Turn 1\n### User\nWhy?\n### Assistant\nBecause.\n\n---\n## Turn 2\n### User\nSure?\n### Assistant\nYes.',
   ],
+  ['a header that names the assistant', 'a.md', `**Assistant:** Small\n\n${named('**Human:**', '**Assistant:**').join('\n\n').replaceAll('**: ', '**\n')}`],
   ['callouts', 'a.md', named('> [!QUESTION] User\n> ', '> [!NOTE] Assistant\n> ').join('\n\n').replaceAll('> : ', '> ')],
   ['an exporter’s footer', 'a.md', `${turns.join('\n\n')}\n\n---\n*Exported with Some Exporter*`],
   ['a flag for the speaker', 'a.json', { data: { turns: listOf((isUser, body) => ({ isUser, body })) } }],
@@ -124,4 +125,15 @@ it('repairs a stored copy in place, although it now names its service and loses 
     'Why?',
     'Because.',
   ])
+})
+
+it('gives every assistant of a chat with several its own turns', async () => {
+  const text = ['Robo', 'Robo', 'Robo', 'Robo', 'Tin', 'Tin', 'Tin'].map((name) => `Ada: Why?\n${name}: Because.`).join('\n')
+  expect((await read('a.txt', text, { me: 'Ada', assistant: 'Robo' })).turns).toEqual(Array(7).fill(turns.slice(0, 2)).flat())
+})
+
+it('reads the page of a ChatGPT export if it comes alone', async () => {
+  const message = { author: { role: 'user' }, content: { content_type: 'text', parts: ['Why?'] } }
+  const page = `<html><script>\nvar jsonData = ${JSON.stringify([{ id: 'c', mapping: { m: { message } } }])};\n</script></html>`
+  expect(await read('chat.html', page)).toMatchObject({ source: 'chatgpt', turns: ['user: Why?'] })
 })

@@ -10,6 +10,7 @@ import { importError } from '../../reading/errors.ts'
 import { memoryFile } from '../../reading/export-file.ts'
 import { decode } from '../../reading/text.ts'
 import { aider } from '../aider/aider.ts'
+import { isExportPage } from '../chatgpt/page.ts'
 import { idOfPointer } from '../chatgpt/assets.ts'
 import { claudeCodeText } from '../claude-code/text-export.ts'
 import { headText } from '../detect.ts'
@@ -86,7 +87,7 @@ const shareAddress =
 /** Its turns may come after megabytes of styles, so the whole page is read. ChatGPT's `chat.html` only repeats its export. */
 async function chatPageIn(file: ExportFile): Promise<string | undefined> {
   const head = await headText(file)
-  if (!/^\s*</.test(head) || file.size > captureLimits.bytes || /\bvar jsonData = /.test(head)) return undefined
+  if (!/^\s*</.test(head) || file.size > captureLimits.bytes || isExportPage(head)) return undefined
   if (!isPage(head) && !/\.html?$/i.test(file.path)) return undefined
   const html = decode(await file.bytes(captureLimits.bytes))
   return shareAddress.test(head) || pageOf(html).turns.length > 1 || Labels.of(htmlToMarkdown(html)).certain() ? html : undefined

@@ -14,7 +14,7 @@ const notice = new RegExp(
   ].join('|'),
   'i',
 )
-const rule = /^(?:(?:[-*_=─━] ?){3,}|<hr ?\/?>|<br ?\/?>|<\/div>|<a (?:id|name)="[^"]*"><\/a>)$/
+const rule = /^(?:(?:[-*_=─━] ?){3,}|<!--[^<>]*-->|<hr ?\/?>|<br ?\/?>|<\/div>|<a (?:id|name)="[^"]*"><\/a>)$/
 const button = /^(?:Copy|Edit|Retry|Share|Regenerate|Sources|No file chosen|Export to Sheets|Show drafts|\d+ ?\/ ?\d+)$/
 const turnHeading =
   /^(?:#{1,6} |\*\*|[-=[]+ ?)\P{L}{0,8}(?:turn|exchange|message|round|interaction|conversation turn) ?#?\d+\P{L}*$/iu
@@ -46,6 +46,8 @@ export function separateSurroundings({ messages }: Conversation, preamble: strin
   for (const message of messages) {
     const part = lastText(message)
     if (!part) continue
+    // The name beside the assistant's picture is copied too.
+    if (isCopied && message.role === 'assistant') part.text = part.text.replace(/^(?:ChatGPT|Gemini|Copilot)\n+/, '')
     const lines = part.text.split('\n')
     const first = Math.max(1, lines.length - MAX_LINES)
     const noticeAt = lines.findIndex((line, at) => at >= first && line.length < MAX_LINE_LENGTH && notice.test(line))

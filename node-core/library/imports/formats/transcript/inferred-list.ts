@@ -176,7 +176,7 @@ function namesBothRoles(head: string): boolean {
   })
 }
 
-export const inferredList: Format = fileFormat({
+const listFormat = fileFormat({
   source: 'transcript',
   name: 'list',
   endings: ['.json', '.jsonl', '.ndjson'],
@@ -187,3 +187,6 @@ export const inferredList: Format = fileFormat({
     yield* readLists(yield* allRecords(file, context.signal), context)
   },
 })
+
+/** Almost every export holds such a list, so this is less than certain, and is used only if no other format matches. */
+export const inferredList: Format = { ...listFormat, detect: async (source) => (await listFormat.detect(source)) / 2 }

@@ -75,7 +75,7 @@ function cutsIn(
   const labels = read.map(({ line }) => {
     // SpecStory's label of a subagent starts a block inside the answer.
     const label = line === '' || /^_\*\*\w+ - sidechain/.test(line) ? undefined : labelIn(line)
-    if (!label || label.key === user.key || label.key === assistant.key) return label
+    if (!label || label.key === user.key || label.key === assistant.key || speakers.others?.includes(label.key)) return label
     return label.isPlain && (family(label) === family(user) || family(label) === family(assistant)) ? label : undefined
   })
   const { lines, doubts } = isSpecStory(text)

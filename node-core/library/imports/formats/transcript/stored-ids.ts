@@ -33,32 +33,31 @@ async function findStored(
 ): Promise<ExistingThread | undefined> {
   const { lines, cuts, possible } = reading
   const stored = await context.thread?.(conversation.source, conversation.key)
-  // The key is made from the turns up to the first answer.
-  const last = cuts.findIndex(({ role }) => role === 'user') + 1
-  const answer = cuts[last]
-  if (stored || !answer) return stored
-  const before = lines.slice(0, cuts[0]?.at)
-  const turns = cuts.slice(0, last).map((cut, n) => turnAt(lines, cut, cuts[n + 1]?.at))
-  for (const end of endsOf(
-    reading,
-    possible.findIndex(({ at }) => at === answer.at),
-    MAX_SWALLOWED.first,
-  )) {
-    const earlier = transcriptOf({ before, turns: [...turns, turnAt(lines, answer, end)] })
-    const found = earlier && (await context.thread?.(earlier.source, earlier.key))
-    if (found) return found
+  if (stored) return stored
+  for (const starts of possible[0] === cuts[0] ? [cuts] : [cuts, possible]) {
+    // The key is made from the turns up to the first answer.
+    const last = starts.findIndex(({ role }) => role === 'user') + 1
+    const answer = starts[last]
+    if (!answer) continue
+    const before = lines.slice(0, starts[0]?.at)
+    const turns = starts.slice(0, last).map((cut, n) => turnAt(lines, cut, starts[n + 1]?.at))
+    for (const end of endsOf(reading, possible.indexOf(answer), MAX_SWALLOWED.first)) {
+      const earlier = transcriptOf({ before, turns: [...turns, turnAt(lines, answer, end)] })
+      const found = earlier && (await context.thread?.(earlier.source, earlier.key))
+      if (found) return found
+    }
   }
   return undefined
 }
 
 /** The stored ids by the line of their label. Each id covers its text and all before it, so a match is exact. */
-function storedIdsIn(reading: Reading, { messages }: ExistingThread): Map<number, string> {
-  const { lines, cuts, possible } = reading
+function storedIdsIn(reading: Reading, { messages }: ExistingThread, start: Cut | undefined): Map<number, string> {
+  const { lines, possible } = reading
   const ids = new Set(messages.map(({ id }) => id))
   const indexes = new Map(possible.map(({ at }, index) => [at, index]))
   const found = new Map<number, string>()
   let previous: string | undefined
-  for (let index = indexes.get(cuts[0]?.at ?? -1); index !== undefined; ) {
+  for (let index = indexes.get(start?.at ?? -1); index !== undefined; ) {
     const cut = possible[index]
     if (!cut) break
     const idUpTo = (end: number): string => digestOf([previous, cut.role, messageOf(turnAt(lines, cut, end)).parts])
@@ -75,7 +74,7 @@ export async function adoptStoredIds(conversation: Conversation, reading: Readin
   const stored = await findStored(conversation, reading, context)
   if (!stored) return
   const { messages } = conversation
-  const ids = storedIdsIn(reading, stored)
+  const ids = new Map([...new Set([reading.possible[0], reading.cuts[0]])].flatMap((start) => [...storedIdsIn(reading, stored, start)]))
   conversation.key = stored.key
   // Of two undated copies the longer one wins, and the stored reading may have split a quotation into turns.
   if (ids.size > messages.length && messages.every(({ time }) => time === undefined)) conversation.asOf = ids.size
