@@ -133,6 +133,7 @@ export function labelIn(written: string): Label | undefined {
   const shape = shapeOf(line, colonAt >= 0)
   const chosen = read.length === 1 ? read[0] : read.find(({ isPlain }) => isPlain)
   if (!chosen || chosen.words.length > MAX_WORDS || (shape === '' && /[.,;?!。]\s*$/.test(line))) return undefined
+  if (shape === '' && !chosen.role && /^\d/.test(line)) return undefined
   const { words, ...meaning } = chosen
   return {
     ...meaning,

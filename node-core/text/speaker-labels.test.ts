@@ -60,6 +60,11 @@ it.each([
   ['**Pros:**', '**Cons:**'],
 ])('does not offer “%s” and “%s” as speakers', (first, second) => expect(offered(chat(first, second, 3))).toBeUndefined())
 
+it('asks about the speakers around a chat that one of them quotes', () => {
+  const text = `${chat('Ada:', 'Robo:', 3)}\n\nAda:\nChatGPT said:\nRain.\n\nRobo:\nNo.\n\n${chat('Ada:', 'Robo:')}`
+  expect(offered(text)).toEqual(['Ada', 'Robo'])
+})
+
 it('shows each offered speaker’s first words', () => {
   expect(speakerChoices(chat('## Speaker 1', '## Speaker 2'))).toEqual([
     {

@@ -66,6 +66,12 @@ const notAName =
 const isInterview = ({ user, assistant }: Speakers): boolean => user.isGeneric && assistant.isGeneric && user.key !== 'prompt'
 const isCommonHeading = ({ key }: Label): boolean => /(?:model|agent)$/.test(key)
 
+const isService = (label: Label): boolean => label.role === 'assistant' && !label.isGeneric && !isCommonHeading(label)
+
+/** A pair that names a role is likelier than one that only takes turns as often. */
+const weightOf = ({ a, b, changes }: { a: Speaker; b: Speaker; changes: number }): number =>
+  changes * (1 + Number(a.label.isPlain) + Number(b.label.isPlain))
+
 /** The possible labels of one text. */
 export class Labels {
   readonly #lines: readonly string[]
@@ -81,7 +87,11 @@ export class Labels {
       const id = `${label.shape} ${label.key}`
       if (!speakers.get(id)?.lines.push(at)) speakers.set(id, { label, lines: [at] })
     }
-    this.#speakers = [...speakers.values()].filter(({ label, lines }) => label.role || lines.length > 1)
+    // A name that stands only once counts if it is short and has a role, or opens the text.
+    const first = lines.findIndex((line) => line.trim() !== '')
+    this.#speakers = [...speakers.values()].filter(
+      ({ label, lines }) => lines.length > 1 || label.isPlain || (label.role && /^[^ _]+ [^ _]+$/.test(label.name)) || (lines[0] === first && label.rest !== ''),
+    )
   }
 
   static of(text: string): Labels {
@@ -90,6 +100,21 @@ export class Labels {
 
   /** The speakers, if the text leaves no doubt about them. `isExport`: its header shows that it is a chat. */
   certain(isExport = false): Speakers | undefined {
+    const speakers = this.#named(isExport)
+    return speakers && !isExport && this.#isEnclosed(speakers) ? undefined : speakers
+  }
+
+  /** Whether other speakers take many more turns, before these and after them. These are then quoted in their chat. */
+  #isEnclosed({ user, assistant }: Speakers): boolean {
+    const own = this.#speakers.filter(({ label }) => label === user || label === assistant).flatMap(({ lines }) => lines)
+    const start = own.reduce((least, line) => Math.min(least, line), Infinity)
+    return (
+      own.length <= 4 &&
+      this.#pairs().some(([a, b]) => firstLine(a) < start && (b.lines.at(-1) ?? 0) > start && changesOf(a, b) > 3 * own.length && this.#isPlausible(a, b))
+    )
+  }
+
+  #named(isExport: boolean): Speakers | undefined {
     const [users, assistants] = [this.#withRole('user'), this.#withRole('assistant')]
     const pairs = users.flatMap((user) => {
       const scoreOf = (one: Speaker): number =>
@@ -142,7 +167,9 @@ export class Labels {
       .sort((x, y) => Number(this.#isPlausible(...y)) - Number(this.#isPlausible(...x)))
       .flatMap(([a, b]) => (users.includes(a) ? [[a, b]] : users.includes(b) ? [[b, a]] : []))
     const [user, other] = pairs.find(([, one]) => !others || (one && others.includes(one))) ?? [users[0], others?.[0]]
-    return user && other && user !== other ? { user: user.label, assistant: other.label, others: this.#standIns(user, other) } : undefined
+    return user && other && user !== other
+      ? { user: user.label, assistant: other.label, others: this.#standIns(user, other) }
+      : undefined
   }
 
   /** The speakers who repeatedly answer a prompt that the assistant does not. */
@@ -150,7 +177,10 @@ export class Labels {
     const withAssistant = (one: Speaker): Speaker => ({ ...one, lines: [...one.lines, ...assistant.lines].sort((a, b) => a - b) })
     const changes = changesOf(user, assistant)
     return this.#speakers
-      .filter((one) => one !== user && one.label.shape === assistant.label.shape && one.lines.length > 2 && !notAName.test(one.label.key))
+      .filter(
+        (one) =>
+          one !== user && one.label.shape === assistant.label.shape && one.lines.length > 2 && !notAName.test(one.label.key),
+      )
       .slice(0, MAX_COMPARED)
       .filter((one) => changesOf(user, withAssistant(one)) >= changes + 4)
       .map(({ label }) => label.key)
@@ -167,7 +197,7 @@ export class Labels {
     const changes = changesOf(user, assistant)
     const takesTurns = changes >= 3 && changes + 1 >= 1.6 * Math.min(user.lines.length, assistant.lines.length)
     if (!areAlike(a, b)) return (takesTurns && !b.isGeneric) || (a.isSpoken && b.isPlain && !b.isGeneric && b.shape === ':')
-    if (!a.isPlain || !b.isPlain) return takesTurns || (a.isSpoken && !b.isGeneric)
+    if (!a.isPlain || !b.isPlain) return takesTurns || (a.isSpoken && !b.isGeneric && assistant.lines.length >= user.lines.length)
     const isWeak =
       a.shape === '-' || (a.shape === '' && !a.isSpoken) || (isCommonHeading(b) && !(isExport && b.rest.trim() === ''))
     return takesTurns || !isWeak
@@ -215,24 +245,27 @@ export class Labels {
         const [fewer, more] = [Math.min(a.lines.length, b.lines.length), Math.max(a.lines.length, b.lines.length)]
         const hasRole = a.label.isPlain || b.label.isPlain
         // A bare line, or one of a message's several parts, repeats by chance more easily.
-        const least = hasRole && a.label.role && b.label.role ? 1 : a.label.shape === '' && !hasRole ? 5 : 3
+        const least = hasRole && b.label.role && (a.label.role || isService(b.label)) ? 1 : a.label.shape === '' && !hasRole ? 5 : 3
         const isBalanced = hasRole || more <= 2 * fewer
         return (areAlike(a.label, b.label) || hasRole) && isBalanced && changes >= least && changes + 1 >= 1.5 * fewer
       })
       .sort(
         (x, y) =>
-          Number(y.a.label.isPlain || y.b.label.isPlain) - Number(x.a.label.isPlain || x.b.label.isPlain) ||
-          y.changes - x.changes || x.b.lines.length - y.b.lines.length,
+          weightOf(y) - weightOf(x) ||
+          x.b.lines.length - y.b.lines.length,
       )
       .map(({ a, b }) => [a, b])
   }
 
   #isPlausible(a: Speaker, b: Speaker): boolean {
-    if (a.label.role && b.label.role && (a.label.isPlain || b.label.isPlain)) return a.label.role !== b.label.role && (areAlike(a.label, b.label) || changesOf(a, b) >= 3)
+    const isLate = this.#startsLate(firstLine(a)) || (firstLine(a) >= PREAMBLE_LINES && changesOf(a, b) < 5)
+    if (isLate && !(a.label.isPlain && b.label.isPlain)) return false
+    if (a.label.role && b.label.role && (a.label.isPlain || b.label.isPlain))
+      return a.label.role !== b.label.role && (areAlike(a.label, b.label) || changesOf(a, b) >= 3)
     const [first = '', second] = [a, b].map(({ label }) => label.key.split(' ')[0])
     const isNumbered = first === second && !/^(?:speaker|person|participant)$/.test(first)
     const speaks = (one: Speaker): boolean => this.#exampleOf(one) !== '' && (one.label.isPlain || !notAName.test(one.label.key))
-    return !isNumbered && speaks(a) && speaks(b) && a.label.shape !== '-' && !this.#startsLate(firstLine(a))
+    return !isNumbered && speaks(a) && speaks(b) && a.label.shape !== '-'
   }
 
   /** The start of the speaker's first message. It is empty if the next line repeats too, as a row of buttons does. */
@@ -240,7 +273,9 @@ export class Labels {
     const at = firstLine(speaker)
     if (speaker.label.rest.trim()) return exampleOf(speaker.label.rest)
     const next = this.#lines.slice(at + 1, at + 50).find((line) => /\p{L}|\d$/u.test(line)) ?? ''
-    return this.#speakers.some(({ label, lines }) => [0, 1].every((n) => this.#lines[lines[n] ?? -1] === next) && label.shape === speaker.label.shape)
+    return this.#speakers.some(
+      ({ label, lines }) => [0, 1].every((n) => this.#lines[lines[n] ?? -1] === next) && label.shape === speaker.label.shape,
+    )
       ? ''
       : exampleOf(next)
   }
@@ -259,7 +294,10 @@ export function speakerChoices(text: string): SpeakerChoice[] {
 }
 
 /** Each line's role, if it is a label of these speakers. A prompt that the usual assistant does not answer may have another's answer. */
-export function rolesOf(labels: readonly (Label | undefined)[], { user, assistant, others }: Speakers): (LabelRole | undefined)[] {
+export function rolesOf(
+  labels: readonly (Label | undefined)[],
+  { user, assistant, others }: Speakers,
+): (LabelRole | undefined)[] {
   const is = (label: Label, usual: Label): boolean =>
     label.key === usual.key && (label.shape === usual.shape || (label.isSpoken && usual.isSpoken))
   const roles = labels.map((label): LabelRole | undefined => {

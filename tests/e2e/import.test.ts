@@ -275,8 +275,8 @@ describe('an import', () => {
   })
 
   it('of a file that is not a chat export fails with “Your library is unchanged” and a list of supported formats', async () => {
-    const path = join(here.machine.folder, 'shopping-list.txt')
-    await writeFile(path, 'milk, bread')
+    const path = join(here.machine.folder, 'shopping-list.json')
+    await writeFile(path, '{"milk": 1, "bread": 2}')
     const before = await stored()
     await go('/import')
     await choose('Choose files', path)

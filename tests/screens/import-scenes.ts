@@ -40,7 +40,15 @@ export const importScenes: readonly Scene[] = [
     name: 'import-failed',
     node: 'full',
     async play(page, stage) {
-      await at(page, stage, `/import/${await stage.importText('holiday.txt', 'This is no export.')}`)
+      await at(page, stage, `/import/${await stage.importText('holiday.json', '{"days": 7}')}`)
+    },
+  },
+  {
+    name: 'import-speakers',
+    node: 'full',
+    async play(page, stage) {
+      const chat = 'Ada: Why is the honey so dark this year?\nRobo: It is from buckwheat.\nAda: Is it safe?\nRobo: Yes.'
+      await at(page, stage, `/import/${await stage.importText('chat.txt', chat)}`)
     },
   },
   {

@@ -63,7 +63,7 @@ function ImportAnnouncer({ expected }: { expected: Set<ImportId> }) {
   const text = useText()
   const toast = useToast()
   const { runs } = useImports()
-  const [path] = useLocation()
+  const [path, navigate] = useLocation()
   const where = useRef(path)
   where.current = path
   const [announcement, setAnnouncement] = useState('')
@@ -72,6 +72,12 @@ function ImportAnnouncer({ expected }: { expected: Set<ImportId> }) {
       const { id, name, state, conversations, unreadable = 0 } = run
       if (state !== 'done' && state !== 'failed') return
       if (state === 'done' && isWatchedSessionImport(run)) return
+      if (run.error?.choices) {
+        const [to, words] = [`/import/${id}`, text('imports.speakers.waiting')]
+        if (where.current === '/import') navigate(to)
+        else if (where.current !== to) toast({ words: name, link: { to, words } })
+        return
+      }
       const words = text(`imports.toast.${unreadable > 0 ? 'partial' : state}`, { name, conversations, unreadable })
       if (showsImport(where.current, id)) setAnnouncement(words)
       else toast({ words, link: { to: `/import/${id}`, words: text('imports.toast.report') } })
@@ -80,7 +86,7 @@ function ImportAnnouncer({ expected }: { expected: Set<ImportId> }) {
       if (isInProgress(run)) expected.add(run.id)
       else if (expected.delete(run.id)) say(run)
     }
-  }, [runs, expected, text, toast])
+  }, [runs, expected, text, toast, navigate])
   return (
     <p className="visually-hidden" role="status">
       {announcement}

@@ -61,7 +61,11 @@ it.each([
     'a.md',
     '## Turn 1\n### User\nWhy?\n### Assistant\nBecause.\n\n---\n## Turn 2\n### User\nSure?\n### Assistant\nYes.',
   ],
-  ['a header that names the assistant', 'a.md', `**Assistant:** Small\n\n${named('**Human:**', '**Assistant:**').join('\n\n').replaceAll('**: ', '**\n')}`],
+  [
+    'a header that names the assistant',
+    'a.md',
+    `**Assistant:** Small\n\n${named('**Human:**', '**Assistant:**').join('\n\n').replaceAll('**: ', '**\n')}`,
+  ],
   ['callouts', 'a.md', named('> [!QUESTION] User\n> ', '> [!NOTE] Assistant\n> ').join('\n\n').replaceAll('> : ', '> ')],
   ['an exporter’s footer', 'a.md', `${turns.join('\n\n')}\n\n---\n*Exported with Some Exporter*`],
   ['a flag for the speaker', 'a.json', { data: { turns: listOf((isUser, body) => ({ isUser, body })) } }],

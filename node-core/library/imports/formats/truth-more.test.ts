@@ -90,7 +90,8 @@ describe('detectFormat', () => {
     async (name, format) => {
       const { source } = await makeExport(name, { seed: 4, conversations: 6 })
       expect(await detectFormat(source)).toBe(format)
-      for (const other of formats) if (other !== format && other.name !== 'list') expect([other.name, await other.detect(source)]).toEqual([other.name, 0])
+      for (const other of formats)
+        if (other !== format && other.name !== 'list') expect([other.name, await other.detect(source)]).toEqual([other.name, 0])
     },
   )
   it.each(all)('detects the format %s from one file’s content when the file is renamed to “download”', async (name, format) => {

@@ -74,7 +74,9 @@ export async function adoptStoredIds(conversation: Conversation, reading: Readin
   const stored = await findStored(conversation, reading, context)
   if (!stored) return
   const { messages } = conversation
-  const ids = new Map([...new Set([reading.possible[0], reading.cuts[0]])].flatMap((start) => [...storedIdsIn(reading, stored, start)]))
+  const ids = new Map(
+    [...new Set([reading.possible[0], reading.cuts[0]])].flatMap((start) => [...storedIdsIn(reading, stored, start)]),
+  )
   conversation.key = stored.key
   // Of two undated copies the longer one wins, and the stored reading may have split a quotation into turns.
   if (ids.size > messages.length && messages.every(({ time }) => time === undefined)) conversation.asOf = ids.size
