@@ -90,7 +90,11 @@ export class Labels {
     // A name that stands only once counts if it is short and has a role, or opens the text.
     const first = lines.findIndex((line) => line.trim() !== '')
     this.#speakers = [...speakers.values()].filter(
-      ({ label, lines }) => lines.length > 1 || label.isPlain || (label.role && /^[^ _]+ [^ _]+$/.test(label.name)) || (lines[0] === first && label.rest !== ''),
+      ({ label, lines }) =>
+        lines.length > 1 ||
+        label.isPlain ||
+        (label.role && /^[^ _]+ [^ _]+$/.test(label.name)) ||
+        (lines[0] === first && label.rest !== ''),
     )
   }
 
@@ -110,7 +114,10 @@ export class Labels {
     const start = own.reduce((least, line) => Math.min(least, line), Infinity)
     return (
       own.length <= 4 &&
-      this.#pairs().some(([a, b]) => firstLine(a) < start && (b.lines.at(-1) ?? 0) > start && changesOf(a, b) > 3 * own.length && this.#isPlausible(a, b))
+      this.#pairs().some(
+        ([a, b]) =>
+          firstLine(a) < start && (b.lines.at(-1) ?? 0) > start && changesOf(a, b) > 3 * own.length && this.#isPlausible(a, b),
+      )
     )
   }
 
@@ -245,15 +252,12 @@ export class Labels {
         const [fewer, more] = [Math.min(a.lines.length, b.lines.length), Math.max(a.lines.length, b.lines.length)]
         const hasRole = a.label.isPlain || b.label.isPlain
         // A bare line, or one of a message's several parts, repeats by chance more easily.
-        const least = hasRole && b.label.role && (a.label.role || isService(b.label)) ? 1 : a.label.shape === '' && !hasRole ? 5 : 3
+        const least =
+          hasRole && b.label.role && (a.label.role || isService(b.label)) ? 1 : a.label.shape === '' && !hasRole ? 5 : 3
         const isBalanced = hasRole || more <= 2 * fewer
         return (areAlike(a.label, b.label) || hasRole) && isBalanced && changes >= least && changes + 1 >= 1.5 * fewer
       })
-      .sort(
-        (x, y) =>
-          weightOf(y) - weightOf(x) ||
-          x.b.lines.length - y.b.lines.length,
-      )
+      .sort((x, y) => weightOf(y) - weightOf(x) || x.b.lines.length - y.b.lines.length)
       .map(({ a, b }) => [a, b])
   }
 
