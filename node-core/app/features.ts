@@ -432,6 +432,15 @@ export const features = featureList<Core>()
       })
     },
   })
+  // After federation, whose bridge must be the first.
+  .add('deltaChat', {
+    hosted: ['delta-chat'],
+    async create(context, { delivery, mail, people, notifications, invites, sharing, feed, messages, capture, dispatch }) {
+      const { createDeltaChat } = await import('../social/delta-chat/delta-chat.ts')
+      const actions = (await import('./delta-chat.ts')).phoneActions(capture, dispatch)
+      return createDeltaChat(context, { delivery, mail, people, notifications, invites, sharing, feed, messages, actions })
+    },
+  })
   .add('agents', {
     hosted: ['continuations'],
     async create(context, { dispatch }) {

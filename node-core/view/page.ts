@@ -16,10 +16,32 @@ export interface FrameProps {
   /** Makes the brand a link. */
   home?: string | undefined
   /** The author's invite link. `canReply`: it is for one person, and leads to this post. */
-  invite?: { name: string; link: string; canReply?: boolean } | undefined
+  invite?: { name: string; link: string; canReply?: boolean; phoneLink?: string | undefined } | undefined
   /** Says how to get VIVIM: from this site, or from the source if it is null. */
   site?: string | null | undefined
   children?: ReactNode
+}
+
+const PHONE_STEPS = 'reply-from-phone'
+
+/** The steps from a phone without the app. Android forgets a link that is opened before a profile exists, so it is tapped last. */
+function PhoneSteps({ name, link }: { name: string; link: string }): ReactNode {
+  const text = useText()
+  const anchor = (href: string, label: string, className?: string): ReactNode =>
+    h('a', { href, className, rel: 'noreferrer' }, label)
+  return h(
+    'section',
+    { className: 'v-phone', id: PHONE_STEPS },
+    h('h2', null, text('content.page.phone')),
+    h(
+      'ol',
+      null,
+      h('li', null, anchor('https://get.delta.chat/', text('content.page.phone.install')), ' ', text('content.page.phone.free')),
+      h('li', null, text('content.page.phone.profile')),
+      h('li', null, text('content.page.phone.tap'), anchor(link, text('content.page.phone.link', { name }), 'v-action')),
+    ),
+    h('p', null, text('content.page.phone.then', { name })),
+  )
 }
 
 export function Frame({ home, invite, site, children }: FrameProps): ReactNode {
@@ -27,13 +49,17 @@ export function Frame({ home, invite, site, children }: FrameProps): ReactNode {
   return h(
     'div',
     { className: 'v-page' },
-    h('header', null, h(home ? 'a' : 'span', { className: 'v-brand', href: home }, 'VIVIM')),
-    h('main', null, children),
+    h(
+      'header',
+      null,
+      h(home ? 'a' : 'span', { className: 'v-brand', href: home }, 'VIVIM'),
+      invite?.phoneLink && h('a', { href: `#${PHONE_STEPS}`, className: 'v-action' }, text('content.page.phone')),
+    ),
+    h('main', null, children, invite?.phoneLink && h(PhoneSteps, { name: invite.name, link: invite.phoneLink })),
     h(
       'footer',
       null,
       h('p', null, text('content.page.about')),
-      site === null && h('p', null, text('content.page.source')),
       site && h('p', null, h('a', { href: `${site}/`, rel: 'noreferrer' }, text('content.page.get'))),
       invite &&
         h('p', null, h('a', { href: invite.link, rel: 'noreferrer' }, text('content.page.invite', { name: invite.name }))),
@@ -43,6 +69,8 @@ export function Frame({ home, invite, site, children }: FrameProps): ReactNode {
           { 'data-from': encodeURIComponent(invite.name.toWellFormed()) },
           text('content.page.reply', { name: invite.name }),
         ),
+      site === null &&
+        h('details', null, h('summary', null, text('content.page.computer')), h('p', null, text('content.page.source'))),
     ),
   )
 }

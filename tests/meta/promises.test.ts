@@ -56,10 +56,20 @@ const defences = {
   ],
   'Replayed 0-RTT request': ['tests/network/http3: answers 425 to a POST sent the same way'],
   'Altered post sent to an edge': ['tests/network/edge: answers 502 when the tunnel alters a post’s text'],
+  'Forged mail from a phone': [
+    'tests/security/delta-chat: refuses a forged, replayed or passed-on mail',
+    'tests/security/delta-chat: gives a share only to the address that asked first',
+    'tests/security/delta-chat: without growing the log or answering',
+  ],
+  'A stolen phone with Delta Chat': [
+    'tests/network/delta-chat-own-phone: takes nothing from a phone before its approval',
+    'tests/network/delta-chat-own-phone: answers private ones only',
+  ],
 }
 
 /** By their words in README.md or SECURITY.md. */
 const statements = {
+  "No other person's post or reply": ['tests/network/delta-chat-audience: from learning of each other'],
   'never need to be online together': ['tests/network/mail: though they never run together'],
   'npm run demo': ['tests/social/demo: starts two connected nodes'],
   'Your friend reads it at once': ['tests/network/invite-browsers: invites someone new to an imported conversation'],

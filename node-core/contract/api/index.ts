@@ -33,6 +33,7 @@ import { chats } from './social/chats.ts'
 import { circles } from './social/circles.ts'
 import { consents } from './social/consents.ts'
 import { delivery, inviteLinks } from './social/delivery.ts'
+import { deltaChat } from './social/delta-chat.ts'
 import { drafts } from './social/drafts.ts'
 import { feed } from './social/feed.ts'
 import { helpOffers, invites } from './social/invites.ts'
@@ -86,6 +87,7 @@ export const api = {
   ...inviteLinks,
   ...invites,
   ...helpOffers,
+  ...deltaChat,
   ...reconcile,
   ...notifications,
   ...push,

@@ -23,6 +23,7 @@ export const person = z
     handle: z.string().describe('name@host once that host has confirmed it, otherwise the name alone. No leading @.'),
     name: z.string().describe('The display name. Never empty.'),
     avatar: z.string().nullable().describe('The version to pass to people.avatar; null without a picture.'),
+    deltaChat: z.literal(true).optional().describe('Set for a friend who uses Delta Chat instead of VIVIM.'),
   })
   .meta({ id: 'Person' })
 export type Person = z.output<typeof person>

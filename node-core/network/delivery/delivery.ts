@@ -31,6 +31,7 @@ import { httpsTransport } from './outbound/https.ts'
 import { createOutbox } from './outbound/outbox.ts'
 import { createSender, type Sender } from './outbound/sender.ts'
 import { queueStatus, unsentInQueue } from './outbound/status.ts'
+import { withBridgedStates } from './outbound/tracking.ts'
 import { createOwnComputers } from './own-computers.ts'
 import { createPeerClocks } from './peer-clocks.ts'
 import { createReceipts, receiptMessage } from './receipts.ts'
@@ -287,7 +288,7 @@ export async function createDelivery(
     send: outbox.send,
     cancel: outbox.cancel,
     failUnconfirmed: outbox.failUnconfirmed,
-    recipients: outbox.recipients,
+    recipients: withBridgedStates(outbox.recipients, bridges),
     repair: createRepair(context, {
       outbox,
       sender,

@@ -39,7 +39,7 @@ export const deliveryRoutes =
       const json = parseObject(body)
       if (!json) throw new VivimError('bad-request', 'The body must be a JSON object at most 32 levels deep.')
       const activityPub = isEnvelope(json) ? undefined : bridges[0]
-      if (activityPub) {
+      if (activityPub?.receive) {
         // During a rebuild the bridge would find no recipient, and acknowledge the activity.
         await assertIndexed()
         // Behind a proxy, the sender signed the public host.

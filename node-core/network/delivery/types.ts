@@ -126,7 +126,9 @@ export interface Bridge {
   /** Sends to one actor URL, or returns at once if the type has no translation. Errors count as in {@link Transport}. */
   deliver(message: Outgoing, to: ActorId, signal: AbortSignal): Promise<void>
   /** Handles a POST to `/inbox` or `/actor/{did}/inbox` that is not a VIVIM envelope. Returning means 202. */
-  receive(request: InboxRequest): Promise<void>
+  receive?(request: InboxRequest): Promise<void>
+  /** Whether `to` is known to have a message that `deliver` has sent. Without this, sending it counts as proof. */
+  isConfirmed?(account: Did, to: ActorId, id: string): Promise<boolean>
 }
 
 /**

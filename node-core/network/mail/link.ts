@@ -29,13 +29,14 @@ interface LinkDeps {
   notebook: Notebook
   /** Errors are not logged. */
   tasks: Scheduler
+  maxMailBytes?: number
   onMail(): void
   onChange(): void
 }
 export type Link = ReturnType<typeof createLink>
 
 export function createLink({ clock }: ContextWith<'clock'>, first: Mailbox, deps: LinkDeps) {
-  const { network, notebook, tasks } = deps
+  const { network, notebook, tasks, maxMailBytes = MAX_MAIL_BYTES } = deps
   const { address, host } = first
   const collecting = createHealth(notebook, `collect ${address}`, () => clock.now())
   const sending = createHealth(notebook, `send ${address}`, () => clock.now())
@@ -66,7 +67,7 @@ export function createLink({ clock }: ContextWith<'clock'>, first: Mailbox, deps
       deps.onChange()
     }
     try {
-      inbox = await network.openInbox(first, { maxMailBytes: MAX_MAIL_BYTES, onMail: deps.onMail, onClose }, tasks.signal)
+      inbox = await network.openInbox(first, { maxMailBytes, onMail: deps.onMail, onClose }, tasks.signal)
       collecting.worked()
       if (sending.problem() === 'unreachable') pausedUntil = 0
       tasks.run('recheck', recheckSending)

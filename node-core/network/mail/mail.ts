@@ -11,6 +11,7 @@ import { MAX_KEYS_PER_MAIL, type MailNetwork } from '../../ports/mail.ts'
 import { createLock } from '../../util/lock.ts'
 import type { Mailboxes, TransportHost } from '../delivery/index.ts'
 import type { PeerHost } from '../p2p/index.ts'
+import { createExtraMailboxes, type ExtraMailboxes } from './extra.ts'
 import type { Item } from './format.ts'
 import { noticeTagKey } from './own-mail.ts'
 import type { Candidates } from './provision.ts'
@@ -68,6 +69,7 @@ export interface ComputerMail extends Pick<Mail, 'isReady'> {
 
 export interface Mail {
   readonly computers: ComputerMail
+  readonly extra: ExtraMailboxes
   /** Whether the account is connected to one of its mailboxes. */
   isReady(account: Did): boolean
   /** The STUN and TURN servers of the account's relays. None in Tor-only mode. */
@@ -87,7 +89,7 @@ export interface Mail {
 }
 
 export function createMail(
-  context: RouteContext & ContextWith<'accounts' | 'host' | 'onCommit'>,
+  context: RouteContext & ContextWith<'accounts' | 'after' | 'host' | 'onCommit'>,
   { delivery, host, network, grantKeysOf, saveSettings }: MailDeps,
 ): Mail & Feature<typeof methods> {
   const { config, clock } = context
@@ -261,6 +263,11 @@ export function createMail(
       send: sendToComputer,
       sendNotice: (account, key, bytes) => sendToComputer(account, key, undefined, bytes, noticeTagKey(key)),
     },
+    extra: createExtraMailboxes(context, {
+      network,
+      isOn: (account) => isOn() && mayUse(account),
+      charge: async (account, size, send) => await routeOf(account).charge(size, send),
+    }),
     review,
     status,
     isReady,

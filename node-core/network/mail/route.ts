@@ -220,6 +220,7 @@ export async function openRoute(context: RouteContext, deps: RouteDeps) {
   return {
     spool,
     upload: uploader.upload,
+    charge: uploader.charge,
     ownMailRead: ownMail.read,
     isReady,
     /** Resolves once the waiting mail is handled, or after a minute. False if no mailbox can be reached. */

@@ -46,6 +46,8 @@ interface UploaderDeps {
 export interface Uploader {
   /** Resolves when a relay has accepted the mail for some address. Errors: `peer-unreachable`; with `via`, a `MailError`. */
   upload(to: readonly Recipient[], items: readonly Item[], signal: AbortSignal, via?: Link): Promise<void>
+  /** Counts a mail that `send` submits in another way. Error: `peer-unreachable` if the day's limit is used up. */
+  charge(size: number, send: () => Promise<void>): Promise<void>
   today(): MailStatus['today']
 }
 
@@ -69,6 +71,11 @@ export function createUploader(
     limitedOn = usage().day
     throw new VivimError('peer-unreachable', 'Today’s limit for mail is used up.')
   }
+  function count(size: number): void {
+    usage().mails++
+    usage().bytes += size
+    changed()
+  }
   /** Submits the mail for the remaining addresses, in as many parts as the relay needs. */
   async function sendThrough(link: Link, progress: Progress, mail: Uint8Array, signal: AbortSignal): Promise<void> {
     const { remaining, deferred, accepted } = progress
@@ -81,11 +88,7 @@ export function createUploader(
       const refused = await link.send(remaining.slice(0, limit), mail)
       const taken = remaining.splice(0, limit).filter((one) => !refused.some(({ address }) => address === one))
       accepted.push(...taken)
-      if (taken.length > 0) {
-        usage().mails++
-        usage().bytes += mail.length
-        changed()
-      }
+      if (taken.length > 0) count(mail.length)
       // Beside accepted recipients, a temporary refusal usually means that there were too many.
       const again = taken.length > 0 ? remaining : deferred
       again.push(...refused.filter(isTemporary).map(({ address }) => address))
@@ -157,6 +160,11 @@ export function createUploader(
 
   return {
     upload,
+    async charge(size, send) {
+      assertRoom(size)
+      await send()
+      count(size)
+    },
     today: () => ({ mails: usage().mails, bytes: usage().bytes, limit: dailyBytes, limitReached: limitedOn === usage().day }),
   }
 }

@@ -6,6 +6,7 @@ import type { Circle, CircleDetail, circles as methods } from '../../contract/ap
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { Handlers, Input } from '../../contract/method.ts'
+import { isPhoneFriend } from '../../contract/social/phone-friend.ts'
 import { circleRoles, rolePermissions } from '../../contract/social/policy.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import type { People } from '../people/index.ts'
@@ -13,6 +14,7 @@ import type { Joining } from './joining.ts'
 import { circleCommand, circleRemoved, joinStatement } from './messages.ts'
 import { type Offers, pageThrough } from './offers.ts'
 import type { Owner } from './owner.ts'
+import { addPhoneMember, phoneMembersOf, removePhoneMember } from './phone-members.ts'
 import { invitedCountOf, openLinksOf } from './roster.ts'
 import { activeMembers, applyCommand, can, findMember, type MemberCommand, type StoredCircle } from './rules.ts'
 import {
@@ -52,8 +54,9 @@ interface HandlerDeps extends CirclesDeps {
 }
 
 /** Resolves a person who can receive encrypted content. Error: `bad-request` for other Fediverse accounts. */
-export async function resolveVivimAccount(people: People, account: Did, who: string): Promise<Did> {
+export async function resolveVivimAccount(people: People, account: Did, who: string, { orPhone = false } = {}): Promise<Did> {
   const id = await people.resolve(account, who)
+  if (orPhone && isPhoneFriend(id)) return id as Did
   if (!isDid(id))
     throw new VivimError('bad-request', 'That person has no VIVIM account. They can receive public posts and links.')
   return id
@@ -115,7 +118,7 @@ export function circleHandlers(
       role,
       can: rolePermissions[role].filter((action) => confirmed || rolePermissions.member.includes(action)),
       confirmed,
-      memberCount: activeMembers(found.members).length + self,
+      memberCount: activeMembers(found.members).length + self + (await phoneMembersOf(context.records(account), found.id)).size,
       invitedCount: Math.max(0, invitedCountOf(found, context.clock.now()) - self),
       epoch: found.epoch.number,
       rotated: found.epoch.created,
@@ -130,6 +133,8 @@ export function circleHandlers(
       for (const { id, role, state } of found.members)
         if (state !== 'removed')
           members.push({ person: await people.person(account, id), role, state: id === account ? 'active' : state })
+      for (const id of (await phoneMembersOf(context.records(account), circle)).keys())
+        members.push({ person: await people.person(account, id), role: 'member', state: 'active' })
       for (const { by, command } of await waitingIn(context.records(account), found)) {
         const { who, ...change } = command
         waiting.push({ ...change, person: await people.person(account, who), by: await people.person(account, by) })
@@ -148,7 +153,7 @@ export function circleHandlers(
     if (handle.includes('@'))
       for (const { id, state } of circle.members)
         if (state !== 'removed' && (await people.person(account, id)).handle.toLowerCase() === handle) return id
-    return findMember(circle, who)?.id ?? resolveVivimAccount(people, account, who)
+    return findMember(circle, who)?.id ?? resolveVivimAccount(people, account, who, { orPhone: true })
   }
 
   /** An admin's invitation starts no epoch until the owner applies it, so the admin's own posts meanwhile need a grant too. */
@@ -176,6 +181,15 @@ export function circleHandlers(
     if ('from' in circle) throw new VivimError('forbidden', 'You have not joined this circle.')
     const records = context.records(account)
     const command = commandFor(await identify(account, circle, who))
+    if (isPhoneFriend(command.who)) {
+      if (command.action === 'assign') throw new VivimError('bad-request', 'A friend on Delta Chat has no role in a circle.')
+      const member = { circle: id, who: command.who, since: earlierPosts ? 0 : context.clock.now() }
+      await records.update((batch) =>
+        command.action === 'invite' ? addPhoneMember(batch, member) : removePhoneMember(batch, command.who, id),
+      )
+      await changed(account)
+      return detail(account, id)
+    }
     const isChange = applyCommand(circle, account, command) !== undefined
     if (command.action === 'invite')
       await records.update((batch) => grantOnInviting(batch, account, circle, command.who, earlierPosts))

@@ -2,6 +2,7 @@
 
 import type { RecordReader } from '../../base/records/index.ts'
 import type { Did } from '../../contract/ids.ts'
+import { phoneMembersOf } from './phone-members.ts'
 import { activeMembers, can, findMember, invitedReaders, type Member, type OpenLink, type StoredCircle } from './rules.ts'
 import { hasCurrentKey, postGrants } from './store.ts'
 import type { Roster } from './types.ts'
@@ -45,6 +46,7 @@ export async function rosterOf(
     version: circle.epoch.number,
     members: byId(readers.filter(isMember)),
     invited: byId(readers.filter((one) => !isMember(one))),
+    phones: await phoneMembersOf(records, circle.id),
     awaitedSince: awaitedSinceOf(circle, account, grants, now),
     removing,
     unconfirmed: new Set([...invited, ...removing]),

@@ -2,6 +2,7 @@
 import type { Did } from '../../contract/ids.ts'
 import type { CircleRole } from '../../contract/social/policy.ts'
 import type { Contact } from '../../network/delivery/index.ts'
+import type { PhoneMember } from './phone-members.ts'
 
 /** Carries a request to another node through Tor or a relay, so that the recipient does not learn who sent it. */
 export interface AnonymousRoute {
@@ -29,6 +30,8 @@ export interface Roster {
   members: ReadonlyMap<string, Reader>
   /** Invited people who already have the key. They get each post from its author only. */
   invited: ReadonlyMap<string, Reader>
+  /** The friends on Delta Chat whom the account has added. */
+  phones: ReadonlyMap<string, PhoneMember>
   /** The first epoch whose posts someone outside `invited` will get after accepting or using a link. Infinity if there is nobody. */
   awaitedSince: number
   /** People whose removal waits for the owner. They are in neither `members` nor `invited`. */

@@ -15,7 +15,7 @@ import { pageEndpoints } from './site/pages.ts'
 import { createRenderCache } from './site/responses.ts'
 import type { Site } from './site/routes.ts'
 
-export interface LoadedBridge extends Omit<Bridge, 'reaches'> {
+export interface LoadedBridge extends Required<Pick<Bridge, 'deliver' | 'receive'>> {
   readonly site: Site
 }
 

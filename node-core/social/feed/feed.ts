@@ -123,6 +123,10 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
       const entry = await posts.find(account, id)
       return entry && (await views.item(account, entry))
     },
+    async reply(account, id) {
+      const reply = await responses.get(account, id)
+      return isReply(reply) && (await posts.find(account, reply.post.id)) ? { ...reply.body, author: reply.author } : undefined
+    },
     exportFiles: (account) => exportPosts(deps, views, account),
     async forget(account, actor) {
       await timeline.forgetAuthor(account, actor)

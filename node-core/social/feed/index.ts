@@ -6,7 +6,9 @@ export {
   type ReplyBody,
   replyDeleteMessage,
   replyMessage,
+  replyStatement,
   replyUpdateMessage,
   reshareMessage,
+  threadMessage,
 } from './messages.ts'
 export type { Feed } from './types.ts'

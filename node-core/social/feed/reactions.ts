@@ -3,6 +3,7 @@
 import { createCache } from '../../base/cache/index.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
+import { isPhoneFriend } from '../../contract/social/phone-friend.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
 import { answerMessage, type Incoming, isDid, requestNameOf } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
@@ -106,7 +107,8 @@ export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) 
       if (!mayReact(account, from)) throw new VivimError('too-many-requests')
       await responses.put(account, post, { id, kind: active ? kind : 'removed', post: refOf(post), author: from, revision: time })
       await notifications[active ? 'notify' : 'retract'](account, { kind, from, subject: post.id, text: summaryOf(post) })
-      await announce(account, post)
+      if (isPhoneFriend(from)) notifications.refresh(account, 'feed')
+      else await announce(account, post)
     })
 
   /** Adds or removes a post that a followed person reshared. */

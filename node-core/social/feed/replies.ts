@@ -17,7 +17,7 @@ import { type ReplyBody, replyDeleteMessage, replyMessage, replyStatement } from
 import { anchorOf, quotationFrom } from './passages.ts'
 import type { Posts } from './posts.ts'
 import { fediverseHolders, recipientsOf } from './reply-copies.ts'
-import { isReply, loggedResponses, type StoredReply } from './responses.ts'
+import { isPhoneThread, isReply, loggedResponses, type StoredReply } from './responses.ts'
 import { refOf } from './rules.ts'
 import { replyOf, type Threads } from './threads.ts'
 import type { Decision } from './types.ts'
@@ -28,6 +28,10 @@ const fediverseTexts = ({ author, content }: StoredPost, parent: StoredReply | u
   ...(parent && !isDid(parent.author) ? [parent.body.text] : []),
   ...(isDid(author) ? [] : [content.comment, content.title]),
 ]
+
+/** An addition to an own answer to a friend on Delta Chat answers that friend too, so that it stays between the two. */
+const parentRefOf = (account: Did, parent: StoredReply): ReplyBody['parent'] =>
+  parent.author === account && isPhoneThread(parent) ? parent.body.parent : refOf({ ...parent, key: parent.body.key })
 
 export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
   const { clock, random } = deps.context
@@ -74,7 +78,7 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
     const body: ReplyBody = {
       key,
       post: refOf(post),
-      ...(parent && { parent: refOf({ ...parent, key: parent.body.key }) }),
+      ...(parent && { parent: parentRefOf(account, parent) }),
       text: (quotation ? `${quotation}\n\n${text}` : text).toWellFormed(),
       // Even looking up a name from a private reply would tell its host something.
       mentions: isPublic ? await resolveMentions(account, text) : [],
@@ -98,7 +102,7 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
         tellMembers(batch)
         if (to.length === 0) return
         const queued = delivery.send(batch, account, replyMessage, { ...body, proof, ...(card && { card }) }, to)
-        batch.put(loggedResponses, reply.id, { ...reply, queued })
+        batch.put(loggedResponses, reply.id, { ...reply, queued, ...(isPhoneThread(reply) && { unverified: null }) })
       })
       return reply
     })

@@ -1,6 +1,8 @@
 /** Who gets an own reply, and what becomes of its copies on Fediverse servers, which keep a reply whatever happens to its post. */
+
 import { withAllowance } from '../../base/allowance.ts'
 import type { Did } from '../../contract/ids.ts'
+import { isPhoneFriend } from '../../contract/social/phone-friend.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import type { FeedDeps } from './deps.ts'
@@ -10,7 +12,7 @@ import { isReply, loggedResponses, type StoredReply } from './responses.ts'
 
 /** A private reply goes to one person: the post's author, or the writer of a private Fediverse reply. */
 export async function recipientsOf(
-  { people }: FeedDeps,
+  { people, sharing }: FeedDeps,
   account: Did,
   { post, parent, mentions = [], public: isPublic }: ReplyBody,
 ): Promise<string[]> {
@@ -18,6 +20,9 @@ export async function recipientsOf(
   if (isPublic) to.push(parent?.author ?? account, ...mentions)
   // Fediverse servers get no relayed replies, so they need the author's own additions directly.
   const followers = isPublic && post.author === account ? (await people.followers(account)).filter((id) => !isDid(id)) : []
+  // Friends on Delta Chat get no relayed replies either, and none that answers someone else.
+  if (!isPublic && !parent && post.author === account)
+    to.push(...(await sharing.recipients(account, post.id)).filter(isPhoneFriend))
   return [...new Set([...to, ...followers])].filter((id) => id !== account)
 }
 

@@ -1,4 +1,5 @@
 /** Stores replies, likes and reshares: as records if they are the user's, private or from a friend, and otherwise in the cache. */
+
 import { z } from 'zod'
 import { storeIfRoom, withAllowance } from '../../base/allowance.ts'
 import { createSharedCache } from '../../base/cache/index.ts'
@@ -7,6 +8,7 @@ import { defineCollection, type RecordBatch } from '../../base/records/index.ts'
 import { time } from '../../contract/api/fields.ts'
 import { type FeedItem, replyApproval } from '../../contract/api/social/feed.ts'
 import type { Did } from '../../contract/ids.ts'
+import { isPhoneFriend } from '../../contract/social/phone-friend.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import type { People } from '../people/index.ts'
@@ -21,8 +23,11 @@ const response = z.object({
   revision: time,
   body: replyBody.optional(),
   proof: signedBytes.optional(),
-  /** Relayed by the post's author without the writer's signature. */
-  unverified: z.boolean().optional(),
+  /**
+   * Relayed by the post's author without the writer's signature. Null in a thread with a friend on Delta Chat: a computer with
+   * release 0.3.0 would relay such a reply, and cannot read this value.
+   */
+  unverified: z.boolean().nullish(),
   /** For an own reply: its message in the outbox. */
   queued: z.string().optional(),
   /** For an own reply to an own post: the message that takes it to the post's audience. */
@@ -49,6 +54,10 @@ export const loggedResponses = defineCollection({
 export const reactionId = (kind: ReactionKind, post: string, author: string): string => `${kind} ${post} ${author}`
 export const isReply = (stored: Response | undefined): stored is StoredReply => stored?.body !== undefined
 
+/** A response by a friend on Delta Chat, or an answer to one. Nobody else may learn of it. */
+export const isPhoneThread = ({ author, body }: Pick<Response, 'author' | 'body'>): boolean =>
+  isPhoneFriend(author) || isPhoneFriend(body?.parent?.author)
+
 export const unlessEmpty = async <T>(isEmpty: Promise<boolean>, read: () => Promise<T[]>): Promise<T[]> =>
   (await isEmpty) ? [] : await read()
 
@@ -72,7 +81,7 @@ export function createResponses(context: ContextWith<'clock' | 'records' | 'shar
   })
 
   async function belongsInLog(account: Did, post: StoredPost, { id, author }: Response): Promise<boolean> {
-    if (author === account || (await records(account).get(loggedResponses, id))) return true
+    if (author === account || isPhoneFriend(author) || (await records(account).get(loggedResponses, id))) return true
     if (!isDid(author) || (await cache.get(account, id))) return false
     return post.audience !== 'public' || (post.author === account && (await people.isTrusted(account, author)))
   }
@@ -116,10 +125,13 @@ export function createResponses(context: ContextWith<'clock' | 'records' | 'shar
     discard: cache.delete,
     forgetAuthor: cache.deleteGroup,
     count,
-    reactions: async (account: Did, post: string) => ({
-      likes: await count(account, post, 'like'),
-      reshares: await count(account, post, 'reshare'),
-    }),
+    /** The counts that others may learn. */
+    async reactions(account: Did, post: string) {
+      const likes = await count(account, post, 'like')
+      const logged = likes > 0 ? await records(account).all(loggedResponses, `${post} like`) : []
+      const hidden = logged.filter(({ value }) => isPhoneThread(value)).length
+      return { likes: likes - hidden, reshares: await count(account, post, 'reshare') }
+    },
     get: async (account: Did, id: string) => (await records(account).get(loggedResponses, id)) ?? (await cache.get(account, id)),
     byUrl: async (account: Did, url: string) => (await cache.list(account, { group: `url ${url}`, limit: 1 })).items[0],
     hasReacted: async (account: Did, kind: ReactionKind, post: string): Promise<boolean> =>
@@ -131,7 +143,7 @@ export function createResponses(context: ContextWith<'clock' | 'records' | 'shar
       const log = (): Promise<void> =>
         records(account).update(
           async (batch) => {
-            batch.put(loggedResponses, value.id, value)
+            batch.put(loggedResponses, value.id, isPhoneThread(value) ? { ...value, unverified: null } : value)
             if (value.body) await people.keep(batch, account, value.author)
             await send?.(batch)
           },

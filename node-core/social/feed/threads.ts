@@ -23,7 +23,7 @@ import {
   threadRequest,
 } from './messages.ts'
 import type { Posts } from './posts.ts'
-import { loggedResponses, type Response, type StoredReply } from './responses.ts'
+import { isPhoneThread, loggedResponses, type Response, type StoredReply } from './responses.ts'
 import { mentionsHandle, refOf } from './rules.ts'
 
 /** Relaying writes to the log. Beyond this rate, readers get other people's public replies when they open the thread. */
@@ -146,7 +146,7 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     }
     await responses.put(account, post, tombstone, async (batch) => {
       await send?.(batch)
-      if (before) await relay(batch, account, post, actor, { deleted: [id] })
+      if (before && !isPhoneThread(before)) await relay(batch, account, post, actor, { deleted: [id] })
     })
     if (await deps.reconcile.find(account, pairScope('replies', author, post.author), id)) noteReply(deps, account, tombstone)
     notifications.refresh(account, 'feed')

@@ -59,6 +59,8 @@ export interface Feed {
   publicReply(account: Did, id: string): Promise<ReplyBody | undefined>
   /** The public responses to one of the account's own public posts. */
   publicThread(account: Did, id: string): Promise<{ replies: Reply[]; likes: number; reshares: number }>
+  /** A stored reply, if its post is stored and has not expired. */
+  reply(account: Did, id: string): Promise<(ReplyBody & { author: string }) | undefined>
   /** A stored post that has not expired. */
   item(account: Did, id: string): Promise<FeedItem | undefined>
   /** Calls `listener` after a new post is stored, at least once. */

@@ -1,4 +1,5 @@
 /** The inviter's side: links, and the one-time invites that were handed out. Only a hash of each secret is stored. */
+
 import { hash } from 'node:crypto'
 import { z } from 'zod'
 import type { ContextWith } from '../../base/feature.ts'
@@ -10,12 +11,13 @@ import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import { siteInviteLink } from '../../contract/site.ts'
+import { isPhoneFriend } from '../../contract/social/phone-friend.ts'
 import { SECRET_BYTES, type ShortInvite, shortLink } from '../../network/delivery/index.ts'
 import { reachOf } from '../../network/p2p/index.ts'
 import { DAY, type InvitesDeps, KEEP_MS } from './deps.ts'
 import { type Redeem, redeemRequest } from './messages.ts'
 import { readInvite } from './read-invite.ts'
-import type { Invites, ShareListener } from './types.ts'
+import type { Invites, PhoneLinks, ShareListener } from './types.ts'
 
 const MAX_INVITES = 500
 const SIGN_UP = { waitMs: 20_000, pollMs: 200 }
@@ -37,6 +39,8 @@ const issued = defineCollection<Issued>({
   sort: ({ created }) => created,
   merge: (older, newer) => (older.usedBy || (older.revoked && !newer.usedBy) ? older : newer),
 })
+/** A phone has asked with the invite, but has not sent its key yet. */
+const isPhoneJoining = ({ usedBy, welcomed }: Issued): boolean => isPhoneFriend(usedBy ?? '') && !welcomed
 const idOf = (secret: Uint8Array): string => hash('sha256', secret).slice(0, 24)
 
 export function issueInvites(
@@ -44,6 +48,7 @@ export function issueInvites(
   { delivery, people, circles, host, mail, notifications }: InvitesDeps,
   shareListeners: readonly ShareListener[],
 ) {
+  const phoneLinks: PhoneLinks[] = []
   const stateOf = ({ usedBy, revoked, expires }: Issued, at = clock.now()): FriendInvite['state'] =>
     usedBy ? 'used' : revoked ? 'revoked' : expires <= at ? 'expired' : 'open'
   const failureOf = ({ usedBy, revoked }: Issued) => (usedBy ? 'invite-used' : revoked ? 'invite-revoked' : 'invite-expired')
@@ -58,7 +63,7 @@ export function issueInvites(
     created: invite.created,
     expires: invite.expires,
     circle: invite.circle,
-    usedBy: invite.usedBy ? await people.person(account, invite.usedBy) : null,
+    usedBy: invite.usedBy && !isPhoneJoining(invite) ? await people.person(account, invite.usedBy) : null,
   })
 
   async function linkFor(account: Did, once?: ShortInvite['once']) {
@@ -133,7 +138,7 @@ export function issueInvites(
     }
   }
 
-  const create: Invites['create'] = async (account, { circle = null, days, earlierPosts, share }) => {
+  const create: Invites['create'] = async (account, { circle = null, days, earlierPosts, share, phone, language }) => {
     await people.requireProfile(account)
     if (circle && (await circles.roster(account, circle))?.members.get(account)?.role !== 'owner')
       throw new VivimError('not-found', 'You own no such circle.')
@@ -151,7 +156,31 @@ export function issueInvites(
       batch.put(issued, idOf(secret), invite)
     })
     if (circle) await circles.openLink(account, circle, { id: idOf(secret), expires, earlierPosts })
-    return { ...(await view(account, idOf(secret), invite)), ...link }
+    const forPhone = phone ? await phoneLinks[0]?.create(account, { id: idOf(secret), expires, earlierPosts, language }) : {}
+    return { ...(await view(account, idOf(secret), invite)), ...link, ...forPhone }
+  }
+
+  const forPhones: Pick<Invites, 'addPhoneLinks' | 'admitToShare' | 'phoneLinkOf' | 'spendByPhone'> = {
+    addPhoneLinks: (links) => void phoneLinks.push(links),
+    async admitToShare(account, share, who) {
+      for (const listener of shareListeners) await listener.admit(account, share, who)
+    },
+    async phoneLinkOf(account, link) {
+      const secret = readInvite(link).short?.once?.secret
+      return secret && (await phoneLinks[0]?.find(account, idOf(secret)))
+    },
+    async spendByPhone(account, id, { who, at, joinsAs }) {
+      const known = await records(account).get(issued, id)
+      if (!known?.usedBy && (await isShareRevoked(account, known))) return undefined
+      const invite = await records(account).update(async (batch) => {
+        const found = await batch.get(issued, id)
+        if (!found || (stateOf(found, at) !== 'open' && found.usedBy !== who && found.usedBy !== joinsAs)) return undefined
+        if (joinsAs || !found.usedBy) batch.put(issued, id, { ...found, usedBy: joinsAs ?? who, welcomed: joinsAs !== undefined })
+        return found
+      })
+      if (invite?.circle && joinsAs) await circles.closeLink(account, id)
+      return invite
+    },
   }
 
   async function revoke(account: Did, id: string): Promise<FriendInvite> {
@@ -173,7 +202,7 @@ export function issueInvites(
 
   const findFor: Invites['findFor'] = async (account, share) => {
     const invite = (await records(account).all(issued)).find(({ value }) => value.share === share)?.value
-    return invite && { state: stateOf(invite), circle: invite.circle }
+    return invite && { state: isPhoneJoining(invite) ? 'open' : stateOf(invite), circle: invite.circle }
   }
 
   const shareOf: Invites['shareOf'] = async (account, link) => {
@@ -197,5 +226,5 @@ export function issueInvites(
     },
     'invites.revoke': ({ id }, { account }) => revoke(account, id),
   } satisfies Partial<Handlers<typeof invites & typeof inviteLinks>>
-  return { handlers, redeem, create, findFor, revokeFor, shareOf }
+  return { handlers, redeem, create, findFor, revokeFor, shareOf, ...forPhones }
 }

@@ -1,4 +1,5 @@
 /** What invites offer to sharing and to chats. */
+import type { PhoneLink } from '../../contract/api/social/delta-chat.ts'
 import type { FriendConnection, FriendInvite, invites } from '../../contract/api/social/invites.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Input, Output } from '../../contract/method.ts'
@@ -16,7 +17,30 @@ export interface ShareListener {
 /** Returns the private halves of the account's prekeys. */
 export type PrekeySource = (account: Did) => Promise<Uint8Array[]>
 
+/** Delta Chat's part in invites. */
+export interface PhoneLinks {
+  create(
+    account: Did,
+    invite: { id: string; expires: number } & Pick<Input<Create>, 'language' | 'earlierPosts'>,
+  ): Promise<PhoneLink>
+  find(account: Did, invite: string): Promise<string | undefined>
+}
+
 export interface Invites {
+  /** The link for Delta Chat that belongs to one of the account's own links. */
+  phoneLinkOf(account: Did, link: string): Promise<string | undefined>
+  /**
+   * Spends an invite for a phone that asked at the time `at`. Undefined unless the invite was open then, or `who` has it already.
+   * `joinsAs` is given once the phone has sent its key, which may be that of a known person.
+   */
+  spendByPhone(
+    account: Did,
+    id: string,
+    use: { who: Did; at: number; joinsAs?: Did },
+  ): Promise<Pick<FriendInvite, 'share' | 'circle' | 'created'> | undefined>
+  /** Adds a person to the audience of a share. */
+  admitToShare(account: Did, share: string, who: Did): Promise<void>
+  addPhoneLinks(links: PhoneLinks): void
   create(account: Did, options: Input<Create> & { share?: string }): Promise<Output<Create>>
   /** Cancels the unused invites that lead to a share. */
   revokeFor(account: Did, share: string): Promise<void>

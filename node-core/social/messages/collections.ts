@@ -2,7 +2,7 @@
 import { z } from 'zod'
 import { defineCollection, type Records } from '../../base/records/index.ts'
 import { blobId, did, time } from '../../contract/api/fields.ts'
-import { chatCall, chatEvent, chatFile, chatState } from '../../contract/api/social/chats.ts'
+import { chatCall, chatEvent, chatFile, chatNotShown, chatState } from '../../contract/api/social/chats.ts'
 import type { Did } from '../../contract/ids.ts'
 import { symmetricKey } from '../../contract/social/post.ts'
 import { numbers, union } from './numbers.ts'
@@ -45,6 +45,7 @@ const messageSchema = content.omit({ body: true }).extend({
   files: z.array(chatFile.extend({ key: symmetricKey, blob: blobId.optional() })),
   event: chatEvent.optional(),
   call: chatCall.optional(),
+  notShown: chatNotShown.optional(),
   /** One for each person. A removed reaction stays with an empty emoji, so that a late copy cannot bring it back. */
   reactions: z.array(z.object({ from: did, emoji: z.string(), time, order: time.optional() })).optional(),
   /** The order of the latest edit. */

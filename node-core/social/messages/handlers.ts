@@ -1,9 +1,11 @@
 /** The methods that change chats. They work on any of the account's nodes. */
+
 import { requireNamesRead } from '../../contract/api/models.ts'
 import { chatLimits, type chats } from '../../contract/api/social/chats.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import { type Call, Encoded, type Handlers, type Input } from '../../contract/method.ts'
+import { isPhoneFriend } from '../../contract/social/phone-friend.ts'
 import type { PostContent } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { changeHandlers } from './change-handlers.ts'
@@ -52,10 +54,11 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
   const { history, views, files, live, withChatLock, advance, discard } = parts
   const viewOf = async (account: Did, id: string) => views.chatView(account, await views.find(account, id))
 
-  async function resolve(account: Did, who: string): Promise<Did> {
+  async function resolve(account: Did, who: string, { orPhone = false } = {}): Promise<Did> {
     await people.requireProfile(account)
     const id = isDid(who) && (await deps.delivery.contact(account, who)) ? who : await people.resolve(account, who)
     if (id === account) throw new VivimError('bad-request', 'That is your own account.')
+    if (orPhone && isPhoneFriend(id)) return id as Did
     if (!isDid(id)) throw new VivimError('bad-request', 'Only VIVIM accounts can receive encrypted messages.')
     return id
   }
@@ -128,7 +131,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
     ...views.handlers,
     ...changeHandlers(deps, parts),
     async 'chats.open'({ who }, { account }) {
-      const peer = await resolve(account, who)
+      const peer = await resolve(account, who, { orPhone: true })
       const id = directId(account, peer)
       await withChatLock(
         account,

@@ -8,7 +8,7 @@ import { isDid } from '../../network/delivery/index.ts'
 import type { SearchSource } from '../search/index.ts'
 import { createCallLog, type LogCall } from './call-log.ts'
 import { type ChatSteps, catchUpChats } from './catch-up.ts'
-import { activityRecords } from './collections.ts'
+import { activityRecords, messageRecords } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import { messagesExport } from './export.ts'
 import { confirmWithFiles, createFiles } from './files.ts'
@@ -21,6 +21,7 @@ import { createMaintenance } from './maintenance.ts'
 import { openPassedMail } from './open-passed.ts'
 import { createAdvance } from './outgoing.ts'
 import { createPassedMail } from './passed-mail.ts'
+import { receivePhoneChats, withPhoneChats } from './phone-chats.ts'
 import { createPrekeys } from './prekeys.ts'
 import { createRepair } from './repair.ts'
 import { holdGroups } from './restored.ts'
@@ -28,18 +29,20 @@ import { directChat } from './roster.ts'
 import { messageSearchSource } from './search.ts'
 import { createSessions } from './sessions.ts'
 import { createTurns, type Turn } from './turn.ts'
+import type { ChatMessages } from './types.ts'
 import { createViews } from './views.ts'
 import { dataMessage, directId, firstMessage } from './wire.ts'
 
 export function createMessages(
   context: MessagesDeps['context'],
   others: Omit<MessagesDeps, 'context'>,
-): Feature<typeof chats> & {
-  hasChatWith(account: Did, peer: Did): Promise<boolean>
-  logCall: LogCall
-  chatSteps: ChatSteps
-  searchSource: SearchSource
-} {
+): Feature<typeof chats> &
+  ChatMessages & {
+    hasChatWith(account: Did, peer: Did): Promise<boolean>
+    logCall: LogCall
+    chatSteps: ChatSteps
+    searchSource: SearchSource
+  } {
   const deps = { context, ...others }
   const { delivery } = deps
   const stopping = new AbortController()
@@ -51,18 +54,22 @@ export function createMessages(
   const files = createFiles(deps, stopping.signal)
   const passed = createPassedMail(deps)
   const views = createViews(deps, history, live, passed)
+  const listeners: Parameters<ChatMessages['onMessage']>[0][] = []
   const withChatLock = createTurns(deps, {
     history,
     sessions,
     began: (account, chat): void => maintenance.unsettle(account, chat),
     stored(account, chat, messages) {
       for (const { from } of messages) files.heardFrom(account, from)
+      for (const { id, from } of chat.state === 'active' ? messages : [])
+        if (from !== account) for (const listener of listeners) listener(account, id)
       return live.announce(account, chat, messages)
     },
   })
   const schedule = (account: Did, chat: string, at: number): void => maintenance.schedule(account, chat, at)
   const repair = createRepair(deps, history, schedule)
-  const advance = createAdvance(deps, { keys, prekeys, repair, schedule })
+  const advance = withPhoneChats(createAdvance(deps, { keys, prekeys, repair, schedule }))
+  receivePhoneChats(deps, history, withChatLock)
   const maintenance = createMaintenance(deps, { history, sessions, prekeys, withChatLock, advance })
   const content = receiveMessages(deps, { history, keys, prekeys, passed, withChatLock, advance, repair, schedule })
   delivery.on(dataMessage, (message) => confirmWithFiles(deps, message))
@@ -88,6 +95,11 @@ export function createMessages(
   return {
     handlers: chatHandlers(deps, { history, views, files, live, withChatLock, advance, discard: maintenance.discard }),
     chatSteps,
+    onMessage: (listener) => void listeners.push(listener),
+    async message(account, id) {
+      const message = await context.records(account).get(messageRecords, id)
+      return message?.deleted ? undefined : message
+    },
     searchSource: messageSearchSource(deps),
     logCall: createCallLog(deps, history, withChatLock),
     exporter: messagesExport(deps, views),

@@ -47,7 +47,11 @@ export function createViews(
     return chat
   }
 
-  const lineOf = (account: Did, { id, chat, time, text, files, event, call, edited, deleted }: StoredMessage, from: Person) => ({
+  const lineOf = (
+    account: Did,
+    { id, chat, time, text, files, event, call, notShown, edited, deleted }: StoredMessage,
+    from: Person,
+  ) => ({
     id,
     chat,
     from,
@@ -56,6 +60,7 @@ export function createViews(
     own: from.id === account,
     event: event ?? null,
     ...(call && { call }),
+    ...(notShown && { notShown }),
     ...(edited && { edited }),
     ...(deleted && { deleted }),
     files: files.map(({ name, mime, size, blob }) => ({ name, mime, size, stored: blob !== undefined })),

@@ -53,7 +53,7 @@ export const roster = unsignedRoster.extend({ signed: bytes.refine(({ length }) 
 export type Roster = z.output<typeof roster>
 
 /** Changes an earlier message. The new text of an edit is that of the message that carries the change. */
-const change = z.discriminatedUnion('kind', [
+export const change = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('react'), target: chatId, emoji: reactionEmoji }),
   z.object({ kind: z.enum(['edit', 'delete']), target: chatId }),
 ])

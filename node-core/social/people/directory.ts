@@ -7,6 +7,7 @@ import { MAX_NAME_LENGTH } from '../../contract/api/social/people.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Person } from '../../contract/social/person.ts'
+import { isPhoneFriend } from '../../contract/social/phone-friend.ts'
 import { answerMessage, type Delivery, inviterIn, isDid, requestOrAsk } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
@@ -139,7 +140,7 @@ export function createDirectory(
     return refreshed(account, id, await stored(account, id))
   }
   function refreshed(account: Did, id: string, found: Stored): KnownProfile | undefined {
-    if (found.checked < clock.now() - FRESH_MS) refreshLater(account, id)
+    if (found.checked < clock.now() - FRESH_MS && !isPhoneFriend(id)) refreshLater(account, id)
     return found.profile
   }
 
@@ -162,6 +163,10 @@ export function createDirectory(
   async function resolve(account: Did, who: string, refresh = false): Promise<string> {
     const contact = await byName(account, who)
     if (contact) return contact
+    if (isPhoneFriend(who)) {
+      if (!(await stored(account, who)).profile) throw new VivimError('not-found')
+      return who
+    }
     // An inviter who has not answered has no card to look up, and can be written to all the same.
     if (!refresh && isDid(who) && (await records(account).get(following, who))?.state === 'pending') return who
     const { id, handle } = await delivery.resolve(account, who).catch(async (error: unknown) => {

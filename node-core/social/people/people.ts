@@ -4,6 +4,7 @@ import type { Feature } from '../../base/feature.ts'
 import type { Collection } from '../../base/records/index.ts'
 import type { people } from '../../contract/api/social/people.ts'
 import type { Did } from '../../contract/ids.ts'
+import { isPhoneFriend } from '../../contract/social/phone-friend.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { blocked, followers, following, trusted } from './collections.ts'
 import type { PeopleDeps } from './deps.ts'
@@ -68,8 +69,8 @@ export function createPeople(
     blocked: async (account) => [...(await keysOf(account, blocked))],
     isHidden,
     requireProfile: (account) => requireProfile(records(account)),
-    followers: (account) => unblocked(account, followers),
-    following: (account) => unblocked(account, following, 'accepted'),
+    followers: async (account) => (await unblocked(account, followers)).filter((id) => !isPhoneFriend(id)),
+    following: async (account) => (await unblocked(account, following, 'accepted')).filter((id) => !isPhoneFriend(id)),
     isFollower: async (account, id) => (await has(account, followers, id)) && !(await isBlocked(account, id)),
     isFollowing: async (account, id) => (await records(account).get(following, id))?.state === 'accepted',
     followId: async (account, id) => (await records(account).get(following, id))?.follow,
@@ -89,6 +90,10 @@ export function createPeople(
     fetchMedia: media.fetchMedia,
     defineRequest: requests.define,
     follow: (account, id) => records(account).update((batch) => follows.follow(batch, account, id)),
+    async endFollows(batch, account, id) {
+      await follows.unfollow(batch, account, id)
+      await follows.removeFollower(batch, account, id)
+    },
     async endVivimFollows(account) {
       for (const id of new Set([...(await keysOf(account, following)), ...(await keysOf(account, followers))]))
         if (isDid(id))
@@ -102,7 +107,7 @@ export function createPeople(
     cancelFollow: follows.cancelFollow,
     async friends(account) {
       const followed = await keysOf(account, following, 'accepted')
-      return (await unblocked(account, followers)).filter(isDid).filter((id) => followed.has(id))
+      return (await unblocked(account, followers)).filter((id): id is Did => followed.has(id) && (isDid(id) || isPhoneFriend(id)))
     },
     beforeFollow: (listener) => void followListeners.push(listener),
     introduction: async (account) => publicProfile(await requireProfile(records(account)), delivery.publicUrl()),

@@ -1,7 +1,9 @@
 /** Pure conversions between the forms of a profile. */
+
 import { hash } from 'node:crypto'
 import { MAX_BIO_LENGTH, MAX_NAME_LENGTH } from '../../contract/api/social/people.ts'
 import type { Person } from '../../contract/social/person.ts'
+import { isPhoneFriend, PHONE_FRIEND_HANDLE } from '../../contract/social/phone-friend.ts'
 import type { KnownProfile, OwnProfile, RemoteProfile } from './types.ts'
 
 /** Control characters and direction overrides, with which a name could reorder the handle beside it. */
@@ -40,5 +42,6 @@ export function personOf(id: string, profile: KnownProfile | undefined): Person 
     handle: profile?.handle && profile.host ? `${name}@${profile.host}` : name,
     name: profile?.name || name,
     avatar: profile?.avatar ? hash('sha256', profile.avatar).slice(0, 16) : null,
+    ...(isPhoneFriend(id) && { handle: PHONE_FRIEND_HANDLE, deltaChat: true }),
   }
 }

@@ -74,7 +74,7 @@ export interface People {
   remember(account: Did, id: string, profile: RemoteProfile): Promise<void>
   /** Names the inviter by the handle in an invite link, until their profile is known. Ignores text without a link. */
   noteInviter(account: Did, text: string): Promise<void>
-  /** Accepted follows only, here and in the next four methods. */
+  /** Accepted follows only, here and in the next four methods. The two lists leave out friends on Delta Chat. */
   followers(account: Did): Promise<string[]>
   following(account: Did): Promise<string[]>
   counts(account: Did): Promise<{ followers: number; following: number }>
@@ -104,6 +104,8 @@ export interface People {
   /** The account's profile as it is sent to others. Error: `profile-needed`. */
   introduction(account: Did): Promise<RemoteProfile>
   follow(account: Did, id: string): Promise<void>
+  /** Ends the follows with one person, in both directions. */
+  endFollows(batch: RecordBatch, account: Did, id: string): Promise<void>
   /** Ends the follows with VIVIM accounts, in both directions. */
   endVivimFollows(account: Did): Promise<void>
   /**
@@ -115,7 +117,7 @@ export interface People {
   followInviter(batch: RecordBatch, account: Did, id: string, options: { send: boolean }): Promise<boolean>
   /** Takes back a pending follow without telling the person. */
   cancelFollow(batch: RecordBatch, id: string): Promise<void>
-  /** The VIVIM accounts with which the follow is mutual. */
+  /** The VIVIM accounts and friends on Delta Chat with whom the follow is mutual. */
   friends(account: Did): Promise<Did[]>
   /** Calls `listener` with what the user typed, before `people.follow` resolves it. An error stops the follow. */
   beforeFollow(listener: (account: Did, who: string) => Promise<void>): void

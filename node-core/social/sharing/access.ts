@@ -77,7 +77,10 @@ export const viewerOf = async ({ people }: SharingDeps, access: Access, id: stri
   id === undefined ? {} : knownViewer(access, id, await people.isBlocked(access.account, id))
 
 export function knownViewer({ account, share, rosters }: Access, id: string, isBlocked: boolean): Viewer {
-  const memberships = rosters.flatMap(({ id: circle, members, invited, grants, history }) => {
+  const memberships = rosters.flatMap(({ id: circle, members, invited, phones, grants, history }) => {
+    const phone = phones.get(id)
+    if (phone)
+      return { circle, role: 'member' as const, joinedLater: !history && share.created < phone.since && phone.share !== share.id }
     const member = members.get(id) ?? invited.get(id)
     const epoch = share.epochs[circle] ?? 0
     const grant = grants.get(id)

@@ -46,7 +46,9 @@ export async function resolvePolicy(
     throw new VivimError('bad-request', 'The expiry time is in the past.')
   if (expires !== null && starts !== null && expires <= starts)
     throw new VivimError('bad-request', 'The share would expire before it starts.')
-  const named = given.people?.map((who) => old.people.find((id) => id === who) ?? resolveVivimAccount(people, account, who))
+  const named = given.people?.map(
+    (who) => old.people.find((id) => id === who) ?? resolveVivimAccount(people, account, who, { orPhone: true }),
+  )
   const friends = given.friends ? await people.friends(account) : []
   if (given.friends && friends.length === 0)
     throw new VivimError('bad-request', 'You have no friends on VIVIM yet. Invite someone to the share.')

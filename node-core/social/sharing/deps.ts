@@ -55,7 +55,7 @@ export interface SharingServices {
   library: LibraryReads
   findSession: FindSession
   posts: StoredPosts
-  invites: Pick<Invites, 'accept' | 'create' | 'findFor' | 'onShare' | 'revokeFor' | 'shareOf'>
+  invites: Pick<Invites, 'accept' | 'create' | 'findFor' | 'onShare' | 'phoneLinkOf' | 'revokeFor' | 'shareOf'>
   invite: Handlers<Api>['delivery.invite']
 }
 

@@ -1,6 +1,6 @@
 /** Shares, policies and consent. */
 
 export { quotedText } from './content/excerpt.ts'
-export { postDelete, postFetch, postIdOf, postPublish, postUpdate } from './messages.ts'
-export type { Sharing } from './types.ts'
+export { postDelete, postDirect, postFetch, postIdOf, postPublish, postUpdate } from './messages.ts'
+export type { PhoneShare, Sharing } from './types.ts'
 export { indexNow } from './unit-edits.ts'

@@ -40,7 +40,7 @@ export function shareInviteHandlers(deps: SharingDeps, { open, publish, receiver
   })
 
   return {
-    async 'shares.invite'({ circle, days, earlierPosts, policy = {}, ...change }, call) {
+    async 'shares.invite'({ circle, days, earlierPosts, phone, language, policy = {}, ...change }, call) {
       const { account } = call
       if (policy.public)
         throw new VivimError('bad-request', 'A public share needs no invite. Invite the person as a friend instead.')
@@ -49,7 +49,7 @@ export function shareInviteHandlers(deps: SharingDeps, { open, publish, receiver
       const { id } = await saveShare(deps, open, call, { ...change, policy: { ...policy, circles }, draft: true })
       await using undo = new AsyncDisposableStack()
       undo.defer(() => revokeShare(deps, account, id))
-      const invite = await invites.create(account, { circle, days, earlierPosts, share: id })
+      const invite = await invites.create(account, { circle, days, earlierPosts, phone, language, share: id })
       undo.defer(() => invites.revokeFor(account, id))
       await saveShare(deps, open, call, { draft: false, hasInvite: true }, await records(account).get(shares, id))
       undo.move()

@@ -162,9 +162,9 @@ export function createPublisher(deps: SharingDeps): Publish {
   async function markChangedCircles(account: Did): Promise<void> {
     const records = deps.context.records(account)
     const current = new Map(
-      (await deps.circles.rosters(account)).map(({ id, epoch, version, removing }) => [
+      (await deps.circles.rosters(account)).map(({ id, epoch, version, removing, phones }) => [
         id,
-        [epoch ?? `awaiting ${version}`, ...removing].join(),
+        [epoch ?? `awaiting ${version}`, ...removing, ...[...phones.values()].map(({ who, since }) => who + since)].join(),
       ]),
     )
     const seen = new Map((await records.all(seenEpochs)).map(({ key, value }) => [key, value]))
@@ -188,10 +188,12 @@ export function createPublisher(deps: SharingDeps): Publish {
     const before = (await records.get(seenBlocks, 'members')) ?? []
     if (blocked.length + before.length === 0) return
     const rosters = await deps.circles.rosters(account)
-    const current = blocked.filter((who) => rosters.some((roster) => isReader(roster, who))).sort()
+    const current = blocked.filter((who) => rosters.some((roster) => isReader(roster, who) || roster.phones.has(who))).sort()
     if (current.join() === before.join()) return
     const unblocked = before.filter((who) => !current.includes(who))
-    const changed = rosters.filter((roster) => unblocked.some((who) => isReader(roster, who))).map(({ id }) => id)
+    const changed = rosters
+      .filter((roster) => unblocked.some((who) => isReader(roster, who) || roster.phones.has(who)))
+      .map(({ id }) => id)
     await records.update(async (batch) => {
       for (const { key, value } of changed.length > 0 ? await batch.all(progresses, 'circle') : [])
         if (value.circles.some((id) => changed.includes(id))) markDue(deps, batch, key)

@@ -1,6 +1,7 @@
 /** Who should have a share, and who was sent it. */
 
 import type { RecordBatch, RecordReader } from '../../base/records/index.ts'
+import { isPhoneFriend } from '../../contract/social/phone-friend.ts'
 import { actions, type Permissions } from '../../contract/social/policy.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
 import { supports } from '../../network/delivery/index.ts'
@@ -50,7 +51,7 @@ export async function audienceOf(deps: SharingDeps, access: Access, sent: Iterab
   const candidates = new Set<string>(
     share.policy.public
       ? [...(await deps.people.followers(account)), ...share.mentions, ...sent]
-      : [...share.policy.people, ...rosters.flatMap(readersOf)],
+      : [...share.policy.people, ...rosters.flatMap((roster) => [...readersOf(roster), ...roster.phones.keys()])],
   )
   candidates.delete(account)
   const audience: Recipient[] = []
@@ -58,7 +59,8 @@ export async function audienceOf(deps: SharingDeps, access: Access, sent: Iterab
   const facts = ignoringViews(access)
   for (const id of candidates) {
     const permissions = permissionsOf(facts, knownViewer(access, id, blocked.has(id)))
-    if (!permissions.view) continue
+    // A copy on a phone could not count its views.
+    if (!permissions.view || (isPhoneFriend(id) && (share.policy.public || share.policy.maxViews !== null))) continue
     // A person who is also named must not have to accept an invitation first.
     const isNamed = share.policy.people.some((person) => person === id)
     const roster = rosters.find(({ members }) => members.has(id)) ?? rosters.find(({ invited }) => !isNamed && invited.has(id))

@@ -93,6 +93,8 @@ export function createSharing(
     releasePackage: downloads.releasePackage,
     handlers: { ...own.handlers, ...invited, ...updates.handlers, ...consentHandlers(deps, requests), ...reader.handlers },
     routes: linkRoutes(deps),
+    hasViewLimit: async (account, id) => Boolean((await context.records(account).get(shares, id))?.policy.maxViews),
+    phoneShare: async (account, id) => (await import('./file/phone-page.ts')).phoneShareOf(deps, openPackage, account, id),
     async authorize(account, id, actor, action) {
       const access = await loadAccess(deps, account, id)
       return access ? decide(access.facts, await viewerOf(deps, access, actor), action) : { allowed: false, reason: 'no-policy' }

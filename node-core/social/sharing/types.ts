@@ -6,6 +6,7 @@ import type { Download } from '../../contract/method.ts'
 import type { Action, Decision } from '../../contract/social/policy.ts'
 import type { PostContent, StoredPost } from '../../contract/social/post.ts'
 import type { ActorId } from '../../network/delivery/index.ts'
+import type { PageLanguage } from '../../render/language.ts'
 
 /** The account's own and received posts, as the feed has stored them. Safe inside a batch. */
 export interface StoredPosts {
@@ -33,7 +34,19 @@ export interface PostEvents {
   onWithdrawal(listener: (account: Did, withdrawal: Withdrawal) => Promise<void>): void
 }
 
+/** An own share as a friend on Delta Chat gets it. */
+export interface PhoneShare {
+  /** Changes with the content. */
+  readonly edition: string
+  readonly excerpt: PostContent
+  readonly hasStakeholders: boolean
+  page(language: PageLanguage): Promise<string>
+}
+
 export interface Sharing extends PostEvents {
+  /** Undefined unless the share is live, private and without a view limit. The caller checks the audience. */
+  phoneShare(account: Did, id: string): Promise<PhoneShare | undefined>
+  hasViewLimit(account: Did, id: string): Promise<boolean>
   /** Whether `actor` (undefined: anonymous) may act on one of the account's own shares. Safe inside a batch. */
   authorize(account: Did, id: string, actor: ActorId | undefined, action: Action): Promise<Decision>
   /** The people who were sent an own share and may still view it. Safe inside a batch. */

@@ -23,10 +23,12 @@ interface Props {
   exclude?: readonly string[] | undefined
   /** Also suggests Fediverse accounts, which cannot get private content. */
   anyone?: boolean
+  /** Does not suggest friends on Delta Chat. */
+  vivimOnly?: boolean
 }
 
 /** A field for one person. It suggests contacts, and looks up any name, address or invite link that is typed. */
-export function PersonPicker({ label, pick, exclude = [], anyone }: Props) {
+export function PersonPicker({ label, pick, exclude = [], anyone, vivimOnly }: Props) {
   const text = useText()
   const id = useId()
   const store = useComboboxStore()
@@ -34,7 +36,10 @@ export function PersonPicker({ label, pick, exclude = [], anyone }: Props) {
   const wanted = typed.toLowerCase().replace(/^@/, '')
   const suggestions = useContacts()
     .filter(
-      (one) => (anyone || one.vivim) && !exclude.includes(one.id) && `${one.name} ${one.handle}`.toLowerCase().includes(wanted),
+      (one) =>
+        (anyone || one.vivim || (one.deltaChat && !vivimOnly)) &&
+        !exclude.includes(one.id) &&
+        `${one.name} ${one.handle}`.toLowerCase().includes(wanted),
     )
     .slice(0, MAX_SUGGESTIONS)
   const { mutate, error, isPending } = useAction()

@@ -8,6 +8,7 @@ import { consentRule } from '../../../node-core/contract/social/policy.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useIsAway } from '../../app/offline-context.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
+import { usePhoneLink } from '../../queries/delta-chat.ts'
 import { usePreview } from '../../queries/share-preview.ts'
 import { type Action, useProfile, useRead } from '../../queries/social.ts'
 import { useWebAddress } from '../../queries/web-address.ts'
@@ -19,6 +20,7 @@ import { ErrorNotice, ErrorSubject, errorText } from '../notice.tsx'
 import dialog from '../overlays/dialog.module.css'
 import { useToast } from '../overlays/toasts.tsx'
 import { ActionButton, Field, Fold, Modal, Select, TextArea } from './controls.tsx'
+import { PhonesLeftOut } from './delta-chat/notices.tsx'
 import { conversationOf } from './part-selection.ts'
 import { NeedsProfile } from './profile-form.tsx'
 import own from './share.module.css'
@@ -110,12 +112,13 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
   const [follow, setFollow] = useState<FollowMode>('off')
   const toast = useToast()
   const isAway = useIsAway()
+  const phoneLink = usePhoneLink()
   const send: Action = async (call) => {
     const input = { ...changes, policy, rule, digest: preview.data?.digest, nameModel: preview.nameModel }
     const saved = await (share
       ? call(shares['shares.edit'], { share: share.id, ...input })
       : invite
-        ? call(shareInvites['shares.invite'], { ...input, ...invite })
+        ? call(shareInvites['shares.invite'], { ...input, ...invite, ...phoneLink, phone: !policy.maxViews })
         : call(shares['shares.create'], input))
     const sent = saved.state === 'draft' ? await call(shares['shares.confirm'], { share: saved.id, digest: input.digest }) : saved
     // The share exists now, so a failure to follow must not invite sending it again.
@@ -147,6 +150,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
           <NeedsProfile>
             <Audience policy={policy} change={setPolicy} focused={hasItems} someoneNew={share ? undefined : someoneNew} />
             <Invitees policy={policy} invite={invite} setInvite={share ? undefined : setInvite} />
+            <PhonesLeftOut policy={policy} hasInvite={invite !== undefined} />
             {(policy.link || policy.public) && <NeedsAddress kind={policy.link ? 'link' : 'public'} asFile={asFile} />}
             {!invite && Boolean(policy.friends || policy.circles?.length || policy.people?.length) && <NetworkOff />}
             {Boolean(policy.circles?.length) && policy.permissions?.save !== false && (

@@ -1,8 +1,10 @@
 /** “Someone new” in the share dialog: who a circle's share reaches, the invite's options, and the invite itself. */
+
 import { useState } from 'react'
 import { useIntl } from 'react-intl'
 import { circles } from '../../../node-core/contract/api/social/circles.ts'
 import { delivery } from '../../../node-core/contract/api/social/delivery.ts'
+import type { PhoneLink } from '../../../node-core/contract/api/social/delta-chat.ts'
 import { invites } from '../../../node-core/contract/api/social/invites.ts'
 import { shareInvites } from '../../../node-core/contract/api/social/share-invites.ts'
 import type { PolicyInput, Share } from '../../../node-core/contract/api/social/shares.ts'
@@ -16,10 +18,11 @@ import { OneTimeInvite } from '../../screens/network/send-invite.tsx'
 import { Button } from '../button.tsx'
 import { downloadBlob } from '../save-file.ts'
 import { ActionButton, Select } from './controls.tsx'
+import { PhoneInvite } from './delta-chat/phone-invite.tsx'
 import type { InviteChoice } from './share-draft.ts'
 import css from './social.module.css'
 
-export type SentShare = Share & { invite?: { id: string; link: string; reachable: boolean; expires: number } }
+export type SentShare = Share & { invite?: { id: string; link: string; reachable: boolean; expires: number } & PhoneLink }
 
 interface Props {
   policy: PolicyInput
@@ -105,6 +108,7 @@ export function SendShareInvite({ share, invite }: { share: Share; invite: NonNu
           </div>
         </section>
       )}
+      <PhoneInvite {...invite} />
       <section className={css.card}>
         <h2>{text('friends.share.link')}</h2>
         <OneTimeInvite {...invite} />

@@ -5,6 +5,7 @@ import { useText } from '../../app/language/language.tsx'
 import { useRead } from '../../queries/api.ts'
 import { useAwaitedComputer } from '../../queries/computers.ts'
 import { useOwnTrouble } from '../../queries/connection.ts'
+import { isSentToPhones } from '../../screens/chats/ticks.tsx'
 import { LastHeard } from './last-heard.tsx'
 import { PersonRow } from './person.tsx'
 import css from './social.module.css'
@@ -30,6 +31,7 @@ export function useShareState(share: Share): readonly [words: string, icon: Luci
   if (delivered > 0) return [text('places.state.some', { delivered, total }), Check]
   if (delivery.state === 'failed') return [text('places.state.failed'), CircleAlert]
   if (delivery.overdue) return [text('places.state.overdue'), Clock]
+  if (isSentToPhones(delivery)) return [text('delta.sent'), Check]
   if (delivery.state === 'on-its-way') return [text('places.state.on-its-way'), Clock]
   if (computer !== undefined) return [text('repair.home.waiting', { name: computer }), Clock]
   if (trouble) return [text('trouble.held-up'), CircleAlert]
@@ -86,7 +88,9 @@ export function Recipients({ share: { state, delivery, notTold, created, updated
       {outstanding.map(({ person, state, overdue }) => (
         <PersonRow key={person.id} person={person}>
           <HeardFrom id={person.id} />
-          <span className={css.soft}>{text(`places.state.${overdue ? 'overdue' : state}`)}</span>
+          <span className={css.soft}>
+            {text(person.deltaChat && state === 'on-its-way' ? 'delta.sent' : `places.state.${overdue ? 'overdue' : state}`)}
+          </span>
         </PersonRow>
       ))}
       {received.map((person) => (
@@ -101,6 +105,8 @@ export function Recipients({ share: { state, delivery, notTold, created, updated
       {outstanding.length > 0 &&
         (outcome ? (
           <p className={css.soft}>{text(`places.state.${outcome}.text`)}</p>
+        ) : isSentToPhones(delivery) ? (
+          <p className={css.soft}>{text('delta.sent.text')}</p>
         ) : (
           <WhyWaiting since={updated ?? created} inMailbox={outstanding.every(({ state }) => state === 'on-its-way')} />
         ))}

@@ -8,6 +8,7 @@ import chat from './chat.json' with { type: 'json' }
 import commands from './commands.json' with { type: 'json' }
 import computer from './computer.json' with { type: 'json' }
 import connection from './connection.json' with { type: 'json' }
+import delta from './delta.json' with { type: 'json' }
 import devices from './devices.json' with { type: 'json' }
 import errors from './errors.json' with { type: 'json' }
 import extension from './extension.json' with { type: 'json' }
@@ -49,6 +50,7 @@ export default {
   ...computer,
   ...connection,
   ...content,
+  ...delta,
   ...devices,
   ...errors,
   ...places,

@@ -74,6 +74,7 @@ export function Bubble({ message, chat, first, last, controls, reveal }: BubbleP
           {[...message.files.keys()].map((index) => (
             <Attachment key={index} message={message} index={index} locked={chat.state === 'request'} />
           ))}
+          {message.notShown && <i>{text('delta.not-shown', { what: message.notShown })}</i>}
           {deleted && <i>{text(own ? 'chat.erased.own' : 'chat.erased')}</i>}
           {message.text && (
             <p className={css.text} dir="auto" data-emoji={onlyEmoji.test(message.text) || undefined}>

@@ -25,6 +25,7 @@ export function Details({ chat, close }: { chat: Chat; close: () => void }) {
         <div>
           <Fold title={text('chat.add')}>
             <PersonPicker
+              vivimOnly
               label={text('chat.add.submit')}
               exclude={members.map((member) => member.id)}
               pick={({ id: who }, call) => call(chats['chats.add'], { chat: id, who })}
@@ -67,9 +68,9 @@ export function Details({ chat, close }: { chat: Chat; close: () => void }) {
 
 function Member({ chat, member }: { chat: Chat; member: Person }) {
   const text = useText()
-  // Members are always VIVIM accounts.
   const person = member.id as Did
   const { number, verified } = useRead(chats['safety-numbers.get'], { person }).data ?? {}
+  if (member.deltaChat) return <PersonRow person={member} />
   return (
     <div>
       <PersonRow person={member}>

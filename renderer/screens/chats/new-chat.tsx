@@ -17,7 +17,7 @@ export function NewChat({ close }: { close: () => void }) {
   const [, navigate] = useLocation()
   const [group, setGroup] = useState(false)
   const following = usePages(people['people.list'], { relation: 'following' })
-  const contacts = { ...following, items: following.items?.filter(({ vivim }) => vivim) }
+  const contacts = { ...following, items: following.items?.filter(({ vivim, deltaChat }) => vivim || (deltaChat && !group)) }
   function show(path: string): void {
     close()
     navigate(path)

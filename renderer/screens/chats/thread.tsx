@@ -122,7 +122,7 @@ export function Thread({ id }: { id: string }) {
             <Button onClick={more}>{text('chat.earlier')}</Button>
           ) : (
             <p className={css.note}>
-              <Lock size={12} aria-hidden /> {text('chat.encrypted')}
+              <Lock size={12} aria-hidden /> {peer?.deltaChat ? text('delta.chat', { name: peer.name }) : text('chat.encrypted')}
             </p>
           )}
           {messages.map((message, n) => (

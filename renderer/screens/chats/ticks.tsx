@@ -4,6 +4,10 @@ import type { DeliveryState } from '../../../node-core/contract/api/social/deliv
 import { useText } from '../../app/language/language.tsx'
 import { isUnsent } from '../../offline/social/unsent.ts'
 
+/** Nothing confirms that mail has reached a phone with Delta Chat. */
+export const isSentToPhones = ({ state, outstanding }: DeliveryState): boolean =>
+  state === 'on-its-way' && outstanding.every(({ person }) => person.deltaChat)
+
 /** How far an own message has come. It says nothing about reading. A failure or a long delay is always spelled out. */
 export function Ticks({ delivery, inWords = false }: { delivery: DeliveryState; inWords?: boolean }) {
   const { state, total, delivered, outstanding, overdue } = delivery
@@ -17,7 +21,9 @@ export function Ticks({ delivery, inWords = false }: { delivery: DeliveryState; 
     ? text('phone.waiting')
     : isPartial
       ? text('chat.tick.some', { delivered, total })
-      : text(`chat.tick.${overdue ? 'overdue' : state}`, { names })
+      : isSentToPhones(delivery)
+        ? text('delta.sent')
+        : text(`chat.tick.${overdue ? 'overdue' : state}`, { names })
   if (inWords || isUnsent(delivery) || state === 'failed' || overdue)
     return (
       <>

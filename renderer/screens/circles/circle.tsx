@@ -170,6 +170,8 @@ function Members({ circle: { id: circle, members, waiting, role: ownRole, can } 
           {state === 'invited' && <span className={css.badge}>{text('places.circle.invited')}</span>}
           {isLeaving(person.id) ? (
             <span className={css.badge}>{text('places.circle.removing')}</span>
+          ) : person.deltaChat ? (
+            <span className={css.badge}>{text('delta.circle')}</span>
           ) : can.includes('assign') && outranks(ownRole, role) ? (
             <Select
               label=""
@@ -183,7 +185,7 @@ function Members({ circle: { id: circle, members, waiting, role: ownRole, can } 
           ) : (
             <span className={css.badge}>{text(`social.role.${role}`)}</span>
           )}
-          {can.includes('remove') && !isLeaving(person.id) && outranks(ownRole, role) && (
+          {(person.deltaChat || (can.includes('remove') && !isLeaving(person.id) && outranks(ownRole, role))) && (
             <ActionButton
               kind="quiet"
               label={text('social.remove')}

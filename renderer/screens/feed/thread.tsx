@@ -12,6 +12,7 @@ import fields from '../../components/forms/fields.module.css'
 import { handleSubmit } from '../../components/forms/handle-submit.ts'
 import { ErrorNotice, ErrorSubject } from '../../components/notice.tsx'
 import { ActionButton, Fold, Pending } from '../../components/social/controls.tsx'
+import { privateWith } from '../../components/social/delta-chat/notices.tsx'
 import own from '../../components/social/post.module.css'
 import { Entry, PostCard } from '../../components/social/post-card.tsx'
 import { ReceivedPost } from '../../components/social/received-post.tsx'
@@ -83,6 +84,7 @@ function Thread({ post, replies }: { post: FeedItem; replies: Reply[] }) {
           <ReplyCard
             key={reply.id}
             reply={reply}
+            friend={privateWith(reply, replies)?.name}
             post={post}
             current={isLoaded && reply.id === target}
             justSent={reply.id === sent}
@@ -107,7 +109,19 @@ function Thread({ post, replies }: { post: FeedItem; replies: Reply[] }) {
   )
 }
 
-function ReplyCard({ reply, post, current, justSent }: { reply: Reply; post: FeedItem; current: boolean; justSent: boolean }) {
+function ReplyCard({
+  reply,
+  friend,
+  post,
+  current,
+  justSent,
+}: {
+  reply: Reply
+  friend: string | undefined
+  post: FeedItem
+  current: boolean
+  justSent: boolean
+}) {
   const { id, author, parent, published, warning, verified, delivery, approval } = reply
   const text = useText()
   const [replying, setReplying] = useState(false)
@@ -127,6 +141,7 @@ function ReplyCard({ reply, post, current, justSent }: { reply: Reply; post: Fee
   const facts = (
     <>
       {post.audience === 'public' && !reply.public && <span className={css.badge}>{text('social.audience.direct')}</span>}
+      {friend && <span className={css.badge}>{text('delta.private', { name: friend })}</span>}
       {!verified && <span className={css.badge}>{text('social.unverified')}</span>}
       <TimeAgo time={published} />
       {delivery?.state === 'delivered' && <Ticks delivery={delivery} />}

@@ -3,11 +3,14 @@ import { useIntl } from 'react-intl'
 import type { NetworkStatus } from '../../../node-core/contract/api/network.ts'
 import { circles } from '../../../node-core/contract/api/social/circles.ts'
 import { delivery, inviteLinks } from '../../../node-core/contract/api/social/delivery.ts'
+import type { PhoneLink } from '../../../node-core/contract/api/social/delta-chat.ts'
 import { invites } from '../../../node-core/contract/api/social/invites.ts'
 import { useText } from '../../app/language/language.tsx'
 import { CopyButton } from '../../components/copy-button.tsx'
 import { ActionButton, Fold, Form, Pending, Select } from '../../components/social/controls.tsx'
+import { PhoneInvite } from '../../components/social/delta-chat/phone-invite.tsx'
 import css from '../../components/social/social.module.css'
+import { usePhoneLink } from '../../queries/delta-chat.ts'
 import { useItems, useProfile, useRead } from '../../queries/social.ts'
 import { EarlierPosts } from '../circles/earlier-posts.tsx'
 import { QrCode } from '../settings/devices/qr-code.tsx'
@@ -22,7 +25,8 @@ export function SendInvite({ circle, reach }: { circle: string | undefined; reac
   const { data: all = [] } = useItems(invites['invites.list'], { watch: true })
   // On another device, the invite leads to the home node, whatever this one's network is.
   const isHome = useRead(delivery['delivery.status'], {}).data?.home.here !== false
-  const [made, setMade] = useState<{ id: string; link: string; reachable: boolean }>()
+  const [made, setMade] = useState<{ id: string; link: string; reachable: boolean } & PhoneLink>()
+  const phoneLink = usePhoneLink()
   const [chosenId, setChosenId] = useState(circle ?? '')
   const chosen = owned.find(({ id }) => id === chosenId)
   const current = all.find(({ id }) => id === made?.id)
@@ -31,12 +35,21 @@ export function SendInvite({ circle, reach }: { circle: string | undefined; reac
   return (
     <div className={css.card}>
       {made && (current?.state ?? 'open') === 'open' && (made.reachable || reach !== 'internet') ? (
-        <OneTimeInvite {...made} />
+        <>
+          <OneTimeInvite {...made} />
+          <PhoneInvite {...made} />
+        </>
       ) : (
         <Form
           submit={text('friends.invite.create')}
           action={async (call, _, data) =>
-            setMade(await call(invites['invites.create'], { circle: chosenId || undefined, earlierPosts: data.has('earlier') }))
+            setMade(
+              await call(invites['invites.create'], {
+                ...phoneLink,
+                circle: chosenId || undefined,
+                earlierPosts: data.has('earlier'),
+              }),
+            )
           }
         >
           <p>{text('friends.invite.about')}</p>

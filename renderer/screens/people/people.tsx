@@ -5,6 +5,7 @@ import { Empty } from '../../components/empty.tsx'
 import { ErrorSubject } from '../../components/notice.tsx'
 import { PresenceDot } from '../../components/realtime/presence-dot.tsx'
 import { ActionButton, PagedList, Tabs } from '../../components/social/controls.tsx'
+import { DeltaChatTrouble } from '../../components/social/delta-chat/notices.tsx'
 import { MessageLink } from '../../components/social/message-link.tsx'
 import { PersonRow, profilePath } from '../../components/social/person.tsx'
 import { PersonPicker } from '../../components/social/person-picker.tsx'
@@ -54,6 +55,7 @@ function Overview() {
       <WaitingInvites />
       <MailQuestion />
       <HelpOffers />
+      <DeltaChatTrouble />
       <PersonPicker anyone label={text('places.people.find')} pick={({ id }) => navigate(profilePath(id))} />
       <Tabs
         chosen={relation}
@@ -72,7 +74,7 @@ function Overview() {
                 label={text('social.verb.unmute')}
                 action={(call) => call(people['people.unmute'], { who: person.id })}
               />
-            ) : isContact && person.vivim && person.following === 'accepted' ? (
+            ) : isContact && (person.vivim || person.deltaChat) && person.following === 'accepted' ? (
               <MessageLink id={person.id} />
             ) : (
               <FollowButton person={person} />

@@ -22,6 +22,7 @@ import css from '../../components/social/social.module.css'
 import { Back, SocialPage } from '../../components/social/social-page.tsx'
 import { useProfile, useRead } from '../../queries/social.ts'
 import { FollowButton } from './follow-button.tsx'
+import { PhoneFriend } from './phone-friend.tsx'
 
 /** Without an id, the user's own profile. */
 export function ProfilePage({ id }: { id: string | undefined }) {
@@ -51,7 +52,9 @@ function Person({ id, own }: { id: string; own: Profile }) {
             <span className={css.soft} dir="ltr">
               {shortHandle(handle)}
             </span>
-            {person.follower === 'accepted' && <span className={css.badge}>{text('places.people.follows-you')}</span>}
+            {person.follower === 'accepted' && !person.deltaChat && (
+              <span className={css.badge}>{text('places.people.follows-you')}</span>
+            )}
             {!self && <PresenceDot id={id} label />}
             {!self && <LastHeard time={person.lastHeard} />}
           </div>
@@ -62,19 +65,25 @@ function Person({ id, own }: { id: string; own: Profile }) {
       </header>
       {more && <MoreActions person={person} />}
       {bio && <p dir="auto">{bio}</p>}
-      {!person.vivim && <p className={css.soft}>{text('social.people.fediverse')}</p>}
-      {!person.blocked && <Counts person={person} own={own} />}
-      {self ? <OwnActions profile={own} /> : <Actions person={person} />}
-      <Posts
-        filter={{ person: id }}
-        empty={
-          <Empty title={text('social.feed.empty')}>
-            {self
-              ? text('social.shares.none')
-              : text(person.following === 'none' ? 'places.people.no-posts.follow' : 'places.people.no-posts', { name })}
-          </Empty>
-        }
-      />
+      {person.deltaChat ? (
+        <PhoneFriend person={person} />
+      ) : (
+        <>
+          {!person.vivim && <p className={css.soft}>{text('social.people.fediverse')}</p>}
+          {!person.blocked && <Counts person={person} own={own} />}
+          {self ? <OwnActions profile={own} /> : <Actions person={person} />}
+          <Posts
+            filter={{ person: id }}
+            empty={
+              <Empty title={text('social.feed.empty')}>
+                {self
+                  ? text('social.shares.none')
+                  : text(person.following === 'none' ? 'places.people.no-posts.follow' : 'places.people.no-posts', { name })}
+              </Empty>
+            }
+          />
+        </>
+      )}
     </>
   )
 }
@@ -175,11 +184,11 @@ function MoreActions({ person }: { person: PersonDetails }) {
         <div className={css.row}>
           {button(person.muted ? 'unmute' : 'mute')}
           {button('block')}
-          {person.follower === 'accepted' && button('remove-follower')}
+          {person.follower === 'accepted' && !person.deltaChat && button('remove-follower')}
         </div>
       )}
       <div>
-        <ReportForm who={who} />
+        {!person.deltaChat && <ReportForm who={who} />}
         <Addresses person={person} />
       </div>
     </div>

@@ -14,10 +14,13 @@ function packetTypes(bytes: Buffer): number[] | undefined {
   const types: number[] = []
   let at = 0
   while (at < bytes.length) {
-    const [tag = 0, first = 0, second = 0] = bytes.subarray(at, at + 3)
-    if (tag < 0xc0 || (first >= 224 && first < 255)) return undefined
+    const tag = bytes[at++] ?? 0
+    if (tag < 0xc0) return undefined
     types.push(tag & 0x3f)
-    at += first < 192 ? 2 + first : first < 224 ? 3 + (first - 192) * 256 + second + 192 : 6 + bytes.readUInt32BE(at + 2)
+    // Delta Chat writes a packet in pieces, with partial lengths.
+    for (let first = bytes[at] ?? 0; first >= 224 && first < 255; first = bytes[at] ?? 0) at += 1 + 2 ** (first & 0x1f)
+    const [first = 0, second = 0] = bytes.subarray(at, at + 2)
+    at += first < 192 ? 1 + first : first < 224 ? 2 + (first - 192) * 256 + second + 192 : 5 + bytes.readUInt32BE(at + 1)
   }
   return at === bytes.length ? types : undefined
 }
@@ -25,12 +28,19 @@ function packetTypes(bytes: Buffer): number[] | undefined {
 export function isEncrypted(text: string): boolean {
   const head = text.slice(0, text.indexOf('\r\n\r\n'))
   const [, boundary] = /^Content-Type: multipart\/encrypted;.*?boundary="(\w+)"/ims.exec(head) ?? []
-  const [, version, data = '', end] = text.split(`\r\n--${boundary}`)
-  const start = '\r\nContent-Type: application/octet-stream\r\n\r\n-----BEGIN PGP MESSAGE-----\r\n\r\n'
+  const [, first = '', second = '', end] = text.split(`\r\n--${boundary}`)
+  /** Empty unless the part has this type, and no transfer encoding. */
+  function bodyOf(part: string, type: string): string {
+    const fields = part.slice(0, part.indexOf('\r\n\r\n'))
+    const isPlain = fields.includes(`\r\nContent-Type: application/${type}`) && !/base64|quoted-printable/i.test(fields)
+    return isPlain ? part.slice(fields.length + 4) : ''
+  }
+  const data = bodyOf(second, 'octet-stream')
+  const start = '-----BEGIN PGP MESSAGE-----\r\n\r\n'
   const checksum = data.lastIndexOf('\r\n=')
   const types = packetTypes(Buffer.from(data.slice(start.length, checksum), 'base64'))
   return (
-    version?.trim() === 'Content-Type: application/pgp-encrypted\r\n\r\nVersion: 1' &&
+    bodyOf(first, 'pgp-encrypted').trim() === 'Version: 1' &&
     end?.trim() === '--' &&
     data.startsWith(start) &&
     /^\r\n=[\w+/]{4}\r\n-----END PGP MESSAGE-----\s*$/.test(data.slice(checksum)) &&

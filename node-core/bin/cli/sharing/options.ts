@@ -23,6 +23,7 @@ export const shareOptions = {
   'encrypt': { type: 'boolean', summary: 'protects the file with a generated passphrase' },
   'encrypt-with': { type: 'string', value: 'FILE', takes: textUpTo(4096), summary: 'protects it with the passphrase in FILE' },
   'with-name': { type: 'boolean', summary: 'adds your name to the file and signs it' },
+  'phone': { type: 'boolean', summary: 'with --invite: also makes a link for a friend who uses Delta Chat' },
   'with-invite': { type: 'boolean', summary: 'adds your name and your invite link to the file' },
   'except': { ...people, summary: 'hides it from a person' },
   'starts': { type: 'string', value: 'DURATION', takes: duration, summary: 'publishes after this time' },

@@ -1,4 +1,5 @@
 /** `vivim connect`, `invite` and `follow`: from a fresh install to a connected friend. */
+
 import { createReadStream } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { did } from '../../../contract/api/fields.ts'
@@ -8,8 +9,10 @@ import { findInvite } from '../../../contract/social/invite-text.ts'
 import { command } from '../../cli/arguments.ts'
 import { formatDateTime } from '../../cli/format.ts'
 import { chooseEarlierPosts, earlierPostsOption } from '../../cli/sharing/earlier-posts.ts'
+import { phoneWarnings } from '../../cli/sharing/invite.ts'
 import { findCircle, nameOf, oneOf, pageLines, printResult, textUpTo } from '../../cli/social.ts'
 import { afterSignUp, connectCommand, reachTexts } from './connect.ts'
+import { deltaChatCommands } from './delta-chat.ts'
 import { personLine } from './people.ts'
 
 const aDid = { what: 'a DID from “vivim connect help”', accepts: (text: string) => did.safeParse(text).success }
@@ -55,6 +58,7 @@ const invite = command({
     once: { type: 'boolean', summary: 'for one person, for 7 days: you then follow each other' },
     circle: { type: 'string', value: 'CIRCLE', takes: textUpTo(200), summary: 'with --once: the person also joins this circle' },
     ...earlierPostsOption,
+    phone: { type: 'boolean', summary: 'with --once: also prints a link for a friend who uses Delta Chat' },
     long: { type: 'boolean', summary: 'the long link, which older versions of VIVIM need' },
   },
   examples: [
@@ -62,9 +66,13 @@ const invite = command({
     ['invite', 'a link for anyone, which grants no access'],
   ],
   more: 'The link holds your DID, handle and addresses. The long link also holds your public key and this device’s name.',
-  async run({ values: { once, circle, long, 'earlier-posts': withEarlier }, context: { terminal, signal, connect } }) {
+  async run({ values: { once, circle, long, phone, 'earlier-posts': withEarlier }, context: { terminal, signal, connect } }) {
     if (withEarlier && !circle) {
       terminal.say('--earlier-posts needs --circle.')
+      return 2
+    }
+    if (phone && !once) {
+      terminal.say('--phone needs --once.')
       return 2
     }
     if ((circle && !once) || (long && once)) {
@@ -77,10 +85,14 @@ const invite = command({
     // Signing up starts with the first profile, and a link that is made before it ends names no mailbox.
     await afterSignUp(node, signal)
     const result = once
-      ? await node.call('invites.create', { circle: id, earlierPosts }, signal)
+      ? await node.call('invites.create', { circle: id, earlierPosts, phone }, signal)
       : await node.call('delivery.invite', {}, signal)
     if (terminal.json) terminal.printJson(result)
     else terminal.print('shortLink' in result && !long ? result.shortLink : result.link)
+    if ('id' in result) {
+      if (result.phoneLink && !terminal.json) terminal.print(result.phoneLink)
+      for (const line of phoneWarnings(result)) terminal.say(line)
+    }
     if (!result.reachable) terminal.say(`${reachTexts[result.reach]} Then make a new link.`)
     return 0
   },
@@ -148,4 +160,4 @@ const follow = command({
     ),
 })
 
-export const inviteCommands = [connectCommand, help, invite, list, revoke, follow]
+export const inviteCommands = [connectCommand, help, invite, list, revoke, follow, ...deltaChatCommands]

@@ -1,4 +1,5 @@
 /** One-time invites, and connecting with someone from their invite. */
+
 import { z } from 'zod'
 import { defineMethods } from '../../method.ts'
 import { MAX_PASTED_LENGTH } from '../../social/invite-text.ts'
@@ -6,6 +7,7 @@ import { person } from '../../social/person.ts'
 import { did, nothing, time } from '../fields.ts'
 import { reach } from '../network.ts'
 import { earlierPosts } from './circles.ts'
+import { phoneLanguage, phoneLinkFields } from './delta-chat.ts'
 
 const id = z.string().min(1).max(64)
 const invite = z
@@ -46,9 +48,11 @@ export const invites = defineMethods({
     input: z.strictObject({
       circle: z.string().max(64).optional().describe('A circle that you own, which the person joins.'),
       earlierPosts,
+      phone: z.boolean().optional().describe('Also makes a link for a friend who uses Delta Chat.'),
+      language: phoneLanguage,
       days: z.int().min(1).max(30).default(7),
     }),
-    output: invite.extend({ link: z.string(), reachable: z.boolean(), reach }),
+    output: invite.extend({ link: z.string(), reachable: z.boolean(), reach, ...phoneLinkFields }),
     errors: ['profile-needed', 'not-found', 'too-large'],
   },
   'invites.list': {

@@ -2,6 +2,7 @@
  * The outbox. A message is a record in the account's log, written in the same batch as the state it announces. The home
  * node expands it into queue rows and strikes finished recipients from it, so any other node can carry on from the log.
  */
+
 import { LRUCache } from 'lru-cache'
 import { withAllowance } from '../../../base/allowance.ts'
 import type { ContextWith } from '../../../base/feature.ts'
@@ -9,6 +10,7 @@ import type { RecordBatch } from '../../../base/records/index.ts'
 import type { Scheduler } from '../../../base/scheduler.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import { type Did, toBase32 } from '../../../contract/ids.ts'
+import { isPhoneFriend } from '../../../contract/social/phone-friend.ts'
 import { entryLimit } from '../../../util/lru-limit.ts'
 import { type EncodedRequest, encodeRequest, listName } from '../answers/wire.ts'
 import type { Contacts } from '../contacts.ts'
@@ -74,7 +76,7 @@ function splitRecipients(recipients: readonly ActorId[]): ActorId[][] {
   const groups: ActorId[][] = []
   let free = 0
   for (const one of new Set(recipients)) {
-    if (!isDid(one) && (one.length > 2048 || !/^https?:\/\//.test(one)))
+    if (!isDid(one) && !isPhoneFriend(one) && (one.length > 2048 || !/^https?:\/\//.test(one)))
       throw new VivimError('bad-request', 'A recipient must be a DID or an actor URL.')
     if (free <= 0) {
       groups.push([])
@@ -158,7 +160,7 @@ export function createOutbox(
     const targets: Target[] = []
     for (const to of recipients) {
       const url = isDid(to) ? (await contacts.get(account, to))?.urls[0] : to
-      targets.push({ to, type, host: URL.parse(url ?? '')?.host ?? null })
+      targets.push({ to, type, host: URL.parse(url ?? '')?.host || null })
     }
     const revokes = message?.lasting === true
     const bridged = recipients.find((to) => !isDid(to))

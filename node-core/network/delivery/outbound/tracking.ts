@@ -1,7 +1,7 @@
 /** Records and reads what became of a tracked message for each recipient. Only a recorded confirmation counts as delivered. */
 import type { RecordBatch, RecordReader } from '../../../base/records/index.ts'
 import { isDormant } from '../tables.ts'
-import type { RecipientState, Recipients } from '../types.ts'
+import type { Bridge, Messaging, RecipientState, Recipients } from '../types.ts'
 import type { ActorId } from '../wire/message.ts'
 import { confirmations, type Message, outboxMessages, outcomes } from './outbox-records.ts'
 import type { QueueRow } from './rows.ts'
@@ -27,6 +27,19 @@ export async function recipientsOf(records: RecordReader, ids: readonly string[]
   }
   return { states, isPartial }
 }
+
+/** A message that a bridge has sent stays on its way until that bridge knows of its arrival. */
+export const withBridgedStates =
+  (recipients: Messaging['recipients'], bridges: readonly Bridge[]): Messaging['recipients'] =>
+  async (account, ids) => {
+    const found = await recipients(account, ids)
+    for (const [who, { state }] of found.states) {
+      const isConfirmed = state === 'delivered' && bridges.find((one) => one.isConfirmed && one.reaches(who))?.isConfirmed
+      for (const id of isConfirmed ? ids : [])
+        if (isConfirmed && !(await isConfirmed(account, who, id))) found.states.set(who, { state: 'on-its-way', error: null })
+    }
+    return found
+  }
 
 async function addConfirmations(batch: RecordBatch, key: string, id: string, people: readonly ActorId[]): Promise<void> {
   const before = await batch.get(confirmations, key)

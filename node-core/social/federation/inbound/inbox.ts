@@ -73,7 +73,7 @@ const fixedHandlers: Record<string, (received: Received) => Promise<void>> = {
   Accept: (received) => (isQuoteAnswer(received) ? onQuoteApproval(received) : onAnswer(received, true)),
 }
 
-export function createInbox(deps: BridgeDeps, fetchPost: FetchPost, readers: Readers): Bridge['receive'] {
+export function createInbox(deps: BridgeDeps, fetchPost: FetchPost, readers: Readers): Required<Bridge>['receive'] {
   const threads = createThreads(deps, fetchPost)
   const forward = createForward(deps)
   const handlers = Object.entries({ ...fixedHandlers, QuoteRequest: createQuoteRequests(deps) })

@@ -51,6 +51,7 @@ export async function writeInviteFile(
       site: deps.context.config.siteUrl,
       signer: await signerFor(deps, account),
       invite: findInvite(link)?.link,
+      phoneLink: await deps.invites.phoneLinkOf(account, link),
       post: filePost.parse({ ...postOf(access, snapshot, policy.permissions), statement }),
     },
   )

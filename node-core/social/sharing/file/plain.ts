@@ -18,20 +18,21 @@ interface FileOptions {
   language: PageLanguage
   signer?: FileSigner | undefined
   invite?: string | undefined
+  /** The same invite for Delta Chat. */
+  phoneLink?: string | undefined
+  /** The page is read inside Delta Chat, so it does not say how to get VIVIM. */
+  inChat?: boolean
   /** The live post that the invite leads to. */
   post?: FilePost | undefined
   /** Where to get VIVIM. */
   site?: string | undefined
 }
 
-/** Error: `too-large`. */
-export async function writeShareFile(
-  { files, ...share }: SharePackage,
-  { language, signer, invite, post, site }: FileOptions,
+/** The document up to the end of its visible content. */
+export async function writePage(
+  { content, files, author, published }: SharePackage,
+  { language, invite, phoneLink, inChat, post, site }: FileOptions,
 ): Promise<string> {
-  const { content, author, published } = share
-  if (Buffer.byteLength(JSON.stringify(share)) > postLimits.packageBytes - 1024)
-    throw new VivimError('too-large', 'A share can hold 32 MiB.')
   const urls = content.attachments.map(
     ({ mime }, index) =>
       `data:${isImage(mime) ? mime : 'application/octet-stream'};base64,${Buffer.from(files[index] ?? []).toString('base64')}`,
@@ -39,16 +40,25 @@ export async function writeShareFile(
   const name = author && (author.name || author.handle)
   const body = await renderPage({
     language,
-    site: site ?? null,
+    site: inChat ? undefined : (site ?? null),
     invite:
       name && invite
-        ? { name, link: site ? siteInviteLink(site, invite, author) : invite, canReply: post !== undefined }
+        ? { name, link: site ? siteInviteLink(site, invite, author) : invite, canReply: post !== undefined, phoneLink }
         : undefined,
     blocks: [{ kind: 'article', content, files: urls, published, author: name ? { name, address: author.handle } : undefined }],
   })
   const head = fileHead(language, (!content.warning && content.title) || pageMessages[language]['content.page.shared'])
   // Control characters can drive a terminal that prints the file.
-  const page = (head + body).replaceAll(/[^\P{Cc}\n\t]/gu, '')
+  return (head + body).replaceAll(/[^\P{Cc}\n\t]/gu, '')
+}
+
+/** Error: `too-large`. */
+export async function writeShareFile(whole: SharePackage, options: FileOptions): Promise<string> {
+  const { files: _files, ...share } = whole
+  const { signer, post } = options
+  if (Buffer.byteLength(JSON.stringify(share)) > postLimits.packageBytes - 1024)
+    throw new VivimError('too-large', 'A share can hold 32 MiB.')
+  const page = await writePage(whole, options)
   const manifest = JSON.stringify({ version: 1, ...share, post, page: pageHash(page) })
   const data = (await promisify(gzip)(manifest)).toString('base64')
   return `${page}${DATA_BLOCK} data-signature="${signer ? signManifest(manifest, signer) : ''}">${data}</script></body></html>\n`

@@ -15,9 +15,11 @@ import { ErrorNotice, Notice } from '../../../components/notice.tsx'
 import { Confirm } from '../../../components/overlays/confirm.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
 import { Actions, Entries, Entry, EntryFact, HelpText, Page, PageSection } from '../../../components/parts.tsx'
+import { ChatsWouldEnd } from '../../../components/social/delta-chat/notices.tsx'
 import { type Device, type Pairing, useDevices, usePairings, useRenameDevice, useRevokeDevice } from '../../../queries/devices.ts'
 import { ConnectionSettings } from '../../pair/connection-settings.tsx'
 import { CannotPair } from './cannot-pair.tsx'
+import { DeltaChatPhones, PairDeltaChat } from './delta-chat-phones.tsx'
 import { LanAccess } from './lan-access.tsx'
 import { OtherNodesPart } from './other-nodes.tsx'
 import { PairDevice } from './pair-device.tsx'
@@ -39,6 +41,7 @@ export function DevicesSection() {
             {data.map((device) => (
               <DeviceEntry key={device.did} device={device} own={device.current || device.did === session?.device} may={may} />
             ))}
+            <DeltaChatPhones may={may} />
           </Entries>
         ) : error ? (
           <ErrorNotice error={error} again={() => void refetch()} />
@@ -66,6 +69,7 @@ function AddDevice() {
   const [{ devicesKnown }, change] = usePreference()
   const [shown, setShown] = useState<'new' | Pairing>()
   const [forComputer, setForComputer] = useState(false)
+  const [usesDeltaChat, setUsesDeltaChat] = useState(false)
   const waiting = data?.items.filter(({ device }) => device !== null) ?? []
   // Reuse an open pairing, since its code may be displayed elsewhere.
   const open = data?.items.find(({ link }) => link !== null)
@@ -95,9 +99,11 @@ function AddDevice() {
           pending={shown === 'new' ? undefined : shown}
           forComputer={forComputer}
           paired={(device) => change({ devicesKnown: withKnown(devicesKnown, [device.did], [...(devices ?? []), device]) })}
+          toDeltaChat={() => setUsesDeltaChat(true)}
           close={() => setShown(undefined)}
         />
       )}
+      {usesDeltaChat && <PairDeltaChat close={() => setUsesDeltaChat(false)} />}
     </>
   )
 }
@@ -161,6 +167,7 @@ function DeviceEntry({ device, own, may }: { device: Device; own: boolean; may: 
           close={close}
         >
           <p>{text('devices.revoke.text')}</p>
+          <ChatsWouldEnd />
         </Confirm>
       )}
     </Entry>

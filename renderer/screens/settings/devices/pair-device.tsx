@@ -23,6 +23,7 @@ export function PairDevice(props: {
   pending: Pairing | undefined
   forComputer: boolean
   paired: (device: Device) => void
+  toDeltaChat: () => void
   close: () => void
 }) {
   const text = useText()
@@ -98,6 +99,10 @@ export function PairDevice(props: {
           addresses={data?.addresses ?? []}
           certificate={data?.certificate ?? null}
           openNetwork={openNetwork}
+          toDeltaChat={() => {
+            close()
+            props.toDeltaChat()
+          }}
           opening={network.isPending}
           opened={network.isSuccess && (network.data || !isDesktop)}
         />

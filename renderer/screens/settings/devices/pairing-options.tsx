@@ -25,6 +25,7 @@ export function PairingOptions(props: {
   /** Download page and fingerprint of the node's root certificate. */
   certificate: { page: string; fingerprint: string } | null
   openNetwork: () => void
+  toDeltaChat: () => void
   opening: boolean
   /** Whether LAN access has just been turned on. */
   opened: boolean
@@ -58,6 +59,8 @@ export function PairingOptions(props: {
           <p className={css.soft}>{text(opened ? 'devices.add.no-network' : 'devices.add.home.more')}</p>
           {web.button(text('devices.add.anywhere'))}
           <p className={css.soft}>{text('devices.add.anywhere.more')}</p>
+          <Button onClick={props.toDeltaChat}>{text('delta.pair')}</Button>
+          <p className={css.soft}>{text('delta.pair.more')}</p>
         </fieldset>
       )}
       {isPublic(address) && trouble === 'address-down' && (
@@ -112,6 +115,13 @@ export function PairingOptions(props: {
       )}
       <p className={css.soft}>{text('devices.add.left', { time })}</p>
       {scans && !offered.some(isPublic) && <div>{web.button(text('address.get'), 'quiet')}</div>}
+      {scans && (
+        <div>
+          <Button kind="quiet" onClick={props.toDeltaChat}>
+            {text('delta.pair')}
+          </Button>
+        </div>
+      )}
       {web.dialog}
     </>
   )

@@ -1,0 +1,30 @@
+# Delta Chat's format changes several times a year, so its tests also run against the newest core.
+name: Newest Delta Chat
+on:
+  schedule:
+    - cron: "41 4 * * 1"
+  workflow_dispatch:
+permissions:
+  contents: read
+
+jobs:
+  newest-core:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      - run: |
+          echo 'postfix postfix/main_mailer_type select No configuration' | sudo debconf-set-selections
+          sudo apt-get update -q
+          sudo apt-get install -q -y --no-install-recommends iproute2 postfix dovecot-imapd dovecot-lmtpd
+      - run: npm install --ignore-scripts --prefix "$RUNNER_TEMP/core" @deltachat/stdio-rpc-server-linux-x64@latest
+      - run: npm run build
+      # Postfix needs root. The namespace keeps the core from reaching public relays.
+      - run: >-
+          sudo env CI=true "PATH=$PATH"
+          "DELTA_CHAT_RPC_SERVER=$RUNNER_TEMP/core/node_modules/@deltachat/stdio-rpc-server-linux-x64/deltachat-rpc-server"
+          unshare -n sh -c 'ip link set lo up && node resources/scripts/run.mjs test
+          tests/network/delta-chat.test.ts tests/network/delta-chat-audience.test.ts tests/network/delta-chat-own-phone.test.ts'

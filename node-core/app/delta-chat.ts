@@ -1,0 +1,17 @@
+/** Wires up Delta Chat, with the three things that an own phone may do. */
+import { Readable } from 'node:stream'
+import type { Captured } from '../contract/api/library/capture.ts'
+import type { Dispatch } from '../dispatch/dispatch.ts'
+import type { createCapture } from '../library/capture/capture.ts'
+import type { PhoneActions } from '../social/delta-chat/deps.ts'
+import { internalApi } from './internal-api.ts'
+
+export const phoneActions = (capture: ReturnType<typeof createCapture>, dispatch: () => Dispatch): PhoneActions => ({
+  async capture(account, text, signal) {
+    const body = { bytes: Readable.from([Buffer.from(text)]), size: undefined, mediaType: undefined }
+    const saved = await capture.handlers['captures.paste']({}, { account, body, signal, caller: 'local', capabilities: [] })
+    return (saved as Captured).messages
+  },
+  sendMessage: (account, message) => internalApi(dispatch(), account)('chats.send', message),
+  reply: (account, reply) => internalApi(dispatch(), account)('feed.reply', reply),
+})

@@ -1,0 +1,31 @@
+/** A live share as the page that a friend on Delta Chat gets: a shared file without its manifest and invite. */
+import type { Did } from '../../../contract/ids.ts'
+import type { PageLanguage } from '../../../render/language.ts'
+import { loadAccess, stateOf } from '../access.ts'
+import type { SharingDeps } from '../deps.ts'
+import type { OpenPackage } from '../packages.ts'
+import type { PhoneShare } from '../types.ts'
+import { writePage } from './plain.ts'
+
+export async function phoneShareOf(
+  deps: SharingDeps,
+  open: OpenPackage,
+  account: Did,
+  id: string,
+): Promise<PhoneShare | undefined> {
+  const access = await loadAccess(deps, account, id)
+  if (!access?.share.snapshot || stateOf(access) !== 'active') return undefined
+  const { policy, snapshot, stakeholders, created } = access.share
+  if (policy.public || policy.maxViews !== null || !policy.permissions.view) return undefined
+  return {
+    edition: snapshot.package.blob,
+    excerpt: snapshot.content,
+    hasStakeholders: stakeholders.length > 0,
+    async page(language: PageLanguage) {
+      const { content, files } = await open(account, { id, author: account }, snapshot.package)
+      const { name, handle } = await deps.people.requireProfile(account)
+      const published = access.progress.published ?? created
+      return `${await writePage({ content, files, author: { name, handle }, published }, { language, inChat: true })}</body></html>\n`
+    },
+  }
+}

@@ -1,0 +1,51 @@
+import { useLocation } from 'wouter'
+import { deltaChat } from '../../../node-core/contract/api/social/delta-chat.ts'
+import { MAX_NAME_LENGTH, type PersonDetails } from '../../../node-core/contract/api/social/people.ts'
+import type { Did } from '../../../node-core/contract/ids.ts'
+import { useText } from '../../app/language/language.tsx'
+import { ActionButton, Field, Fold, Form } from '../../components/social/controls.tsx'
+import { MessageLink } from '../../components/social/message-link.tsx'
+import css from '../../components/social/social.module.css'
+import { useDeltaChat } from '../../queries/delta-chat.ts'
+import { FollowButton } from './follow-button.tsx'
+
+/** The profile of a friend on Delta Chat, who has no posts and no follows. */
+export function PhoneFriend({ person }: { person: PersonDetails }) {
+  const text = useText()
+  const [, navigate] = useLocation()
+  const status = useDeltaChat()
+  const { name } = person
+  const id = person.id as Did
+  const friend = status?.friends.find((one) => one.person.id === id)
+  if (person.blocked)
+    return (
+      <div>
+        <FollowButton person={person} />
+      </div>
+    )
+  if (!friend) return status && <p className={css.soft}>{text('delta.person.removed', { name })}</p>
+  return (
+    <>
+      <p className={css.soft}>
+        {friend.needsInvite ? text('delta.needs-invite', { names: name }) : text('delta.person', { name })}
+      </p>
+      <div className={css.buttons}>
+        <MessageLink id={id} />
+        <ActionButton
+          label={text('social.remove')}
+          warning={text('delta.person.remove', { name })}
+          action={(call) => call(deltaChat['delta-chat.remove'], { id }).then(() => navigate('/people'))}
+        />
+      </div>
+      <Fold title={text('devices.rename')}>
+        <Form
+          keep
+          submit={text('social.save')}
+          action={(call, field) => call(deltaChat['delta-chat.rename'], { id, name: field('name') })}
+        >
+          <Field label={text('delta.person.name')} name="name" required maxLength={MAX_NAME_LENGTH} defaultValue={name} />
+        </Form>
+      </Fold>
+    </>
+  )
+}
