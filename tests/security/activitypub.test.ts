@@ -68,12 +68,12 @@ describe('the ActivityPub inbox’s HTTP signature check', () => {
     await expectUnchanged()
   })
 
-  it('answers 409 and adds no follower when a Follow that was already undone is replayed', async () => {
+  it('adds no follower when a Follow that was already undone is replayed', async () => {
     const activity = bob.activity('Follow', me)
     await bob.send(alice, activity, { keyId: `acct:${bob.address}` })
     expect(await relation(alice, 'followers')).toEqual([bob.id])
     await bob.send(alice, bob.activity('Undo', activity))
-    expect(await bob.send(alice, activity)).toBe(409)
+    expect(await bob.send(alice, activity)).toBe(202)
     expect(await relation(alice, 'followers')).toEqual([])
   })
 })

@@ -142,7 +142,7 @@ it.each(['Undo', 'Delete'])('removes a post when only its author sends %s of its
     expect(await other.send(node, other.activity(type, other.activity('Create', create.object)))).toBe(403)
   expect(await textsOf(node)).toContain(text)
   expect(await author.send(node, author.activity(type, create))).toBe(202)
-  expect(await author.send(node, create)).toBe(409)
+  expect(await author.send(node, create)).toBe(202)
   expect(await textsOf(node)).not.toContain(text)
 })
 

@@ -127,11 +127,11 @@ describe('an ActivityPub activity that reuses an earlier activity’s id', () =>
     const [first, second] = [secondsAgo(60), secondsAgo(60)]
     await fan.send(node, activity, first)
     await fan.send(node, undo, second)
-    expect(await fan.send(node, activity, first)).toBe(409)
+    expect(await fan.send(node, activity, first)).toBe(202)
     expect(await relation(node, 'followers')).not.toContain(fan.id)
 
     expect(await fan.send(node, activity, secondsAgo(30))).toBe(202)
-    expect(await fan.send(node, undo, second)).toBe(409)
+    expect(await fan.send(node, undo, second)).toBe(202)
     expect(await relation(node, 'followers')).toContain(fan.id)
     expect(await fan.send(node, undo)).toBe(202)
     expect(await relation(node, 'followers')).not.toContain(fan.id)

@@ -107,6 +107,8 @@ export const storedPost = post.extend({
     .array(z.enum(['comment', 'quote']))
     .max(2)
     .optional(),
+  /** For a Fediverse post: the group that passes its thread on to the members. */
+  group: actorId.optional(),
 })
 export type StoredPost = z.output<typeof storedPost>
 

@@ -3,6 +3,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Bridge } from '../../network/delivery/index.ts'
 import type { BridgeDeps, FederationDeps } from './deps.ts'
 import { createInbox } from './inbound/inbox.ts'
+import { createGivenApprovals } from './outbound/given-approvals.ts'
 import { createSender } from './outbound/send.ts'
 import { createReaders } from './readers.ts'
 import type { Reading } from './remote/reading.ts'
@@ -33,9 +34,10 @@ export function createBridge(
   const deps: BridgeDeps = { ...features, context, store, client, actors, origin }
   const render = createRenderCache()
   const readers = createReaders(deps)
+  const approvals = createGivenApprovals(deps)
   return {
-    deliver: createSender(deps),
-    receive: createInbox(deps, post, readers),
+    deliver: createSender(deps, approvals),
+    receive: createInbox(deps, post, readers, approvals),
     site: withDeletedAccounts(deps, {
       ...discoveryEndpoints(deps),
       ...documentEndpoints(deps, render, readers),

@@ -10,6 +10,7 @@ import { postIdOf } from '../sharing/index.ts'
 import type { BridgeDeps } from './deps.ts'
 import { originsOf } from './moves.ts'
 import type { PostView, ProfileView } from './pages/view.ts'
+import { approvalOf } from './quotes.ts'
 import { actorUrl, type ObjectKind, objectUrl, parseUrl } from './urls.ts'
 import { webUrl } from './vocabulary.ts'
 
@@ -82,7 +83,10 @@ export async function urlOfPost(
 }
 
 export async function postView(deps: BridgeDeps, { account, view }: Author, post: OwnPost): Promise<PostView> {
-  const { content, published, updated } = post
+  const { content, published } = post
+  // Servers drop a quote only in an edit with a later date.
+  const ended = (await approvalOf(deps, account, post))?.ended
+  const updated = ended === undefined ? post.updated : Math.max(ended, post.updated ?? 0)
   const postId = postIdOf(account, post.key)
   const id = objectUrl(view.actor, 'posts', postId)
   return {
@@ -102,7 +106,7 @@ export async function postView(deps: BridgeDeps, { account, view }: Author, post
     })),
     published,
     updated,
-    quote: content.quote && (await urlOfPost(deps, account, content.quote)),
+    quote: content.quote && ended === undefined ? await urlOfPost(deps, account, content.quote) : undefined,
   }
 }
 

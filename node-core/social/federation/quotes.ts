@@ -3,25 +3,23 @@ import { timingSafeEqual } from 'node:crypto'
 import { z } from 'zod'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
+import type { StoredPost } from '../../contract/social/post.ts'
 import { defineMessage, isDid } from '../../network/delivery/index.ts'
 import type { BridgeDeps } from './deps.ts'
-import type { OwnPost } from './local.ts'
 import { actorUrl, objectUrl } from './urls.ts'
 import type { Document } from './vocabulary.ts'
 
 /** `post` is the quoted share's id, and `quote` the URL of `actor`'s quoting post. */
-const quoteFields = z.object({ post: z.string(), actor: z.string(), quote: z.string() })
+export const quoteFields = z.object({ post: z.string(), actor: z.string(), quote: z.string() })
 export type Quote = z.output<typeof quoteFields>
 export const quoteAnswerMessage = defineMessage(
   'federation.quote-answer',
   quoteFields.extend({ request: z.string(), allowed: z.boolean() }),
 )
 
-interface Approval {
-  readonly url: string
-  readonly quoted: string
-}
-/** The quoted author has approved the account's own share with this key, so its followers get it again with the approval. */
+/** The approval's URL and the quoted object's id, or when the quoted author refused or took back the approval. */
+type Approval = { readonly url: string; readonly quoted: string; readonly ended?: undefined } | { readonly ended: number }
+/** The quoted author has decided on the account's own share with this key, so its followers get it again. */
 export const quotedMessage = defineMessage('federation.quote-approved', z.object({ key: z.string() }))
 /** Asks the recipient to approve the quote in the account's own share with this key. */
 export const quoteRequestMessage = defineMessage('federation.quote-request', z.object({ key: z.string() }), { optional: true })
@@ -33,16 +31,16 @@ export const approvalName = (key: string, quoted: string): string => `quote ${ke
 export async function quotedObject(
   { feed }: BridgeDeps,
   account: Did,
-  { content: { quote } }: OwnPost,
+  { content: { quote } }: Pick<StoredPost, 'content'>,
 ): Promise<string | undefined> {
   return quote && !isDid(quote.author) ? (await feed.locate(account, quote.id))?.post.url : undefined
 }
 
-/** The quoted author's approval of an own share: its URL, and the id of the quoted object. */
+/** The quoted author's decision on an own share. */
 export async function approvalOf(
   { store }: BridgeDeps,
   account: Did,
-  { key, content: { quote } }: OwnPost,
+  { key, content: { quote } }: Pick<StoredPost, 'key' | 'content'>,
 ): Promise<Approval | undefined> {
   return quote && (await store.recall<Approval>(account, 'out', approvalName(key, quote.id)))
 }
@@ -52,7 +50,7 @@ export const mayQuote = async ({ sharing, people }: BridgeDeps, account: Did, { 
   !(await people.isBlocked(account, actor)) &&
   (await sharing.authorize(account, post, actor, 'quote')).allowed
 
-/** The URL holds the quote and a keyed hash of it, so that nothing is stored for a stranger. */
+/** The URL holds the quote and a keyed hash of it, so that it is served without a stored copy. */
 export function authorizationUrl({ context, origin }: BridgeDeps, account: Did, { post, actor, quote }: Quote): string {
   const hashed = context.keysOf(context.accountOf(account).id).keyed('activity', JSON.stringify(['quote', post, actor, quote]))
   const token = [hashed, JSON.stringify([actor, quote])].map((part) => Buffer.from(part).toString('base64url')).join('.')
@@ -67,12 +65,13 @@ export async function authorizationDocument(deps: BridgeDeps, account: Did, post
   const [wanted, given] = [Buffer.from(id.slice(id.lastIndexOf('/') + 1)), Buffer.from(token)]
   const isGenuine = wanted.length === given.length && timingSafeEqual(wanted, given)
   if (!isGenuine || !(await mayQuote(deps, account, { post, actor, quote }))) throw new VivimError('not-found')
-  const author = actorUrl(deps.origin(), account)
-  return {
-    id,
-    type: 'QuoteAuthorization',
-    attributedTo: author,
-    interactingObject: quote,
-    interactionTarget: objectUrl(author, 'posts', post),
-  }
+  return authorization(id, actorUrl(deps.origin(), account), { post, quote })
 }
+
+export const authorization = (id: string, author: string, { post, quote }: Omit<Quote, 'actor'>): Document => ({
+  id,
+  type: 'QuoteAuthorization',
+  attributedTo: author,
+  interactingObject: quote,
+  interactionTarget: objectUrl(author, 'posts', post),
+})

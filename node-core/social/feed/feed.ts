@@ -17,7 +17,7 @@ import { createReactions } from './reactions.ts'
 import { reconcileReplies } from './reconcile-replies.ts'
 import { createReplies } from './replies.ts'
 import { createResponses, isReply, type ReactionKind } from './responses.ts'
-import { refOf } from './rules.ts'
+import { groupOf, refOf } from './rules.ts'
 import { savePost } from './save.ts'
 import { feedSearchSources } from './search.ts'
 import { createThreads } from './threads.ts'
@@ -144,13 +144,14 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
           revision: post.revision,
           published: post.published,
           via,
+          group: groupOf(post),
           approvesQuotes: post.needsApproval?.includes('quote'),
         }
       }
       const reply = (await responses.get(account, name)) ?? (await responses.byUrl(account, name))
       if (!isReply(reply) || reply.unverified) return undefined
       const { post, body, revision } = reply
-      const via = (await timeline.get(account, post.id))?.via ?? []
+      const { via = [], post: root } = (await timeline.get(account, post.id)) ?? {}
       return {
         post,
         parent: refOf({ ...reply, key: body.key }),
@@ -158,6 +159,7 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
         revision,
         published: body.published,
         via,
+        group: groupOf(root),
         approvedBy: reply.approvedBy,
       }
     },

@@ -70,9 +70,15 @@ export const replyDeleteMessage = defineMessage('feed.reply-delete', z.object({ 
   ...underPost,
   allowance: 'protective',
 })
+/** Set by the bridge if the resharer is a group. */
+const byGroup = z.boolean().optional()
 /** `active: false` undoes a like or a reshare. */
 export const likeMessage = defineMessage('feed.like', z.object({ post: postRef, active: z.boolean() }), underPost)
-export const reshareMessage = defineMessage('feed.reshare', z.object({ post: postRef, active: z.boolean(), card }), underPost)
+export const reshareMessage = defineMessage(
+  'feed.reshare',
+  z.object({ post: postRef, active: z.boolean(), card, byGroup }),
+  underPost,
+)
 
 const relayedReply = z.union([z.object({ proof: signedBytes }), z.object({ from: actorId, time, body: replyBody })])
 const threadUpdate = z.object({

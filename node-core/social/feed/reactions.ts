@@ -12,7 +12,7 @@ import type { FeedDeps } from './deps.ts'
 import { likeMessage, type PostRef, reshareMessage } from './messages.ts'
 import type { Posts } from './posts.ts'
 import { isReply, type ReactionKind, reactionId, type StoredReply } from './responses.ts'
-import { refOf, summaryOf } from './rules.ts'
+import { groupOf, refOf, summaryOf } from './rules.ts'
 import type { Threads } from './threads.ts'
 
 const REACTIONS_PER_SENDER_AND_HOUR = 300
@@ -20,7 +20,7 @@ const MAX_RESHARERS = 20
 const awaitedLimits = { items: 500, bytes: Infinity, age: 30 * 86_400_000 }
 const actionOf = { like: 'react', reshare: 'reshare' } as const
 
-type Reaction = Incoming<{ post: PostRef; active: boolean; card?: Uint8Array | undefined }>
+type Reaction = Incoming<{ post: PostRef; active: boolean; card?: Uint8Array | undefined; byGroup?: boolean | undefined }>
 
 export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) {
   const { clock, records } = deps.context
@@ -47,7 +47,7 @@ export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) 
       if ((await responses.hasReacted(account, kind, postId)) === active) return
       if (active && kind === 'reshare' && post.audience !== 'public' && !post.permissions.reshare)
         throw new VivimError('forbidden', 'This post is private. Change its audience instead.')
-      const audience = kind === 'like' ? [] : await posts.reshareAudience(account, post)
+      const audience = kind === 'like' ? [groupOf(post) ?? account] : await posts.reshareAudience(account, post)
       const to = [...new Set([post.author, ...audience])].filter((id) => id !== account)
       const card = kind === 'like' ? undefined : (await delivery.contact(account, post.author))?.bytes
       const body = { post: refOf(post), active, ...(card && { card }) }
@@ -64,7 +64,7 @@ export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) 
       await announce(account, post)
     })
 
-  /** Only the reply's writer is told, so only they know its count. */
+  /** Only the reply's writer and its Fediverse group are told, so only they know its count. */
   const likeReply = (account: Did, reply: StoredReply, active: boolean): Promise<void> =>
     withPost(account, reply.post.id, async () => {
       const { post } = await posts.require(account, reply.post.id, active ? 'react' : 'view')
@@ -72,9 +72,10 @@ export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) 
         throw new VivimError('forbidden', 'The writer of this reply does not accept likes from you.')
       if ((await responses.hasReacted(account, 'like', reply.id)) === active) return
       const ref = refOf({ ...reply, key: reply.body.key })
+      const to = [...new Set([reply.author, (reply.body.public && ref.url && groupOf(post)) || reply.author])]
       const value = { id: reactionId('like', reply.id, account), post: ref, author: account, revision: clock.now() }
       await responses.put(account, post, { ...value, kind: active ? 'like' : 'removed' }, async (batch) => {
-        if (reply.author !== account) delivery.send(batch, account, likeMessage, { post: ref, active }, [reply.author])
+        if (reply.author !== account) delivery.send(batch, account, likeMessage, { post: ref, active }, to)
       })
       notifications.refresh(account, 'feed')
     })
@@ -126,7 +127,7 @@ export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) 
       else if (await awaited.get(account, `${from} ${ref.id}`)) await awaited.delete(account, `${from} ${ref.id}`)
       if (!entry || (before?.via?.includes(from) ?? false) === wanted || (wanted && !entry.post.permissions.reshare)) return
       const via = [...(before?.via ?? []).filter((id) => id !== from), ...(wanted ? [from] : [])].slice(0, MAX_RESHARERS)
-      const { post } = entry
+      const post = wanted && body.byGroup && !isDid(from) ? { ...entry.post, group: entry.post.group ?? from } : entry.post
       const needed =
         via.length > 0 ||
         post.audience !== 'public' ||
@@ -134,7 +135,7 @@ export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) 
         post.mentions?.includes(account) ||
         (await responses.hasReacted(account, 'reshare', post.id)) ||
         (await people.isSubscribed(account, post.author))
-      await (needed ? timeline.put(account, { ...entry, via }, before) : timeline.remove(account, post))
+      await (needed ? timeline.put(account, { ...entry, post, via }, before) : timeline.remove(account, post))
       notifications.refresh(account, 'feed')
     })
   }

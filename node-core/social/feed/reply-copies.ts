@@ -9,15 +9,17 @@ import type { FeedDeps } from './deps.ts'
 import { type ReplyBody, replyDeleteMessage, replyUpdateMessage } from './messages.ts'
 import { unitOf } from './passages.ts'
 import { isReply, loggedResponses, type StoredReply } from './responses.ts'
+import { groupOf } from './rules.ts'
 
 /** A private reply goes to one person: the post's author, or the writer of a private Fediverse reply. */
 export async function recipientsOf(
-  { people, sharing }: FeedDeps,
+  { people, sharing, timeline }: FeedDeps,
   account: Did,
   { post, parent, mentions = [], public: isPublic }: ReplyBody,
 ): Promise<string[]> {
   const to = [!isPublic && parent && !isDid(parent.author) ? parent.author : post.author]
   if (isPublic) to.push(parent?.author ?? account, ...mentions)
+  if (isPublic && !isDid(post.author)) to.push(groupOf((await timeline.get(account, post.id))?.post) ?? account)
   // Fediverse servers get no relayed replies, so they need the author's own additions directly.
   const followers = isPublic && post.author === account ? (await people.followers(account)).filter((id) => !isDid(id)) : []
   // Friends on Delta Chat get no relayed replies either, and none that answers someone else.

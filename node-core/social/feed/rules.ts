@@ -13,3 +13,7 @@ export const refOf = ({ id, author, key }: { id: string; author: string; key: st
 /** A name without a host is ambiguous, so it counts only within a private audience. */
 export const mentionsHandle = (text: string, handle: string, isPublic: boolean): boolean =>
   mentionsIn(text).some((name) => (name.includes('@') ? name === handle : !isPublic && name === handle.split('@')[0]))
+
+/** The group that must get the replies and likes of a public Fediverse post, because it alone passes them on to its members. */
+export const groupOf = (post: StoredPost | undefined): string | undefined =>
+  post?.audience === 'public' && !didPattern.test(post.author) ? post.group : undefined

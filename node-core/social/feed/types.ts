@@ -19,6 +19,8 @@ interface Located {
   readonly published: number
   /** The people who reshared `post` to the account. */
   readonly via: readonly string[]
+  /** The Fediverse group in whose thread it is. */
+  readonly group?: string | undefined
   /** Whether the post's server answers requests to quote it. */
   readonly approvesQuotes?: boolean | undefined
   /** For an own reply: the URL of its approval. */

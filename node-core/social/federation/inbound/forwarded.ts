@@ -17,13 +17,17 @@ import { locate } from './threads.ts'
 
 const RETRY_MS = 300_000
 
-/** Servers forward replies, edits and deletions, but never new posts. */
+const isReaction = (activity: Document): boolean =>
+  (hasType(activity, 'Undo') ? documentsOf(activity['object']) : [activity]).some((one) => hasType(one, 'Like', 'EmojiReact'))
+
+/** Servers forward replies, edits, deletions and reactions, but never new posts. */
 const isForwardable = (activity: Document): boolean =>
+  isReaction(activity) ||
   hasType(activity, 'Update', 'Delete') ||
   (hasType(activity, 'Create') && documentsOf(activity['object']).every((object) => idOf(object['inReplyTo'])))
 
 /**
- * The account that signed a request for someone else, if it may. A reply needs a followed one. Mastodon signs an edit or a
+ * The account that signed a request for someone else, if it may. A reply or a reaction needs a followed one. Mastodon signs an edit or a
  * deletion as its first user who boosted the post, so for a stored post any account on another server will do.
  */
 export async function findForwarder(deps: BridgeDeps, request: SignedRequest, activity: Document): Promise<string | undefined> {
@@ -31,13 +35,15 @@ export async function findForwarder(deps: BridgeDeps, request: SignedRequest, ac
   const signer = isForwardable(activity) && (await signerOf(deps, request))
   if (!signer || sameUrl(signer, author)) return undefined
   if ((await deps.people.localFollowersOf(signer)).length > 0) return signer
-  const url = !hasType(activity, 'Create') && !sameOrigin(signer, author) && idOf(activity['object'])
+  const url = hasType(activity, 'Update', 'Delete') && !sameOrigin(signer, author) && idOf(activity['object'])
   return url && !parseUrl(url) && (await holdersOf(deps, url)).length > 0 ? signer : undefined
 }
 
 /** `received.actor` is the forwarder. Error: `too-many-requests`, so that the forwarder tries again later. */
 export async function onForwarded(received: Received, activity: Document): Promise<void> {
   const { deps, actor } = received
+  // No origin can confirm a reaction, and only those to the account's own posts are counted.
+  if (isReaction(activity)) return deps.notShown.count('unconfirmed')
   const url = requiredId(activity, 'object')
   // VIVIM authors, this node's among them, announce their own changes.
   if (parseUrl(url)) return

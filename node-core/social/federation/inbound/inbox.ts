@@ -1,19 +1,22 @@
 /** Verifies an ActivityPub request and passes it to the handler for its type. Unknown types are acknowledged and dropped. */
-import { isVivimError, VivimError } from '../../../contract/errors.ts'
+import { ignoreErrors, isVivimError, VivimError } from '../../../contract/errors.ts'
+import type { Did } from '../../../contract/ids.ts'
 import type { Bridge } from '../../../network/delivery/index.ts'
 import type { BridgeDeps } from '../deps.ts'
 import { found, homeAccounts } from '../local.ts'
 import { originsOf } from '../moves.ts'
 import { createForward } from '../outbound/forward.ts'
+import type { GivenApprovals } from '../outbound/given-approvals.ts'
 import type { Readers } from '../readers.ts'
 import { Gone } from '../remote/client.ts'
+import type { SignedRequest } from '../remote/signatures.ts'
 import { checkDocument, documentsOf, hasType, idOf, sameOrigin } from '../vocabulary.ts'
 import { onAnswer } from './answers.ts'
-import { authenticate, type Signer } from './authenticate.ts'
+import { authenticate, type Signer, signerOf } from './authenticate.ts'
 import { findForwarder, onEditByOther, onForwarded } from './forwarded.ts'
 import { authorsOf, type FetchPost, isPost } from './notes.ts'
 import { onAnnounce, onLike, onNote } from './posts.ts'
-import { createQuoteRequests, isQuoteAnswer, onQuoteApproval } from './quote-requests.ts'
+import { createQuoteRequests, isQuoteAnswer, onApprovalDeleted, onQuoteApproval, onQuoteRejection } from './quote-requests.ts'
 import { type Received, requiredId } from './received.ts'
 import { forgetActor, onBlock, onFlag, onFollow, onMove, onProfile } from './relationships.ts'
 import { isRemoval, onDelete, onModeration } from './removals.ts'
@@ -62,8 +65,11 @@ function onEdit(received: Received): Promise<void> {
 const fixedHandlers: Record<string, (received: Received) => Promise<void>> = {
   Create: (received) => onNote(received, false),
   Update: (received) => (aboutActor(received) ? onProfile(received) : onEdit(received)),
-  Delete: (received) => (aboutActor(received) ? forgetActor(received.deps, received.actor.id, received.id) : onDelete(received)),
-  Reject: async (received) => (isQuoteAnswer(received) ? undefined : onAnswer(received, false)),
+  async Delete(received) {
+    if (aboutActor(received)) await forgetActor(received.deps, received.actor.id, received.id)
+    else if (!(await onApprovalDeleted(received))) await onDelete(received)
+  },
+  Reject: (received) => (isQuoteAnswer(received) ? onQuoteRejection(received) : onAnswer(received, false)),
   Remove: async (received) =>
     received.actor.isGroup ? onModeration(received, received.activity) : received.deps.notShown.count('unknown-type'),
   Flag: onFlag,
@@ -73,11 +79,23 @@ const fixedHandlers: Record<string, (received: Received) => Promise<void>> = {
   Accept: (received) => (isQuoteAnswer(received) ? onQuoteApproval(received) : onAnswer(received, true)),
 }
 
-export function createInbox(deps: BridgeDeps, fetchPost: FetchPost, readers: Readers): Required<Bridge>['receive'] {
+/** A server passes a like or a reply on to an author's followers, who may include its sender. Only the signature is checked. */
+async function dropOwnActivity(deps: BridgeDeps, fetcher: Did, request: SignedRequest): Promise<void> {
+  const signer = await signerOf(deps, request)
+  if (!signer || sameOrigin(signer, deps.origin())) throw new VivimError('forbidden', 'The actor is an account on this node.')
+  await authenticate(deps, fetcher, signer, request, {})
+}
+
+export function createInbox(
+  deps: BridgeDeps,
+  fetchPost: FetchPost,
+  readers: Readers,
+  approvals: GivenApprovals,
+): Required<Bridge>['receive'] {
   const threads = createThreads(deps, fetchPost)
   const forward = createForward(deps)
-  const handlers = Object.entries({ ...fixedHandlers, QuoteRequest: createQuoteRequests(deps) })
-  return async ({ url, headers, body, json: activity }) => {
+  const handlers = Object.entries({ ...fixedHandlers, QuoteRequest: createQuoteRequests(deps, approvals) })
+  const receive: Required<Bridge>['receive'] = async ({ url, headers, body, json: activity }) => {
     const current = deps.origin()
     checkDocument(activity, body.length)
     const id = requiredId(activity, 'id')
@@ -92,10 +110,10 @@ export function createInbox(deps: BridgeDeps, fetchPost: FetchPost, readers: Rea
     const origin = named(current) ? current : ((await originsOf(deps.context, fetcher)).find(named) ?? current)
     const request = { method: 'POST', url: origin + url, headers, body }
     const common = { deps, fetchPost, threads, readers, forward, activity, id, fetcher, time: deps.context.clock.now() }
+    if (sender.origin === current) return dropOwnActivity(deps, fetcher, request)
     const forwarder = await findForwarder(deps, request, activity)
-    if (sender.origin === current && !forwarder) throw new VivimError('forbidden', 'The actor is an account on this node.')
     // The author's own proof, if there is one, spares the fetch.
-    const proved = activity['proof'] !== undefined && sender.origin !== current
+    const proved = activity['proof'] !== undefined
     const direct = (): Promise<Signer> => authenticate(deps, fetcher, from, request, activity)
     const signer = forwarder
       ? proved && (await direct().catch(ignoreRefusal))
@@ -111,4 +129,6 @@ export function createInbox(deps: BridgeDeps, fetchPost: FetchPost, readers: Rea
     if (handle) await handle({ ...common, ...signer })
     else deps.notShown.count('unknown-type')
   }
+  // A repeat has changed nothing. Some servers send an activity again after every answer but a success.
+  return (request) => receive(request).catch(ignoreErrors('envelope-replayed'))
 }

@@ -1,10 +1,11 @@
 /** Converts remote Notes and similar objects to posts. */
 import { LRUCache } from 'lru-cache'
-import { VivimError } from '../../../contract/errors.ts'
+import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { StoredPost } from '../../../contract/social/post.ts'
 import type { Clock } from '../../../ports/clock.ts'
 import { postIdOf } from '../../sharing/index.ts'
+import type { Actors } from '../remote/actors.ts'
 import type { Client } from '../remote/client.ts'
 import {
   addressesOf,
@@ -109,13 +110,27 @@ export function readFetched(object: Document, now: number): FetchedObject {
   return { object, post: { ...post, id: postIdOf(author, post.key), author } }
 }
 
+/** The object's `audience`, if that is a group (FEP-1b12). Some servers put a collection there. */
+export async function groupNamedBy(actors: Actors, account: Did, object: Document): Promise<string | undefined> {
+  const id = idsOf(object['audience']).find((one) => one !== PUBLIC)
+  if (!id) return undefined
+  const actor = await actors.get(account, id).catch((error: unknown) => {
+    if (!isVivimError(error)) throw error
+  })
+  return actor?.isGroup ? actor.id : undefined
+}
+
 /** Fetches a public post from its origin. The result is kept briefly, because each follower of a resharer asks for it. */
-export function createPostFetcher(client: Client, clock: Clock): FetchPost {
+export function createPostFetcher(client: Client, actors: Actors, clock: Clock): FetchPost {
   const recent = new LRUCache<string, FetchedObject, Did>({
     max: 100,
     ttl: 10_000,
     ignoreFetchAbort: true,
-    fetchMethod: async (url, _stale, { context: account }) => readFetched(await client.get(account, url), clock.now()),
+    async fetchMethod(url, _stale, { context: account }) {
+      const { object, post } = readFetched(await client.get(account, url), clock.now())
+      const group = await groupNamedBy(actors, account, object)
+      return { object, post: group ? { ...post, group } : post }
+    },
   })
   const fetchPost = (account: Did, url: string) => recent.forceFetch(url, { context: account })
   return Object.assign(fetchPost, { forget: (url: string) => void recent.delete(url) })

@@ -6,7 +6,7 @@ import { postPublish, postUpdate } from '../../sharing/index.ts'
 import { ownersOf } from '../local.ts'
 import { actorUrl, parseUrl } from '../urls.ts'
 import { addressesOf, type Document, documentsOf, hasType, idOf, idsOf, isPublic, sameOrigin, textOf } from '../vocabulary.ts'
-import { isPost, readPost, rulesOf } from './notes.ts'
+import { groupNamedBy, isPost, readPost, rulesOf } from './notes.ts'
 import { accept, acceptChange, forEachAccount, type Received, rememberForUndo, requiredId } from './received.ts'
 import { allowReturn, holdersOf, type Kind, ownObjectId, replaceAuthor } from './removals.ts'
 import { locate, replyBodyOf } from './threads.ts'
@@ -61,15 +61,32 @@ export async function deliverNote(received: Received, account: Did, note: Note):
       via,
     })
 
+  const repliedName = `replied ${post.key}`
+
   if (place) {
+    if (mentions.length > 0) await deps.store.remember(account, 'in', repliedName, {})
     await reply(place)
     if (place.post.author === account && !note.via) await afterReplyToShare(received, account, post, inReplyTo)
   }
+  // A reply goes with its thread, even if it comes again or late.
+  else if (
+    inReplyTo &&
+    (await threadIsGone(received, account, inReplyTo, repliedName)) &&
+    !(await locate(deps, account, post.key))
+  )
+    return deps.notShown.count('unknown-thread')
   // A reply in an unknown thread stands alone for the people it mentions, and so does a reshared one.
   else if (!inReplyTo || mentions.length > 0 || (edit && (await locate(deps, account, post.key)))) {
     const followersOnly = post.audience !== 'public' && addressesOf(object).includes(actor.followers ?? '')
+    const stored = edit ? await locate(deps, account, post.key) : undefined
+    const group =
+      stored?.group ??
+      (post.audience === 'public' && object['audience'] && threads.mayFetch(actor.id)
+        ? await groupNamedBy(deps.actors, account, object)
+        : undefined)
     await accept(await replaceEarlier(received, account, 'post', post), account, edit ? postUpdate : postPublish, {
       ...post,
+      ...(group && { group }),
       mentions,
       ...(followersOnly && { followersOnly }),
     })
@@ -85,6 +102,12 @@ export async function deliverNote(received: Received, account: Did, note: Note):
     await reply(fetched, actor.id)
   }
   await threads.arrived(account, post.key)
+}
+
+/** For a reply whose parent is not stored: whether that was one of the account's shares, or the reply was once in a thread. */
+async function threadIsGone({ deps }: Received, account: Did, parent: string, repliedName: string): Promise<boolean> {
+  if (parseUrl(parent)?.kind === 'posts' && (await ownersOf(deps, [parent])).includes(account)) return true
+  return (await deps.store.recall(account, 'in', repliedName)) !== undefined
 }
 
 /** Handles a note whose id was deleted or had another author. One that returns may reuse its activity id, so it gets a new one. */
@@ -159,7 +182,11 @@ export async function onAnnounce(received: Received, active: boolean): Promise<v
     const stored = await locate(deps, account, url)
     const post = stored?.post ?? (active ? await discover(received, account, url) : undefined)
     if (!post || stored?.parent) return deps.notShown.count('unknown-post')
-    await acceptChange(received, account, { subject: `reshare ${post.id}`, active }, reshareMessage, { post, active })
+    await acceptChange(received, account, { subject: `reshare ${post.id}`, active }, reshareMessage, {
+      post,
+      active,
+      byGroup: received.actor.isGroup,
+    })
     if (!active) return
     await rememberForUndo(received, account, 'Announce')
     await received.readers.responded(account, url, received.actor.id)

@@ -16,11 +16,12 @@ import { accountDeleteMessage } from '../account-deletion.ts'
 import type { BridgeDeps } from '../deps.ts'
 import { type Author, urlOfActor, urlOfPost } from '../local.ts'
 import { movedMessage } from '../moves.ts'
-import { authorizationUrl, quoteAnswerMessage, quotedMessage, quoteRequestMessage } from '../quotes.ts'
+import { authorization, authorizationUrl, quoteAnswerMessage, quotedMessage, quoteRequestMessage } from '../quotes.ts'
 import { type SentActivity, sentName } from '../store.ts'
 import { actorUrl, type ObjectKind, objectUrl } from '../urls.ts'
 import { type Document, isoTime, webUrl } from '../vocabulary.ts'
-import { actorDocument, createActivity, postNote, replyNote, toEveryone } from './objects.ts'
+import { approvalDeleteMessage } from './given-approvals.ts'
+import { actorDocument, createActivity, inGroup, postNote, replyNote, toEveryone } from './objects.ts'
 import { quoteRequest } from './quote-requests.ts'
 
 interface Draft {
@@ -67,6 +68,12 @@ const deletion = (draft: Draft, kind: ObjectKind, key: string): Document =>
     id: objectUrl(draft.author.view.actor, kind, postIdOf(draft.author.account, key)),
     type: 'Tombstone',
   })
+
+/** The group in whose thread a public post or reply is. */
+async function groupOf({ deps, author }: Draft, { id }: { id: string }): Promise<string | undefined> {
+  const place = await deps.feed.locate(author.account, id)
+  return place?.public ? place.group : undefined
+}
 
 const noteSent = ({ deps, author }: Draft, id: string, sent: SentActivity): Promise<void> =>
   deps.store.remember(author.account, 'out', sentName(id), sent)
@@ -153,7 +160,9 @@ export const translations: ReadonlyMap<string, Translation> = new Map([
     return activity(draft, 'Update', { ...note, updated: isoTime(draft.message.time) }, { to: note['to'], cc: note['cc'] })
   }),
   translation(quoteRequestMessage, 'each', ({ key }, { deps, author, to }) => quoteRequest(deps, author, key, to)),
-  translation(replyDeleteMessage, 'all', ({ key }, draft) => deletion(draft, 'replies', key)),
+  translation(replyDeleteMessage, 'all', async ({ key, post }, draft) =>
+    inGroup(deletion(draft, 'replies', key), await groupOf(draft, post)),
+  ),
   translation(quoteAnswerMessage, 'each', ({ request, allowed, ...quote }, draft) => {
     const { deps, author } = draft
     const object = objectUrl(author.view.actor, 'posts', quote.post)
@@ -161,7 +170,12 @@ export const translations: ReadonlyMap<string, Translation> = new Map([
     if (!allowed) return activity(draft, 'Reject', asked)
     return { ...activity(draft, 'Accept', asked), result: authorizationUrl(deps, author.account, quote) }
   }),
-  translation(likeMessage, 'each', ({ post, active }, draft) => toggle(draft, active, 'Like', post.url)),
+  translation(approvalDeleteMessage, 'each', ({ url, ...quote }, draft) =>
+    activity(draft, 'Delete', authorization(url, draft.author.view.actor, quote)),
+  ),
+  translation(likeMessage, 'each', async ({ post, active }, draft) =>
+    toggle(draft, active, 'Like', post.url, inGroup({ to: [post.author] }, await groupOf(draft, post))),
+  ),
   translation(reshareMessage, 'all', async ({ post, active }, draft) => {
     const { deps, author } = draft
     const original = await urlOfActor(deps, author.account, post.author)

@@ -12,7 +12,7 @@ import { hashtagUrl, portableHtml, textToHtml } from '../pages/content.ts'
 import type { PostView } from '../pages/view.ts'
 import { approvalOf, quotedObject } from '../quotes.ts'
 import { actorUrl, keyUrl } from '../urls.ts'
-import { ACTIVITY_STREAMS, type Document, isoTime, PUBLIC } from '../vocabulary.ts'
+import { ACTIVITY_STREAMS, type Document, isoTime, listOf, PUBLIC } from '../vocabulary.ts'
 
 const reference = (id: string): Document => ({ '@id': id, '@type': '@id' })
 const policyRules = { canLike: 'react', canReply: 'comment', canAnnounce: 'reshare', canQuote: 'quote' } as const
@@ -63,6 +63,9 @@ export const toEveryone = (actor: string, ...others: string[]): Document => ({
   to: [PUBLIC],
   cc: [`${actor}/followers`, ...others],
 })
+/** A group passes on only what is addressed to it (FEP-1b12). */
+export const inGroup = (document: Document, group: string | undefined): Document =>
+  group ? { ...document, audience: group, cc: [...new Set([...listOf(document['cc']), group])] } : document
 const deviceKey = ({ context }: BridgeDeps, { account }: Author): string =>
   context.accountOf(account).device.slice('did:key:'.length)
 
@@ -150,8 +153,9 @@ export async function postNote(deps: BridgeDeps, author: Author, post: OwnPost):
     // GoToSocial before 0.20 reads `always`.
     return [name, { automaticApproval: allowed, always: allowed }]
   })
-  const approval = await approvalOf(deps, author.account, post)
-  const quote = approval?.quoted ?? (await quotedObject(deps, author.account, post))
+  const decision = await approvalOf(deps, author.account, post)
+  const approval = decision?.ended === undefined ? decision : undefined
+  const quote = decision ? approval?.quoted : await quotedObject(deps, author.account, post)
   const replies = `${view.id}/replies`
   const base = {
     ...(await note(deps, author, view, post.mentions ?? [], 'public')),
@@ -194,7 +198,7 @@ export async function postNote(deps: BridgeDeps, author: Author, post: OwnPost):
 /** Servers notify only the people that a reply mentions, so it mentions the author that it answers. */
 export async function replyNote(deps: BridgeDeps, author: Author, reply: ReplyBody): Promise<Document> {
   const mentioned = [(reply.parent ?? reply.post).author, ...(reply.public ? [reply.post.author, ...(reply.mentions ?? [])] : [])]
-  const { approvedBy } = (await deps.feed.locate(author.account, postIdOf(author.account, reply.key))) ?? {}
+  const { approvedBy, group } = (await deps.feed.locate(author.account, postIdOf(author.account, reply.key))) ?? {}
   const document = await note(
     deps,
     author,
@@ -202,10 +206,10 @@ export async function replyNote(deps: BridgeDeps, author: Author, reply: ReplyBo
     mentioned,
     !reply.public ? 'private' : reply.unlisted ? 'unlisted' : 'public',
   )
-  return { ...document, ...(approvedBy && { approvedBy }) }
+  return { ...inGroup(document, reply.public ? group : undefined), ...(approvedBy && { approvedBy }) }
 }
 
 export function createActivity(object: Document): Document {
-  const { id, attributedTo: actor, published, to, cc } = object
-  return { id: `${id}/activity`, type: 'Create', actor, published, to, cc, object }
+  const { id, attributedTo: actor, published, to, cc, audience } = object
+  return { id: `${id}/activity`, type: 'Create', actor, published, to, cc, ...(audience !== undefined && { audience }), object }
 }

@@ -7,6 +7,7 @@ import type { BridgeDeps } from '../deps.ts'
 import { readBy } from '../known-ids.ts'
 import { movedMessage, originsOf } from '../moves.ts'
 import { quotedMessage } from '../quotes.ts'
+import { approvalDeleteMessage } from './given-approvals.ts'
 
 const creations = [postPublish.type, replyMessage.type]
 const changes = [postUpdate.type, postDelete.type, replyUpdateMessage.type, replyDeleteMessage.type, quotedMessage.type]
@@ -22,6 +23,7 @@ export async function originsFor(deps: BridgeDeps, message: Outgoing, to: string
   const { knownIds } = deps
   const current = deps.origin()
   if (type === movedMessage.type) return [movedMessage.schema.parse(message.body).from]
+  if (type === approvalDeleteMessage.type) return [new URL(approvalDeleteMessage.schema.parse(message.body).url).origin]
   if (type === rejectMessage.type) {
     const accepted = await knownIds.origins(account, `follower ${to}`)
     // A request that is being declined was made to the current address.

@@ -10,6 +10,7 @@ import { parseUrl } from '../urls.ts'
 import { type Document, documentsOf, hasType, idOf, isPublic } from '../vocabulary.ts'
 import { type Translation, translations } from './activities.ts'
 import { forwardMessage } from './forward.ts'
+import type { GivenApprovals } from './given-approvals.ts'
 import { proved } from './objects.ts'
 import { introducedBy, originsFor } from './origins.ts'
 import { queueQuoteRequest } from './quote-requests.ts'
@@ -34,7 +35,7 @@ async function newerPost({ sharing }: BridgeDeps, { account, type, body }: Outgo
   return current && current.revision > revision ? current : undefined
 }
 
-export function createSender(deps: BridgeDeps): Bridge['deliver'] {
+export function createSender(deps: BridgeDeps, approvals: GivenApprovals): Bridge['deliver'] {
   const built = new LRUCache<string, Promise<Prepared | undefined>>({ max: 64 })
   // A public activity goes to each shared inbox once. After a restart it may go again, and the receiver deduplicates.
   const posted = new LRUCache<string, Promise<void>>(entryLimit(10_000))
@@ -77,6 +78,7 @@ export function createSender(deps: BridgeDeps): Bridge['deliver'] {
       throw new VivimError('network-off', 'Fediverse servers can only be reached from a public URL.')
     if (!translation) return forward(message, to, signal)
     const { account, id } = message
+    await approvals.review(message, to)
     const newer = await newerPost(deps, message)
     const current = newer ? { ...message, body: newer } : message
     // An address that no longer answers must not keep the others from being tried.

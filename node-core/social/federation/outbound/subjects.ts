@@ -4,12 +4,14 @@ import { likeMessage, replyDeleteMessage, replyMessage, replyUpdateMessage, resh
 import { acceptMessage, blockMessage, followMessage, profileMessage, rejectMessage, unfollowMessage } from '../../people/index.ts'
 import { postDelete, postPublish, postUpdate } from '../../sharing/index.ts'
 import { movedMessage } from '../moves.ts'
-import { quotedMessage } from '../quotes.ts'
+import { type Quote, quoteAnswerMessage, quotedMessage } from '../quotes.ts'
 import { type Document, hasType, idOf } from '../vocabulary.ts'
 import { forwardMessage } from './forward.ts'
+import { approvalDeleteMessage } from './given-approvals.ts'
 
 const sets = (name: string): Subject => ({ name, revokes: false })
 const revokes = (name: string): Subject => ({ name, revokes: true })
+const approval = ({ post, quote }: Quote): string => `approval ${post} ${quote}`
 /** The body was validated when it was queued. */
 const rule = <Body>({ type }: MessageKind<Body>, subject: (body: Body) => Subject) =>
   [type, (body: unknown) => subject(body as Body)] as const
@@ -25,6 +27,8 @@ const rules = new Map([
   rule(postPublish, ({ key }) => sets(`post ${key}`)),
   rule(postUpdate, ({ key, audience, limited }) => (audience === 'public' && !limited ? sets : revokes)(`post ${key}`)),
   rule(quotedMessage, ({ key }) => sets(`post ${key}`)),
+  rule(quoteAnswerMessage, (quote) => sets(approval(quote))),
+  rule(approvalDeleteMessage, (quote) => revokes(approval(quote))),
   rule(postDelete, ({ key }) => revokes(`post ${key}`)),
   rule(replyMessage, ({ key }) => sets(`reply ${key}`)),
   rule(replyUpdateMessage, ({ key }) => sets(`reply ${key}`)),

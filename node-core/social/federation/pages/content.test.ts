@@ -30,9 +30,9 @@ it('renders a federated post as the author’s comment, the title, a link, and a
   const paragraphs = Array.from({ length: 30 }, (_, n) => answer(`See https://b.example/${n} ${'word '.repeat(30)}end.`))
   const html = portableHtml({ ...post, comment: 'Look', title: 'Tides', units: [prompt('Why?'), ...paragraphs] })
   expect(html).toMatch(
-    /^<p>Look<\/p><p><strong>Tides<\/strong><\/p><p><a href="https:\/\/a.example\/@a\/1">.*Why\?.*end\.<\/p>$/s,
+    /^<p>Look<\/p><p><strong>Tides<\/strong><\/p><p><a href="https:\/\/a.example\/@a\/1">.*Why\?.*end\.<\/p><p><em>\[…\].*$/s,
   )
-  expect(html.replace(/<[^>]*>/g, '').length).toBeLessThan(800)
+  expect(html.replace(/<[^>]*>/g, '').length).toBeLessThan(850)
 })
 
 it('makes a post’s own URL the first link in its HTML, even when the author’s comment or the AI answer has links', () => {
@@ -49,4 +49,26 @@ it('builds a shared conversation’s description from its question and answer, l
 it.each(['code', 'prose'] as const)('marks a code block that was cut, in a unit of kind %s', (kind) => {
   const text = `\`\`\`py\n${'print(1)\n'.repeat(500)}\`\`\``
   expect(portableHtml({ ...post, units: [{ role: 'assistant', kind, text }] })).toMatch(/print\(1\)\n…\n<\/code>/)
+})
+
+const MARK = '<p><em>[…] The conversation continues at the link above.</em></p>'
+const sentences = (word: string, count: number) => `${word} is a word. `.repeat(count).trim()
+
+it.each([
+  [
+    'the second answer does not fit',
+    [prompt('Why?'), answer('Because.'), prompt('And then?'), answer(sentences('Later', 40))],
+    'Because.',
+  ],
+  ['the first answer does not fit', [prompt(sentences('Ask', 10)), answer(sentences('First', 38))], 'First is a word.'],
+  ['the first question fills the excerpt', [prompt(sentences('Ask', 200)), answer('Briefly.')], 'Briefly.'],
+])('ends a long conversation on an answer and a mark when %s', (_, start, last) => {
+  const html = portableHtml({ ...post, units: [...start, prompt('More?'), answer(sentences('Rest', 200))] })
+  expect(html.slice(-`${last}</p>${MARK}`.length)).toBe(`${last}</p>${MARK}`)
+})
+
+it('marks no cut in a whole conversation, even if it ends on a question', () => {
+  expect(portableHtml({ ...post, units: [prompt('Why?'), answer('Because.'), prompt('Really?')] })).toMatch(
+    /Really\?<\/p><\/blockquote>$/,
+  )
 })

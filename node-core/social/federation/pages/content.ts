@@ -14,6 +14,8 @@ const EXCERPT = 700
 const ABOVE_FOLD = 400
 /** Counted per unit, so that a budget also bounds their number. */
 const UNIT_COST = 20
+/** The least budget that holds the start of both a question and an answer. */
+const MIN_SHARED_BUDGET = 160
 
 /** The first units, within `budget` as measured by `sizeOf`. Only a unit that alone exceeds the budget is cut. */
 export function leadingUnits(
@@ -30,8 +32,7 @@ export function leadingUnits(
   if (!next) return { units: [...units], cut: false }
   const kept = units.slice(0, end)
   const room = Math.floor((next.text.length * (left + sizeOf(next))) / sizeOf(next))
-  if (sizeOf(next) > budget && room > budget / 8)
-    kept.push({ ...next, text: opening(next.text, room, isCode(next)), code: next.code && opening(next.code, room, true) })
+  if (sizeOf(next) > budget && room > budget / 8) kept.push(shortened(next, room))
   return { units: kept, cut: true }
 }
 
@@ -44,6 +45,30 @@ function opening(text: string, limit: number, code: boolean): string {
   const kept = start.slice(0, end)
   return code || (kept.match(/^ *(?:```|~~~)/gm)?.length ?? 0) % 2 === 1 ? `${kept}\n…` : kept
 }
+
+/** The start of a conversation. One that is cut, here or before, ends on an answer and not on a question or a heading. */
+function excerptOf(messages: readonly PostUnit[], budget: number, wasCut: boolean): { units: PostUnit[]; cut: boolean } {
+  const { units, cut } = leadingUnits(messages, budget)
+  if (!cut && !wasCut) return { units, cut }
+  const isAnswer = ({ role, kind }: PostUnit): boolean => role === 'assistant' && kind !== 'heading'
+  const end = units.findLastIndex(isAnswer) + 1
+  if (end > 0) return { units: units.slice(0, end), cut: true }
+  // The first question left no room, so it shares the budget with the start of its answer.
+  const [question, answer] = [messages[0], messages.find(isAnswer)]
+  if (question?.role !== 'user' || !answer || budget < MIN_SHARED_BUDGET) return { units, cut: true }
+  const asked = shortened(question, Math.floor(budget / 2))
+  const isWhole = messages[1]?.role !== 'user'
+  const marked = isWhole && asked.text === question.text ? asked : withEllipsis(asked)
+  return { units: [marked, shortened(answer, budget - asked.text.length - 2 * UNIT_COST)], cut: true }
+}
+
+const shortened = (unit: PostUnit, room: number): PostUnit => ({
+  ...unit,
+  text: opening(unit.text, room, isCode(unit)),
+  code: unit.code && opening(unit.code, room, true),
+})
+const withEllipsis = (unit: PostUnit): PostUnit =>
+  isCode(unit) || unit.text.endsWith('…') ? unit : { ...unit, text: `${unit.text} …` }
 
 /** Joins consecutive units of one message. */
 export function turnsOf(units: readonly PostUnit[], model = 'Assistant'): TurnView[] {
@@ -106,8 +131,7 @@ export function portableHtml(post: PostView, mentions: ReadonlyMap<string, strin
   const messages = spoken(post)
   const long = post.truncated || leadingUnits(messages, WHOLE).cut
   for (let budget = 3000; ; budget = Math.floor(budget / 2)) {
-    const { units, cut } = leadingUnits(messages, Math.min(budget, long ? EXCERPT : WHOLE))
-    while (cut && units.at(-1)?.kind === 'heading') units.pop()
+    const { units, cut } = excerptOf(messages, Math.min(budget, long ? EXCERPT : WHOLE), post.truncated === true)
     const comment = excerpt(post.comment, budget * 2)
     const commentHtml = renderComment(comment, (name) => mentions.get(name) ?? hashtagUrl(post, name))
     const label = post.units.length > 0 ? 'Read the whole conversation' : 'Read the whole post'
@@ -122,6 +146,7 @@ export function portableHtml(post: PostView, mentions: ReadonlyMap<string, strin
         const body = markdownToHtml(markdown)
         return markup`<p><em>${label}:</em></p>${prompt ? markup`<blockquote>${body}</blockquote>` : body}`
       }),
+      cut && units.length > 0 && markup`<p><em>[…] The conversation continues at the link above.</em></p>`,
       post.quote && budget > 0 && markup`<p class="quote-inline">RE: <a href="${post.quote}">${post.quote}</a></p>`,
     ]
     const { text } = withoutTables(markup`${pieces}`)

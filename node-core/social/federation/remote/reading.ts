@@ -45,7 +45,7 @@ export function createReading(context: ContextWith<'clock' | 'storage'>, deliver
           return (await actors.get(account, error.id, RECHECK_MS)).id
         },
       ),
-    post: createPostFetcher(client, clock),
+    post: createPostFetcher(client, actors, clock),
     profile: async (account, actor) => (await actors.get(account, actor, RECHECK_MS)).profile,
   }
 }
