@@ -12,7 +12,7 @@ const layers = {
   'ports': ['contract'],
   'crypto': ['contract', 'ports'],
   'log': ['contract', 'ports', 'crypto', 'util'],
-  'adapters': ['ports', 'contract/(backoff|content|errors|ids|multiaddr|tunnel)', 'crypto', 'util'],
+  'adapters': ['ports', 'contract/(attempt|backoff|content|errors|ids|multiaddr|network-cause|tunnel)', 'crypto', 'util'],
   'dispatch': ['contract'],
   'http': ['contract', 'dispatch', 'ports', 'util'],
   'config': ['contract', 'util', 'http/proxies', 'adapters/durable-file'],

@@ -28,6 +28,7 @@ import { withCancellation } from './node/cancellation.ts'
 import { createCrashReports } from './node/crash-reports.ts'
 import { forkNode } from './node/fork.ts'
 import { type ScheduleTimeout, superviseNode } from './node/node-process.ts'
+import { answerProxyQuestion } from './node/system-proxy.ts'
 import { notifyOfNewVersion } from './notifications/new-version.ts'
 import { createNotifications } from './notifications/notifications.ts'
 import { createNoticeSettings } from './notifications/settings.ts'
@@ -92,7 +93,8 @@ export function createApp(
       superviseNode({
         fork: () => forkNode(join(out, 'node/child.js')),
         options: async () => ({ ...options, ...(await keys.gather()) }),
-        onMessage: keys.onMessage,
+        onMessage: (message, reply) =>
+          message.type === 'proxy' ? void answerProxyQuestion(message, reply) : keys.onMessage(message, reply),
         later,
         now,
         onCrash: (crash) => reports.write({ what: 'node', ...crash }),

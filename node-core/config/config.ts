@@ -287,6 +287,8 @@ export interface Config extends Settings {
   readonly cliCommand: readonly string[]
   /** Local folders with importable files. */
   readonly places: ImportLocations
+  /** HTTPS_PROXY and NO_PROXY. A function, so that a printed configuration never shows the proxy's password. */
+  forwardProxy(): { httpsProxy: string | undefined; noProxy: string | undefined }
 }
 
 export type Environment = Readonly<Record<string, string | undefined>>
@@ -369,6 +371,7 @@ export function readConfig(
     agentFolders: agentFolders(env, platform),
     cliCommand: cliCommand(env),
     places: importLocations(env),
+    forwardProxy: () => ({ httpsProxy: (env.https_proxy || env.HTTPS_PROXY)?.trim(), noProxy: env.no_proxy || env.NO_PROXY }),
   }
 }
 

@@ -1,4 +1,5 @@
 /** IMAP, SMTP and OpenPGP, as far as mailboxes on chatmail relays need them. Adapter: `adapters/mail`. */
+import type { NetworkCause } from '../contract/network-cause.ts'
 
 export interface MailLogin {
   readonly host: string
@@ -75,7 +76,9 @@ export interface MailNetwork {
   /** A chatmail relay creates an address at its first login. `signal` also ends the session. */
   openInbox(login: MailLogin, options: InboxOptions, signal: AbortSignal): Promise<MailInbox>
   openSubmission(login: MailLogin, signal: AbortSignal): Promise<MailSubmission>
-  /** Whether the address guard allows `host`, and traffic to it need not go through Tor. */
+  /** What the user's network did to the latest connections to a relay, if anything. */
+  causeOf?(host: string): NetworkCause | undefined
+  /** Whether the address guard allows `host`, and traffic to it need not go through Tor. Only a relay's address may be unknown. */
   allowsDirect(host: string): Promise<boolean>
   /** An armoured OpenPGP message with CRLF line ends, for X25519 public keys that it does not name. Unusable keys are left out. */
   encrypt(plain: Uint8Array, keys: readonly Uint8Array[]): Promise<string>

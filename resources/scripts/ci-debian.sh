@@ -19,6 +19,8 @@ packages="$packages nftables coturn miniupnpd-nftables"
 packages="$packages openssh-client openssh-server tor i2pd pebble ngtcp2-client"
 # A reverse proxy, and the tools that build the container image.
 packages="$packages nginx buildah debootstrap"
+# A forward proxy. This package has the program alone, without a service.
+packages="$packages tinyproxy-bin"
 # Mail relays.
 packages="$packages postfix dovecot-imapd dovecot-lmtpd"
 # The cluster.

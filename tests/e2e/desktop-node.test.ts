@@ -8,11 +8,12 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { type FromNode, fromNode, type ToNode } from '../../node-core/contract/desktop/desktop.ts'
 import { testFolder } from '../kit/cleanup.ts'
+import { withoutProxy } from '../kit/network/without-proxy.ts'
 import { requires } from '../kit/requires.ts'
 
 const program = join(import.meta.dirname, '../../out/node/child.js')
 const execArgv = ['--import', new URL('../electron/api/parent-port.mjs', import.meta.url).href]
-const env = { ...process.env, CREDENTIALS_DIRECTORY: undefined }
+const env = { ...withoutProxy(), CREDENTIALS_DIRECTORY: undefined }
 let folder: string
 let data: string
 let passphraseFile: string

@@ -43,6 +43,11 @@ const defences = {
     'tests/security/outgoing-requests: even if the DNS answer then turns private',
     'tests/security/outgoing-requests: when a redirect points to a private address',
   ],
+  'The same, behind a VPN or a proxy': [
+    'tests/security/hidden-addresses: asks for the address that the guard checked',
+    'tests/security/hidden-addresses: refuses a literal address, plain HTTP and another port',
+    'tests/security/hidden-addresses: trusts only the bundled roots',
+  ],
   'Forged or replayed activity': ['tests/security/envelopes: rejects duplicates as replays'],
   'A member who alters what it passes on': ['tests/social/catch-up-input: refuses an altered post'],
   'An outdated list that names a removed member': [

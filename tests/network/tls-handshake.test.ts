@@ -19,7 +19,7 @@ it('completes an HTTPS request when the client stalls between connecting and sen
   await using server = new Worker(SERVER, { eval: true, workerData: { cert, key } })
   const [port] = await once(server, 'message')
   const agent = createAgent(true, {
-    ca: cert,
+    trust: () => ({ ca: cert }),
     route: async () => ({ addresses: ['127.0.0.1'], dial: directDialer, proxied: false }),
   })
   onTestFinished(() => agent.destroy())

@@ -1,14 +1,16 @@
 /** `npm run demo`, and the social commands against its nodes. */
+
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { promisify } from 'node:util'
 import { expect, it } from 'vitest'
+import { withoutProxy } from '../kit/network/without-proxy.ts'
 
 it('“npm run demo” starts two connected nodes that the CLI can use, and deletes their data on Ctrl-C', {
   timeout: 180_000,
 }, async () => {
-  using demo = spawn(process.execPath, ['resources/demo/demo.ts'], { stdio: ['ignore', 'pipe', 'inherit'] })
+  using demo = spawn(process.execPath, ['resources/demo/demo.ts'], { stdio: ['ignore', 'pipe', 'inherit'], env: withoutProxy() })
   const exited = once(demo, 'exit')
   let output = ''
   for await (const piece of demo.stdout.iterator({ destroyOnReturn: false })) {

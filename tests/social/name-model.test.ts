@@ -36,7 +36,14 @@ it('resumes an interrupted download through a redirect, and deletes a file with 
   using hub = await mockHub(served)
   const web = createGuardedWeb({ names: { addressesOf: async () => [] }, dial: loopbackOnly, loopback: true })
   const file = { name: 'file', bytes: bytes.length, sha256: hash('sha256', bytes) }
-  const options = { web, base: hub.url, folder, signal: new AbortController().signal, onProgress() {} }
+  const options = {
+    web,
+    base: hub.url,
+    folder,
+    signal: new AbortController().signal,
+    onProgress() {},
+    retryDelays: { first: 1, most: 1 },
+  }
   hub.options.failsFrom = 1
   await expect(download(file, options)).rejects.toMatchObject({ code: 'model-unreachable' })
   hub.options.failsFrom = Infinity
@@ -44,6 +51,19 @@ it('resumes an interrupted download through a redirect, and deletes a file with 
   expect(hub.starts).toEqual([0, 4 * 1024 * 1024])
   await expect(download({ ...file, sha256: '0' }, options)).rejects.toMatchObject({ code: 'model-damaged' })
   expect(await readdir(folder)).toEqual([])
+  web.close()
+})
+
+it('asks again for a range that failed, without downloading the others twice', async () => {
+  const [served, folder, bytes] = [testFolder(), testFolder(), randomBytes(5_000_000)]
+  await writeFile(join(served, 'file'), bytes)
+  using hub = await mockHub(served)
+  const web = createGuardedWeb({ names: { addressesOf: async () => [] }, dial: loopbackOnly, loopback: true })
+  hub.options.faults.push('cut', undefined, 503, 429, 'cut')
+  const options = { web, base: hub.url, folder, signal: new AbortController().signal, onProgress() {} }
+  const file = { name: 'file', bytes: bytes.length, sha256: hash('sha256', bytes) }
+  await download(file, { ...options, retryDelays: { first: 1, most: 1 } })
+  expect([hub.starts, hub.options.faults]).toEqual([[0, 4 * 1024 * 1024], []])
   web.close()
 })
 

@@ -38,7 +38,8 @@ export async function openInbox(
   const client = new ImapFlow({
     host,
     secure: true,
-    auth: { user: address, pass: password },
+    // Madmail advertises AUTH=PLAIN, but has only the LOGIN command.
+    auth: { user: address, pass: password, loginMethod: 'LOGIN' },
     logger: false,
     transport: {
       connect(_options, onConnect) {
@@ -86,18 +87,48 @@ export async function openInbox(
   client.on('exists', onMail)
   client.on('close', onClose)
 
+  const count = (): number => (client.mailbox ? client.mailbox.exists : 0)
+  let polling: NodeJS.Timeout | undefined
+  socket.once('close', () => clearInterval(polling))
+
+  async function list(after: number, limit: number): Promise<ListedMail[]> {
+    const found = new Map<number, ListedMail>()
+    /** Returns the highest sequence number in the answer. */
+    async function read(range: string, byUid: boolean): Promise<number> {
+      let last = 0
+      const mails = client.fetch(range, { size: true, internalDate: true }, { uid: byUid })
+      for await (const { seq, uid, size = 0, internalDate } of withPauses(mails)) {
+        last = Math.max(last, seq)
+        // Madmail, which leaves out the date, does not announce a mail that takes the place of one deleted by another session.
+        if (!internalDate && !socket.destroyed) polling ??= setInterval(onMail, IDLE_MS).unref()
+        if (uid > after && found.size < limit)
+          found.set(uid, { uid, size, arrived: new Date(internalDate ?? 0).getTime() || undefined })
+      }
+      return last
+    }
+    const known = count()
+    // A range that ends in * includes the last mail, whatever its UID. If that is missing, the server has cut the range, as
+    // Madmail does after 257 numbers. UIDs have gaps, so the rest is read by sequence number.
+    let last = await read(`${after + 1}:*`, true)
+    for (let before = -1; last > before && last < Math.min(known, count()) && found.size < limit; ) {
+      before = last
+      last = await read(`${last + 1}:*`, false)
+    }
+    return [...found.values()].sort((a, b) => a.uid - b.uid)
+  }
+
+  /** Madmail advertises UIDPLUS, but has no EXPUNGE command. Closing the mailbox also deletes the flagged mail. */
+  async function remove(uids: string): Promise<void> {
+    if (await client.messageDelete(uids, { uid: true })) return
+    if (!(await client.messageFlagsAdd(uids, ['\\Deleted'], { uid: true })) || !(await client.mailboxClose()))
+      throw new Error('The server did not delete the mail.')
+    // Mail that arrived meanwhile is not announced.
+    if ((await client.mailboxOpen('INBOX')).exists > 0) onMail()
+  }
+
   return {
     close,
-    list: (after, limit) =>
-      command(async () => {
-        const found: ListedMail[] = []
-        // A range that ends in * includes the last mail, whatever its UID.
-        const mails = client.fetch(`${after + 1}:*`, { size: true, internalDate: true }, { uid: true })
-        for await (const { uid, size = 0, internalDate = 0 } of withPauses(mails))
-          if (uid > after && found.length < limit)
-            found.push({ uid, size, arrived: new Date(internalDate).getTime() || undefined })
-        return found.sort((a, b) => a.uid - b.uid)
-      }, DOWNLOAD_TIMEOUT_MS),
+    list: (after, limit) => command(() => list(after, limit), DOWNLOAD_TIMEOUT_MS),
     headers: (uids, names) =>
       command(async () => {
         const wanted = new Set(uids)
@@ -111,10 +142,7 @@ export async function openInbox(
         async () => ((await client.fetchOne(String(uid), { source: true }, { uid: true })) || undefined)?.source,
         DOWNLOAD_TIMEOUT_MS,
       ),
-    remove: (uids) =>
-      command(async () => {
-        if (!(await client.messageDelete(uids.join(), { uid: true }))) throw new Error('The server did not delete the mail.')
-      }),
+    remove: (uids) => command(() => remove(uids.join())),
     metadata: (entry) =>
       command(async () => {
         if (!client.capabilities.has('METADATA')) return undefined

@@ -14,16 +14,25 @@ async function loadOpenPgp(): Promise<typeof import('./openpgp.ts')> {
   return openPgp
 }
 
-export function createMailNetwork(deps: TlsDeps): MailNetwork {
+interface MailDeps extends TlsDeps {
+  /** The address guard for traffic that never uses a forward proxy. Defaults to `route`. */
+  directRoute?: TlsDeps['route']
+}
+
+export function createMailNetwork(deps: MailDeps): MailNetwork {
   const connect = createConnect(deps)
+  const { directRoute = deps.route } = deps
+  // Only a host that was dialled as a relay has a cause.
+  const isRelay = (host: string): boolean => connect.causeOf(host) !== undefined
   return {
     openInbox: async (...call) => (await import('./imap.ts')).openInbox(connect, ...call),
     openSubmission: async (...call) => (await import('./smtp.ts')).openSubmission(connect, ...call),
     encrypt: async (...call) => (await loadOpenPgp()).encrypt(...call),
     decrypt: async (...call) => (await loadOpenPgp()).decrypt(...call),
+    causeOf: connect.causeOf,
     allowsDirect: (host) =>
-      deps.route(host).then(
-        ({ proxied }) => !proxied,
+      directRoute(host).then(
+        ({ proxied, isBlind }) => !proxied && (!isBlind || isRelay(host)),
         () => false,
       ),
   }

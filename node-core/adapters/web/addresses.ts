@@ -50,3 +50,23 @@ export function isPublicAddress(address: string): boolean {
   if (family !== 6 || address.includes('%')) return false
   return given6.check(address, 'ipv6') && !refused6.check(address, 'ipv6')
 }
+
+const placeholders = listOf(['198.18.0.0/15'], 'ipv4')
+const nat64 = listOf(['64:ff9b::/96'], 'ipv6')
+
+/** Clash, sing-box and Surge answer every DNS query from this range, and resolve the name themselves when it is dialled. */
+export const isVpnPlaceholder = (address: string): boolean => isIP(address) === 4 && placeholders.check(address, 'ipv4')
+
+/** The IPv4 address inside a DNS64 answer (RFC 6052). Any other address is returned as it is. */
+export function behindNat64(address: string): string {
+  if (isIP(address) !== 6 || address.includes('%') || !nat64.check(address, 'ipv6')) return address
+  // A URL has the address in its shortest hexadecimal form.
+  const groups = new URL(`http://[${address}]`).hostname.slice('[64:ff9b::'.length, -1).split(':')
+  return Buffer.from(
+    ['', ...groups]
+      .slice(-2)
+      .map((group) => group.padStart(4, '0'))
+      .join(''),
+    'hex',
+  ).join('.')
+}

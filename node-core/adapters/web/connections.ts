@@ -3,9 +3,11 @@ import { once } from 'node:events'
 import { Agent } from 'node:http'
 import { Agent as SecureAgent } from 'node:https'
 import { connect, isIP, type Socket } from 'node:net'
-import { connect as connectTls } from 'node:tls'
+import { type ConnectionOptions, connect as connectTls } from 'node:tls'
+import type { NetworkCause } from '../../contract/network-cause.ts'
+import { noteIssuer, type RootSet } from './roots.ts'
 
-/** Opens a connection to one of `addresses`. A SOCKS dialer gets none, and passes `host` to its proxy. */
+/** Opens a connection to one of `addresses`. A proxy's dialer may get none, and then passes `host` to its proxy. */
 export type Dialer = (
   target: { host: string; port: number; addresses: readonly string[] },
   signal: AbortSignal,
@@ -14,8 +16,16 @@ export type Dialer = (
 export interface Route {
   readonly addresses: readonly string[]
   readonly dial: Dialer
+  /** Whether it goes through Tor or I2P. */
   readonly proxied: boolean
+  /** Whether a VPN or a forward proxy hides the address that will be reached. */
+  readonly isBlind?: boolean
+  /** The widest set of roots that may vouch for the server. Defaults to `default`. */
+  readonly roots?: RootSet
+  readonly cause?: NetworkCause | undefined
 }
+
+type Trust = Pick<ConnectionOptions, 'ca' | 'secureContext'>
 
 const CONNECT_TIMEOUT_MS = 10_000
 /** The extra time for building Tor circuits or I2P tunnels. */
@@ -44,9 +54,10 @@ export const directDialer: Dialer = async ({ host, port, addresses }, signal) =>
  * Node 24.24 fails a request whose socket has unread bytes when the request takes it, and those can be the server's half of the
  * handshake. So the socket counts as connecting, which delays the handshake, until the request has it.
  */
-function startTls(socket: Socket, host: string, ca: string | undefined): Socket {
+function startTls(socket: Socket, host: string, trust: Trust): Socket {
   Object.assign(socket, { connecting: true })
-  const secured = connectTls({ socket, host, ca, servername: isIP(host) ? undefined : host })
+  const secured = connectTls({ ...trust, socket, host, servername: isIP(host) ? undefined : host })
+  noteIssuer(secured)
   Object.assign(socket, { connecting: false })
   setImmediate(() => secured.destroyed || socket.emit('connect'))
   return secured
@@ -54,13 +65,14 @@ function startTls(socket: Socket, host: string, ca: string | undefined): Socket 
 
 export function createAgent(
   secure: boolean,
-  deps: { route(host: string): Promise<Route>; ca: string | undefined; closed?: AbortSignal },
+  deps: { route(host: string, port: number): Promise<Route>; trust(route: Route): Trust; closed?: AbortSignal },
 ): Agent {
   async function open(host: string, port: number): Promise<Socket> {
-    const { addresses, dial, proxied } = await deps.route(host)
+    const route = await deps.route(host, port)
+    const { addresses, dial, proxied } = route
     const timeout = CONNECT_TIMEOUT_MS + (proxied ? PROXY_DELAY_MS : 0)
     const socket = await withDeadline(timeout, deps.closed, (signal) => dial({ host, port, addresses }, signal))
-    return secure ? startTls(socket, host, deps.ca) : socket
+    return secure ? startTls(socket, host, deps.trust(route)) : socket
   }
   const agent = secure ? new SecureAgent(pooling) : new Agent(pooling)
   agent.createConnection = ({ host, port }, callback) => {

@@ -1,40 +1,28 @@
 /**
  * SSRF-safe HTTP client for untrusted URLs.
  * Invariants: HTTPS to public addresses only. Every resolved address is checked and the connection is pinned to those, which
- * prevents DNS rebinding. Redirects are rechecked, limited and cannot loop. Responses have size and time limits.
+ * prevents DNS rebinding; `router.ts` has the rule for networks that hide the address.
+ * Redirects are rechecked, limited and cannot loop. Responses have size and time limits.
  * Hosts behind Tor or I2P are resolved by the proxy, and their self-authenticating names may use plain HTTP.
  */
 import { setMaxListeners } from 'node:events'
 import { type Agent, request as send } from 'node:http'
-import { isIP } from 'node:net'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { isOverlayHost } from '../../contract/tunnel.ts'
-import {
-  type DnsResolver,
-  type HttpClient,
-  type HttpRequest,
-  type HttpResponse,
-  isLoopbackHost,
-  TooManyRedirects,
-} from '../../ports/web.ts'
-import { isPublicAddress } from './addresses.ts'
-import { createAgent, type Dialer, directDialer, PROXY_DELAY_MS, type Route, withDeadline } from './connections.ts'
-import { createProxies, type Proxies } from './proxies.ts'
+import { type HttpClient, type HttpRequest, type HttpResponse, isLoopbackHost, TooManyRedirects } from '../../ports/web.ts'
+import { createAgent, PROXY_DELAY_MS, type Route, withDeadline } from './connections.ts'
+import { NetworkError } from './network-error.ts'
+import { createProxies } from './proxies.ts'
+import { withoutBrackets } from './proxy-choice.ts'
+import { createRoots, hasUnknownIssuer, issuerOf } from './roots.ts'
+import { createRouter, type RouterDeps } from './router.ts'
 
-export interface GuardedDeps {
-  names: DnsResolver
-  dial?: Dialer
-  /** Defaults to none, so that onion and I2P addresses fail. */
-  proxies?: Pick<Proxies, 'dialerFor'>
-  /** Permits HTTP and HTTPS to `localhost` and to loopback IP addresses, but not to other names that resolve to them. */
-  loopback?: boolean
-  /** A host from the operator's own settings, which may have a private address, as a company's mirror does. */
-  configuredHost?: string
+export { createRouter }
+
+export interface GuardedDeps extends RouterDeps {
   /** Throws to refuse a URL. Called for every redirect too. */
   permit?(url: URL): void
   userAgent?: string
-  /** Trusted CA certificates, as PEM. */
-  authorities?: string
   /** Total timeout in milliseconds, including redirects. */
   time?: number
 }
@@ -42,31 +30,29 @@ const REDIRECTS = 5
 const TIMEOUT_MS = 10_000
 const redirectStatuses = new Set([301, 302, 303, 307, 308])
 
-/** The address guard. It rejects a host if any of its addresses is disallowed. Errors: `forbidden`, `peer-unreachable`. */
-export function createRouter(
-  deps: Pick<GuardedDeps, 'names' | 'dial' | 'proxies' | 'loopback' | 'configuredHost'>,
-): (host: string) => Promise<Route> {
-  const { names, dial = directDialer, loopback = false } = deps
-  const { dialerFor } = deps.proxies ?? createProxies({ torOnly: false })
-  return async (host) => {
-    if (loopback && isLoopbackHost(host)) return { addresses: isIP(host) ? [host] : ['127.0.0.1', '::1'], dial, proxied: false }
-    const proxy = dialerFor(host)
-    const addresses = isIP(host) ? [host] : proxy ? [] : await names.addressesOf(host).catch(() => [])
-    if (addresses.length === 0 && !proxy) throw new VivimError('peer-unreachable', 'The host name could not be resolved.')
-    if (host !== deps.configuredHost && !addresses.every(isPublicAddress))
-      throw new VivimError('forbidden', 'That address is not on the public internet.')
-    return { addresses, dial: proxy ?? dial, proxied: proxy !== undefined }
-  }
-}
-
 export function createGuardedWeb(deps: GuardedDeps): HttpClient & { close(): void } {
   const { loopback = false, userAgent = 'VIVIM', time = TIMEOUT_MS } = deps
   const closing = new AbortController()
   setMaxListeners(0, closing.signal)
   const { dialerFor } = deps.proxies ?? createProxies({ torOnly: false })
   const route = createRouter(deps)
-  const pool = { route, ca: deps.authorities, closed: closing.signal }
+  const roots = createRoots(deps)
+  let hasMetUnknownIssuer = false
+  const trust = ({ roots: set = 'default' }: Route) => ({
+    secureContext: roots(set === 'system' && !hasMetUnknownIssuer ? 'default' : set),
+  })
+  const pool = { route, trust, closed: closing.signal }
   const [plain, secure] = [createAgent(false, pool), createAgent(true, pool)]
+
+  /** A failed handshake has sent nothing, so even a POST can be repeated with the system's roots. */
+  function exchangeWithAnyRoots(url: URL, options: Exchange): Promise<HttpResponse> {
+    if (hasMetUnknownIssuer) return exchange(url, options)
+    return exchange(url, options).catch((error: unknown) => {
+      if (!(error instanceof NetworkError && error.reason.kind === 'unknown-issuer')) throw error
+      hasMetUnknownIssuer = true
+      return exchange(url, options)
+    })
+  }
 
   function parseUrl(text: string, base?: URL): URL {
     const url = URL.parse(text, base?.href)
@@ -87,7 +73,7 @@ export function createGuardedWeb(deps: GuardedDeps): HttpClient & { close(): voi
       const seen = new Set<string>()
       for (let url = parseUrl(text); seen.size <= REDIRECTS && !seen.has(url.href); ) {
         seen.add(url.href)
-        const response = await exchange(url, {
+        const response = await exchangeWithAnyRoots(url, {
           body,
           limit,
           idleTimeout,
@@ -104,7 +90,10 @@ export function createGuardedWeb(deps: GuardedDeps): HttpClient & { close(): voi
 
   return {
     request,
-    check: async (url) => void (await route(parseUrl(url).hostname.replace(/^\[(.*)\]$/, '$1'))),
+    async check(text) {
+      const { hostname, port } = parseUrl(text)
+      await route(withoutBrackets(hostname), port ? Number(port) : undefined)
+    },
     async get(url, { accept, limit, signal }) {
       const response = await request(url, { headers: { accept, connection: 'close' }, limit, signal }).catch((cause: unknown) => {
         throw isVivimError(cause, 'peer-unreachable') ? new VivimError('unavailable', cause.detail, { cause }) : cause
@@ -159,6 +148,8 @@ function exchange(url: URL, options: Exchange): Promise<HttpResponse> {
     request.on('error', (error: NodeJS.ErrnoException) => {
       // The server closed an idle connection just as it was reused.
       if (request.reusedSocket && !responded && error.code === 'ECONNRESET') exchange(url, options).then(resolve, reject)
+      else if (request.socket && hasUnknownIssuer(request.socket))
+        fail(new NetworkError({ kind: 'unknown-issuer', name: issuerOf(request.socket) }, error))
       else fail(error)
     })
     if (options.idleTimeout)

@@ -3,19 +3,21 @@ import { createMailNetwork } from '../../adapters/mail/mail-network.ts'
 import { systemResolver, txtLookup } from '../../adapters/web/dns.ts'
 import { createGuardedWeb, createRouter, type GuardedDeps } from '../../adapters/web/guarded.ts'
 import type { Proxies } from '../../adapters/web/proxies.ts'
+import { createProxyChoice, type ProxySources } from '../../adapters/web/proxy-choice.ts'
 import type { Config } from '../../config/config.ts'
 import type { DeliveryDeps } from '../../network/delivery/delivery.ts'
 import type { MailNetwork } from '../../ports/mail.ts'
 import type { TxtLookup } from '../../ports/web.ts'
 
 export type OutboundAdapters = Partial<
-  Pick<GuardedDeps, 'names' | 'dial' | 'authorities'> & { txt: TxtLookup; mail: MailNetwork }
+  Pick<GuardedDeps, 'names' | 'dial' | 'authorities' | 'systemRoots'> &
+    Pick<ProxySources, 'systemProxy'> & { txt: TxtLookup; mail: MailNetwork }
 >
 
 export interface Outbound extends DeliveryDeps {
   readonly proxies: Proxies
   readonly mail: MailNetwork
-  /** A client for the hub that models come from. Its redirects to other hosts are guarded like any address. */
+  /** A client for the hub that models come from. Its redirects to other hosts must not lead to a private address. */
   hubClient(): ReturnType<typeof createGuardedWeb>
   /** A client that uses only Tor, on circuits that no other `circuit` name shares. */
   isolatedClient(circuit: string): ReturnType<DeliveryDeps['createClient']>
@@ -25,27 +27,38 @@ export function createOutbound(
   config: Config,
   proxies: Proxies,
   localUrl: () => string | null,
-  { txt = txtLookup(), mail, ...web }: OutboundAdapters = {},
+  { txt = txtLookup(), mail, systemProxy, ...web }: OutboundAdapters = {},
 ): Outbound {
-  const common = { names: systemResolver, userAgent: `VIVIM/${config.version}`, ...web }
+  const chooseProxy = createProxyChoice({ ...config.forwardProxy(), systemProxy })
+  const configured = [config.publicUrl, config.acmeDirectory, ...config.directories].flatMap((url) =>
+    url ? new URL(url).origin : [],
+  )
+  const isConfigured = (host: string, port: number): boolean =>
+    configured.includes(URL.parse(`https://${host}:${port}`)?.origin ?? '')
+  const common = { names: systemResolver, chooseProxy, userAgent: `VIVIM/${config.version}`, ...web }
   return {
     proxies,
     localUrl,
     mail:
       mail ??
       createMailNetwork({
-        route: createRouter({ ...common, proxies, loopback: config.allowLoopbackPeers }),
+        route: createRouter({ ...common, proxies, loopback: config.allowLoopbackPeers, isChosen: () => true }),
+        directRoute: createRouter({ names: common.names, proxies, loopback: config.allowLoopbackPeers }),
         authorities: web.authorities,
+        systemRoots: web.systemRoots,
       }),
     // Tor cannot look up TXT records, and a direct query would reveal the name.
     txt: async (name) => (proxies.dialerFor(name) ? [] : await txt(name)),
-    createClient: (permit) => createGuardedWeb({ ...common, proxies, permit, loopback: config.allowLoopbackPeers }),
+    createClient: (permit) =>
+      createGuardedWeb({ ...common, proxies, permit, loopback: config.allowLoopbackPeers, isChosen: isConfigured }),
     hubClient: () =>
       createGuardedWeb({
         ...common,
         proxies,
         loopback: config.allowLoopbackPeers,
         configuredHost: new URL(config.modelsHub).hostname,
+        // The hub keeps its files on other hosts, and each file is checked against its hash.
+        isChosen: () => true,
       }),
     isolatedClient: (circuit) => createGuardedWeb({ ...common, proxies: proxies.isolated(circuit) }),
   }

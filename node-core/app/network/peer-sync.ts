@@ -29,7 +29,8 @@ export function syncPeers(host: Pick<PeerHost, 'peer' | 'current'>, proxies: Pro
     const dial = proxies.dialerFor(hostname)
     if (!dial) return httpPeers.at(url, authority)
     const route = async () => ({ addresses: [], dial, proxied: true })
-    return httpPeer(url, authority, createAgent(protocol === 'https:', { route, ca: trustOnly(url, authority).ca }))
+    const { ca } = trustOnly(url, authority)
+    return httpPeer(url, authority, createAgent(protocol === 'https:', { route, trust: () => ({ ca }) }))
   }
   const overStreams = (target: PeerTarget): PeerAddress => streamPeer(async () => (await peer()).open(target, PROTOCOL))
   return {

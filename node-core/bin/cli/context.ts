@@ -63,8 +63,12 @@ export function createContext(needs: {
   signal: AbortSignal
   /** The directory containing the entry point. */
   folder: string
-  /** Desktop app only: the OS keychain proxied by the app, and a callback for when keys move to another backend. */
-  desktop?: { openOs: () => Promise<Keychain>; onMoved: (keychain: MovableKeychain) => void }
+  /** Desktop app only: the OS keychain proxied by the app, a callback for when keys move to another backend, and the system's proxy. */
+  desktop?: {
+    openOs: () => Promise<Keychain>
+    onMoved: (keychain: MovableKeychain) => void
+    systemProxy?: (url: string) => Promise<string>
+  }
 }): Context {
   const { terminal, globals, environment, signal, folder, desktop } = needs
   const account = globals.account === undefined ? undefined : didType.parse(globals.account)
@@ -149,6 +153,7 @@ export function createContext(needs: {
       const node = await createNode(config, {
         keychain,
         logger: openLog(config),
+        outbound: { systemProxy: desktop?.systemProxy },
         onStart: (what) => terminal.json || terminal.say(what),
         ...(page ? { page } : {}),
       })

@@ -23,6 +23,7 @@ import { lowerPriority } from './priority.ts'
 import { hasUserData, restoredLibrary, restoreLibrary } from './restore.ts'
 import { keepSession } from './session.ts'
 import { createSystemEvents, type SystemEvents } from './system-events.ts'
+import { createSystemProxy, type SystemProxy } from './system-proxy.ts'
 import { doKeysTask } from './tasks.ts'
 import { createWindowLock, type WindowLock } from './window-lock.ts'
 
@@ -51,6 +52,7 @@ export async function createDesktop(port: Port, folder: string, environment: Env
     () => handed,
   )
   const lock = createWindowLock()
+  const proxy = createSystemProxy((message) => port.postMessage(message))
   port.on('message', ({ data }) => {
     const message = toNode.safeParse(data)
     if (!message.success) return
@@ -58,6 +60,7 @@ export async function createDesktop(port: Port, folder: string, environment: Env
     if (message.data.type === 'stop') stopping.abort()
     else if (message.data.type === 'lock') lock.set(true)
     else if (message.data.type === 'unlock') lock.set(false)
+    else if (message.data.type === 'proxy') proxy.onAnswer(message.data)
     else if (message.data.type === 'cancel-restore') calledOff.abort()
     else if (message.data.type === 'start') {
       handed = message.data.keys?.held ?? []
@@ -70,7 +73,7 @@ export async function createDesktop(port: Port, folder: string, environment: Env
   )
   const first = await Promise.race([start, stopped])
   try {
-    if (first) await run(first, port, { folder, environment, stopping, stopped, calledOff, keys, lock, orders })
+    if (first) await run(first, port, { folder, environment, stopping, stopped, calledOff, keys, lock, orders, proxy })
     process.exit(0)
   } catch (error) {
     const { code, title, detail } = toProblem(error)
@@ -90,12 +93,13 @@ interface RunDeps {
   readonly orders: SystemEvents
   readonly keys: AppKeys
   readonly lock: WindowLock
+  readonly proxy: SystemProxy
 }
 
 async function run(
   start: Start,
   port: Port,
-  { folder, environment, stopping, stopped, calledOff, orders, keys, lock }: RunDeps,
+  { folder, environment, stopping, stopped, calledOff, orders, keys, lock, proxy }: RunDeps,
 ): Promise<void> {
   const { signal } = stopping
   // A non-interactive terminal that writes to the app's stderr.
@@ -110,6 +114,7 @@ async function run(
     folder,
     desktop: {
       openOs: keys.open,
+      systemProxy: proxy.resolve,
       onMoved: ({ place, name }) => port.postMessage({ type: 'keys-place', place: { backend: place, name } }),
     },
     globals: { 'data': start.data, 'account': undefined, 'passphrase-file': start.passphraseFile, 'json': false, 'help': false },

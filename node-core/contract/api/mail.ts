@@ -2,6 +2,7 @@
 import { z } from 'zod'
 import { MAX_NAMED_RELAYS, mailRelay } from '../mail.ts'
 import { defineMethods } from '../method.ts'
+import { networkCause } from '../network-cause.ts'
 import { did, time } from './fields.ts'
 
 export const mailProblem = z
@@ -29,6 +30,7 @@ const relay = z
     address: z.string().nullable().describe('Null if signing up failed.'),
     state: z.enum(['connecting', 'connected', 'failed']).describe('Of the connection that collects mail.'),
     problem: mailProblem.nullable().describe('With collecting mail, or else with sending it.'),
+    cause: networkCause.optional().describe('What the user’s network did to the latest connection.'),
     retired: z.boolean().describe('Replaced, and still read for 30 days.'),
   })
   .meta({ id: 'MailRelay' })

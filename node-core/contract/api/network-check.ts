@@ -1,6 +1,7 @@
 /** A live test of each route to other people. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
+import { networkCause } from '../network-cause.ts'
 import { mailProblem } from './mail.ts'
 
 const routeCheck = z
@@ -12,6 +13,7 @@ const routeCheck = z
       .enum([...mailProblem.options, 'lost', 'daily-limit', 'unused', 'refused', 'other-node'])
       .nullable()
       .describe('lost: a relay took the test mail, but it did not come back.'),
+    cause: networkCause.optional(),
     milliseconds: z.int().nonnegative().nullable(),
     text: z.string().describe('In English.'),
     remedy: z.string().nullable().describe('In English.'),

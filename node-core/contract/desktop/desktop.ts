@@ -30,6 +30,8 @@ export const toNode = z.discriminatedUnion('type', [
   z.object({ type: z.literal('network'), open: z.boolean() }),
   /** Ask whether imports are running or queued. Uses the port because a locked app has no session. */
   z.object({ type: z.literal('busy') }),
+  /** The answer to `proxy`, in the form of a PAC script's result. */
+  z.object({ type: z.literal('proxy'), request: z.int().min(0), answer: z.string() }),
   ...keysToNode,
 ])
 export type ToNode = z.output<typeof toNode>
@@ -66,6 +68,8 @@ export const fromNode = z.discriminatedUnion('type', [
   z.object({ type: z.literal('replaced') }),
   /** The answer to `busy`. */
   z.object({ type: z.literal('busy'), busy: z.boolean() }),
+  /** Asks which proxy the system's settings name for a URL. */
+  z.object({ type: z.literal('proxy'), request: z.int().min(0), url: z.string() }),
   ...keysFromNode,
 ])
 export type FromNode = z.output<typeof fromNode>

@@ -5,6 +5,7 @@ import { attempt } from '../../contract/attempt.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { targetOf } from '../../contract/multiaddr.ts'
+import { explainCause, type NetworkCause } from '../../contract/network-cause.ts'
 import type { Delivery } from '../delivery/index.ts'
 import type { Mail } from '../mail/index.ts'
 import { activeRelays, ipfsBootstrapOf, type PeerHost, stunServersOf, within } from '../p2p/index.ts'
@@ -58,6 +59,25 @@ const fails = (route: Route, target: string | null, problem: Problem, [text, rem
   remedy,
 })
 
+function mailCheck(probe: Awaited<ReturnType<Mail['check']>>[number]): RouteCheck {
+  if ('milliseconds' in probe) {
+    const text = `A mail to yourself through ${probe.host} came back in ${(probe.milliseconds / 1000).toFixed(1)} s.`
+    return { ...works('mail', probe.host, text), milliseconds: probe.milliseconds }
+  }
+  const [text = '', remedy = ''] = mailAdvice[probe.problem] ?? []
+  return fails('mail', probe.host, probe.problem, [`The mail relay ${probe.host} ${text}`, remedy])
+}
+
+/** A cause that is itself the failure replaces the advice about the relay. Any other is added to the result. */
+function withCause(check: RouteCheck, cause: NetworkCause | undefined): RouteCheck {
+  if (!cause) return check
+  const { text, remedy } = explainCause(cause)
+  if (!remedy) return { ...check, cause, text: `${check.text} ${text}` }
+  return check.status === 'ok'
+    ? check
+    : { ...check, cause, text: `The mail relay ${check.target} cannot be used. ${text}`, remedy }
+}
+
 export function createNetworkCheck(
   { config, instance }: ContextWith<'config' | 'instance'>,
   { delivery, host, mail, stunAnswers }: CheckDeps,
@@ -78,14 +98,8 @@ export function createNetworkCheck(
           'Create a profile, and check on the node that sends for it.',
         ]),
       ]
-    return probes.map((probe) => {
-      if ('milliseconds' in probe) {
-        const text = `A mail to yourself through ${probe.host} came back in ${(probe.milliseconds / 1000).toFixed(1)} s.`
-        return { ...works('mail', probe.host, text), milliseconds: probe.milliseconds }
-      }
-      const [text = '', remedy = ''] = mailAdvice[probe.problem] ?? []
-      return fails('mail', probe.host, probe.problem, [`The mail relay ${probe.host} ${text}`, remedy])
-    })
+    const { relays } = mail.status(account)
+    return probes.map((probe) => withCause(mailCheck(probe), relays.find(({ host }) => host === probe.host)?.cause))
   }
 
   async function checkIpfs(): Promise<RouteCheck> {

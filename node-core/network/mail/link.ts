@@ -14,9 +14,11 @@ import {
   type RefusedRecipient,
 } from '../../ports/mail.ts'
 import { MAX_MAIL_BYTES, parseTurn, TURN_ENTRY, withSender } from './format.ts'
-import { createHealth, HOUR, type Mailbox, MINUTE, type Notebook } from './state.ts'
+import { createHealth, DAY, HOUR, type Mailbox, MINUTE, type Notebook } from './state.ts'
 
 const RECONNECT_DELAYS = { first: 1000, most: 10 * MINUTE }
+/** A relay deletes an address that has had no login for 90 days, even if a connection has lasted that long. */
+const LOGIN_AGAIN_MS = 7 * DAY
 const SEND_DELAYS = { first: 2000, most: 5 * MINUTE }
 /** A little below the relays' default of 60 mails a minute in bursts of 10. */
 const RATE = { burst: 9, gapMs: 1050 }
@@ -69,6 +71,8 @@ export function createLink({ clock }: ContextWith<'clock'>, first: Mailbox, deps
     try {
       inbox = await network.openInbox(first, { maxMailBytes, onMail: deps.onMail, onClose }, tasks.signal)
       collecting.worked()
+      tasks.cancel('log in again')
+      tasks.later('log in again', LOGIN_AGAIN_MS, async () => inbox?.close())
       if (sending.problem() === 'unreachable') pausedUntil = 0
       tasks.run('recheck', recheckSending)
     } catch (error) {

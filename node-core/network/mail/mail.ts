@@ -1,7 +1,7 @@
 /** Assembles the mail route: its settings, its transport, and a running route for each account that uses mailboxes. */
 
 import type { ContextWith, Feature } from '../../base/feature.ts'
-import type { MailStatus, mail as methods } from '../../contract/api/mail.ts'
+import type { MailRelay, MailStatus, mail as methods } from '../../contract/api/mail.ts'
 import type { IceServer } from '../../contract/api/social/calls.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -212,19 +212,25 @@ export function createMail(
     await routeOf(account).upload([to], [{ kind: 'computer', bytes }], tasks.signal)
   }
 
+  function withCause(relay: MailRelay): MailRelay {
+    const cause = network.causeOf?.(relay.host)
+    return cause ? { ...relay, cause } : relay
+  }
+
   function status(account: Did): MailStatus {
     const { hosts, named } = candidates()
+    const running = routes.get(account)?.status()
     return {
       enabled: isEnabled(),
       chosen: settings.mail !== undefined || config.databaseUrl !== undefined,
       named,
       candidates: hosts.map((one) => ({ host: one, page: operatorPage(one) })),
       state: !isEnabled() ? 'off' : isOn() ? 'unused' : 'paused',
-      relays: [],
       waiting: 0,
       today: { mails: 0, bytes: 0, limit: config.mailDailyBytes, limitReached: false },
       bounces: [],
-      ...routes.get(account)?.status(),
+      ...running,
+      relays: (running?.relays ?? []).map(withCause),
     }
   }
 

@@ -11,6 +11,7 @@ import css from '../../components/social/social.module.css'
 import { useRead } from '../../queries/social.ts'
 import { checked } from './checked.ts'
 import { MailConsent, MailQuestion, OperatorLink, useMailStatus } from './mail-consent.tsx'
+import { withCause } from './mail-problem.ts'
 
 const megabytes = (bytes: number): number => Math.ceil(bytes / 2 ** 20)
 
@@ -53,20 +54,21 @@ export function Mailboxes() {
 
 function Relay({ relay }: { relay: MailRelay }) {
   const text = useText()
-  const { state, problem, retired } = relay
+  const { state, problem, retired, cause } = relay
+  const result = text(
+    retired
+      ? 'mail.relay.retired'
+      : problem
+        ? `mail.problem.${problem}`
+        : state === 'connected'
+          ? 'mail.relay.connected'
+          : 'mail.state.connecting',
+  )
   return (
     <div className={css.row}>
       <OperatorLink {...relay} />
       <span className={problem && !retired ? undefined : css.soft}>
-        {text(
-          retired
-            ? 'mail.relay.retired'
-            : problem
-              ? `mail.problem.${problem}`
-              : state === 'connected'
-                ? 'mail.relay.connected'
-                : 'mail.state.connecting',
-        )}
+        {problem && !retired ? withCause(result, true, cause, text) : result}
       </span>
     </div>
   )

@@ -6,6 +6,7 @@ import { type Text, useText } from '../../app/language/language.tsx'
 import { Notice } from '../../components/notice.tsx'
 import { ActionButton } from '../../components/social/controls.tsx'
 import css from '../../components/social/social.module.css'
+import { withCause } from './mail-problem.ts'
 
 function resultOf({ route, status, problem }: RouteCheck, text: Text): string {
   if (status === 'off') return text('mail.check.off')
@@ -42,7 +43,7 @@ export function CheckRoutes() {
               <strong>{text(`mail.check.route.${check.route}`)}</strong>{' '}
               {check.target && <bdi className={css.soft}>{check.target.replace(/\/p2p\/.*/, '')}</bdi>}
               <br />
-              {resultOf(check, text)}
+              {withCause(resultOf(check, text), check.status === 'failed', check.cause, text)}
             </p>
           ))}
       </div>

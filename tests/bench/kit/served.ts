@@ -1,4 +1,5 @@
 /** The built node as people run it, in a process of its own, on a given data folder. */
+
 import { type ChildProcess, spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { mkdir, writeFile } from 'node:fs/promises'
@@ -7,6 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { localAddress } from '../../../node-core/http/listeners/local.ts'
+import { withoutProxy } from '../../kit/network/without-proxy.ts'
 
 const root = join(import.meta.dirname, '../../..')
 export const program: string = join(root, 'out/node/vivim.js')
@@ -114,7 +116,7 @@ async function startProcess(
   const child = spawn(process.execPath, [...flags, ...args], {
     stdio: ['ignore', 'pipe', 'pipe'],
     // as resources/scripts/runtime.mjs starts it
-    env: { MALLOC_ARENA_MAX: '2', ...process.env },
+    env: { MALLOC_ARENA_MAX: '2', ...withoutProxy() },
   })
   const output = await new Promise<string>((resolve, reject) => {
     let text = ''

@@ -157,6 +157,9 @@ export const app = whole<App>(
     isInApplicationsFolder: () => true,
     getAppMetrics: () => utilities().map(({ name, pid }) => ({ type: 'Utility', name, pid }) as Electron.ProcessMetric),
     setProxy: async () => undefined,
+    // Chromium's switch takes the place of the system's settings.
+    resolveProxy: async () =>
+      process.argv.find((one) => one.startsWith('--proxy-server='))?.replace(/^.*=/, 'PROXY ') ?? 'DIRECT',
     commandLine: whole('app.commandLine', {
       appendSwitch(name: string, value?: string) {
         switches.add(name)

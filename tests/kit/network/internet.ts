@@ -5,6 +5,7 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
+import { withoutProxy } from './without-proxy.ts'
 
 export interface Host {
   readonly address: string
@@ -88,7 +89,7 @@ export function newInternet(): Internet {
           .split('\n')
           .filter((line) => line.includes('pid=') && (all || !line.includes('127.0.0.1'))),
       start(line, env) {
-        const child = spawn('ip', place(line).slice(1), { env: { ...process.env, ...env } })
+        const child = spawn('ip', place(line).slice(1), { env: { ...withoutProxy(), ...env } })
         child.stdout.resume()
         child.stderr.resume()
         children.push(child)

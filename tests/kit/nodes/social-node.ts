@@ -14,6 +14,7 @@ import type { Did } from '../../../node-core/contract/ids.ts'
 import type { Clock } from '../../../node-core/ports/clock.ts'
 import type { Keychain } from '../../../node-core/ports/keychain.ts'
 import { isLoopbackHost } from '../../../node-core/ports/web.ts'
+import { withoutProxy } from '../network/without-proxy.ts'
 
 export interface SocialOptions {
   /** Creates a profile with this handle. */
@@ -68,7 +69,7 @@ export async function socialNode({
         defaultMailRelays: [],
         ...settings,
       },
-      home ? { HOME: home, USERPROFILE: home } : undefined,
+      home ? { HOME: home, USERPROFILE: home } : withoutProxy(),
     )
     const opened = await createNode(config, {
       keychain,

@@ -20,12 +20,16 @@ export async function nameModelMissing(): Promise<string | undefined> {
 export async function mockHub(folder: string) {
   /** Where each range that was served began. */
   const starts: number[] = []
-  const options = { failsFrom: Infinity, redirectsTo: '' }
+  /** Each request for a range takes the first of `faults`: a status, a connection that ends early, or none. */
+  const options = { failsFrom: Infinity, redirectsTo: '', faults: [] as (number | 'cut' | undefined)[] }
   const server = createServer(({ url = '', headers }, response) => {
     const [start = 0, end] = headers.range?.match(/\d+/g)?.map(Number) ?? []
     if (!url.startsWith('/cdn/'))
       return void response.writeHead(302, { location: `${options.redirectsTo}/cdn/${basename(url)}` }).end()
     if (start >= options.failsFrom) return void response.writeHead(503).end()
+    const fault = options.faults.shift()
+    if (fault === 'cut') return void response.writeHead(206, { 'content-length': 100 }).write('x', () => response.destroy())
+    if (fault) return void response.writeHead(fault).end()
     starts.push(start)
     pipeline(createReadStream(join(folder, basename(url)), { start, end }), response.writeHead(206), () => {})
   })

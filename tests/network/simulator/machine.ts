@@ -20,6 +20,7 @@ import { VivimError } from '../../../node-core/contract/errors.ts'
 import type { Did } from '../../../node-core/contract/ids.ts'
 import type { Keychain } from '../../../node-core/ports/keychain.ts'
 import type { Storage } from '../../../node-core/ports/storage.ts'
+import { withoutProxy } from '../../kit/network/without-proxy.ts'
 import { inlineWriter } from '../../kit/nodes/inline-writer.ts'
 
 /** A copy of a data directory, and the keys that open it. */
@@ -84,7 +85,10 @@ export class Machine {
   async start(): Promise<void> {
     const { crashes } = this
     const isAlive = (): boolean => this.crashes === crashes
-    const config = readConfig({ data: this.#directory, deviceName: 'simulated', rateLimit: 1_000_000, ...this.#world.settings })
+    const config = readConfig(
+      { data: this.#directory, deviceName: 'simulated', rateLimit: 1_000_000, ...this.#world.settings },
+      withoutProxy(),
+    )
     const database = await this.#keptDatabase()
     const node = await createNode(config, {
       reader: database,

@@ -4,6 +4,8 @@ import { stat } from 'node:fs/promises'
 import { probePublicUrl } from '../../../account/identity/public-address.ts'
 import { systemResolver } from '../../../adapters/web/dns.ts'
 import { createGuardedWeb } from '../../../adapters/web/guarded.ts'
+import { createProxyChoice } from '../../../adapters/web/proxy-choice.ts'
+import type { Config } from '../../../config/config.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { command, type ExitCode } from '../../cli/arguments.ts'
@@ -77,7 +79,10 @@ async function quickCheck(context: Context, node: NodeClient): Promise<ExitCode>
     { ok: true, what: node.remote ? 'The node is running.' : 'The node is not running; “vivim serve” starts it.' },
     // The check connects directly, which Tor-only mode forbids.
     ...(node.remote && !(await node.call('network.status', {}, signal)).torOnly
-      ? [...(await checkReachability(node, status.instance, signal)), ...(await checkProxy(node, status.instance, signal))]
+      ? [
+          ...(await checkReachability(node, config, status.instance, signal)),
+          ...(await checkProxy(node, status.instance, signal)),
+        ]
       : []),
     ...(await describeUpgradeCopies(config.dataDirectory)).map((what) => ({ ok: true, what })),
     ...(await deliveryWarnings(node, signal)).map((warning) => ({ ok: false, ...warning })),
@@ -91,10 +96,14 @@ async function quickCheck(context: Context, node: NodeClient): Promise<ExitCode>
 }
 
 /** Checks that the node is reachable at its first advertised address. */
-async function checkReachability(node: NodeClient, instance: Did, signal: AbortSignal): Promise<Finding[]> {
+async function checkReachability(node: NodeClient, config: Config, instance: Did, signal: AbortSignal): Promise<Finding[]> {
+  const web = createGuardedWeb({
+    names: systemResolver,
+    chooseProxy: createProxyChoice(config.forwardProxy()),
+    isChosen: () => true,
+  })
   const [url] = (await node.call('pairings.list', {}, signal)).addresses
-  const led =
-    url === undefined ? 'unknown' : await probePublicUrl(createGuardedWeb({ names: systemResolver }), url, instance, signal)
+  const led = url === undefined ? 'unknown' : await probePublicUrl(web, url, instance, signal)
   if (led === 'unknown') return []
   if (led === 'here') return [{ ok: true, what: `Others reach this node at ${url}.` }]
   const what = led === 'other' ? `A different node answers at ${url}.` : `No node answers at ${url} when asked from here.`

@@ -1,0 +1,11 @@
+/** Words a mailbox's result together with what the user's network did to the connection. */
+import { isFailure, type NetworkCause } from '../../../node-core/contract/network-cause.ts'
+import type { Text } from '../../app/language/language.tsx'
+
+/** A cause that is itself the failure replaces `result`. Any other is added to it. */
+export function withCause(result: string, hasFailed: boolean, cause: NetworkCause | undefined, text: Text): string {
+  if (!cause || (isFailure(cause) && !hasFailed)) return result
+  // The name may run in the other direction than the sentence.
+  const sentence = text(`mail.cause.${cause.kind}`, { name: `\u2068${cause.name}\u2069` })
+  return isFailure(cause) ? sentence : `${result} ${sentence}`
+}
