@@ -80,22 +80,21 @@ export class Labels {
   /** `lines` has an empty line in place of each line of code. */
   constructor(lines: readonly string[]) {
     this.#lines = lines
-    const speakers = new Map<string, Speaker>()
+    const first = lines.findIndex((line) => line.trim() !== '')
+    // Almost any short line could be a label, so of one that has not repeated only the place is kept.
+    const seen = new Map<string, Speaker | number>()
     for (const [at, line] of lines.entries()) {
       const label = line === '' ? undefined : labelIn(line)
       if (!label) continue
       const id = `${label.shape} ${label.key}`
-      if (!speakers.get(id)?.lines.push(at)) speakers.set(id, { label, lines: [at] })
+      const known = seen.get(id)
+      // A name that stands only once counts if it is short and has a role, or opens the text.
+      const countsAlone = label.isPlain || (label.role && /^[^ _]+ [^ _]+$/.test(label.name)) || (at === first && label.rest)
+      if (known === undefined) seen.set(id, countsAlone ? { label, lines: [at] } : at)
+      else if (typeof known === 'number') seen.set(id, { label: labelIn(lines[known] ?? '') ?? label, lines: [known, at] })
+      else known.lines.push(at)
     }
-    // A name that stands only once counts if it is short and has a role, or opens the text.
-    const first = lines.findIndex((line) => line.trim() !== '')
-    this.#speakers = [...speakers.values()].filter(
-      ({ label, lines }) =>
-        lines.length > 1 ||
-        label.isPlain ||
-        (label.role && /^[^ _]+ [^ _]+$/.test(label.name)) ||
-        (lines[0] === first && label.rest !== ''),
-    )
+    this.#speakers = [...seen.values()].filter((one) => typeof one !== 'number')
   }
 
   static of(text: string): Labels {

@@ -66,6 +66,7 @@ it.each([
     'a.md',
     `**Assistant:** Small\n\n${named('**Human:**', '**Assistant:**').join('\n\n').replaceAll('**: ', '**\n')}`,
   ],
+  ['a notice with no-break spaces', 'a.md', `${turns.join('\n\n')}\n\nGemini\u00a0can\u00a0make\u00a0mistakes.`],
   ['callouts', 'a.md', named('> [!QUESTION] User\n> ', '> [!NOTE] Assistant\n> ').join('\n\n').replaceAll('> : ', '> ')],
   ['an exporter’s footer', 'a.md', `${turns.join('\n\n')}\n\n---\n*Exported with Some Exporter*`],
   ['a flag for the speaker', 'a.json', { data: { turns: listOf((isUser, body) => ({ isUser, body })) } }],

@@ -7,7 +7,7 @@ import { chain, put } from '../message-builders.ts'
 import { fileFormat } from '../shared/file-format.ts'
 import { separateInjected } from '../shared/injected.ts'
 import { buildMessage, digestOf, linearConversation } from '../shared/linear.ts'
-import { markdownText } from '../shared/markdown-lines.ts'
+import { markdownText, plainLine } from '../shared/markdown-lines.ts'
 import { addUnknown } from '../shared/unknown.ts'
 
 interface Entry {
@@ -90,10 +90,10 @@ const compaction = /^[✻═─ ]+(?:Previous )?[Cc]onversation compacted/m
 function withOwnSpeakers(message: Message): Message[] {
   const [first, output] = message.parts
   if (message.role !== 'assistant' || first?.type !== 'text') return [message]
-  if (toolNotice.test(first.text)) message.parts[0] = { type: 'tool-result', text: first.text }
-  if (!answersHeading.test(first.text) || output?.type !== 'tool-result') return [message]
-  const replies = output.text.split(/^\s*· /m).flatMap((entry, at) => {
-    const [question = '', ...answer] = entry.replace(/\s*\n\s*/g, ' ').split(/ ?→ /)
+  if (toolNotice.test(plainLine(first.text))) message.parts[0] = { type: 'tool-result', text: first.text }
+  if (!answersHeading.test(plainLine(first.text)) || output?.type !== 'tool-result') return [message]
+  const replies = output.text.split(/^\s*·\s/m).flatMap((entry, at) => {
+    const [question = '', ...answer] = entry.replace(/\s*\n\s*/g, ' ').split(/\s?→\s/)
     const said = (role: Role, text: string, name: string): Message[] =>
       text.trim() ? [buildMessage(role, [{ type: 'text', text: text.trim() }], { id: `${message.id}-${name}-${at}` })] : []
     return [...said('assistant', question, 'question'), ...said('user', answer.join(' → '), 'reply')]

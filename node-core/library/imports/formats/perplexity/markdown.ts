@@ -3,7 +3,7 @@ import { markdownLines } from '../../../../text/markdown-lines.ts'
 import type { Format } from '../format.ts'
 import { fileFormat } from '../shared/file-format.ts'
 import { linearConversation } from '../shared/linear.ts'
-import { markdownText } from '../shared/markdown-lines.ts'
+import { markdownText, plainLine } from '../shared/markdown-lines.ts'
 import type { Turn } from '../transcript/copied.ts'
 import { messageOf } from '../transcript/turns.ts'
 
@@ -20,8 +20,11 @@ export const perplexity: Format = fileFormat({
     let previous = '---'
     for (const { line, fenced } of markdownLines(body.join(''))) {
       // Answers have headings too. A question comes first or follows a rule.
-      if (!fenced && previous === '---' && line.startsWith('# '))
-        turns.push({ role: 'user', lines: [line.slice(2)] }, { role: 'assistant', lines: [] })
+      if (!fenced && previous === '---' && plainLine(line).startsWith('# '))
+        turns.push(
+          { role: 'user', lines: [line.startsWith('# ') ? line.slice(2) : plainLine(line).slice(2)] },
+          { role: 'assistant', lines: [] },
+        )
       else if (turns.length === 0 && line.trim()) turns.push({ role: 'assistant', lines: [line] })
       else if (!/^<div [^>]*>⁂<\/div>/.test(line)) turns.at(-1)?.lines.push(line)
       previous = line.trim() || previous

@@ -8,7 +8,7 @@ const marker = new RegExp(
     // ChatGPT
     String.raw`【\d+(?::\d+)?†[^】\n]{0,200}】| ?:contentReference\[oaicite:\d+\]\{index=\d+\}| ?(?<![\ue200-\ue202])(?:file)?cite(?:turn\d+[a-z]+\d+)+`,
     // Gemini
-    String.raw`\[cite_(?:start|end)\]| ?\[cite: ?\d[\d, -]{0,200}\]|<(?:FollowUp|Elicitation) [^<>]{0,1000}\/>|<\/?ElicitationsGroup\b[^<>]{0,500}>`,
+    String.raw`\[cite_(?:start|end)\]| ?\[cite:\s?\d[\d,\s-]{0,200}\]|<(?:FollowUp|Elicitation) [^<>]{0,1000}\/>|<\/?ElicitationsGroup\b[^<>]{0,500}>`,
     // Perplexity's list of the sources that it did not cite
     String.raw`<span style="display: ?none">(?:\[\^[\w-]{1,12}\]){0,500}<\/span>`,
   ].join('|'),

@@ -1,5 +1,6 @@
 /** Moves what a page or an exporter puts between and after the turns into `extra.around`: notices, buttons and turn headings. */
 import type { Conversation, Message } from '../../../../contract/content.ts'
+import { plainLine } from '../shared/markdown-lines.ts'
 
 const MAX_LINE_LENGTH = 250
 /** The lines at a turn's end that are looked at. */
@@ -50,7 +51,7 @@ export function separateSurroundings({ messages }: Conversation, preamble: strin
     if (isCopied && message.role === 'assistant') part.text = part.text.replace(/^(?:ChatGPT|Gemini|Copilot)\n+/, '')
     const lines = part.text.split('\n')
     const first = Math.max(1, lines.length - MAX_LINES)
-    const noticeAt = lines.findIndex((line, at) => at >= first && line.length < MAX_LINE_LENGTH && notice.test(line))
+    const noticeAt = lines.findIndex((line, at) => at >= first && line.length < MAX_LINE_LENGTH && notice.test(plainLine(line)))
     // An answer may quote such a notice, and then goes on in sentences or code.
     const isFooter =
       noticeAt > 0 &&
@@ -63,7 +64,7 @@ export function separateSurroundings({ messages }: Conversation, preamble: strin
       turnHeading.test(line) ||
       (isCopied && button.test(line)) ||
       (heading !== undefined && numbered(line) === heading)
-    while (end > 1 && (lines[end - 1]?.length ?? 0) < MAX_LINE_LENGTH && isAround(lines[end - 1]?.trim() ?? '')) end--
+    while (end > 1 && (lines[end - 1]?.length ?? 0) < MAX_LINE_LENGTH && isAround(plainLine(lines[end - 1] ?? ''))) end--
     if (end === lines.length) continue
     part.text = lines.slice(0, end).join('\n').trimEnd()
     message.extra = { ...message.extra, around: lines.slice(end).join('\n').trim() }

@@ -65,7 +65,10 @@ export function separateSummaries({ messages }: Conversation, assistant: Label):
       let from = 0
       for (const { 0: whole, index, groups } of part.text.matchAll(pattern)) {
         if (!groups?.['summary']) continue
-        parts.push({ type: 'text', text: part.text.slice(from, index).trim() }, { type: 'reasoning', text: groups['summary'] })
+        parts.push(
+          { type: 'text', text: part.text.slice(from, index).trim() },
+          { type: 'reasoning', text: groups['summary'].trim() },
+        )
         from = index + whole.length
       }
       parts.push({ type: 'text', text: part.text.slice(from).trim() })
