@@ -11,7 +11,7 @@ import type { Sharing } from '../sharing/index.ts'
 
 /** All that an own phone can make the account do. `key` makes a retry safe. */
 export interface PhoneActions {
-  /** Adds a share link or text to the library, and returns the number of its messages. */
+  /** Adds a share link or text to the library, and returns the number of its messages, or 0 while the import still runs. */
   capture(account: Did, text: string, signal: AbortSignal): Promise<number>
   sendMessage(account: Did, message: { chat: string; text: string; key: string }): Promise<unknown>
   reply(account: Did, reply: { id: string; text: string; key: string }): Promise<unknown>

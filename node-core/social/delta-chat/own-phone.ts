@@ -159,7 +159,10 @@ interface FromPhone {
 async function obey(deps: DeltaChatDeps, { account, peer, content, key, signal }: FromPhone): Promise<string> {
   const say = texts[peer.language]
   if (content.kind !== 'message' || content.file) return say.textOnly
-  if (!content.quotes) return say.added.replace('{count}', String(await deps.actions.capture(account, content.text, signal)))
+  if (!content.quotes) {
+    const count = await deps.actions.capture(account, content.text, signal)
+    return count > 0 ? say.added.replace('{count}', String(count)) : say.adding
+  }
   const announced = await deps.context.records(account).get(announcements, content.quotes)
   const subject = announced?.phone === peer.id ? await subjectOf(deps, account, announced) : undefined
   if (!subject?.answer) return subject ? say.publicPost : say.nothingToAnswer

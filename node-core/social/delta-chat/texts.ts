@@ -9,6 +9,7 @@ const en = {
   welcome:
     'This phone is connected. Send a share link or text here to add it to your library. To answer a notification, swipe it and reply.',
   added: 'Added to your library. Messages: {count}.',
+  adding: 'VIVIM is adding it to your library.',
   answered: 'Your answer is on its way.',
   failed: 'That did not work. {reason}',
   textOnly: 'This chat takes only new links and text. Use your computer for anything else.',
@@ -31,6 +32,7 @@ export const texts: Record<Language, typeof en> = {
     welcome:
       'Dieses Handy ist verbunden. Sende einen Freigabelink oder Text hierher, um ihn in deine Bibliothek aufzunehmen. Wische über eine Benachrichtigung, um darauf zu antworten.',
     added: 'In deine Bibliothek aufgenommen. Nachrichten: {count}.',
+    adding: 'VIVIM nimmt es gerade in deine Bibliothek auf.',
     answered: 'Deine Antwort ist unterwegs.',
     failed: 'Das hat nicht geklappt. {reason}',
     textOnly: 'Dieser Chat nimmt nur neue Links und Text an. Nutze für alles andere deinen Computer.',
@@ -50,6 +52,7 @@ export const texts: Record<Language, typeof en> = {
     welcome:
       'Este teléfono está conectado. Envía aquí un enlace compartido o un texto para añadirlo a tu biblioteca. Para contestar a una notificación, deslízala y responde.',
     added: 'Añadido a tu biblioteca. Mensajes: {count}.',
+    adding: 'VIVIM lo está añadiendo a tu biblioteca.',
     answered: 'Tu respuesta está en camino.',
     failed: 'No ha funcionado. {reason}',
     textOnly: 'Este chat solo acepta enlaces y textos nuevos. Usa tu ordenador para lo demás.',
@@ -68,6 +71,7 @@ export const texts: Record<Language, typeof en> = {
     approve: 'وافق على هذا الهاتف في VIVIM على حاسوبك. يظهر هناك الرمز {code}.',
     welcome: 'هذا الهاتف متصل. أرسل هنا رابط مشاركة أو نصًا لإضافته إلى مكتبتك. للرد على إشعار، اسحبه واكتب ردك.',
     added: 'أُضيف إلى مكتبتك. الرسائل: {count}.',
+    adding: 'يضيفه VIVIM الآن إلى مكتبتك.',
     answered: 'ردك في الطريق.',
     failed: 'لم ينجح ذلك. {reason}',
     textOnly: 'تقبل هذه الدردشة الروابط والنصوص الجديدة فقط. استخدم حاسوبك لما سوى ذلك.',
@@ -86,6 +90,7 @@ export const texts: Record<Language, typeof en> = {
     welcome:
       'このスマートフォンは接続されました。共有リンクやテキストをここに送るとライブラリに追加されます。通知に答えるには、スワイプして返信してください。',
     added: 'ライブラリに追加しました。メッセージ数: {count}。',
+    adding: 'ライブラリに追加しています。',
     answered: '返信を送信しています。',
     failed: 'うまくいきませんでした。{reason}',
     textOnly: 'このチャットで受け付けるのは新しいリンクとテキストだけです。それ以外はパソコンを使ってください。',

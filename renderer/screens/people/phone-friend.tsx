@@ -32,6 +32,7 @@ export function PhoneFriend({ person }: { person: PersonDetails }) {
       <div className={css.buttons}>
         <MessageLink id={id} />
         <ActionButton
+          kind="quiet"
           label={text('social.remove')}
           warning={text('delta.person.remove', { name })}
           action={(call) => call(deltaChat['delta-chat.remove'], { id }).then(() => navigate('/people'))}
