@@ -104,7 +104,13 @@ function Row({ chat, current }: { chat: Chat; current: boolean }) {
   const intl = useIntl()
   const now = useNow(60_000)
   const { id, name, kind, last, unread, typing } = chat
-  const content = last && (last.deleted ? text('chat.erased') : last.text || last.files[0]?.name || (last.notShown ? text('delta.not-shown', { what: last.notShown }) : text('chat.shared')))
+  const content =
+    last &&
+    (last.deleted
+      ? text('chat.erased')
+      : last.text ||
+        last.files[0]?.name ||
+        (last.notShown ? text('delta.not-shown', { what: last.notShown }) : text('chat.shared')))
   const sender = last?.own ? text('chat.you') : kind === 'group' && last?.from.name
   return (
     <Link href={`/messages/${id}`} className={css.row} aria-current={current ? 'page' : undefined}>
