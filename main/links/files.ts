@@ -7,6 +7,7 @@ import { VivimError } from '../../node-core/contract/errors.ts'
 import type { Words } from '../messages/index.ts'
 import type { NodeChannel } from '../node/ask.ts'
 import type { ShellHandlers } from '../shell/dispatch.ts'
+import { readInviteFile } from './invite-file.ts'
 import { createOpener, waitForNode } from './opener.ts'
 import { groupPaths } from './paths.ts'
 
@@ -29,6 +30,8 @@ export function createFiles({ node, words }: { node: NodeChannel; words: () => W
             ? { title: words()('files.folder'), properties: ['openDirectory', ...many, 'showHiddenFiles'] }
             : { title: words()('files.files'), properties: ['openFile', ...many] },
         )
+        const invite = await readInviteFile(filePaths)
+        if (invite) return { imports: [], invite }
         return { imports: await Promise.all(groupPaths(filePaths).map(opener)) }
       },
       async 'folders.choose'(_, { sender }) {

@@ -8,6 +8,7 @@ import type { LaunchRequest } from '../lifetime/launch-queue.ts'
 import type { Words } from '../messages/index.ts'
 import type { Windows } from '../windows/windows.ts'
 import type { Files } from './files.ts'
+import { readInviteFile } from './invite-file.ts'
 import { type Link, parseDeepLink, pathOf } from './link.ts'
 
 /** Maximum number of pending link confirmations. Further links are dropped. */
@@ -52,6 +53,8 @@ export function createLinks({
     else windows.tell(window, { type: 'go', path: pathOf(link) })
   }
   const bring = async (paths: readonly string[]): Promise<void> => {
+    const invite = await readInviteFile(paths)
+    if (invite) return windows.tell(windows.show(), { type: 'invite-file', ...invite })
     windows.show('/import')
     const failed = await files.open(paths)
     const say = words()

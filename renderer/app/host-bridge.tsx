@@ -10,6 +10,8 @@ import { commands } from './commands/commands.ts'
 import { useHost } from './host-context.tsx'
 import { useText } from './language/language.tsx'
 import { usePreference } from './preferences-context.tsx'
+import { pickFiles } from './uploads/picking.ts'
+import { useUploads } from './uploads/uploads-context.tsx'
 
 /** Handles events from the desktop host and reports the enabled commands to it. Not loaded in browsers. */
 export default function HostBridge({ registry }: { registry: CommandRegistry }) {
@@ -17,6 +19,7 @@ export default function HostBridge({ registry }: { registry: CommandRegistry }) 
   const text = useText()
   const [, go] = useLocation()
   const [, change] = usePreference()
+  const [, uploads] = useUploads()
   useCommands(Object.fromEntries(commands.map(({ id, act }) => [id, () => act({ host, go, change })])))
   useEffect(
     () =>
@@ -25,7 +28,8 @@ export default function HostBridge({ registry }: { registry: CommandRegistry }) 
         else if (event.type === 'command') {
           // An open dialog blocks commands, as it blocks shortcuts.
           if (!isDialogOpen() || isGlobalCommand(event.id)) registry.run(event.id)
-        } else if (event.type === 'search') {
+        } else if (event.type === 'invite-file') uploads.add(pickFiles([new File([event.html], event.name)]))
+        else if (event.type === 'search') {
           setPendingQuery(event.words)
           go('/search')
         } else if (event.type === 'pair') {
@@ -33,7 +37,7 @@ export default function HostBridge({ registry }: { registry: CommandRegistry }) 
           go(isComputerLink(event.node) ? '/join' : '/settings/devices')
         }
       }),
-    [host, registry, go],
+    [host, registry, go, uploads],
   )
   useEffect(() => {
     if (!host.offers('commands.state')) return

@@ -20,6 +20,10 @@ const shape = z.object({
   holds: z.boolean().catch(true),
   /** Whether a cache existed. Used to detect eviction by the browser. */
   held: z.boolean().catch(false),
+  /** Whether the account had friends at the last start. If so, the code that picks the first page loads at once. */
+  hadFriends: z.boolean().optional().catch(undefined),
+  /** Whether this device has said that it is ready to work offline. */
+  saidReady: z.boolean().optional().catch(undefined),
 })
 export type Preferences = z.output<typeof shape>
 /** The display language. `pseudo` exposes untranslated strings. */

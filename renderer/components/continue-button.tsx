@@ -1,4 +1,4 @@
-import { Play } from 'lucide-react'
+import { MessageSquareShare } from 'lucide-react'
 import { lazy, Suspense, useState } from 'react'
 import type { MessageId } from '../../node-core/contract/ids.ts'
 import { useText } from '../app/language/language.tsx'
@@ -13,7 +13,7 @@ export function ContinueButton({ id, leaf, isPost = false }: { id: string; leaf?
   return (
     <>
       <IconButton label={label} onClick={() => setOpen(true)}>
-        <Play size={18} strokeWidth={1.75} aria-hidden />
+        <MessageSquareShare size={18} strokeWidth={1.75} aria-hidden />
       </IconButton>
       {open && (
         <Suspense>

@@ -61,6 +61,8 @@ export function usePreview<M extends PreviewMethod>(name: string, method: M, inp
     isSuccess,
     refetch,
     search,
+    /** Whether `data` belongs to this input. The name model may still add to it. */
+    isCurrent: isSuccess && !isPlaceholderData,
     /** Whether `data` is what would be sent. */
     isReady: isSettled && (isSkipped || !isUnfinished),
     /** For the request that sends it. */

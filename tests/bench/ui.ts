@@ -18,21 +18,59 @@ import { readOptions } from './kit/options.ts'
 import { findConversation, keystrokes, loads, openings, scrolling, usedMemory } from './kit/page.ts'
 import { measurePhone } from './kit/phone-page.ts'
 import { type Served, serve } from './kit/served.ts'
+import { measureFeedAgainst, measureTaps } from './kit/social-pages.ts'
 import { quiet, storedNode } from './kit/stored.ts'
 
 type FeedFigures = Awaited<ReturnType<typeof measureFeed>>
 
-const targets = { usable: 1000, keystroke: 100, opening: 300, task: 16, feed: 1.5, phone: 1 }
+const targets = { usable: 1000, keystroke: 100, opening: 300, task: 16, feed: 1.5, phone: 1, tap: 100, against: 1.05 }
 /** Turns of the long conversation: some 5,000 units. */
 const turns = 1670
 
-// `--feed` measures only the feed, and `--phone` only the phone.
-const { size, seed, rounds, has, scaled } = readOptions({ size: 100_000, seed: 1, rounds: 5 }, ['feed', 'phone'])
+// `--feed` measures only the feed, `--phone` only the phone, and `--marks` only the share preview.
+// `--against PROGRAM` compares the feed with that of another checkout's built `out/node/vivim.js`.
+const { size, seed, rounds, has, scaled, textOf } = readOptions(
+  { size: 100_000, seed: 1, rounds: 5 },
+  ['feed', 'phone', 'marks'],
+  ['against'],
+)
 /** An hour at a calm pace: one round of searching, reading and going back in twenty seconds. */
 const hour = scaled(180, 4)
 const POSTS = scaled(10_000, 500)
 const phoneTarget = 'with the node off, a kept post or chat opens no slower than with it on'
-await (has('phone') ? measurePhoneAlone() : measureAll())
+const other = textOf('against')
+await (other ? compareFeeds(other) : has('marks') ? measureMarks() : has('phone') ? measurePhoneAlone() : measureAll())
+
+async function measureMarks(): Promise<void> {
+  await using browser = await launchChromium()
+  const { shown, confirmed, marks } = await measureTaps(browser)
+  const tap = atRank(shown, 0.95)
+  printFigures({
+    name: 'ui',
+    size: marks,
+    unit: 'ms from a tap on a mark to its result',
+    ours: tap,
+    limit: null,
+    target: `p95 ≤ ${targets.tap} ms in a share of 200 turns`,
+    ok: tap <= targets.tap,
+    details: { medianMs: rounded(median(shown)), untilSendableMs: rounded(median(confirmed)) },
+  })
+}
+
+async function compareFeeds(program: string): Promise<void> {
+  await using browser = await launchChromium()
+  const [ours, theirs] = await measureFeedAgainst(browser, program, rounds)
+  printFigures({
+    name: 'ui',
+    size: rounds,
+    unit: 'ms until the feed is usable',
+    ours: median(ours),
+    limit: median(theirs),
+    target: 'no slower than the other build, within 5%',
+    ok: median(ours) / median(theirs) <= targets.against,
+    details: { ours: ours.map(rounded), theirs: theirs.map(rounded) },
+  })
+}
 
 async function phoneFigures(): ReturnType<typeof measurePhone> {
   say('A phone with its node on and off …')

@@ -64,8 +64,8 @@ it('mentions no terminal command on any screen of the desktop app', async (test)
     await to(path)
     await look(path)
   }
-  for (const step of ['Your chats', 'Keep it safe']) {
-    await page.getByRole('button', { name: step }).click()
+  for (const step of ['paste', 'import', 'phrase', 'backup']) {
+    await to(`/welcome?step=${step}`)
     await look(step)
   }
   expect(seen.size).toBeGreaterThan(15)

@@ -13,6 +13,7 @@ import {
   recordConnections,
   seesAndHears,
 } from '../kit/browser/calls.ts'
+import { skipIntroduction } from '../kit/browser/first-run.ts'
 import { press } from '../kit/browser/social-browser.ts'
 import { addresses } from '../kit/network/network.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
@@ -37,7 +38,7 @@ it('carries video and audio both ways when the desktop app calls a friend’s ph
   await server.done(['tls', 'setup', '--yes'])
   const { origin } = await server.serve(['--p2p-listen', `/ip4/${addresses.node}/tcp/4750`])
   const desktop = await app.firstWindow()
-  await press(desktop, 'Skip the introduction')
+  await skipIntroduction(desktop)
   const socket = localAddress({ dataDirectory: app.data, shortDirectory: join(app.folder, 'run'), platform: process.platform })
   const bo = socketClient(socketOf(server), undefined).call
   const ids = await befriend(socketClient(socket, undefined).call, bo)

@@ -12,6 +12,7 @@ import { axeFindings } from '../kit/browser/axe.ts'
 import { pushRoute } from '../kit/browser/push-route.ts'
 import { markOnboarded } from '../kit/desktop/onboarded.ts'
 import { type Written, writeExport } from '../kit/exports/written-exports.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
 import { leaveOut, setUpWith } from '../kit/requires.ts'
 
 let app: LaunchedApp
@@ -145,6 +146,21 @@ it('imports the file picked in the native file dialog after the user clicks “C
     .getByRole('link', { name: /claude-6/ })
     .first()
     .waitFor()
+})
+
+it.each(['picked', 'opened by the system'])('asks to connect instead of importing when an invite file is %s', async (way) => {
+  await using ada = await socialNode({ handle: 'ada' })
+  await ada.call('profile.set', { name: 'Ada' })
+  const { invite } = await ada.call('shares.invite', { comment: 'Hello' })
+  const path = join(app.home, 'invite.html')
+  await writeFile(path, (await ada.call('shares.invite-file', { link: invite.link })).html)
+  if (way === 'picked') {
+    await app.drive.clickMenu(['menu-file', 'import'])
+    await app.drive.answerNextDialog({ canceled: false, filePaths: [path] })
+    await page.getByRole('button', { name: 'Choose files' }).click()
+  } else await app.secondInstance([path])
+  await page.getByRole('dialog', { name: 'Connect with Ada?' }).getByRole('button', { name: 'Close dialog' }).click()
+  expect(await page.getByRole('link', { name: /invite\.html/ }).count()).toBe(0)
 })
 
 it('refuses to open a file by a path that the web page supplies', async () => {

@@ -24,8 +24,7 @@ setUpWith('chromium', async (cleanup) => {
 })
 
 it('the first-run setup downloads a .backup file when the user presses “Create a backup”', async () => {
-  await page.goto(`${node.origin}/welcome`)
-  await page.getByRole('button', { name: 'Keep it safe' }).click()
+  await page.goto(`${node.origin}/welcome?step=backup`)
   const download = page.waitForEvent('download')
   await page.getByRole('button', { name: 'Create a backup' }).click()
   expect((await download).suggestedFilename()).toMatch(/^vivim-.*\.backup$/)

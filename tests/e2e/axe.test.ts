@@ -11,6 +11,7 @@ import { loadMessages } from '../../renderer/messages/index.ts'
 import { sectionIds } from '../../renderer/screens/settings/sections.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { launchChromium } from '../kit/browser/chromium.ts'
+import { toImportStep } from '../kit/browser/first-run.ts'
 import { pushRoute } from '../kit/browser/push-route.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { setUpWith } from '../kit/requires.ts'
@@ -40,7 +41,7 @@ setUpWith('chromium', async (cleanup) => {
   browser = cleanup.use(await launchChromium())
   const page = await (await browser.newContext({ locale: 'en' })).newPage()
   await page.goto(node.link)
-  await page.getByRole('button', { name: /Your chats/ }).click()
+  await toImportStep(page)
   await page.getByRole('button', { name: 'Try sample data' }).click()
   await page.getByText('The sample is in your library.').waitFor()
   const { items } = (await machine.done(['list', '--json'])).json()
@@ -116,18 +117,11 @@ const states: readonly State[] = [
       await page.getByRole('heading', { name: say('app.offline.title') }).waitFor()
     },
   },
-  ...(['welcome.identity', 'welcome.chats', 'welcome.safe', 'welcome.start'] as const).map(
+  ...['name', 'paste', 'import', 'phrase', 'backup'].map(
     (step): State => ({
-      name: step,
+      name: `the first run’s step “${step}”`,
       covered: true,
-      async show(screen) {
-        await screen.at('/welcome')
-        await screen.page
-          .getByRole('listitem')
-          .getByRole('button', { name: screen.say(step) })
-          .click()
-        await screen.page.locator('[aria-current="step"]').getByText(screen.say(step)).waitFor()
-      },
+      show: (screen) => screen.at(`/welcome?step=${step}`),
     }),
   ),
   { name: 'the library', covered: true, show: (screen) => screen.at('/') },

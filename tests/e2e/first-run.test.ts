@@ -19,7 +19,7 @@ setUpWith('chromium', async (cleanup) => {
 
 const accessible = async () => expect(await axeFindings(page)).toEqual([])
 
-it('guides a new user from confirming the recovery phrase and choosing a backup folder to the “Add a friend” step', async () => {
+it('guides a new user through confirming the recovery phrase and choosing a backup folder to the library', async () => {
   await page.getByRole('textbox').first().fill('Ada')
   await press(page, 'Continue')
   await press(page, 'Skip for now')
@@ -41,6 +41,7 @@ it('guides a new user from confirming the recovery phrase and choosing a backup 
   await press(page, 'Confirm recovery phrase')
   await expect.poll(async () => (await ada.call('status.get', {})).warnings).toEqual([])
 
+  await press(page, 'Continue')
   await press(page, 'Choose a backup folder')
   const home = (await page.getByRole('dialog').getByRole('status').filter({ hasText: /[/\\]/ }).textContent()) ?? ''
   expect(home).toContain(ada.machine.folder)
@@ -60,13 +61,8 @@ it('guides a new user from confirming the recovery phrase and choosing a backup 
       .count(),
   ).toBe(0)
 
-  await press(page, 'Continue')
-  await page.getByRole('heading', { name: 'Add a friend' }).waitFor()
-  await ada.call('library.capture', { title: 'Tides', text: 'Twice a day' })
-  await page.getByText('Tides').waitFor()
-  await accessible()
-  await press(page.getByRole('main'), 'Share')
-  await page.getByRole('dialog').getByText('Twice a day').first().waitFor()
+  await press(page, 'Open your library')
+  await page.getByText('Your library is empty').waitFor()
 })
 
 it('shows a “New message” push notification without the message’s text when no page of the app is open', async () => {

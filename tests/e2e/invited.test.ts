@@ -122,10 +122,9 @@ it('opens the welcome with a linked invite in a new installation, and keeps the 
   await page.goto(`${node.origin}/welcome`)
   await expect.poll(() => page.getByLabel('Display name').inputValue()).toBe('Bo')
   await page.getByLabel('Display name').fill('Bodil')
-  await page.getByRole('button', { name: 'Your chats' }).click()
+  await press(page, 'Continue')
   await page.getByLabel('Paste a share link').waitFor()
   expect((await machine.done(['profile', '--json'])).stdout).toContain('"Bodil"')
-  await page.getByRole('link', { name: /browser extension/ }).waitFor()
 })
 
 it('explains a damaged, missing or expired invite on the site, and shows a hostile name as text', async () => {

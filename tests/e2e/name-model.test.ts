@@ -43,17 +43,13 @@ it(
     await press(dialog, 'Download (261 MB)')
     await dialog.getByRole('checkbox', { name: /^Share without the full check/ }).waitFor()
     expect(await share.isDisabled()).toBe(true)
-    await dialog.getByRole('checkbox', { name: 'grace okafor' }).waitFor(slowly)
-    await press(dialog, 'Hide all personal details')
-    await dialog.getByText('1 other word remains to check.').waitFor()
-    await dialog.getByRole('checkbox', { name: 'Zentrix' }).check()
+    await dialog.locator('[data-kind=name]', { hasText: 'grace okafor' }).first().waitFor(slowly)
+    await press(dialog, 'Hide all')
+    await dialog.getByText('1 underlined word may be a name.').waitFor()
+    await press(dialog, 'Zentrix')
     await dialog.getByText('[redacted word 1]').waitFor()
     expect(await axeFindings(page)).toEqual([])
 
-    await page.setViewportSize({ width: 375, height: 667 })
-    await dialog.getByRole('checkbox', { name: 'Public' }).scrollIntoViewIfNeeded()
-    const topOf = async (part: typeof share) => (await part.boundingBox())?.y ?? Number.NaN
-    expect(await topOf(share)).toBeGreaterThan(await topOf(dialog.getByText('[redacted word 1]')))
     await share.click()
     await press(dialog, 'Done')
     const post = (await call('shares.list', {})).items[0]?.id ?? ''

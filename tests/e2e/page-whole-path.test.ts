@@ -167,14 +167,15 @@ describe('importing, searching, annotating and exporting in the browser', () => 
       await page.goto(here.link)
       await heading(page, 'Welcome to VIVIM').waitFor()
       await method.press(button(page, 'Continue'))
+      await method.press(link(page, 'Import all your chats instead'))
       const progress = await watchProgress(page, basename(chatgpt.path))
       await choose(page, method, 'Choose files', [chatgpt.path, claude.path])
       await past(page, chatgpt.path).waitFor()
       await past(page, claude.path).waitFor()
       expect(await progress.jsonValue()).toEqual({ bar: true, figures: true })
       await method.press(button(page, 'Continue'))
-      await heading(page, 'Keep it safe').waitFor()
-      await method.press(button(page, 'Continue'))
+      await heading(page, 'Write down your recovery phrase').waitFor()
+      await method.press(button(page, 'Skip for now'))
       await method.press(button(page, 'Open your library'))
 
       // Import a folder and read the reports.

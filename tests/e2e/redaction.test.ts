@@ -5,7 +5,7 @@ import { launchChromium } from '../kit/browser/chromium.ts'
 import { press, socialUser } from '../kit/browser/social-browser.ts'
 import { requires } from '../kit/requires.ts'
 
-it('replaces words from the user’s “Words to remove” list and a ticked secret with placeholders in a new share', async (test) => {
+it('replaces words from the user’s “Words to remove” list and a possible secret with placeholders in a new share', async (test) => {
   await requires(test, 'chromium')
   await using cleanup = new AsyncDisposableStack()
   const browser = cleanup.adopt(await launchChromium(), (one) => one.close())
@@ -22,10 +22,9 @@ it('replaces words from the user’s “Words to remove” list and a ticked sec
 
   await page.goto(`${node.origin}/c/${id}`)
   await press(page, 'Share')
-  const find = dialog.getByRole('region', { name: /^These may be secrets/ }).getByRole('checkbox')
-  await find.check()
-  await dialog.getByText('[redacted secret]').first().waitFor()
+  await dialog.getByText('A possible secret is visible.').waitFor()
   await dialog.getByRole('checkbox', { name: /link/i }).check()
+  await dialog.getByText('[redacted secret]').first().waitFor()
   await press(dialog, 'Share')
   await press(dialog, 'Done')
   const share = (await call('shares.list', {})).items[0]?.id ?? ''
@@ -61,11 +60,12 @@ it('hides everyone in a letter with one press, and sends a document in a chat on
 
   await page.goto(`${node.origin}/c/${id}`)
   await press(page, 'Share')
-  await dialog.getByRole('checkbox', { name: 'Gareth Pembleton (2×)' }).waitFor()
-  const offerAndList = dialog.getByRole('region', { name: /^(?:Name model|Personal details)$/ })
+  await press(dialog, 'Show list')
+  await dialog.getByRole('checkbox', { name: /my landlord, Gareth Pembleton ?, that .* 2×/ }).waitFor()
+  const offerAndList = dialog.getByRole('region', { name: /^(?:Name model|Everything that is marked)$/ })
   await offerAndList.nth(1).waitFor()
-  expect(await offerAndList.first().getAttribute('aria-label')).toBe('Name model')
-  await press(dialog, 'Hide all personal details')
+  expect(await offerAndList.last().getAttribute('aria-label')).toBe('Name model')
+  await press(dialog, 'Hide all')
   const isTickedAtOnce = await dialog
     .getByRole('checkbox', { name: 'Do this for every new share' })
     .evaluate((box: HTMLInputElement) => {

@@ -34,9 +34,7 @@ it('leaves out messages added to a conversation after sharing when the user chan
   const dialog = page.getByRole('dialog')
   await dialog.getByRole('region').getByText('Meant to be shared').waitFor()
   const button = await dialog.getByRole('button', { name: 'Save', exact: true }).boundingBox()
-  // On a phone, the way to the button leads past the preview.
-  const preview = await dialog.getByRole('region').getByText('Meant to be shared').boundingBox()
-  expect(button?.y).toBeGreaterThan(preview?.y ?? Infinity)
+  expect(button?.y).toBeLessThan(600)
   expect(await axeFindings(page)).toEqual([])
   await dialog.getByRole('checkbox', { name: 'Public' }).check()
   await press(dialog, 'Save')

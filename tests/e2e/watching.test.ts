@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { launchChromium } from '../kit/browser/chromium.ts'
+import { toImportStep } from '../kit/browser/first-run.ts'
 import { goTo } from '../kit/browser/navigate.ts'
 import { signedInBrowser } from '../kit/browser/signed-in.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
@@ -135,7 +136,7 @@ it('keeps the sessions of all agents with one press at first run, and names a fo
   }
   await using browser = await signedInBrowser(fresh)
   const { page } = browser
-  await page.getByRole('button', { name: 'Your chats' }).click()
+  await toImportStep(page)
   await page.getByText('VIVIM found 2 sessions of Claude Code and Codex.').waitFor()
   await page.getByText('delete their sessions after 30 days').waitFor()
   await page.getByRole('button', { name: 'Keep my sessions' }).click()

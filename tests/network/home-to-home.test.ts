@@ -5,6 +5,7 @@ import { expect, it } from 'vitest'
 import { changeSettings } from '../../node-core/config/change-settings.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { launchChromiumAt } from '../kit/browser/chromium.ts'
+import { skipIntroduction } from '../kit/browser/first-run.ts'
 import { goTo } from '../kit/browser/navigate.ts'
 import { press } from '../kit/browser/social-browser.ts'
 import { type Host, newInternet } from '../kit/network/internet.ts'
@@ -72,15 +73,12 @@ it.for(soak ? (['symmetric', 'cone'] as const) : (['symmetric'] as const))(
       return page
     }
     async function connect(page: Page): Promise<Page> {
-      await press(page, 'Connect over the internet')
-      await page.getByText('Friends can reach you over the internet.').waitFor()
-      await page.getByRole('banner').getByText('Reachable').waitFor()
-      await press(page, 'Continue')
-      await page.getByRole('heading', { name: 'Import your chats' }).waitFor()
-      await page.getByRole('list', { name: 'Steps' }).getByRole('button').last().click()
-      await press(page, 'Open your library')
+      await skipIntroduction(page)
       await goTo(page, 'People')
       await press(page, 'Add a friend')
+      await press(page, 'Connect over the internet')
+      await page.getByText('Friends can reach you over the internet.').waitFor()
+      await page.locator('header').getByText('Reachable').waitFor()
       return page
     }
     const [ada, bo] = await Promise.all([

@@ -7,6 +7,7 @@ import { expect, it } from 'vitest'
 import { changeSettings } from '../../node-core/config/change-settings.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { launchChromiumAt } from '../kit/browser/chromium.ts'
+import { toImportStep } from '../kit/browser/first-run.ts'
 import { goTo } from '../kit/browser/navigate.ts'
 import { press } from '../kit/browser/social-browser.ts'
 import { fileFolder } from '../kit/cleanup.ts'
@@ -72,10 +73,10 @@ it('invites someone new to an imported conversation by a file, and reads their r
 
   await ada(async (page, machine) => {
     await page.getByLabel('Display name').fill('Ada')
-    await press(page, 'Continue')
-    await page.getByRole('heading', { name: 'Import your chats' }).waitFor()
+    await toImportStep(page)
     await importChats(page)
-    await page.getByRole('list', { name: 'Steps' }).getByRole('button').last().click()
+    await goTo(page, 'Library')
+    await page.locator('main a[href^="/c/"]').first().click()
     await press(page, 'Share')
     const dialog = page.getByRole('dialog')
     await dialog.getByRole('checkbox', { name: 'Someone new' }).check()
@@ -117,7 +118,8 @@ it('invites someone new to an imported conversation by a file, and reads their r
   })
 
   await ada(async (page) => {
-    await goTo(page, 'Notifications')
-    await page.getByRole('main').getByText('That helped, thanks').waitFor()
+    // The reply is the first thing that she sees.
+    await page.getByRole('heading', { name: 'New since your last visit' }).waitFor()
+    await page.getByRole('article').first().getByText('That helped, thanks').waitFor()
   })
 })

@@ -67,13 +67,24 @@ it('by link: the inviter reads a first message on visit 3, even on day 8, and th
   })
   await visit(4, 'bo', async (bo) => {
     expect(await feedIds(bo)).toEqual([id, earlier])
-    expect(await bo.call('feed.unread', {})).toEqual({ posts: 2 })
+    expect(await bo.call('feed.unread', {})).toMatchObject({ posts: 2 })
     await bo.call('feed.mark-seen', {})
-    expect(await bo.call('feed.unread', {})).toEqual({ posts: 0 })
+    expect(await bo.call('feed.unread', {})).toMatchObject({ posts: 0 })
     expect(await bo.call('people.get', { person: author })).toMatchObject(friends)
     expect(await bo.texts(chat)).toEqual(['Hello Ada', 'Hello Bo'])
     expect(await connection(bo)).toMatchObject({ state: 'connected' })
   })
+})
+
+it('says that it is checking for messages until the mail that waited has been read', async () => {
+  const { visit } = visits()
+  const ada = await visit(1, 'ada', async (node) => ({ node, ...(await inviteToShare(node, 'Rye')) }))
+  await visit(2, 'bo', (bo) => bo.call('invites.accept', { text: ada.link }))
+  await ada.node.start()
+  const isChecking = async () => (await ada.node.call('mail.status', {})).checking
+  await expect.poll(isChecking, { interval: 1 }).toBe(true)
+  await expect.poll(isChecking, { interval: 1 }).toBeUndefined()
+  expect((await ada.node.call('invites.list', {})).items).toMatchObject([{ state: 'used' }])
 })
 
 it('by file: the friend reads on visit 2, the inviter has the reply on visit 3, and edits and revocation follow', async () => {

@@ -5,6 +5,7 @@ import { expect, it, type TestContext } from 'vitest'
 import { changeSettings } from '../../node-core/config/change-settings.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { launchChromiumAt } from '../kit/browser/chromium.ts'
+import { skipIntroduction } from '../kit/browser/first-run.ts'
 import { goTo } from '../kit/browser/navigate.ts'
 import { press } from '../kit/browser/social-browser.ts'
 import { forTest } from '../kit/cleanup.ts'
@@ -90,15 +91,16 @@ it('two users connect from one invite, and exchange a conversation with a 5 MB p
 
   const message = await ada(async (page, sockets) => {
     await page.getByLabel('Display name').fill('Ada')
+    await skipIntroduction(page)
+    await goTo(page, 'People')
+    await press(page, 'Add a friend')
+    await page.getByText('What they can see').click()
     await page.getByText('Who runs the relays?').click()
     for (const { name } of relays) await page.getByRole('link', { name, exact: true }).waitFor()
     expect([sockets(), await axeFindings(page)]).toEqual([[], []])
     await press(page, 'Connect over the internet')
     await page.getByText('Friends can reach you over the internet.').waitFor()
-    await press(page, 'Continue')
-    await page.getByRole('heading', { name: 'Import your chats' }).waitFor()
-    await page.getByRole('list', { name: 'Steps' }).getByRole('button').last().click()
-    await press(page, 'Open your library')
+    await press(page, 'Close dialog')
     await goTo(page, 'Network')
     await page.getByText('Messages wait for you while VIVIM is closed').waitFor()
     await press(page, 'Check the connection')
@@ -127,9 +129,8 @@ it('two users connect from one invite, and exchange a conversation with a 5 MB p
 
   const { buffer, title } = await sessionWithPicture()
   await ada(async (page) => {
-    // A new browser profile shows the introduction again while the library is empty.
-    await press(page, 'Skip the introduction')
-    await page.getByRole('heading', { name: 'Welcome to VIVIM' }).waitFor({ state: 'detached' })
+    // A new browser profile shows the introduction again, until Bo's request has been read.
+    await skipIntroduction(page)
     await goTo(page, 'Import')
     await page
       .locator('main input[type=file]')

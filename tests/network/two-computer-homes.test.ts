@@ -5,6 +5,7 @@ import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { changeSettings } from '../../node-core/config/change-settings.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { launchChromiumAt } from '../kit/browser/chromium.ts'
+import { skipIntroduction } from '../kit/browser/first-run.ts'
 import { goTo } from '../kit/browser/navigate.ts'
 import { pairThroughScreens } from '../kit/browser/pair-computer.ts'
 import { press } from '../kit/browser/social-browser.ts'
@@ -83,8 +84,7 @@ it('pairs a laptop from the screens, and brings everything to both computers and
       ),
     )
     const page = await open()
-    await press(page, 'Skip the introduction')
-    await page.getByRole('heading', { name: 'Welcome to VIVIM' }).waitFor({ state: 'detached' })
+    await skipIntroduction(page)
     await laptop.visit(async (openLaptop) => {
       await pairThroughScreens(page, await openLaptop())
       await connectedToMail(laptop, 2)

@@ -31,7 +31,7 @@ const checked = async (page: Page) => {
 const otherFolder = (page: Page) => page.locator('#main details summary').last().click()
 
 export const appScenes: readonly Scene[] = [
-  scene('safe', '/welcome', (page) => page.getByRole('button', { name: 'Keep it safe' }).click()),
+  scene('safe', '/welcome?step=phrase'),
   scene('status', '/settings/status', checked),
   scene('status-ar', '/settings/status', undefined, 'ar'),
   scene('backup', '/settings/backup', (page) => page.getByRole('button', { name: 'Verify a backup' }).click()),

@@ -18,35 +18,13 @@ import { updateScenes } from './update-scenes.ts'
 
 const sections = ['status', 'storage', 'backup', 'keys', 'network', 'sessions', 'privacy', 'appearance', 'language', 'advanced']
 const fresh = { welcomed: false }
-const next = { name: 'Continue' }
 
 export const scenes: readonly Scene[] = [
   { ...screen('signed-out', 'empty', '/'), browser: 'stranger' },
   whole(screen('welcome', 'empty', '/welcome', fresh)),
   whole(screen('restore-browser', 'empty', '/restore')),
-  whole(
-    acted(
-      'welcome-chats',
-      'empty',
-      '/welcome',
-      async (page) => {
-        await page.getByRole('button', next).click()
-        await page.getByRole('heading', { name: 'Import your chats' }).waitFor()
-      },
-      fresh,
-    ),
-  ),
-  whole(
-    acted(
-      'welcome-safe',
-      'empty',
-      '/welcome',
-      async (page) => {
-        await page.getByRole('button', { name: 'Keep it safe' }).click()
-        await page.getByRole('heading', { name: 'Keep it safe' }).waitFor()
-      },
-      fresh,
-    ),
+  ...['paste', 'import', 'phrase', 'backup'].map((step) =>
+    whole(screen(`welcome-${step}`, 'empty', `/welcome?step=${step}`, fresh)),
   ),
   screen('library-empty', 'empty', '/'),
   screen('library-one', 'one', '/'),

@@ -1,5 +1,6 @@
 /** The social screens with the demo's week of content, and the first run in a right-to-left language. */
 import type { Page } from 'playwright-core'
+import { emailThread } from '../kit/redaction/email-thread.ts'
 import { acted, type Scene, screen, talk, whole } from './scene.ts'
 
 const arabic = { language: 'ar' }
@@ -39,11 +40,17 @@ export const socialScenes: readonly Scene[] = [
   talk('social-share', 'social', trip, share),
   talk('social-share-parts', 'social', trip, async (page) => {
     await share(page)
-    await dialog(page).getByRole('button', { name: 'Choose parts' }).click()
+    await dialog(page).getByText('Options', { exact: true }).click()
+    await dialog(page).getByRole('button', { name: 'Choose messages' }).click()
     await dialog(page).locator('fieldset[aria-label]').last().getByRole('checkbox').first().uncheck()
-    await dialog(page)
-      .getByText(/^Sharing (\d+) of (?!\1 )/)
-      .waitFor()
+    await dialog(page).getByText('Part of the conversation').first().waitFor()
+  }),
+  acted('social-share-review', 'social', '/import/paste', async (page) => {
+    await main(page).getByRole('textbox').fill(emailThread)
+    await page.getByRole('button', { name: 'Add to library' }).click()
+    await page.getByRole('button', { name: 'Share', exact: true }).click()
+    await dialog(page).getByRole('checkbox', { name: 'Lisbon trip' }).check()
+    await dialog(page).getByRole('button', { name: 'Hide all' }).waitFor()
   }),
   talk('social-share-invite', 'social', trip, async (page) => {
     await share(page)
@@ -74,10 +81,7 @@ export const socialScenes: readonly Scene[] = [
       .waitFor()
   }),
   whole(screen('social-network', 'social', '/settings/network')),
-  ...[0, 1, 2, 3].map((step) =>
-    acted(`welcome-arabic-${step + 1}`, 'empty', '/welcome', (page) => main(page).locator('ol button').nth(step).click(), {
-      ...arabic,
-      welcomed: false,
-    }),
+  ...['name', 'paste', 'import', 'phrase', 'backup'].map((step) =>
+    screen(`welcome-arabic-${step}`, 'empty', `/welcome?step=${step}`, { ...arabic, welcomed: false }),
   ),
 ]

@@ -309,6 +309,8 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'feed.unread': 'read',
   'feed.mark-seen': 'write',
   'feed.unlike': 'share',
+  'feed.mute': 'share',
+  'feed.unmute': 'share',
   'feed.reshare': 'share',
   'feed.unreshare': 'share',
   'feed.save': 'write',

@@ -37,7 +37,7 @@ const otherFields = new Set(
   accept budget discoverable helpFriends indexable language portMapping program publicStun unchanged withInvite withName words
   approved notices phone
   stream subscription route input place pictures site stopped discardProfile
-  automatic extent refresh replace reusable hidePersonal me open toolOutput unchecked
+  automatic extent refresh replace reusable hidePersonal hideSecrets since written me open toolOutput unchecked
   auth content emoji endpoint everyone in p256dh passphrase proof replyTo titles nameModel names
   after alone alt anonymous answer approveFollowers archived at attachments authority bio capabilities caret challenge
   changes circles code cold comment conversations csv current days description did digest domain draft drafts drop enabled

@@ -43,6 +43,7 @@ const mailStatus = z
     state: z
       .enum(['off', 'paused', 'unused', 'connecting', 'ready', 'failed'])
       .describe('paused: the network mode is off or lan. unused: the account has no profile, or sends from another node.'),
+    checking: z.boolean().optional().describe('True from connecting until the mail that waited has been read.'),
     candidates: z.array(z.object({ host: z.string(), page: z.string() })).describe('The relays to choose from.'),
     named: z.boolean().describe('Whether the user named the candidates.'),
     relays: z.array(relay),

@@ -30,6 +30,10 @@ const spelling = z.strictObject({ languages: languageCodes, available: languageC
 
 const noticeSettings = z.strictObject({ quiet: z.boolean(), details: z.boolean() })
 
+/** A shared file that holds an invite. It is not imported, because the page first asks whether to connect. */
+const inviteFile = z.object({ name: z.string(), html: z.string() })
+export type InviteFileText = z.output<typeof inviteFile>
+
 /** Input and output schemas for every method. */
 export const shellMethods = {
   /** Saved preferences, or null if missing or corrupt. */
@@ -58,7 +62,7 @@ export const shellMethods = {
   /** Opens a file picker and imports the selection. Empty if cancelled. */
   'files.choose': {
     input: z.strictObject({ kind: z.enum(['files', 'folder']) }),
-    output: z.object({ imports: z.array(importId) }),
+    output: z.object({ imports: z.array(importId), invite: inviteFile.optional() }),
   },
   /** Opens a folder picker. Null if cancelled. */
   'folders.choose': { input: z.undefined(), output: z.object({ path: z.string().nullable() }) },
@@ -108,6 +112,8 @@ export const shellEvent = z.discriminatedUnion('type', [
   z.object({ type: z.literal('command'), id: pageCommand }),
   /** Start pairing with a node, given its address and optional code. */
   z.object({ type: z.literal('pair'), node: z.string().max(2000), code: z.string().max(40) }),
+  /** Ask whether to connect with the author of a file that the system opened. */
+  inviteFile.extend({ type: z.literal('invite-file') }),
   /** Search the library. */
   z.object({ type: z.literal('search'), words: z.string().max(1000) }),
   /** All preferences, after a change. */

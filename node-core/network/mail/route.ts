@@ -65,6 +65,12 @@ export async function openRoute(context: RouteContext, deps: RouteDeps) {
 
   const active = (): Link[] => [...links.values()].filter(({ mailbox }) => mailbox.retired === null)
   const isReady = (): boolean => active().some((link) => link.inbox())
+  /** Whether the mail that waited at the time of connecting has been read. Later mail is no reason to say “checking” again. */
+  let hasRead = false
+  function isChecking(): boolean {
+    hasRead = isReady() && (hasRead || !collector.isBusy())
+    return isReady() ? !hasRead : active().some((link) => link.isConnecting() && link.status().problem === null)
+  }
   /** News of a revocation leaves from the replaced addresses, because contacts may put off mail from one that they do not know. */
   function senders(): Link[] {
     const wasJustReplaced = ({ mailbox: { retired, accountKey } }: Link): boolean =>
@@ -245,13 +251,14 @@ export async function openRoute(context: RouteContext, deps: RouteDeps) {
       return [...(await Promise.all(active().map(probe))), ...failed]
     },
     iceServers: async (): Promise<IceServer[]> => (await Promise.all(active().map((link) => link.iceServers()))).flat(),
-    status: (): Pick<MailStatus, 'state' | 'relays' | 'waiting' | 'today' | 'bounces'> => ({
+    status: (): Pick<MailStatus, 'state' | 'checking' | 'relays' | 'waiting' | 'today' | 'bounces'> => ({
       state:
         isReady() && !isProvisioning
           ? 'ready'
           : isProvisioning || active().some((link) => link.isConnecting())
             ? 'connecting'
             : 'failed',
+      checking: isChecking() || undefined,
       relays: [...[...links.values()].map((link) => link.status()), ...failedSignUps()],
       waiting: spool.waiting(),
       today: uploader.today(),

@@ -16,14 +16,14 @@ import { createPosts } from './posts.ts'
 import { createReactions } from './reactions.ts'
 import { reconcileReplies } from './reconcile-replies.ts'
 import { createReplies } from './replies.ts'
-import { createResponses, isReply, type ReactionKind } from './responses.ts'
+import { createResponses, isReply, mutedThreads, type ReactionKind } from './responses.ts'
 import { groupOf, refOf } from './rules.ts'
 import { savePost } from './save.ts'
 import { feedSearchSources } from './search.ts'
 import { createThreads } from './threads.ts'
 import { lists } from './timeline.ts'
 import type { Feed } from './types.ts'
-import { unreadHandlers } from './unread.ts'
+import { newsSince, unreadHandlers } from './unread.ts'
 import { createViews } from './views.ts'
 
 const SWEEP_INTERVAL_MS = 3_600_000
@@ -115,6 +115,15 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
       else await reactions.set(account, id, kind, active)
       return await itemOf(account, isReply(reply) ? reply.post.id : id)
     }
+  const mute =
+    (isMuted: boolean) =>
+    async ({ id }: { id: string }, { account }: { account: Did }) => {
+      await posts.require(account, id, 'view')
+      await context
+        .records(account)
+        .update((batch) => (isMuted ? batch.put(mutedThreads, id, true) : batch.delete(mutedThreads, id)))
+      return {}
+    }
 
   return {
     searchSources: feedSearchSources(deps),
@@ -196,19 +205,24 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
     },
     handlers: {
       ...unreadHandlers(deps),
-      async 'feed.list'({ count, ...query }, { account }) {
+      async 'feed.list'({ count, since, ...query }, { account }) {
+        if (since !== undefined) {
+          const { replied, arrived } = await newsSince(deps, account, since)
+          return { items: await views.listed(account, [...new Set([...replied, ...arrived])].slice(0, query.limit)), next: null }
+        }
         if (!count || !query.person) return await pageOf(account, query)
         return { ...(await views.list(account, query)), total: await timeline.count(account, lists.person(query.person)) }
       },
       async 'feed.thread'({ id, stored }, { account }) {
         const { post } = await posts.require(account, (await responses.get(account, id))?.post.id ?? id, 'view')
         if (!stored) await refreshThread(account, post)
-        return { post: await itemOf(account, post.id), replies: await views.replies(account, post.id) }
+        const muted = await context.records(account).get(mutedThreads, post.id)
+        return { post: await itemOf(account, post.id), replies: await views.replies(account, post.id), muted }
       },
-      'feed.reply': async ({ id, text, quote, unit, key }, { account }) =>
+      'feed.reply': async ({ id, text, quote, unit, key, written }, { account }) =>
         await views.reply(
           account,
-          await replies.write(account, id, text, quote === undefined ? undefined : { quote, unit }, key),
+          await replies.write(account, id, text, quote === undefined ? undefined : { quote, unit }, key, written),
         ),
       async 'feed.delete-reply'({ id }, { account }) {
         await replies.remove(account, id)
@@ -218,6 +232,8 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
         await posts.markRead(account, id, extent)
         return {}
       },
+      'feed.mute': mute(true),
+      'feed.unmute': mute(false),
       'feed.like': toggle('like', true),
       'feed.unlike': toggle('like', false),
       'feed.reshare': toggle('reshare', true),

@@ -91,7 +91,13 @@ export function createPosts(deps: FeedDeps) {
       const isExtension = hasGrown && before !== undefined && summaryOf(post) === summaryOf(before.post)
       if (before && !isExtension && summaryOf(before.post) !== summaryOf(post)) await notifications.retractAll(account, post.id)
       if (kind && !isExtension)
-        await notifications.notify(account, { kind, from: post.author, subject: post.id, text: summaryOf(post) })
+        await notifications.notify(account, {
+          kind,
+          from: post.author,
+          subject: post.id,
+          text: summaryOf(post),
+          written: post.published,
+        })
       notifications.refresh(account, 'feed')
       return post.audience !== 'public' && belongsInLog(account, post)
     })

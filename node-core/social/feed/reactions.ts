@@ -90,7 +90,14 @@ export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) 
       if (!mayReact(account, from)) throw new VivimError('too-many-requests')
       const like = { id, post: { id: reply.id, author: account }, author: from, revision: time }
       await responses.put(account, post, { ...like, kind: active ? 'like' : 'removed' })
-      const notice = { kind: 'like', from, subject: post.id, key: reply.id, text: reply.body.warning || reply.body.text } as const
+      const notice = {
+        kind: 'like',
+        from,
+        subject: post.id,
+        key: reply.id,
+        text: reply.body.warning || reply.body.text,
+        written: time,
+      } as const
       await notifications[active ? 'notify' : 'retract'](account, notice)
       notifications.refresh(account, 'feed')
     })
@@ -107,7 +114,13 @@ export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) 
       if (!takesBack && !(await deps.sharing.authorize(account, post.id, from, actionOf[kind])).allowed) return
       if (!mayReact(account, from)) throw new VivimError('too-many-requests')
       await responses.put(account, post, { id, kind: active ? kind : 'removed', post: refOf(post), author: from, revision: time })
-      await notifications[active ? 'notify' : 'retract'](account, { kind, from, subject: post.id, text: summaryOf(post) })
+      await notifications[active ? 'notify' : 'retract'](account, {
+        kind,
+        from,
+        subject: post.id,
+        text: summaryOf(post),
+        written: time,
+      })
       if (isPhoneFriend(from)) notifications.refresh(account, 'feed')
       else await announce(account, post)
     })

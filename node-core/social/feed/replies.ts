@@ -58,6 +58,7 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
     text: string,
     quoted?: Parameters<typeof anchorOf>[3],
     retryKey?: string,
+    written = Infinity,
   ): Promise<StoredReply> {
     await people.requireProfile(account)
     const key = retryKey ? scopedId('reply-key', target, retryKey) : toBase32(random(16))
@@ -82,14 +83,16 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
       text: (quotation ? `${quotation}\n\n${text}` : text).toWellFormed(),
       // Even looking up a name from a private reply would tell its host something.
       mentions: isPublic ? await resolveMentions(account, text) : [],
-      published: clock.now(),
+      // A wrong clock must not put a reply in the future, or before what it answers.
+      published: Math.min(clock.now(), Math.max(written, (parent?.body ?? post).published + 1)),
       public: isPublic,
       ...(isPublic && (post.unlisted || parent?.body.unlisted) && { unlisted: true }),
       ...(warning && { warning }),
       ...(quoted && !quotation && { passage: await anchorOf(deps, account, post, quoted) }),
     }
-    const proof = await delivery.sign(account, replyStatement, body, body.published)
-    const reply: StoredReply = { ...replyOf(account, body.published, replyStatement.schema.parse(body)), proof }
+    const revision = written === Infinity ? body.published : clock.now()
+    const proof = await delivery.sign(account, replyStatement, body, revision)
+    const reply: StoredReply = { ...replyOf(account, revision, replyStatement.schema.parse(body)), proof }
     if (isReviewed) reply.approval = 'pending'
     const to = await recipientsOf(deps, account, body)
     const card = body.mentions?.length ? (await delivery.contact(account, post.author))?.bytes : undefined

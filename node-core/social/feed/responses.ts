@@ -51,6 +51,9 @@ export const loggedResponses = defineCollection({
   merge: (older, newer) => (older.revision > newer.revision ? older : newer),
 })
 
+/** The ids of the posts whose replies bring no notification. */
+export const mutedThreads = defineCollection({ name: 'feed.muted', schema: z.boolean() })
+
 export const reactionId = (kind: ReactionKind, post: string, author: string): string => `${kind} ${post} ${author}`
 export const isReply = (stored: Response | undefined): stored is StoredReply => stored?.body !== undefined
 
@@ -174,6 +177,7 @@ export function createResponses(context: ContextWith<'clock' | 'records' | 'shar
       const counts = await countsOf(account, replies)
       groups.push(...replies.filter((_, n) => counts[n]?.likes).map((id) => `${id} like`))
       await records(account).update(async (batch) => {
+        if (await batch.get(mutedThreads, post)) batch.delete(mutedThreads, post)
         for (const group of groups)
           for (const { key } of await batch.all(loggedResponses, group)) batch.delete(loggedResponses, key)
       })

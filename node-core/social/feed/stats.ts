@@ -1,21 +1,30 @@
 /** The read model of a post: its counts, and what the account did with it. Kept in memory until a write changes it. */
+import type { FeedItem } from '../../contract/api/social/feed.ts'
 import type { ConversationId, Did } from '../../contract/ids.ts'
 import { createAccountCache } from '../../util/account-cache.ts'
 import type { FeedDeps } from './deps.ts'
-import { loggedResponses, postOfGroup, type ResponseCounts, unlessEmpty } from './responses.ts'
+import { loggedResponses, postOfGroup, type ResponseCounts, type StoredReply, unlessEmpty } from './responses.ts'
 import { savedPosts } from './save.ts'
 
 export interface PostStats extends ResponseCounts {
   /** The user may have deleted this copy since. */
   saved: ConversationId | undefined
+  /** The last few replies, newest first, because the writer of the latest may be muted. */
+  latest: (Omit<NonNullable<FeedItem['lastReply']>, 'author'> & { author: string })[]
 }
 
-/** About 4,000 posts. */
+const LATEST_REPLIES = 3
+const REPLY_EXCERPT = 300
+/** About 4,000 posts without replies. */
 const CACHE_BYTES = 2_000_000
 
-/** Returns a function that gives the stats of posts in order, with a fixed number of queries. */
+/** Returns a function that gives the stats of posts in order. Only posts with replies take queries of their own. */
 export function createStats({ context, responses }: FeedDeps): (account: Did, ids: readonly string[]) => Promise<PostStats[]> {
-  const cache = createAccountCache<PostStats>({ clock: context.clock, bytes: CACHE_BYTES, sizeOf: () => 150 })
+  const cache = createAccountCache<PostStats>({
+    clock: context.clock,
+    bytes: CACHE_BYTES,
+    sizeOf: ({ latest }) => 150 + 700 * latest.length,
+  })
   /** A deleted response does not name its post. */
   const outdate = (account: number, post: string | undefined): void =>
     post === undefined ? cache.clear(account) : cache.delete(account, post)
@@ -35,7 +44,19 @@ export function createStats({ context, responses }: FeedDeps): (account: Did, id
       responses.countsOf(account, ids),
       unlessEmpty(records.isEmpty(savedPosts), () => records.getMany(savedPosts, ids)),
     ])
-    return counts.map((counted, n) => ({ ...counted, saved: saved[n] }))
+    const threads = await Promise.all(ids.map((id, n) => (counts[n]?.replies ? responses.replies(account, id) : [])))
+    const excerptOf = ({ id, author, body: { text, warning, published } }: StoredReply): PostStats['latest'][number] => ({
+      id,
+      author,
+      text: text.slice(0, REPLY_EXCERPT).toWellFormed(),
+      warning: warning?.slice(0, REPLY_EXCERPT).toWellFormed(),
+      published,
+    })
+    return counts.map((counted, n) => ({
+      ...counted,
+      saved: saved[n],
+      latest: (threads[n] ?? []).slice(-LATEST_REPLIES).reverse().map(excerptOf),
+    }))
   }
   return (account, ids) => cache.getMany(context.accountOf(account).id, ids, (missing) => load(account, missing))
 }

@@ -24,7 +24,8 @@ import {
 } from './messages.ts'
 import type { Posts } from './posts.ts'
 import { isPhoneThread, loggedResponses, type Response, type StoredReply } from './responses.ts'
-import { mentionsHandle, refOf } from './rules.ts'
+import { refOf } from './rules.ts'
+import { notifyOfReply } from './thread-notices.ts'
 
 /** Relaying writes to the log. Beyond this rate, readers get other people's public replies when they open the thread. */
 const PUBLIC_RELAYS_PER_HOUR = 60
@@ -86,14 +87,6 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     return delivery.send(batch, account, tracked ? { ...threadMessage, tracked } : threadMessage, update, to)
   }
 
-  async function notify(account: Did, post: StoredPost, { id, author, body }: StoredReply): Promise<void> {
-    const answered = post.author === account || body.parent?.author === account
-    const { handle } = await people.person(account, account)
-    if (!answered && !body.mentions?.includes(account) && !mentionsHandle(body.text, handle, body.public)) return
-    const kind = answered ? 'reply' : 'mention'
-    await notifications.notify(account, { kind, from: author, subject: post.id, key: id, text: body.warning || body.text })
-  }
-
   /** Stores an authorized reply. The caller holds the post's lock, here and in `remove`. */
   async function add(account: Did, post: StoredPost, reply: StoredReply, send?: (batch: RecordBatch) => void): Promise<void> {
     const before = await responses.get(account, reply.id)
@@ -121,7 +114,7 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     // A stranger's public reply is only cached, and must not grow the ledger.
     if (reply.author === account || post.audience !== 'public' || (await people.isTrusted(account, reply.author)))
       noteReply(deps, account, { ...reply, post: refOf(post) })
-    if (!reply.unverified) await notify(account, post, reply)
+    if (!reply.unverified) await notifyOfReply(deps, account, post, reply)
     notifications.refresh(account, 'feed')
   }
 

@@ -72,31 +72,24 @@ export function createViews(deps: FeedDeps) {
   async function items(account: Did, entries: readonly TimelineEntry[]): Promise<FeedItem[]> {
     const ids = entries.map(({ post }) => post.id)
     const quotedIds = entries.flatMap(({ post }) => post.content.quote?.id ?? [])
-    const [relationOf, stats, quoted] = await Promise.all([
-      people.relations(account, entries.flatMap(peopleIn)),
-      statsOf(account, ids),
-      timeline.getMany(account, quotedIds),
-    ])
-    const shown = entries.map((entry) => ({
+    const [stats, quoted] = await Promise.all([statsOf(account, ids), timeline.getMany(account, quotedIds)])
+    const repliers = stats.flatMap(({ latest }) => latest.map(({ author }) => author))
+    const relationOf = await people.relations(account, [...entries.flatMap(peopleIn), ...repliers])
+    const shown = entries.map((entry, n) => ({
       entry,
+      last: stats[n]?.latest.find(({ author }) => !relationOf(author).hidden),
       resharer: resharerOf(entry, relationOf),
       ...quoteOf(account, entry.post, quoted[quotedIds.indexOf(entry.post.content.quote?.id ?? '')]?.post, relationOf),
     }))
     // Looking a person up may contact their node, so it is done only for those who are shown.
-    const named = shown.flatMap(({ entry, resharer, quote }) => [entry.post.author, resharer ?? [], quote?.author ?? []].flat())
+    const named = shown.flatMap(({ entry, resharer, quote, last }) =>
+      [entry.post.author, resharer ?? [], quote?.author ?? [], last?.author ?? []].flat(),
+    )
     const copies = stats.flatMap(({ saved }) => saved ?? [])
     const [personOf, kept] = await Promise.all([people.persons(account, named), library.existing(accountOf(account), copies)])
-    return shown.map(({ entry, resharer, quote, verified }, n) => {
-      const {
-        key: _key,
-        revision: _revision,
-        package: _package,
-        edits: _edits,
-        needsApproval: _asks,
-        group: _group,
-        ...post
-      } = entry.post
-      const { saved, ...counts } = stats[n] ?? missing()
+    return shown.map(({ entry, resharer, quote, verified, last }, n) => {
+      const { key: _key, revision: _revision, package: _package, edits: _edits, needsApproval: _asks, group: _group, ...post } = entry.post
+      const { saved, latest: _latest, ...counts } = stats[n] ?? missing()
       return {
         ...post,
         content: { ...post.content, quote },
@@ -110,6 +103,7 @@ export function createViews(deps: FeedDeps) {
         quoteAuthor: quote ? personOf(quote.author) : null,
         ...(quote && { quoteVerified: verified }),
         ...counts,
+        ...(last && { lastReply: { ...last, author: personOf(last.author), published: Math.min(last.published, clock.now()) } }),
         saved: saved && kept.has(saved) ? saved : null,
       }
     })
@@ -195,6 +189,17 @@ export function createViews(deps: FeedDeps) {
 
   return {
     list,
+    /** These posts in order, without those that are gone or whose author is hidden. */
+    async listed(account: Did, ids: readonly string[]): Promise<FeedItem[]> {
+      const entries = (await timeline.getMany(account, ids)).flatMap((one) =>
+        one && !isExpired(one.post, clock.now()) ? one : [],
+      )
+      const relationOf = await people.relations(account, entries.flatMap(peopleIn))
+      return await items(
+        account,
+        entries.filter(({ post }) => !relationOf(post.author).hidden),
+      )
+    },
     replies,
     item: async (account: Did, entry: TimelineEntry): Promise<FeedItem> => (await items(account, [entry]))[0] ?? missing(),
     reply: async (account: Did, reply: StoredReply): Promise<Reply> => ({

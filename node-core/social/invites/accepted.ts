@@ -200,6 +200,7 @@ export function acceptInvites(
       state: link ? pending : error ? 'failed' : 'connected',
       error,
       post: post?.id,
+      circleName: link ? readInvite(link).short?.circle : undefined,
       mailed: mailed !== undefined,
       oneWay: oneWay === true && !(await people.isFollower(account, id)),
     }

@@ -66,7 +66,7 @@ export function issueInvites(
     usedBy: invite.usedBy && !isPhoneJoining(invite) ? await people.person(account, invite.usedBy) : null,
   })
 
-  async function linkFor(account: Did, once?: ShortInvite['once']) {
+  async function linkFor(account: Did, once?: ShortInvite['once'], circle?: string) {
     const { instance, urls, peers, relays, mail: mailboxes, prekey } = await delivery.card(account)
     const profile = await people.profileOf(account)
     const circuits = relays.filter((relay) => !relay.endsWith(host.id)).map((relay) => `${relay}/p2p-circuit`)
@@ -85,6 +85,7 @@ export function issueInvites(
         urls,
         peers: [...circuits, ...peers],
         handle: profile?.handle,
+        circle,
         mail: mailboxes,
         once,
         prekey: once && mailboxes && prekey && prekey.until > clock.now() ? prekey.key : undefined,
@@ -146,7 +147,7 @@ export function issueInvites(
     const [secret, created] = [random(SECRET_BYTES), clock.now()]
     const expires = Math.ceil((created + days * DAY) / 60_000) * 60_000
     const invite = { created, expires, circle, share, usedBy: null, revoked: false, welcomed: false }
-    const link = await linkFor(account, { secret, expires })
+    const link = await linkFor(account, { secret, expires }, circle ? (await circles.roster(account, circle))?.name : undefined)
     await records(account).update(async (batch) => {
       const all = await batch.all(issued)
       const old = all.filter(({ value }) => value.expires + KEEP_MS < created)

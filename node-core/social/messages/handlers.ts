@@ -219,6 +219,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
         files: await attachments(account, input.files),
         ...(shared && { shared }),
         ...(input.replyTo && { replyTo: input.replyTo }),
+        ...(input.written && { written: Math.min(input.written, clock.now()) }),
       }
       await awaitDelayedRemovals(deps, account, id)
       const message = await withChatLock(account, id, async (turn) => {

@@ -66,7 +66,7 @@ export function createLive(deps: MessagesDeps, stopping: AbortSignal) {
     },
     /** Announces stored messages. A chat has one notification for each run of unread messages. */
     async announce(account: Did, chat: StoredChat, messages: readonly StoredMessage[]): Promise<void> {
-      for (const { id, from, text, files, event, change, deleted } of messages) {
+      for (const { id, from, time, written = time, text, files, event, change, deleted } of messages) {
         // A notification holds an excerpt, which an edit or deletion outdates.
         if (change && change.kind !== 'react' && from !== account) await notifications.retractAll(account, chat.id)
         if (change || deleted || event === 'call') continue
@@ -80,6 +80,7 @@ export function createLive(deps: MessagesDeps, stopping: AbortSignal) {
           kind: 'message',
           from,
           subject: chat.id,
+          written,
           text: text || files[0]?.name || chat.name,
         })
       }

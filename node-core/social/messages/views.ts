@@ -49,13 +49,14 @@ export function createViews(
 
   const lineOf = (
     account: Did,
-    { id, chat, time, text, files, event, call, notShown, edited, deleted }: StoredMessage,
+    { id, chat, time, written, text, files, event, call, notShown, edited, deleted }: StoredMessage,
     from: Person,
   ) => ({
     id,
     chat,
     from,
     time,
+    ...(written && { written: Math.min(written, time) }),
     text,
     own: from.id === account,
     event: event ?? null,

@@ -81,6 +81,8 @@ export const content = place.extend({
   /** If set, this is the real text, and `text` is a fallback for nodes that do not know the fields below. */
   body: z.string().max(chatLimits.text).optional(),
   replyTo: chatId.optional(),
+  /** When it was written, if it then waited on a phone. Only for display. */
+  written: time.optional(),
   /** A kind of change from a later version is shown as its fallback text. */
   change: change.nullish().catch(null),
   edited: time.optional(),

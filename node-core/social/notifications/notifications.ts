@@ -11,6 +11,7 @@ import { publishRefresh } from './refresh.ts'
 import type { Notice, Notifications, Senders } from './types.ts'
 
 const MAX_NOTIFICATIONS = 2000
+const RECENT_NOTICES = 200
 const MAX_TEXT_LENGTH = 200
 /** Changes within this many milliseconds share one event. */
 const COALESCE_MS = 250
@@ -104,6 +105,8 @@ export function createNotifications(
         const isUnread = async () => (await stored.get(account, idOf(notice)))?.time === time && time > (await readUntil(account))
         for (const listener of listeners) listener(account, notice, isUnread)
       }),
+    since: async (account, after) =>
+      (await stored.list(account, { limit: RECENT_NOTICES })).items.filter(({ time }) => time > after),
     async retract(account, notice) {
       await stored.delete(account, idOf(notice))
       refresh(account, 'notifications')
@@ -117,7 +120,7 @@ export function createNotifications(
         const { items, next } = await stored.list(account, page)
         const until = await readUntil(account)
         const views = items.map(async (notice) => {
-          const { kind, from, subject = null, text = '', time } = notice
+          const { kind, from, subject = null, text = '', time, written } = notice
           const reply = kind === 'reply' || kind === 'mention' ? notice.key : undefined
           return {
             id: idOf(notice),
@@ -127,6 +130,7 @@ export function createNotifications(
             reply,
             text,
             time,
+            written: written && Math.min(written, time),
             read: time <= until,
           }
         })

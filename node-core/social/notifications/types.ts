@@ -8,6 +8,8 @@ export interface Notice {
   from: string
   subject?: string | undefined
   text?: string | undefined
+  /** When the sender acted, by their clock. */
+  written?: number | undefined
   /** Distinguishes notices with the same kind, sender and subject. Without it, repeats are dropped. */
   key?: string | undefined
 }
@@ -18,6 +20,8 @@ export interface Senders {
 export interface Notifications {
   /** Stores a notification. Idempotent. Does nothing for the account's own actions, or a muted or blocked sender. */
   notify(account: Did, notice: Notice): Promise<void>
+  /** The notices that arrived after `time`, newest first, among the latest 200. */
+  since(account: Did, time: number): Promise<(Notice & { time: number })[]>
   /** Deletes the notification that `notify` stored for the same notice. */
   retract(account: Did, notice: Notice): Promise<void>
   /** Deletes every notification about a subject, or from a person. */

@@ -80,7 +80,8 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
       await records(account).update(async (batch) => {
         if (!isAsked || !(await batch.get(following, id))?.follow) await follow(batch, account, id)
         const own = await batch.get(following, id)
-        if (hasAgreed && own?.state === 'pending') batch.put(following, id, { ...own, state: 'accepted', byInvite: true })
+        if (own?.state === 'pending')
+          batch.put(following, id, { ...own, state: hasAgreed ? 'accepted' : 'pending', byInvite: true })
         if (!(await batch.get(followers, id))) batch.put(followers, id, { follow: '' })
       })
       const waiting = await queue.get(account, id, '')
@@ -92,7 +93,7 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
   const followInviter: People['followInviter'] = async (batch, account, id, { send }) => {
     if (await batch.get(following, id)) return false
     if (send) await follow(batch, account, id)
-    else batch.put(following, id, { state: 'pending', follow: '' })
+    batch.put(following, id, { follow: '', ...(await batch.get(following, id)), state: 'pending', byInvite: true })
     return true
   }
 
@@ -142,7 +143,7 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
       }),
     )
 
-  inOrder(followMessage, async ({ account, from, id, body }) => {
+  inOrder(followMessage, async ({ account, from, id, time, body }) => {
     const { approveFollowers } = await requireProfile(records(account))
     if (await declineAfterMove(account, from, id)) return
     if (body.profile) await directory.remember(account, from, body.profile)
@@ -152,7 +153,7 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
       return await queue.hold(account, { from, key: '', text: '', value: { follow: id, proof: body.proof } })
     await accept(account, from, id, body.proof)
     await queue.withdraw(account, from, '')
-    await notifications.notify(account, { kind: 'follow', from })
+    await notifications.notify(account, { kind: 'follow', from, written: time })
   })
 
   inOrder(unfollowMessage, async ({ account, from }) => {
@@ -166,7 +167,7 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
     return !isDid(from) || current?.follow === id ? current : undefined
   }
 
-  delivery.on(acceptMessage, async ({ account, from, body }) => {
+  delivery.on(acceptMessage, async ({ account, from, time, body }) => {
     const accepted = await records(account).update(async (batch) => {
       const current = await answered(batch, from, body.follow)
       if (current?.state === 'pending' || current?.byInvite) {
@@ -177,7 +178,7 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
     })
     if (!accepted) return
     if (body.profile) await directory.remember(account, from, body.profile)
-    if (!accepted.byInvite) await notifications.notify(account, { kind: 'follow-accepted', from })
+    if (!accepted.byInvite) await notifications.notify(account, { kind: 'follow-accepted', from, written: time })
   })
 
   delivery.on(rejectMessage, ({ account, from, body }) =>

@@ -101,6 +101,7 @@ it.each([
 ])('neither removes nor lists anything in the tool output “%s”', async (text) => {
   expect(await redact([{ text, voice: 'tool' }], {})).toEqual({
     texts: [text],
+    marks: [[]],
     redactions: [],
     uncertain: [],
     otherWords: [],

@@ -1,6 +1,7 @@
 /** Redacts all texts of a share together, so that a secret is found even if it spans units or recurs without context. */
 
 import {
+  type Mark,
   type Redaction,
   type RememberedName,
   redaction,
@@ -8,12 +9,13 @@ import {
   type ShareSource,
 } from '../../contract/api/social/shares.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
-import { countUpTo } from './detect/decode.ts'
+import { countUpTo, type Range } from './detect/decode.ts'
 import { type DetectOptions, detect } from './detect/detect.ts'
-import { disjoint, type Span } from './detect/spans.ts'
+import { disjoint, occurrences, type Span } from './detect/spans.ts'
 import type { Field } from './field.ts'
 import { isJson } from './is-json.ts'
 import { listedFinds, MAX_OTHER_WORDS } from './limits.ts'
+import { markKind, marksInFields } from './marks.ts'
 import { fold, lexiconFor } from './people/lexicon.ts'
 import { modelNames, type ScoredPassage } from './people/model-names.ts'
 import { titleStart } from './people/name-forms.ts'
@@ -23,7 +25,7 @@ import { passagesOf } from './prose.ts'
 import { type Replacement, replaceInFields } from './replace.ts'
 import { createStandIns } from './stand-ins.ts'
 
-export interface RedactOptions extends DetectOptions, Pick<ShareSource, 'keep' | 'accept' | 'hidePersonal'> {
+export interface RedactOptions extends DetectOptions, Pick<ShareSource, 'keep' | 'accept' | 'hidePersonal' | 'hideSecrets'> {
   /** What the name model has read. */
   scored?: readonly ScoredPassage[] | undefined
   /** Skips the lists of names, for a text that has no use for them. */
@@ -32,6 +34,8 @@ export interface RedactOptions extends DetectOptions, Pick<ShareSource, 'keep' |
 export interface Redacted extends Pick<SharePreview, 'redactions' | 'uncertain' | 'otherWords' | 'moreWords' | 'otherLanguage'> {
   /** One for each field. */
   texts: string[]
+  /** One list for each field. */
+  marks: Mark[][]
   /** To be given as `names` when the share is built again. */
   names: RememberedName[]
 }
@@ -105,6 +109,33 @@ function chosenId({ kind, spellings = [] }: Span, thing: string, { accept = [], 
   return ids.find((id) => accept.includes(id)) ?? ids.find((id) => keep.includes(id)) ?? idOf(kind, thing)
 }
 
+/** What is hidden in a code block is hidden in its copy too, where the rules may lack the context that they found it by. */
+function inCopies<One extends Span>(
+  text: string,
+  fields: readonly Field[],
+  placed: readonly Range[],
+  applied: readonly One[],
+): One[] {
+  const starts = placed.map(({ start }) => start)
+  const byUnit = Map.groupBy(applied, ({ start }) => {
+    const field = fields[countUpTo(starts, start) - 1]
+    return field?.isCopy ? undefined : field?.order
+  })
+  const isHidden = coveredBy(disjoint(applied))
+  return placed.flatMap((copy, index) => {
+    const { isCopy, order } = fields[index] ?? {}
+    const spans = (isCopy && order !== undefined && byUnit.get(order)) || []
+    const originals = new Map(spans.map((span) => [text.slice(span.start, span.end), span]))
+    const within = text.slice(copy.start, copy.end)
+    const isWhole = ({ start, end }: Range): boolean => !/\w/.test(within.charAt(start - 1) + within.charAt(end))
+    return occurrences(within, new Set(originals.keys()), 'custom', 2, isWhole).flatMap(({ start, end }) => {
+      const original = originals.get(within.slice(start, end))
+      const span = original && { ...original, start: copy.start + start, end: copy.start + end }
+      return span && !isHidden(span) ? span : []
+    })
+  })
+}
+
 /** Error: `bad-request` for an unknown region. */
 export async function redact(fields: readonly Field[], options: RedactOptions): Promise<Redacted> {
   let text = ''
@@ -143,8 +174,10 @@ export async function redact(fields: readonly Field[], options: RedactOptions): 
 
   const { standIn, names } = createStandIns(options.names ?? [])
   const lists: Record<List, Map<string, Redaction>> = { redactions: new Map(), secrets: new Map(), personal: new Map() }
-  const byDefault: Record<List, boolean> = { redactions: true, secrets: false, personal: !!options.hidePersonal }
-  const applied: (Span & Replacement)[] = []
+  const byDefault: Record<List, boolean> = { redactions: true, secrets: !!options.hideSecrets, personal: !!options.hidePersonal }
+  const applied: (Span & Replacement & { id: string })[] = []
+  const visible: Mark[] = []
+  const ids = new Map<string, string>()
   for (const { span } of ordered) {
     const original = text.slice(span.start, span.end)
     const replacement = standIn(span, original)
@@ -152,18 +185,20 @@ export async function redact(fields: readonly Field[], options: RedactOptions): 
     const thing = (grouped.has(span.kind) && span.identity) || original
     const key = `${span.kind} ${thing}`
     let entry = lists[list].get(key)
-    // A find that the user accepted stays listed when others have filled the list.
-    if (!entry && (lists[list].size < listedFinds[list] || options.accept?.includes(chosenId(span, thing, options)))) {
-      const id = chosenId(span, thing, options)
-      const isAccepted = list !== 'redactions' && !!options.accept?.includes(id)
+    const id = ids.get(key) ?? chosenId(span, thing, options)
+    ids.set(key, id)
+    // A find that the user decided on stays listed when others have filled the list.
+    if (!entry && (lists[list].size < listedFinds[list] || options.accept?.includes(id) || options.keep?.includes(id))) {
+      const isAccepted = !!options.accept?.includes(id)
       const isApplied = isAccepted || (byDefault[list] && !options.keep?.includes(id))
       entry = { id, ...kindOf(span), text: original, replacement, count: 0, applied: isApplied }
       lists[list].set(key, entry)
     }
     if (entry) addForm(entry, original)
     if (entry && !fieldAt(span.start)?.isCopy) entry.count++
-    if (entry ? entry.applied : byDefault[list])
-      applied.push({ kind: span.kind, start: span.start, end: span.end, text: replacement })
+    const { kind, start, end } = span
+    if (entry ? entry.applied : byDefault[list]) applied.push({ id, kind, start, end, text: replacement })
+    else visible.push({ id, kind: markKind(kind), start, end, hidden: false, replacement })
   }
 
   // A name that a hidden person shares with someone else, or that lies within another find, is hidden too.
@@ -173,20 +208,31 @@ export async function redact(fields: readonly Field[], options: RedactOptions): 
   for (const span of personal.filter((one) => !isHidden(one))) {
     const { kind, identity = '', namesakes = [] } = span
     const entry = [identity, ...namesakes].map((one) => lists.personal.get(`${kind} ${one}`)).find((one) => one?.applied)
-    if (entry || isAccepted(kind, identity)) applied.push({ ...span, text: entry?.replacement ?? standIn(span, identity) })
+    if (entry || isAccepted(kind, identity))
+      applied.push({ ...span, id: entry?.id ?? idOf(kind, identity), text: entry?.replacement ?? standIn(span, identity) })
   }
   for (const span of applied) if (span.kind === 'name') span.start = titleStart(text, span.start)
   const hiddenWords = new Set(candidates.hiddenWords)
-  for (const span of words) if (hiddenWords.has(span.identity ?? '')) applied.push({ ...span, text: standIn(span, '') })
+  for (const span of words)
+    if (hiddenWords.has(span.identity ?? '')) applied.push({ ...span, id: wordId(span.identity ?? ''), text: standIn(span, '') })
   const isListed = coveredBy(disjoint(ordered.map(({ span }) => span)))
+  const unlisted = words.filter((span) => !isListed(span))
+  const wordList = listWords(candidates, unlisted)
+  const wordIds = new Map(wordList.otherWords.map(({ id, text: word }) => [word, id]))
+  for (const { identity = '', start, end } of unlisted) {
+    const id = wordIds.get(identity)
+    if (id) visible.push({ id, kind: 'word', start, end, hidden: false })
+  }
+  const hidden = disjoint([...applied, ...inCopies(text, fields, placed, applied)])
+  const hiddenMarks = hidden.map(
+    ({ id, kind, start, end, text: replacement }): Mark => ({ id, kind: markKind(kind), start, end, hidden: true, replacement }),
+  )
   return {
-    texts: replaceInFields(text, placed, disjoint(applied)),
+    texts: replaceInFields(text, placed, hidden),
+    marks: options.withoutListed ? [] : marksInFields(placed, [...visible, ...hiddenMarks]),
     redactions: [...lists.redactions.values()],
     uncertain: [...lists.secrets.values(), ...lists.personal.values()],
-    ...listWords(
-      candidates,
-      words.filter((span) => !isListed(span)),
-    ),
+    ...wordList,
     otherLanguage: candidates.hasOtherLanguage || undefined,
     names: names(),
   }

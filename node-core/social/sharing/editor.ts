@@ -138,7 +138,18 @@ export async function prepare(
 }
 
 /** The fields of an edit that need no conversation. */
-const textFields = new Set(['redact', 'accept', 'keep', 'hidePersonal', 'region', 'title', 'comment', 'warning', 'stakeholders'])
+const textFields = new Set([
+  'redact',
+  'accept',
+  'keep',
+  'hidePersonal',
+  'hideSecrets',
+  'region',
+  'title',
+  'comment',
+  'warning',
+  'stakeholders',
+])
 
 /** Like `prepare`. If the conversation has changed or is gone, an edit of the text works on the content that was shared. */
 async function prepareEdit(

@@ -24,6 +24,8 @@ interface RenderOptions {
   readonly under?: number | undefined
   /** Links each hashtag to this URL followed by the tag. */
   readonly hashtags?: string | undefined
+  /** Renders a node in place of the usual element, unless it returns undefined. */
+  readonly override?: ((node: Nodes) => ReactNode) | undefined
 }
 
 interface Context extends RenderOptions {
@@ -34,14 +36,17 @@ interface Context extends RenderOptions {
 }
 
 /** Renders the nodes from `source`. Appended definitions only resolve references. */
-export function renderTree(tree: Root, { source, id, citations, hashtags, under = 0 }: RenderOptions): ReactNode {
+export function renderTree(tree: Root, { source, id, citations, hashtags, override, under = 0 }: RenderOptions): ReactNode {
   const definitions = new Map<string, Definition>()
   const footnotes = new Map<string, FootnoteDefinition>()
   collect(tree, definitions, footnotes, 0)
   const own = tree.children.filter((node) => (node.position?.start.offset ?? 0) < source.length)
   const levels = new Map<Heading, number>()
   level(tree, levels, { under, open: [] }, 0)
-  return renderChildren({ ...tree, children: own }, { source, id, citations, hashtags, definitions, footnotes, levels, depth: 0 })
+  return renderChildren(
+    { ...tree, children: own },
+    { source, id, citations, hashtags, override, definitions, footnotes, levels, depth: 0 },
+  )
 }
 
 /** Assigns heading levels by nesting, not by `#` count, so screen readers never meet a skipped level. */
@@ -68,6 +73,8 @@ function renderChildren(parent: Parents, context: Context): ReactNode {
 const plainTags = { emphasis: 'em', strong: 'strong', delete: 'del', blockquote: 'blockquote' } as const
 
 function render(node: Nodes, context: Context): ReactNode {
+  const replaced = context.override?.(node)
+  if (replaced !== undefined) return replaced
   const inside = (): ReactNode =>
     'children' in node && renderChildren(node, node.type.startsWith('link') ? { ...context, hashtags: undefined } : context)
   switch (node.type) {

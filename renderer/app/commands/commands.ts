@@ -94,7 +94,7 @@ export const appCommands: readonly (Command & { readonly id: AppCommandId })[] =
 }))
 
 /** Shortcut scopes. */
-export const shortcutScopes = ['everywhere', 'library', 'search', 'reader'] as const
+export const shortcutScopes = ['everywhere', 'feed', 'library', 'search', 'reader'] as const
 export interface Shortcut {
   readonly place: (typeof shortcutScopes)[number]
   readonly name: MessageId
@@ -105,6 +105,8 @@ export interface Shortcut {
 export const shortcuts: readonly Shortcut[] = [
   { place: 'everywhere', name: 'commands.key.palette', keys: [['Mod', 'K'], ['/']] },
   { place: 'everywhere', name: 'commands.key.close', keys: [['Esc']] },
+  { place: 'feed', name: 'commands.key.move', keys: [['↑'], ['↓'], ['j'], ['k']] },
+  { place: 'feed', name: 'places.share.open', keys: [['Enter']] },
   { place: 'library', name: 'commands.key.move', keys: [['↑'], ['↓'], ['j'], ['k']] },
   { place: 'library', name: 'commands.key.ends', keys: [['Home'], ['End']] },
   { place: 'library', name: 'commands.key.open', keys: [['Enter']] },

@@ -8,6 +8,7 @@ import type { CacheStats } from '../../offline/offline.ts'
 import { useNow } from '../clock.tsx'
 import { useText } from '../language/language.tsx'
 import css from './computer-away.module.css'
+import { OfflineReady } from './offline-ready.tsx'
 import { EvictionWarning } from './unsynced-warning.tsx'
 
 const ShareDialog = lazy(() => import('../../components/social/share-dialog.tsx'))
@@ -45,6 +46,7 @@ export default function ComputerAway({ figures }: { figures: CacheStats }) {
           )}
         </p>
       )}
+      <OfflineReady figures={figures} />
       <EvictionWarning figures={{ waiting: waiting - social.unsent.length, persisted }} />
       <Suspense>
         {reviewed && (

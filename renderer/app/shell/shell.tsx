@@ -8,10 +8,12 @@ import { useCommands } from '../commands/command-registry.ts'
 import { useShortcuts } from '../commands/shortcuts.ts'
 import { useText } from '../language/language.tsx'
 import { useOfflineState } from '../offline-context.tsx'
+import { usePreference } from '../preferences-context.tsx'
 import { usePreload } from '../preload.ts'
 import { ScreenBoundary } from './error-screens.tsx'
 import { ProfileMenu } from './profile-menu.tsx'
 import css from './shell.module.css'
+import { useIsStarting } from './start-page.ts'
 import { StatusButton } from './status-button.tsx'
 
 const UnreadBadge = lazy(() => import('./unread-badge.tsx'))
@@ -20,6 +22,7 @@ const LiveSocial = lazy(() => import('../live-social.tsx'))
 const DeliveryWarnings = lazy(() => import('./delivery-warnings.tsx'))
 const FollowingButton = lazy(() => import('./following-button.tsx'))
 const NewDevices = lazy(() => import('./new-devices.tsx'))
+const ComingBack = lazy(() => import('./coming-back.tsx'))
 const ComputerAway = lazy(() => import('./computer-away.tsx'))
 
 interface NavItem {
@@ -47,6 +50,8 @@ const navItems: readonly NavItem[] = [
 export function Shell({ children, openPalette }: { children: ReactNode; openPalette: () => void }) {
   const text = useText()
   const [path] = useLocation()
+  const [isStarting, endStart] = useIsStarting(path)
+  const [{ hadFriends }] = usePreference()
   useShortcuts({ palette: openPalette })
   useCommands({ palette: openPalette })
   // Code that the first screen does not need loads after it has its data.
@@ -105,6 +110,9 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
             {settled && <NewDevices />}
             {settled && <DeliveryWarnings />}
           </Suspense>
+        </ErrorBoundary>
+        <ErrorBoundary fallback={null}>
+          <Suspense>{((isStarting && hadFriends) || settled) && <ComingBack isStarting={isStarting} end={endStart} />}</Suspense>
         </ErrorBoundary>
         <ScreenBoundary>
           <Suspense fallback={<Loading />}>{children}</Suspense>

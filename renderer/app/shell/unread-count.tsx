@@ -10,8 +10,8 @@ export default function UnreadCount({ place }: { place: '/feed' | '/messages' })
   const enabled = Boolean(useProfile().data?.profile)
   const { messages = 0, requests = 0 } =
     useRead(chats['chats.unread'], {}, { enabled: enabled && place === '/messages' }).data ?? {}
-  const { posts = 0 } = useRead(feed['feed.unread'], {}, { enabled: enabled && place === '/feed' }).data ?? {}
-  const unread = place === '/feed' ? posts : messages + requests
+  const { posts = 0, replies = 0 } = useRead(feed['feed.unread'], {}, { enabled: enabled && place === '/feed' }).data ?? {}
+  const unread = place === '/feed' ? posts + replies : messages + requests
   if (unread === 0) return null
   return (
     <b className={css.count}>

@@ -35,7 +35,7 @@ export function DropAnywhere() {
       if (!holdsFiles(event) || !event.dataTransfer) return
       // Stop the browser from navigating to the file.
       event.preventDefault()
-      if (path !== '/welcome') go('/import')
+      go(path === '/welcome' ? '/welcome?step=import' : '/import')
       pickDropped(event.dataTransfer).then(uploads.add, () => toast({ words: text('imports.unreadable-drop') }))
     }
     window.addEventListener('dragenter', hold)

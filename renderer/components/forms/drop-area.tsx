@@ -24,7 +24,10 @@ export function DropArea() {
   /** Desktop imports by path through a native dialog. Browsers upload the files. */
   const choose = (kind: 'files' | 'folder', field: HTMLInputElement | null) => {
     if (!host.offers('files.choose')) return field?.click()
-    host.call('files.choose', { kind }).then(changed, (error: unknown) => toast({ words: errorText(error, text) }))
+    host.call('files.choose', { kind }).then(
+      ({ invite }) => (invite ? uploads.add(pickFiles([new File([invite.html], invite.name)])) : changed()),
+      (error: unknown) => toast({ words: errorText(error, text) }),
+    )
   }
   return (
     <div className={css.area}>

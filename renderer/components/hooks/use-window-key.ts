@@ -2,8 +2,9 @@ import { useEffect } from 'react'
 import { isTyping } from '../../app/commands/shortcuts.ts'
 
 /** Calls `act` on an unmodified key press, unless the user is typing or a dialog or menu is open. */
-export function useWindowKey(key: string, act: () => void): void {
+export function useWindowKey(key: string, act: () => void, enabled = true): void {
   useEffect(() => {
+    if (!enabled) return
     const press = (event: KeyboardEvent) => {
       if (event.key !== key || event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey) return
       if (
@@ -16,5 +17,5 @@ export function useWindowKey(key: string, act: () => void): void {
     }
     window.addEventListener('keydown', press)
     return () => window.removeEventListener('keydown', press)
-  }, [key, act])
+  }, [key, act, enabled])
 }

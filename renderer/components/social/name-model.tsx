@@ -7,7 +7,6 @@ import { ErrorNotice, Notice } from '../notice.tsx'
 import { PageSection } from '../parts.tsx'
 import { Progress } from '../progress.tsx'
 import { ActionButton, Checkbox } from './controls.tsx'
-import own from './personal-finds.module.css'
 import css from './social.module.css'
 
 const megabytes = (bytes: number): number => Math.round(bytes / 1e6)
@@ -20,7 +19,7 @@ function Installation({ model, isOffer = false }: { model: NonNullable<NameSearc
     <ActionButton label={label} action={(call) => call(models[`models.${verb}`], { model: id })} />
   )
   return (
-    <div className={own.finds}>
+    <div className={css.stack}>
       <p>{text(`redaction.model.${state}`, values)}</p>
       {state === 'installing' && (
         <Progress
@@ -60,7 +59,7 @@ export function NameModelNotice({ search: { model, progress, isUnfinished, isSki
   const { state, read, total, error } = progress
   return (
     <Notice kind={state === 'failed' || state === 'too-long' ? 'warning' : 'note'}>
-      <section className={own.finds} aria-label={text('redaction.model')}>
+      <section className={css.stack} aria-label={text('redaction.model')}>
         {model && model.state !== 'installed' ? (
           <Installation model={model} isOffer />
         ) : (

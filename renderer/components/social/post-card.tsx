@@ -9,6 +9,7 @@ import { useText } from '../../app/language/language.tsx'
 import { useIsAway } from '../../app/offline-context.tsx'
 import { type Action, useAction, useRead } from '../../queries/social.ts'
 import { ContinueButton } from '../continue-button.tsx'
+import { plainText } from '../format/plain-text.ts'
 import { shortHandle } from '../format/short-handle.ts'
 import { TimeAgo } from '../format/time-ago.tsx'
 import { errorText } from '../notice.tsx'
@@ -73,8 +74,16 @@ export const PostCard = memo(function PostCard({ post, children, onTag }: Props)
     </>
   )
   return (
-    // biome-ignore lint/a11y/useKeyWithClickEvents: the time is a link to the same page.
-    <article className={css.post} data-whole={children ? true : undefined} data-post={id} onClick={open}>
+    <article
+      className={css.post}
+      data-whole={children ? true : undefined}
+      data-post={id}
+      tabIndex={-1}
+      onClick={open}
+      onKeyDown={({ key, target, currentTarget }) =>
+        key === 'Enter' && target === currentTarget && !children && navigate(`/post/${id}`)
+      }
+    >
       {post.resharedBy && (
         <p className={css.reason}>
           <Repeat2 size={14} aria-hidden />
@@ -94,11 +103,30 @@ export const PostCard = memo(function PostCard({ post, children, onTag }: Props)
             {text('updates.new', { count: post.unread.turns })}
           </Link>
         )}
+        {!children && post.lastReply && <LastReply post={post} reply={post.lastReply} />}
         <Actions post={post} onTag={onTag} />
       </Entry>
     </article>
   )
 })
+
+function LastReply({ post, reply }: { post: FeedItem; reply: NonNullable<FeedItem['lastReply']> }) {
+  const text = useText()
+  const { id, author, warning, published } = reply
+  // A reply may give away what a warning covers.
+  if (post.content.warning || post.limited) return null
+  return (
+    <Link href={`/post/${post.id}#${id}`} className={css.lastReply}>
+      <Avatar person={author} size="small" />
+      <span className={css.comment} dir="auto">
+        <b>{author.name}</b> {warning ? text('social.warning', { warning }) : plainText(reply.text, text('places.formula'))}
+      </span>
+      <span className={css.note}>
+        <TimeAgo time={published} />
+      </span>
+    </Link>
+  )
+}
 
 /** A post stores the name that its circle had. That name is shown only once the user is no longer in the circle. */
 function CircleName({ id, name }: { id: string; name: string }) {
@@ -107,7 +135,7 @@ function CircleName({ id, name }: { id: string; name: string }) {
 
 function Actions({ post, onTag }: { post: FeedItem; onTag: Props['onTag'] }) {
   const text = useText()
-  const { id, permissions, liked, reshared, saved, own } = post
+  const { id, permissions, reshared, saved, own } = post
   return (
     <div className={css.actions}>
       <Link
@@ -118,16 +146,7 @@ function Actions({ post, onTag }: { post: FeedItem; onTag: Props['onTag'] }) {
         <MessageCircle size={18} strokeWidth={1.75} aria-hidden />
         <Counted label={text('social.action.comment')} count={post.replies} />
       </Link>
-      {permissions.react && (
-        <Toggle
-          label={text('social.action.react')}
-          count={post.likes}
-          on={liked}
-          action={(call) => call(feed[liked ? 'feed.unlike' : 'feed.like'], { id })}
-        >
-          <Heart size={18} strokeWidth={1.75} aria-hidden fill={liked ? 'currentColor' : 'none'} />
-        </Toggle>
-      )}
+      {permissions.react && <LikeButton id={id} likes={post.likes} liked={post.liked} />}
       {permissions.reshare && !own && (
         <Toggle
           label={text('social.action.reshare')}
@@ -170,7 +189,26 @@ const Counted = ({ label, count = 0 }: { label: string; count?: number | undefin
   </>
 )
 
-function Toggle(props: { label: string; count?: number; on?: boolean; action: Action; children: ReactNode }) {
+export const LikeButton = ({
+  id,
+  likes,
+  liked = false,
+}: {
+  id: string
+  likes?: number | undefined
+  liked?: boolean | undefined
+}) => (
+  <Toggle
+    label={useText()('social.action.react')}
+    count={likes}
+    on={liked}
+    action={(call) => call(feed[liked ? 'feed.unlike' : 'feed.like'], { id })}
+  >
+    <Heart size={18} strokeWidth={1.75} aria-hidden fill={liked ? 'currentColor' : 'none'} />
+  </Toggle>
+)
+
+function Toggle(props: { label: string; count?: number | undefined; on?: boolean; action: Action; children: ReactNode }) {
   const text = useText()
   const toast = useToast()
   const { mutate, isPending } = useAction()

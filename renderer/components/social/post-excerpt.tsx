@@ -13,7 +13,7 @@ import { useImage } from './use-image.ts'
 const commentLimits = { above: 180, alone: 400 }
 const MAX_PICTURES = 4
 
-/** The short form of a post: its comment, and the title, model and first answer of its conversation. */
+/** The short form of a post: its comment, and the title, model, opening question and first picture of its conversation. */
 export function PostExcerpt({ post: { id, content, limited, updated } }: { post: FeedItem }) {
   const text = useText()
   const { title, comment, warning, model, units, attachments, quote } = content
@@ -27,13 +27,16 @@ export function PostExcerpt({ post: { id, content, limited, updated } }: { post:
       </Link>
     )
   const prose = units.filter((unit) => unit.kind === 'prose' && unit.text.trim())
-  const excerpt = (prose.find(({ role }) => role === 'assistant') ?? prose[0] ?? units[0])?.text ?? ''
+  const question = prose.find(({ role }) => role === 'user')
+  // A short question is often the title too.
+  const rest = prose.find((unit) => unit.text.trim() !== title)
+  const excerpt = ((question?.text.trim() === title ? rest : question) ?? prose[0] ?? units[0])?.text ?? ''
   const hasConversation = units.length > 0 || title
   const isShort =
     comment && comment.length <= commentLimits[hasConversation ? 'above' : 'alone'] && comment.split('\n').length <= 5
-  const pictures = hasConversation
-    ? []
-    : [...attachments.entries()].filter(([, { kind }]) => kind === 'image').slice(0, MAX_PICTURES)
+  const pictures = [...attachments.entries()]
+    .filter(([, { kind }]) => kind === 'image')
+    .slice(0, hasConversation ? 1 : MAX_PICTURES)
   const others = hasConversation ? 0 : attachments.length - pictures.length
   return (
     <>

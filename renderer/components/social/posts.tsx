@@ -1,12 +1,14 @@
 /** An endless list of posts. Pages far from the viewport are only a height, so memory stays level. */
 import { ArrowUp } from 'lucide-react'
 import { type ReactNode, useCallback, useEffect, useLayoutEffect, useRef, useState } from 'react'
+import type { FeedItem } from '../../../node-core/contract/api/social/feed.ts'
 import { useNow } from '../../app/clock.tsx'
 import { entryKey } from '../../app/entry-state.ts'
 import { useText } from '../../app/language/language.tsx'
 import { recentMap } from '../../app/recent-map.ts'
 import { type FeedFilter, type FeedPage, useFeedPage } from '../../queries/feed.ts'
 import { Button } from '../button.tsx'
+import { useWindowKey } from '../hooks/use-window-key.ts'
 import { Loading } from '../loading.tsx'
 import { ErrorNotice } from '../notice.tsx'
 import css from './post.module.css'
@@ -25,14 +27,36 @@ let lastVisit = 0
 const newVisit = (tag?: string): Visit => ({ id: ++lastVisit, tag, pages: [{ cursor: undefined }] })
 const scroller = (): HTMLElement | null => document.getElementById('main')
 
-export function Posts({ filter: given, empty }: { filter: FeedFilter; empty: ReactNode }) {
+interface Props {
+  filter: FeedFilter
+  empty: ReactNode
+  /** Shown first, and left out of the pages. */
+  news?: readonly FeedItem[]
+}
+
+export function Posts({ filter: given, empty, news: allNews = [] }: Props) {
   const text = useText()
   const name = JSON.stringify(given)
   const [before] = useState(() => visits.get(`${entryKey()} ${name}`))
   const [visit, setVisit] = useState(() => before?.visit ?? newVisit())
   const { tag, pages } = visit
   const filter = { ...given, tag }
+  const news = tag ? [] : allNews
+  const isNews = ({ id }: FeedItem): boolean => news.some((one) => one.id === id)
   const list = useRef<HTMLDivElement>(null)
+  /** Moves the focus to the next or previous post. Without one in focus, it starts at the first that is in view. */
+  const move = (by: number) => (): void => {
+    const cards = [...(list.current?.querySelectorAll<HTMLElement>('article[data-post]') ?? [])]
+    const at = cards.findIndex((card) => card.contains(document.activeElement))
+    const top = scroller()?.getBoundingClientRect().top ?? 0
+    const card = at < 0 ? cards.find((one) => one.getBoundingClientRect().top >= top) : cards[at + by]
+    card?.focus({ preventScroll: true })
+    card?.scrollIntoView({ block: 'nearest' })
+  }
+  useWindowKey('j', move(1))
+  useWindowKey('ArrowDown', move(1))
+  useWindowKey('k', move(-1))
+  useWindowKey('ArrowUp', move(-1))
   const restart = useCallback((next?: string) => {
     setVisit(newVisit(next))
     scroller()?.scrollTo(0, 0)
@@ -50,7 +74,7 @@ export function Posts({ filter: given, empty }: { filter: FeedFilter; empty: Rea
   }, [visit, name])
 
   const { data: head } = useFeedPage(filter, visit.id, pages[0])
-  const fresh = head?.fresh.length ?? 0
+  const fresh = head?.fresh.filter((post) => !isNews(post)).length ?? 0
   // There is no reading position to protect in an empty list, or when the user has just posted from the top.
   const showAtOnce =
     fresh > 0 &&
@@ -86,8 +110,21 @@ export function Posts({ filter: given, empty }: { filter: FeedFilter; empty: Rea
           </Button>
         </div>
       )}
+      {news.length > 0 && (
+        <>
+          <h2 className={css.section}>{text('places.feed.new')}</h2>
+          {news.map((post) => (
+            <PostCard key={post.id} post={post} onTag={restart} />
+          ))}
+          {head?.items.some((post) => !isNews(post)) && (
+            <h2 className={css.section} data-earlier>
+              {text('places.feed.earlier')}
+            </h2>
+          )}
+        </>
+      )}
       {head?.items.length === 0 && !pages[0].next
-        ? empty
+        ? news.length === 0 && empty
         : pages.map((page) => (
             <Page
               key={`${visit.id} ${page.cursor}`}
@@ -95,6 +132,7 @@ export function Posts({ filter: given, empty }: { filter: FeedFilter; empty: Rea
               visit={visit.id}
               page={page}
               extend={extend}
+              isNews={isNews}
               onTag={restart}
             />
           ))}
@@ -107,6 +145,7 @@ interface PageProps {
   visit: number
   page: FeedPage
   extend(last: FeedPage): void
+  isNews(post: FeedItem): boolean
   onTag(tag: string): void
 }
 
@@ -135,13 +174,16 @@ function Page(props: PageProps) {
   return <div ref={box}>{near ? <PagePosts {...props} /> : <div style={{ blockSize: page.height ?? 1 }} />}</div>
 }
 
-function PagePosts({ filter, visit, page, extend, onTag }: PageProps) {
+function PagePosts({ filter, visit, page, extend, isNews, onTag }: PageProps) {
   // The offline cache can outlive a post.
   const now = useNow(60_000)
   const { data, error, refetch } = useFeedPage(filter, visit, page)
   useEffect(() => {
     if (data) extend(page)
   }, [data, extend, page])
-  if (data) return data.items.map((post) => (post.expires ?? now) >= now && <PostCard key={post.id} post={post} onTag={onTag} />)
+  if (data)
+    return data.items.map(
+      (post) => (post.expires ?? now) >= now && !isNews(post) && <PostCard key={post.id} post={post} onTag={onTag} />,
+    )
   return <div style={{ minBlockSize: page.height }}>{error ? <ErrorNotice error={error} again={refetch} /> : <Loading />}</div>
 }

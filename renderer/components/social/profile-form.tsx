@@ -5,6 +5,7 @@ import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { useProfile } from '../../queries/social.ts'
 import { Checkbox, Field, Form, Pending, TextArea } from './controls.tsx'
+import { saveName } from './save-name.ts'
 import css from './social.module.css'
 
 const AVATAR_PIXELS = 320
@@ -20,13 +21,13 @@ async function toAvatar(file: File): Promise<Blob> {
   return canvas.convertToBlob({ type: 'image/webp', quality: 0.9 })
 }
 
-export function ProfileForm({ profile, saved }: { profile?: Profile; saved?: () => void }) {
+export function ProfileForm({ profile, saved }: { profile: Profile; saved?: () => void }) {
   const text = useText()
   const { upload } = useClient()
   return (
     <Form
       keep
-      submit={text(profile ? 'social.save' : 'social.profile.create')}
+      submit={text('social.save')}
       action={async (call, field, data) => {
         await call(people['profile.set'], {
           handle: field('handle'),
@@ -41,24 +42,20 @@ export function ProfileForm({ profile, saved }: { profile?: Profile; saved?: () 
         saved?.()
       }}
     >
-      <Field label={text('social.profile.name')} name="name" maxLength={MAX_NAME_LENGTH} defaultValue={profile?.name} />
+      <Field label={text('social.profile.name')} name="name" maxLength={MAX_NAME_LENGTH} defaultValue={profile.name} />
       <Field
         label={text('social.profile.handle')}
         name="handle"
         required
         pattern="\w([\w.\-]{0,28}\w)?"
         autoCapitalize="none"
-        defaultValue={profile?.username}
+        defaultValue={profile.username}
       />
-      {profile && (
-        <>
-          <TextArea label={text('social.profile.bio')} name="bio" maxLength={MAX_BIO_LENGTH} defaultValue={profile.bio} />
-          <Field label={text('social.profile.picture')} name="avatar" type="file" accept="image/*" />
-          <Checkbox label={text('social.profile.approve')} name="approve" defaultChecked={profile.approveFollowers} />
-          <Checkbox label={text('social.profile.discoverable')} name="discoverable" defaultChecked={profile.discoverable} />
-          <Checkbox label={text('social.profile.indexable')} name="indexable" defaultChecked={profile.indexable} />
-        </>
-      )}
+      <TextArea label={text('social.profile.bio')} name="bio" maxLength={MAX_BIO_LENGTH} defaultValue={profile.bio} />
+      <Field label={text('social.profile.picture')} name="avatar" type="file" accept="image/*" />
+      <Checkbox label={text('social.profile.approve')} name="approve" defaultChecked={profile.approveFollowers} />
+      <Checkbox label={text('social.profile.discoverable')} name="discoverable" defaultChecked={profile.discoverable} />
+      <Checkbox label={text('social.profile.indexable')} name="indexable" defaultChecked={profile.indexable} />
     </Form>
   )
 }
@@ -72,7 +69,9 @@ export function NeedsProfile({ children }: { children: ReactNode }) {
   return (
     <div className={css.card}>
       <p>{text('social.profile.lead')}</p>
-      <ProfileForm />
+      <Form submit={text('social.profile.create')} action={(call, field) => saveName(call, field('name'))}>
+        <Field label={text('social.profile.name')} name="name" required pattern=".*\S.*" maxLength={MAX_NAME_LENGTH} />
+      </Form>
     </div>
   )
 }

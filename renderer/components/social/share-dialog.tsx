@@ -4,6 +4,7 @@ import { useMemo, useState } from 'react'
 import { Link } from 'wouter'
 import { shareInvites } from '../../../node-core/contract/api/social/share-invites.ts'
 import { type PolicyInput, type Share, type ShareSource, shares } from '../../../node-core/contract/api/social/shares.ts'
+import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { consentRule } from '../../../node-core/contract/social/policy.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useIsAway } from '../../app/offline-context.tsx'
@@ -19,20 +20,22 @@ import { Loading } from '../loading.tsx'
 import { ErrorNotice, ErrorSubject, errorText } from '../notice.tsx'
 import dialog from '../overlays/dialog.module.css'
 import { useToast } from '../overlays/toasts.tsx'
-import { ActionButton, Field, Fold, Modal, Select, TextArea } from './controls.tsx'
+import { ContentOptions } from './content-options.tsx'
+import { Field, Fold, Modal, Select, TextArea } from './controls.tsx'
+import { AttachConversation } from './conversation-picker.tsx'
 import { PhonesLeftOut } from './delta-chat/notices.tsx'
 import { conversationOf } from './part-selection.ts'
 import { NeedsProfile } from './profile-form.tsx'
+import { ReviewDialog, SendButton } from './review/review-dialog.tsx'
+import { useReview } from './review/use-review.ts'
 import own from './share.module.css'
-import { ShareChecks } from './share-checks.tsx'
 import { type InviteChoice, placeOf, type ShareDraft, useShareDraft } from './share-draft.ts'
 import { ShareAsFile } from './share-file.tsx'
-import { CreateInviteButton, Invitees, SendShareInvite, type SentShare } from './share-invite.tsx'
+import { Invitees, SendShareInvite, type SentShare, useLacksAddress } from './share-invite.tsx'
 import { NeedsAddress, ShareLink } from './share-link.tsx'
-import { ShareParts } from './share-parts.tsx'
+import { extentOf, ShareParts } from './share-parts.tsx'
 import { Pictures } from './share-pictures.tsx'
 import { Audience, PeopleField, PolicyFields } from './share-policy.tsx'
-import { ContentOptions, Preview } from './share-preview.tsx'
 import { Recipients, useShareState } from './share-state.tsx'
 import { ShareSteps, withSteps } from './share-steps.tsx'
 import css from './social.module.css'
@@ -72,11 +75,16 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
   const text = useText()
   // An edit sends only its changes. Naming the conversation again would add the messages written since it was shared.
   const [base, setBase] = useState<ShareSource>(share ? {} : { region: localRegion(), unchecked: [], ...initial })
-  const changes = useMemo(() => ({ ...base, ...draft.changes }), [base, draft.changes])
-  const source = { ...initial, ...changes }
   const isEdit = share !== undefined && share.state !== 'draft'
   const policy: PolicyInput = draft.policy ?? (isEdit ? share.policy : circle ? { circles: [circle] } : {})
   const { invite } = draft
+  const isExposed = Boolean(policy.public || policy.link || invite)
+  const hidesSecrets = isExposed && !(isEdit && (share.policy.public || share.policy.link))
+  const changes = useMemo(
+    () => ({ ...base, ...(hidesSecrets && { hideSecrets: true }), ...draft.changes }),
+    [base, hidesSecrets, draft.changes],
+  )
+  const source = { ...initial, ...changes }
   const setInvite = (next: InviteChoice | undefined): void =>
     save({ ...draft, invite: next, policy: { ...policy, public: false } })
   const someoneNew = { checked: invite !== undefined, toggle: () => setInvite(invite ? undefined : {}) }
@@ -86,8 +94,11 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
   }
   const change = (more: ShareSource): void => save({ ...draft, changes: { ...draft.changes, ...more } })
   const previewed = useThrottled(changes, 400)
-  const hasItems = Boolean(initial.items?.length)
-  const conversation = share ? undefined : conversationOf(initial.items)
+  const items = draft.attached ? [draft.attached] : initial.items
+  const hasItems = Boolean(items?.length)
+  const conversation = share ? undefined : conversationOf(items)
+  const attach = (id: ConversationId | undefined): void =>
+    save({ ...draft, attached: id, changes: { comment: source.comment, pictures: source.pictures, ...(id && { items: [id] }) } })
   const hasContent = ({ items, comment, pictures }: ShareSource): boolean =>
     Boolean(hasItems ? items?.length : comment?.trim() || pictures?.length)
   const hasProfile = Boolean(useProfile().data?.profile)
@@ -130,6 +141,13 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
   // A plain post is its own preview, unless something in it changes or needs attention.
   const needsPreview =
     shown && (hasItems || source.quote || shown.redactions.length > 0 || shown.uncertain.length > 0 || involved.length > 0)
+  const review = useReview({
+    preview: needsPreview ? shown : undefined,
+    source,
+    change,
+    isCurrent: preview.isCurrent && previewed === changes,
+  })
+  const lacksAddress = useLacksAddress(invite !== undefined)
   const isOnWeb = useWebAddress(policy.public === true)?.state !== 'none'
   const hint =
     hasInvite && !policy.link && !policy.public
@@ -137,65 +155,75 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
       : hasAudience
         ? readersOf(policy, isOnWeb)
         : 'places.share.choose'
-  const asFile = hasItems && isWritten && <ShareAsFile source={{ ...source, stakeholders: undefined }} />
+  const asFile = hasItems && isWritten && !isAway && <ShareAsFile source={{ ...source, stakeholders: undefined }} />
+  function leave(kept: ShareDraft | undefined): void {
+    save(kept)
+    close()
+  }
   return (
-    <Modal
-      title={text(hasItems || share ? 'social.share' : 'social.feed.new')}
+    <ReviewDialog
+      title={text(initial.items?.length || share ? 'social.share' : 'social.feed.new')}
       close={close}
-      className={hasItems ? own.wide : undefined}
+      review={review}
+      search={preview.search}
+      policy={invite ? { ...policy, link: true } : policy}
+      isWide={hasItems}
+      extent={hasItems && shown && extentOf(shown.parts, text)}
+      notice={preview.error && !isAway ? <ErrorNotice error={preview.error} /> : hasItems && preview.isLoading && <Loading />}
+      hint={text(
+        isAway ? 'phone.draft.why' : preview.search.isUnfinished && !preview.search.isSkipped ? 'redaction.model.waiting' : hint,
+      )}
+      actions={
+        <>
+          {isAway && (
+            <Button disabled={!isWritten} onClick={() => leave(draft)}>
+              {text('phone.draft.save')}
+            </Button>
+          )}
+          <SendButton
+            review={review}
+            isExposed={isExposed}
+            disabled={!hasProfile || !hasAudience || !isCurrent || lacksAddress}
+            label={text(invite ? 'friends.invite.create' : isEdit ? 'social.save' : 'social.share')}
+            action={send}
+          />
+        </>
+      }
     >
       {conversation && <EarlierShares conversation={conversation} updated={close} />}
-      <div className={own.columns}>
-        <div className={css.stack}>
-          <NeedsProfile>
-            <Audience policy={policy} change={setPolicy} focused={hasItems} someoneNew={share ? undefined : someoneNew} />
-            <Invitees policy={policy} invite={invite} setInvite={share ? undefined : setInvite} />
-            <PhonesLeftOut policy={policy} hasInvite={invite !== undefined} />
-            {(policy.link || policy.public) && <NeedsAddress kind={policy.link ? 'link' : 'public'} asFile={asFile} />}
-            {!invite && Boolean(policy.friends || policy.circles?.length || policy.people?.length) && <NetworkOff />}
-            {Boolean(policy.circles?.length) && policy.permissions?.save !== false && (
-              <p className={css.soft}>{text('updates.save')}</p>
-            )}
-          </NeedsProfile>
-          <TextArea
-            label={text(hasItems ? 'social.share.comment' : 'places.share.text')}
-            rows={hasItems ? 2 : 4}
-            maxLength={5000}
-            data-autofocus={hasItems ? undefined : true}
-            value={source.comment ?? ''}
-            onChange={({ target }) => change({ comment: target.value })}
-          />
-          {!hasItems && <Pictures pictures={source.pictures} change={(pictures) => change({ pictures })} />}
+      <NeedsProfile>
+        <Audience policy={policy} change={setPolicy} focused={hasItems} someoneNew={share ? undefined : someoneNew} />
+        <Invitees policy={policy} invite={invite} setInvite={share ? undefined : setInvite} />
+        <PhonesLeftOut policy={policy} hasInvite={invite !== undefined} />
+        {(policy.link || policy.public) && <NeedsAddress kind={policy.link ? 'link' : 'public'} asFile={asFile} />}
+        {!invite && Boolean(policy.friends || policy.circles?.length || policy.people?.length) && <NetworkOff />}
+      </NeedsProfile>
+      <TextArea
+        label={text(hasItems ? 'social.share.comment' : 'places.share.text')}
+        rows={hasItems ? 2 : 4}
+        maxLength={5000}
+        data-autofocus={hasItems ? undefined : true}
+        value={source.comment ?? ''}
+        onChange={({ target }) => change({ comment: target.value })}
+      />
+      {!initial.items?.length && (
+        <>
+          <Pictures pictures={source.pictures} change={(pictures) => change({ pictures })} />
+          {!share && !isAway && <AttachConversation isAttached={hasItems} attach={attach} />}
+        </>
+      )}
+      {involved.length > 0 && (
+        <p className={css.soft}>
+          {text('social.rule')}: {text(`social.rule.${rule}`)}
+        </p>
+      )}
+      <div className={own.more}>
+        <Fold title={text('social.share.options')}>
+          {conversation && <ShareParts conversation={conversation} parts={shown?.parts} source={source} change={change} />}
           {shown?.steps && <ShareSteps count={shown.steps} source={source} change={change} />}
-          {conversation ? (
-            <ShareParts conversation={conversation} parts={shown?.parts} source={source} change={change} />
-          ) : (
-            hasItems && shown && <p className={css.soft}>{text('redaction.parts', shown.parts)}</p>
-          )}
           {conversation && source.items?.includes(conversation) && (
             <FollowChoice mode={follow} change={setFollow} policy={policy} />
           )}
-          {shown && (
-            <ShareChecks
-              search={preview.search}
-              preview={shown}
-              source={source}
-              change={change}
-              policy={invite ? { ...policy, link: true } : policy}
-            />
-          )}
-        </div>
-        <div className={`${css.stack} ${own.side}`}>
-          {preview.error && !isAway && <ErrorNotice error={preview.error} />}
-          {hasItems && preview.isLoading && <Loading />}
-          {needsPreview && <Preview preview={shown} source={source} change={change} />}
-          {involved.length > 0 && (
-            <p className={css.soft}>
-              {text('social.rule')}: {text(`social.rule.${rule}`)}
-            </p>
-          )}
-        </div>
-        <Fold title={text('social.share.options')}>
           <Field
             label={text('social.share.title')}
             maxLength={1000}
@@ -204,6 +232,9 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
           />
           <ContentOptions source={source} change={change} />
           <PolicyFields policy={policy} change={setPolicy} />
+          {Boolean(policy.circles?.length) && policy.permissions?.save !== false && (
+            <p className={css.soft}>{text('updates.save')}</p>
+          )}
           <PeopleField
             label={text('social.share.ask')}
             value={source.stakeholders}
@@ -216,53 +247,14 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
             options={consentRule.options.map((one) => [one, text(`social.rule.${one}`)])}
           />
         </Fold>
-      </div>
-      <div className={`${dialog.actions} ${css.footer}`}>
-        <p className={css.soft} role="status">
-          {text(
-            isAway
-              ? 'phone.draft.why'
-              : preview.search.isUnfinished && !preview.search.isSkipped
-                ? 'redaction.model.waiting'
-                : hint,
-          )}
-        </p>
         {hasDraft && (
-          <Button
-            kind="quiet"
-            onClick={() => {
-              save(undefined)
-              close()
-            }}
-          >
+          <Button kind="quiet" className={css.minor} onClick={() => leave(undefined)}>
             {text('places.share.discard')}
           </Button>
         )}
-        {isAway ? (
-          <Button
-            disabled={!isWritten}
-            onClick={() => {
-              save(draft)
-              close()
-            }}
-          >
-            {text('phone.draft.save')}
-          </Button>
-        ) : (
-          !invite && asFile
-        )}
-        {invite ? (
-          <CreateInviteButton disabled={!hasProfile || !isCurrent} action={send} />
-        ) : (
-          <ActionButton
-            kind="primary"
-            disabled={!hasProfile || !hasAudience || !isCurrent}
-            label={text(isEdit ? 'social.save' : 'social.share')}
-            action={send}
-          />
-        )}
+        {!invite && asFile}
       </div>
-    </Modal>
+    </ReviewDialog>
   )
 }
 

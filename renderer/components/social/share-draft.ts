@@ -1,5 +1,6 @@
 import { useMemo, useState } from 'react'
 import { z } from 'zod'
+import { conversationId } from '../../../node-core/contract/api/fields.ts'
 import { policyInput, type Share, type ShareSource, shareSource } from '../../../node-core/contract/api/social/shares.ts'
 import { consentRule } from '../../../node-core/contract/social/policy.ts'
 import { useSavedDraft } from '../../queries/drafts.ts'
@@ -13,6 +14,8 @@ const shareDraft = z.object({
   policy: policyInput.optional().catch(undefined),
   invite: inviteChoice.optional(),
   rule: consentRule.optional(),
+  /** The conversation that was attached to a new post. */
+  attached: conversationId.optional(),
   /** What the dialog was opened with, so that a phone can open it again when its computer is back. */
   opening: z.object({ source: shareSource, circle: z.string().optional() }).optional(),
 })

@@ -11,12 +11,11 @@ import { type Action, useProfile, useSnapshot } from '../../queries/social.ts'
 import { Button } from '../button.tsx'
 import { CopyButton } from '../copy-button.tsx'
 import { useThrottled } from '../hooks/use-throttled.ts'
-import dialog from '../overlays/dialog.module.css'
 import { downloadBlob } from '../save-file.ts'
-import { ActionButton, Checkbox, Field, Modal, Pending } from './controls.tsx'
-import { ShareChecks } from './share-checks.tsx'
+import { Checkbox, Field, Modal, Pending } from './controls.tsx'
+import { ReviewDialog, SendButton } from './review/review-dialog.tsx'
+import { useReview } from './review/use-review.ts'
 import { toggled } from './share-policy.tsx'
-import { Preview } from './share-preview.tsx'
 import css from './social.module.css'
 
 /** The content to save, or an existing share whose selection to save. */
@@ -28,33 +27,38 @@ export function ShareAsFile({ disabled, ...subject }: Subject & { disabled?: boo
   const close = (): void => setOpen(false)
   return (
     <>
-      <Button disabled={disabled} onClick={() => setOpen(true)}>
+      <Button kind="quiet" className={css.minor} disabled={disabled} onClick={() => setOpen(true)}>
         <FileDown size={16} strokeWidth={1.75} aria-hidden />
         {text('file.open')}
       </Button>
-      {open && (
-        <Modal title={text('file.title')} close={close}>
-          {'share' in subject ? (
-            <SharedBefore share={subject.share} close={close} />
-          ) : (
-            <FileForm initial={subject.source} close={close} />
-          )}
-        </Modal>
-      )}
+      {open &&
+        ('share' in subject ? (
+          <SharedBefore share={subject.share} close={close} />
+        ) : (
+          <FileForm initial={subject.source} close={close} />
+        ))}
     </>
   )
 }
 
 function SharedBefore({ share, close }: { share: string; close: () => void }) {
   const { data, error } = useSnapshot('share-source', shares['shares.get'], { share })
-  return data ? <FileForm initial={data.source} close={close} /> : <Pending error={error} />
+  const text = useText()
+  if (data) return <FileForm initial={data.source} close={close} />
+  return (
+    error && (
+      <Modal title={text('file.title')} close={close}>
+        <Pending error={error} />
+      </Modal>
+    )
+  )
 }
 
 function FileForm({ initial, close }: { initial: ShareSource; close: () => void }) {
   const text = useText()
   const { locale } = useIntl()
   const hasProfile = Boolean(useProfile().data?.profile)
-  const [source, setSource] = useState<ShareSource>({ ...initial, anonymous: true })
+  const [source, setSource] = useState<ShareSource>({ ...initial, anonymous: true, hideSecrets: true })
   const withName = !source.anonymous
   const [withInvite, setWithInvite] = useState(false)
   const [encrypt, setEncrypt] = useState(false)
@@ -83,8 +87,24 @@ function FileForm({ initial, close }: { initial: ShareSource; close: () => void 
   }
   const change = (more: ShareSource): void => setSource((current) => ({ ...current, ...more }))
   const tools = source.include?.includes('tools') ?? false
+  const review = useReview({ preview: preview.data, source, change, isCurrent: preview.isCurrent && previewed === source })
   return (
-    <>
+    <ReviewDialog
+      title={text('file.title')}
+      close={close}
+      review={review}
+      search={preview.search}
+      policy={{ link: true }}
+      isWide
+      notice={!preview.isSuccess && <Pending error={preview.error} />}
+      hint={saved ? <b>{text('file.saved', { name: saved })}</b> : text('file.permanent')}
+      actions={
+        <>
+          {saved && <Button onClick={close}>{text('app.done')}</Button>}
+          <SendButton review={review} isExposed disabled={!ready} label={text('file.save')} action={save} />
+        </>
+      }
+    >
       <p>{text('file.about')}</p>
       <div>
         {(tools || Boolean(preview.data?.omitted)) && (
@@ -122,25 +142,6 @@ function FileForm({ initial, close }: { initial: ShareSource; close: () => void 
           </div>
         </>
       )}
-      {preview.data && (
-        <ShareChecks
-          search={preview.search}
-          preview={preview.data}
-          source={source}
-          change={change}
-          policy={{ link: true }}
-          isFile
-        />
-      )}
-      {preview.data && <Preview preview={preview.data} source={source} change={change} />}
-      {!preview.isSuccess && <Pending error={preview.error} />}
-      <div className={`${dialog.actions} ${css.footer}`}>
-        <p className={css.soft}>
-          {text('file.permanent')} <b role="status">{saved && text('file.saved', { name: saved })}</b>
-        </p>
-        <Button onClick={close}>{text(saved ? 'app.done' : 'app.cancel')}</Button>
-        <ActionButton kind="primary" disabled={!ready} label={text('file.save')} action={save} />
-      </div>
-    </>
+    </ReviewDialog>
   )
 }

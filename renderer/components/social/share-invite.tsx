@@ -2,6 +2,8 @@
 
 import { useState } from 'react'
 import { useIntl } from 'react-intl'
+import { mail } from '../../../node-core/contract/api/mail.ts'
+import { network } from '../../../node-core/contract/api/network.ts'
 import { circles } from '../../../node-core/contract/api/social/circles.ts'
 import { delivery } from '../../../node-core/contract/api/social/delivery.ts'
 import type { PhoneLink } from '../../../node-core/contract/api/social/delta-chat.ts'
@@ -12,8 +14,7 @@ import { fileLanguages } from '../../../node-core/contract/social/share-file.ts'
 import { useText } from '../../app/language/language.tsx'
 import { type Action, useRead } from '../../queries/social.ts'
 import { EarlierPosts } from '../../screens/circles/earlier-posts.tsx'
-import { ConnectOverInternet, useNetworkStatus } from '../../screens/network/connect.tsx'
-import { useMailStatus } from '../../screens/network/mail-consent.tsx'
+import { ConnectOverInternet } from '../../screens/network/connect.tsx'
 import { OneTimeInvite } from '../../screens/network/send-invite.tsx'
 import { Button } from '../button.tsx'
 import { downloadBlob } from '../save-file.ts'
@@ -72,14 +73,12 @@ export function Invitees({ policy, invite, setInvite }: Props) {
   )
 }
 
-/** Waits for an address, because an invite holds those of the moment. On another device, it leads to the home node. */
-export function CreateInviteButton({ disabled, action }: { disabled: boolean; action: Action }) {
-  const text = useText()
-  const reach = useNetworkStatus().data?.reach
-  const isSigningUp = useMailStatus()?.state === 'connecting'
-  const isHome = useRead(delivery['delivery.status'], {}).data?.home.here !== false
-  const lacksAddress = isHome && (reach === 'none' || isSigningUp)
-  return <ActionButton kind="primary" disabled={disabled || lacksAddress} label={text('friends.invite.create')} action={action} />
+/** An invite holds the addresses of the moment, so it waits for one. On another device, it leads to the home node. */
+export function useLacksAddress(enabled: boolean): boolean {
+  const reach = useRead(network['network.status'], {}, { enabled, watch: true }).data?.reach
+  const isSigningUp = useRead(mail['mail.status'], {}, { enabled, watch: true }).data?.state === 'connecting'
+  const isHome = useRead(delivery['delivery.status'], {}, { enabled }).data?.home.here !== false
+  return enabled && isHome && (reach === 'none' || isSigningUp)
 }
 
 /** The two ways to pass an invite on, until it is used. */

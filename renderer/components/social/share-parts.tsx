@@ -23,6 +23,9 @@ interface Props {
   change(selection: Selection): void
 }
 
+export const extentOf = ({ shared, total }: SharePreview['parts'], text: Text): string =>
+  text(shared < total ? 'redaction.parts.some' : 'redaction.parts.whole')
+
 /** `parts` is undefined while there is no preview. */
 export function ShareParts({ parts, ...props }: Props & { parts: SharePreview['parts'] | undefined }) {
   const text = useText()
@@ -31,7 +34,7 @@ export function ShareParts({ parts, ...props }: Props & { parts: SharePreview['p
     <div className={own.parts}>
       <div className={own.bar}>
         <span className={css.soft} role="status">
-          {props.source.items?.length ? parts && text('redaction.parts', parts) : text('redaction.parts.empty')}
+          {props.source.items?.length ? parts && extentOf(parts, text) : text('redaction.parts.empty')}
         </span>
         <Button aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
           <ListChecks size={16} aria-hidden />

@@ -1,6 +1,6 @@
 /** The audience and policy fields of the share dialog. */
 
-import { Check, CircleDashed, Globe, Link2, type LucideIcon, Plus, UserRound, UserRoundPlus, UsersRound } from 'lucide-react'
+import { Check, CircleDashed, Globe, Link2, type LucideIcon, Search, UserRound, UserRoundPlus, UsersRound } from 'lucide-react'
 import { useState } from 'react'
 import { circles } from '../../../node-core/contract/api/social/circles.ts'
 import { people } from '../../../node-core/contract/api/social/people.ts'
@@ -99,7 +99,7 @@ export function Audience({ policy, change, focused, someoneNew }: AudienceProps)
           toggle={() => change({ ...policy, public: !policy.public, circles: [], people: [], friends: false })}
         />
         <Button kind="quiet" className={css.minor} aria-expanded={searching} onClick={() => setSearching(!searching)}>
-          <Plus size={14} aria-hidden />
+          <Search size={14} aria-hidden />
           {text('social.share.people')}
         </Button>
       </div>

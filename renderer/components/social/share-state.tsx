@@ -1,4 +1,5 @@
 import { Check, CheckCheck, CircleAlert, Clock, type LucideIcon, Minus } from 'lucide-react'
+import { feed } from '../../../node-core/contract/api/social/feed.ts'
 import { people } from '../../../node-core/contract/api/social/people.ts'
 import type { Share } from '../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../app/language/language.tsx'
@@ -11,9 +12,25 @@ import { PersonRow } from './person.tsx'
 import css from './social.module.css'
 import { WhyWaiting } from './why-waiting.tsx'
 
+/** Counts someone who has replied since the last edit as having the post. The node still waits for their receipt. */
+function useDelivery({ id, delivery, updated }: Share): Share['delivery'] {
+  const enabled = Boolean(delivery?.outstanding.length)
+  const replies = useRead(feed['feed.thread'], { id, stored: true }, { enabled }).data?.replies ?? []
+  const repliers = new Set(replies.filter(({ published }) => published >= (updated ?? 0)).map(({ author }) => author.id))
+  const have = delivery?.outstanding.flatMap(({ person }) => (repliers.has(person.id) ? person : [])) ?? []
+  if (!delivery || have.length === 0) return delivery
+  return {
+    ...delivery,
+    delivered: delivery.delivered + have.length,
+    outstanding: delivery.outstanding.filter(({ person }) => !repliers.has(person.id)),
+    received: [...have, ...delivery.received],
+  }
+}
+
 /** A share's delivery state. Queued is not delivered. */
 export function useShareState(share: Share): readonly [words: string, icon: LucideIcon] {
-  const { state, delivery, policy, reachable, linkLostAt } = share
+  const { state, policy, reachable, linkLostAt } = share
+  const delivery = useDelivery(share)
   const text = useText()
   const trouble = useOwnTrouble(delivery?.state === 'waiting')
   const computer = useAwaitedComputer(delivery?.state === 'waiting')
@@ -76,7 +93,9 @@ function RecipientsNotTold({ people, total }: NonNullable<Share['notTold']>) {
 const HeardFrom = ({ id }: { id: string }) => <LastHeard time={useRead(people['people.get'], { person: id }).data?.lastHeard} />
 
 /** Lists the pending recipients first, then those that have received the share. */
-export function Recipients({ share: { state, delivery, notTold, created, updated } }: { share: Share }) {
+export function Recipients({ share }: { share: Share }) {
+  const { state, notTold, created, updated } = share
+  const delivery = useDelivery(share)
   const text = useText()
   if (notTold) return <RecipientsNotTold {...notTold} />
   if (state !== 'active' || !delivery) return null

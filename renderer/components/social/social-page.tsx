@@ -60,11 +60,10 @@ export function Back({ to }: { to: string }) {
   )
 }
 
-/** Shown while nothing can be sent. `children` replace the link to the settings with a way to connect in place. */
-export function NetworkOff({ children }: { children?: ReactNode }) {
+/** Shown while nothing can be sent. */
+export function NetworkOff() {
   const text = useText()
   if (useRead(delivery['delivery.status'], {}).data?.enabled !== false) return null
-  if (children) return <div className={css.card}>{children}</div>
   return (
     <Notice kind="warning">
       <p>

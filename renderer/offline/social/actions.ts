@@ -70,6 +70,12 @@ export function summaryOf(action: Action): ActionSummary | undefined {
   return { id, kind: 'share', text: changes.comment ?? '', draft: input.text }
 }
 
+/** A message or reply that had to wait bears the time at which it was written. */
+export const withTimeOfWriting = (action: Action): Action =>
+  action.kind === 'message' || action.kind === 'reply'
+    ? ({ ...action, input: { ...action.input, written: Math.floor(action.time) } } as Action)
+    : action
+
 export function perform(client: Client, { kind, input, body }: Action, signal: AbortSignal): Promise<unknown> {
   const method: Method = actionMethods[kind]
   return body === undefined ? client.call(method, input, signal) : client.upload(method, input, new Blob([body]), { signal })

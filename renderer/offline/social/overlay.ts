@@ -53,11 +53,13 @@ export function replyOf(action: Action & { kind: 'reply' }, self: Person, post?:
   }
 }
 
-function onPost(post: FeedItem, { kind, input }: Action): FeedItem {
-  if (kind === 'post-read' && input.id === post.id) return { ...post, unread: undefined }
-  if ((kind !== 'like' && kind !== 'unlike') || input.id !== post.id || post.liked === (kind === 'like')) return post
-  return { ...post, liked: !post.liked, likes: post.likes + (post.liked ? -1 : 1) }
+function withLike<One extends Pick<Reply, 'id' | 'liked' | 'likes'>>(one: One, { kind, input }: Action): One {
+  if ((kind !== 'like' && kind !== 'unlike') || input.id !== one.id || Boolean(one.liked) === (kind === 'like')) return one
+  return { ...one, liked: !one.liked, likes: (one.likes ?? 0) + (one.liked ? -1 : 1) }
 }
+
+const onPost = (post: FeedItem, action: Action): FeedItem =>
+  action.kind === 'post-read' && action.input.id === post.id ? { ...post, unread: undefined } : withLike(post, action)
 
 function onChat(chat: Chat, action: Action, self: Person): Chat {
   if (!('chat' in action.input) || action.input.chat !== chat.id) return chat
@@ -71,11 +73,13 @@ const overlay = <M extends Method>(method: M, apply: Overlay<Output<M>>) => [met
 
 export const overlays: ReadonlyMap<Method, Overlay<unknown>> = new Map<Method, Overlay<unknown>>([
   overlay(feed['feed.list'], (page, action) => ({ ...page, items: page.items.map((post) => onPost(post, action)) })),
-  overlay(feed['feed.thread'], ({ post, replies }, action, self) => {
+  overlay(feed['feed.thread'], (thread, action, self) => {
+    const { post, replies } = thread
     const has = (wanted: string): boolean => wanted === post.id || replies.some(({ id }) => id === wanted)
     const reply = action.kind === 'reply' && has(action.input.id) && replyOf(action, self, post)
-    if (!reply || has(reply.id)) return { post: onPost(post, action), replies }
-    return { post: { ...post, replies: post.replies + 1 }, replies: [...replies, reply] }
+    if (!reply || has(reply.id))
+      return { ...thread, post: onPost(post, action), replies: replies.map((one) => withLike(one, action)) }
+    return { ...thread, post: { ...post, replies: post.replies + 1 }, replies: [...replies, reply] }
   }),
   overlay(chats['chats.get'], onChat),
   overlay(chats['chats.list'], (page, action, self) => ({ ...page, items: page.items.map((one) => onChat(one, action, self)) })),

@@ -3,7 +3,7 @@ import { isVivimError, VivimError } from '../../../node-core/contract/errors.ts'
 import type { Client } from '../../client.ts'
 import type { Database } from '../database.ts'
 import { requestTimeoutMs, withTimeout } from '../timeout.ts'
-import { type Action, isDue, perform, subjectOf, summaryOf } from './actions.ts'
+import { type Action, isDue, perform, subjectOf, summaryOf, withTimeOfWriting } from './actions.ts'
 
 /** Held while sending, so that two tabs, or a tab and the service worker, keep the order. */
 export const sendLock = 'vivim-held-send'
@@ -54,7 +54,7 @@ export async function sendActions(queue: Queue, client: Client, due: readonly Ac
     try {
       // The node fetches a pasted link before it answers.
       const patience = requestTimeoutMs * (action.kind === 'paste' ? 4 : 1)
-      await withTimeout(patience, signal, (limited) => perform(client, action, limited))
+      await withTimeout(patience, signal, (limited) => perform(client, withTimeOfWriting(action), limited))
       await markSent(queue, action)
     } catch (error) {
       if (!isVivimError(error) || error.code === 'unavailable' || error.status === 401) throw error

@@ -46,7 +46,8 @@ export function createSocialReads(
     const items = whole.items.slice(start)
     return start === 0 || (items.length === 0 && whole.next) ? undefined : { ...whole, items }
   }
-  add(feed['feed.list'], async ({ person, circle, tag, cursor }) => {
+  add(feed['feed.list'], async ({ person, circle, tag, cursor, since }) => {
+    if (since !== undefined) return undefined
     const page = await feedFrom(cursor)
     if (!page || !(person ?? circle ?? tag)) return page
     const matches = (post: FeedItem): boolean =>

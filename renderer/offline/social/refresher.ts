@@ -45,6 +45,7 @@ export function createRefresher({ base, held, copies, queue, locks, closing, now
   const changed = new Set<RefreshTopic>()
   const recheck = new Set<RefreshTopic>()
   const unchecked = new Set<RefreshTopic>()
+  let hasCopied = false
   let justOpened: string[] = []
   let recheckTimer: ReturnType<typeof setTimeout> | undefined
   let expiryTimer: ReturnType<typeof setTimeout> | undefined
@@ -78,6 +79,7 @@ export function createRefresher({ base, held, copies, queue, locks, closing, now
     }
     try {
       const { profile: self } = await call(people['profile.get'], {}, signal)
+      hasCopied ||= !self
       if (!self) return await copies.drop(await copies.rows())
       // Unsent messages are shown with this profile.
       await held.setGlobal('profile', { profile: self }).catch(() => {})
@@ -86,6 +88,7 @@ export function createRefresher({ base, held, copies, queue, locks, closing, now
       await prefetch.text()
       await queue.remove(sent)
       await prefetch.content()
+      hasCopied = true
     } catch (error) {
       for (const topic of topics.changed) changed.add(topic)
       for (const topic of topics.recheck) recheck.add(topic)
@@ -113,6 +116,7 @@ export function createRefresher({ base, held, copies, queue, locks, closing, now
 
   return {
     watchExpiry,
+    hasCopied: (): boolean => hasCopied,
     /** Checks every copy, because changes may have been missed. */
     refreshAll(): void {
       for (const topic of refreshTopic.options) for (const set of [changed, recheck]) set.add(topic)

@@ -12,6 +12,8 @@ import { createQueue, sendActions, sendLock } from './queue.ts'
 import { createRefresher, type RefresherDeps } from './refresher.ts'
 
 export interface SocialStats {
+  /** Whether posts and chats were copied in full since the page opened. */
+  readonly hasCopied?: boolean
   readonly posts: number
   /** The size of the copies and their limit, in bytes. */
   readonly size: number
@@ -94,6 +96,7 @@ export function createSocial(deps: SocialDeps) {
     async stats(): Promise<SocialStats> {
       return {
         posts: new Set((await copies.rows()).flatMap(({ post }) => post ?? [])).size,
+        hasCopied: refresher.hasCopied(),
         size: await copies.size(),
         budget: await budget(),
         unsent: (await unsent()).flatMap((action) => summaryOf(action) ?? []),

@@ -38,7 +38,9 @@ export function Bubble({ message, chat, first, last, controls, reveal }: BubbleP
   const intl = useIntl()
   const self = useAccount().data?.did
   const [menuOpen, setMenuOpen] = useState(false)
-  const { id, own, from, time, shared, pendingChange, reply, edited, deleted } = message
+  const { id, own, from, written, shared, pendingChange, reply, edited, deleted } = message
+  const time = written ?? message.time
+  const isSameDay = new Date(time).toDateString() === new Date(message.time).toDateString()
   const delivery = deleted ? null : (pendingChange ?? message.delivery)
   const inGroup = !own && chat.kind === 'group'
   return (
@@ -92,7 +94,9 @@ export function Bubble({ message, chat, first, last, controls, reveal }: BubbleP
           {(last || edited || (delivery && delivery.state !== 'delivered')) && (
             <span className={css.stamp}>
               {edited && <span>{text('chat.edited')}</span>}
-              <time dateTime={new Date(time).toISOString()}>{intl.formatTime(time, { timeStyle: 'short' })}</time>
+              <time dateTime={new Date(time).toISOString()}>
+                {intl.formatDate(time, { timeStyle: 'short', ...(!isSameDay && { dateStyle: 'medium' }) })}
+              </time>
               {delivery && <Ticks delivery={delivery} />}
             </span>
           )}

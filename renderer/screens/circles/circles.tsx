@@ -11,12 +11,17 @@ import { Monogram } from '../../components/social/person.tsx'
 import css from '../../components/social/social.module.css'
 import { NetworkOff, SocialPage } from '../../components/social/social-page.tsx'
 import { usePages } from '../../queries/social.ts'
+import { useConnections } from '../network/connections.tsx'
 
 export default function CirclesScreen() {
   const text = useText()
   const [, navigate] = useLocation()
   const [creating, setCreating] = useState(false)
   const pages = usePages(circles['circles.list'], {})
+  const awaited = useConnections().filter(
+    ({ id, circleName }) =>
+      circleName && !pages.items?.some(({ owner, name }) => owner.id === id && name.startsWith(circleName.replace(/…$/, ''))),
+  )
   const create = (
     <Button kind="primary" onClick={() => setCreating(true)}>
       <Plus size={16} aria-hidden />
@@ -27,7 +32,21 @@ export default function CirclesScreen() {
     <ErrorSubject value="circle">
       <SocialPage title={text('social.nav.circles')} actions={create}>
         <NetworkOff />
-        <PagedList pages={pages} empty={<Empty title={text('places.circle.empty')}>{text('social.circle.lead')}</Empty>}>
+        {awaited.map(({ id, person, circleName = '' }) => (
+          <article key={id} className={css.tile}>
+            <Monogram id={id} name={circleName} square />
+            <div>
+              <h2 className={css.title}>
+                <bdi>{circleName}</bdi>
+              </h2>
+              <p className={css.soft}>{text('places.circle.awaited', { name: person.name })}</p>
+            </div>
+          </article>
+        ))}
+        <PagedList
+          pages={pages}
+          empty={awaited.length === 0 && <Empty title={text('places.circle.empty')}>{text('social.circle.lead')}</Empty>}
+        >
           {(circle) => <CircleCard key={circle.id} circle={circle} />}
         </PagedList>
         {creating && (

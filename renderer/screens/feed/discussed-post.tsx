@@ -1,17 +1,16 @@
 /** A post on its own page: it grows in place, marks its new turns, and shows replies at their passages. */
 import { useEffect, useRef, useState } from 'react'
-import { Link } from 'wouter'
 import { type FeedItem, feed, type Reply } from '../../../node-core/contract/api/social/feed.ts'
 import { posts } from '../../../node-core/contract/api/social/posts.ts'
 import { type Annotations, AnnotationsContext } from '../../../node-core/view/annotations.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
-import { Markdown } from '../../components/content/markdown/markdown.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { PostBody } from '../../components/social/post-body.tsx'
 import { useSnapshot, useWrite } from '../../queries/social.ts'
 import css from './discussion.module.css'
+import { PassageReply } from './passage-reply.tsx'
 
 /** A long conversation starts folded, so that its replies are within reach. */
 export const FIRST_UNITS = 12
@@ -78,7 +77,7 @@ export function DiscussedPost({ post, replies, hasTarget, loaded }: Props) {
           {own.length > 0 && (
             <div className={css.notes}>
               {own.map((reply) => (
-                <Note key={reply.id} reply={reply} />
+                <PassageReply key={reply.id} reply={reply} isOnPost />
               ))}
             </div>
           )}
@@ -111,29 +110,6 @@ export function DiscussedPost({ post, replies, hasTarget, loaded }: Props) {
         )}
       </div>
       <div ref={end} />
-    </div>
-  )
-}
-
-export function Quotation({ passage }: Pick<Reply, 'passage'>) {
-  const text = useText()
-  if (passage === undefined) return null
-  return (
-    <blockquote className={css.quotation} dir="auto">
-      {passage ? passage.text : <i>{text('updates.quote.gone')}</i>}
-    </blockquote>
-  )
-}
-
-function Note({ reply: { id, post, author, passage, text: words, warning } }: { reply: Reply }) {
-  const text = useText()
-  return (
-    <div className={css.note}>
-      <Quotation passage={passage} />
-      <Link href={`/post/${post}#${id}`} replace dir="auto">
-        {author.name}
-      </Link>
-      {warning ? text('social.warning', { warning }) : <Markdown text={words} id={`${id} note`} />}
     </div>
   )
 }

@@ -1,28 +1,25 @@
-import { useEffect } from 'react'
+import type { ReactNode } from 'react'
 import { Link } from 'wouter'
-import { feed } from '../../../node-core/contract/api/social/feed.ts'
 import { useText } from '../../app/language/language.tsx'
+import IfContacts from '../../app/shell/if-contacts.tsx'
 import { Empty } from '../../components/empty.tsx'
+import { Loading } from '../../components/loading.tsx'
 import { MessageLink } from '../../components/social/message-link.tsx'
 import { Posts } from '../../components/social/posts.tsx'
 import { ShareButton } from '../../components/social/share-button.tsx'
 import css from '../../components/social/social.module.css'
 import { NetworkOff, SocialPage } from '../../components/social/social-page.tsx'
-import { useRead, useWrite } from '../../queries/social.ts'
+import { useIsChecking } from '../../queries/checking.ts'
 import { AddFriendButton } from '../network/add-friend.tsx'
-import { ConnectOverInternet } from '../network/connect.tsx'
 import { ConnectionProgress, useConnections } from '../network/connections.tsx'
 import { HelpOffers } from '../network/help.tsx'
 import { MailQuestion } from '../network/mail-consent.tsx'
+import { useNews } from './use-news.ts'
 
-/** Clears the unread count while the feed is open. */
-function MarkSeen() {
-  const posts = useRead(feed['feed.unread'], {}).data?.posts
-  const { mutate } = useWrite(feed['feed.mark-seen'])
-  useEffect(() => {
-    if (posts) mutate({})
-  }, [posts, mutate])
-  return null
+function NewsFirst({ empty }: { empty: ReactNode }) {
+  const isChecking = useIsChecking()
+  const news = useNews(isChecking)
+  return news ? <Posts filter={{}} news={news} empty={isChecking ? null : empty} /> : <Loading />
 }
 
 export default function FeedScreen() {
@@ -48,9 +45,9 @@ export default function FeedScreen() {
       title={text('social.nav.feed')}
       actions={<ShareButton kind="primary" label={text('social.feed.new')} source={{}} />}
     >
-      <NetworkOff>
-        <ConnectOverInternet />
-      </NetworkOff>
+      <IfContacts>
+        <NetworkOff />
+      </IfContacts>
       <MailQuestion />
       <HelpOffers />
       {unfinished.map((connection) => (
@@ -67,8 +64,7 @@ export default function FeedScreen() {
           )}
         </div>
       ))}
-      <MarkSeen />
-      <Posts filter={{}} empty={unfinished.some(({ state }) => state !== 'failed') ? null : empty} />
+      <NewsFirst empty={unfinished.some(({ state }) => state !== 'failed') ? null : empty} />
     </SocialPage>
   )
 }

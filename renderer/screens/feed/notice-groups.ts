@@ -5,12 +5,15 @@ const DAY_MS = 86_400_000
 
 export type NoticeGroup = [Notification, ...Notification[]]
 
-/** Merges notifications of one kind and subject that came within a day of the newest. Both orders are newest first. */
+/** Merges notifications of one kind and subject that came within a day of the newest. Both orders are by writing, newest first. */
 export function groupNotices(notices: readonly Notification[]): NoticeGroup[] {
   const groups: NoticeGroup[] = []
-  for (const notice of notices) {
-    const { kind, subject, time } = notice
-    const group = groups.findLast(([first]) => first.kind === kind && first.subject === subject && first.time - time < DAY_MS)
+  const timeOf = ({ written, time }: Notification): number => written ?? time
+  for (const notice of notices.toSorted((a, b) => timeOf(b) - timeOf(a))) {
+    const { kind, subject } = notice
+    const group = groups.findLast(
+      ([first]) => first.kind === kind && first.subject === subject && timeOf(first) - timeOf(notice) < DAY_MS,
+    )
     if (group && groupedKinds.some((one) => one === kind)) group.push(notice)
     else groups.push([notice])
   }

@@ -58,7 +58,9 @@ export default function NotificationsScreen() {
         ))}
         {requests.more && <Button onClick={requests.more}>{text('social.more')}</Button>}
         {others ? (
-          groupNotices(others).map((group) => <Group key={group[0].id} group={group} unread={group[0].time >= newSince} />)
+          groupNotices(others).map((group) => (
+            <Group key={group[0].id} group={group} unread={group.some(({ time }) => time >= newSince)} />
+          ))
         ) : (
           <Pending error={notices.error} />
         )}
@@ -72,14 +74,14 @@ export default function NotificationsScreen() {
 }
 
 interface RowProps {
-  about: { from: Person; kind: string; text: string; time: number }
+  about: { from: Person; kind: string; text: string; time: number; written?: number | undefined }
   words: string
   path: string
   unread: boolean
   children?: ReactNode
 }
 
-function Row({ about: { from, kind, text: excerpt, time }, words, path, unread, children }: RowProps) {
+function Row({ about: { from, kind, text: excerpt, time, written }, words, path, unread, children }: RowProps) {
   const text = useText()
   const Icon = icons[kind.split('-')[0] ?? ''] ?? Bell
   return (
@@ -90,7 +92,7 @@ function Row({ about: { from, kind, text: excerpt, time }, words, path, unread, 
       </span>
       <div className={css.words}>
         <p>
-          <Link href={path}>{words}</Link> <TimeAgo time={time} />
+          <Link href={path}>{words}</Link> <TimeAgo time={written ?? time} />
           {unread && <span className="visually-hidden"> {text('chat.unread')}</span>}
         </p>
         {excerpt && (

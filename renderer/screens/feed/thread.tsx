@@ -14,7 +14,7 @@ import { ErrorNotice, ErrorSubject } from '../../components/notice.tsx'
 import { ActionButton, Fold, Pending } from '../../components/social/controls.tsx'
 import { privateWith } from '../../components/social/delta-chat/notices.tsx'
 import own from '../../components/social/post.module.css'
-import { Entry, PostCard } from '../../components/social/post-card.tsx'
+import { Entry, LikeButton, PostCard } from '../../components/social/post-card.tsx'
 import { ReceivedPost } from '../../components/social/received-post.tsx'
 import { ReportForm } from '../../components/social/report-form.tsx'
 import css from '../../components/social/social.module.css'
@@ -23,8 +23,9 @@ import { OwnTrouble } from '../../components/social/why-waiting.tsx'
 import { useSavedDraft } from '../../queries/drafts.ts'
 import { useAction, useRead } from '../../queries/social.ts'
 import { Ticks } from '../chats/ticks.tsx'
-import { DiscussedPost, FIRST_UNITS, Quotation } from './discussed-post.tsx'
+import { DiscussedPost, FIRST_UNITS } from './discussed-post.tsx'
 import discussion from './discussion.module.css'
+import { Quotation } from './passage-reply.tsx'
 import { type Quote, QuoteButton, QuoteField } from './quote-field.tsx'
 
 /** The fragment is `reply` to write one, `replies` to read them, or the id of the reply to show. */
@@ -50,7 +51,7 @@ export default function ThreadScreen({ id }: { id: string }) {
   )
 }
 
-function Thread({ post, replies }: { post: FeedItem; replies: Reply[] }) {
+function Thread({ post, replies, muted = false }: { post: FeedItem; replies: Reply[]; muted?: boolean | undefined }) {
   const text = useText()
   const target = useLocationProperty(() => location.hash.slice(1))
   const [sent, setSent] = useState<string>()
@@ -76,9 +77,17 @@ function Thread({ post, replies }: { post: FeedItem; replies: Reply[] }) {
           )}
         </PostCard>
         {replies.length > 0 && (
-          <h2 ref={heading} tabIndex={-1} className={discussion.replies}>
-            {text('updates.replies', { count: replies.length })}
-          </h2>
+          <div className={discussion.head}>
+            <h2 ref={heading} tabIndex={-1} className={discussion.replies}>
+              {text('updates.replies', { count: replies.length })}
+            </h2>
+            <ActionButton
+              kind="quiet"
+              className={css.minor}
+              label={text(muted ? 'social.thread.unmute' : 'social.thread.mute')}
+              action={(call) => call(feed[muted ? 'feed.unmute' : 'feed.mute'], { id: post.id })}
+            />
+          </div>
         )}
         {under(null).map((reply) => (
           <ReplyCard
@@ -168,6 +177,9 @@ function ReplyCard({
             <button type="button" className={own.action} aria-expanded={replying} onClick={() => setReplying(!replying)}>
               {text('social.action.comment')}
             </button>
+          )}
+          {post.permissions.react && reply.permissions?.react !== false && (
+            <LikeButton id={id} likes={reply.likes} liked={reply.liked} />
           )}
           {(reply.own || post.own) && (
             <ActionButton

@@ -2,6 +2,7 @@ import { useMutation } from '@tanstack/react-query'
 import { useDeferredValue, useMemo, useState } from 'react'
 import { Link } from 'wouter'
 import { type Captured, capture } from '../../../node-core/contract/api/library/capture.ts'
+import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import type { SpeakerAnswer } from '../../../node-core/contract/library/speakers.ts'
 import { speakerChoices } from '../../../node-core/text/speaker-labels.ts'
 import { useClient } from '../../app/client-context.tsx'
@@ -17,7 +18,15 @@ import { SpeakerQuestion } from './speaker-question.tsx'
 import { useReason } from './use-reason.ts'
 
 /** Saves a share link, a share page's HTML or copied text. */
-export function PasteForm({ initial = '' }: { initial?: string }) {
+export function PasteForm({
+  initial = '',
+  kind = 'plain',
+  saved,
+}: {
+  initial?: string
+  kind?: 'plain' | 'primary'
+  saved?(id: ConversationId): void
+}) {
   const text = useText()
   const client = useClient()
   const [pasted, setPasted] = useState(initial)
@@ -28,7 +37,10 @@ export function PasteForm({ initial = '' }: { initial?: string }) {
   const answer = isOffered ? chosen : choices.length > 0 ? { document: true } : undefined
   const save = useMutation({
     mutationFn: () => client.upload(capture['captures.paste'], answer ?? {}, new Blob([pasted])),
-    onSuccess: () => setPasted(''),
+    onSuccess(result) {
+      setPasted('')
+      if (!isUnsent(result) && result.id) saved?.(result.id)
+    },
   })
   return (
     <div className={css.form}>
@@ -40,7 +52,7 @@ export function PasteForm({ initial = '' }: { initial?: string }) {
       />
       {choices.length > 0 && <SpeakerQuestion choices={choices} answer={answer} choose={setChosen} />}
       <Actions>
-        <Button disabled={save.isPending || pasted.trim() === ''} onClick={() => save.mutate()}>
+        <Button kind={kind} disabled={save.isPending || pasted.trim() === ''} onClick={() => save.mutate()}>
           {text('extension.paste.save')}
         </Button>
       </Actions>

@@ -89,6 +89,12 @@ export function ListPane(props: { open: ConversationId | undefined; beside: bool
   const setActive = useCallback((id: ConversationId) => change({ active: id }), [change])
   const toField = useCallback(() => field.current?.focus(), [])
   useWindowKey('f', toField)
+  // An open conversation has these keys for itself.
+  const toList = useCallback(() => handle.current?.enter(), [])
+  useWindowKey('j', toList, !open)
+  useWindowKey('k', toList, !open)
+  useWindowKey('ArrowDown', toList, !open)
+  useWindowKey('ArrowUp', toList, !open)
 
   // When the focused row is removed, focus its neighbour.
   // biome-ignore lint/correctness/useExhaustiveDependencies: after each change of the list.

@@ -2,10 +2,6 @@ import { isVivimError } from '../../../node-core/contract/errors.ts'
 import type { Client } from '../../client.ts'
 import { connectOverInternet } from './connect.tsx'
 
-/** A name in another script gives no letters for a handle. */
-export const suggestHandle = (name: string): string =>
-  name.normalize('NFKD').replace(/\W/g, '').toLowerCase().slice(0, 30) || (name.trim() && 'user')
-
 /** The node checks the invite first, so a damaged one never turns the network on. */
 export async function acceptInvite<T>(call: Client['call'], accept: () => Promise<T>, mayConnect: boolean): Promise<T> {
   try {

@@ -22,20 +22,25 @@ export async function connectOverInternet(call: Client['call']): Promise<void> {
   await call(network['network.configure'], overInternet)
 }
 
-/** What the user agrees to by connecting over the internet. */
-export function ConnectConsent() {
+/** What the user agrees to by connecting over the internet: one sentence, with the details folded. */
+export function ConnectConsent({ onAccepting = false }: { onAccepting?: boolean }) {
   const text = useText()
   const { data: mailboxes } = useRead(mail['mail.status'], {})
   return (
-    <>
-      <p className={css.soft}>{text('friends.connect.privacy')}</p>
-      {(!mailboxes?.chosen || mailboxes.enabled) && <MailConsent candidates={mailboxes?.candidates ?? []} mayRefuse />}
-    </>
+    <div>
+      <p className={css.soft}>
+        {onAccepting && text('welcome.invite.connects')} {text('friends.connect.short')}
+      </p>
+      <Fold title={text('friends.connect.details')}>
+        <p className={css.soft}>{text('friends.connect.privacy')}</p>
+        {(!mailboxes?.chosen || mailboxes.enabled) && <MailConsent candidates={mailboxes?.candidates ?? []} mayRefuse />}
+      </Fold>
+    </div>
   )
 }
 
-/** The one recommended way to become reachable, then who can reach the user. `before` runs when the button is pressed. */
-export function ConnectOverInternet({ before }: { before?: (call: Client['call']) => Promise<unknown> }) {
+/** The one recommended way to become reachable, then who can reach the user. */
+export function ConnectOverInternet() {
   const text = useText()
   const { data: status } = useNetworkStatus()
   const trouble = useOwnTrouble()
@@ -46,17 +51,14 @@ export function ConnectOverInternet({ before }: { before?: (call: Client['call']
   const isConnected = reach === 'internet'
   const offer = (
     <>
+      <ConnectConsent />
       <div>
         <ActionButton
-          kind="primary"
+          kind={reach === 'none' ? 'primary' : 'plain'}
           label={text('friends.connect')}
-          action={async (call) => {
-            await before?.(call)
-            await connectOverInternet(call)
-          }}
+          action={connectOverInternet}
         />
       </div>
-      <ConnectConsent />
     </>
   )
   return (

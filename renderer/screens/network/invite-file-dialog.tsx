@@ -1,7 +1,7 @@
 /** Asks whether to connect with the author of a shared file that holds an invite. */
 import { useState } from 'react'
 import { useLocation } from 'wouter'
-import { MAX_NAME_LENGTH, people } from '../../../node-core/contract/api/social/people.ts'
+import { MAX_NAME_LENGTH } from '../../../node-core/contract/api/social/people.ts'
 import { shareInvites } from '../../../node-core/contract/api/social/share-invites.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
@@ -12,9 +12,10 @@ import { handleSubmit } from '../../components/forms/handle-submit.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
 import dialog from '../../components/overlays/dialog.module.css'
 import { Field, Modal } from '../../components/social/controls.tsx'
+import { saveName } from '../../components/social/save-name.ts'
 import css from '../../components/social/social.module.css'
 import { type Action, useAction, useProfile } from '../../queries/social.ts'
-import { acceptInvite, suggestHandle } from './accept-invite.ts'
+import { acceptInvite } from './accept-invite.ts'
 import { ConnectConsent, useNetworkStatus } from './connect.tsx'
 
 export default function InviteFileDialog({ file, from, importOnly, close }: InviteFile & { close(): void }) {
@@ -29,7 +30,7 @@ export default function InviteFileDialog({ file, from, importOnly, close }: Invi
   const mayConnect = status?.mode === 'off' && !status.torOnly
   const author = { name: from.slice(0, MAX_NAME_LENGTH) }
   const connect: Action = async (call) => {
-    if (!own?.profile) await call(people['profile.set'], { name, handle: suggestHandle(name) })
+    if (!own?.profile) await saveName(call, name)
     const { post } = await acceptInvite(call, () => upload(shareInvites['shares.accept-file'], {}, file), mayConnect)
     changePreferences({ welcomed: true })
     close()
@@ -50,12 +51,7 @@ export default function InviteFileDialog({ file, from, importOnly, close }: Invi
             onChange={({ target }) => setName(target.value)}
           />
         )}
-        {mayConnect && (
-          <>
-            <p>{text('welcome.invite.connects')}</p>
-            <ConnectConsent />
-          </>
-        )}
+        {mayConnect && <ConnectConsent onAccepting />}
         {error && <ErrorNotice error={error} />}
         <p role="status">{isPending && text('friends.progress.looking', author)}</p>
         <div className={dialog.actions}>

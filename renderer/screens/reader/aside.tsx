@@ -7,14 +7,16 @@ import { errorText } from '../../components/notice.tsx'
 import { Confirm } from '../../components/overlays/confirm.tsx'
 import { type Note, type Target, useDeleteNote } from '../../queries/library/notes.ts'
 import type { Unit } from '../../queries/library/units.ts'
+import { PassageReply } from '../feed/passage-reply.tsx'
 import { TagLink } from '../library/tag-link.tsx'
 import { type Editor, useRowActions } from './actions.ts'
 import css from './aside.module.css'
 import { useReaderConversation } from './conversation-context.ts'
+import { useRepliesTo } from './friends-replies.tsx'
 import { TagField } from './header/tag-field.tsx'
 import { NoteField } from './note-field.tsx'
 
-/** A unit's notes and tags, in the margin or below it. A message's first unit also shows the message's. */
+/** A unit's notes, tags and friends' replies, in the margin or below it. A message's first unit also shows the message's. */
 export function Aside(props: {
   unit: Unit
   notes: readonly Note[]
@@ -25,7 +27,8 @@ export function Aside(props: {
 }) {
   const { unit, notes, messageNotes, tags, messageTags, editor } = props
   const text = useText()
-  if (notes.length + messageNotes.length + tags.length + messageTags.length === 0 && !editor) return null
+  const replies = useRepliesTo(unit)
+  if (replies.length + notes.length + messageNotes.length + tags.length + messageTags.length === 0 && !editor) return null
   const adding = editor?.kind === 'note' && !editor.note ? editor : undefined
   return (
     <aside className={css.aside} aria-label={text('reader.aside')}>
@@ -34,6 +37,9 @@ export function Aside(props: {
       {editor?.kind === 'tag' && <TagField targets={[editor.target]} />}
       {[...messageNotes, ...notes].map((note) => (
         <NoteCard key={note.id} note={note} editing={editor?.kind === 'note' && editor.note?.id === note.id} />
+      ))}
+      {replies.map((reply) => (
+        <PassageReply key={reply.id} reply={reply} />
       ))}
       {adding && <NoteField target={adding.target} focusKey={adding} />}
     </aside>

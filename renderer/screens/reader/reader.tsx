@@ -11,6 +11,7 @@ import { ErrorNotice } from '../../components/notice.tsx'
 import { useSummary } from '../../queries/library/conversations.ts'
 import { Announcer } from './announce.tsx'
 import { ReaderConversationProvider } from './conversation-context.ts'
+import { FriendsReplies } from './friends-replies.tsx'
 import css from './reader.module.css'
 import { currentEntryKey, positionOf, positionOfEntry } from './transcript/positions.ts'
 import { Skeleton } from './transcript/skeleton.tsx'
@@ -26,7 +27,9 @@ export default function Reader({ conversation, leading }: { conversation: Conver
   return (
     <ReaderConversationProvider key={conversation} value={conversation}>
       <Announcer>
-        <Opened conversation={conversation} leading={leading} />
+        <FriendsReplies conversation={conversation}>
+          <Opened conversation={conversation} leading={leading} />
+        </FriendsReplies>
       </Announcer>
     </ReaderConversationProvider>
   )

@@ -2,7 +2,7 @@ import { shares } from '../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../app/language/language.tsx'
 import { PageSection } from '../../components/parts.tsx'
 import { Form, TextArea } from '../../components/social/controls.tsx'
-import { HideByDefault } from '../../components/social/personal-finds.tsx'
+import { HideByDefault } from '../../components/social/hide-by-default.tsx'
 import { useSnapshot } from '../../queries/api.ts'
 
 /** Edits the words that are redacted from every share. A device that may not share does not see it. */

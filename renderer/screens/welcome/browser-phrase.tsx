@@ -20,26 +20,26 @@ function reveal(element: HTMLElement | null): void {
   element?.scrollIntoView({ block: 'center' })
 }
 
-export function BrowserPhrase() {
+export function BrowserPhrase({ kind }: { kind: 'plain' | 'primary' }) {
   const text = useText()
   const { state } = useOwnerState()
   const [started, setStarted] = useState(false)
   if (started || state === 'elsewhere' || state === 'proven')
     return (
       <OwnerGate>
-        <Steps />
+        <Steps kind={kind} />
       </OwnerGate>
     )
   return (
     <Actions>
-      <Button disabled={!state} onClick={() => setStarted(true)}>
+      <Button kind={kind} disabled={!state} onClick={() => setStarted(true)}>
         {text('settings.keys.words.app.show')}
       </Button>
     </Actions>
   )
 }
 
-function Steps() {
+function Steps({ kind }: { kind: 'plain' | 'primary' }) {
   const text = useText()
   const random = useRandom()
   const [asked, setAsked] = useState<number[]>()
@@ -52,7 +52,7 @@ function Steps() {
       <>
         {show.isError && <ErrorNotice error={show.error} />}
         <Actions>
-          <Button disabled={show.isPending} onClick={() => show.mutate({})}>
+          <Button kind={kind} disabled={show.isPending} onClick={() => show.mutate({})}>
             {text('settings.keys.words.app.show')}
           </Button>
         </Actions>

@@ -4,7 +4,6 @@ import { SampleOffer } from '../../components/sample-offer.tsx'
 import { ServiceSteps } from '../../components/service-steps.tsx'
 import { ActiveImports } from '../imports/active-imports.tsx'
 import { KeepSessions } from '../imports/keep-sessions.tsx'
-import { OneConversation } from '../imports/one-conversation.tsx'
 import { PastImports } from '../imports/past-imports.tsx'
 import { WatchedFolders } from '../imports/watched-folders.tsx'
 import css from './welcome.module.css'
@@ -20,7 +19,6 @@ export function ChatsStep() {
         <DropArea />
         <SampleOffer />
       </div>
-      <OneConversation />
       <ActiveImports />
       <PastImports />
       <WatchedFolders />

@@ -1,92 +1,121 @@
-/** Onboarding: name, invite and network, import, recovery, then sharing. Shown once, and every step is optional. */
-import { type ReactNode, type Ref, useEffect, useRef } from 'react'
-import { useLocation } from 'wouter'
-import { useEntryState } from '../../app/entry-state.ts'
+/** The first run asks one thing on each screen: a name, a conversation, the recovery phrase and a backup folder. All are optional. */
+import { lazy, type ReactNode, Suspense, useEffect, useRef, useState } from 'react'
+import { Link, useLocation, useSearch } from 'wouter'
+import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { useText } from '../../app/language/language.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
 import { Button } from '../../components/button.tsx'
 import { Page } from '../../components/page.tsx'
 import type { MessageId } from '../../messages/shape.ts'
+import { useAccount } from '../../queries/account.ts'
 import { useImports } from '../../queries/library/imports.ts'
-import { BackupStep } from './backup-step.tsx'
+import { PasteForm } from '../imports/paste-form.tsx'
+import { MakeBackup } from '../settings/data/make-backup.tsx'
+import { PhraseSteps } from '../settings/keys/phrase-steps.tsx'
+import { BackupFolder } from './backup-folder.tsx'
 import { ChatsStep } from './chats-step.tsx'
-import { IdentityStep, type Leave, OtherStarts } from './identity-step.tsx'
-import { StartStep } from './start-step.tsx'
+import { IdentityStep } from './identity-step.tsx'
 import css from './welcome.module.css'
 
-interface Step {
-  readonly name: MessageId
-  readonly title: MessageId
-  readonly content: (move: (to: number) => void, finish: (path: string) => void, leave: Ref<Leave>) => ReactNode
-}
-const chats = 1
-const steps: readonly Step[] = [
-  {
-    name: 'welcome.identity',
-    title: 'welcome.identity.title',
-    content: (move, finish, leave) => (
-      <>
-        <IdentityStep ref={leave} next={() => move(chats)} finish={finish} />
-        <OtherStarts />
-      </>
-    ),
-  },
-  { name: 'welcome.chats', title: 'welcome.chats.title', content: () => <ChatsStep /> },
-  { name: 'welcome.safe', title: 'welcome.safe.title', content: () => <BackupStep /> },
-  { name: 'welcome.start', title: 'welcome.start.title', content: (move) => <StartStep toImport={() => move(chats)} /> },
-]
+const ShareDialog = lazy(() => import('../../components/social/share-dialog.tsx'))
+
+const titles = {
+  name: 'welcome.identity.title',
+  paste: 'welcome.paste.title',
+  import: 'welcome.chats.title',
+  phrase: 'welcome.phrase',
+  backup: 'welcome.backup',
+} as const satisfies Record<string, MessageId>
+type Step = keyof typeof titles
+const isStep = (name: string | null): name is Step => Object.hasOwn(titles, name ?? '')
+const pathOf = (step: Step): string => (step === 'name' ? '/welcome' : `/welcome?step=${step}`)
 
 export default function Welcome() {
   const text = useText()
   const [, go] = useLocation()
   const [, change] = usePreference()
-  const [at, setAt] = useEntryState('step', 0)
+  const asked = new URLSearchParams(useSearch()).get('step')
+  const step = isStep(asked) ? asked : 'name'
   const { runs } = useImports()
+  const { data: account } = useAccount()
+  const [pasted, setPasted] = useState<ConversationId>()
   const title = useRef<HTMLHeadingElement>(null)
-  const moved = useRef(false)
-  const leave = useRef<Leave>(null)
-  const last = steps.length - 1
-  const step = steps[at]
+  const shown = useRef(step)
 
-  // Scroll to the top and focus the heading so screen readers announce the step.
+  // Screen readers announce the step when its heading takes the focus.
   useEffect(() => {
-    if (!moved.current || at < 0) return
+    if (shown.current === step) return
+    shown.current = step
     document.getElementById('main')?.scrollTo({ top: 0 })
     title.current?.focus({ preventScroll: true })
-  }, [at])
+  }, [step])
 
-  const move = (to: number) => {
-    moved.current = true
-    setAt(to)
-  }
-  const finish = (path: string) => {
+  function finish(path: string): void {
     change({ welcomed: true })
     go(path)
   }
-  if (!step) return null
+  /** The step's own button is the filled one, until the step is done. */
+  const buttons = (back: Step, next: Step | undefined, isDone = false, isFilled = isDone): ReactNode => (
+    <div className={css.actions}>
+      <Button kind="quiet" className={css.skip} onClick={() => go(pathOf(back))}>
+        {text('welcome.back')}
+      </Button>
+      <Button kind={isFilled ? 'primary' : 'plain'} onClick={() => (next ? go(pathOf(next)) : finish('/'))}>
+        {text(!next ? 'welcome.finish' : isDone ? 'welcome.next' : 'welcome.skip')}
+      </Button>
+    </div>
+  )
   return (
     <Page>
-      <ol className={css.steps} aria-label={text('welcome.steps')}>
-        {steps.map(({ name }, index) => (
-          <li key={name} data-done={index < at || undefined} aria-current={index === at ? 'step' : undefined}>
-            <button type="button" onClick={() => (leave.current ? leave.current(() => move(index)) : move(index))}>
-              <span>{text(name)}</span>
-            </button>
-          </li>
-        ))}
-      </ol>
       <h1 className={css.title} ref={title} tabIndex={-1}>
-        {text(step.title)}
+        {text(titles[step])}
       </h1>
-      {step.content(move, finish, leave)}
-      {at > 0 && (
-        <div className={css.actions}>
-          <Button onClick={() => move(at - 1)}>{text('welcome.back')}</Button>
-          <Button kind="primary" onClick={() => (at < last ? move(at + 1) : finish('/'))}>
-            {text(at === last ? 'welcome.finish' : at === chats && runs?.length === 0 ? 'welcome.skip' : 'welcome.next')}
-          </Button>
+      {step === 'name' && <IdentityStep next={() => go(pathOf('paste'))} finish={finish} />}
+      {step === 'paste' && (
+        <div className={css.first}>
+          <p className={css.lead}>{text('welcome.paste.text')}</p>
+          <PasteForm kind="primary" saved={setPasted} />
+          <p>
+            <Link href={pathOf('import')}>{text('welcome.paste.all')}</Link>
+          </p>
+          {buttons('name', 'phrase')}
         </div>
       )}
+      {step === 'import' && (
+        <>
+          <ChatsStep />
+          {buttons('name', 'phrase', Boolean(runs?.length), false)}
+        </>
+      )}
+      {step === 'phrase' && (
+        <div className={css.first}>
+          <p className={css.lead} aria-live="polite">
+            {text(account?.phraseConfirmed ? 'welcome.phrase.confirmed' : 'welcome.phrase.text')}
+          </p>
+          {account && !account.phraseConfirmed && <PhraseSteps kind="primary" />}
+          {buttons('paste', 'backup', account?.phraseConfirmed)}
+        </div>
+      )}
+      {step === 'backup' && (
+        <div className={css.first}>
+          <p className={css.lead}>{text('welcome.backup.text')}</p>
+          <BackupFolder />
+          <MakeBackup kind="plain" />
+          {buttons('phrase', undefined, true)}
+        </div>
+      )}
+      <Suspense>
+        {pasted && (
+          <ShareDialog
+            initial={{ items: [pasted] }}
+            share={undefined}
+            close={() => {
+              setPasted(undefined)
+              go(pathOf('phrase'))
+            }}
+          />
+        )}
+      </Suspense>
     </Page>
   )
 }

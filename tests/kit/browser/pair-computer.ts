@@ -25,7 +25,7 @@ export async function pairThroughScreens(first: Page, second: Page): Promise<voi
   const number = (await second.getByText(/^\d{4} \d{4} \d{4}$/).textContent()) ?? ''
   await first.getByRole('dialog').getByText(number).waitFor()
   await press(first, 'Numbers match: approve')
-  await second.waitForURL(({ pathname }) => pathname === '/', { timeout: 180_000 })
+  await second.waitForURL(({ pathname }) => pathname === '/' || pathname === '/feed', { timeout: 180_000 })
   await second.getByRole('navigation', { name: 'Main navigation' }).waitFor()
   await press(first.getByRole('dialog', { name: 'Paired' }), 'Done')
 }

@@ -46,6 +46,7 @@ const chatMessage = z
       .optional()
       .describe('The message that this one answers, shortened. `from` is null if it is deleted or not stored here.'),
     reactions: z.array(z.object({ emoji: z.string(), from: person, own: z.boolean() })).optional(),
+    written: time.optional().describe('When it was written, if that was before it was sent.'),
     edited: time.optional(),
     deleted: z.literal(true).optional().describe('Its sender deleted it. It has no content.'),
     waiting: count.describe('For your own messages: the members to whom it has not gone out yet.'),
@@ -231,6 +232,7 @@ export const chats = defineMethods({
             keep: true,
             accept: true,
             hidePersonal: true,
+            hideSecrets: true,
             nameModel: true,
             redact: true,
             region: true,
@@ -240,6 +242,7 @@ export const chats = defineMethods({
         .describe('Library content to include, redacted as in `shares.preview` and without its files.'),
       digest: z.string().max(64).optional().describe('From `shares.preview`. Different content is a `conflict`.'),
       replyTo: messageId.optional().describe('The message that this one answers.'),
+      written: time.optional().describe('When the message was written, if it had to wait. A future time counts as now.'),
       key: z.string().min(1).max(64).optional().describe('Makes a retry safe: the same key sends only once.'),
     }),
     output: chatMessage,

@@ -24,6 +24,10 @@ const feedItem = post
       .optional()
       .describe('The turns added since you last read, and their first unit.'),
     replies: count,
+    lastReply: z
+      .object({ id: postId, author: person, text: z.string(), warning: z.string().optional(), published: time })
+      .optional()
+      .describe('The latest reply, cut to 300 characters.'),
     likes: count,
     reshares: count,
     liked: z.boolean(),
@@ -84,6 +88,7 @@ export const feed = defineMethods({
       person: actorId.optional(),
       circle: circleId.optional(),
       tag: z.string().min(1).max(100).optional(),
+      since: time.optional().describe('Lists up to `limit` posts that got a reply or arrived after this time, replies first.'),
       count: z.boolean().optional().describe('With `person`: adds `total`.'),
       cursor: cursor.optional(),
       limit: limitOf(20),
@@ -98,7 +103,7 @@ export const feed = defineMethods({
     http: 'GET /api/v1/feed/{id}',
     summary: 'Returns a post and its replies, oldest first. Takes the id of the post or of one of its replies.',
     input: one.extend({ stored: z.boolean().optional().describe('True does not ask the author’s node for missing replies.') }),
-    output: z.object({ post: feedItem, replies: z.array(reply) }),
+    output: z.object({ post: feedItem, replies: z.array(reply), muted: z.boolean().optional() }),
     errors: ['not-found'],
   },
   'feed.reply': {
@@ -117,6 +122,7 @@ export const feed = defineMethods({
           'A passage of one of the post’s units to reply to. A passage of a Fediverse post or reply is put before `text`.',
         ),
       unit: count.optional().describe('The index of the unit to look in first.'),
+      written: time.optional().describe('When the reply was written, if it had to wait. A future time counts as now.'),
       key: z.string().min(1).max(64).optional().describe('Makes a retry safe: the same key replies only once.'),
     }),
     output: reply,
@@ -133,9 +139,9 @@ export const feed = defineMethods({
   'feed.unread': {
     ...read,
     http: 'GET /api/v1/feed/unread',
-    summary: 'Counts the posts, among the newest 100, that arrived after `feed.mark-seen`.',
+    summary: 'Counts the posts, among the newest 100, and the replies that arrived after `feed.mark-seen`.',
     input: z.strictObject({}),
-    output: z.object({ posts: count }),
+    output: z.object({ posts: count, replies: count.optional(), since: time.optional().describe('For `feed.list`.') }),
     errors: [],
   },
   'feed.mark-seen': {
@@ -155,6 +161,20 @@ export const feed = defineMethods({
     input: one.extend({ extent: postExtent.optional().describe('How far you have read. Default: to the end.') }),
     output: nothing,
     errors: ['not-found'],
+  },
+  'feed.mute': {
+    ...write,
+    http: 'POST /api/v1/feed/{id}/mute',
+    summary: 'Stops notifications about the replies to a post. Nobody is told.',
+    input: one,
+    output: nothing,
+  },
+  'feed.unmute': {
+    ...write,
+    http: 'DELETE /api/v1/feed/{id}/mute',
+    summary: 'Resumes notifications about the replies to a post.',
+    input: one,
+    output: nothing,
   },
   'feed.like': { ...toggle, http: 'POST /api/v1/feed/{id}/like', summary: 'Likes a post or a reply, and returns the post.' },
   'feed.unlike': { ...toggle, http: 'DELETE /api/v1/feed/{id}/like', protective: true, summary: 'Takes back a like.' },

@@ -31,6 +31,7 @@ const connection = z
     state: z.enum(['looking', 'waiting', 'connected', 'failed']).describe('waiting: the inviter is offline, and is tried again.'),
     error: z.enum(inviteFailures).nullable(),
     post: z.string().optional().describe('The post that came in a file with the invite.'),
+    circleName: z.string().optional().describe('Until the inviter answers: the circle that the link says it leads to.'),
     oneWay: z.boolean().optional().describe('True if the link was for anyone, and the inviter does not follow you.'),
     mailed: z.boolean().describe('Whether a mail relay has taken the request, so that the two need not be online together.'),
   })

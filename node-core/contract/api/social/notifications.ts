@@ -18,7 +18,8 @@ export const notification = z
     subject: z.string().nullable().describe('The id of the post, circle, share or request concerned.'),
     reply: z.string().optional().describe('For a reply, or a mention in one: its id.'),
     text: z.string().describe('A short plain-text excerpt, or the name of the subject. May be empty.'),
-    time,
+    time: time.describe('When it arrived.'),
+    written: time.optional().describe('When the sender acted, if that is known. Never after `time`.'),
     read: z.boolean(),
   })
   .meta({ id: 'Notification' })

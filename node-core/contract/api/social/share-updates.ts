@@ -47,8 +47,16 @@ export type UpdatePreview = z.output<typeof updatePreview>
 
 const one = z.strictObject({ share: postId })
 const choices = one.extend({
-  ...shareSource.pick({ keep: true, accept: true, redact: true, omit: true, alt: true, hidePersonal: true, nameModel: true })
-    .shape,
+  ...shareSource.pick({
+    keep: true,
+    accept: true,
+    redact: true,
+    omit: true,
+    alt: true,
+    hidePersonal: true,
+    hideSecrets: true,
+    nameModel: true,
+  }).shape,
   refresh: z.boolean().optional().describe('First imports the agent’s session again, if it is on this computer.'),
 })
 export type UpdateChoices = Omit<z.output<typeof choices>, 'share' | 'refresh'>

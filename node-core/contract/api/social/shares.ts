@@ -15,6 +15,10 @@ export const MAX_NAMED_PEOPLE = 500
 export const MAX_PICTURES = 4
 export const MAX_PICTURE_BYTES = 7 * 1024 * 1024
 
+/** The most ids in `keep`, and in `accept`. */
+export const MAX_CHOICES = 500
+export const MAX_PHRASES = 100
+export const MAX_PHRASE_LENGTH = 2000
 export const MAX_REMEMBERED_NAMES = 2000
 const rememberedName = z.object({
   kind: z.enum(['name', 'organization', 'word']),
@@ -51,8 +55,12 @@ export const shareSource = z.object({
   comment: z.string().max(5000).optional(),
   warning: z.string().max(500).optional(),
   quote: postId.optional(),
-  keep: z.array(z.string().max(32)).max(500).optional().describe('Ids of redactions to undo.'),
-  accept: z.array(z.string().max(32)).max(500).optional().describe('Ids of uncertain finds and of other words to redact.'),
+  keep: z.array(z.string().max(32)).max(MAX_CHOICES).optional().describe('Ids of redactions to undo.'),
+  accept: z
+    .array(z.string().max(32))
+    .max(MAX_CHOICES)
+    .optional()
+    .describe('Ids of uncertain finds and of other words to redact.'),
   nameModel: modelWait.optional(),
   names: z
     .array(rememberedName)
@@ -63,13 +71,18 @@ export const shareSource = z.object({
     .boolean()
     .optional()
     .describe('Redacts every personal detail in `uncertain` that `keep` does not list. Default: the account’s setting.'),
+  hideSecrets: z.boolean().optional().describe('Redacts every possible secret in `uncertain` that `keep` does not list.'),
   unchecked: z
     .array(unitId)
     .max(postLimits.attachments)
     .optional()
     .describe('The files that may be sent although their content cannot be checked. Absent: all of them.'),
   anonymous: z.boolean().optional().describe('Redacts your own name too. The default for a file that does not name you.'),
-  redact: z.array(z.string().trim().min(1).max(2000)).max(100).optional().describe('More text to redact, wherever it occurs.'),
+  redact: z
+    .array(z.string().trim().min(1).max(MAX_PHRASE_LENGTH))
+    .max(MAX_PHRASES)
+    .optional()
+    .describe('More text to redact, wherever it occurs.'),
   region: z
     .string()
     .regex(/^[A-Z]{2}$/)
@@ -110,6 +123,23 @@ export const redaction = z.object({
   applied: z.boolean(),
 })
 export type Redaction = z.output<typeof redaction>
+const mark = z.object({
+  id: z.string().describe('The find’s id, for `keep` and `accept`.'),
+  kind: z
+    .enum(['name', 'organization', 'health', 'money', 'contact', 'secret', 'uncertain', 'custom', 'word'])
+    .describe('`contact`: an address, number or other identifier. `uncertain`: a possible secret. `word`: a possible name.'),
+  start: count,
+  end: count,
+  hidden: z.boolean(),
+  replacement: z.string().optional().describe('Absent for a word that is not hidden.'),
+})
+export type Mark = z.output<typeof mark>
+const markedText = z.object({
+  place: z.string().describe('A path in `content`, such as `title` or `units.3.text`. `attachments.0.text` is a text file.'),
+  text: z.string().describe('The text before redaction.'),
+  marks: z.array(mark).describe('Disjoint and in order. Positions count UTF-16 code units.'),
+})
+export type MarkedText = z.output<typeof markedText>
 const metadata = z.enum(['removed', 'kept']).optional().describe('Whether hidden details, such as a location, were removed.')
 export const fileCheck = z.object({
   status: z.enum(['stripped', 'scanned', 'unchecked']).describe('A picture, a text file, or a file whose content was not read.'),
@@ -143,6 +173,7 @@ export const sharePreview = z
     otherWords: z
       .array(redaction.pick({ id: true, text: true, applied: true }))
       .describe('Up to 300 other words that may be names, likeliest first. Only `accept` hides them.'),
+    marked: z.array(markedText).optional().describe('The texts that have finds, and where each find stands.'),
     moreWords: count.optional().describe('How many less likely words are not listed.'),
     otherLanguage: z.boolean().optional().describe('True if some prose is not English, so that fewer names are found.'),
     nameModel: modelProgress.optional().describe('Present for library content.'),

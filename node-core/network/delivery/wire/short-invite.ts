@@ -17,6 +17,8 @@ const MAX_LENGTH_WITH_MAIL = 320
 const MAIL_MARK = '+'
 /** An entry that announces a prekey after the checksum, where release 0.2.0 ignores it and it takes no room from addresses. */
 const PREKEY_MARK = '!'
+const CIRCLE_MARK = '#'
+const CIRCLE_NAME_BYTES = 30
 const PREKEY_BYTES = 32
 export const SECRET_BYTES = 12
 const CHECKSUM_BYTES = 3
@@ -38,6 +40,8 @@ export interface ShortInvite {
   readonly urls: readonly string[]
   /** Written as an origin that starts with @, which readers without this field ignore. Left out if it does not fit. */
   readonly handle?: string | undefined
+  /** The start of the name of the circle that the invite leads to. Written like the handle, and after it. */
+  readonly circle?: string | undefined
   /** Written as an origin too, and before everything else. A second address is left out if it does not fit. */
   readonly mail?: Mailboxes | undefined
   /** Also announces that the inviter takes messages with the request. It adds 47 characters. */
@@ -78,8 +82,17 @@ function unpackMail(text: string): Mailboxes | undefined {
   return mailboxesSchema.safeParse({ key, addresses: text.slice(33).split(',') }).data
 }
 
+/** UTF-8 with one byte in each character, as addresses are written. */
+function packName(name: string): string {
+  const { read } = new TextEncoder().encodeInto(name, new Uint8Array(CIRCLE_NAME_BYTES))
+  return Buffer.from(read < name.length ? `${name.slice(0, read)}…` : name).toString('latin1')
+}
+
 /** `page` is the URL of the inviter's invite page. It is used if the link still fits. */
-export function shortLink({ account, instance, peers, urls, handle, mail, once, prekey }: ShortInvite, page?: string): string {
+export function shortLink(
+  { account, instance, peers, urls, handle, circle, mail, once, prekey }: ShortInvite,
+  page?: string,
+): string {
   const expiry = Buffer.alloc(once ? 4 : 0)
   if (once) expiry.writeUInt32BE(once.expires / MINUTE)
   const head = [
@@ -98,6 +111,7 @@ export function shortLink({ account, instance, peers, urls, handle, mail, once, 
   const prefix = page && fits(`${page}#`) ? `${page}#` : INVITE_PREFIX
   const addresses = [...urls.filter((url) => !prefix.startsWith(`${url}/`)), ...peers]
   // By mail the profile can take days to arrive, and the handle is the inviter's only name until then.
+  if (circle) addresses.splice(mail ? 0 : ADDRESSES_BEFORE_HANDLE, 0, CIRCLE_MARK + packName(circle))
   if (handle) addresses.splice(mail ? 0 : ADDRESSES_BEFORE_HANDLE, 0, `@${handle}`)
   for (const address of addresses) {
     const packed = packAddress(address)
@@ -137,9 +151,21 @@ export function readShortInvite({ payload, origin }: { payload: string; origin: 
   const origins = urls.filter((url) => /^https?:/.test(url) && URL.parse(url)?.origin === url)
   const mail = unpackMail(urls.find((text) => text.startsWith(MAIL_MARK)) ?? '')
   const handle = urls.find((text) => text.startsWith('@'))?.slice(1)
+  const name = urls.find((text) => text.startsWith(CIRCLE_MARK))?.slice(1)
+  const circle = name && Buffer.from(name, 'latin1').toString()
   const prekey =
     urls.includes(PREKEY_MARK) && new Uint8Array(checked(all, length + PREKEY_BYTES + CHECKSUM_BYTES).subarray(length))
-  return { account, instance, peers, once, urls: origins, handle, ...(mail && { mail }), ...(prekey && { prekey }) }
+  return {
+    account,
+    instance,
+    peers,
+    once,
+    urls: origins,
+    handle,
+    ...(circle && { circle }),
+    ...(mail && { mail }),
+    ...(prekey && { prekey }),
+  }
 }
 
 /** Whom the short or long link in `text` names. Anyone can write a link, so the handle is only a hint. */

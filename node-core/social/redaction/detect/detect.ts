@@ -9,10 +9,11 @@ import { findEmails, findMentions, findPhones } from './contacts.ts'
 import { findCredentials, findInUrls } from './credentials.ts'
 import { decodeEscapes, decodeJson, type Range, withAsciiDigits } from './decode.ts'
 import { findDetails } from './details.ts'
+import { findDoubtfulSecrets } from './doubtful.ts'
 import { findLabelled } from './labelled.ts'
 import { findPasswords } from './passwords.ts'
 import { findAuthors, findHomes, findNumbers } from './personal.ts'
-import { literal, matchSpans, occurrences, type Span, withRecurrences } from './spans.ts'
+import { literal, occurrences, type Span, withRecurrences } from './spans.ts'
 import { findSpokenSecrets } from './spoken-secrets.ts'
 import { findPhrases, findRandomStrings, findVendorTokens, lintSecrets, unwrapped } from './tokens.ts'
 
@@ -29,6 +30,19 @@ const systemCountry = new Intl.Locale(new Intl.DateTimeFormat().resolvedOptions(
 
 const phraseSource = (phrase: string): string => literal(phrase.normalize()).replaceAll(/\s+/g, '\\s+')
 const wordSource = (word: string): string => (/^\w{1,3}$/.test(word) ? `(?<![a-z])${word}(?![a-z])` : phraseSource(word))
+
+/** Includes overlapping matches. In a text that repeats itself, an earlier match would otherwise leave the selected one in view. */
+function phraseSpans(text: string, pattern: RegExp): Span[] {
+  const spans: Span[] = []
+  pattern.lastIndex = 0
+  for (let match = pattern.exec(text); match; match = pattern.exec(text)) {
+    const [start, end, last] = [match.index, match.index + match[0].length, spans.at(-1)]
+    if (last && start < last.end) last.end = Math.max(last.end, end)
+    else if (end > start) spans.push({ kind: 'custom', start, end })
+    pattern.lastIndex = start + 1
+  }
+  return spans
+}
 
 /** A secret also counts where it recurs without its label. A password that is a short word would blank out prose. */
 function recurrences(text: string, spans: readonly Span[]): Span[] {
@@ -59,7 +73,7 @@ export async function detect(
   const phrases = [...redact.map(phraseSource), ...words.map(wordSource)].map((pattern) => new RegExp(pattern, 'gi'))
   const inBothForms = (form: string): Span[] => [
     ...findMentions(form),
-    ...phrases.flatMap((pattern) => matchSpans(form, pattern, 'custom')),
+    ...phrases.flatMap((pattern) => phraseSpans(form, pattern)),
   ]
 
   const spoken = findSpokenSecrets(text)
@@ -84,6 +98,7 @@ export async function detect(
     ...whole,
     ...recurrences(text, secrets),
     ...withRecurrences(text, spoken, (found) => [found.replace(/^[#*]|[#*!]$/g, '')]),
+    ...findDoubtfulSecrets(text, whole),
     ...findPhrases(text),
     ...findNumbers(text),
     ...findDetails(reading),
@@ -94,5 +109,7 @@ export async function detect(
     ...inBothForms(text),
   ].map(read.source)
   const undecoded = text === written.text ? [] : [...findInUrls(written.text), ...inBothForms(written.text)]
-  return [...spans, ...undecoded, ...findHomes(written.text, options.known?.login)].map(written.source)
+  // Text that was selected in a preview is spelled as in the source, with its escapes.
+  const asSelected = text === source ? [] : redact.flatMap((phrase) => phraseSpans(source, new RegExp(literal(phrase), 'g')))
+  return [...[...spans, ...undecoded, ...findHomes(written.text, options.known?.login)].map(written.source), ...asSelected]
 }

@@ -7,11 +7,14 @@ import { anyOf, matchAt, matchesOf, type Span } from './spans.ts'
 /** A label starts a line or a column, and ends in a colon or at the next column. */
 const field =
   /(?<=^|[\n\0|\t]| {2}|[,;] )[ *•>-]{0,4}(\p{L}[\p{L}\d'’()/#.-]{0,24}(?: [\p{L}\d'’()/#.-]{1,24}){0,4})\*{0,2}(?: ?[:：]|(?= ?[|\t]| {2}))(?=([ \t|*]{0,40})([^\n\0]{1,160}))/gu
+/** In text that was copied from a PDF, one space is all that parts a label from its amount. */
+const amountField =
+  /(?<=^|[\n\0|\t]|\d )[ *•>-]{0,4}(\p{Lu}[\p{L}'’./-]{1,24}(?: [\p{L}'’()/.-]{1,24}){0,3})(?=( )((?:\p{Sc} ?)?\d[\d,.]{0,12}[.,]\d{2,3}\b))/gu
 const columnEnd = /[\t|\r]| {2}|\*\*|[,;] [\p{L} ]{2,25}:|$/u
 const label = (list: string): RegExp => new RegExp(`(?:^| )${anyOf(list).replaceAll('~', ' ')}$`, 'iu')
 
 const role = anyOf(`lessor lessee co-?signer co-?tenant guarantor occupant resident witness referee candidate applicant payee
-  physician clinician pathologist landlord tenant patient employee spouse`)
+  physician clinician pathologist landlord tenant patient employee spouse pt insured policyholder claimant beneficiary`)
 const family = anyOf('father mother parent guardian husband wife partner child')
 const personLabel = label(`${role}s?(?:~\\d)? ^(?:full~)?name (?:${role}|${family})(?:['’]s)?~(?:full~)?name
   name~of~(?:the~)?(?:${role}|${family}) ^references? line~manager reports~to (?:ordering|referring|attending|requesting)~\\p{L}+
@@ -21,6 +24,9 @@ const fullName = new RegExp(
   String.raw`(?:(?:Mrs?|Ms|Miss|Dr|Prof)\b\.? ?)?(${namePart}(?:, (?=\p{Lu})${namePart})?(?: (?!and )(?:${particle} )?${namePart}){0,3})(?: and | ?[&/;,] ?|$|(?= [(<–-]))`,
   'duy',
 )
+
+/** How forms write a person, under any label. */
+const surnameFirst = /^\p{Lu}[\p{Lu}'’-]{2,30}, (\p{Lu}[\p{Lu}'’-]{2,30})(?: \p{Lu}\.?)?$/u
 
 const amount = /^(?:\p{Sc}|[A-Z]{3}|Rs\.?)? ?\d[\d,.]+[\dk](?: ?(?:\p{Sc}|[A-Z]{3}\b))?/u
 const properName = /^\p{Lu}[^,(;]{1,80}(?<![ .])/u
@@ -48,7 +54,7 @@ const kinds: [Span['kind'], label: RegExp, value: RegExp][] = [
   [
     'money',
     label(`salary rent deposit wages? earnings deductions ctc (?:gross|net|basic|base|total|taxable|take.home|holiday|sick)~pay ^gross ^net ytd ^bonus ^overtime
-      income~tax paye national~insurance ^pension student~loan \\p{L}*(?:gehalt|lohn|miete) kaution`),
+      income~tax paye ^tax ^ni ^basic (?:closing|opening|available|account)~balance national~insurance ^pension student~loan \\p{L}*(?:gehalt|lohn|miete) kaution`),
     amount,
   ],
   [
@@ -81,7 +87,10 @@ function namesIn(value: string, offset: number, lexicon: Lexicon): Span[] {
 export function findFormFields({ text, voiceAt, isFiction }: Reading, lexicon: Lexicon): Span[] {
   const spans: Span[] = []
   const isMedical = hasPatient.test(text)
-  for (const { 0: lead, 1: written = '', 2: gap = '', 3: line = '', index } of matchesOf(text, field)) {
+  for (const { 0: lead, 1: written = '', 2: gap = '', 3: line = '', index } of [
+    ...matchesOf(text, field),
+    ...matchesOf(text, amountField),
+  ]) {
     const start = index + lead.length + gap.length
     if (voiceAt(start) !== 'user' || isFiction(start)) continue
     const name = written.replace(/ ?\(.*\)$/, '')
@@ -89,7 +98,8 @@ export function findFormFields({ text, voiceAt, isFiction }: Reading, lexicon: L
     const add = (kind: Span['kind'], match: RegExpExecArray | null): void => {
       if (match && (kind !== 'health' || isMedical)) spans.push({ kind, start, end: start + match[0].length })
     }
-    if (personLabel.test(name)) spans.push(...namesIn(value, start, lexicon))
+    if (personLabel.test(name) || lexicon.givenNames.has(fold(surnameFirst.exec(value)?.[1] ?? '')))
+      spans.push(...namesIn(value, start, lexicon))
     for (const [kind, labels, values] of kinds) if (labels.test(name)) add(kind, values.exec(value))
     add('health', labValue.exec(line))
   }

@@ -1,6 +1,6 @@
 /** Checks a share's texts with the name model and the rules. */
 import { type ModelWait, whyUnread } from '../../../contract/api/models.ts'
-import { MAX_REMEMBERED_NAMES, type SharePreview, type ShareSource } from '../../../contract/api/social/shares.ts'
+import { MAX_REMEMBERED_NAMES, type Mark, type SharePreview, type ShareSource } from '../../../contract/api/social/shares.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import { type Field, type KnownNames, type ReadNames, redactFields } from '../../redaction/index.ts'
 import type { SharingDeps } from '../deps.ts'
@@ -35,10 +35,23 @@ export async function checkFields(
   fields: readonly Field[],
   { words, known, textsOnly, wait, readNames }: Checks,
   source: ShareSource,
-): Promise<Finds & { texts: string[] }> {
+): Promise<Finds & { texts: string[]; marks: Mark[][] }> {
   const { progress, scored } = source.items?.length ? await readNames(fields) : {}
-  const { keep, accept = [], redact, region, hidePersonal, anonymous } = source
-  const options = { keep, accept, redact, region, hidePersonal, anonymous, words, known, textsOnly, scored, names: source.names }
+  const { keep, accept = [], redact, region, hidePersonal, hideSecrets, anonymous } = source
+  const options = {
+    keep,
+    accept,
+    redact,
+    region,
+    hidePersonal,
+    hideSecrets,
+    anonymous,
+    words,
+    known,
+    textsOnly,
+    scored,
+    names: source.names,
+  }
   const { names, ...finds } = await redactFields(fields, options)
   if (!progress) return { ...finds, source }
 

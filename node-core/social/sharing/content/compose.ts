@@ -11,7 +11,7 @@ import { type Field, isJson, prepareFile, stripEmbeddedImages } from '../../reda
 import { type Checks, checkFields, type Finds } from './check.ts'
 import type { Unit } from './select.ts'
 
-export interface Composed extends Pick<SharePreview, 'content' | 'digest' | 'files'>, Finds {
+export interface Composed extends Pick<SharePreview, 'content' | 'digest' | 'files' | 'marked'>, Finds {
   /** One for each of `content.attachments`. */
   bodies: Uint8Array[]
 }
@@ -28,18 +28,19 @@ const SHORT_TEXT = 2000
 const sourceFile =
   /\.(?:[cm]?[jt]sx?|py|rb|go|rs|java|kt|swift|[ch](?:pp)?|cs|php|sh|ps1|sql|s?css|jsonl?|ya?ml|toml|ipynb|diff|patch|log)(?:\.txt)?$/i
 
-/** A property as a field, with a function that writes its redacted text back. None if the property is empty. */
+/** A property as a field, with its `place` in the content and a function that writes its redacted text back. None if it is empty. */
 function fieldOf<Key extends string>(
+  path: string,
   holder: { [K in Key]?: string | undefined },
   key: Key,
   options: Omit<Field, 'text'> = {},
-): { field: Field; write(text: string): void }[] {
+): { field: Field; place: string; write(text: string): void }[] {
   if (!holder[key]) return []
   const limit = ['text', 'code', 'comment'].includes(key) ? Infinity : SHORT_TEXT
   function write(text: string): void {
     holder[key] = text.slice(0, limit).toWellFormed()
   }
-  return [{ field: { text: holder[key], ...options }, write }]
+  return [{ field: { text: holder[key], ...options }, place: path + key, write }]
 }
 
 function postUnitOf({ role, kind, text, code, language, name, title, data, call, error, step }: Unit): PostUnit {
@@ -151,25 +152,29 @@ async function assemble(
     quote: material.quote && { ...material.quote },
   }
   const fields = [
-    ...fieldOf(draft, 'title'),
-    ...fieldOf(draft, 'comment', { hasMentions: true }),
-    ...fieldOf(draft, 'warning'),
-    ...(draft.quote ? fieldOf(draft.quote, 'text') : []),
-    ...units.flatMap((unit, order) => fieldOf(unit, 'text', { continues: !unit.first, voice: voiceOf(unit), order })),
-    ...units.flatMap((unit, order) => fieldOf(unit, 'code', { isCopy: true, voice: 'tool', order })),
+    ...fieldOf('', draft, 'title'),
+    ...fieldOf('', draft, 'comment', { hasMentions: true }),
+    ...fieldOf('', draft, 'warning'),
+    ...(draft.quote ? fieldOf('quote.', draft.quote, 'text') : []),
     ...units.flatMap((unit, order) =>
-      (['name', 'title', 'language', 'model'] as const).flatMap((key) => fieldOf(unit, key, { voice: 'tool', order })),
+      fieldOf(`units.${order}.`, unit, 'text', { continues: !unit.first, voice: voiceOf(unit), order }),
+    ),
+    ...units.flatMap((unit, order) => fieldOf(`units.${order}.`, unit, 'code', { isCopy: true, voice: 'tool', order })),
+    ...units.flatMap((unit, order) =>
+      (['name', 'title', 'language', 'model'] as const).flatMap((key) =>
+        fieldOf(`units.${order}.`, unit, key, { voice: 'tool', order }),
+      ),
     ),
     ...attached.flatMap(({ attachment, report }, index) => {
       const order = units.findIndex((unit) => unit.attachment === index)
       return [
-        ...fieldOf(attachment, 'name', { order }),
-        ...fieldOf(attachment, 'alt', { order }),
-        ...fieldOf(report, 'text', { order, isCode: sourceFile.test(attachment.name ?? '') }),
+        ...fieldOf(`attachments.${index}.`, attachment, 'name', { order }),
+        ...fieldOf(`attachments.${index}.`, attachment, 'alt', { order }),
+        ...fieldOf(`attachments.${index}.`, report, 'text', { order, isCode: sourceFile.test(attachment.name ?? '') }),
       ]
     }),
   ]
-  const { texts, ...finds } = await checkFields(
+  const { texts, marks, ...finds } = await checkFields(
     fields.map(({ field }) => field),
     material,
     source,
@@ -184,5 +189,8 @@ async function assemble(
   const parsed = compiled(postContent).safeParse(JSON.parse(json))
   if (!parsed.success) throw new VivimError('too-large', 'The redacted text is too long.')
   const digest = digestOf(json, bodies)
-  return { content: parsed.data, digest, ...finds, files, bodies }
+  const marked = fields.flatMap(({ field: { text, isCopy }, place }, index) =>
+    marks[index]?.length && !isCopy ? { place, text, marks: marks[index] } : [],
+  )
+  return { content: parsed.data, digest, ...finds, marked, files, bodies }
 }

@@ -1,10 +1,11 @@
 /** Extends a share with what its conversation has gained. The whole text is checked again, because a secret can recur. */
 import { whyUnread } from '../../../contract/api/models.ts'
 import type { PauseReason, UpdateChoices, UpdatePreview } from '../../../contract/api/social/share-updates.ts'
-import type { Redaction, ShareSource } from '../../../contract/api/social/shares.ts'
+import type { MarkedText, Redaction, ShareSource } from '../../../contract/api/social/shares.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { ConversationId } from '../../../contract/ids.ts'
 import { decoded } from '../../../contract/method.ts'
+import type { PostUnit } from '../../../contract/social/post.ts'
 import { countTurns } from '../../../contract/social/turns.ts'
 import { fullLists } from '../../redaction/index.ts'
 import type { AccountCall } from '../content/select.ts'
@@ -53,8 +54,20 @@ async function sourceOf(
     leaf,
     title: source.title ?? content.title ?? '',
     hidePersonal: source.hidePersonal || choices.hidePersonal,
+    hideSecrets: source.hideSecrets || choices.hideSecrets,
     ...Object.fromEntries(lists),
   }
+}
+
+/** The marks of the added units and their files, with the places that they have in an update's preview. */
+function markedIn({ content, marked = [] }: Pick<UpdatePreview, 'content' | 'marked'>, added: readonly PostUnit[]): MarkedText[] {
+  const positions = new Map(added.map((unit, index) => [unit, index]))
+  return marked.flatMap((one) => {
+    const [list, index, key] = one.place.split('.')
+    if (list === 'attachments') return added.some(({ attachment }) => attachment === Number(index)) ? one : []
+    const unit = list === 'units' ? content.units[Number(index)] : undefined
+    return unit && positions.has(unit) ? { ...one, place: `units.${positions.get(unit)}.${key}` } : []
+  })
 }
 
 /** Errors: `conflict`, `not-found` if the conversation is gone, and `too-large`. */
@@ -111,6 +124,7 @@ export async function prepareUpdate(
       redactions,
       uncertain,
       otherWords,
+      marked: markedIn(prepared, added),
       moreWords,
       otherLanguage,
       nameModel,

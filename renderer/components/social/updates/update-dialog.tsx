@@ -4,74 +4,89 @@ import { shareUpdates, type UpdateChoices } from '../../../../node-core/contract
 import type { Share, ShareSource } from '../../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { usePreview } from '../../../queries/share-preview.ts'
+import type { Action } from '../../../queries/social.ts'
 import { Button } from '../../button.tsx'
 import { useThrottled } from '../../hooks/use-throttled.ts'
 import { Notice } from '../../notice.tsx'
-import dialog from '../../overlays/dialog.module.css'
-import { ActionButton, Modal, Pending } from '../controls.tsx'
+import { Pending } from '../controls.tsx'
 import { PostBody } from '../post-body.tsx'
-import { ShareChecks } from '../share-checks.tsx'
-import { Preview } from '../share-preview.tsx'
+import { ReviewDialog, SendButton } from '../review/review-dialog.tsx'
+import { useReview } from '../review/use-review.ts'
 import css from '../social.module.css'
 import { useAudienceName } from './audience-name.ts'
 
 export default function UpdateDialog({ share, close, sent }: { share: Share; close(): void; sent(): void }) {
   const text = useText()
   const audience = useAudienceName(share)
-  const [choices, setChoices] = useState<UpdateChoices>({})
+  const isExposed = share.policy.public || share.policy.link
+  const [choices, setChoices] = useState<UpdateChoices>(isExposed ? { hideSecrets: true } : {})
   const previewed = useThrottled(choices, 400)
   const input = { share: share.id, ...previewed }
-  const { data, error, isReady, refetch, search, nameModel } = usePreview('update', shareUpdates['shares.preview-update'], input)
+  const { data, error, isReady, isCurrent, refetch, search, nameModel } = usePreview(
+    'update',
+    shareUpdates['shares.preview-update'],
+    input,
+  )
   function change(changes: ShareSource): void {
-    const { keep, accept, redact, alt, hidePersonal, unchecked } = { ...choices, ...changes }
+    const { keep, accept, redact, alt, hidePersonal, hideSecrets, unchecked } = { ...choices, ...changes }
     // The share's own list of such files names the earlier ones, so a new one is left out as a unit.
     const leftOut = data?.files.filter(({ status, unit }) => status === 'unchecked' && unchecked?.includes(unit) === false) ?? []
-    setChoices({ keep, accept, redact, alt, hidePersonal, omit: [...(choices.omit ?? []), ...leftOut.map(({ unit }) => unit)] })
+    setChoices({
+      keep,
+      accept,
+      redact,
+      alt,
+      hidePersonal,
+      hideSecrets,
+      omit: [...(choices.omit ?? []), ...leftOut.map(({ unit }) => unit)],
+    })
   }
   const removes = Boolean(data?.removed.length)
+  const hasNews = data !== undefined && (data.turns > 0 || Boolean(data.notUnderstood))
+  const preview = hasNews && !error ? data : undefined
+  const review = useReview({ preview, source: choices, change, isCurrent: isCurrent && previewed === choices })
+  const send: Action = async (call) => {
+    try {
+      await call(shareUpdates['shares.update'], { ...input, nameModel, digest: data?.digest, replace: removes })
+    } catch (cause) {
+      // The conversation may have grown since the preview.
+      void refetch()
+      throw cause
+    }
+    sent()
+  }
   return (
-    <Modal title={text('updates.title')} close={close}>
-      {data && !error ? (
+    <ReviewDialog
+      title={text('updates.title')}
+      close={close}
+      review={review}
+      search={search}
+      policy={share.policy}
+      notice={!data || error ? <Pending error={error} /> : !hasNews && !removes && <p>{text('updates.current')}</p>}
+      actions={
         <>
-          <p className={css.soft}>{text('updates.same', { audience })}</p>
-          {removes && (
-            <Notice kind="warning">
-              <p>{text('updates.removed', { count: data.removedTurns })}</p>
-            </Notice>
-          )}
-          {removes && (
-            <div className={css.card}>
-              <PostBody content={{ units: data.removed, attachments: [] }} limit={20} loadFile={async () => new Blob()} />
-            </div>
-          )}
-          <ShareChecks search={search} preview={data} source={choices} change={change} policy={share.policy} />
-          {data.turns > 0 ? (
-            <Preview preview={data} source={choices} change={change} />
-          ) : (
-            !removes && !data.notUnderstood && <p>{text('updates.current')}</p>
-          )}
+          <Button onClick={close}>{text('app.cancel')}</Button>
+          <SendButton
+            review={review}
+            isExposed={isExposed}
+            disabled={!isReady || previewed !== choices || (!hasNews && !removes)}
+            label={removes || !data?.turns ? text('updates.title') : text('updates.add', { count: data.turns })}
+            action={send}
+          />
         </>
-      ) : (
-        <Pending error={error} />
+      }
+    >
+      <p className={css.soft}>{text('updates.same', { audience })}</p>
+      {data && removes && !error && (
+        <>
+          <Notice kind="warning">
+            <p>{text('updates.removed', { count: data.removedTurns })}</p>
+          </Notice>
+          <div className={css.card}>
+            <PostBody content={{ units: data.removed, attachments: [] }} limit={20} loadFile={async () => new Blob()} />
+          </div>
+        </>
       )}
-      <div className={`${dialog.actions} ${css.footer}`}>
-        <Button onClick={close}>{text('app.cancel')}</Button>
-        <ActionButton
-          kind="primary"
-          disabled={!data || !isReady || previewed !== choices || (data.turns === 0 && !removes && !data.notUnderstood)}
-          label={removes || !data?.turns ? text('updates.title') : text('updates.add', { count: data.turns })}
-          action={async (call) => {
-            try {
-              await call(shareUpdates['shares.update'], { ...input, nameModel, digest: data?.digest, replace: removes })
-            } catch (cause) {
-              // The conversation may have grown since the preview.
-              void refetch()
-              throw cause
-            }
-            sent()
-          }}
-        />
-      </div>
-    </Modal>
+    </ReviewDialog>
   )
 }

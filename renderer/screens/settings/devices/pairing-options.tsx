@@ -91,7 +91,7 @@ export function PairingOptions(props: {
           ) : (
             <p className={css.soft}>{text('devices.add.code.closed')}</p>
           )}
-          {scans && <CopyButton content={address + link} what={text('devices.add.copy')} wide />}
+          {scans && <CopyButton content={start + link} what={text('devices.add.copy')} wide />}
         </div>
       </div>
       {needed && (

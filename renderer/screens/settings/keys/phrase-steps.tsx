@@ -12,12 +12,12 @@ import { ActionError, useAsyncAction } from '../../locked/use-async-action.tsx'
 import { BrowserPhrase } from '../../welcome/browser-phrase.tsx'
 
 /** Steps to view and confirm the recovery phrase. */
-export function PhraseSteps() {
-  return useHost().offers('phrase.show') ? <DesktopPhraseSteps /> : <BrowserPhrase />
+export function PhraseSteps({ kind = 'plain' }: { kind?: 'plain' | 'primary' }) {
+  return useHost().offers('phrase.show') ? <DesktopPhraseSteps kind={kind} /> : <BrowserPhrase kind={kind} />
 }
 
 /** The host displays the phrase and does not send it to the renderer. */
-function DesktopPhraseSteps() {
+function DesktopPhraseSteps({ kind }: { kind: 'plain' | 'primary' }) {
   const text = useText()
   const host = useHost()
   const [asks, setAsks] = useState(false)
@@ -47,7 +47,7 @@ function DesktopPhraseSteps() {
         <>
           <ActionError error={error} />
           <Actions>
-            <Button disabled={pending} onClick={() => run(() => show({}))}>
+            <Button kind={written ? 'plain' : kind} disabled={pending} onClick={() => run(() => show({}))}>
               {text('settings.keys.words.app.show')}
             </Button>
             {!written && <Button onClick={() => setWritten(true)}>{text('settings.keys.words.app.written')}</Button>}

@@ -1,0 +1,30 @@
+/** Decides who is notified of a reply: everyone who takes part in its thread, unless they have muted it. */
+import type { Did } from '../../contract/ids.ts'
+import type { StoredPost } from '../../contract/social/post.ts'
+import type { FeedDeps } from './deps.ts'
+import { loggedResponses, mutedThreads, type StoredReply } from './responses.ts'
+import { mentionsHandle } from './rules.ts'
+
+/** The account was sent the post by name, or had replied by the time of `reply`. Older replies may be fetched at any time. */
+async function takesPart({ context }: FeedDeps, account: Did, post: StoredPost, reply: StoredReply): Promise<boolean> {
+  if (post.audience === 'direct' && !post.followersOnly) return true
+  const logged = await context.records(account).all(loggedResponses, `${post.id} reply`)
+  return logged.some(({ value: { author, body } }) => author === account && body && body.published <= reply.body.published)
+}
+
+export async function notifyOfReply(deps: FeedDeps, account: Did, post: StoredPost, reply: StoredReply): Promise<void> {
+  const { id, author, body } = reply
+  if (author === account || (await deps.context.records(account).get(mutedThreads, post.id))) return
+  const isAnswered = post.author === account || body.parent?.author === account
+  const { handle } = await deps.people.person(account, account)
+  const isMention = !isAnswered && (body.mentions?.includes(account) || mentionsHandle(body.text, handle, body.public))
+  if (!isAnswered && !isMention && !(await takesPart(deps, account, post, reply))) return
+  await deps.notifications.notify(account, {
+    kind: isMention ? 'mention' : 'reply',
+    from: author,
+    subject: post.id,
+    key: id,
+    text: body.warning || body.text,
+    written: body.published,
+  })
+}

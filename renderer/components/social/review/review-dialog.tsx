@@ -1,0 +1,132 @@
+/** The frame of every dialog that sends library content: its fields, the marked preview, and a footer that stays in view. */
+import { type ReactNode, useState } from 'react'
+import { type PolicyInput, widensQuote } from '../../../../node-core/contract/api/social/shares.ts'
+import { useText } from '../../../app/language/language.tsx'
+import type { NameSearch } from '../../../queries/share-preview.ts'
+import { type Action, useAction } from '../../../queries/social.ts'
+import { Button } from '../../button.tsx'
+import { ErrorNotice, Notice } from '../../notice.tsx'
+import dialog from '../../overlays/dialog.module.css'
+import { Modal } from '../controls.tsx'
+import { NameModelNotice } from '../name-model.tsx'
+import { NotUnderstood } from '../not-understood.tsx'
+import { FileNotes, Stakeholders, UncheckedFiles } from '../share-checks.tsx'
+import social from '../social.module.css'
+import { FindList } from './find-list.tsx'
+import css from './review.module.css'
+import { ReviewLine, useVisibleSentence } from './review-line.tsx'
+import { ReviewText } from './review-text.tsx'
+import type { Review } from './use-review.ts'
+
+interface Props {
+  title: string
+  close(): void
+  review: Review
+  search: NameSearch
+  policy: PolicyInput
+  /** Puts the fields beside the preview, where there is room. */
+  isWide?: boolean
+  /** Beside the preview's heading. */
+  extent?: ReactNode
+  /** Above the preview: why it is missing, for example. */
+  notice?: ReactNode
+  /** Who can read the result. */
+  hint?: ReactNode
+  actions: ReactNode
+  children: ReactNode
+}
+
+export function ReviewDialog({ title, close, review, search, policy, isWide, extent, notice, hint, actions, children }: Props) {
+  const text = useText()
+  const { preview } = review
+  return (
+    <Modal title={title} close={close} className={`${css.frame} ${isWide ? css.wide : ''}`}>
+      <div className={css.body}>
+        <div className={css.fields}>{children}</div>
+        <div ref={review.root} className={css.pane}>
+          {notice}
+          {preview && (
+            <>
+              <p className={css.heading}>
+                <b>{text('social.share.preview')}</b> <span className={social.soft}>{extent}</span>
+              </p>
+              <NotUnderstood sessions={preview.notUnderstood} />
+              <UncheckedFiles {...review} preview={preview} />
+              {widensQuote(preview.privateQuote, policy) && <Notice kind="warning">{text('redaction.quote')}</Notice>}
+              <Stakeholders {...review} preview={preview} />
+              {preview.nameModel && preview.otherLanguage && <p className={social.soft}>{text('redaction.language')}</p>}
+              {review.finds.length > 0 && !review.isListOpen && <p className={social.soft}>{text('redaction.hint')}</p>}
+              <ReviewText review={review} preview={preview} />
+              {review.isListOpen ? <FindList review={review} /> : <FileNotes {...review} preview={preview} />}
+              {!search.isUnfinished && <NameModelNotice search={search} />}
+            </>
+          )}
+        </div>
+      </div>
+      <div className={css.footer}>
+        {search.isUnfinished && <NameModelNotice search={search} />}
+        <ReviewLine review={review} />
+        <div className={css.actions}>
+          <p className={social.soft} role="status">
+            {hint}
+          </p>
+          {actions}
+        </div>
+      </div>
+    </Modal>
+  )
+}
+
+interface SendProps {
+  review: Review
+  /** The content goes where it cannot be taken back: into a file, behind a link or to the public. */
+  isExposed: boolean
+  label: string
+  disabled: boolean
+  action: Action
+}
+
+/** Asks first if exposed content shows details that the user has not looked at. */
+export function SendButton({ review, isExposed, label, disabled, action }: SendProps) {
+  const text = useText()
+  const { mutate, error, isPending } = useAction()
+  const [isAsking, setAsking] = useState(false)
+  const sentence = useVisibleSentence(review.details)
+  function send(): void {
+    setAsking(false)
+    if (!isPending) mutate(action)
+  }
+  return (
+    <>
+      <Button
+        kind="primary"
+        disabled={disabled}
+        aria-busy={isPending}
+        onClick={() => (isExposed && review.hasUnseen ? setAsking(true) : send())}
+      >
+        {label}
+      </Button>
+      {error && <ErrorNotice error={error} />}
+      {isAsking && (
+        <Modal title={text('redaction.ask.title')} close={() => setAsking(false)}>
+          <p>
+            {sentence} {text('redaction.ask')}
+          </p>
+          <div className={dialog.actions}>
+            <Button onClick={send}>{text('redaction.ask.keep')}</Button>
+            <Button
+              kind="primary"
+              data-autofocus
+              onClick={() => {
+                review.hideAll()
+                setAsking(false)
+              }}
+            >
+              {text('redaction.hide.all')}
+            </Button>
+          </div>
+        </Modal>
+      )}
+    </>
+  )
+}

@@ -1,0 +1,94 @@
+/** The line beside the Share button: what is still visible, and the controls that hide it. */
+import { ChevronDown, ChevronUp, EyeOff } from 'lucide-react'
+import { useIntl } from 'react-intl'
+import { MAX_CHOICES, MAX_PHRASES } from '../../../../node-core/contract/api/social/shares.ts'
+import { useText } from '../../../app/language/language.tsx'
+import { Button, IconButton } from '../../button.tsx'
+import type { Find } from './finds.ts'
+import css from './review.module.css'
+import { selectedTexts, textsOf, useHasSelection } from './selection.ts'
+import type { Review } from './use-review.ts'
+
+const counted = ['name', 'organization', 'health', 'money', 'contact', 'secret'] as const
+
+/** Such as “2 people and a health detail are visible.” */
+export function useVisibleSentence(details: readonly Find[]): string {
+  const text = useText()
+  const intl = useIntl()
+  const byKind = Map.groupBy(details, ({ kind }) => (kind === 'uncertain' ? 'secret' : kind))
+  const parts = counted.flatMap((kind) =>
+    byKind.has(kind) ? text(`redaction.count.${kind}`, { count: byKind.get(kind)?.length }) : [],
+  )
+  const sentence = text('redaction.visible', { things: intl.formatList(parts), count: details.length })
+  return sentence.charAt(0).toLocaleUpperCase(intl.locale) + sentence.slice(1)
+}
+
+export function ReviewLine({ review }: { review: Review }) {
+  const text = useText()
+  const { preview, finds, details, words, refusal, isListOpen } = review
+  const sentence = useVisibleSentence(details)
+  const hasSelection = useHasSelection(review.root)
+  if (!preview) return null
+  const hidden = finds.filter(review.isHidden).length
+  const at = finds.findIndex(({ id }) => id === review.current)
+  function hideSelection(): void {
+    if (!preview) return
+    const textAt = textsOf(preview.content, preview.files, review.marked)
+    if (review.hideTexts(selectedTexts(review.root.current, (place) => textAt(place).text))) getSelection()?.removeAllRanges()
+  }
+  return (
+    <div className={css.line} data-visible={details.length > 0 || undefined}>
+      {hasSelection && !isListOpen && (
+        // Pressing must not clear the selection first.
+        <Button
+          className={css.selected}
+          onPointerDown={(event) => event.preventDefault()}
+          onMouseDown={(event) => event.preventDefault()}
+          onClick={hideSelection}
+        >
+          <EyeOff size={16} aria-hidden />
+          {text('redaction.hide.selection')}
+        </Button>
+      )}
+      <p role="status">
+        {details.length > 0 ? sentence : text('redaction.hidden', { count: hidden })}{' '}
+        {details.length === 0 && words.length > 0 && text('redaction.doubtful', { count: words.length })}
+      </p>
+      {details.length + words.length > 0 && (
+        <Button
+          onClick={() =>
+            details.length > 0
+              ? review.hideAll()
+              : review.set(
+                  words.map(({ id }) => id),
+                  true,
+                )
+          }
+        >
+          {text(details.length > 0 ? 'redaction.hide.all' : 'redaction.hide.words')}
+        </Button>
+      )}
+      <div className={css.stepper}>
+        {finds.length > 0 && (
+          <>
+            <IconButton label={text('places.share.previous')} onClick={() => review.step(-1)}>
+              <ChevronUp size={18} aria-hidden />
+            </IconButton>
+            <IconButton label={text('places.share.next')} onClick={() => review.step(1)}>
+              <ChevronDown size={18} aria-hidden />
+            </IconButton>
+            {at >= 0 && <span>{text('places.share.step', { at: at + 1, total: finds.length })}</span>}
+          </>
+        )}
+        <Button kind="quiet" onClick={() => review.showList(!isListOpen)}>
+          {text(isListOpen ? 'redaction.list.close' : 'redaction.list.open')}
+        </Button>
+      </div>
+      {refusal && (
+        <p role="alert" className={css.refusal}>
+          {text(`redaction.refused.${refusal}`, { count: refusal === 'many' ? MAX_CHOICES : MAX_PHRASES })}
+        </p>
+      )}
+    </div>
+  )
+}

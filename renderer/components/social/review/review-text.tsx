@@ -1,0 +1,138 @@
+/** Everything that a share sends, with each find marked where it stands. */
+import { type KeyboardEvent, memo, type ReactNode, type SyntheticEvent, useMemo } from 'react'
+import { conversations } from '../../../../node-core/contract/api/library/conversations.ts'
+import type { MarkedText, SharePreview, ShareSource } from '../../../../node-core/contract/api/social/shares.ts'
+import { store } from '../../../../node-core/contract/api/store.ts'
+import { VivimError } from '../../../../node-core/contract/errors.ts'
+import type { PostUnit } from '../../../../node-core/contract/social/post.ts'
+import { KitContext } from '../../../../node-core/view/kit.ts'
+import { useClient } from '../../../app/client-context.tsx'
+import { useText } from '../../../app/language/language.tsx'
+import { appKit } from '../../content/kit.ts'
+import { filesOf, type LoadFile } from '../post-body.tsx'
+import { Marked, MarkState } from './marked-text.tsx'
+import css from './review.module.css'
+import { textsOf } from './selection.ts'
+import type { Review } from './use-review.ts'
+
+const steps: Record<string, 1 | -1> = { ArrowDown: 1, ArrowRight: 1, j: 1, ArrowUp: -1, ArrowLeft: -1, k: -1 }
+/** Units that recipients see folded, and as they are written. */
+const folded = new Set<PostUnit['kind']>(['tool-call', 'tool-result', 'reasoning', 'unknown'])
+
+export function ReviewText({ review, preview }: { review: Review; preview: SharePreview }) {
+  const text = useText()
+  const { taps, current, marked } = review
+  const state = useMemo(() => ({ taps, current }), [taps, current])
+  const markOf = ({ target }: SyntheticEvent) => (target as HTMLElement).closest<HTMLElement>('[data-find]')
+  function toggle(mark: HTMLElement | null): void {
+    if (mark) review.toggle({ id: mark.dataset['find'] ?? '', hidden: mark.ariaPressed === 'true' })
+  }
+  function onKeyDown(event: KeyboardEvent): void {
+    const mark = markOf(event)
+    // Elsewhere the arrow keys scroll.
+    const by = mark || event.key.length === 1 ? steps[event.key] : undefined
+    if (event.shiftKey || event.ctrlKey || event.metaKey || event.altKey) return
+    if (by) review.step(by)
+    else if (mark && (event.key === 'Enter' || event.key === ' ')) toggle(mark)
+    else return
+    event.preventDefault()
+  }
+  return (
+    <section
+      data-preview
+      className={`v-post ${css.text}`}
+      hidden={review.isListOpen}
+      // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must reach it, to scroll it and to step through its marks.
+      tabIndex={0}
+      aria-label={text('social.share.preview')}
+      // A press that ends a selection is no tap.
+      onClick={(event) => getSelection()?.isCollapsed !== false && toggle(markOf(event))}
+      onKeyDown={onKeyDown}
+    >
+      <KitContext value={appKit}>
+        <MarkState value={state}>
+          <Content preview={preview} marked={marked} pictures={review.source.pictures} />
+        </MarkState>
+      </KitContext>
+    </section>
+  )
+}
+
+interface ContentProps extends Pick<ShareSource, 'pictures'> {
+  preview: SharePreview
+  marked: readonly MarkedText[]
+}
+
+const Content = memo(function Content({ preview: { content, files }, marked, pictures }: ContentProps) {
+  const text = useText()
+  const { call, download } = useClient()
+  const textAt = textsOf(content, files, marked)
+  const show = (place: string, isMarkdown = false): ReactNode =>
+    textAt(place).text && <Marked {...textAt(place)} isMarkdown={isMarkdown} />
+  const ifMarked = (place: string): ReactNode => textAt(place).marks.length > 0 && show(place)
+  const fold = (title: ReactNode, place: string): ReactNode => (
+    <details className={css.fold} open={textAt(place).marks.length > 0}>
+      <summary>{title}</summary>
+      <div className={css.code}>{show(place)}</div>
+    </details>
+  )
+  const loadFile: LoadFile = async (index) => {
+    const file = files.find(({ attachment }) => attachment === index)
+    // Added pictures come after the conversation's files.
+    const blob = file
+      ? (await call(conversations['units.get'], { unit: file.unit })).file?.blob
+      : pictures?.at(index - content.attachments.length)?.blob
+    if (!blob) throw new VivimError('blob-not-found')
+    return (await download(store['blobs.get'], { blob })).blob()
+  }
+  const attachment = (index: number): ReactNode => (
+    <div key={index}>
+      {ifMarked(`attachments.${index}.name`)}
+      {textAt(`attachments.${index}.text`).text
+        ? fold(content.attachments[index]?.name, `attachments.${index}.text`)
+        : filesOf(content, loadFile)(index)}
+      {ifMarked(`attachments.${index}.alt`)}
+    </div>
+  )
+  function unit({ kind, name, attachment: file }: PostUnit, index: number): ReactNode {
+    if (kind === 'attachment') return attachment(file ?? -1)
+    const place = `units.${index}.text`
+    const label = kind === 'tool-result' ? text('content.tool.result', { name: name ?? '' }) : name
+    return (
+      <div key={place}>
+        {ifMarked(`units.${index}.name`)}
+        {show(`units.${index}.title`)}
+        {folded.has(kind)
+          ? fold(kind === 'reasoning' ? text('content.reasoning') : label || text('content.unknown'), place)
+          : show(place, kind !== 'artifact' && kind !== 'html')}
+      </div>
+    )
+  }
+  const turns: { head: PostUnit; role: Exclude<PostUnit['role'], 'tool'>; start: number; units: ReactNode[] }[] = []
+  for (const [index, one] of content.units.entries()) {
+    const role = one.role === 'tool' || folded.has(one.kind) ? 'assistant' : one.role
+    if (turns.at(-1)?.role !== role || (one.first && role === 'user')) turns.push({ head: one, role, start: index, units: [] })
+    turns.at(-1)?.units.push(unit(one, index))
+  }
+  const loose = [...content.attachments.keys()].filter((index) => !content.units.some((one) => one.attachment === index))
+  return (
+    <>
+      {content.warning && <div className={css.warning}>{show('warning')}</div>}
+      {show('comment', true)}
+      {content.quote && <blockquote className="v-prompt">{show('quote.text')}</blockquote>}
+      {content.title && <div className="v-title">{show('title')}</div>}
+      {turns.map(({ head, role, start, units }) => (
+        <div key={start} className={role === 'user' ? 'v-turn v-prompt' : 'v-turn'}>
+          <p className="v-speaker">
+            {(role === 'assistant' && (head.model ?? content.model)) || text(`content.speaker.${role}`)}
+          </p>
+          {units}
+        </div>
+      ))}
+      {content.stepsNotShared ? (
+        <p className="v-not-shared">{text('content.not-shared', { count: content.stepsNotShared })}</p>
+      ) : null}
+      {loose.map(attachment)}
+    </>
+  )
+})

@@ -1,0 +1,40 @@
+/** The posts that go first in the feed: those that arrived, or got a reply, since the user last looked. */
+import { useEffect } from 'react'
+import { type FeedItem, feed } from '../../../node-core/contract/api/social/feed.ts'
+import { useEntryState } from '../../app/entry-state.ts'
+import { useRead, useWrite } from '../../queries/social.ts'
+
+const MAX_NEWS = 30
+
+interface Visit {
+  /** When the user had last looked, before this visit. */
+  since: number
+  /** Undefined until the first list has loaded. */
+  ids?: readonly string[]
+}
+
+/** Undefined while the first list loads. It also marks the feed as seen. */
+export function useNews(isChecking: boolean): FeedItem[] | undefined {
+  const { data: unread, isFetching } = useRead(feed['feed.unread'], {})
+  const count = (unread?.posts ?? 0) + (unread?.replies ?? 0)
+  const [visit, setVisit] = useEntryState<Visit | undefined>('news', undefined)
+  if (!visit && unread && !isFetching) setVisit({ since: unread.since ?? 0, ...(count === 0 && { ids: [] }) })
+  const enabled = visit !== undefined && (count > 0 || visit.ids?.length !== 0)
+  const { data, error } = useRead(feed['feed.list'], { since: visit?.since, limit: MAX_NEWS }, { enabled })
+
+  // Once the user reads, nothing may move. Later posts wait behind the list's button, unless they are the mail that was awaited.
+  const isAtTop = (document.getElementById('main')?.scrollTop ?? 0) === 0 && !document.querySelector('[role="dialog"]')
+  const mayJoin = ({ id, lastReply }: FeedItem): boolean =>
+    !visit?.ids || (!visit.ids.includes(id) && isAtTop && (isChecking || lastReply !== undefined))
+  const joining = data?.items.filter(mayJoin).map(({ id }) => id)
+  if (visit && joining && (joining.length > 0 || !visit.ids)) setVisit({ ...visit, ids: [...joining, ...(visit.ids ?? [])] })
+
+  const { mutate: markSeen } = useWrite(feed['feed.mark-seen'])
+  const hasBegun = visit !== undefined
+  useEffect(() => {
+    if (count > 0 && hasBegun) markSeen({})
+  }, [count, hasBegun, markSeen])
+
+  if (count > 0 && !visit?.ids && !error) return undefined
+  return visit?.ids?.flatMap((id) => data?.items.find((item) => item.id === id) ?? []) ?? []
+}

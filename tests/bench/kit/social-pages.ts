@@ -1,0 +1,95 @@
+/** Two measurements of the social screens: a tap on a mark of a long share, and the feed against another build. */
+import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { Browser } from 'playwright-core'
+import { z } from 'zod'
+import { conversation, raw } from '../../kit/exports/chatgpt.ts'
+import { signIn } from '../../screens/sign-in.ts'
+import { importInto } from './importing.ts'
+import { loads } from './page.ts'
+import { program, type Served, serve } from './served.ts'
+import { quiet } from './stored.ts'
+
+const TURNS = 200
+const TAPS = 20
+const POSTS = 60
+const people = ['Gareth Pembleton', 'Miriam Okafor', 'Daniel Weber', 'Sofia Marino']
+const withId = z.object({ id: z.string() })
+
+async function newNode(cleanup: AsyncDisposableStack, browser: Browser, built = program) {
+  const folder = await mkdtemp(join(tmpdir(), 'vivim-bench-pages-'))
+  cleanup.defer(() => rm(folder, { recursive: true, force: true }))
+  const node = cleanup.adopt(await serve(folder, [], ['--port', '0'], built), (one) => one.stop())
+  const context = cleanup.use(await browser.newContext({ viewport: { width: 1280, height: 800 } }))
+  await signIn(node, await context.newPage())
+  await node.local('POST', '/api/v1/profile', { handle: 'ada' })
+  return { folder, node, context }
+}
+const post = async (node: Served, path: string, body: object): Promise<string> =>
+  withId.parse(JSON.parse((await node.local('POST', `/api/v1/${path}`, body)).body.toString())).id
+
+/** Milliseconds from each tap to the frame after the one that shows its result, and until the share can be sent again. */
+export async function measureTaps(browser: Browser): Promise<{ shown: number[]; confirmed: number[]; marks: number }> {
+  await using cleanup = new AsyncDisposableStack()
+  const { folder, node, context } = await newNode(cleanup, browser)
+  const messages = Array.from({ length: 2 * TURNS }, (_, n) => {
+    const name = people[(n >> 1) % people.length]
+    const text =
+      n % 2
+        ? `Tell **${name}** this.\n\n${'Keep the letter short and kind. '.repeat(12)}`
+        : `My colleague ${name} asked about day ${n}.`
+    return raw(`m${n}`, { content_type: 'text', parts: [text] }, { author: { role: n % 2 ? 'assistant' : 'user' } })
+  })
+  await writeFile(join(folder, 'conversations.json'), JSON.stringify([conversation(messages)]))
+  await importInto(node, join(folder, 'conversations.json'))
+  await quiet(node)
+  const page = await context.newPage()
+  await page.goto(node.origin)
+  await page.locator('main a[href^="/c/"]').first().click()
+  await page.getByRole('button', { name: 'Share', exact: true }).first().click()
+  await page.getByRole('checkbox', { name: 'Public' }).check()
+  const share = page.getByRole('dialog').locator('button:enabled', { hasText: /^Share$/ })
+  const marks = page.locator('[data-find]')
+  const [shown, confirmed]: [number[], number[]] = [[], []]
+  await share.waitFor()
+  for (let tap = 0; tap < TAPS; tap++) {
+    await page.waitForTimeout(500)
+    const start = performance.now()
+    shown.push(
+      await marks.nth(tap % 4).evaluate(async (mark: HTMLElement) => {
+        const [before, from] = [mark.ariaPressed, performance.now()]
+        mark.click()
+        do await new Promise(requestAnimationFrame)
+        while (mark.ariaPressed === before)
+        await new Promise(requestAnimationFrame)
+        return performance.now() - from
+      }),
+    )
+    await share.waitFor()
+    confirmed.push(performance.now() - start)
+  }
+  return { shown, confirmed, marks: await marks.count() }
+}
+
+/** Milliseconds until the feed is usable in this build and in `other`, which take turns. Every third post has replies. */
+export async function measureFeedAgainst(
+  browser: Browser,
+  other: string,
+  rounds: number,
+): Promise<[ours: number[], theirs: number[]]> {
+  await using cleanup = new AsyncDisposableStack()
+  const both = [await newNode(cleanup, browser), await newNode(cleanup, browser, other)]
+  for (const { node } of both) {
+    for (let n = 0; n < POSTS; n++) {
+      const id = await post(node, 'shares', { comment: `post number ${n}`, policy: { public: true } })
+      for (let reply = 0; n % 3 === 0 && reply < 3; reply++) await post(node, `feed/${id}/replies`, { text: `reply ${reply}` })
+    }
+    await quiet(node)
+  }
+  const times: [number[], number[]] = [[], []]
+  for (let round = 0; round < rounds; round++)
+    for (const [at, { node, context }] of both.entries())
+      times[at]?.push(...(await loads(context, `${node.origin}/feed`, 1, 'main article[data-post]')).map(({ usable }) => usable))
+  return times
+}

@@ -1,0 +1,99 @@
+/** Who hears of a reply, and what the feed says is new. */
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
+import { circleOf, feedIds, noticesAbout, publish } from '../kit/social/feed.ts'
+
+const nodes = await Promise.all([socialNode({ handle: 'ada' }), socialNode({ handle: 'bo' }), socialNode({ handle: 'cy' })])
+const [ada, bo, cy] = nodes
+let circles: string[]
+beforeAll(async () => {
+  await bo.call('invites.accept', { text: (await ada.call('invites.create', {})).link })
+  await settled(ada, bo)
+  circles = [await circleOf(ada, 'Friends', [bo, cy])]
+})
+afterAll(() => Promise.all(nodes.map((node) => node.close())))
+
+async function reply(node: SocialNode, id: string, text: string, written?: number): Promise<void> {
+  await node.call('feed.reply', { id, text, written })
+  await settled(...nodes)
+}
+
+it('gives each side one notification about following when an invite is used', async () => {
+  for (const node of [ada, bo]) {
+    const kinds = (await node.call('notifications.list', {})).items.map(({ kind }) => kind)
+    expect(kinds.filter((kind) => kind.startsWith('follow'))).toEqual(['follow'])
+  }
+})
+
+it('notifies the members who have replied of the author’s answer, and no others', async () => {
+  const id = await publish(ada, 'Where to?', { circles })
+  await reply(bo, id, 'Porto')
+  await reply(ada, id, 'Why not')
+  expect(await noticesAbout(bo, id)).toEqual(['reply', 'share'])
+  expect(await noticesAbout(cy, id)).toEqual(['share'])
+})
+
+it('notifies the reader of a private post of its author’s addition', async () => {
+  const id = await publish(ada, 'For you', { people: [bo.did] })
+  await reply(ada, id, 'One more thing')
+  expect(await noticesAbout(bo, id)).toEqual(['reply', 'share'])
+})
+
+it('brings no notification while a thread is muted', async () => {
+  const id = await publish(ada, 'Busy', { circles })
+  await ada.call('feed.mute', { id })
+  await reply(bo, id, 'First')
+  expect([await noticesAbout(ada, id), (await ada.call('feed.thread', { id })).muted]).toEqual([[], true])
+  await ada.call('feed.unmute', { id })
+  await reply(bo, id, 'Second')
+  expect(await noticesAbout(ada, id)).toEqual(['reply'])
+})
+
+it('lists an old post with a new reply before a new post, also after the feed was marked as seen', async () => {
+  const old = await publish(ada, 'Old', { circles })
+  await ada.call('feed.mark-seen', {})
+  await reply(bo, old, 'Late answer')
+  const fresh = await publish(cy, 'Fresh', { circles })
+  const { since, ...counts } = await ada.call('feed.unread', {})
+  expect(counts).toEqual({ posts: 1, replies: 1 })
+  await ada.call('feed.mark-seen', {})
+  expect(await feedIds(ada, { since })).toEqual([old, fresh])
+})
+
+it('shows on a card the latest reply whose writer is not muted', async () => {
+  const id = await publish(ada, 'Card', { circles })
+  await reply(bo, id, 'From Bo')
+  await reply(cy, id, 'From Cy')
+  const last = async () => (await ada.call('feed.list', {})).items.find((item) => item.id === id)?.lastReply?.text
+  expect(await last()).toBe('From Cy')
+  await ada.call('people.mute', { who: cy.did })
+  expect(await last()).toBe('From Bo')
+})
+
+it('dates a reply that waited by its writing, but never in the future', async () => {
+  const id = await publish(ada, 'Times', { circles })
+  const written = Date.now()
+  await reply(bo, id, 'From the future', written + 86_400_000)
+  await reply(bo, id, 'Waited', written)
+  const [waited, future] = (await ada.call('notifications.list', {})).items
+  expect(waited).toMatchObject({ text: 'Waited', written })
+  expect(future?.written).toBeLessThanOrEqual(Date.now())
+})
+
+it('dates a chat message that waited by its writing', async () => {
+  const { id: chat } = await bo.call('chats.open', { who: ada.did })
+  const written = Date.now() - 3_600_000
+  await bo.call('chats.send', { chat, text: 'On the train', written })
+  await expect
+    .poll(async () => (await ada.call('notifications.list', {})).items[0])
+    .toMatchObject({ text: 'On the train', written })
+  expect((await ada.call('chats.messages', { chat })).items[0]).toMatchObject({ written })
+})
+
+it('names the circle of an invite whose inviter is offline', async () => {
+  const dee = await socialNode({ handle: 'dee' })
+  const { id: circle } = await dee.call('circles.create', { name: 'Café' })
+  const { link } = await dee.call('invites.create', { circle })
+  await dee.close()
+  expect(await cy.call('invites.accept', { text: link })).toMatchObject({ state: 'waiting', circleName: 'Café' })
+})
