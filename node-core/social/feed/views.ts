@@ -88,7 +88,15 @@ export function createViews(deps: FeedDeps) {
     const copies = stats.flatMap(({ saved }) => saved ?? [])
     const [personOf, kept] = await Promise.all([people.persons(account, named), library.existing(accountOf(account), copies)])
     return shown.map(({ entry, resharer, quote, verified, last }, n) => {
-      const { key: _key, revision: _revision, package: _package, edits: _edits, needsApproval: _asks, group: _group, ...post } = entry.post
+      const {
+        key: _key,
+        revision: _revision,
+        package: _package,
+        edits: _edits,
+        needsApproval: _asks,
+        group: _group,
+        ...post
+      } = entry.post
       const { saved, latest: _latest, ...counts } = stats[n] ?? missing()
       return {
         ...post,

@@ -1,6 +1,7 @@
 import { Redirect, useLocation, useSearch } from 'wouter'
 import { people } from '../../../node-core/contract/api/social/people.ts'
 import { useText } from '../../app/language/language.tsx'
+import IfContacts from '../../app/shell/if-contacts.tsx'
 import { Empty } from '../../components/empty.tsx'
 import { ErrorSubject } from '../../components/notice.tsx'
 import { PresenceDot } from '../../components/realtime/presence-dot.tsx'
@@ -12,7 +13,6 @@ import { PersonPicker } from '../../components/social/person-picker.tsx'
 import { NetworkOff, SocialPage } from '../../components/social/social-page.tsx'
 import { usePages, useProfile } from '../../queries/social.ts'
 import { AddFriendButton } from '../network/add-friend.tsx'
-import { ConnectOverInternet } from '../network/connect.tsx'
 import { WaitingInvites } from '../network/connections.tsx'
 import { HelpOffers } from '../network/help.tsx'
 import { MailQuestion } from '../network/mail-consent.tsx'
@@ -49,9 +49,9 @@ function Overview() {
       title={text('social.nav.people')}
       actions={<AddFriendButton key={invite} invite={invite ? `vivim://invite/${invite}` : undefined} />}
     >
-      <NetworkOff>
-        <ConnectOverInternet />
-      </NetworkOff>
+      <IfContacts>
+        <NetworkOff />
+      </IfContacts>
       <WaitingInvites />
       <MailQuestion />
       <HelpOffers />

@@ -33,7 +33,7 @@ const pathOf = (step: Step): string => (step === 'name' ? '/welcome' : `/welcome
 export default function Welcome() {
   const text = useText()
   const [, go] = useLocation()
-  const [, change] = usePreference()
+  const [{ welcomed }, change] = usePreference()
   const asked = new URLSearchParams(useSearch()).get('step')
   const step = isStep(asked) ? asked : 'name'
   const { runs } = useImports()
@@ -49,6 +49,10 @@ export default function Welcome() {
     document.getElementById('main')?.scrollTo({ top: 0 })
     title.current?.focus({ preventScroll: true })
   }, [step])
+  // Past the first screen, the library no longer leads back to it.
+  useEffect(() => {
+    if (step !== 'name' && !welcomed) change({ welcomed: true })
+  }, [step, welcomed, change])
 
   function finish(path: string): void {
     change({ welcomed: true })
