@@ -75,14 +75,15 @@ const REOPEN_AFTER_MS = 1000
 
 /**
  * iOS closes the connection while the app is in the background, and may refuse to open it again right after the app resumes.
- * Dexie then fails every later request. This class lets the next request after a pause open the connection again.
+ * Dexie then fails every later request. This lets the next request after a pause open the connection again.
  */
-class ReopeningDexie extends Dexie {
-  override open(): ReturnType<Dexie['open']> {
-    const opening = super.open()
-    const allowReopening = (): void => {
-      if (this.hasFailed() && !this.hasBeenClosed()) this.close({ disableAutoOpen: false })
-    }
+function reopenAfterFailures(database: Dexie): void {
+  const open = database.open.bind(database)
+  const allowReopening = (): void => {
+    if (database.hasFailed() && !database.hasBeenClosed()) database.close({ disableAutoOpen: false })
+  }
+  database.open = () => {
+    const opening = open()
     opening.catch(() => setTimeout(allowReopening, REOPEN_AFTER_MS))
     return opening
   }
@@ -91,7 +92,8 @@ class ReopeningDexie extends Dexie {
 /** Opens the database, creating it and its encryption key if needed. */
 export async function openDatabase(random: (length: number) => Uint8Array<ArrayBuffer>): Promise<Database> {
   // By default Chromium acknowledges writes before flushing. Saved changes must survive a power cut.
-  const database: Dexie = new ReopeningDexie(databaseName, { chromeTransactionDurability: 'strict' })
+  const database = new Dexie(databaseName, { chromeTransactionDurability: 'strict' })
+  reopenAfterFailures(database)
   database.version(1).stores({
     pieces: 'id, conversation',
     held: 'id, used',
