@@ -1,6 +1,7 @@
 /**
  * Shares a short post with a circle whose members are on other nodes, until the last of them has its envelope. The baseline
  * only encrypts, signs and posts an envelope of the same size to each. CPU time includes the bookkeeping that follows.
+ * The members accept envelopes without opening them.
  */
 import { fork } from 'node:child_process'
 import { once } from 'node:events'

@@ -3,8 +3,13 @@
  * has a contact who is offline, and five mails that wait on a relay. Each action is compared with the same on a small, idle node
  * with networking off. The main thread's stalls count from when the node is ready until it has collected all its mail.
  *
- * Needs root, Postfix and Dovecot. `--profile` writes a CPU profile of each of the large node's
- * threads, and the times of its stalls, actions and requests.
+ * Each action includes loading its screen's code. The node delays its mail by up to ten seconds while the app makes requests, so most
+ * of it is read after the last action. The actions are those that never wait for that mail: a reply to a public post, a direct chat
+ * and a share to the user's own circle. The contacts are real nodes, but their older posts are written straight into the feed.
+ *
+ * Needs root, Postfix and Dovecot. The first run takes minutes to build the accounts, and keeps them for a day in
+ * `node_modules/.cache/vivim`. `--profile` writes a CPU profile of each of the large node's threads, and the times of its stalls,
+ * actions and requests.
  */
 import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'

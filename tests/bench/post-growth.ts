@@ -1,6 +1,7 @@
 /**
  * CPU time of public posts from 16 callers, in an account with ten times the posts, the circles or the followers. Every
  * follower gets an envelope, so that figure is per delivery. `--size` is the smaller number of posts.
+ * Use about 15 rounds: in the first few, V8's background threads are still busy with the posts that were added.
  */
 import { followers } from '../../node-core/social/people/collections.ts'
 import { settled, socialNode } from '../kit/nodes/social-node.ts'

@@ -1,4 +1,8 @@
-/** Fetching 10 missing posts over HTTP from a long history, against one a hundredth as long. Also the cost of an idle pair. */
+/**
+ * Fetching 10 missing posts over HTTP from a long history, against one a hundredth as long. Also the cost of an idle pair.
+ * Only the ledgers hold that history, and bytes are counted without TLS. The rounds leave out the first comparison after a start,
+ * which reads both ledgers whole. Both nodes share one thread.
+ */
 import type { Socket } from 'node:net'
 import { directDialer } from '../../node-core/adapters/web/connections.ts'
 import { createLedger } from '../../node-core/social/reconcile/ledger.ts'

@@ -1,6 +1,7 @@
 /**
  * Public posts from 16 clients, then feed pages of 20 with one post or like per 50 reads, then single posts, then memory.
  * Bluesky's PDS takes the same posts in turn. It has no feed, so its list of 50 records stands in, with a post per 50 reads.
+ * All clients read the same three pages, so most requests are served from memory.
  *
  * `--size` is the seconds per measurement. `--alone` leaves out the PDS, and `--no-posts` or `--no-feed` that work.
  * `--profile` writes a CPU profile of each of the node's threads.
