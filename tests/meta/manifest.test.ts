@@ -23,7 +23,7 @@ const lock = z
 it('package.json pins every dependency to an exact version', () => {
   const { dependencies, devDependencies, optionalDependencies } = manifest
   for (const [name, version] of Object.entries({ ...dependencies, ...devDependencies, ...optionalDependencies })) {
-    expect(version, name).toMatch(/^\d+\.\d+\.\d+$/)
+    expect(version, name).toMatch(/^(npm:[\w-]+@)?\d+\.\d+\.\d+$/)
   }
 })
 
