@@ -70,6 +70,8 @@ const details =
 const dates =
   /\b(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)[a-z]{0,6}\.? \d[\d, ]{0,8}|(?:\d{1,4}(?:[-/.:T_]\d{1,6}){2,7}Z?|\d\d?:\d\d)(?:\s?[AaPp][Mm]\b)?/g
 const colon = /(?<!\d)[:：](?!\/\/)(?=[\s*_<\]]|\P{ASCII}|$)|：|(?<=\d):(?=[\s*_]|$)/u
+/** A name whose colon has no space after it. In lower case it is more often code, such as `a:hover`, so words must follow. */
+const tightName = /^(?:\p{Lu}[\p{L}\d-]{0,19}(?: \p{L}{1,12})?(?=:[\p{L}\d"“'¿])|\p{Ll}{2,20}(?=:\p{L}+ \p{L}))(?<!\d(?=:\d))/u
 /** A name in brackets or bold, with the message after it. */
 const enclosed =
   /^[^\p{L}[*<【]{0,8}(?:\[[\d :/.TZ-]{4,30}\] ?)?(?:\[[^[\]]{1,60}\](?!\()|\*\*[^*]{1,60}\*\*|【[^【】]{1,60}】)(?= ?[\p{L}"“`])/u
@@ -113,7 +115,7 @@ export function labelIn(written: string): Label | undefined {
     .replace(/\u00a0|\ufe0f/g, ' ')
     .replace(details, blanked)
     .replace(dates, blanked)
-  const colonAt = start.search(colon)
+  const colonAt = tightName.exec(start)?.[0].length ?? start.search(colon)
   const bracket = enclosed.exec(start)?.[0].length
   const isEnclosed = bracket !== undefined && (colonAt < 0 || colonAt > bracket + 20) && !/^[#>]/.test(line)
   const end = isEnclosed ? bracket : colonAt < 0 ? line.length : colonAt

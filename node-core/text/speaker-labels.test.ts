@@ -44,7 +44,14 @@ it.each([
 })
 
 it.each([
-  ['an interview', chat('**Q:**', '**A:**', 5)],
+  ['“Question” and “Answer”', chat('## Question', '## Answer')],
+  ['one exchange with an agent', chat('User:', 'Agent:', 1)],
+  ['a section that holds the conversation', `I asked about my hives on Sunday.\n\n## Conversation\n\n${chat('User:', 'AI:')}`],
+])('splits %s without asking, as released versions do', (_, text) => expect(Labels.of(text).certain()).toBeDefined())
+
+it.each([
+  ['an interview', `# An interview\n\n${chat('**Q:**', '**A:**', 5)}`],
+  ['questions after an introduction', `She has kept bees on her roof for ten years.\n\n${chat('Q:', 'A:', 5)}`],
   [
     'a README’s sections',
     '# Tool\n\n## User guide\n\nRun it.\n\n## AI model\n\nSmall.\n\n## User\n\nAn account.\n\n## Model\n\nA table.',

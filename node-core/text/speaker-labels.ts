@@ -64,6 +64,9 @@ const notAName =
   /^(?:option|step|example|note|tip|pros?|cons?|before|after|goal|result|why|how|what|problem|solution|fix|issue|cause|reason|summary|description|title|name|type|date|time|status|source|file|url|link|parameters?|returns?|usage|added|changed|fixed|copy|edit|retry|share|show)\b/i
 /** Documents and interviews use these words for their parts too. */
 const isInterview = ({ user, assistant }: Speakers): boolean => user.isGeneric && assistant.isGeneric && user.key !== 'prompt'
+const documentWords = /\b(?:interview\w*|faqs?|frequently|questions|quiz|exam|(?:talk|talks|talking|spoke|speaks) (?:with|to))\b/i
+const chatWords = /\b(?:chat|chatgpt|gpt|claude|gemini|copilot|assistant)\b/i
+const chatHeading = /^#+ \P{L}{0,8}(?:the |full )?(?:conversation|transcript|chat)(?: log| history)?\P{L}{0,8}$/iu
 const isCommonHeading = ({ key }: Label): boolean => /(?:model|agent)$/.test(key)
 
 const isService = (label: Label): boolean => label.role === 'assistant' && !label.isGeneric && !isCommonHeading(label)
@@ -76,11 +79,14 @@ const weightOf = ({ a, b, changes }: { a: Speaker; b: Speaker; changes: number }
 export class Labels {
   readonly #lines: readonly string[]
   readonly #speakers: Speaker[]
+  /** The first line after the title. */
+  readonly #bodyStart: number
 
   /** `lines` has an empty line in place of each line of code. */
   constructor(lines: readonly string[]) {
     this.#lines = lines
     const first = lines.findIndex((line) => line.trim() !== '')
+    this.#bodyStart = lines.findIndex((line) => line.trim() !== '' && !line.startsWith('# '))
     // Almost any short line could be a label, so of one that has not repeated only the place is kept.
     const seen = new Map<string, Speaker | number>()
     for (const [at, line] of lines.entries()) {
@@ -142,9 +148,15 @@ export class Labels {
     if (!pair) return this.#fromOneSide([...users, ...assistants], isExport)
     const speakers = { user: pair.user.label, assistant: pair.assistant.label }
     if (isExport || speakers.user.isSpoken || speakers.assistant.isSpoken) return speakers
-    return isInterview(speakers) || this.#isQuoted(pair.start, changesOf(pair.user, pair.assistant), speakers.user)
-      ? undefined
-      : speakers
+    if (isInterview(speakers) && !this.#isBareQuestions(pair.start, speakers.user)) return undefined
+    return this.#isQuoted(pair.start, changesOf(pair.user, pair.assistant), speakers.user) ? undefined : speakers
+  }
+
+  /** Whether “Q” or “Question” opens the text with no sign of an interview. Released versions import such a file without an answer. */
+  #isBareQuestions(start: number, { name }: Label): boolean {
+    const before = this.#lines.slice(0, start).join('\n')
+    if (!/^q(?:uestion)?$/i.test(name) || start >= PREAMBLE_LINES || documentWords.test(before)) return false
+    return chatWords.test(before) || !/^\p{L}.{30,}[.:]\s*$/mu.test(before)
   }
 
   /** What to offer if the speakers are not certain, best first. */
@@ -204,8 +216,10 @@ export class Labels {
     const takesTurns = changes >= 3 && changes + 1 >= 1.6 * Math.min(user.lines.length, assistant.lines.length)
     if (!areAlike(a, b)) return (takesTurns && !b.isGeneric) || (a.isSpoken && b.isPlain && !b.isGeneric && b.shape === ':')
     if (!a.isPlain || !b.isPlain) return takesTurns || (a.isSpoken && !b.isGeneric && assistant.lines.length >= user.lines.length)
-    const isWeak =
-      a.shape === '-' || (a.shape === '' && !a.isSpoken) || (isCommonHeading(b) && !(isExport && b.rest.trim() === ''))
+    // “Model: name” is a header's field, and “Agent” or “Model” further down is a document's section.
+    const isField = b.key.endsWith('model') && b.rest.trim() !== ''
+    const isSpeaker = (isExport && b.rest.trim() === '') || (firstLine(user) <= this.#bodyStart && !isField)
+    const isWeak = a.shape === '-' || (a.shape === '' && !a.isSpoken) || (isCommonHeading(b) && !isSpeaker)
     return takesTurns || !isWeak
   }
 
@@ -231,9 +245,11 @@ export class Labels {
   #isQuoted(start: number, changes: number, label: Label): boolean {
     if (this.#startsLate(start)) return true
     const before = this.#lines.slice(0, start)
-    const section = /^#{2,6} /.exec(before.findLast((line) => /^#{1,6} /.test(line)) ?? '')?.[0]
+    const heading = before.findLast((line) => /^#{1,6} /.test(line)) ?? ''
+    const section = /^#{2,6} /.exec(heading)?.[0]
     const hasProse = before.some((line) => /^\p{L}[^:]{20,}[.:]\s*$/u.test(line))
     const goesOn = section !== undefined && this.#lines.slice(start).some((line) => line.startsWith(section))
+    if (chatHeading.test(heading) && (isHeading(label) || !goesOn)) return false
     return changes <= 5 && hasProse && (goesOn || (section !== undefined && !isHeading(label)))
   }
 
@@ -330,5 +346,28 @@ export function rolesOf(
     )
       stranger ??= at
   }
+  addOtherPrompts(labels, roles, user)
   return roles
 }
+
+/** An answer that follows no prompt may follow one with another label, such as “Me” or “Follow-up prompt”. */
+function addOtherPrompts(labels: readonly (Label | undefined)[], roles: (LabelRole | undefined)[], user: Label): void {
+  let other: number | undefined
+  let isAsked = false
+  for (const [at, label] of labels.entries())
+    if (roles[at] === 'user') isAsked = true
+    else if (roles[at] === 'assistant') {
+      if (!isAsked && other !== undefined) roles[other] = 'user'
+      isAsked = false
+      other = undefined
+    } else if (label && isOtherPrompt(label, user)) other ??= at
+}
+
+/** Answers have headings such as “Question” and “User guide”, which are not meant. */
+export const isOtherPrompt = (label: Label, user: Label): boolean =>
+  label.role === 'user' &&
+  label.shape === user.shape &&
+  !user.isSpoken &&
+  (/\bprompt$/.test(label.key)
+    ? !/\b(?:system|example|sample)\b/.test(label.key)
+    : label.isPlain && (!label.isGeneric || user.isGeneric))

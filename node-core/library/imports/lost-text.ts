@@ -14,6 +14,8 @@ const keptApart =
 
 function isSentence(line: string): boolean {
   if (line.length < MIN_SENTENCE_LENGTH) return false
+  // A line that is only a link belongs to a page's navigation, such as its list of other chats.
+  if (/^[-* ]{0,4}\[[^\]]{0,300}\]\(\S+\)$/.test(line)) return false
   const start = line.slice(0, 300)
   return start.split(/\p{L},? (?=\p{L})/u, 6).length === 6 || /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Thai}]{6}/u.test(start)
 }

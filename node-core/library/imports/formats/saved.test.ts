@@ -27,7 +27,8 @@ const long = 'The queen lays up to two thousand eggs a day in early summer, and 
 describe('a file whose speakers are unclear', () => {
   const files = [
     ['a.txt', named('Ada', 'Robo').join('\n'), 'Ada'],
-    ['a.md', named('Q', 'A').join('\n\n'), 'Q'],
+    ['a.md', `# Interview\n\n${named('Q', 'A').join('\n\n')}`, 'Q'],
+    ['b.txt', named('Ada', 'Robo').join('\n').replaceAll(': ', ':'), 'Ada'],
     ['a.html', `<html><body>${named('<p><b>Ada</b>', '<p><b>Robo</b>').join('</p>')}</body></html>`, 'Ada'],
     ['a.json', { log: listOf((isUser, line) => ({ who: isUser ? 'Ada' : 'Robo', line })) }, 'Ada'],
   ] as const
@@ -67,6 +68,10 @@ it.each([
     `**Assistant:** Small\n\n${named('**Human:**', '**Assistant:**').join('\n\n').replaceAll('**: ', '**\n')}`,
   ],
   ['a notice with no-break spaces', 'a.md', `${turns.join('\n\n')}\n\nGemini\u00a0can\u00a0make\u00a0mistakes.`],
+  ['“Q” and “A” and no sign of an interview', 'a.md', `# Bees\n\n${named('Q', 'A').join('\n\n')}`],
+  ['no space after some colons', 'a.txt', 'User: Why?\nAssistant:Because.\nUser:Sure?\nAssistant: Yes.'],
+  ['a second name for the person', 'a.txt', 'User: Why?\nAssistant: Because.\nMe: Sure?\nAssistant: Yes.'],
+  ['a follow-up prompt', 'a.md', '## Prompt\nWhy?\n## Response\nBecause.\n## Follow-up prompt\nSure?\n## Response\nYes.'],
   ['callouts', 'a.md', named('> [!QUESTION] User\n> ', '> [!NOTE] Assistant\n> ').join('\n\n').replaceAll('> : ', '> ')],
   ['an exporter’s footer', 'a.md', `${turns.join('\n\n')}\n\n---\n*Exported with Some Exporter*`],
   ['a flag for the speaker', 'a.json', { data: { turns: listOf((isUser, body) => ({ isUser, body })) } }],
@@ -78,6 +83,11 @@ it.each([
   ],
 ])('reads only the turns of a file with %s', async (_, name, content) => {
   expect(await read(name, content)).toMatchObject({ turns, warnings: [] })
+})
+
+it('keeps code and headings that resemble labels in the answer', async () => {
+  const answer = 'Use this:\na:hover { color: red }\nA:\\files\nUser guide: read it.'
+  expect((await read('a.txt', `Q: Why?\nA: ${answer}\nA: Yes.`)).turns).toEqual([turns[0], `assistant: ${answer}`, turns[3]])
 })
 
 describe('the check after every reader', () => {
@@ -103,6 +113,24 @@ describe('the check after every reader', () => {
     const page = `<html>${turn(1)}${turn(2, 'user')}${turn(3, 'assistant')}</html>`
     expect((await read('a.html', page)).warnings).toMatchObject([{ code: 'capture-incomplete' }])
   })
+})
+
+it('stores the unfolded thinking of a Gemini page as reasoning', async () => {
+  const thoughts = '<model-thoughts><message-content>They seem worried.</message-content></model-thoughts>'
+  const page = `<html><user-query>Why?</user-query>${thoughts}<message-content>Because.</message-content></html>`
+  const { conversations, report } = await importInto(store, sourceOf({ 'a.html': page }))
+  expect(report.warnings).toEqual([])
+  expect(conversations[0]?.messages.flatMap(({ parts }) => parts)).toEqual([
+    { type: 'text', text: 'Why?' },
+    { type: 'reasoning', text: 'They seem worried.' },
+    { type: 'text', text: 'Because.' },
+  ])
+})
+
+it('does not warn about a page’s links to other chats', async () => {
+  const links = `<p><a href="https://example.org/app/1">${long.slice(0, 80)}</a></p>`.repeat(5)
+  const page = `<html>${links}<user-query>Why?</user-query><message-content>Because.</message-content></html>`
+  expect((await read('a.html', page)).warnings).toEqual([])
 })
 
 it('names the service of a copied chat', async () => {

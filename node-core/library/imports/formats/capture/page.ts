@@ -32,7 +32,7 @@ const roleMarker: Marker = (_, attributes) => {
 }
 
 interface Page {
-  turns: { role: Role; html: string }[]
+  turns: { role: Role; html: string; isReasoning: boolean }[]
   title: string
   /** The places for turns. ChatGPT empties those that are scrolled out of view. */
   places: number
@@ -45,9 +45,12 @@ function scan(html: string, markerOf: Marker): Page {
   const turns: Page['turns'] = []
   let open: { role: Role; depth: number; start: number } | undefined
   let [depth, places, title, inTitle] = [0, 0, '', false]
+  // Gemini marks its unfolded thinking like an answer, inside `model-thoughts`.
+  let isReasoning = false
   const parser = new Parser({
     onopentag(tag, attributes) {
       if (++depth > MAX_DEPTH) parser.pause()
+      if (tag === 'model-thoughts' && !open) isReasoning = true
       inTitle = tag === 'title' && title === ''
       if (attributes['data-testid']?.startsWith('conversation-turn-')) places++
       const speaker = open ? undefined : markerOf(tag, attributes)
@@ -57,10 +60,11 @@ function scan(html: string, markerOf: Marker): Page {
     ontext(text) {
       if (inTitle) title += text
     },
-    onclosetag() {
+    onclosetag(tag) {
+      if (tag === 'model-thoughts') isReasoning = false
       inTitle = false
       if (open?.depth !== depth--) return
-      if (open) turns.push({ role: open.role, html: html.slice(open.start, parser.startIndex) })
+      if (open) turns.push({ role: open.role, html: html.slice(open.start, parser.startIndex), isReasoning })
       open = undefined
     },
   })
@@ -88,14 +92,15 @@ export const readPage: Reader = async ({ replies, url, title, shared }, context)
   const embedded = await readChatgpt({ site: 'chatgpt', replies, shared: true }, context)
   if (embedded) return embedded
   const page = pageOf(html)
-  const turns = page.turns.map((turn) => ({ role: turn.role, text: htmlToMarkdown(turn.html).trim() }))
+  const turns = page.turns.map(({ html: own, ...turn }) => ({ ...turn, text: htmlToMarkdown(own).trim() }))
   const sourceText = htmlToMarkdown(html).trim()
   if (turns.length === 0 && shared) {
     const labelled = await readTranscript(sourceText, context)
     return labelled && { conversation: labelled, incomplete: false, sourceText }
   }
-  if (turns.length === 0) turns.push({ role: 'user', text: sourceText })
-  const messages = turns.filter(({ text }) => text !== '').map(({ role, text }) => buildMessage(role, [{ type: 'text', text }]))
+  if (turns.length === 0) turns.push({ role: 'user', text: sourceText, isReasoning: false })
+  const filled = turns.filter(({ text }) => text !== '')
+  const messages = filled.map(({ role, text }) => buildMessage(role, [{ type: 'text', text }]))
   const conversation = linearConversation('transcript', messages, {
     // A site's front page shows a different conversation each time.
     key: url && URL.parse(url)?.pathname !== '/' ? `page:${url}` : undefined,
@@ -103,6 +108,9 @@ export const readPage: Reader = async ({ replies, url, title, shared }, context)
     extra: url ? { url } : undefined,
   })
   if (!conversation) return undefined
+  // The kind changes after the ids are made, so that a stored copy is repaired in place.
+  for (const [at, message] of messages.entries())
+    if (filled[at]?.isReasoning) message.parts = [{ type: 'reasoning', text: filled[at].text }]
   for (const part of messages.flatMap(({ parts }) => parts)) if (part.type === 'text') part.text = part.text.replace(ownLabel, '')
   separateSteps(conversation)
   await nameService(

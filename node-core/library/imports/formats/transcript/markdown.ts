@@ -4,7 +4,7 @@ import type { Conversation, Source } from '../../../../contract/content.ts'
 import { importReason } from '../../../../contract/library/import-reasons.ts'
 import { type Label, labelIn } from '../../../../text/label-line.ts'
 import { type MarkdownLine, markdownLines } from '../../../../text/markdown-lines.ts'
-import { isMarkup, Labels, rolesOf, type Speakers } from '../../../../text/speaker-labels.ts'
+import { isMarkup, isOtherPrompt, Labels, rolesOf, type Speakers } from '../../../../text/speaker-labels.ts'
 import { fallbackTitle } from '../../titles.ts'
 import type { Format, FormatContext } from '../format.ts'
 import { put } from '../message-builders.ts'
@@ -76,6 +76,7 @@ function cutsIn(
     // SpecStory's label of a subagent starts a block inside the answer.
     const label = line === '' || /^_\*\*\w+ - sidechain/.test(line) ? undefined : labelIn(line)
     if (!label || label.key === user.key || label.key === assistant.key || speakers.others?.includes(label.key)) return label
+    if (isOtherPrompt(label, user)) return label
     return label.isPlain && (family(label) === family(user) || family(label) === family(assistant)) ? label : undefined
   })
   const { lines, doubts } = isSpecStory(text)
