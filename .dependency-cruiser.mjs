@@ -111,6 +111,27 @@ export default {
       to: { path: `^node-core/${anyFeatureLayer}/[^/]+/`, pathNot: ['^node-core/$1/', '^node-core/[^/]+/[^/]+/index\\.ts$'] },
     },
     {
+      name: 'holds-behind-the-send-gate',
+      severity: 'error',
+      comment: 'Only the features that keep or repair member lists know of holds. The others name a group when they send.',
+      from: {
+        path: `^node-core/${anyFeatureLayer}/`,
+        pathNot: [
+          '^node-core/social/(membership|circles|reconcile|older-nodes)/',
+          '^node-core/social/messages/(deps|restored)\\.ts$',
+          test,
+        ],
+      },
+      to: { path: '^node-core/social/membership/' },
+    },
+    {
+      name: 'unread-mail-behind-the-send-gate',
+      severity: 'error',
+      comment: 'A feature that writes to a group does not wait for delayed mail itself.',
+      from: { path: '^node-core/social/(?!membership/|notifications/)', pathNot: test },
+      to: { path: '^node-core/util/foreground\\.ts$' },
+    },
+    {
       name: 'federation-above-social',
       severity: 'error',
       from: { path: '^node-core/social/(?!federation/)', pathNot: test },

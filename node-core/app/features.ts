@@ -182,13 +182,19 @@ export const features = featureList<Core>()
     create: async (context, { profiles }) =>
       (await import('../social/notifications/notifications.ts')).createNotifications(context, profiles),
   })
+  .add('membership', {
+    async create(context, { delivery, notifications }) {
+      const { createMembership } = await import('../social/membership/membership.ts')
+      return createMembership(context, { delivery, refresh: (account) => notifications.refresh(account, 'circles') })
+    },
+  })
   .add('reconcile', {
     hosted: ['reconcile'],
     tables: { 18: reconcileMigration },
-    async create(context, { delivery, profiles, notifications }) {
+    async create(context, { delivery, membership, profiles }) {
       const { createReconcile } = await import('../social/reconcile/reconcile.ts')
-      const refresh = (account: Did): void => notifications.refresh(account, 'circles')
-      return createReconcile(context, { delivery, person: profiles.directory.person, isBlocked: profiles.isBlocked, refresh })
+
+      return createReconcile(context, { delivery, person: profiles.directory.person, isBlocked: profiles.isBlocked, membership })
     },
   })
   .add('people', {
@@ -198,14 +204,14 @@ export const features = featureList<Core>()
   })
   .add('circles', {
     hosted: ['circles', 'anonymous-posts'],
-    async create(context, { delivery, reconcile, people, notifications, peer: { host }, tunnel }) {
+    async create(context, { delivery, membership, reconcile, people, notifications, peer: { host }, tunnel }) {
       const anonymousRoute = (await import('../network/relay/anonymous-route.ts')).createAnonymousRoute(
         context,
         host,
         tunnel.torRoute,
       )
       const { createCircles } = await import('../social/circles/circles.ts')
-      return createCircles(context, { delivery, reconcile, people, notifications, anonymousRoute, host })
+      return createCircles(context, { delivery, membership, reconcile, people, notifications, anonymousRoute, host })
     },
   })
   .add('invites', {
@@ -281,10 +287,11 @@ export const features = featureList<Core>()
   })
   .add('messages', {
     hosted: ['chats', 'safety-numbers'],
-    async create(context, { delivery, reconcile, people, notifications, invites, sharing }) {
+    async create(context, { delivery, membership, reconcile, people, notifications, invites, sharing }) {
       const { createMessages } = await import('../social/messages/messages.ts')
       return createMessages(context, {
         delivery,
+        membership,
         reconcile,
         people,
         notifications,
@@ -294,10 +301,10 @@ export const features = featureList<Core>()
     },
   })
   .add('olderNodes', {
-    async create(context, { delivery, reconcile, people, circles, messages }) {
+    async create(context, { delivery, membership, reconcile, people, circles, messages }) {
       const { supportOlderNodes } = await import('../social/older-nodes/older-nodes.ts')
       const steps = { relations: people.relationSteps, lists: circles.listSteps, chats: messages.chatSteps }
-      return supportOlderNodes(context, { delivery, reconcile, ...steps })
+      return supportOlderNodes(context, { delivery, membership, reconcile, ...steps })
     },
   })
   .add('feed', {

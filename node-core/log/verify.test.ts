@@ -37,6 +37,12 @@ describe('verifying a log', () => {
     expect(await verify()).toEqual({ events: 6, chunks: 7, dropped: 2, problems: [] })
   })
 
+  it('finds no problem when imported content was never copied from the device that wrote it', async () => {
+    await change('UPDATE chunk SET sealed = NULL WHERE position = 3 AND part = 1')
+    await change('INSERT INTO chunk_awaited (chunk) VALUES (?)', [chunkKeyOf(store.account.id, 3, 1)])
+    expect(await verify()).toMatchObject({ dropped: 1, problems: [] })
+  })
+
   it('does not report missing content in events that a revocation invalidated', async () => {
     const { account } = store
     const key = privateKeyOf(new Uint8Array(32).fill(7))

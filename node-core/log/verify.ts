@@ -2,6 +2,7 @@
  * Read-only verification of a whole log: signatures, chains and payloads. Trusts only the envelopes, not projections or
  * denormalized columns.
  */
+
 import { type ErrorCode, isVivimError, VivimError } from '../contract/errors.ts'
 import { type EventType, erasedChunks, eventTypes } from '../contract/events.ts'
 import type { Did } from '../contract/ids.ts'
@@ -14,13 +15,14 @@ import { chunkKeyRange, chunksOfAccount } from './chunk-place.ts'
 import { decodeChunk, openChunk } from './encoding/chunk.ts'
 import { eventIdOf } from './encoding/cid.ts'
 import { parseEnvelope, type SignedEnvelope } from './encoding/envelope.ts'
+import { isAwaited } from './refill.ts'
 import { isAuthority } from './stored-authority.ts'
 
 /** The verification result. At most 1,000 problems are kept. */
 export interface Verification {
   events: number
   chunks: number
-  /** Chunks that are legitimately absent: tombstoned, or part of a void event. */
+  /** Chunks that are legitimately absent: tombstoned, part of a void event, or imported on another device and not copied yet. */
   dropped: number
   problems: Problem[]
 }
@@ -51,7 +53,7 @@ interface ChunkRow {
 type Unproved = Map<string, { position: number; event: string }>
 /** Missing chunks, and the chunks listed in tombstones. */
 interface Payloads {
-  missing: Map<string, { position: number; made: { id: Uint8Array; device: Did; seq: number } }>
+  missing: Map<string, { position: number; type: string; made: { id: Uint8Array; device: Did; seq: number } }>
   named: Set<string>
 }
 
@@ -92,9 +94,12 @@ export async function verifyLog(
     from = last.position
     onProgress?.(result.events)
   }
-  for (const [digest, { position, made }] of payloads.missing) {
+  for (const [digest, { position, type, made }] of payloads.missing) {
     // A void event may lack chunks without a tombstone, since the tombstone would be void too.
-    if (payloads.named.has(digest) || !isEventValid(chains.authority, made)) result.dropped++
+    const isErased = payloads.named.has(digest) || !isEventValid(chains.authority, made)
+    // Imported content is not mailed, and a partial device gets only some of it.
+    const isImport = type === 'library.conversations-imported'
+    if (isErased || (isImport && (await isAwaited(reader, account.id, Buffer.from(digest, 'hex'))))) result.dropped++
     else
       report({
         position,
@@ -159,6 +164,7 @@ function* faultsOf(
       if (value === undefined && digest)
         payloads.missing.set(hexOf(digest), {
           position: row.position,
+          type: envelope.type,
           made: { id: signed.id, device: envelope.device, seq: envelope.seq },
         })
       for (const one of erasedChunks(envelope.type, value)) payloads.named.add(hexOf(one))

@@ -40,17 +40,3 @@ it('stops holding up a backlog for a request that waits for it, and tells that r
   expect(await awaitBacklog(async (delayMs) => [delayMs, await waitOf(giveWay(clock))])).toEqual([400, 0])
   expect(await waitOf(giveWay(clock))).toBe(400)
 })
-
-it('makes up for a delay by waiting as long, but not beyond the end of the backlog', async () => {
-  const { giveWay, makeUpDelay, run } = createForeground()
-  expect(await waitOf(makeUpDelay())).toBe(0)
-  void run(() => new Promise(() => {}))
-  await waitOf(giveWay(clock))
-  const step = giveWay(clock)
-  await vi.advanceTimersByTimeAsync(50)
-  expect(await waitOf(makeUpDelay())).toBe(450)
-  await step
-  for (let more = 0; more < 10; more++) expect(await waitOf(giveWay(clock))).toBe(400)
-  await vi.advanceTimersByTimeAsync(1200)
-  expect(await waitOf(makeUpDelay())).toBe(300)
-})

@@ -29,7 +29,7 @@ function createFlag(milliseconds: number, onClear?: () => void): { set(): void; 
 
 export function createForeground() {
   const waiting = new Set<() => void>()
-  const awaitingEnd = new Set<() => void>()
+
   let running = 0
   let needingBacklog = 0
   let delayMs = 0
@@ -38,7 +38,6 @@ export function createForeground() {
   })
   const backlog = createFlag(BACKLOG_ENDS_MS, () => {
     delayMs = 0
-    for (const resume of awaitingEnd) resume()
   })
 
   return {
@@ -71,21 +70,7 @@ export function createForeground() {
       for (const resume of waiting) resume()
       return await wait(delayMs + (waiting.size > 0 ? MAX_WAIT_MS : 0)).finally(() => needingBacklog--)
     },
-    /** Lets a backlog run for as long as it was delayed, or to its end. Await this while holding no lock. */
-    async makeUpDelay(): Promise<void> {
-      if (!backlog.isSet() || (delayMs === 0 && waiting.size === 0)) return
-      const { promise, resolve } = Promise.withResolvers<void>()
-      awaitingEnd.add(resolve)
-      needingBacklog++
-      for (const resume of waiting) resume()
-      // The resumed steps add their delay first, so that callers finish in the order in which they came.
-      await Promise.resolve()
-      const limit = setTimeout(resolve, delayMs)
-      await promise
-      clearTimeout(limit)
-      needingBacklog--
-      awaitingEnd.delete(resolve)
-    },
+
     hasBacklog: backlog.isSet,
   }
 }

@@ -37,6 +37,7 @@ export const slow: readonly string[] = [
   'tests/social/phone-offline.test.ts',
   'tests/social/recipient-crash.test.ts',
   'tests/social/restored-audience.test.ts',
+  'tests/social/send-gate.test.ts',
   'tests/social/share-updates.test.ts',
 ]
 

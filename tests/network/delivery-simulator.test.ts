@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, it } from 'vitest'
 import { sampled, sized, testSeed } from '../kit/soak.ts'
 import { runChatSchedule } from './simulator/chat-schedule.ts'
+import { runRhythmSchedule } from './simulator/rhythm-schedule.ts'
 import { runSchedule } from './simulator/schedule.ts'
 import { runVisitSchedule } from './simulator/visit-schedule.ts'
 import { type Prepared, prepare, prepareApart, prepareChats } from './simulator/world.ts'
@@ -39,4 +40,9 @@ it.each([...Array.from({ length: schedules }, (_, n) => first + n), ...REGRESSIO
 it.each([...Array.from({ length: schedules }, (_, n) => first + n), ...CHAT_REGRESSIONS])(
   'shows no false state during a random chat simulation, and ends with every message delivered (DELIVERY_SEED=%i)',
   async (seed) => void (await runChatSchedule(chats, seed)),
+)
+
+it.each(Array.from({ length: schedules }, (_, n) => first + n))(
+  'gives people with rhythms from hours to 60 days what the visits allow, and a removed member nothing (DELIVERY_SEED=%i)',
+  async (seed) => void (await runRhythmSchedule(apart, seed)),
 )

@@ -137,7 +137,10 @@ it('drops what comes with a used invite, and names the error to its writer, who 
     return await write(cy, author, 'Hello')
   })
   await visit(4, 'ada', async (ada) => {
-    expect((await ada.call('notifications.list', {})).items).toMatchObject([{ kind: 'follow', from: { name: 'bo' } }])
+    expect((await ada.call('notifications.list', {})).items).toMatchObject([
+      { kind: 'request', from: { name: 'cy' } },
+      { kind: 'follow', from: { name: 'bo' } },
+    ])
     expect((await ada.call('people.list', { relation: 'followers' })).items).toHaveLength(1)
     expect([await replyTexts(ada, id), await ada.texts(chat)]).toEqual([[], []])
   })

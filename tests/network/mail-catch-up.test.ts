@@ -1,61 +1,16 @@
 /** Each kind of loss is repaired in one round trip through a real relay, between people of whom only one is online at a time. */
+
 import { randomBytes } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
-import { expect, it, type TestContext } from 'vitest'
-import { systemClock } from '../../node-core/adapters/clock.ts'
-import { forTest } from '../kit/cleanup.ts'
-import { exchanged, mailNode, session, soon } from '../kit/mail/nodes.ts'
-import { mailRelay } from '../kit/mail/relay.ts'
-import { inlineWriter } from '../kit/nodes/inline-writer.ts'
+import { expect, it } from 'vitest'
+import { heldAt, startFamily } from '../kit/mail/family.ts'
+import { soon } from '../kit/mail/nodes.ts'
 import { backUp, recoverFromPhrase } from '../kit/nodes/restores.ts'
-import type { SocialNode } from '../kit/nodes/social-node.ts'
-import { requires } from '../kit/requires.ts'
 import { feedIds } from '../kit/social/feed.ts'
-import { DAY } from './simulator/chance.ts'
-
-const heldAt = async (node: SocialNode) => (await node.call('reconcile.status', {})).held
-
-/** Ada owns a circle with her friends Bo and Cy. All three are running. */
-async function start(test: TestContext) {
-  await requires(test, 'mail')
-  const relay = forTest(await mailRelay())
-  let ahead = 0
-  const clock = { ...systemClock, now: () => Date.now() + ahead }
-  const open = async (handle: string) => forTest(await mailNode(handle, [relay], { clock, startWriter: inlineWriter(clock) }))
-  const [ada, bo, cy] = await Promise.all([open('ada'), open('bo'), open('cy')])
-  const { id: circle } = await ada.call('circles.create', { name: 'Family' })
-  for (const friend of [bo, cy]) {
-    await friend.call('invites.accept', { text: (await ada.call('invites.create', { circle })).link })
-    await soon(async () => (await friend.call('circles.list', {})).items).toMatchObject([{ state: 'active' }])
-  }
-  const leave = (node: SocialNode) => exchanged(node, [relay]).then(() => node.stop())
-  return {
-    ada,
-    bo,
-    cy,
-    circle,
-    relay,
-    leave,
-    async settle(): Promise<void> {
-      for (const node of [ada, bo, cy, ada]) await exchanged(node, [relay])
-    },
-    post: async (node: SocialNode) => (await node.call('shares.create', { comment: 'Hello', policy: { circles: [circle] } })).id,
-    async visit<T>(node: SocialNode, work?: () => Promise<T>): Promise<T> {
-      const results: T[] = []
-      await session(node, [relay], work && (async () => results.push(await work())))
-      expect(node.errors).toEqual([])
-      return results[0] as T
-    },
-    async passDays(days: 10 | 25): Promise<void> {
-      ahead += days * DAY
-      await relay.expire(days > 20 ? 0 : 200_000)
-    },
-  }
-}
 
 it('catches up after a member’s restore, the owner’s restore, and a recovery from the phrase', async (test) => {
-  const { ada, bo, cy, circle, visit, leave, post, settle } = await start(test)
+  const { ada, bo, cy, circle, visit, leave, post, settle } = await startFamily(test)
   const revoked = await ada.call('chats.create', { name: 'Trip', members: [bo.did] }).then(() => post(ada))
   await settle()
   await using members = await backUp(bo)
@@ -90,12 +45,12 @@ it('catches up after a member’s restore, the owner’s restore, and a recovery
 })
 
 it('catches up after a block, a lost mail, an expired file, and expired mail about a post, a revocation and a removal', async (test) => {
-  const { ada, bo, cy, circle, relay, visit, post, passDays, settle, leave } = await start(test)
+  const { ada, bo, cy, circle, relay, visit, post, passDays, settle, leave } = await startFamily(test)
   await bo.call('people.block', { who: ada.did })
   const refused = await post(ada)
   const stateOfRefused = async () => [await feedIds(bo), (await ada.call('shares.get', { share: refused })).delivery?.state]
   await settle()
-  expect(await stateOfRefused()).toEqual([[], 'on-its-way'])
+  expect(await stateOfRefused()).toEqual([[], 'failed'])
   await bo.call('people.unblock', { who: ada.did })
   await soon(stateOfRefused).toEqual([[refused], 'delivered'])
   await bo.call('people.follow', { who: ada.did })

@@ -2,6 +2,7 @@
 
 import { randomBytes } from 'node:crypto'
 import { Readable } from 'node:stream'
+import { decodeGroupState } from 'ts-mls'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { grantKeysOf } from '../../node-core/account/identity/accounts.ts'
 import { freshKeys } from '../../node-core/account/identity/join-account.ts'
@@ -12,6 +13,8 @@ import { fromCbor, toCbor } from '../../node-core/network/delivery/index.ts'
 import { provenRevocation, revocationProof } from '../../node-core/network/delivery/wire/card.ts'
 import { cipherTextIn, composeMail, packItems, unpackItems, withSender } from '../../node-core/network/mail/format.ts'
 import { readSetup } from '../../node-core/network/mail/state.ts'
+import type { Copy } from '../../node-core/social/messages/key-copies.ts'
+import { createSessions } from '../../node-core/social/messages/sessions.ts'
 import { postGroup } from '../../node-core/social/sharing/messages.ts'
 import { sized, testSeed } from '../kit/soak.ts'
 import { DAY, HOUR } from './simulator/chance.ts'
@@ -80,11 +83,37 @@ describe('switching computers', () => {
     expect(items.filter(({ own }) => own).map(({ delivery }) => delivery?.state)).toEqual(Array(4).fill('delivered'))
   })
 
-  it('passes a chat message for the other computer’s keys on unconfirmed, and says so', async () => {
+  it('reads what a friend wrote while both computers were off, after each switch', async () => {
+    const { desktop, laptop, bo, visit, use } = setUp()
+    const written: string[] = []
+    for (const [turn, computer] of [laptop, desktop].entries()) {
+      await visit(bo, async () => {
+        for (const [name, chat] of Object.entries(chats)) written.push((await say(bo, `${name} ${turn}`, chat)).text)
+      })
+      expect(await visit(computer, () => use(computer).then(() => textsOn(computer)))).toEqual(written.toSorted())
+    }
+  })
+
+  it('copies no signing key to the other computer, and replaces the chat’s keys when that computer is revoked', async () => {
+    const { desktop, laptop, bo, visit } = setUp()
+    const sessionsOf = (machine: Machine) => createSessions(nodeOf(machine).context)
+    const { device, copy } = await visit(laptop, async () => ({
+      device: deviceOf(laptop).device,
+      copy: Object.values(await sessionsOf(laptop).getCopies<Copy>(laptop.did, chats.own))[0]?.group,
+    }))
+    expect(decodeGroupState(new Uint8Array(copy?.state ?? []), 0)?.[0].signaturePrivateKey).toHaveLength(0)
+    await visit(desktop, () => desktop.call('devices.revoke', { device }))
+    await visit(bo)
+    const own = await visit(desktop, () => sessionsOf(desktop).get(desktop.did, chats.own))
+    expect(own?.group?.era).toBeGreaterThan(copy?.era ?? Infinity)
+  })
+
+  it('passes a chat message on unconfirmed if it has no copy of the keys, and says so', async () => {
     const { desktop, laptop, bo, visit, use, read, relays } = setUp()
     const stateAtBo = () =>
       visit(bo, async () => (await bo.call('chats.messages', { chat: chats.direct })).items[0]?.delivery?.state)
     const waitAtLaptop = async () => (await laptop.call('chats.get', { chat: chats.direct })).awaitsKeys
+    await visit(laptop, () => createSessions(nodeOf(laptop).context).deleteAll(laptop.did))
     await visit(bo, () => say(bo, 'Hello'))
     expect(await visit(laptop, () => use(laptop).then(waitAtLaptop))).toEqual({ unopened: 1, unsent: 0 })
     expect(await stateAtBo()).not.toBe('delivered')

@@ -1,9 +1,11 @@
 /** A forged, replayed, oversized or malformed envelope gets a named 4xx error and changes nothing. */
+
 import { randomUUID } from 'node:crypto'
 import fc from 'fast-check'
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
+import { DAY } from '../../node-core/contract/durations.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
-import { DAY, fromText, toCbor, toText } from '../../node-core/network/delivery/wire/encoding.ts'
+import { fromText, toCbor, toText } from '../../node-core/network/delivery/wire/encoding.ts'
 import { openReply, type Payload, sealEnvelope } from '../../node-core/network/delivery/wire/envelope.ts'
 import { addProof, type Signer } from '../../node-core/network/delivery/wire/proof.ts'
 import { type StubHost, stubHost } from '../kit/network/stub-host.ts'

@@ -1,12 +1,9 @@
-/** A backlog of mail waits for the app's requests, and a member's removal may be in it. */
-import { afterEach, expect, it, vi } from 'vitest'
+/** A member's removal may be in mail that the node has yet to read. */
+import { expect, it, vi } from 'vitest'
 import { memberReplyMessage } from '../../node-core/social/feed/messages.ts'
-import { foreground } from '../../node-core/util/foreground.ts'
 import { settled, socialNode } from '../kit/nodes/social-node.ts'
 import { befriend, withChats } from '../kit/social/chats.ts'
 import { circleOf } from '../kit/social/feed.ts'
-
-afterEach(() => void vi.restoreAllMocks())
 
 it('sends no group message or circle reply to a member whose removal was in delayed mail', async () => {
   await using owner = withChats(await socialNode({ handle: 'owner' }))
@@ -25,12 +22,21 @@ it('sends no group message or circle reply to a member whose removal was in dela
   await former.sees(chat, 'Before')
   await settle()
 
-  vi.spyOn(foreground, 'hasBacklog').mockReturnValue(true)
-  vi.spyOn(foreground, 'makeUpDelay')
-    .mockImplementationOnce(() => owner.call('chats.remove', { chat, who: former.did }).then(settle))
-    .mockImplementationOnce(() => owner.call('circles.remove', { circle, who: former.did }).then(settle))
+  const mailbox = Promise.withResolvers<boolean>()
+  ada.delivery.addTransport({
+    name: 'slow',
+    mailbox: true,
+    collected: () => mailbox.promise,
+    reaches: () => false,
+    send: vi.fn(),
+  })
   await ada.say(chat, 'After')
   await ada.call('feed.reply', { id: post, text: 'After' })
+  await owner.call('chats.remove', { chat, who: former.did })
+  await owner.call('circles.remove', { circle, who: former.did })
+  await expect.poll(async () => (await ada.call('chats.get', { chat })).members).toHaveLength(1)
+  await expect.poll(async () => (await ada.call('circles.get', { circle })).members).toHaveLength(2)
+  mailbox.resolve(true)
   await owner.sees(chat, 'Before', 'After')
   await settle()
   expect(await former.texts(chat)).toEqual(['Before'])

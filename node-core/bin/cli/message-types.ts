@@ -35,6 +35,8 @@ const words = new Map(
     'people.move': 'account move',
     'federation.moved': 'account move',
     'federation.quote-answer': 'answer to a quote request',
+    'invites.granted': 'answer to an invite',
+    'calls.missed': 'missed call',
     'delivery.card': 'new contact details',
   }),
 )

@@ -1,9 +1,11 @@
 /** Assembles the exchange between an account's computers, and decides when it runs. */
+
 import { withAllowance } from '../../base/allowance.ts'
 import type { Feature } from '../../base/feature.ts'
 import type { computers as methods } from '../../contract/api/computers.ts'
 import { refreshTopic } from '../../contract/api/social/notifications.ts'
 import type { VectorClock } from '../../contract/api/sync.ts'
+import { HOUR, MINUTE, relayRetention } from '../../contract/durations.ts'
 import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { computerRecords } from '../delivery/index.ts'
@@ -15,15 +17,13 @@ import { createJournal } from './journal.ts'
 import { createPairs, type Pair } from './pairs.ts'
 import { createReceiving } from './receiving.ts'
 import { createSending } from './sending.ts'
-import { DAY, FRESH_MS, HOUR, MINUTE } from './timing.ts'
+import { FRESH_MS } from './timing.ts'
 
 /** Changes wait for a pause of this length, so that a burst and its receipts share one mail. Those for the home node hurry. */
 const PAUSE_MS = { home: 8000, other: 1500 }
 const LONGEST_WAIT_MS = 5 * MINUTE
-/** Half of the time that a stop allows. */
+/** At a stop, the last update waits this long for messages to friends to leave. That is half of the time that a stop allows. */
 const LAST_WAIT_MS = 4000
-/** After this long without mail from a computer, its updates may have expired, so it is asked at the start. */
-const ABSENCE_MS = 20 * DAY
 
 export interface Computers {
   /** Starts to mail changes to a computer that has just copied the log up to `events`. */
@@ -154,8 +154,9 @@ export function createComputers(context: ComputersContext, given: ComputersDeps)
       await withAllowance('protective', () => list(account)).catch(ignoreErrors())
       await mail.ownMailRead(account)
       reviewRevoked(account)
+      // The updates of a computer that was silent for this long may have expired, so it is asked.
       for (const { state, run } of await pairsOf(account))
-        if (clock.now() - Math.max(state.sentAt, state.heard?.time ?? 0) > ABSENCE_MS) run.question ??= 'due'
+        if (clock.now() - Math.max(state.sentAt, state.heard?.time ?? 0) > relayRetention.mail) run.question ??= 'due'
       if (isOpen(account) && (await home.status(account)).state === 'here') changed(account)
       else sendNow(account)
     })

@@ -2,6 +2,7 @@
  * The content that events only name: files of posts and chats, and the conversations that the user sends. It is mailed once,
  * right behind its record. After that, it is mailed only when a summary asks for it.
  */
+
 import { z } from 'zod'
 import { type PartialLog, recordsIn } from '../../account/sync/index.ts'
 import { createCache } from '../../base/cache/index.ts'
@@ -9,10 +10,11 @@ import type { ContextWith } from '../../base/feature.ts'
 import { defineCollection } from '../../base/records/index.ts'
 import { blobId, conversationId, did } from '../../contract/api/fields.ts'
 import { PIECE_BYTES, type SignedEvent } from '../../contract/api/sync.ts'
+import { DAY } from '../../contract/durations.ts'
 import { type Did, isBlobId } from '../../contract/ids.ts'
 import { hexOf } from '../../util/bytes.ts'
 import type { Pair } from './pairs.ts'
-import { DAY, IN_TRANSIT_MS } from './timing.ts'
+import { IN_TRANSIT_MS } from './timing.ts'
 import { bytes, MAX_WANTED, type Update, type Wanted } from './update.ts'
 
 /** In a day, and until the other computer has answered. A relay drops the oldest mail of a full mailbox, also that of friends. */

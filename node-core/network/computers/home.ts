@@ -1,10 +1,11 @@
 /** Finds out whether the home node is running, and takes over from it if the user has asked for that. */
+
 import { createCache } from '../../base/cache/index.ts'
 import type { HomeStatus } from '../../contract/api/computers.ts'
+import { MINUTE } from '../../contract/durations.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { ComputersContext, ExchangeDeps } from './deps.ts'
 import type { Pair } from './pairs.ts'
-import { MINUTE } from './timing.ts'
 
 /** A running home node has answered a mail by then. */
 const ANSWER_MS = 20_000

@@ -1,11 +1,13 @@
 /** Checks and applies another computer's updates. Applying one twice changes nothing. */
+
 import { createCache } from '../../base/cache/index.ts'
+import { DAY, HOUR } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { OwnNode } from '../delivery/index.ts'
 import type { ComputersContext, ExchangeDeps } from './deps.ts'
 import type { Pair } from './pairs.ts'
-import { DAY, FRESH_MS, HOUR, IN_TRANSIT_MS } from './timing.ts'
+import { FRESH_MS, IN_TRANSIT_MS } from './timing.ts'
 import { covers, type Fragment, furthest, type Summary, type Update, unpackUpdate, verifyFragment } from './update.ts'
 
 /** A confirmation waits this long for other news, or until the node stops. */

@@ -1,11 +1,12 @@
 /** Mails another computer what it lacks, without waiting to be asked, and again until its summary confirms it. */
+
 import { hash } from 'node:crypto'
 import { backoff } from '../../contract/backoff.ts'
+import { DAY } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { toCbor } from '../delivery/index.ts'
 import type { ComputersContext, ExchangeDeps } from './deps.ts'
 import type { Pair } from './pairs.ts'
-import { DAY } from './timing.ts'
 import { covers, eventsBeyond, furthest, type Progress, packUpdate, type Summary, type Update } from './update.ts'
 
 /** The longest pause is shorter than relays keep large mail, so a computer that returns finds everything. */

@@ -27,14 +27,17 @@ import { createLastHeard } from './last-heard.ts'
 import { cardChanged, createMaintenance } from './maintenance.ts'
 import { createDeliveryMetrics } from './metrics.ts'
 import { remoteError } from './outbound/failures.ts'
+import { createGroupCheck } from './outbound/group-check.ts'
 import { httpsTransport } from './outbound/https.ts'
 import { createOutbox } from './outbound/outbox.ts'
+import { createRetry } from './outbound/retry.ts'
 import { createSender, type Sender } from './outbound/sender.ts'
 import { queueStatus, unsentInQueue } from './outbound/status.ts'
 import { withBridgedStates } from './outbound/tracking.ts'
 import { createOwnComputers } from './own-computers.ts'
 import { createPeerClocks } from './peer-clocks.ts'
 import { createReceipts, receiptMessage } from './receipts.ts'
+import { createRenewals } from './renewals.ts'
 import { createRepair } from './repair.ts'
 import { createRevocationNotices } from './revocation-notices.ts'
 import { deliveryRoutes } from './routes.ts'
@@ -68,8 +71,6 @@ interface DeliveryFeature extends TransportHost, Feature<typeof methods> {
 /** Before a stop, direct attempts get this long. */
 const DIRECT_BEFORE_STOP_MS = 2000
 const DOMAINS_POLL_MS = 10_000
-/** A new connection is compared with this many of each account's contacts. */
-const CONTACTS_MATCHED = 100
 
 export async function createDelivery(
   context: ContextWith<
@@ -97,7 +98,7 @@ export async function createDelivery(
   const carriers: Carrier[] = []
   const contactListeners: Parameters<Delivery['onContact']>[0][] = []
   const networkListeners: (() => void)[] = []
-  const removalChecks: NonNullable<Extension['isRemoved']>[] = []
+  const groups = createGroupCheck()
   let tunnelUrl: string | undefined
   let mode: NetworkMode = config.network ?? 'off'
 
@@ -128,14 +129,16 @@ export async function createDelivery(
     if (extension.filter) filters.push(extension.filter)
     if (extension.prekey) prekeyProviders.push(extension.prekey)
     if (extension.carrier) carriers.push(extension.carrier)
-    if (extension.isRemoved) removalChecks.push(extension.isRemoved)
+    groups.extend(extension)
     if (extension.bridge) bridges.push(extension.bridge)
   }
   const grew = (account: Did, rows: number): void => maintenance.grew(account, rows)
   async function heardFrom(account: Did, who: ActorId, mailed?: number): Promise<void> {
     const isNews = lastHeard.note(account, who, mailed)
     if (isNews || isDid(who)) await outbox.queue.retryRecipient(account, who, mailed === undefined)
-    if (isDid(who)) for (const listener of contactListeners) listener(account, who, mailed)
+    if (!isDid(who)) return
+    await renewals.heardFrom(account, who, mailed)
+    for (const listener of contactListeners) listener(account, who, mailed)
   }
   function reached(account: Did, who: ActorId): void {
     if (lastHeard.note(account, who)) tasks.run(`reached ${account} ${who}`, () => outbox.queue.revive(account, who))
@@ -162,7 +165,7 @@ export async function createDelivery(
   const computers = createOwnComputers(context)
   const notices = createRevocationNotices(context, identities)
   const transports: Transport[] = []
-  const role = createHomeRole({ identities, computers, transports, removalChecks })
+  const role = createHomeRole({ identities, computers, transports })
   const contacts = createContacts(context, identities, tasks, grew)
   const discovery = createDiscovery(context, {
     http,
@@ -176,6 +179,7 @@ export async function createDelivery(
   })
   const lastHeard = createLastHeard(context, tasks)
   const clocks = createPeerClocks(clock)
+  const renewals = createRenewals(context)
   const answers = createMailedReplyStore(context)
   const confirm = createReceipts(context, tasks, (...attempt) => sender.transmit(...attempt))
   const handshake = createHandshake(context, { http, publicUrl, allowsHost, noteTime: clocks.note })
@@ -223,7 +227,7 @@ export async function createDelivery(
       }),
     mailOnly: mailOnly.signal,
   })
-  const outbox = createOutbox(context, { role, contacts, sender, tasks, grew })
+  const outbox = createOutbox(context, { role, contacts, sender, tasks, grew, check: groups.check })
   const maintenance = createMaintenance(context, { identities, role, contacts, outbox, tasks, tidy })
   inbox.on(cardChanged, () => {})
   inbox.on(answerMessage, answers.put)
@@ -244,29 +248,7 @@ export async function createDelivery(
   function addressesChanged(): void {
     for (const { did } of context.accounts()) maintenance.review(did)
   }
-  /** If not even a contact's mailbox was reached, it was probably this node that was offline. */
-  async function resumeUnmailed(account: Did): Promise<void> {
-    for (const to of await outbox.queue.unmailed(account)) {
-      const card = await contacts.get(account, to)
-      if (card && transports.some((transport) => transport.mailbox && transport.reaches(card)))
-        await outbox.queue.revive(account, to)
-    }
-  }
-  const retryNow = (instance?: Did): void =>
-    tasks.run(`retry ${instance}`, async () => {
-      if (!instance) for (const listener of networkListeners) listener()
-      for (const { did } of context.accounts()) {
-        if (!(await identities.isHome(did))) continue
-        if (!instance) {
-          await outbox.queue.retry(did, false)
-          await resumeUnmailed(did)
-          continue
-        }
-        const recent = (await contacts.savedIds(did)).slice(0, CONTACTS_MATCHED)
-        for (const to of new Set([...(await outbox.queue.unreachable(did)), ...recent]))
-          if (isDid(to) && (await contacts.get(did, to))?.instance === instance) await heardFrom(did, to)
-      }
-    })
+  const retryNow = createRetry(context, { identities, contacts, outbox, transports, tasks, networkListeners, heardFrom })
 
   return {
     ...cryptography,
@@ -286,6 +268,8 @@ export async function createDelivery(
     describeHome: identities.describeHome,
     becomeHome: maintenance.becomeHome,
     send: outbox.send,
+    sendGate: groups.sendGate,
+    resume: outbox.queue.resume,
     cancel: outbox.cancel,
     failUnconfirmed: outbox.failUnconfirmed,
     recipients: withBridgedStates(outbox.recipients, bridges),
@@ -298,6 +282,7 @@ export async function createDelivery(
       transports,
       charge,
       parkedFrom: inbox.parking.idsFrom,
+      renewals,
       mailReplies,
       sendReceipt: confirm,
       stopping,

@@ -2,13 +2,14 @@
 
 import type { ContextWith } from '../../base/feature.ts'
 import type { delivery } from '../../contract/api/social/delivery.ts'
+import { MINUTE } from '../../contract/durations.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Output } from '../../contract/method.ts'
 import type { HttpClient, HttpResponse } from '../../ports/web.ts'
 import { approximateDuration } from '../../text/duration.ts'
 import { parseAddress, webFinger, webFingerUrl } from './discovery.ts'
 import type { Handshake } from './handshake.ts'
-import { MINUTE, parseObject } from './wire/encoding.ts'
+import { parseObject } from './wire/encoding.ts'
 
 type Diagnosis = Output<(typeof delivery)['delivery.diagnose']>
 type Check = Diagnosis['checks'][number]

@@ -1,8 +1,10 @@
 /** Finds accounts by invite link, DID, WebFinger, DNS TXT record or directory. */
+
 import { isIP } from 'node:net'
 import { LRUCache } from 'lru-cache'
 import { z } from 'zod'
 import type { ContextWith } from '../../base/feature.ts'
+import { HOUR, MINUTE } from '../../contract/durations.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { findInvite } from '../../contract/social/invite-text.ts'
@@ -13,7 +15,7 @@ import type { Contacts } from './contacts.ts'
 import { responseError } from './outbound/failures.ts'
 import type { Resolved, Resolver } from './types.ts'
 import { type Card, cardInInvite, MAX_CARD_BYTES, verifyGrants } from './wire/card.ts'
-import { fromText, HOUR, MINUTE, parseObject } from './wire/encoding.ts'
+import { fromText, parseObject } from './wire/encoding.ts'
 import { type ActorId, isDid } from './wire/message.ts'
 import { readShortInvite, type ShortInvite } from './wire/short-invite.ts'
 

@@ -1,6 +1,7 @@
 /** Decides whether a message may pass: the opt-in, domain rules, per-host rates and the features' filters. */
 
 import type { ContextWith } from '../../base/feature.ts'
+import { MINUTE } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { isLoopbackHost } from '../../ports/web.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
@@ -8,7 +9,6 @@ import type { Discovery } from './discovery.ts'
 import type { Domains } from './domains.ts'
 import type { Filter } from './types.ts'
 import type { Card } from './wire/card.ts'
-import { MINUTE } from './wire/encoding.ts'
 import type { ActorId } from './wire/message.ts'
 
 export interface Gate {

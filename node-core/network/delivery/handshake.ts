@@ -1,14 +1,16 @@
 /** The instance handshake: each node signs the other's nonce, both names and the time with its instance key. */
+
 import { createHmac, timingSafeEqual } from 'node:crypto'
 import { z } from 'zod'
 import type { ContextWith } from '../../base/feature.ts'
 import { did, time } from '../../contract/api/fields.ts'
+import { MINUTE } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { signFor, verifyFor } from '../../crypto/signing.ts'
 import type { HttpClient, HttpRequest } from '../../ports/web.ts'
 import { statedError } from './outbound/failures.ts'
-import { CLOCK_SKEW_MS, fromText, MINUTE, parseObject, sha256, toCbor, toText } from './wire/encoding.ts'
+import { CLOCK_SKEW_MS, fromText, parseObject, sha256, toCbor, toText } from './wire/encoding.ts'
 
 export const HANDSHAKE_PATH = '/.well-known/vivim/handshake'
 const text = z.string().max(512)

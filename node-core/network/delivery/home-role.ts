@@ -1,18 +1,12 @@
-/** Keeps a node from acting as the home node on what it knew before the account's other computers wrote to it. */
-import { z } from 'zod'
 import type { Did } from '../../contract/ids.ts'
 import type { OwnComputers } from './computer-types.ts'
 import type { Identities } from './identities.ts'
-import type { Extension, Transport } from './types.ts'
-import { fromCbor } from './wire/encoding.ts'
-import type { Payload } from './wire/envelope.ts'
-import { type ActorId, isDid } from './wire/message.ts'
+import type { Transport } from './types.ts'
 
 interface HomeRoleDeps {
   identities: Pick<Identities, 'isHome'>
   computers: OwnComputers
   transports: readonly Transport[]
-  removalChecks: readonly NonNullable<Extension['isRemoved']>[]
 }
 export interface HomeRole {
   start(): void
@@ -21,11 +15,9 @@ export interface HomeRole {
   isHome(account: Did): Promise<boolean>
   /** With other computers, resolves once the friends' waiting mail is handled too. */
   collected(account: Did): Promise<void>
-  /** See `Extension.isRemoved`. */
-  isRemoved(account: Did, to: ActorId, message: Pick<Payload, 'type' | 'body'>): Promise<boolean>
 }
 
-export function createHomeRole({ identities, computers, transports, removalChecks }: HomeRoleDeps): HomeRole {
+export function createHomeRole({ identities, computers, transports }: HomeRoleDeps): HomeRole {
   let isServing = false
   const hasOthers = async (account: Did): Promise<boolean> => (await computers.otherComputers(account)).length > 0
   async function ownMailRead(account: Did): Promise<void> {
@@ -44,11 +36,6 @@ export function createHomeRole({ identities, computers, transports, removalCheck
     },
     async collected(account) {
       if (await hasOthers(account)) await Promise.all(transports.map((transport) => transport.collected?.(account)))
-    },
-    async isRemoved(account, to, { type, body }) {
-      if (!isDid(to) || !(await hasOthers(account))) return false
-      const message = { type, body: () => fromCbor(z.unknown(), body) }
-      return (await Promise.all(removalChecks.map((check) => check(account, to, message)))).includes(true)
     },
   }
 }

@@ -235,7 +235,11 @@ export function createInbox(
         if (via && isVivimError(error, 'not-home')) await correctKey(account, sender, time)
         throw error
       })
-      await gate.filter({ account, peer: sender.account, direction: 'in', type: payload.type })
+      await gate.filter({ account, peer: sender.account, direction: 'in', type: payload.type }).catch((error: unknown) => {
+        // Otherwise a blocked sender would show it as on its way, and keep mailing it.
+        if (via && payload.receipt && isFinal(error)) deps.confirm(account, sender.account, { id: payload.id, error: error.code })
+        throw error
+      })
       // A full disk must not keep out a revocation. The card is checked before it is stored.
       await contacts.learn(account, sender).catch(ignoreErrors('storage-full'))
       try {

@@ -20,6 +20,7 @@ export type {
   Mailboxes,
   Outgoing,
   RecipientState,
+  SendGate,
   SendOptions,
   Subject,
   TransportHost,

@@ -1,11 +1,12 @@
 /** When each contact was last heard from, and when the home node last ran. Neither is in the log. */
+
 import { LRUCache } from 'lru-cache'
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
+import { MINUTE } from '../../contract/durations.ts'
 import type { Did } from '../../contract/ids.ts'
 import { entryLimit } from '../../util/lru-limit.ts'
-import { MINUTE } from './wire/encoding.ts'
 import type { ActorId } from './wire/message.ts'
 
 const PEOPLE = 20_000

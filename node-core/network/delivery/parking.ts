@@ -3,11 +3,11 @@
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
+import { DAY } from '../../contract/durations.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { createLocks } from '../../util/lock.ts'
 import { isFinal } from './outbound/failures.ts'
-import { DAY } from './wire/encoding.ts'
 import type { Payload } from './wire/envelope.ts'
 
 export const parkingLimits = { messages: 500, perSender: 100, age: 30 * DAY } as const

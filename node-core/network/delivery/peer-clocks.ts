@@ -1,7 +1,8 @@
 /** Compares this computer's clock with those of relays and contacts. It only reports: no decision depends on it. */
+
 import { LRUCache } from 'lru-cache'
+import { DAY, MINUTE } from '../../contract/durations.ts'
 import type { Clock } from '../../ports/clock.ts'
-import { DAY, MINUTE } from './wire/encoding.ts'
 
 const TOLERANCE_MS = 5 * MINUTE
 

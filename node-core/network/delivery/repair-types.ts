@@ -29,14 +29,24 @@ export interface Repair {
 
   /** Counts an upload that `who` caused against their daily limit. Error: `too-many-requests`. */
   charge(account: Did, who: Did, bytes: number, kind?: 'file'): Promise<void>
-  /** Sends on any route, without the queue or a receipt, within the daily limit. */
-  sendNow<Body>(account: Did, to: Did, kind: MessageKind<Body>, body: Body): Promise<void>
+  /** Sends on any route, without the queue, within the daily limit. True if it went to a mailbox. `receipt` asks for one. */
+  sendNow<Body>(account: Did, to: Did, kind: MessageKind<Body>, body: Body, receipt?: boolean): Promise<boolean>
+  /**
+   * Returns a function that answers a question with `send`, which returns whether it mailed anything. If it did, it is called again
+   * before a relay deletes that mail: for 90 days, or until the asker is heard from. `key` tells one person's questions apart.
+   */
+  renewable<Question>(
+    kind: string,
+    send: (account: Did, asker: Did, question: Question, isRenewed: boolean) => Promise<boolean>,
+  ): (account: Did, asker: Did, question: Question, key?: string) => Promise<void>
+  /** Sends the answers that are due again. Call it once the mailbox is read. */
+  renewAnswers(account: Did): Promise<void>
   /** Mails the replies to a file's requests, as far as `to` may have them and the daily limit allows. */
   mailFile(account: Did, to: Did, pieces: readonly EncodedRequest[]): Promise<void>
   /** The requests whose replies have not come from `who` by mail. */
   missingPieces(account: Did, who: Did, pieces: readonly EncodedRequest[]): Promise<EncodedRequest[]>
-  /** Mails again, within the daily limit, what was last mailed `before` and has no receipt, except the `parked` messages. */
-  mailAgain(account: Did, to: Did, before: number, parked: readonly string[]): Promise<void>
+  /** Mails again, within the daily limit, what was last mailed `before` and has no receipt, except `parked`. True if there was any. */
+  mailAgain(account: Did, to: Did, before: number, parked: readonly string[]): Promise<boolean>
   /** The ids of the messages from `who` that are parked here. */
   parkedFrom(account: Did, who: Did): Promise<string[]>
 

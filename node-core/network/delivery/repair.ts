@@ -1,7 +1,9 @@
 /** What catching up needs from delivery. See `Repair`. */
+
 import { addAbortListener } from 'node:events'
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
+import { DAY } from '../../contract/durations.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { MailedReplyStore } from './answers/stored.ts'
@@ -13,14 +15,17 @@ import { outboxMessages, outcomes } from './outbound/outbox-records.ts'
 import type { QueueRow } from './outbound/rows.ts'
 import type { Sender } from './outbound/sender.ts'
 import { Parked } from './parking.ts'
+import type { Renewals } from './renewals.ts'
 import type { Repair, Unconfirmed } from './repair-types.ts'
 import type { Transport } from './types.ts'
-import { DAY, encodeBody } from './wire/encoding.ts'
+import { encodeBody } from './wire/encoding.ts'
 import { MAX_REQUEST_BYTES } from './wire/envelope.ts'
 import { isDid } from './wire/message.ts'
 
 /** `unconfirmed` and `mailAgain` look at this many messages, and `lateReceipts` at this many recipients. */
 const SCANNED = 2000
+/** With its encoding, a larger body can make a mail that relays keep for only a week. */
+const LARGE_BYTES = 128 * 1024
 const awaitingReceipt = 'FROM delivery_queue WHERE account = ? AND due IS NOT NULL AND resend > 0'
 
 interface RepairDeps {
@@ -31,6 +36,7 @@ interface RepairDeps {
   lastHeard: LastHeard
   transports: readonly Transport[]
   charge: Charge
+  renewals: Renewals
   parkedFrom: Repair['parkedFrom']
   mailReplies: Repair['mailFile']
   sendReceipt(account: Did, to: Did, result: { id: string }): void
@@ -39,7 +45,7 @@ interface RepairDeps {
 
 export function createRepair(context: ContextWith<'clock' | 'random' | 'records' | 'storage'>, deps: RepairDeps): Repair {
   const { clock, reader, records, accountOf } = context
-  const { outbox, sender, charge } = deps
+  const { outbox, sender, charge, renewals } = deps
   const heldReceipts = createCache<{ from: Did; id: string; files: string }>(context, {
     name: 'delivery.held-receipt',
     time: () => clock.now(),
@@ -75,11 +81,18 @@ export function createRepair(context: ContextWith<'clock' | 'random' | 'records'
       const results = Promise.all(deps.transports.map((one) => one.collected?.(account) ?? true))
       return (await Promise.race([results, aborted.promise])).every(Boolean)
     },
-    mailFile: (...file) => deps.mailReplies(...file).catch(ignoreErrors('too-many-requests', 'mailbox-full', 'blob-awaited')),
-    async sendNow(account, to, { type, schema }, value) {
+    renewable: renewals.renewable,
+    renewAnswers: renewals.renewAnswers,
+    async mailFile(account, to, pieces) {
+      if (pieces.length > 0) renewals.noteLargeMail(account, to)
+      await deps.mailReplies(account, to, pieces).catch(ignoreErrors('too-many-requests', 'mailbox-full', 'blob-awaited'))
+    },
+    async sendNow(account, to, { type, schema }, value, receipt) {
       const body = encodeBody(schema, value, MAX_REQUEST_BYTES)
       await charge(account, to, body.length)
-      await sender.transmit(account, to, { id: toBase32(context.random(16)), type, time: clock.now(), body }, deps.stopping)
+      if (body.length > LARGE_BYTES) renewals.noteLargeMail(account, to)
+      const payload = { id: toBase32(context.random(16)), type, time: clock.now(), body, ...(receipt && { receipt }) }
+      return (await sender.transmit(account, to, payload, deps.stopping)).mailed === true
     },
     unconfirmed: async (account, who) =>
       (await records(account).cached([outcomes], 'by recipient', () => unconfirmedByRecipient(account))).get(who) ?? [],
@@ -110,11 +123,13 @@ export function createRepair(context: ContextWith<'clock' | 'random' | 'records'
           const message = !outbox.wasMailedSince(account, key, to, before) && (await records(account).get(outboxMessages, key))
           if (!message || parked.includes(message.id)) continue
           await charge(account, to, message.body.length)
+          if (message.answers?.length || message.body.length > LARGE_BYTES) renewals.noteLargeMail(account, to)
           keys.push(key)
         }
       } finally {
         await outbox.mailAgain(account, to, keys)
       }
+      return keys.length > 0
     },
     async holdReceipt({ account, from, id }, files, areStored) {
       if (!isDid(from) || (await areStored())) return

@@ -1,6 +1,6 @@
 /** Operational tables of delivery, and their limits. */
+import { DAY } from '../../contract/durations.ts'
 import type { Statement } from '../../ports/storage.ts'
-import { DAY } from './wire/encoding.ts'
 import { MAX_ENVELOPE_AGE_MS } from './wire/envelope.ts'
 
 export const deliveryMigration = `
@@ -65,6 +65,8 @@ UPDATE delivery_queue SET lasting = urgent;
 export const RETRY_FOR_MS = 14 * DAY
 /** The due time of a dormant row. */
 export const DORMANT = 2 ** 52
+/** The due time of a row that the send gate has told to wait. */
+export const HELD = DORMANT + 1
 export const isDormant = ({ due }: { due: number | null }): boolean => due === DORMANT
 const MAX_DEFERRED = 50_000
 const MAX_LASTING = 200_000

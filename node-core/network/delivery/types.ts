@@ -141,6 +141,16 @@ export type Carrier = (
   message: { type: string; body(): unknown },
 ) => Promise<((payload: Uint8Array) => Promise<void>) | undefined>
 
+export type Verdict = 'send' | 'wait' | 'drop'
+
+/** Decides who gets what is written to a circle or chat. The outbox asks it before each envelope whose message names a group. */
+export interface SendGate {
+  /** For whatever leaves without the outbox, or is encrypted before it is queued. Safe inside `records.update`. */
+  verdict(account: Did, group: string, who: ActorId): Promise<Verdict>
+  /** Resolves once no unread mail can change these groups' members. Call it while holding no lock. */
+  settled(account: Did, groups: readonly string[], options?: { isUserWaiting?: boolean }): Promise<void>
+}
+
 /** What a later feature can add to delivery, apart from a transport. */
 export interface Extension {
   /** Addresses for this node's cards. Call `addressesChanged` when the result changes. */
@@ -148,11 +158,9 @@ export interface Extension {
   readonly resolve?: Resolver
   readonly filter?: Filter
   readonly carrier?: Carrier
-  /**
-   * Whether `to` is no longer in the group that a queued message is for. Asked only if the account has other computers, because
-   * one of them may have queued it before it heard of a removal on another.
-   */
-  readonly isRemoved?: (account: Did, to: Did, message: { type: string; body(): unknown }) => Promise<boolean>
+  readonly sendGate?: SendGate
+  /** The group of a queued message that names none, because an earlier release wrote it. */
+  readonly groupOf?: (message: { type: string; body(): unknown }) => string | undefined
   /** A prekey for the cards of a home node. Called for every signature, also inside batches. Only the first provider is used. */
   readonly prekey?: (account: Did) => Promise<Prekey | undefined>
   /** The first bridge also receives the inbox requests that are not envelopes. */
@@ -167,6 +175,8 @@ export interface Resolved {
 export type NetworkMode = 'off' | 'lan' | 'internet'
 
 export interface SendOptions {
+  /** The circle or chat through which each recipient gets the message: see {@link SendGate}. Deletions name none. */
+  readonly group?: string | ((to: ActorId) => string | undefined) | undefined
   /** Overrides the kind's stream, for a body that does not name it. */
   readonly stream?: string
   /** Marks a deletion whose kind is not `protective`. It is kept for a recipient who stays away, however much else is. */
@@ -211,6 +221,9 @@ export interface Messaging extends Pick<OwnComputers, 'otherComputers'> {
   /** What became of tracked messages. It reads the log, so it works on every node of the account. */
   recipients(account: Did, ids: readonly string[]): Promise<Recipients>
   readonly repair: Repair
+  readonly sendGate: SendGate
+  /** Offers the messages that wait for a member list to the send gate again. */
+  resume(account: Did): Promise<void>
   /** Whether `who` uses mailboxes and had no direct connection lately. A user's action must not wait for them. */
   seemsOffline(account: Did, who: ActorId): Promise<boolean>
   /** When the home node last had a message or an answer from `who`, to the minute. */

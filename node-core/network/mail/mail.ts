@@ -248,6 +248,8 @@ export function createMail(
     },
     async sendToMany(account, to, bytes, signal) {
       const all = to.flatMap(({ mail }) => mail ?? [])
+      // The message that names this file must not wait behind it.
+      if (routeOf(account).spool.waiting() > 0) await routeOf(account).spool.flush()
       while (all.length > 0) await routeOf(account).upload(all.splice(0, MAX_KEYS_PER_MAIL), [{ kind: 'parcel', bytes }], signal)
     },
   })

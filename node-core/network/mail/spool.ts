@@ -20,8 +20,8 @@ const GAP_MS = { first: 250, most: 4000 }
 const BURST_ENDS_MS = 1000
 /** How long a receipt waits for a message to ride with. */
 const RIDE_MS = 5000
-/** After compression this stays near the 200 kB above which relays keep a mail for only a week. */
-const BATCH_BYTES = 256 * 1024
+/** After compression this stays below 200 kB, so a removal never shares a mail that relays keep for only a week. */
+const BATCH_BYTES = 176 * 1024
 const MAX_SPOOLED_ITEM_BYTES = 64 * 1024
 const LIMITS = { items: 4000, bytes: 16 * 1024 * 1024 }
 /** By then the outbox has sent the message again. */

@@ -7,14 +7,14 @@ import type { ChatMessage } from '../../contract/api/social/chats.ts'
 import type { PresenceEvent } from '../../contract/api/social/presence.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
-import { type Delivery, isDid } from '../../network/delivery/index.ts'
+import { type Delivery, isDid, supports } from '../../network/delivery/index.ts'
 import { queueEvents } from '../../util/async-queue.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import type { Notifications } from '../notifications/index.ts'
 import type { PresenceService } from '../presence/index.ts'
 import { type AcquaintanceDeps, isAcquaintance } from './acquaintance.ts'
 import { signFingerprints, verifyFingerprints } from './fingerprints.ts'
-import { answerRequest, endRequest, iceRequest, offerRequest } from './messages.ts'
+import { answerRequest, endRequest, iceRequest, missedMessage, offerRequest } from './messages.ts'
 import { type Call, createCallStore } from './store.ts'
 
 const MAX_RINGING_PER_PERSON = 4
@@ -29,7 +29,7 @@ const settings = defineCollection({
 })
 
 interface CallsDeps extends AcquaintanceDeps {
-  delivery: Pick<Delivery, 'answer' | 'isHome' | 'request' | 'sign' | 'verify'>
+  delivery: Pick<Delivery, 'answer' | 'contact' | 'isHome' | 'on' | 'request' | 'send' | 'sign' | 'verify'>
   notifications: Notifications
   presence: PresenceService
   /** Adds the call to the chat's history, or updates it there. */
@@ -96,6 +96,7 @@ export function createCalls(
     } catch (cause) {
       await finish(account, call, 'failed')
       if (isVivimError(cause, 'forbidden')) throw refused()
+      if (call.outgoing && (!isVivimError(cause) || cause.retryable)) await leaveMissedCall(account, call)
       throw isVivimError(cause) ? cause : new VivimError('peer-unreachable', undefined, { cause })
     }
   }
@@ -117,6 +118,18 @@ export function createCalls(
     await store.emit(account, call, { offer: { type: 'offer', sdp, fingerprints }, ...(file && { file }) })
     return null
   })
+  async function leaveMissedCall(account: Did, { id, peer, kind }: Omit<Call, 'stage'>): Promise<void> {
+    if (kind !== 'file' && supports(await delivery.contact(account, peer), 'missed-calls'))
+      await records(account).update((batch) => delivery.send(batch, account, missedMessage, { id, kind }, [peer]))
+  }
+  delivery.on(missedMessage, async ({ account, from, body }) => {
+    if (!isDid(from) || !(await mayRing(account, from)) || (await people.isHidden(account, from))) return
+    if ((await store.get(account, body.id)) || !mayOffer(account, from)) return
+    const call = { ...body, peer: from, outgoing: false }
+    await notifications.notify(account, noticeOf(call))
+    log(account, call)
+  })
+
   delivery.answer(answerRequest, async ({ account, from, body: { id, sdp, proof } }) => {
     const call = await requireCall(account, id, from)
     const fingerprints = await verifyFingerprints(delivery, account, call.peer, { id, type: 'answer', sdp, proof })
@@ -153,7 +166,7 @@ export function createCalls(
         log(account, call)
         await deps.meet(account, peer)
         // The caller may have hung up meanwhile.
-        if ((await store.get(account, id))?.stage !== 'ringing') return { id }
+        if ((await store.get(account, id))?.stage !== 'ringing') return await leaveMissedCall(account, call).then(() => ({ id }))
         await orFail(account, call, delivery.request(account, peer, offerRequest, { id, kind, file, sdp, proof }, timeout()))
         return { id }
       },

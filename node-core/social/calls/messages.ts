@@ -1,4 +1,4 @@
-/** Signals between accounts. They are requests: a call needs both nodes to be up, so nothing is queued. */
+/** Signals between accounts. They are requests: a call needs both nodes to be up. Only a missed call is queued. */
 import { z } from 'zod'
 import { did } from '../../contract/api/fields.ts'
 import { callId, callKind, candidates, endReason, offeredFile, sdp } from '../../contract/api/social/calls.ts'
@@ -20,3 +20,6 @@ export const offerRequest = defineRequest(
 export const answerRequest = defineRequest('calls.answer', z.object({ id: callId, sdp, proof }), z.null())
 export const iceRequest = defineRequest('calls.ice', z.object({ id: callId, ice: candidates }), z.null())
 export const endRequest = defineRequest('calls.end', z.object({ id: callId, reason: endReason }), z.null())
+export const missedMessage = defineMessage('calls.missed', z.object({ id: callId, kind: callKind.exclude(['file']) }), {
+  optional: true,
+})

@@ -3,6 +3,7 @@
 import type { ContextWith } from '../../base/feature.ts'
 import { type CallKind, RING_MS, type Signal, type SignalEvent } from '../../contract/api/social/calls.ts'
 import type { Json } from '../../contract/content.ts'
+import { HOUR } from '../../contract/durations.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { EventSource } from '../../util/async-queue.ts'
 import { createLocks } from '../../util/lock.ts'
@@ -10,7 +11,7 @@ import { createLocks } from '../../util/lock.ts'
 /** A call only moves forward. The store's counter makes each step happen once, whichever device or process tries. */
 const stages = {
   ringing: { counter: 1, ttlMs: RING_MS + 15_000 },
-  active: { counter: 2, ttlMs: 12 * 3_600_000 },
+  active: { counter: 2, ttlMs: 12 * HOUR },
   ended: { counter: 3, ttlMs: 600_000 },
 } as const
 

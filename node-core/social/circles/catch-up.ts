@@ -1,4 +1,5 @@
 /** What circles hold and supply when contacts catch up: the member list, its keys and the members' cards. */
+
 import { LRUCache } from 'lru-cache'
 import { z } from 'zod'
 import type { ContextWith } from '../../base/feature.ts'
@@ -7,18 +8,32 @@ import type { Did } from '../../contract/ids.ts'
 import { circleId } from '../../contract/social/policy.ts'
 import { entryLimit } from '../../util/lru-limit.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
+import type { Group } from '../membership/index.ts'
 import { givenName, givenNames, rememberNames } from '../people/index.ts'
 import { type Answered, type Asked, MAX_SUBJECTS } from '../reconcile/index.ts'
 import { circleRemoved, type SignedEpoch, signedEpoch, statement } from './messages.ts'
 import type { Owner } from './owner.ts'
 import { CARDS_PER_ANSWER, createPassingOn, newestMembers, type PassingOnDeps } from './passing-on.ts'
+import { readersIn } from './roster.ts'
 import { activeMembers, can, findMember, type StoredCircle } from './rules.ts'
-import { circleScope, circles, deletedCircles, epochKeys, epochName, hasCurrentKey, joinedCircles } from './store.ts'
+import {
+  circleScope,
+  circles,
+  deletedCircles,
+  epochKeys,
+  epochName,
+  hasCurrentKey,
+  isFromBackup,
+  joinedCircles,
+  waitingChanges,
+} from './store.ts'
 import type { Circles } from './types.ts'
 import { waitingIn } from './waiting.ts'
 
 /** A restored owner's mark for an unconfirmed list. Only a former member reacts to it. */
 export const HELD_MARK = 'held'
+/** The reasons for a hold, as the wire names them. */
+const doubts = { restored: 'restored', away: 'outdated', none: undefined } as const
 const EARLIER_KEYS = 20
 const UPDATES_PER_MEMBER_AND_HOUR = 3
 
@@ -48,11 +63,21 @@ export type ListSteps = ReturnType<typeof catchUpCircles>['listSteps']
 
 const othersIn = (circle: StoredCircle, account: Did): Did[] =>
   activeMembers(circle.members).flatMap(({ id }) => (id === account ? [] : id))
+const groupOf = (circle: StoredCircle, account: Did): Group => ({
+  id: circle.id,
+  kind: 'circle',
+  name: circle.settings.name,
+  owner: circle.owner,
+  others: othersIn(circle, account),
+  scope: circleScope(circle.id),
+  removers: circle.members.flatMap((member) => (member.id !== account && can(member, 'remove') ? member.id : [])),
+})
+
 const unknownCircle = (circle: string): HeldCircle => ({ circle, number: 0, id: '', isWhole: false, wanted: [] })
 
 export function catchUpCircles(context: ContextWith<'clock' | 'records'>, deps: PassingOnDeps & { owner: Owner }) {
   const { records, clock } = context
-  const { delivery, reconcile, people, owner } = deps
+  const { delivery, membership, reconcile, people, owner } = deps
   const lists = createPassingOn(context, deps)
   const gapListeners: Circles['askForKey'][] = []
   /** By account: the epochs that parked posts named, and who sent those. Parked posts are tried again at each start. */
@@ -69,7 +94,7 @@ export function catchUpCircles(context: ContextWith<'clock' | 'records'>, deps: 
 
   async function versionOf(account: Did, peer: Did, circle: StoredCircle): Promise<Version> {
     const { id, epoch } = circle
-    const doubt = reconcile.isHeld(account, id) ? 'restored' : reconcile.isHeldAfterAbsence(account, id) ? 'outdated' : undefined
+    const doubt = doubts[membership.holdOn(account, id) ?? 'none']
     const removing = (await removingIn(account, circle)).filter((who) => who !== peer).slice(0, MAX_SUBJECTS)
     return { circle: id, number: epoch.number, id: epoch.id, doubt, removing }
   }
@@ -81,16 +106,16 @@ export function catchUpCircles(context: ContextWith<'clock' | 'records'>, deps: 
     const removing = await removingIn(account, circle)
     // A restored owner applies the waiting removals only after its hold.
     const lacksRemoval =
-      !(circle.owner === account && reconcile.isHeld(account, circle.id)) &&
+      !(circle.owner === account && isFromBackup(membership, account, circle.id)) &&
       theirs.removing?.some((who) => !removing.includes(who) && can(findMember(circle, who), 'view'))
     const isSure = !theirs.doubt && theirs.id === circle.epoch.id && !removing.includes(peer)
     const answer = lacksRemoval || (await lists.isBehind(account, circle.id, theirs)) ? 'newer' : isSure ? 'sure' : 'unsure'
-    await reconcile.confirmMembers(account, circle.id, peer, { time, answer })
+    await membership.confirm(account, circle.id, peer, { time, answer })
   }
 
   /** Has the owner's node send its ordinary update, or repeat a removal. */
   async function updateAsOwner({ account, peer }: Asked, { id, owner: ownedBy }: StoredCircle): Promise<void> {
-    if (ownedBy === account && !reconcile.isHeld(account, id) && mayUpdate(account, id + peer))
+    if (ownedBy === account && !isFromBackup(membership, account, id) && mayUpdate(account, id + peer))
       await owner.sendAgain(account, id, peer)
   }
 
@@ -116,8 +141,8 @@ export function catchUpCircles(context: ContextWith<'clock' | 'records'>, deps: 
     if (lacksList && !offer?.members) await updateAsOwner(asked, circle)
     // An owner tells a lost list by its key being unknown, so it gets no key without its list unless a post needs it.
     yield* earlierKeys(asked, circle, isOwner ? { ...theirs, number: epoch.number } : theirs)
-    // This part alone would cost a mail that tells the peer nothing.
-    if (!offer && !theirs.doubt) return
+    // This part alone would cost a mail that tells the peer nothing. Someone who stays away will need it to end a hold.
+    if (!offer && !theirs.doubt && !asked.isRenewed) return
     const after = offer ? (theirs.isWhole ? theirs.number : 0) : Infinity
     const names = await givenNames(people, account, newestMembers(circle, peer, after))
     yield { ...(await versionOf(account, peer, circle)), names, cards: await lists.cardsOf(account, circle, peer, after) }
@@ -136,7 +161,7 @@ export function catchUpCircles(context: ContextWith<'clock' | 'records'>, deps: 
     if (circle && findMember(circle, peer)?.state === 'removed') await updateAsOwner(asked, circle)
     if (!circle) await repeatDeletion(asked, id)
     // If both nodes were restored, this one may have joined again since its backup.
-    if (!circle && !(doubt === 'restored' && reconcile.isHeld(account, id))) await lists.leaveAgain(account, peer, id)
+    if (!circle && !(doubt === 'restored' && isFromBackup(membership, account, id))) await lists.leaveAgain(account, peer, id)
     return { circle: id, refused: 'not-a-member' }
   }
 
@@ -150,7 +175,7 @@ export function catchUpCircles(context: ContextWith<'clock' | 'records'>, deps: 
     async marks(account, peer) {
       const marks = new Map<string, string>()
       for (const { id, owner, epoch } of await sharedWith(account, peer))
-        if (peer === owner || !reconcile.isHeld(account, id)) marks.set(id, `${epoch.number} ${epoch.id}`)
+        if (peer === owner || !isFromBackup(membership, account, id)) marks.set(id, `${epoch.number} ${epoch.id}`)
         else if (owner === account) marks.set(id, HELD_MARK)
       return marks
     },
@@ -194,18 +219,16 @@ export function catchUpCircles(context: ContextWith<'clock' | 'records'>, deps: 
     },
   })
 
-  reconcile.addGroups({
+  membership.addGroups({
     kind: 'circle',
-    groups: async (account) =>
-      (await joinedCircles(records(account), account)).map((circle) => ({
-        id: circle.id,
-        kind: 'circle',
-        name: circle.settings.name,
-        owner: circle.owner,
-        others: othersIn(circle, account),
-        scope: circleScope(circle.id),
-        removers: circle.members.flatMap((member) => (member.id !== account && can(member, 'remove') ? member.id : [])),
-      })),
+    groups: async (account) => (await joinedCircles(records(account), account)).map((circle) => groupOf(circle, account)),
+    find: (account, id) =>
+      records(account).cached([circles, waitingChanges], `readers ${id}`, async () => {
+        const circle = await find(account, id)
+        if (!circle) return undefined
+        const readers = readersIn(circle, new Set(await removingIn(account, circle)))
+        return { ...groupOf(circle, account), readers: new Set(readers.map((one) => one.id)) }
+      }),
     async resume(account, { id }) {
       await owner.rotateDue(account)
       delivery.unpark(account, circleScope(id))

@@ -27,6 +27,7 @@ import {
   epochName,
   formerCircles,
   invitations,
+  isFromBackup,
   joinedCircle,
   joinedCircles,
 } from './store.ts'
@@ -40,7 +41,7 @@ export function createCircles(
   >,
   { host, ...deps }: CirclesDeps & { host: PeerHost },
 ): Circles & { listSteps: ListSteps } & Feature<typeof methods & typeof anonymousPosts> {
-  const { delivery, people, reconcile } = deps
+  const { delivery, membership, people } = deps
   const listeners: ((account: Did) => Promise<unknown>)[] = []
   async function changed(account: Did): Promise<void> {
     for (const listener of listeners) await listener(account).catch(context.failed('applying a circle change'))
@@ -56,8 +57,7 @@ export function createCircles(
 
   const rosterFor = (account: Did, circle: StoredCircle): Promise<Roster> =>
     rosterOf(context.records(account), account, circle, {
-      isHeld: reconcile.isHeld(account, circle.id),
-      wasAway: reconcile.isHeldAfterAbsence(account, circle.id),
+      hold: membership.holdOn(account, circle.id),
       now: context.clock.now(),
     })
 
@@ -97,6 +97,8 @@ export function createCircles(
     async standing(account, id) {
       const offer = await offers.get(account, id)
       if (offer) return offer.accepted ? 'joining' : 'invited'
+      // A restored node may have joined after its backup.
+      if (isFromBackup(membership, account, id)) return 'joining'
       return (await context.records(account).get(formerCircles, id)) ? 'former' : 'unknown'
     },
     async parkWhileJoining(account, from, wasParked) {

@@ -80,7 +80,7 @@ async function editedSettings(
 
 export function circleHandlers(
   context: ContextWith<'clock' | 'random' | 'records'>,
-  { delivery, people, owner, offers, joining, changed, reconcile }: HandlerDeps,
+  { delivery, people, owner, offers, joining, changed, membership, reconcile }: HandlerDeps,
 ): Handlers<typeof methods> {
   async function find(account: Did, id: string): Promise<StoredCircle | Invitation> {
     const found = (await joinedCircle(context.records(account), account, id)) ?? (await offers.get(account, id))
@@ -215,7 +215,7 @@ export function circleHandlers(
       await people.requireProfile(account)
       const nonce = toBase32(context.random(16))
       const id = circleIdOf(account, nonce)
-      await reconcile.exemptFromHold(account, id)
+      await membership.markCurrent(account, id)
       await context.records(account).update(async (batch) => {
         const settings = await editedSettings(batch, account, defaults, given)
         const self = { id: account, role: 'owner', state: 'active', version: 1, since: 1 } as const

@@ -6,6 +6,7 @@
 import type { z } from 'zod'
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
+import { DAY } from '../../contract/durations.ts'
 import type { Did } from '../../contract/ids.ts'
 import { Parked } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
@@ -14,7 +15,7 @@ import type { circleCards, circleUpdate } from './messages.ts'
 import type { Offers } from './offers.ts'
 import { circleScope, circles, hasAccepted, type Invitation, invitations } from './store.ts'
 
-const limits = { items: 1000, bytes: 16 * 1024 * 1024, age: 30 * 86_400_000 }
+const limits = { items: 1000, bytes: 16 * 1024 * 1024, age: 30 * DAY }
 
 export type Update = z.output<typeof circleUpdate.schema>
 /** A message from a circle's owner. */

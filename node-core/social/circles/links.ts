@@ -5,17 +5,18 @@ import { withAllowance } from '../../base/allowance.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import { defineCollection } from '../../base/records/index.ts'
 import { count, time } from '../../contract/api/fields.ts'
+import { DAY } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { circleId } from '../../contract/social/policy.ts'
 import { supports } from '../../network/delivery/index.ts'
 import type { Owner } from './owner.ts'
 import { applyCommand, findMember, joinedFrom, type StoredCircle } from './rules.ts'
-import { type CirclesDeps, circleScope, circles, grantPosts, ownedCircle } from './store.ts'
+import { type CirclesDeps, circleScope, circles, grantPosts, isFromBackup, ownedCircle } from './store.ts'
 import type { Circles } from './types.ts'
 
 /** A request that was mailed in time may be read long after the link has expired. */
-const KEEP_MS = 30 * 86_400_000
+const KEEP_MS = 30 * DAY
 
 /** By invite id. `since` is absent if the circle was on hold after a restore. `from` is as in `postGrants`. */
 const links = defineCollection({
@@ -30,7 +31,7 @@ const withoutLink = (circle: StoredCircle, since: number | undefined): StoredCir
 
 export function createLinks(
   { records, clock }: ContextWith<'clock' | 'records'>,
-  { delivery, notifications, reconcile }: CirclesDeps,
+  { delivery, notifications, membership, reconcile }: CirclesDeps,
   owner: Owner,
   changed: (account: Did) => Promise<void>,
 ): Pick<Circles, 'openLink' | 'closeLink' | 'admit'> {
@@ -40,7 +41,7 @@ export function createLinks(
         const circle = await ownedCircle(batch, account, id)
         for (const { key, value } of await batch.all(links)) if (value.expires + KEEP_MS < clock.now()) batch.delete(links, key)
         const stored = { circle: id, expires, from: earlierPosts ? 0 : clock.now() }
-        if (reconcile.isHeld(account, id)) return batch.put(links, link, stored)
+        if (isFromBackup(membership, account, id)) return batch.put(links, link, stored)
         const { epoch } = circle
         const since = epoch.number + 1
         batch.put(links, link, { ...stored, since })
@@ -57,7 +58,7 @@ export function createLinks(
           if (!link) return
           batch.delete(links, id)
           const circle = await batch.get(circles, link.circle)
-          if (circle && !reconcile.isHeld(account, circle.id)) await owner.rotate(batch, withoutLink(circle, link.since))
+          if (circle && !isFromBackup(membership, account, circle.id)) await owner.rotate(batch, withoutLink(circle, link.since))
         }),
       ),
 
@@ -68,7 +69,7 @@ export function createLinks(
       const joinsNow = supports(await delivery.contact(account, who), 'early-join')
       const { settings } = await records(account).update(async (batch) => {
         const circle = await ownedCircle(batch, account, id)
-        if (reconcile.isHeld(account, id)) throw new VivimError('members-awaited')
+        if (isFromBackup(membership, account, id)) throw new VivimError('members-awaited')
         const link = await batch.get(links, linkId)
         const before = findMember(circle, who)
         const register = applyCommand(circle, account, { action: 'invite', who, role: 'member' })

@@ -30,7 +30,7 @@ import type { Circles } from './types.ts'
 
 export function receiveFromOwners(
   context: ContextWith<'clock' | 'records' | 'sharedRows' | 'storage'>,
-  { delivery, people, notifications, reconcile }: CirclesDeps,
+  { delivery, people, notifications, membership, reconcile }: CirclesDeps,
   offers: Offers<Invitation>,
   changed: (account: Did) => Promise<void>,
   askForList: Circles['askForKey'],
@@ -127,7 +127,7 @@ export function receiveFromOwners(
     if (!stored || !isParticipant(stored, account)) return false
     if (can(findMember(stored, account), 'view')) await offers.delete(account, id)
     // Only a new message confirms the list. One that waited in the mailbox may be followed by a removal.
-    if (complete) await reconcile.confirmMembers(account, id, from, { time })
+    if (complete) await membership.confirm(account, id, from, { time })
     return true
   }
 

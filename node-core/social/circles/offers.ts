@@ -3,11 +3,12 @@
 import { createSharedCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { Collection } from '../../base/records/index.ts'
+import { DAY } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import type { People } from '../people/index.ts'
 
-const limits = { items: 100, bytes: 4 * 1024 * 1024, age: 30 * 86_400_000 }
+const limits = { items: 100, bytes: 4 * 1024 * 1024, age: 30 * DAY }
 
 /** To record an answer, write the offer to its collection: a record hides the cached copy. */
 export interface Offers<T> {

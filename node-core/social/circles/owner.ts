@@ -3,6 +3,7 @@
 import { markProtective, storeIfRoom } from '../../base/allowance.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { RecordBatch } from '../../base/records/index.ts'
+import { DAY } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import { isDid, Parked, supports } from '../../network/delivery/index.ts'
@@ -37,6 +38,7 @@ import {
   epochKeys,
   epochName,
   hasCurrentKey,
+  isFromBackup,
   joinedCircles,
   joinProofs,
   keyHash,
@@ -44,7 +46,6 @@ import {
   rosterHash,
 } from './store.ts'
 
-const DAY = 86_400_000
 const idsOf = (members: readonly Member[]): Did[] => members.map(({ id }) => id)
 /** Everyone who gets the key from the owner. */
 const othersIn = (circle: StoredCircle): Member[] =>
@@ -68,7 +69,7 @@ export interface Owner {
 
 export function createOwner(
   context: ContextWith<'clock' | 'random' | 'records'>,
-  { delivery, notifications, people, reconcile }: CirclesDeps,
+  { delivery, notifications, people, membership }: CirclesDeps,
   changed: (account: Did) => Promise<void>,
 ): Owner {
   /** Whether an invited person gets the key is decided when they are invited. Release 0.2.0 would drop it, and refuse the posts. */
@@ -139,7 +140,7 @@ export function createOwner(
   }
 
   async function rotate(batch: RecordBatch, before: Parameters<Owner['rotate']>[1]): Promise<void> {
-    if (before.epoch && reconcile.isHeld(before.owner, before.id)) throw new VivimError('members-awaited')
+    if (before.epoch && isFromBackup(membership, before.owner, before.id)) throw new VivimError('members-awaited')
     const circle = await withNewEpoch(batch, before)
     batch.put(circles, circle.id, circle)
     await sendUpdate(batch, circle, othersIn(circle))
@@ -159,7 +160,7 @@ export function createOwner(
 
   async function saveMember(batch: RecordBatch, before: StoredCircle, member: Member): Promise<void> {
     const merged = { ...before, members: mergeMembers(before.members, [member]) }
-    if (reconcile.isHeld(before.owner, before.id)) {
+    if (isFromBackup(membership, before.owner, before.id)) {
       // A new list would replace the members' proof of later ones, so they get it when the hold ends.
       batch.put(circles, merged.id, merged)
       return void delivery.send(batch, merged.owner, circleRemoved, { nonce: merged.nonce, version: member.version }, [member.id])
@@ -195,7 +196,7 @@ export function createOwner(
       const member = applyCommand(circle, from, command)
       // Anyone can leave, and the owner can remove. Other changes would hand a new key to a list that may be out of date.
       const isAlwaysAllowed = command.action === 'leave' || (from === account && command.action === 'remove')
-      if (reconcile.isHeld(account, id) && !isAlwaysAllowed) throw new VivimError('members-awaited')
+      if (isFromBackup(membership, account, id) && !isAlwaysAllowed) throw new VivimError('members-awaited')
       if (member && isReduction(findMember(circle, member.id), member)) markProtective()
       if (card) await delivery.learn(account, card)
       if (proof && command.action === 'accept') batch.put(joinProofs, `${id}/${from}`, { circle: id, proof })
@@ -222,7 +223,8 @@ export function createOwner(
   }
 
   async function parkIfHeld(account: Did, id: string): Promise<void> {
-    if (reconcile.isHeld(account, id) && (await context.records(account).get(circles, id))) throw new Parked(circleScope(id))
+    if (isFromBackup(membership, account, id) && (await context.records(account).get(circles, id)))
+      throw new Parked(circleScope(id))
   }
   delivery.on(circleCommand, async ({ account, from, body }) => {
     const isLeaving = body.command.action === 'leave'
@@ -233,7 +235,7 @@ export function createOwner(
       await rememberNames(people, account, [{ ...name, id: command.who }])
     await execute(account, body.circle, from, body.command, body.card, body.proof)
     // A former member never confirms the list, so the hold must not wait for them.
-    if (isLeaving && isDid(from)) await reconcile.confirmMembers(account, body.circle, from)
+    if (isLeaving && isDid(from)) await membership.confirm(account, body.circle, from)
   })
 
   return {
@@ -252,7 +254,7 @@ export function createOwner(
     async rotateDue(account) {
       const records = context.records(account)
       const owned = (await joinedCircles(records, account)).filter(
-        ({ id, owner }) => owner === account && !reconcile.isHeld(account, id),
+        ({ id, owner }) => owner === account && !isFromBackup(membership, account, id),
       )
       const isDue = (circle: StoredCircle): boolean => rotationTime(circle) <= context.clock.now()
       for (const { id } of owned.filter(isDue))

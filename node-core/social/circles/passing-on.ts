@@ -24,6 +24,7 @@ import {
   hasCurrentKey,
   type Invitation,
   invitations,
+  isFromBackup,
   joinedCircle,
   joinProofs,
   keyHash,
@@ -50,7 +51,7 @@ export const newestMembers = (circle: StoredCircle, peer: string, after: number)
 
 export function createPassingOn(context: ContextWith<'clock' | 'records'>, deps: PassingOnDeps) {
   const { records, clock } = context
-  const { delivery, reconcile, offers, changed } = deps
+  const { delivery, membership, reconcile, offers, changed } = deps
   const maySend = createRateLimiter(clock, DEPARTURES_PER_CIRCLE_AND_HOUR)
 
   /** Error: `not-a-member`, also for an unknown circle. */
@@ -69,7 +70,7 @@ export function createPassingOn(context: ContextWith<'clock' | 'records'>, deps:
     after = 0,
   ): Promise<SignedEpoch | undefined> {
     const { key, signed } = (await records(account).get(epochKeys, epochName(circle.id, epoch))) ?? {}
-    if (!key || !signed || !hasCurrentKey(circle) || (reconcile.isHeld(account, circle.id) && peer !== circle.owner))
+    if (!key || !signed || !hasCurrentKey(circle) || (isFromBackup(membership, account, circle.id) && peer !== circle.owner))
       return undefined
     const { body } = (await delivery.verify(account, rosterStatement, signed).catch(ignoreInvalid)) ?? {}
     if (!body || body.epoch.number <= after || body.epoch.number < (findMember(circle, peer)?.since ?? Infinity)) return undefined
@@ -88,7 +89,7 @@ export function createPassingOn(context: ContextWith<'clock' | 'records'>, deps:
     const invitation = await batch.get(invitations, circle.id)
     if (invitation?.accepted) return (findMember(circle, account)?.version ?? 0) > invitation.version
     const backup = reconcile.restoredFrom(account)
-    if (backup === undefined || !reconcile.isHeld(account, circle.id)) return false
+    if (backup === undefined || !isFromBackup(membership, account, circle.id)) return false
     if (circle.owner === account) return circle.epoch.created > backup
     const joined = proof && (await delivery.verify(account, joinStatement, proof).catch(ignoreInvalid))
     return joined?.from === account && joined.body.circle === circle.id && joined.time > backup
@@ -174,7 +175,7 @@ export function createPassingOn(context: ContextWith<'clock' | 'records'>, deps:
   /** Whether another member's epoch shows a list that this node lacks. */
   async function isBehind(account: Did, id: string, theirs: { number: number; id: string }): Promise<boolean> {
     const known = await records(account).get(circles, id)
-    if (!known) return reconcile.isHeld(account, id) || (await hasAccepted(records(account), id))
+    if (!known) return isFromBackup(membership, account, id) || (await hasAccepted(records(account), id))
     if (theirs.number > known.epoch.number) return true
     return known.owner === account && !(await records(account).get(epochKeys, epochName(id, theirs.id)))
   }

@@ -2,6 +2,7 @@
 
 import type { RecordReader } from '../../base/records/index.ts'
 import type { Did } from '../../contract/ids.ts'
+import type { Membership } from '../membership/index.ts'
 import { phoneMembersOf } from './phone-members.ts'
 import { activeMembers, can, findMember, invitedReaders, type Member, type OpenLink, type StoredCircle } from './rules.ts'
 import { hasCurrentKey, postGrants } from './store.ts'
@@ -27,16 +28,20 @@ function awaitedSinceOf(circle: StoredCircle, account: Did, grants: Roster['gran
   )
 }
 
+/** Everyone who gets the circle's posts. A removal counts as soon as it is known, even if it waits for the owner. */
+export const readersIn = (circle: StoredCircle, removing: ReadonlySet<string>): Member[] =>
+  [...activeMembers(circle.members), ...invitedReaders(circle)].filter(({ id }) => !removing.has(id))
+
 export async function rosterOf(
   records: RecordReader,
   account: Did,
   circle: StoredCircle,
-  { isHeld, wasAway, now }: { isHeld: boolean; wasAway: boolean; now: number },
+  { hold, now }: { hold: ReturnType<Membership['holdOn']>; now: number },
 ): Promise<Roster> {
   const grants = new Map((await records.all(postGrants, circle.id)).map(({ value }) => [value.who, value]))
   const waiting = await waitingIn(records, circle)
   const removing = new Set<string>(waiting.flatMap(({ command }) => (command.action === 'remove' ? command.who : [])))
-  const readers = [...activeMembers(circle.members), ...invitedReaders(circle)].filter(({ id }) => !removing.has(id))
+  const readers = readersIn(circle, removing)
   const isMember = ({ id, state }: Member): boolean => state === 'active' || id === account
   const invited = [...circle.members, ...readers].flatMap(({ id, state }) => (state === 'invited' ? id : []))
   return {
@@ -52,7 +57,7 @@ export async function rosterOf(
     unconfirmed: new Set([...invited, ...removing]),
     isConfirmed: can(findMember(circle, account), 'view'),
     grants,
-    mayPassOn: hasCurrentKey(circle) && !isHeld,
-    epoch: hasCurrentKey(circle) && !isHeld && !wasAway ? circle.epoch.id : undefined,
+    mayPassOn: hasCurrentKey(circle) && hold !== 'restored',
+    epoch: hasCurrentKey(circle) && !hold ? circle.epoch.id : undefined,
   }
 }

@@ -1,4 +1,5 @@
 /** The records of circles, their keys and invitations. */
+
 import { z } from 'zod'
 import { defineCollection, type RecordBatch, type RecordReader } from '../../base/records/index.ts'
 import { count, did, time } from '../../contract/api/fields.ts'
@@ -8,6 +9,7 @@ import { circleId } from '../../contract/social/policy.ts'
 import { symmetricKey } from '../../contract/social/post.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
+import type { Membership } from '../membership/index.ts'
 import type { Notifications } from '../notifications/index.ts'
 import type { People } from '../people/index.ts'
 import type { Reconcile } from '../reconcile/index.ts'
@@ -29,6 +31,7 @@ import type { AnonymousRoute } from './types.ts'
 
 export interface CirclesDeps {
   delivery: Pick<Delivery, 'contact' | 'isHome' | 'learn' | 'on' | 'onCard' | 'retryNow' | 'send' | 'sign' | 'verify' | 'unpark'>
+  membership: Membership
   reconcile: Reconcile
   people: People
   notifications: Notifications
@@ -94,6 +97,10 @@ export const circleScope = (id: string): string => `circle ${id}`
 /** False after concurrent changes on two of the owner's devices, or while a member lacks an update. */
 export const hasCurrentKey = (circle: StoredCircle): boolean =>
   circle.epoch.roster === rosterHash(circle.members) && invitedReaders(circle).length === (circle.epoch.invited?.length ?? 0)
+
+/** Whether the list is held after a restore. It must then not be signed again or passed on, and an unknown circle may be a lost one. */
+export const isFromBackup = (membership: Membership, account: Did, id: string): boolean =>
+  membership.holdOn(account, id) === 'restored'
 
 export const hasAccepted = async (records: RecordReader, id: string): Promise<boolean> =>
   Boolean((await records.get(invitations, id))?.accepted || (await records.get(circles, id)))

@@ -56,8 +56,7 @@ export function catchUpThreads(deps: FeedDeps, posts: Posts, threads: Threads): 
         const post = (await posts.find(account, id))?.post
         if (!post || post.audience === 'public' || !(await sharing.recipients(account, id)).includes(peer)) continue
         if (!(await sharing.authorize(account, id, peer, 'view')).allowed) continue
-        // The backup's member list may name someone who was removed.
-        if (post.circle && reconcile.isHeld(account, post.circle.id)) continue
+        if (!(await sharing.passesGate(account, id, peer))) continue
         const update = { post: id, replies: [], deleted: [], ...(await responses.reactions(account, id)) }
         for (const change of changes) {
           const reply = await responses.get(account, change.id)

@@ -24,6 +24,7 @@ export interface FeedServices {
     | 'request'
     | 'seemsOffline'
     | 'send'
+    | 'sendGate'
     | 'sign'
     | 'verify'
   >

@@ -44,7 +44,8 @@ export function createMemberReplies(deps: FeedDeps, posts: Posts, threads: Threa
     const to = post ? [...(await sharing.fellowReaders(account, post)).keys()] : []
     return (batch: RecordBatch): void => {
       if (to.length === 0 || !proof) return
-      if (change === 'add') delivery.send(batch, account, memberReplyMessage, { post: body.post, proof }, to)
+      if (change === 'add')
+        delivery.send(batch, account, memberReplyMessage, { post: body.post, proof }, to, { group: post?.circle?.id })
       else delivery.send(batch, account, memberDeleteMessage, { post: body.post, key: body.key }, to)
     }
   }

@@ -53,7 +53,10 @@ export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) 
       const body = { post: refOf(post), active, ...(card && { card }) }
       const value = { id: reactionId(kind, postId, account), post: body.post, author: account, revision: clock.now() }
       await responses.put(account, post, { ...value, kind: active ? kind : 'removed' }, async (batch) => {
-        if (to.length > 0) delivery.send(batch, account, kind === 'like' ? likeMessage : reshareMessage, body, to)
+        if (to.length > 0)
+          delivery.send(batch, account, kind === 'like' ? likeMessage : reshareMessage, body, to, {
+            group: (who) => (active && who === post.author ? post.circle?.id : undefined),
+          })
       })
       const totals = await responses.totals.get(account, postId)
       if (totals)
@@ -73,9 +76,15 @@ export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) 
       if ((await responses.hasReacted(account, 'like', reply.id)) === active) return
       const ref = refOf({ ...reply, key: reply.body.key })
       const to = [...new Set([reply.author, (reply.body.public && ref.url && groupOf(post)) || reply.author])]
+      // Only the post's author knows whether another writer got it through the circle.
+      const ofAuthor = reply.author === post.author ? post.circle?.id : undefined
+      const group = post.author === account ? await deps.sharing.groupsOf(account, post.id) : ofAuthor
       const value = { id: reactionId('like', reply.id, account), post: ref, author: account, revision: clock.now() }
       await responses.put(account, post, { ...value, kind: active ? 'like' : 'removed' }, async (batch) => {
-        if (reply.author !== account) delivery.send(batch, account, likeMessage, { post: ref, active }, to)
+        if (reply.author !== account)
+          delivery.send(batch, account, likeMessage, { post: ref, active }, to, {
+            group: active ? group : undefined,
+          })
       })
       notifications.refresh(account, 'feed')
     })

@@ -35,7 +35,9 @@ export function reconcileReplies(deps: FeedDeps, posts: Posts, threads: Threads)
     async provide(account, peer, { id, removed }) {
       if (removed) return Buffer.from(TOMBSTONE + id)
       const reply = await responses.get(account, id)
-      return reply && !(await deps.people.isBlocked(account, peer)) ? reply.proof : undefined
+      if (!reply || (await deps.people.isBlocked(account, peer))) return undefined
+      const circle = reply.author === account && (await posts.find(account, reply.post.id))?.post.circle
+      return !circle || (await deps.delivery.sendGate.verdict(account, circle.id, peer)) === 'send' ? reply.proof : undefined
     },
     async accept(account, peer, scope, body) {
       const text = Buffer.from(body.subarray(0, 200)).toString()

@@ -7,7 +7,6 @@ import type { StoredPost } from '../../contract/social/post.ts'
 import { mentionsIn } from '../../contract/social/post-text.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
 import { isDid } from '../../network/delivery/index.ts'
-import { foreground } from '../../util/foreground.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { unreachable } from '../people/index.ts'
 import { postIdOf } from '../sharing/index.ts'
@@ -67,8 +66,7 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
     const found = await responses.get(account, target)
     const parent = isReply(found) ? found : undefined
     const { post } = await posts.require(account, parent?.post.id ?? target, 'comment')
-    // A member's removal may be in the mail that the app's requests have delayed.
-    if (post.circle) await foreground.makeUpDelay()
+
     if (parent?.remote?.permissions.comment === false)
       throw new VivimError('forbidden', 'The writer of this reply does not accept answers from you.')
     const isReviewed = parent ? parent.remote?.approvesReplies : !isDid(post.author) && post.needsApproval?.includes('comment')
@@ -104,7 +102,9 @@ export function createReplies(deps: FeedDeps, posts: Posts, threads: Threads) {
       await threads.add(account, post, reply, (batch) => {
         tellMembers(batch)
         if (to.length === 0) return
-        const queued = delivery.send(batch, account, replyMessage, { ...body, proof, ...(card && { card }) }, to)
+        const queued = delivery.send(batch, account, replyMessage, { ...body, proof, ...(card && { card }) }, to, {
+          group: (who) => (who === post.author ? post.circle?.id : undefined),
+        })
         batch.put(loggedResponses, reply.id, { ...reply, queued, ...(isPhoneThread(reply) && { unverified: null }) })
       })
       return reply

@@ -84,7 +84,9 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     const to = (await sharing.recipients(account, post.id)).filter((id) => isDid(id) && id !== account)
     if (to.length === 0) return undefined
     const update = { post: post.id, replies: [], deleted: [], ...(await responses.reactions(account, post.id)), ...change }
-    return delivery.send(batch, account, tracked ? { ...threadMessage, tracked } : threadMessage, update, to)
+    return delivery.send(batch, account, tracked ? { ...threadMessage, tracked } : threadMessage, update, to, {
+      group: await sharing.groupsOf(account, post.id),
+    })
   }
 
   /** Stores an authorized reply. The caller holds the post's lock, here and in `remove`. */
@@ -207,12 +209,14 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
         threadMessage,
         { post: id, replies, deleted: [], ...(await responses.reactions(account, id)) },
         readers,
+        { group: await sharing.groupsOf(account, id) },
       )
   })
 
   delivery.answer(threadRequest, async ({ account, from, body }) => {
     const post = (await posts.find(account, body.post))?.post
     if (post?.author !== account || !(await sharing.authorize(account, post.id, from, 'view')).allowed) return null
+    if (!(await sharing.passesGate(account, post.id, from))) return null
     const have = new Map(body.have)
     const deleted: string[] = []
     for (const id of have.keys()) {

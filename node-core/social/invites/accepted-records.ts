@@ -7,11 +7,15 @@ const schema = z.object({
   created: time,
   /** Present until the inviter has answered. */
   link: z.string().nullable(),
-  /** The same person's one-time invites that `link` replaced before their requests had left. They are used first. */
-  replaced: z.array(z.object({ link: z.string(), created: time })).optional(),
+  /** The same person's unanswered one-time invites that `link` replaced. They are used first. */
+  replaced: z.array(z.object({ link: z.string(), created: time, mailed: time.optional() })).optional(),
   /** The circle to join once its invitation arrives. */
   circle: z.string().nullable(),
+  /** More such circles, from the same person's other invites. */
+  moreCircles: z.array(z.string()).optional(),
   error: z.enum(inviteFailures).nullable(),
+  /** `wanted`: the user chose to ask even with an expired invite. `open`: the inviter has the request, and has not decided. */
+  ask: z.enum(['wanted', 'open']).optional(),
   /** The link was for anyone, so the inviter does not follow back by itself. */
   oneWay: z.boolean().optional(),
   /** When a mail relay last took the request. */

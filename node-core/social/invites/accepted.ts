@@ -1,8 +1,10 @@
 /** The invited person's side. An accepted invite is stored first, so that connecting resumes when the inviter comes online. */
+
 import type { ContextWith, FeatureHooks, Unsent } from '../../base/feature.ts'
 import { createHomeTask } from '../../base/home-task.ts'
 import type { FriendConnection, invites } from '../../contract/api/social/invites.ts'
 import { backoff } from '../../contract/backoff.ts'
+import { DAY } from '../../contract/durations.ts'
 import { type ErrorCode, ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
@@ -12,11 +14,11 @@ import { createLocks } from '../../util/lock.ts'
 import { unreachable } from '../people/index.ts'
 import { type Accepted, accepted } from './accepted-records.ts'
 import type { InviteMail } from './by-mail.ts'
-import { DAY, type InvitesDeps, KEEP_MS } from './deps.ts'
+import { AWAIT_MS, type InvitesDeps, KEEP_MS } from './deps.ts'
 import { createEarlyMessages } from './early.ts'
-import { type Redeemed, redeemRequest } from './messages.ts'
+import { grantedMessage, type Redeemed, redeemRequest } from './messages.ts'
 import { readInvite } from './read-invite.ts'
-import type { ShareListener } from './types.ts'
+import type { Invites, ShareListener } from './types.ts'
 
 const MAX_ACCEPTED = 200
 const MAX_REPLACED = 10
@@ -30,19 +32,25 @@ const MAIL_ANSWER_WAIT_MS = 3000
 const MAIL_AGAIN_MS = { usual: DAY, answered: 600_000 }
 /** An inviter sends these before the reply in any case. */
 const PRECEDES_REPLY = /^(people|circles?|delivery|invites)\./
-/** Relays keep mail this long, so a request that was mailed in time can be answered after the invite has expired. */
-const MAIL_KEPT_MS = 20 * DAY
+
 const RETRY_DELAYS = { first: 2000, most: 60_000 }
 
 /** An invite that seems to have expired may have been used in time, with the reply still in the mailbox. */
-const awaitsReply = ({ link, error }: Accepted): boolean => link !== null || error === 'invite-expired'
+const awaitsReply = ({ link, error, ask }: Accepted): boolean => link !== null || error === 'invite-expired' || ask === 'open'
+
+const circlesOf = ({ circle, moreCircles = [] }: Partial<Accepted>): string[] => [...(circle ? [circle] : []), ...moreCircles]
+function withCircles(circles: readonly string[]): Pick<Accepted, 'circle' | 'moreCircles'> {
+  const [circle = null, ...moreCircles] = [...new Set(circles)].slice(-MAX_REPLACED - 1)
+  return { circle, moreCircles }
+}
 
 /** Each one-time invite may lead to its own share or circle, so the invite `next` must not displace them. */
-function unsentInvites({ link, created, mailed, replaced = [] }: Accepted, next: string): Accepted['replaced'] {
-  if (!link || mailed !== undefined) return undefined
-  const unsent = [...replaced, { link, created }].filter((one) => one.link !== next && readInvite(one.link).short?.once)
-  if (unsent.length > MAX_REPLACED) throw new VivimError('too-large', 'Wait until this person has answered the other invites.')
-  return unsent
+function unanswered({ link, created, mailed, replaced = [] }: Accepted, next: string): Accepted['replaced'] {
+  const all = [...replaced, ...(link ? [{ link, created, mailed }] : [])]
+  const open = all.filter((one) => one.link !== next && readInvite(one.link).short?.once)
+  if (open.filter((one) => one.mailed === undefined).length > MAX_REPLACED)
+    throw new VivimError('too-large', 'Wait until this person has answered the other invites.')
+  return open.slice(-MAX_REPLACED)
 }
 
 export function acceptInvites(
@@ -63,13 +71,12 @@ export function acceptInvites(
   async function contact(account: Did, inviter: Did, entry: Accepted): Promise<boolean> {
     const { link, created, mailed, replaced = [] } = entry
     if (!link) return true
-    for (const earlier of replaced) await contact(account, inviter, { ...entry, ...earlier, replaced: [] })
+    for (const earlier of replaced) await contact(account, inviter, { ...entry, mailed: undefined, ...earlier, replaced: [] })
     const once = readInvite(link).short?.once
     const settleWith = (reply: Redeemed | undefined) => settle(account, inviter, created, reply).then(() => true)
-    if (once && once.expires <= clock.now()) {
-      const mayBeAnswered = mailed !== undefined && clock.now() < once.expires + MAIL_KEPT_MS
-      return !mayBeAnswered && (await settleWith({ error: 'invite-expired' }))
-    }
+    // Only the inviter knows whether a mailed request came in time.
+    if (once && once.expires <= clock.now() && !entry.ask)
+      return mailed === undefined && (await settleWith({ error: 'invite-expired' }))
     const signal = AbortSignal.any([tasks.signal, AbortSignal.timeout(ATTEMPT_TIMEOUT_MS)])
     await delivery.resolve(account, link, signal)
     const body = once && { secret: once.secret, profile: await people.introduction(account) }
@@ -84,23 +91,27 @@ export function acceptInvites(
       // Removing the post would also remove what the user wrote under it.
       if (reply.isShareRevoked && entry.post?.hasReply === false)
         for (const listener of shareListeners) await listener.withdraw(account, inviter, entry.post.id)
-      return { error: reply.error }
+      // The share that a late answer brings must not wait for approval.
+      if (reply.isAsked) await records(account).update((batch) => people.trust(batch, inviter))
+      return { error: reply.error, ask: reply.isAsked ? 'open' : undefined }
     }
     await people.remember(account, inviter, reply.profile)
     await people.befriend(account, inviter, { isAsked: entry.early?.follows === true })
-    return { circle: reply.circle ?? entry.circle, error: null, isStranger: false, early: { follows: false } }
+    const circles = withCircles([...circlesOf(entry), ...(reply.circle ? [reply.circle] : [])])
+    return { ...circles, error: null, isStranger: false, early: { follows: false } }
   }
 
   /** Applies the answer to the invite that was accepted at `created`. It may come both directly and by mail. */
   const settle = (account: Did, inviter: Did, created: number, reply: Redeemed | undefined): Promise<void> =>
     locked(`answer ${account} ${inviter}`, async () => {
       const entry = await records(account).get(accepted, inviter)
-      if (!entry || !awaitsReply(entry)) return
-      const isCurrent = entry.created === created
+      const isCurrent = entry?.created === created
+      const replaced = entry?.replaced?.filter((one) => one.created !== created)
+      if (!entry || !((!isCurrent && replaced?.length !== entry.replaced?.length) || awaitsReply(entry))) return
+      const isWelcome = reply !== undefined && !('error' in reply)
       // An earlier invite from the same person still connects the two, whatever becomes of the latest.
-      if (!isCurrent && (!reply || 'error' in reply || !entry.early)) return
-      const changes = await connect(account, inviter, entry, reply)
-      await change(account, inviter, entry, isCurrent ? { ...changes, link: null, replaced: undefined } : changes)
+      const changes = isCurrent || isWelcome ? await connect(account, inviter, entry, reply) : {}
+      await change(account, inviter, entry, { ...(isCurrent && { link: null, ask: undefined }), ...changes, replaced })
       if (isCurrent) attempts.delete(`${account} ${entry.link}`)
       if (entry.early) delivery.retryNow()
     })
@@ -125,9 +136,9 @@ export function acceptInvites(
       const short = entry?.link ? readInvite(entry.link).short : undefined
       if (!entry || !short?.mail || !mail.isReady(account) || Math.abs(clock.now() - (entry.mailed ?? 0)) < gap) return
       await early.begin(account, inviter)
-      for (const { link, created } of entry.replaced ?? []) {
+      for (const { link, created, mailed = 0 } of entry.replaced ?? []) {
         const earlier = readInvite(link).short
-        if (earlier) await inviteMail.request(account, earlier, created)
+        if (earlier && Math.abs(clock.now() - mailed) >= gap) await inviteMail.request(account, earlier, created)
       }
       await inviteMail.request(account, short, entry.created)
       await change(account, inviter, entry, { mailed: clock.now() })
@@ -135,6 +146,10 @@ export function acceptInvites(
     }).catch(unreachable)
 
   inviteMail.onReply(settle)
+  delivery.on(grantedMessage, async ({ account, from, body }) => {
+    const entry = await records(account).get(accepted, from)
+    if (entry) await settle(account, from as Did, entry.created, body)
+  })
 
   // Other mail from the inviter suggests that the reply was lost. It waits only if it would be dropped as a stranger's.
   delivery.extend({
@@ -178,21 +193,25 @@ export function acceptInvites(
     let next = Infinity
     for (const { key, value: entry } of await records(account).all(accepted)) {
       const state = attempts.get(`${account} ${entry.link}`)
-      if (entry.created + KEEP_MS < clock.now()) await forget(account, key as Did, 'invite-expired')
+      const isOpen = entry.link || entry.circle || entry.replaced?.length || entry.ask
+      if (entry.created + (isOpen ? AWAIT_MS : KEEP_MS) < clock.now()) await forget(account, key as Did, 'invite-expired')
       else if (entry.link) {
         if (!state?.running && (state?.next ?? 0) <= clock.now())
           tasks.run(`${account} ${key}`, () => attempt(account, key as Did, entry))
         next = Math.min(next, Math.max(state?.next ?? 0, clock.now() + RETRY_DELAYS.first))
-      } else if (entry.circle) {
-        const joined = await acceptCircle(account, entry.circle).catch(ignoreErrors('not-found'))
-        if (joined) await change(account, key, entry, { circle: null })
-        else next = Math.min(next, clock.now() + RETRY_DELAYS.most)
       }
+      for (const circle of circlesOf(entry))
+        if (await acceptCircle(account, circle).catch(ignoreErrors('not-found')))
+          await locked(`answer ${account} ${key}`, async () => {
+            const current = await records(account).get(accepted, key)
+            if (current) await change(account, key, current, withCircles(circlesOf(current).filter((id) => id !== circle)))
+          })
+        else next = Math.min(next, clock.now() + RETRY_DELAYS.most)
     }
     return next
   }
 
-  async function view(account: Did, id: Did, { link, error, oneWay, mailed, post }: Accepted): Promise<FriendConnection> {
+  async function view(account: Did, id: Did, { link, error, oneWay, mailed, post, ask }: Accepted): Promise<FriendConnection> {
     const pending = mailed || attempts.get(`${account} ${link}`)?.failures ? 'waiting' : 'looking'
     return {
       id,
@@ -201,18 +220,19 @@ export function acceptInvites(
       error,
       post: post?.id,
       circleName: link ? readInvite(link).short?.circle : undefined,
+      ...(ask === 'open' && { asked: true }),
       mailed: mailed !== undefined,
       oneWay: oneWay === true && !(await people.isFollower(account, id)),
     }
   }
 
-  async function accept(account: Did, text: string, post?: string): Promise<FriendConnection> {
+  const accept: Invites['accept'] = async (account, text, { post, ask } = {}) => {
     const { link, short } = readInvite(text)
     await people.requireProfile(account)
     const inviter = short?.account ?? ((await delivery.resolve(account, link)).id as Did)
     if (inviter === account) throw new VivimError('invite-own')
     if (await people.isBlocked(account, inviter)) throw new VivimError('forbidden', 'Unblock this person first.')
-    if (short?.once && short.once.expires <= clock.now()) throw new VivimError('invite-expired')
+    if (short?.once && short.once.expires + (ask ? KEEP_MS : 0) <= clock.now()) throw new VivimError('invite-expired')
     if (delivery.mode() === 'off' && !delivery.publicUrl() && !(await delivery.isHome(inviter)))
       throw new VivimError('network-off')
 
@@ -223,6 +243,7 @@ export function acceptInvites(
       circle: null,
       error: null,
       oneWay: !short?.once,
+      ask: ask ? 'wanted' : undefined,
       isStranger: !(await delivery.contact(account, inviter)),
       post: post === undefined ? undefined : { id: post, hasReply: false },
     }
@@ -230,7 +251,8 @@ export function acceptInvites(
       const old = await batch.get(accepted, inviter)
       if (!old && (await records(account).count(accepted)) >= MAX_ACCEPTED)
         throw new VivimError('too-large', `Up to ${MAX_ACCEPTED} invites can be accepted in 30 days.`)
-      entry.replaced = old && unsentInvites(old, link)
+      entry.replaced = old && unanswered(old, link)
+      if (old) Object.assign(entry, withCircles(circlesOf(old)), { created: Math.max(entry.created, old.created + 1) })
       if (old?.link) entry.early = old.early
       if (old?.post && (old.link === link || old.post.id === post)) entry.post = old.post
       batch.put(accepted, inviter, entry)
@@ -244,7 +266,7 @@ export function acceptInvites(
     await Promise.race([attempt(account, inviter, entry), timeout.promise]).finally(cancel)
     await early.begin(account, inviter)
     const after = (await records(account).get(accepted, inviter)) ?? entry
-    if (!after.error) return await view(account, inviter, after)
+    if (!after.error || (ask && after.ask === 'open')) return await view(account, inviter, after)
     await records(account).update((batch) => (before ? batch.put(accepted, inviter, before) : batch.delete(accepted, inviter)))
     throw new VivimError(after.error)
   }
@@ -275,7 +297,7 @@ export function acceptInvites(
   }
 
   const handlers = {
-    'invites.accept': ({ text }, { account }) => accept(account, text),
+    'invites.accept': ({ text, ask }, { account }) => accept(account, text, { ask }),
     async 'invites.connections'(_, { account }) {
       const all = (await records(account).all(accepted)).sort((a, b) => b.value.created - a.value.created)
       return { items: await Promise.all(all.map(({ key, value }) => view(account, key as Did, value))), next: null }

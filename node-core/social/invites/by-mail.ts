@@ -3,6 +3,7 @@
  * reply are signed statements, which carry one. Both stay out of the log, and the invited person repeats the request.
  * Until the reply comes, each of that person's messages travels in a copy of the request, encrypted to the invite's prekey.
  */
+
 import { z } from 'zod'
 import type { ContextWith } from '../../base/feature.ts'
 import { did, time } from '../../contract/api/fields.ts'
@@ -12,6 +13,7 @@ import { hpkeOpen, hpkeSeal } from '../../crypto/hpke.ts'
 import { defineMessage, type ShortInvite } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import type { InvitesDeps } from './deps.ts'
+import { inviteIdOf } from './issued.ts'
 import { type Redeem, type Redeemed, redeemRequest } from './messages.ts'
 import type { PrekeySource } from './types.ts'
 
@@ -64,6 +66,14 @@ export function createInviteMail(
       }
   }
 
+  async function reply(account: Did, asker: Did, body: Omit<z.output<typeof mailedReply.schema>, 'to'>): Promise<boolean> {
+    const to = (await delivery.contact(account, asker))?.mail
+    if (!to || (await people.isBlocked(account, asker))) return false
+    await mail.introduce(account, to, await delivery.sign(account, mailedReply, { ...body, to: asker }))
+    return true
+  }
+  const replyUntilRead = delivery.repair.renewable('invite', reply)
+
   async function answer(
     account: Did,
     from: Did,
@@ -76,7 +86,9 @@ export function createInviteMail(
     const isInvited = redeemed !== undefined && !('error' in redeemed)
     if (carried) return isInvited ? await receive(account, from, carried) : undefined
     if (!(isInvited ? mayAnswerInvited(account, from) : mayAnswerOthers(account))) return
-    await mail.introduce(account, to, await delivery.sign(account, mailedReply, { to: from, accepted, redeemed }))
+    // One renewal for each invite, however often it is used.
+    if (body && isInvited) await replyUntilRead(account, from, { accepted, redeemed }, inviteIdOf(body.secret))
+    else await reply(account, from, { accepted, redeemed })
   }
 
   mail.onIntroduction(async (account, statement, arrived) => {

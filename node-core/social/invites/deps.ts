@@ -1,3 +1,4 @@
+import { DAY, relayRetention } from '../../contract/durations.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
 import type { Mail } from '../../network/mail/index.ts'
@@ -17,11 +18,14 @@ export interface InvitesDeps {
     | 'isHome'
     | 'longInvite'
     | 'mode'
+    | 'on'
     | 'publicUrl'
     | 'receiveCarried'
+    | 'repair'
     | 'request'
     | 'resolve'
     | 'retryNow'
+    | 'send'
     | 'sign'
     | 'verify'
   >
@@ -34,6 +38,7 @@ export interface InvitesDeps {
   host: PeerHost
 }
 
-export const DAY = 86_400_000
-/** How long finished invites stay listed. */
+/** How long finished invites stay listed, and how long after its expiry an invite can be used to ask. */
 export const KEEP_MS = 30 * DAY
+/** How long both sides remember a used invite, in case one of them stays away. */
+export const AWAIT_MS = relayRetention.address + KEEP_MS

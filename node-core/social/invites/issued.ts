@@ -7,6 +7,7 @@ import { defineCollection } from '../../base/records/index.ts'
 import { time } from '../../contract/api/fields.ts'
 import type { inviteLinks } from '../../contract/api/social/delivery.ts'
 import type { FriendInvite, invites } from '../../contract/api/social/invites.ts'
+import { DAY } from '../../contract/durations.ts'
 import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
@@ -14,7 +15,8 @@ import { siteInviteLink } from '../../contract/site.ts'
 import { isPhoneFriend } from '../../contract/social/phone-friend.ts'
 import { SECRET_BYTES, type ShortInvite, shortLink } from '../../network/delivery/index.ts'
 import { reachOf } from '../../network/p2p/index.ts'
-import { DAY, type InvitesDeps, KEEP_MS } from './deps.ts'
+import { AWAIT_MS, type InvitesDeps, KEEP_MS } from './deps.ts'
+import { createLateRequests } from './late-requests.ts'
 import { type Redeem, redeemRequest } from './messages.ts'
 import { readInvite } from './read-invite.ts'
 import type { Invites, PhoneLinks, ShareListener } from './types.ts'
@@ -41,13 +43,15 @@ const issued = defineCollection<Issued>({
 })
 /** A phone has asked with the invite, but has not sent its key yet. */
 const isPhoneJoining = ({ usedBy, welcomed }: Issued): boolean => isPhoneFriend(usedBy ?? '') && !welcomed
-const idOf = (secret: Uint8Array): string => hash('sha256', secret).slice(0, 24)
+export const inviteIdOf = (secret: Uint8Array): string => hash('sha256', secret).slice(0, 24)
 
 export function issueInvites(
   { after, records, clock, random, config: { siteUrl } }: ContextWith<'after' | 'clock' | 'config' | 'random' | 'records'>,
-  { delivery, people, circles, host, mail, notifications }: InvitesDeps,
+  deps: InvitesDeps,
   shareListeners: readonly ShareListener[],
 ) {
+  const { delivery, people, circles, host, mail, notifications } = deps
+  const askUser = createLateRequests({ clock, records }, deps, shareListeners)
   const phoneLinks: PhoneLinks[] = []
   const stateOf = ({ usedBy, revoked, expires }: Issued, at = clock.now()): FriendInvite['state'] =>
     usedBy ? 'used' : revoked ? 'revoked' : expires <= at ? 'expired' : 'open'
@@ -100,7 +104,7 @@ export function issueInvites(
   }
 
   const redeem: Redeem = async (account, from, body, arrived) => {
-    const id = idOf(body.secret)
+    const id = inviteIdOf(body.secret)
     const known = await records(account).get(issued, id)
     if (known?.usedBy !== from && (await isShareRevoked(account, known))) return { error: 'invite-revoked', isShareRevoked: true }
     const invite = await records(account).update(async (batch) => {
@@ -110,7 +114,12 @@ export function issueInvites(
       return { ...found, usedBy: from }
     })
     if (!invite) return { error: 'invite-unknown' as const }
-    if (invite.usedBy !== from) return { error: failureOf(invite) }
+    if (invite.usedBy !== from) {
+      const mayAsk = !invite.revoked && (arrived ?? clock.now()) < invite.expires + KEEP_MS
+      const isAsked =
+        mayAsk && (await askUser(account, from, { id, circle: invite.circle, share: invite.share, profile: body.profile }))
+      return { error: failureOf(invite), ...(isAsked && { isAsked }) }
+    }
     let { circle } = invite
     // A second use must not undo a removal from the followers or the circle.
     if (!invite.welcomed) {
@@ -150,15 +159,19 @@ export function issueInvites(
     const link = await linkFor(account, { secret, expires }, circle ? (await circles.roster(account, circle))?.name : undefined)
     await records(account).update(async (batch) => {
       const all = await batch.all(issued)
-      const old = all.filter(({ value }) => value.expires + KEEP_MS < created)
+      // Someone who used an invite may still ask for the reply, so those are forgotten early only to make room.
+      const keepsUsed = all.length < MAX_INVITES
+      const old = all.filter(({ value }) => value.expires + (value.usedBy && keepsUsed ? AWAIT_MS : KEEP_MS) < created)
       if (all.length - old.length >= MAX_INVITES)
         throw new VivimError('too-large', `An account keeps up to ${MAX_INVITES} invites, until 30 days after they expire.`)
       for (const { key } of old) batch.delete(issued, key)
-      batch.put(issued, idOf(secret), invite)
+      batch.put(issued, inviteIdOf(secret), invite)
     })
-    if (circle) await circles.openLink(account, circle, { id: idOf(secret), expires, earlierPosts })
-    const forPhone = phone ? await phoneLinks[0]?.create(account, { id: idOf(secret), expires, earlierPosts, language }) : {}
-    return { ...(await view(account, idOf(secret), invite)), ...link, ...forPhone }
+    if (circle) await circles.openLink(account, circle, { id: inviteIdOf(secret), expires, earlierPosts })
+    const forPhone = phone
+      ? await phoneLinks[0]?.create(account, { id: inviteIdOf(secret), expires, earlierPosts, language })
+      : {}
+    return { ...(await view(account, inviteIdOf(secret), invite)), ...link, ...forPhone }
   }
 
   const forPhones: Pick<Invites, 'addPhoneLinks' | 'admitToShare' | 'phoneLinkOf' | 'spendByPhone'> = {
@@ -168,7 +181,7 @@ export function issueInvites(
     },
     async phoneLinkOf(account, link) {
       const secret = readInvite(link).short?.once?.secret
-      return secret && (await phoneLinks[0]?.find(account, idOf(secret)))
+      return secret && (await phoneLinks[0]?.find(account, inviteIdOf(secret)))
     },
     async spendByPhone(account, id, { who, at, joinsAs }) {
       const known = await records(account).get(issued, id)
@@ -208,7 +221,7 @@ export function issueInvites(
 
   const shareOf: Invites['shareOf'] = async (account, link) => {
     const secret = readInvite(link).short?.once?.secret
-    const invite = secret && (await records(account).get(issued, idOf(secret)))
+    const invite = secret && (await records(account).get(issued, inviteIdOf(secret)))
     if (!invite) throw new VivimError('not-found', 'There is no such invite.')
     if (stateOf(invite) !== 'open') throw new VivimError(failureOf(invite))
     return invite.share

@@ -1,16 +1,22 @@
 import { z } from 'zod'
 import { inviteFailures } from '../../contract/api/social/invites.ts'
 import type { Did } from '../../contract/ids.ts'
-import { defineRequest } from '../../network/delivery/index.ts'
+import { defineMessage, defineRequest } from '../../network/delivery/index.ts'
 import { remoteProfile } from '../people/index.ts'
+
+const welcome = z.object({ profile: remoteProfile, circle: z.string().max(64).nullable() })
+
+/** The inviter has accepted someone who asked with a used or expired invite. */
+export const grantedMessage = defineMessage('invites.granted', welcome, { urgent: true })
 
 /** Uses a one-time invite. The same person may repeat it, because a reply can be lost. */
 export const redeemRequest = defineRequest(
   'invites.redeem',
   z.object({ secret: z.instanceof(Uint8Array), profile: remoteProfile }),
   z.union([
-    z.object({ error: z.enum(inviteFailures), isShareRevoked: z.boolean().optional() }),
-    z.object({ profile: remoteProfile, circle: z.string().max(64).nullable() }),
+    // With `isAsked`, the inviter has been asked, and may still send `grantedMessage`.
+    z.object({ error: z.enum(inviteFailures), isShareRevoked: z.boolean().optional(), isAsked: z.boolean().optional() }),
+    welcome,
   ]),
 )
 export type Redeemed = z.output<typeof redeemRequest.reply>

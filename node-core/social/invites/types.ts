@@ -9,6 +9,7 @@ type Create = (typeof invites)['invites.create']
 /** Sharing's part in an invite that leads to a share. */
 export interface ShareListener {
   isRevoked(account: Did, share: string): Promise<boolean>
+  titleOf(account: Did, share: string): Promise<string>
   /** Adds the person who used the invite to the share's audience. Idempotent. */
   admit(account: Did, share: string, who: Did): Promise<void>
   /** Removes a post that came in a file, and that its author has revoked. */
@@ -48,8 +49,8 @@ export interface Invites {
   findFor(account: Did, share: string): Promise<Pick<FriendInvite, 'state' | 'circle'> | undefined>
   /** The share that one of the account's own unused invites leads to. Errors: those of a bad invite. */
   shareOf(account: Did, link: string): Promise<string | undefined>
-  /** `post` is the id of the post that came in a file with the invite. */
-  accept(account: Did, text: string, post?: string): Promise<FriendConnection>
+  /** `post` is the id of the post that came in a file with the invite. `ask` is as in `invites.accept`. */
+  accept(account: Did, text: string, options?: { post?: string; ask?: boolean | undefined }): Promise<FriendConnection>
   /** The prekey in an invite that `inviter` has not answered yet. */
   prekeyOf(account: Did, inviter: Did): Promise<Uint8Array | undefined>
   onShare(listener: ShareListener): void

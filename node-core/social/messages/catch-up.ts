@@ -1,4 +1,5 @@
 /** What chats hold and supply when contacts catch up: messages by their numbers, lost chats, and rosters. */
+
 import { z } from 'zod'
 import { time } from '../../contract/api/fields.ts'
 import { chatId } from '../../contract/api/social/chats.ts'
@@ -13,7 +14,7 @@ import { miss, NO_TIME, positionOf } from './missed.ts'
 import { highestIn, lacking, numbers } from './numbers.ts'
 import type { Advance } from './outgoing.ts'
 import type { Repair } from './repair.ts'
-import { adoptRoster, askForInvitation, isHeld, restoreRoster, takeRemoval } from './restored.ts'
+import { adoptRoster, askForInvitation, holdOn, isFromBackup, restoreRoster, takeRemoval } from './restored.ts'
 import { directChat } from './roster.ts'
 import type { Turn, WithChatLock } from './turn.ts'
 import { compare, directId, position, roster } from './wire.ts'
@@ -47,7 +48,7 @@ export type ChatSteps = ReturnType<typeof catchUpChats>
 
 export function catchUpChats(deps: MessagesDeps, { history, keys, repair, withChatLock, advance }: CatchUpDeps) {
   const { records, clock } = deps.context
-  const { reconcile, people } = deps
+  const { membership, reconcile, people } = deps
   const chatsByPeer = (account: Did) =>
     records(account).cached([chatRecords], 'by peer', async () => {
       const pairs = (await allChats(records(account))).flatMap((chat) => othersIn(chat, account).map((peer) => ({ peer, chat })))
@@ -63,8 +64,7 @@ export function catchUpChats(deps: MessagesDeps, { history, keys, repair, withCh
     reconcile.restoredFrom(account) !== undefined && (await people.isTrusted(account, peer))
 
   const doubtsRoster = (account: Did, peer: Did, chat: StoredChat): boolean =>
-    reconcile.isHeldAfterAbsence(account, chat.id) ||
-    (chat.owner === peer && isLive(chat) && reconcile.lostSince(account) !== undefined)
+    holdOn(deps, account, chat) === 'away' || (chat.owner === peer && isLive(chat) && reconcile.lostSince(account) !== undefined)
 
   async function totalFrom(account: Did, chat: string, sender: Did): Promise<number> {
     const seen = await history.numbersFrom(account, chat, sender)
@@ -112,12 +112,12 @@ export function catchUpChats(deps: MessagesDeps, { history, keys, repair, withCh
     if (isMember && given.removedAfter !== undefined)
       return await takeRemoval(withChatLock, account, id, peer, given.removedAfter)
     if (isMember && revision === 0) return
-    if (!(isMember ? reconcile.isHeldAfterAbsence(account, id) : reconcile.isHeld(account, id))) return
+    if (isMember ? !holdOn(deps, account, chat) : membership.holdOn(account, id) !== 'restored') return
     if (signed && revision > (chat?.revision ?? 0))
       await (isMember ? adoptRoster : restoreRoster)(deps, withChatLock, account, id, signed)
     const own = (await find())?.revision ?? 0
     const answer = revision > own ? 'newer' : isSure && revision === own ? 'sure' : undefined
-    await reconcile.confirmMembers(account, id, peer, { time, answer })
+    await membership.confirm(account, id, peer, { time, answer })
   }
 
   reconcile.addTopic({
@@ -134,18 +134,20 @@ export function catchUpChats(deps: MessagesDeps, { history, keys, repair, withCh
         .filter((chat) => isGroup(chat) && (chat.owner === account || doubtsRoster(account, peer, chat)))
         .map(({ id, revision }): [string, number] => [id, revision]),
     /** A former member still tells the owner, for whom it may be the only witness. */
-    async *supply({ account, peer, isRestored }, theirs) {
+    async *supply({ account, peer, isRestored, isRenewed }, theirs) {
       const known = new Map(theirs)
       for (const chat of (await chatsWith(account, peer)).filter(isGroup)) {
         const { id, owner, revision, signed } = chat
-        if (owner === peer ? !isRestored : !known.has(id) || !isLive(chat) || isHeld(deps, account, chat)) continue
-        const isSure = isLive(chat) && !reconcile.isHeld(account, id) && !reconcile.isHeldAfterAbsence(account, id)
+        // Someone who stays away will need the roster to end a hold.
+        const isWanted = known.has(id) || isRenewed
+        if (owner === peer ? !isRestored : !isWanted || !isLive(chat) || isFromBackup(deps, account, chat)) continue
+        const isSure = isLive(chat) && !membership.holdOn(account, id)
         yield { id, revision, isSure, signed: revision > (known.get(id) ?? 0) ? signed : undefined }
       }
       for (const [id, revision] of known) {
         const chat = await records(account).get(chatRecords, id)
         if (chat && memberOf(chat, peer)) continue
-        const isOwnGroup = chat?.owner === account && isGroup(chat) && !isHeld(deps, account, chat)
+        const isOwnGroup = chat?.owner === account && isGroup(chat) && !isFromBackup(deps, account, chat)
         if (isOwnGroup && chat.revision > revision) yield { id, revision: 0, removedAfter: revision }
         // A restored owner must not wait for a member whose invitation never arrived.
         else if (isRestored) yield { id, revision: 0 }

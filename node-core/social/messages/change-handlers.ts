@@ -8,7 +8,6 @@ import { isGroup, isListed, isLive, orderOf, othersIn, type StoredMessage } from
 import type { MessagesDeps } from './deps.ts'
 import type { History } from './history.ts'
 import type { Advance } from './outgoing.ts'
-import { awaitDelayedRemovals } from './restored.ts'
 import type { Turn, WithChatLock } from './turn.ts'
 import type { Views } from './views.ts'
 import { type Change, messageId } from './wire.ts'
@@ -65,7 +64,6 @@ export function changeHandlers(
       return viewOf(account, chat, message)
     },
     async 'chats.edit'({ chat, message, text }, { account }) {
-      await awaitDelayedRemovals(deps, account, chat)
       await send(account, chat, { kind: 'edit', target: message }, text.toWellFormed())
       return viewOf(account, chat, message)
     },

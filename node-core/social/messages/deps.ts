@@ -3,6 +3,7 @@ import type { shares } from '../../contract/api/social/shares.ts'
 import type { Handler } from '../../contract/method.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
 import type { Invites } from '../invites/index.ts'
+import type { Membership } from '../membership/index.ts'
 import type { Notifications } from '../notifications/index.ts'
 import type { People } from '../people/index.ts'
 import type { Reconcile } from '../reconcile/index.ts'
@@ -39,6 +40,7 @@ export interface MessagesDeps {
     | 'requestEach'
     | 'requestLater'
     | 'send'
+    | 'sendGate'
     | 'sign'
     | 'recipients'
     | 'lastHeard'
@@ -48,6 +50,7 @@ export interface MessagesDeps {
   invites: Pick<Invites, 'addPrekeys' | 'prekeyOf'>
   people: People
   notifications: Notifications
+  membership: Membership
   reconcile: Reconcile
   preview: Handler<(typeof shares)['shares.preview']>
 }

@@ -26,7 +26,7 @@ import type { History } from './history.ts'
 import type { Live } from './live.ts'
 import type { Numbers } from './numbers.ts'
 import type { Advance } from './outgoing.ts'
-import { awaitDelayedRemovals, isHeld } from './restored.ts'
+import { isFromBackup } from './restored.ts'
 import { announceLeaving, applyRoster, directChat, nextRevision, without } from './roster.ts'
 import { safetyNumber } from './safety-number.ts'
 import type { Turn, WithChatLock } from './turn.ts'
@@ -76,7 +76,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
       const { chat } = turn
       if (!isGroup(chat) || chat.state !== 'active' || chat.owner !== account)
         throw new VivimError('forbidden', 'Only a group’s owner can change it.')
-      if (isHeld(deps, account, chat)) throw new VivimError('members-awaited')
+      if (isFromBackup(deps, account, chat)) throw new VivimError('members-awaited')
       const revision = nextRevision(chat, clock.now())
       const changes = await edit(turn, revision)
       if (changes) await applyRoster(turn, { ...chat, ...changes, revision })
@@ -153,7 +153,7 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
         await turn.note('created', account)
         await advance(turn)
       }
-      await deps.reconcile.exemptFromHold(account, chat.id)
+      await deps.membership.markCurrent(account, chat.id)
       await withChatLock(account, chat.id, start, async () => chat)
       return viewOf(account, chat.id)
     },
@@ -221,7 +221,6 @@ export function chatHandlers(deps: MessagesDeps, parts: HandlerDeps): Handlers<t
         ...(input.replyTo && { replyTo: input.replyTo }),
         ...(input.written && { written: Math.min(input.written, clock.now()) }),
       }
-      await awaitDelayedRemovals(deps, account, id)
       const message = await withChatLock(account, id, async (turn) => {
         const { chat } = turn
         if (!isLive(chat)) throw new VivimError('not-a-member')

@@ -17,7 +17,7 @@ import type { Advance } from './outgoing.ts'
 import type { PassedMail } from './passed-mail.ts'
 import type { Prekeys } from './prekeys.ts'
 import type { Repair, Schedule } from './repair.ts'
-import { askForInvitation, isHeld } from './restored.ts'
+import { askForInvitation, isFromBackup } from './restored.ts'
 import { announceLeaving, applyRemovals, applyRoster, directChat, MAX_ORDER, nextRevision, without } from './roster.ts'
 import { emptySession } from './sessions.ts'
 import { loadMls, type Turn, type WithChatLock } from './turn.ts'
@@ -102,7 +102,7 @@ export function receiveMessages(
     else if (isLive(chat)) {
       if (roster.revision > chat.revision) await applyRoster(turn, roster)
       // A group that changes hands after a restore has a current roster.
-      if (roster.owner === account) await deps.reconcile.exemptFromHold(account, chat.id)
+      if (roster.owner === account) await deps.membership.markCurrent(account, chat.id)
     } else if (own && own.added > chat.revision) {
       turn.session = emptySession()
       turn.chat = { ...chat, state: 'active' }
@@ -122,7 +122,7 @@ export function receiveMessages(
   async function noteAhead(turn: Turn, from: Did, at: wire.Position): Promise<void> {
     if (wire.compare(at, positionOf(turn)) <= 0) return
     if (turn.chat.owner !== turn.account) miss(turn, from, clock.now(), { at, ids: [] })
-    else if (!isHeld(deps, turn.account, turn.chat)) await keys.overtake(turn, from, at.era)
+    else if (!isFromBackup(deps, turn.account, turn.chat)) await keys.overtake(turn, from, at.era)
   }
 
   async function takeWelcome(turn: Turn, { at, rejoined }: wire.Update, welcome: Uint8Array): Promise<void> {
@@ -217,7 +217,7 @@ export function receiveMessages(
       },
     )
     // A restored owner answers no question about the roster, but sends it as soon as its own hold ends.
-    if (roster?.owner === from) await deps.reconcile.confirmMembers(account, body.chat, from, { time: message.time })
+    if (roster?.owner === from) await deps.membership.confirm(account, body.chat, from, { time: message.time })
   })
 
   on(wire.joinMessage, (message) =>
@@ -226,7 +226,7 @@ export function receiveMessages(
       message.body.chat,
       async (turn) => {
         const { from, time, body } = message
-        if (isHeld(deps, turn.account, turn.chat)) throw new Parked(turn.chat.id)
+        if (isFromBackup(deps, turn.account, turn.chat)) throw new Parked(turn.chat.id)
         requireMember(turn, from)
         if (turn.chat.owner !== turn.account) throw new VivimError('forbidden')
         spend(turn, from)
@@ -278,7 +278,7 @@ export function receiveMessages(
       const { chat, created } = turn
       const isOwnGroup = isGroup(chat) && chat.owner === account
       // A restored owner may have added the sender after its backup.
-      if (isOwnGroup && !memberOf(chat, from) && isHeld(deps, account, chat)) throw new Parked(chat.id)
+      if (isOwnGroup && !memberOf(chat, from) && isFromBackup(deps, account, chat)) throw new Parked(chat.id)
       // The sender's addition may come with the keys that this node lacks.
       const isBehind = !isOwnGroup && isLive(chat) && wire.compare(body.at, positionOf(turn)) > 0
       if (isBehind && isGroup(chat) && !memberOf(chat, from)) throw new Parked(chat.id, false)

@@ -2,6 +2,7 @@
  * Keeps a chat's MLS group in line with its roster. Only the owner's home node commits, so commits have one order without
  * a server. Members join, rejoin and refresh their keys the same way: they send the owner a new key package.
  */
+import { DAY, MINUTE } from '../../contract/durations.ts'
 import type { Did } from '../../contract/ids.ts'
 import { givenNames } from '../people/index.ts'
 import { isGroup, memberOf, othersIn, rosterOf } from './collections.ts'
@@ -12,10 +13,9 @@ import { MAX_ORDER } from './roster.ts'
 import { loadMls, type Turn } from './turn.ts'
 import { compare, joinMessage, rosterStatement, type Update, updateMessage } from './wire.ts'
 
-const MINUTE = 60_000
 /** An unanswered invitation or key package is replaced after this time, if there is a reason to. */
 export const RETRY_MS = 10 * MINUTE
-const KEY_AGE_MS = 7 * 24 * 60 * MINUTE
+const KEY_AGE_MS = 7 * DAY
 /** How many replaced key packages are kept. */
 const MAX_EARLIER = 4
 

@@ -2,6 +2,7 @@
 
 import { setImmediate } from 'node:timers/promises'
 import { createHomeTask } from '../../base/home-task.ts'
+import { DAY, HOUR } from '../../contract/durations.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { allChats, dueRecords, holderRecords, isLive, othersIn, unsentGroup, unsentRecords } from './collections.ts'
@@ -9,12 +10,11 @@ import type { MessagesDeps } from './deps.ts'
 import type { History } from './history.ts'
 import type { Advance } from './outgoing.ts'
 import type { Prekeys } from './prekeys.ts'
-import { isHeld } from './restored.ts'
+import { isFromBackup } from './restored.ts'
 import type { Sessions } from './sessions.ts'
 import type { Turn, WithChatLock } from './turn.ts'
 
-const HOUR = 3_600_000
-const REQUEST_AGE_MS = 30 * 24 * HOUR
+const REQUEST_AGE_MS = 30 * DAY
 /** A request without a message is only a handshake. */
 const EMPTY_REQUEST_AGE_MS = 24 * HOUR
 
@@ -33,7 +33,7 @@ export function createMaintenance(deps: MessagesDeps, { history, sessions, preke
   const { records, clock, accountOf } = deps.context
   const { delivery, notifications } = deps
   /** The last pass over all chats, while this node is the home node. It skips the `settled` ones. */
-  const scans = new Map<Did, { device: Did; time: number; settled: Set<string>; taken: Set<string> }>()
+  const scans = new Map<Did, { devices: string; time: number; settled: Set<string>; taken: Set<string> }>()
   /** The accounts with keys to delete once this node is not their home node. */
   const withKeys = new Set<Did>()
   const timers = new Map<Did, Map<string, number>>()
@@ -68,7 +68,7 @@ export function createMaintenance(deps: MessagesDeps, { history, sessions, preke
 
   /** Whether all members have keys and nothing is missing or unsent. Only another turn can then give the chat work. */
   async function isSettled({ account, chat, session: { group, asked, missed } }: Turn): Promise<boolean> {
-    if (!group || asked || Object.keys(missed).length > 0 || isHeld(deps, account, chat)) return false
+    if (!group || asked || Object.keys(missed).length > 0 || isFromBackup(deps, account, chat)) return false
     for (const who of othersIn(chat, account))
       if (!group.members.includes(who) || (await records(account).count(unsentRecords, unsentGroup(chat.id, who))) > 0)
         return false
@@ -94,15 +94,17 @@ export function createMaintenance(deps: MessagesDeps, { history, sessions, preke
     const now = clock.now()
     const { device } = accountOf(account)
     const last = scans.get(account)
-    const scanning = last?.device !== device || Math.abs(now - last.time) >= HOUR
+    // Each chat's keys are copied to a new computer, and replaced when one is revoked.
+    const devices = [device, ...(await delivery.otherComputers(account)).map((one) => one.device)].join()
+    const scanning = last?.devices !== devices || Math.abs(now - last.time) >= HOUR
     const marked = new Set((await records(account).all(dueRecords)).map(({ key }) => key))
-    const settled = last?.device === device ? last.settled : new Set<string>()
+    const settled = last?.devices === devices ? last.settled : new Set<string>()
     const due = new Set([...marked, ...(scanning ? await scan(account) : []).filter((chat) => !settled.has(chat))])
     const taken = new Set(await takenOver(account, device))
     // Once each: a chat that must wait plans another run, which would try it again without end.
     for (const chat of taken) if (!last?.taken.has(chat)) due.add(chat)
     if (last) last.taken = taken
-    if (scanning) scans.set(account, { device, time: now, settled, taken })
+    if (scanning) scans.set(account, { devices, time: now, settled, taken })
     const planned = timers.get(account) ?? new Map<string, number>()
     for (const [chat, at] of planned) if (at <= now && planned.delete(chat)) due.add(chat)
     for (const chat of due) {

@@ -15,6 +15,7 @@ import { confirmWithFiles, createFiles } from './files.ts'
 import { chatHandlers } from './handlers.ts'
 import { createHistory } from './history.ts'
 import { receiveMessages } from './incoming.ts'
+import { createKeyCopies } from './key-copies.ts'
 import { createKeys } from './keys.ts'
 import { createLive } from './live.ts'
 import { createMaintenance } from './maintenance.ts'
@@ -47,9 +48,14 @@ export function createMessages(
   const { delivery } = deps
   const stopping = new AbortController()
   const history = createHistory(deps)
-  const sessions = createSessions(context, (account): void => maintenance.keysStored(account))
+  const copying = context.scheduler.scope('copying chat keys to your other computers')
+  const sessions = createSessions(context, (account, name, copied): void => {
+    maintenance.keysStored(account)
+    if (copied) copying.run(`${account} ${name}`, () => copies.changed(account, name))
+  })
+  const copies = createKeyCopies(deps, sessions, (account): void => opening.wake(account))
   const keys = createKeys(deps, history)
-  const prekeys = createPrekeys(deps, sessions)
+  const prekeys = createPrekeys(deps, sessions, copies)
   const live = createLive(deps, stopping.signal)
   const files = createFiles(deps, stopping.signal)
   const passed = createPassedMail(deps)
@@ -75,6 +81,7 @@ export function createMessages(
   delivery.on(dataMessage, (message) => confirmWithFiles(deps, message))
   delivery.on(firstMessage, (message) => confirmWithFiles(deps, message))
   holdGroups(deps, withChatLock, advance)
+  const opening = openPassedMail(deps, { passed, prekeys, copies, content, withChatLock })
   const chatSteps = catchUpChats(deps, { history, keys, repair, withChatLock, advance })
   // Two people who follow each other exchange keys at once, so that even their first message is protected by the ratchet.
   deps.people.onFollower(async (account, peer) => {
@@ -106,12 +113,7 @@ export function createMessages(
     hasChatWith: async (account, peer) =>
       (await context.records(account).get(activityRecords, directId(account, peer))) !== undefined,
     // Tasks stop in reverse order, so waits are aborted first.
-    tasks: [
-      maintenance.task,
-      fetching,
-      openPassedMail(deps, { passed, prekeys, content, withChatLock }),
-      { stop: () => stopping.abort() },
-    ],
+    tasks: [maintenance.task, fetching, opening, { stop: copying.stop }, { stop: () => stopping.abort() }],
     closeAccount: ({ did }) => maintenance.forget(did),
   }
 }

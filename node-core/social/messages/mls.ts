@@ -168,6 +168,13 @@ export const apply = (authority: Authority, group: Group, owner: Did, bytes: Uin
     return store(result.newState)
   })
 
+/** A state that decrypts and follows commits, but cannot sign as this member. */
+export function withoutSigningKey(state: Uint8Array): Uint8Array {
+  const [decoded] = decodeGroupState(new Uint8Array(state), 0) ?? []
+  if (!decoded) throw new VivimError('storage-corrupt')
+  return encodeGroupState({ ...decoded, signaturePrivateKey: new Uint8Array() })
+}
+
 export async function encrypt(authority: Authority, group: Group, plain: Uint8Array): Promise<{ group: Group; mls: Uint8Array }> {
   const { newState, privateMessage } = await createApplicationMessage(load(authority, group), plain, suite)
   return {

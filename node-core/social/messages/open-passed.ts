@@ -1,25 +1,32 @@
-/** Opens the chat mail that a home node has passed on, with this computer's former keys and prekeys. */
+/** Opens the chat mail that the home node's current keys cannot, with this computer's former keys and the other computers' copies. */
+
 import { withAllowance } from '../../base/allowance.ts'
 import type { FeatureHooks } from '../../base/feature.ts'
+import { DAY } from '../../contract/durations.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { allChats, isLive } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import { confirmWithFiles } from './files.ts'
 import type { ContentReceiver } from './incoming-content.ts'
+import type { KeyCopies } from './key-copies.ts'
 import { groupName } from './keys.ts'
 import { type Encrypted, isContent, keyOf, LIMITS, type Passed, type PassedMail } from './passed-mail.ts'
 import type { Prekeys } from './prekeys.ts'
+import type { FormerKeys } from './sessions.ts'
+import { PREKEYS } from './sessions.ts'
 import { loadMls, type Turn, type WithChatLock } from './turn.ts'
 import { compare, type Update } from './wire.ts'
 
 const BATCH_MS = 300
-const DAY = 86_400_000
 
 /** Brings former keys forward with a welcome or commit that was meant for them. False if it was not. */
-async function advanceFormer(turn: Turn, { from, body: { at, welcome, commit } }: Passed<Update>): Promise<boolean> {
-  const { session, authority, chat } = turn
-  for (const former of session.former ?? []) {
+async function advanceFormer(
+  { authority, chat }: Turn,
+  keys: readonly FormerKeys[],
+  { from, body: { at, welcome, commit } }: Passed<Update>,
+): Promise<boolean> {
+  for (const former of keys) {
     const mls = await loadMls()
     for (const own of former.keyPackages) {
       const joined =
@@ -41,6 +48,7 @@ async function advanceFormer(turn: Turn, { from, body: { at, welcome, commit } }
 interface OpeningDeps {
   passed: PassedMail
   prekeys: Prekeys
+  copies: KeyCopies
   content: Pick<ContentReceiver, 'isKnown' | 'takeContent'>
   withChatLock: WithChatLock
 }
@@ -48,23 +56,37 @@ interface OpeningDeps {
 /** Runs on every computer of the account, because each may have had the keys. */
 export function openPassedMail(
   deps: MessagesDeps,
-  { passed: { cache }, prekeys, content, withChatLock }: OpeningDeps,
-): FeatureHooks {
+  { passed: { cache }, prekeys, copies, content, withChatLock }: OpeningDeps,
+): FeatureHooks & { wake(account: Did): void } {
   const { context, delivery, people } = deps
   const tasks = context.scheduler.scope('opening chat mail from your other computer')
   /** The accounts that have unconfirmed messages among the passed mail. */
   const waiting = new Set<Did>()
   let started = false
 
-  async function decrypt(turn: Turn, { from, body }: Passed<Encrypted>): Promise<Uint8Array | undefined> {
+  /** Stores the keys with the turn if `use` has a result, because it has then changed one of them. */
+  async function withKeys<T>(turn: Turn, use: (keys: FormerKeys[]) => Promise<T>): Promise<T> {
+    const { account, chat, session } = turn
+    const copied = await copies.get(account, chat.id)
+    const result = await use([...(session.former ?? []), ...Object.values(copied)])
+    turn.changed ||= !!result && !!session.former
+    if (result && Object.keys(copied).length > 0)
+      turn.writes.push((batch) => batch.execute(copies.query(account, chat.id, copied)))
+    return result
+  }
+
+  async function decrypt(
+    turn: Turn,
+    keys: readonly FormerKeys[],
+    { from, body }: Passed<Encrypted>,
+  ): Promise<Uint8Array | undefined> {
     if ('sealed' in body) return await prekeys.open({ chat: body.chat, from, to: turn.account }, body.sealed)
-    for (const former of turn.session.former ?? []) {
+    for (const former of keys) {
       const { group } = former
       if (group?.era !== body.at.era || body.at.epoch > group.epoch) continue
       const opened = await (await loadMls()).decrypt(turn.authority, group, from, body.mls).catch(ignoreErrors('message-invalid'))
       if (!opened) continue
       former.group = { ...group, ...opened.group }
-      turn.changed = true
       return opened.plain
     }
     return undefined
@@ -73,17 +95,12 @@ export function openPassedMail(
   /** True if no computer needs the mail any more. */
   async function open(account: Did, passed: Passed): Promise<boolean> {
     const inChat = <T>(work: (turn: Turn) => Promise<T>): Promise<T> => withChatLock(account, passed.body.chat, work)
-    if (!isContent(passed))
-      return await inChat(async (turn) => {
-        const isUsed = await advanceFormer(turn, passed)
-        turn.changed ||= isUsed
-        return isUsed
-      })
+    if (!isContent(passed)) return await inChat((turn) => withKeys(turn, (keys) => advanceFormer(turn, keys, passed)))
     const received = { ...passed, account, wasParked: true }
     if (await people.isBlocked(account, passed.from)) return true
     const isStored = await inChat(async (turn) => {
       // Even a duplicate uses up its key.
-      const plain = isLive(turn.chat) && (await decrypt(turn, passed))
+      const plain = isLive(turn.chat) && (await withKeys(turn, (keys) => decrypt(turn, keys, passed)))
       if (plain) await content.takeContent(turn, received, plain)
       return turn.messages.length > 0 || (await content.isKnown(turn, passed.from, passed.body))
     })
@@ -115,11 +132,13 @@ export function openPassedMail(
   /** Loading a chat's session or the prekeys deletes those that have expired. */
   async function expire(): Promise<void> {
     for (const { did: account } of context.accounts()) {
-      if ((await delivery.otherComputers(account)).length === 0) continue
+      // The copies of a computer that was revoked expire too.
+      const hasOthers = (await delivery.otherComputers(account)).length > 0
+      if (!hasOthers && Object.keys(await copies.get(account, PREKEYS)).length === 0) continue
       await cache.trim(account)
-      await prekeys.expire(account)
       for (const { id } of await allChats(context.records(account)))
-        await withChatLock(account, id, async () => {}).catch(ignoreErrors())
+        await withChatLock(account, id, () => copies.get(account, id)).catch(ignoreErrors())
+      await prekeys.expire(account)
     }
   }
 
@@ -131,6 +150,7 @@ export function openPassedMail(
     if (account && isNews && waiting.has(account)) wake(account)
   })
   return {
+    wake,
     start() {
       started = true
       for (const { did } of context.accounts()) tasks.run(did, () => openAll(did))

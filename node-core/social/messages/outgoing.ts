@@ -3,11 +3,9 @@
 import type { Did } from '../../contract/ids.ts'
 import { toContent } from './changes.ts'
 import {
-  chatRecords,
   isFor,
   isGroup,
   isLive,
-  memberOf,
   messageRecords,
   orderOf,
   othersIn,
@@ -23,7 +21,7 @@ import { positionOf } from './missed.ts'
 import type { Prekeys } from './prekeys.ts'
 import { canRead, needsPrekey } from './recipient-keys.ts'
 import type { Repair, Schedule } from './repair.ts'
-import { isHeld, mayBeRemoved } from './restored.ts'
+import { isFromBackup } from './restored.ts'
 import { loadMls, type Turn } from './turn.ts'
 import { dataMessage, firstMessage, placeOf } from './wire.ts'
 
@@ -46,14 +44,6 @@ export function createAdvance(deps: MessagesDeps, { keys, prekeys, repair, sched
   const { records } = deps.context
   const { people, delivery } = deps
 
-  delivery.extend({
-    async isRemoved(account, to, { type, body }) {
-      const kind = [dataMessage, firstMessage].find((one) => one.type === type)
-      const chat = kind && (await records(account).get(chatRecords, kind.schema.parse(body()).chat))
-      return chat !== undefined && !memberOf(chat, to)
-    },
-  })
-
   /** Cancels the earlier copies for `to`, so that each member's state is that of their latest copy. */
   async function replaceCopies(turn: Turn, message: StoredMessage, to: readonly Did[]): Promise<void> {
     const kept: string[] = []
@@ -71,7 +61,11 @@ export function createAdvance(deps: MessagesDeps, { keys, prekeys, repair, sched
     const { account, session } = turn
     const plain = new TextEncoder().encode(JSON.stringify(await toContent(records(account), message)))
     const header = { ...placeOf(message), chat: message.chat, at: positionOf(turn), id: message.id, time: message.time }
-    const options = { answers: piecesOf(message), lasting: message.change?.kind === 'delete' }
+    const options = {
+      answers: piecesOf(message),
+      lasting: message.change?.kind === 'delete',
+      ...(isGroup(turn.chat) && { group: message.chat }),
+    }
     const queued = (id: string): void => void message.queued?.push(id)
     const roster = isLive(turn.chat) && turn.chat.owner === account ? rosterOf(turn.chat) : undefined
     await replaceCopies(turn, message, to)
@@ -129,11 +123,12 @@ export function createAdvance(deps: MessagesDeps, { keys, prekeys, repair, sched
       }
       return await flush(turn, ready)
     }
-    if (turn.home && !isHeld(deps, account, chat) && (isGroup(chat) || !(await dormant()))) {
+    if (turn.home && !isFromBackup(deps, account, chat) && (isGroup(chat) || !(await dormant()))) {
       await (chat.owner === account ? keys.lead : keys.follow)(turn, fresh !== undefined)
       await repair.requestMissed(turn)
       for (const who of recipients) {
-        if (mayBeRemoved(deps, account, chat, who)) continue
+        // The gate knows the stored roster. This turn may have added someone, so only the outbox drops a message.
+        if (isGroup(chat) && (await delivery.sendGate.verdict(account, chat.id, who)) === 'wait') continue
         const { session } = turn
         if (session.withOtherKeys?.includes(who) && !(await hasUnsent(who))) {
           session.withOtherKeys = session.withOtherKeys.filter((one) => one !== who)

@@ -2,7 +2,9 @@
  * Encrypts messages again for a member who lacks them. A copy that this node could not decrypt is asked for with `chats.resend`,
  * which stays in order with the chat's key changes. A gap in the numbers is left to the catch-up exchange.
  */
+
 import { chatLimits } from '../../contract/api/social/chats.ts'
+import { DAY } from '../../contract/durations.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { supports } from '../../network/delivery/index.ts'
@@ -28,7 +30,7 @@ import { RESEND_SCAN, type Turn } from './turn.ts'
 import { compare, type Resend, resendMessage } from './wire.ts'
 
 /** A message that a member has confirmed is sent to them again for this long, so that a stolen account gets no more. */
-const RESEND_AGE_MS = 30 * 86_400_000
+const RESEND_AGE_MS = 30 * DAY
 const REQUESTS_PER_HOUR = 30
 /** Parked messages are tried first. */
 const UNPARK_MS = 500

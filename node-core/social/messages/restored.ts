@@ -2,28 +2,22 @@
  * Rosters that are in doubt. A restored owner gets its own later ones back from a group's members before it starts a new era.
  * A member who was away learns of removals from the others before it writes to them.
  */
+
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { foreground } from '../../util/foreground.ts'
+import type { Group, Membership } from '../membership/index.ts'
 import { allChats, chatRecords, isGroup, isLive, othersIn, type StoredChat } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
 import { applyRoster } from './roster.ts'
 import type { Turn, WithChatLock } from './turn.ts'
 import { groupId, resendMessage, rosterStatement } from './wire.ts'
 
-/** Members need no hold: they get the roster with their new keys. */
-export const isHeld = ({ reconcile }: MessagesDeps, account: Did, chat: StoredChat): boolean =>
-  isGroup(chat) && chat.owner === account && reconcile.isHeld(account, chat.id)
+export const holdOn = ({ membership }: MessagesDeps, account: Did, chat: StoredChat): ReturnType<Membership['holdOn']> =>
+  isGroup(chat) ? membership.holdOn(account, chat.id, chat.owner) : undefined
 
-/** Whether messages for `who` wait, because the mail about their removal may have expired. */
-export const mayBeRemoved = ({ reconcile }: MessagesDeps, account: Did, chat: StoredChat, who: Did): boolean =>
-  isGroup(chat) && chat.owner !== account && chat.owner !== who && reconcile.isHeldAfterAbsence(account, chat.id)
-
-/** A member's removal may be in the mail that the app's requests have delayed. Call this before taking the chat's lock. */
-export async function awaitDelayedRemovals({ context }: MessagesDeps, account: Did, id: string): Promise<void> {
-  const chat = foreground.hasBacklog() && (await context.records(account).get(chatRecords, id))
-  if (chat && isGroup(chat) && chat.owner !== account) await foreground.makeUpDelay()
-}
+/** Whether an own group's roster is held after a restore. It must then get no new keys, and may lack members. */
+export const isFromBackup = (deps: MessagesDeps, account: Did, chat: StoredChat): boolean =>
+  holdOn(deps, account, chat) === 'restored'
 
 /** Takes a later roster of the group's owner, which a member has passed on. Error: `proof-invalid`. */
 export async function adoptRoster(
@@ -73,7 +67,7 @@ export async function restoreRoster(
     id,
     async (turn) => {
       if (turn.created) await turn.note('created', account)
-      else if (isHeld(deps, account, turn.chat) && isLive(turn.chat) && roster.revision > turn.chat.revision)
+      else if (isFromBackup(deps, account, turn.chat) && isLive(turn.chat) && roster.revision > turn.chat.revision)
         await applyRoster(turn, roster)
       // Members take only a later era and a later roster than the lost ones.
       if (turn.home)
@@ -90,20 +84,32 @@ export async function restoreRoster(
 }
 
 export function holdGroups(deps: MessagesDeps, withChatLock: WithChatLock, advance: (turn: Turn) => Promise<void>): void {
-  const { context, delivery, reconcile } = deps
-  reconcile.addGroups({
+  const { context, delivery, membership } = deps
+  const groupOf = (account: Did, chat: StoredChat): Group => ({
+    id: chat.id,
+    kind: 'chat',
+    name: chat.name,
+    owner: chat.owner,
+    others: othersIn(chat, account),
+    removers: chat.owner === account ? [] : [chat.owner],
+  })
+  membership.addGroups({
     kind: 'chat',
     groups: async (account) =>
       (await allChats(context.records(account)))
         .filter((chat) => isGroup(chat) && isLive(chat))
-        .map((chat) => ({
-          id: chat.id,
-          kind: 'chat',
-          name: chat.name,
-          owner: chat.owner,
-          others: othersIn(chat, account),
-          removers: chat.owner === account ? [] : [chat.owner],
-        })),
+        .map((chat) => groupOf(account, chat)),
+    find: (account, id) =>
+      context.records(account).cached([chatRecords], `readers ${id}`, async () => {
+        const chat = await context.records(account).get(chatRecords, id)
+        return (
+          chat && {
+            ...groupOf(account, chat),
+            ...(!isGroup(chat) && { kind: 'direct' as const, removers: [] }),
+            readers: new Set(othersIn(chat, account)),
+          }
+        )
+      }),
     async resume(account, { id }) {
       await withChatLock(account, id, advance)
       delivery.unpark(account, id)

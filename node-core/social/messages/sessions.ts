@@ -30,6 +30,18 @@ export interface Missed {
   due?: number | undefined
 }
 
+/** Keys that only decrypt. */
+export interface FormerKeys {
+  group: (Group & { era: number }) | undefined
+  keyPackages: KeyPackageSecrets[]
+  retired: number
+}
+/** Which of the account's computers may have a copy of some keys, and since when: see `key-copies.ts`. */
+export interface Copied {
+  to: Did[]
+  time: number
+}
+
 export interface Session {
   /** `keyed` is when this account's leaf last got new keys. */
   group?: Group & { era: number; keyed: number }
@@ -50,22 +62,24 @@ export interface Session {
   /** The keys are new because this account or the owner has switched computers. A welcome clears it. */
   isSwitching?: boolean
   /** Newest first: see `former-keys.ts`. */
-  former?: { group: (Group & { era: number }) | undefined; keyPackages: KeyPackageSecrets[]; retired: number }[]
+  former?: FormerKeys[]
+  copied?: Copied
 }
 export const emptySession = (): Session => ({ invited: {}, joined: {}, missed: {}, waits: {} })
 
 export interface StoredPrekey extends X25519KeyPair {
   readonly created: number
+  readonly copied?: Copied | undefined
 }
 /** Cannot be the id of a chat. */
-const PREKEYS = 'prekeys'
+export const PREKEYS = 'prekeys'
 
 export type Sessions = ReturnType<typeof createSessions>
 
-/** `stored` is called after each write has committed. */
+/** `stored` is called after each write of own keys has committed. */
 export function createSessions(
   { accountOf, keysOf, reader, writer, random }: ContextWith<'random' | 'storage'>,
-  stored: (account: Did) => void = () => {},
+  stored: (account: Did, name: string, copied: Copied | undefined) => void = () => {},
 ) {
   const keys = new WeakMap<KeyObject, Uint8Array>()
   function rowOf(account: Did, chat: string) {
@@ -99,14 +113,17 @@ export function createSessions(
   }
   return {
     get: read<Session>,
+    /** What the account's other computers have copied here for a chat, or of their prekeys. */
+    getCopies: async <T>(account: Did, name: string): Promise<Record<string, T>> => (await read(account, `copies ${name}`)) ?? {},
+    copiesQuery: (account: Did, name: string, copies: object): Query => upsert(account, `copies ${name}`, copies),
     put(batch: RecordBatch, account: Did, chat: string, session: Session): void {
       batch.execute(upsert(account, chat, session))
-      batch.afterCommit(() => stored(account))
+      batch.afterCommit(() => stored(account, chat, session.copied))
     },
     getPrekeys: async (account: Did): Promise<StoredPrekey[]> => (await read<StoredPrekey[]>(account, PREKEYS)) ?? [],
     async putPrekeys(account: Did, prekeys: readonly StoredPrekey[]): Promise<void> {
       await writer.execute([upsert(account, PREKEYS, prekeys)])
-      stored(account)
+      stored(account, PREKEYS, prekeys[0]?.copied)
     },
     async delete(account: Did, chat: string): Promise<void> {
       const { parameters } = rowOf(account, chat)

@@ -20,7 +20,7 @@ import {
   unsentRecords,
 } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
-import { retire, withoutExpired } from './former-keys.ts'
+import { areExposed, areOutdated, copiedTo, retire, withoutExpired } from './former-keys.ts'
 import type { History } from './history.ts'
 import type { Authority } from './mls.ts'
 import { emptySession, type Session, type Sessions } from './sessions.ts'
@@ -99,11 +99,13 @@ export function createTurns(deps: MessagesDeps, { history, sessions, began, stor
   ): Promise<Pick<Turn, 'session' | 'changed'>> {
     // State from before another node was the home node is out of date.
     const isCurrent = home && holder?.device === accountOf(account).device && !holder.isContested
-    const hasOthers = !isCurrent && holder !== undefined && (await delivery.otherComputers(account)).length > 0
+    const computers = await delivery.otherComputers(account)
+    const hasOthers = !isCurrent && holder !== undefined && computers.length > 0
     const saved = ((isCurrent || hasOthers) && (await sessions.get(account, chat))) || emptySession()
-    const session = withoutExpired(isCurrent ? saved : retire(saved, clock.now()), clock.now())
+    const isExposed = isCurrent && areExposed(saved.copied, computers)
+    const session = withoutExpired(isCurrent && !isExposed ? saved : retire(saved, clock.now()), clock.now())
     // A restored node's roster may be out of date, so it waits for the owner.
-    if (hasOthers && deps.reconcile.restoredFrom(account) === undefined) session.isSwitching = true
+    if ((hasOthers || isExposed) && deps.reconcile.restoredFrom(account) === undefined) session.isSwitching = true
     return { session, changed: session !== saved }
   }
 
@@ -164,6 +166,11 @@ export function createTurns(deps: MessagesDeps, { history, sessions, began, stor
 
   async function finish(turn: Turn, before: Pick<Turn, 'chat' | 'holder'> & Pick<Session, 'group'>): Promise<void> {
     if (turn.chat.members !== before.chat.members && turn.chat.state === 'active') await includeNewMembers(turn, before.chat)
+    const computers = turn.home && (turn.session.group || turn.session.asked) ? await delivery.otherComputers(turn.account) : []
+    if (areOutdated(turn.session.copied, computers, clock.now())) {
+      turn.session.copied = copiedTo(computers, clock.now())
+      turn.changed = true
+    }
     const { account, chat, session, writes, changed } = turn
     const edited = turn.created || chat !== before.chat
     const { device } = accountOf(account)

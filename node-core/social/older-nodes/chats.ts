@@ -9,7 +9,7 @@ import { chatRosterRequest, restoredMessage } from './messages.ts'
 const ANSWERS_PER_HOUR = 3
 const UNKNOWN_CHATS_PER_CONTACT = 21
 
-export function repairChats({ context, delivery, reconcile, chats, isOlder }: OlderNodesDeps): Record<string, Fetch> {
+export function repairChats({ context, delivery, membership, reconcile, chats, isOlder }: OlderNodesDeps): Record<string, Fetch> {
   const { clock, records } = context
   const tasks = context.scheduler.scope('asking for lost chats')
   const mayAnswer = createRateLimiter(clock, ANSWERS_PER_HOUR)
@@ -39,7 +39,7 @@ export function repairChats({ context, delivery, reconcile, chats, isOlder }: Ol
   return {
     async chats(account, peer, theirs, signal) {
       for (const [id, mark] of theirs) {
-        if (!reconcile.isHeld(account, id) || !chatId.safeParse(id).success) continue
+        if (membership.holdOn(account, id) !== 'restored' || !chatId.safeParse(id).success) continue
         // The group may also be one that the peer owns.
         const signed = await delivery
           .request(account, peer, chatRosterRequest, { chat: id }, signal)

@@ -9,7 +9,7 @@ import { circleRefresh, keyOffered, keyWanted, rosterRequest } from './messages.
 
 const KEY_MESSAGES_PER_CIRCLE_AND_HOUR = 30
 
-export function repairCircles({ context: { records, clock }, delivery, reconcile, lists, isOlder }: OlderNodesDeps) {
+export function repairCircles({ context: { records, clock }, delivery, membership, lists, isOlder }: OlderNodesDeps) {
   const isFirstAsk = createRateLimiter(clock, 1)
   const maySend = createRateLimiter(clock, KEY_MESSAGES_PER_CIRCLE_AND_HOUR)
 
@@ -46,7 +46,8 @@ export function repairCircles({ context: { records, clock }, delivery, reconcile
 
   async function update(account: Did, peer: Did, id: string, mark: string, signal: AbortSignal): Promise<void> {
     // If this node was restored too, it may have joined again since its backup.
-    if (mark === HELD_MARK) return reconcile.isHeld(account, id) ? undefined : await lists.leaveAgain(account, peer, id)
+    if (mark === HELD_MARK)
+      return membership.holdOn(account, id) === 'restored' ? undefined : await lists.leaveAgain(account, peer, id)
     const [number = '', epochId = ''] = mark.split(' ')
     const isBehind = (): Promise<boolean> => lists.isBehind(account, id, { number: Number(number), id: epochId })
     if (await isBehind()) {
@@ -58,7 +59,7 @@ export function repairCircles({ context: { records, clock }, delivery, reconcile
       if (await isBehind())
         return isFirstAsk(account, `${id} ${mark}`) && maySend(account, id) ? await askOwner(account, circle) : undefined
     } else await lists.leaveAgain(account, peer, id)
-    await reconcile.confirmMembers(account, id, peer)
+    await membership.confirm(account, id, peer)
   }
 
   const fetch: Fetch = async (account, peer, theirs, signal) => {

@@ -2,13 +2,15 @@ import type { ContextWith } from '../../base/feature.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
 import type { ListSteps } from '../circles/index.ts'
+import type { Membership } from '../membership/index.ts'
 import type { ChatSteps } from '../messages/index.ts'
 import type { RelationSteps } from '../people/index.ts'
 import type { Reconcile } from '../reconcile/index.ts'
 
 export interface OlderNodesDeps {
   context: ContextWith<'clock' | 'records' | 'scheduler'>
-  delivery: Pick<Delivery, 'answer' | 'contact' | 'on' | 'onContact' | 'repair' | 'request' | 'send'>
+  delivery: Pick<Delivery, 'answer' | 'contact' | 'extend' | 'on' | 'onContact' | 'repair' | 'request' | 'send'>
+  membership: Membership
   reconcile: Reconcile
   relations: RelationSteps
   lists: ListSteps

@@ -25,14 +25,17 @@ const MAX_FETCHES = 100
 const MAX_REFUSED_ITEMS = 20
 const MAX_CONFIRMED = 50
 
-export function repairItems({ delivery, reconcile }: OlderNodesDeps, ledger: ReturnType<Reconcile['addOlderNodes']>): Fetch {
+export function repairItems(
+  { delivery, membership, reconcile }: OlderNodesDeps,
+  ledger: ReturnType<Reconcile['addOlderNodes']>,
+): Fetch {
   const { sharedWith } = ledger
   /** Error: `not-a-member`, also for a scope that does not exist. */
   async function open(account: Did, from: string, scope: string): Promise<SharedScope & { tree: Tree; peer: Did }> {
     const shared = isDid(from) && (await sharedWith(account, from)).find((one) => one.scope === scope)
     if (!shared) throw new VivimError('not-a-member')
     // A listing would give away the ids of posts that are held.
-    if (reconcile.isHeldAfterAbsence(account, scope.replace(circleScope(''), ''))) throw new VivimError('members-awaited')
+    if (membership.holdOn(account, scope.replace(circleScope(''), '')) === 'away') throw new VivimError('members-awaited')
     return { ...shared, peer: from, tree: await ledger.tree(account, scope) }
   }
 

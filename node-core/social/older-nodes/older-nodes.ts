@@ -2,7 +2,10 @@
  * Repair with nodes of release 0.2.0 and earlier, which do not know the catch-up exchange. They fetch each kind of thing with
  * requests of its own, mostly over a live connection. No other feature imports this folder.
  */
+
+import { z } from 'zod'
 import { withAllowance } from '../../base/allowance.ts'
+import { DAY } from '../../contract/durations.ts'
 import { isVivimError, type VivimError } from '../../contract/errors.ts'
 import { cardChanged, supports } from '../../network/delivery/index.ts'
 import { repairChats } from './chats.ts'
@@ -12,7 +15,9 @@ import { repairItems } from './items.ts'
 import { relationsRequest } from './messages.ts'
 
 /** After an absence of this length, older nodes may have stopped retrying. They resume when they hear from the account. */
-const LONG_ABSENCE_MS = 13 * 86_400_000
+const LONG_ABSENCE_MS = 13 * DAY
+
+const GROUP_FIELDS: Partial<Record<string, string>> = { 'post.group': 'circle', 'chats.data': 'chat', 'chats.first': 'chat' }
 
 export function supportOlderNodes(
   context: OlderNodesDeps['context'],
@@ -22,6 +27,14 @@ export function supportOlderNodes(
   const isOlder: OlderNodesDeps['isOlder'] = async (account, who) => !supports(await delivery.contact(account, who), 'catch-up')
   const deps = { context, isOlder, ...others }
   const circles = repairCircles(deps)
+
+  // Up to release 0.3.0, queued messages name no group. They come from before an upgrade, or from the account's other computer.
+  delivery.extend({
+    groupOf({ type, body }) {
+      const field = GROUP_FIELDS[type]
+      return field && z.object({ [field]: z.string() }).safeParse(body()).data?.[field]
+    },
+  })
 
   delivery.answer(relationsRequest, ({ account, from }) => relations.keptFor(account, from))
   const fetchRelations: Fetch = async (account, peer, _theirs, signal) => {

@@ -55,9 +55,9 @@ export function createPeople(
   }
 
   delivery.extend({
-    // Without a blocked person's receipts, the messages that pass a block would be mailed to them again and again.
-    filter: async ({ account, peer, type, direction }) =>
-      passesBlock.test(type) || (direction === 'in' && type === 'delivery.receipt') || !(await isBlocked(account, peer)),
+    // Without receipts, both sides would mail their messages again and again.
+    filter: async ({ account, peer, type }) =>
+      passesBlock.test(type) || type === 'delivery.receipt' || !(await isBlocked(account, peer)),
   })
 
   return {

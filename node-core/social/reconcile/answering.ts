@@ -2,12 +2,14 @@
  * Answers contacts' summaries. A summary waits on disk until its answer has left. Answers are written only when they can be sent,
  * and never enter the log, so they hold nothing that was revoked meanwhile and strangers cannot grow the log.
  */
+
 import { LRUCache } from 'lru-cache'
 import { storeIfRoom, withAllowance } from '../../base/allowance.ts'
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
 import { backoff } from '../../contract/backoff.ts'
+import { DAY, HOUR } from '../../contract/durations.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type Delivery, isDid } from '../../network/delivery/index.ts'
@@ -16,7 +18,7 @@ import { createRateLimiter } from '../../util/rate-limiter.ts'
 import type { Exchange, Origin } from './exchange.ts'
 import { type Page, pack, pageMessage, pageRequest, type Summary, summary, summaryMessage, unpack } from './messages.ts'
 import type { Problems } from './problems.ts'
-import { BATCH_MS, DAY, HOUR } from './timing.ts'
+import { BATCH_MS } from './timing.ts'
 
 const SUMMARIES_PER_PEER_AND_HOUR = 60
 const RETRY_DELAYS = { first: 5000, most: HOUR }
@@ -67,15 +69,29 @@ export function createAnswering(
     yield* exchange.answer(origin, theirs, withSummary)
   }
 
-  const send = (origin: Origin, theirs: Summary, withSummary: boolean): Promise<void> =>
+  /** Returns whether anything went to a mailbox. */
+  const send = (origin: Origin, theirs: Summary, withSummary: boolean): Promise<boolean> =>
     withAllowance('control', async () => {
-      const { account, peer, time, isLive } = origin
+      const { account, peer, time, isLive, isRenewed } = origin
+      let isMailed = false
+      // The receipt for the last page ends the renewals.
       for await (const page of pagesFor(origin, theirs, withSummary))
-        await delivery.repair.sendNow(account, peer, pageMessage, pack(page))
-      // They had read their mailbox by then, so what they have neither confirmed nor parked is lost. Someone who blocks this
-      // account lists no items, and would refuse the copies.
-      if (!isLive && 'items' in theirs.holdings) await delivery.repair.mailAgain(account, peer, time, theirs.parked ?? [])
+        if (await delivery.repair.sendNow(account, peer, pageMessage, pack(page), page.isLast && !isLive)) isMailed = true
+      // Someone who blocks this account lists no items, and would refuse the copies.
+      if (isLive || !('items' in theirs.holdings)) return isMailed
+      // They had read their mailbox by the summary's time, so what they have neither confirmed nor parked is lost.
+      const before = isRenewed ? Math.max(time, clock.now() - DAY) : time
+      return (await delivery.repair.mailAgain(account, peer, before, theirs.parked ?? [])) || isMailed
     })
+
+  const answer = delivery.repair.renewable<Waiting>(
+    'summary',
+    async (account, peer, { time, packed, withSummary }, isRenewed) => {
+      // Strangers get one answer.
+      if (isRenewed && !(await isPeer(account, peer))) return false
+      return await send({ account, peer, time, isLive: false, isRenewed }, unpack(summary, packed), withSummary)
+    },
+  )
 
   async function answerWaiting(account: Did, peer: Did, failures = 0): Promise<void> {
     // The mailbox may still hold a revocation, or this contact's removal.
@@ -83,7 +99,7 @@ export function createAnswering(
     const stored = (await delivery.isHome(account)) && (await waiting.get(account, peer))
     if (!stored) return
     try {
-      await send({ account, peer, time: stored.time, isLive: false }, unpack(summary, stored.packed), stored.withSummary)
+      await answer(account, peer, stored)
     } catch (error) {
       if (!isVivimError(error)) throw error
       // After the daily limit, the contact asks for the rest with a new summary.

@@ -1,9 +1,11 @@
 /** Sends summaries, and stores their answers. A question stays on disk until a whole answer has arrived. */
+
 import PQueue from 'p-queue'
 import { storeIfRoom } from '../../base/allowance.ts'
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
+import { DAY } from '../../contract/durations.ts'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type Delivery, isDid } from '../../network/delivery/index.ts'
@@ -13,7 +15,7 @@ import type { Exchange } from './exchange.ts'
 import type { Live } from './live.ts'
 import { type Help, MAX_SUBJECTS, pack, page, pageMessage, summaryMessage, unpack } from './messages.ts'
 import type { Problems } from './problems.ts'
-import { BATCH_MS, DAY } from './timing.ts'
+import { BATCH_MS } from './timing.ts'
 
 const PEERS_AT_ONCE = 8
 const QUESTIONS_PER_PEER_AND_HOUR = 30

@@ -13,7 +13,7 @@ const PAGE_BYTES = 192 * 1024
 const MAX_REFUSED_PARTS = 20
 
 /** Who sent a summary to whom, and when. */
-export type Origin = Pick<Asked, 'account' | 'peer' | 'time' | 'isLive'>
+export type Origin = Pick<Asked, 'account' | 'peer' | 'time' | 'isLive' | 'isRenewed'>
 export type Exchange = ReturnType<typeof createExchange>
 
 interface ExchangeDeps {

@@ -1,4 +1,5 @@
 /** Assembles catching up. */
+
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { reconcile as methods } from '../../contract/api/social/reconcile.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -6,11 +7,12 @@ import type { Did } from '../../contract/ids.ts'
 import type { Person } from '../../contract/social/person.ts'
 import { type Delivery, encodeRequest, isDid, listName } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
+import type { Membership } from '../membership/index.ts'
 import { createAnswering } from './answering.ts'
 import { createAsking } from './asking.ts'
 import { createExchange } from './exchange.ts'
 import { createFileTopic } from './files.ts'
-import { createHolds } from './holds.ts'
+
 import { createItems } from './items.ts'
 import { createLedger } from './ledger.ts'
 import { createLive } from './live.ts'
@@ -22,7 +24,7 @@ import type { FileSource, ItemKind, OlderNodes, Reconcile, Topic } from './types
 
 const REQUESTS_PER_PEER_AND_HOUR = 30
 const REQUESTS_PER_HOUR = 600
-/** A message can overtake the large mails with its files. A stop ends this wait. */
+/** Files follow their message, and are asked for once no piece has come for this long. A stop ends this wait. */
 const FILE_GRACE_MS = 20_000
 const EXCHANGE_TYPES = [summaryMessage, pageMessage, pageRequest, marksRequest].map(({ type }) => type)
 
@@ -49,7 +51,7 @@ interface ReconcileDeps {
   >
   person(account: Did, id: string): Promise<Person>
   isBlocked(account: Did, id: string): Promise<boolean>
-  refresh(account: Did): void
+  membership: Membership
 }
 
 export function createReconcile(
@@ -57,7 +59,8 @@ export function createReconcile(
   deps: ReconcileDeps,
 ): Reconcile & Feature<typeof methods> {
   const { clock } = context
-  const { delivery } = deps
+  const { delivery, membership } = deps
+  const { startedAt, ...recovery } = membership.recovery
   const tasks = context.scheduler.scope('comparing with contacts')
   const sending = tasks.scope('catching up with contacts')
   const topics: Topic[] = []
@@ -72,14 +75,18 @@ export function createReconcile(
   const review = (account: Did): void => triggers.review(account)
   const ledger = createLedger(context, tasks)
   const problems = createProblems(clock)
-  const holds = createHolds(context, { delivery, review, changed: deps.refresh })
+  membership.onReviewDue(review)
   const items = createItems({ delivery, ledger, kinds, ask: (...question): Promise<void> => asking.ask(...question) })
   const files = createFileTopic(delivery, fileSources)
   async function topicsFor(account: Did, peer: Did): Promise<Topic[]> {
     if (await deps.isBlocked(account, peer)) return topics.filter(({ passesBlock }) => passesBlock)
     return [...topics.filter((one) => !one.followsItems), items.topic, ...topics.filter((one) => one.followsItems), files]
   }
-  const exchange = createExchange(context, { delivery, topicsFor, isRestored: (account) => !!holds.restoreOf(account) })
+  const exchange = createExchange(context, {
+    delivery,
+    topicsFor,
+    isRestored: (account) => recovery.restoredFrom(account) !== undefined,
+  })
   const isPeer = async (account: Did, who: Did): Promise<boolean> =>
     (await Promise.all(topics.map((topic) => topic.peers?.(account)))).some((peers) => peers?.includes(who))
   const answering = createAnswering(context, { delivery, exchange, problems, isPeer, tasks: sending })
@@ -96,13 +103,13 @@ export function createReconcile(
     stopping: tasks.signal,
   })
   const asking = createAsking(context, { delivery, exchange, answering, live, problems, tasks: sending, answered: review })
-  const triggers = createTriggers(context, { delivery, asking, live, holds, topics, olderNodes, sending, tasks, tidy })
+  const triggers = createTriggers(context, { delivery, asking, live, membership, topics, olderNodes, sending, tasks, tidy })
 
   delivery.extend({
     filter: async ({ account, peer, type }) =>
       !EXCHANGE_TYPES.includes(type) ||
       !(await deps.isBlocked(account, peer)) ||
-      (await holds.groups(account)).some(({ others }) => others.some((who) => who === peer)),
+      (await membership.groups(account)).some(({ others }) => others.some((who) => who === peer)),
   })
 
   async function tidy(account: Did): Promise<void> {
@@ -123,7 +130,7 @@ export function createReconcile(
     addTopic: (topic) => void topics.push(topic),
     addKind: (kind) => void kinds.push(kind),
     addFiles: (source) => void fileSources.push(source),
-    addGroups: holds.addGroups,
+
     addOlderNodes(steps) {
       olderNodes.push(steps)
       return items
@@ -143,39 +150,35 @@ export function createReconcile(
     requestCircle: (account, circle, { isOpen, ...about }) =>
       afterCollecting(account, `circle ${circle} ${about.author}`, BATCH_MS, async () => {
         if (!(await isOpen()) || !isAllowed(account, about.author)) return
-        const group = (await holds.groups(account)).find(({ id }) => id === circle)
+        const group = (await membership.groups(account)).find(({ id }) => id === circle)
         await (group ? triggers.askCircle(account, group, about) : asking.ask(account, about.author, about))
       }),
     requestFile(account, author, kind, bodies) {
       const pieces = bodies.map((body) => encodeRequest({ kind, body }))
       const reason = listName(pieces)
-      afterCollecting(account, reason, FILE_GRACE_MS, async () => {
+      async function askIfStalled(missingBefore: number): Promise<void> {
         const awaited = (await Promise.all(fileSources.map((source) => source(account)))).flat()
         const file = awaited.find((one) => one.author === author && listName(one.pieces) === reason)
         if (!file || !isDid(author)) return
-        if (await live.isOlder(account, author)) return await delivery.requestLater(account, author, kind, bodies)
-        if ((await delivery.repair.missingPieces(account, author, pieces)).length === 0) return
-        const group = file.scope && (await holds.groups(account)).find(({ scope }) => scope === file.scope)
-        return await (group ? triggers.askCircle(account, group, { author, reason }) : asking.ask(account, author, { reason }))
-      })
+        if (await live.isOlder(account, author)) return void (await delivery.requestLater(account, author, kind, bodies))
+        const { length: missing } = await delivery.repair.missingPieces(account, author, pieces)
+        if (missing === 0) return
+        if (missing < missingBefore) return afterCollecting(account, reason, FILE_GRACE_MS, () => askIfStalled(missing))
+        const group = file.scope && (await membership.groups(account)).find(({ scope }) => scope === file.scope)
+        await (group ? triggers.askCircle(account, group, { author, reason }) : asking.ask(account, author, { reason }))
+      }
+      afterCollecting(account, reason, FILE_GRACE_MS, () => askIfStalled(pieces.length))
     },
     async supplyAll(account, peer, scope) {
       const origin = { account, peer, time: clock.now(), isLive: false }
       if (!(await live.isOlder(account, peer)))
         await answering.enqueue(origin, await exchange.emptySummary(origin, [{ scope, filesOf: 'all' }]), false)
     },
-    restoredFrom: (account) => holds.restoreOf(account)?.backup,
-    lostSince: holds.lostSince,
-    isHeld: holds.needsRecovery,
-    isHeldAfterAbsence: holds.isHeldAfterAbsence,
-    confirmMembers: holds.confirmMembers,
-    exemptFromHold: holds.exempt,
-    needsRecovery: holds.needsRecovery,
-    markRecovered: holds.markRecovered,
+    ...recovery,
     handlers: {
       async 'reconcile.status'(_, { account }) {
-        const state = holds.restoreOf(account)
-        const held = (await holds.held(account)).map(async ({ group: { id, kind, name }, reason, silent }) => {
+        const backup = recovery.restoredFrom(account)
+        const held = (await membership.held(account)).map(async ({ group: { id, kind, name }, reason, silent }) => {
           return {
             id,
             kind,
@@ -189,7 +192,7 @@ export function createReconcile(
           .slice(0, 100)
           .map(async ({ who, error, time }) => ({ error, time, person: await deps.person(account, who) }))
         return {
-          restored: state ? { backup: state.backup || null, started: state.started } : null,
+          restored: backup === undefined ? null : { backup: backup || null, started: startedAt(account) },
           held: await Promise.all(held),
           problems: await Promise.all(faults),
         }
@@ -199,13 +202,13 @@ export function createReconcile(
         return await triggers.askEveryone(account)
       },
       async 'reconcile.resume'({ group }, { account }) {
-        if (group && !(await holds.held(account)).some((one) => one.group.id === group)) throw new VivimError('not-found')
-        await holds.release(account, ({ group: { id } }) => id === (group ?? id))
+        const chosen = (await membership.held(account)).filter(({ group: { id } }) => id === (group ?? id))
+        if (group && chosen.length === 0) throw new VivimError('not-found')
+        for (const one of chosen) await membership.sendAnyway(account, one.group)
         return {}
       },
     },
-    prepareAccount: ({ did }) => holds.load(did),
-    openAccount: ({ did }) => holds.load(did),
+
     sendWaiting() {
       if (!lastSending) {
         const attempt = { isDone: false }
@@ -217,7 +220,7 @@ export function createReconcile(
     closeAccount({ did }) {
       triggers.close(did)
       asking.close(did)
-      holds.close(did)
+
       ledger.close(did)
     },
     async start() {
@@ -229,7 +232,7 @@ export function createReconcile(
       // An account that was recovered from its phrase has no card yet. Without one, its contacts could not return anything.
       if (delivery.mode() === 'off' && !delivery.publicUrl()) return
       for (const { did } of context.accounts())
-        if (holds.restoreOf(did)?.backup === 0) await context.records(did).update((batch) => delivery.activate(batch, did))
+        if (recovery.restoredFrom(did) === 0) await context.records(did).update((batch) => delivery.activate(batch, did))
     },
     async flush() {
       for (const { did } of context.accounts()) await ledger.flush(did)

@@ -1,4 +1,2 @@
-export const HOUR = 3_600_000
-export const DAY = 24 * HOUR
 /** Summaries and answers wait this long for the rest of a burst of messages, and for its receipts to leave first. */
 export const BATCH_MS = 750

@@ -1,20 +1,21 @@
 /** Decides when to ask whom. Without a reason, only contacts who are online are compared with, so an idle pair sends no mail. */
+
 import PQueue from 'p-queue'
 import type { ContextWith } from '../../base/feature.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
 import { backoff } from '../../contract/backoff.ts'
+import { DAY, HOUR, MINUTE, relayRetention } from '../../contract/durations.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type Delivery, isDid } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
+import type { Group, Membership } from '../membership/index.ts'
 import type { Asking } from './asking.ts'
-import type { Holds } from './holds.ts'
-import type { Live } from './live.ts'
-import { BATCH_MS, DAY, HOUR } from './timing.ts'
-import type { Group, OlderNodes, Topic } from './types.ts'
 
-/** Relays keep large mail for this long. */
-const ABSENCE_MS = 7 * DAY
+import type { Live } from './live.ts'
+import { BATCH_MS } from './timing.ts'
+import type { OlderNodes, Topic } from './types.ts'
+
 /** The longest pause is shorter than relays keep small mail, so someone who returns finds a summary. */
 const ASK_AGAIN = { first: DAY, most: 16 * DAY }
 /** That is about 90 days, after which relays delete an unused address. */
@@ -33,7 +34,7 @@ interface TriggerDeps {
   delivery: Pick<Delivery, 'isHome' | 'lastHeard' | 'onContact' | 'repair'>
   asking: Asking
   live: Live
-  holds: Holds
+  membership: Membership
   topics: readonly Topic[]
   olderNodes: readonly OlderNodes[]
   /** For the work that a stop waits for. */
@@ -43,7 +44,8 @@ interface TriggerDeps {
 }
 
 export function createTriggers({ clock, random }: ContextWith<'clock' | 'random'>, deps: TriggerDeps) {
-  const { delivery, asking, live, holds, tasks } = deps
+  const { delivery, asking, live, membership, tasks } = deps
+  const { recovery } = membership
   const started = new Set<Did>()
   const mayTry = createRateLimiter(clock, 1, HOUR / 6)
   const mayAskUnknown = createRateLimiter(clock, 600)
@@ -92,17 +94,17 @@ export function createTriggers({ clock, random }: ContextWith<'clock' | 'random'
 
   async function askAfterRestore(account: Did): Promise<void> {
     const steps: string[] = []
-    const isNew = (name: string): boolean => holds.needsRecovery(account, `asked ${name}`) && steps.push(`asked ${name}`) > 0
-    for (const group of await holds.groups(account)) if (isNew(group.id)) await askCircle(account, group)
+    const isNew = (name: string): boolean => recovery.needsRecovery(account, `asked ${name}`) && steps.push(`asked ${name}`) > 0
+    for (const group of await membership.groups(account)) if (isNew(group.id)) await askCircle(account, group)
     // Anyone may hold the only copy of something that was between the two.
     for (const peer of (await listed(account, 'peers')).slice(0, MAX_PEERS)) if (isNew(peer)) await asking.ask(account, peer)
-    await holds.markRecovered(account, ...steps)
+    await recovery.markRecovered(account, ...steps)
   }
 
   async function askAfterAbsence(account: Did, absence: number): Promise<void> {
-    for (const group of await holds.groups(account)) await askCircle(account, group)
+    for (const group of await membership.groups(account)) await askCircle(account, group)
     // If everyone was away, only those who can remove members can end a hold.
-    for (const { group } of await holds.held(account)) for (const who of group.removers) await asking.ask(account, who)
+    for (const { group } of await membership.held(account)) for (const who of group.removers) await asking.ask(account, who)
     const peers = await listed(account, absence < LONG_ABSENCE_MS ? 'authors' : 'peers')
     for (const peer of peers.slice(0, MAX_PEERS)) await asking.ask(account, peer)
     for (const older of deps.olderNodes) await older.returned(account, absence)
@@ -121,10 +123,10 @@ export function createTriggers({ clock, random }: ContextWith<'clock' | 'random'
     for (const { state, time, help } of questions)
       if (state === 'answered' && ageOf(time) < LONG_ABSENCE_MS) for (const { scope } of help) unanswered.delete(scope)
     // Nobody has answered for these circles, so other members get a turn.
-    for (const group of unanswered.size > 0 ? await holds.groups(account) : [])
+    for (const group of unanswered.size > 0 ? await membership.groups(account) : [])
       if (unanswered.has(group.scope ?? '')) await askCircle(account, group)
     // These members have answered, but have not confirmed the list.
-    for (const { silent } of await holds.held(account))
+    for (const { silent } of await membership.held(account))
       for (const { peer, state, time } of questions)
         if (state === 'answered' && ageOf(time) >= DAY && silent.includes(peer)) await asking.ask(account, peer)
   }
@@ -142,26 +144,26 @@ export function createTriggers({ clock, random }: ContextWith<'clock' | 'random'
 
   async function checkReasons(account: Did): Promise<void> {
     if (!started.has(account) || !(await delivery.isHome(account))) return
-    if (await holds.begin(account)) {
-      for (const { group } of await holds.held(account)) for (const older of deps.olderNodes) await older.askOwner(account, group)
+    if (await membership.review(account, 'unread')) {
+      for (const { group } of await membership.held(account))
+        for (const older of deps.olderNodes) await older.askOwner(account, group)
       tasks.later(`held ${account}`, HELD_RETRY.first, () => compareWhileHeld(account, 2))
     }
     const isConnected = await delivery.repair.collected(account, tasks.signal)
-    const absence = holds.absence(account)
-    if (holds.restoreOf(account)) await askAfterRestore(account)
-    if (absence >= ABSENCE_MS && isConnected) await askAfterAbsence(account, absence)
-    // A node that cannot reach its mailboxes misses as much as one that is off.
-    if (isConnected) await holds.notePresent(account)
-    else tasks.later(`reconnect ${account}`, HOUR / 60, async () => review(account))
+    const absence = membership.absence(account)
+    if (recovery.restoredFrom(account) !== undefined) await askAfterRestore(account)
+    if (absence >= relayRetention.largeMail && isConnected) await askAfterAbsence(account, absence)
+    if (!isConnected) tasks.later(`reconnect ${account}`, MINUTE, async () => review(account))
     await askAgain(account)
     await askAboutLateReceipts(account)
-    await (isConnected ? holds.releaseOverdue(account) : holds.release(account))
+    await membership.review(account, isConnected ? 'read' : 'unreachable')
+    if (isConnected) deps.sending.run(`renew ${account}`, () => delivery.repair.renewAnswers(account))
   }
   const review = (account: Did): void =>
     deps.sending.soon(`review ${account}`, BATCH_MS / 3, () => checkReasons(account).catch(ignoreErrors('storage-full')))
 
   async function compareWhileHeld(account: Did, attempt: number): Promise<void> {
-    const held = started.has(account) ? await holds.held(account) : []
+    const held = started.has(account) ? await membership.held(account) : []
     if (held.length === 0) return
     await compareWith(account, [...new Set(held.flatMap(({ silent }) => silent))], true)
     tasks.later(`held ${account}`, backoff(HELD_RETRY, attempt), () => compareWhileHeld(account, attempt + 1))
@@ -176,7 +178,7 @@ export function createTriggers({ clock, random }: ContextWith<'clock' | 'random'
     const due = (await listed(account, 'peers')).filter((peer) => isDue(account, peer))
     const offset = Buffer.from(random(4)).readUInt32BE() % Math.max(1, due.length)
     // A restored node asks again for what a contact could not give, such as a member list that was dated ahead.
-    const isRestored = holds.restoreOf(account) !== undefined
+    const isRestored = recovery.restoredFrom(account) !== undefined
     const limit = isRestored ? MAX_PEERS : PEERS_PER_ROUND
     await compareWith(account, [...due.slice(offset), ...due.slice(0, offset)].slice(0, limit), isRestored)
   }
@@ -184,9 +186,9 @@ export function createTriggers({ clock, random }: ContextWith<'clock' | 'random'
   async function heardFrom(account: Did, peer: Did, mailedAt: number | undefined): Promise<void> {
     if (!started.has(account)) return
     // A restored node has forgotten some of its contacts, so it asks whoever writes to it.
-    if (holds.needsRecovery(account, `asked ${peer}`) && mayAskUnknown(account)) {
+    if (recovery.needsRecovery(account, `asked ${peer}`) && mayAskUnknown(account)) {
       await asking.ask(account, peer)
-      return await holds.markRecovered(account, `asked ${peer}`)
+      return await recovery.markRecovered(account, `asked ${peer}`)
     }
     const question = (await asking.questions(account)).get(peer)
     if (!question || question.state === 'answered') return
@@ -201,7 +203,7 @@ export function createTriggers({ clock, random }: ContextWith<'clock' | 'random'
   delivery.onContact((account, peer, mailedAt) => {
     if (peer === account) return
     // Timers stand still while the computer sleeps.
-    if (holds.absence(account) >= DAY) review(account)
+    if (membership.absence(account) >= DAY) review(account)
     deps.sending.soon(`heard ${account} ${peer}`, BATCH_MS, () => heardFrom(account, peer, mailedAt))
     if (!isDue(account, peer) || !mayTry(account, peer)) return
     tasks.later(`contact ${account} ${peer}`, SETTLE_MS, async () => {
@@ -226,7 +228,7 @@ export function createTriggers({ clock, random }: ContextWith<'clock' | 'random'
       const peers = (await listed(account, 'peers')).slice(0, MAX_PEERS)
       const silent = new Set(await compareWith(account, peers, true))
       for (const peer of await listed(account, 'authors')) if (silent.has(peer)) await asking.ask(account, peer)
-      for (const group of await holds.groups(account))
+      for (const group of await membership.groups(account))
         if (silent.has(group.owner) || group.others.every((who) => silent.has(who))) await askCircle(account, group)
       return { asked: peers.length, answered: peers.length - silent.size }
     },

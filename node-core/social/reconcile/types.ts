@@ -7,6 +7,7 @@ import type { z } from 'zod'
 import type { RecordBatch } from '../../base/records/index.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { EncodedRequest, RequestKind, Unconfirmed } from '../../network/delivery/index.ts'
+import type { Group, Recovery } from '../membership/index.ts'
 import type { Summary } from './messages.ts'
 import type { Head, Tree } from './tree.ts'
 
@@ -52,6 +53,8 @@ export interface Answered {
   readonly time: number
   /** It came as a request or its reply, so the peer can fetch files itself. */
   readonly isLive: boolean
+  /** The summary is answered again because its sender has stayed away. */
+  readonly isRenewed?: boolean
 }
 export type Asked = Answered & Pick<Summary, 'isRestored' | 'help' | 'detail'>
 
@@ -91,27 +94,6 @@ export interface AwaitedFile {
 }
 export type FileSource = (account: Did) => Promise<AwaitedFile[]>
 
-/** A circle or chat group whose member list may become outdated. */
-export interface Group {
-  readonly id: string
-  readonly kind: 'circle' | 'chat'
-  readonly name: string
-  readonly owner: Did
-  readonly others: readonly Did[]
-  /** The scope in which members pass on each other's posts. */
-  readonly scope?: string
-  /** The others who can remove someone while this account is away. */
-  readonly removers: readonly Did[]
-}
-/** What a member said about a member list. `unsure`: theirs is not newer, but is in doubt too. `newer`: it has a change that is missing here. */
-export type ListAnswer = 'sure' | 'unsure' | 'newer'
-export interface GroupSource {
-  readonly kind: Group['kind']
-  groups(account: Did): Promise<Group[]>
-  /** Sends what was held back. */
-  resume(account: Did, group: Group): Promise<void>
-}
-
 /** The steps that take the place of the exchange with nodes that do not know it. */
 export interface OlderNodes {
   /** Fetches, over a live connection, what the peer's marks show to be missing. */
@@ -121,11 +103,11 @@ export interface OlderNodes {
   askOwner(account: Did, group: Group): Promise<void>
 }
 
-export interface Reconcile {
+export interface Reconcile extends Recovery {
   addTopic<Holdings, Part>(topic: Topic<Holdings, Part>): void
   addKind(kind: ItemKind): void
   addFiles(source: FileSource): void
-  addGroups(source: GroupSource): void
+
   /** Returns the ledger as those steps need it. */
   addOlderNodes(steps: OlderNodes): {
     sharedWith(account: Did, peer: Did): Promise<SharedScope[]>
@@ -153,19 +135,4 @@ export interface Reconcile {
   requestFile<Body>(account: Did, author: string, kind: RequestKind<Body, unknown>, pieces: readonly Body[]): void
   /** Answers as if `peer` had sent an empty summary, for someone who has evidently lost a circle. */
   supplyAll(account: Did, peer: Did, scope: string): Promise<void>
-  /** For 30 days after a restore: when its backup was made, or 0 if there was none. */
-  restoredFrom(account: Did): number | undefined
-  /** The same for as long as a contact's first answer may still arrive. */
-  lostSince(account: Did): number | undefined
-  /** True while nothing may be sent to a group, because its member list comes from a backup. */
-  isHeld(account: Did, group: string): boolean
-  /** True while new posts and messages to a group wait, because mail about a removal may have expired. */
-  isHeldAfterAbsence(account: Did, group: string): boolean
-  /** Notes what `who` said at `time`. The default is `unsure`, or `sure` for an older node, which cannot tell. */
-  confirmMembers(account: Did, group: string, who: Did, said?: { time?: number; answer?: ListAnswer | undefined }): Promise<void>
-  /** For a group whose member list is known to be current, such as one that was created after the restore. */
-  exemptFromHold(account: Did, group: string): Promise<void>
-  /** Whether the account was restored lately, and has yet to take `step`, which must happen only once. */
-  needsRecovery(account: Did, step: string): boolean
-  markRecovered(account: Did, step: string): Promise<void>
 }

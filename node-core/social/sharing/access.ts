@@ -90,6 +90,18 @@ export function knownViewer({ account, share, rosters }: Access, id: string, isB
   return { id, memberships, isOwner: id === account, isBlocked }
 }
 
+/** The circle through which `who` gets a share. Undefined if they would get it without one. */
+export const circleOf = ({ share: { policy }, rosters }: Access, who: string): string | undefined =>
+  policy.public || policy.people.some((person) => person === who)
+    ? undefined
+    : rosters.find((roster) => isReader(roster, who))?.id
+
+/** Whether the send gate lets `who` fetch something new about a share that they may view. */
+export async function passesGate({ delivery }: SharingDeps, access: Access, who: string): Promise<boolean> {
+  const circle = circleOf(access, who)
+  return !circle || (await delivery.sendGate.verdict(access.account, circle, who)) === 'send'
+}
+
 /** For whatever does not use up a view: the notice of a limited post, and ciphertext without its key. */
 export const ignoringViews = ({ facts }: Access): ShareFacts => ({ ...facts, views: 0 })
 

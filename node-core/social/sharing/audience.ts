@@ -2,10 +2,9 @@
 import { MAX_NAMED_PEOPLE, type PolicyInput, type SharePreview, type ShareSource } from '../../contract/api/social/shares.ts'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { defaultPermissions, type Policy, rolePermissions } from '../../contract/social/policy.ts'
+import { defaultPermissions, type Policy } from '../../contract/social/policy.ts'
 import { type PostContent, textOf } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
-import { foreground } from '../../util/foreground.ts'
 import { resolveVivimAccount } from '../circles/index.ts'
 import { mentionAddress } from '../redaction/index.ts'
 import { mayShareTo } from './access.ts'
@@ -13,7 +12,7 @@ import type { SharingDeps } from './deps.ts'
 import { canonicalPolicy, mapActions } from './rules.ts'
 
 const MAX_MENTIONS = 20
-const MAILBOX_WAIT_MS = 5000
+
 const mentionPattern = new RegExp(String.raw`(?<![\w@/])@${mentionAddress}`, 'gi')
 
 export const ownerOnly: Policy = {
@@ -64,22 +63,6 @@ export async function resolvePolicy(
     (action) => given.permissions?.[action] ?? (old.permissions[action] === before[action] ? after : old.permissions)[action],
   )
   return canonicalPolicy({ public: isPublic, link, circles, people: recipients, except, permissions, starts, expires, maxViews })
-}
-
-/** Just after a start, someone else's removal or invitation of a member may still lie unread in the mailbox. */
-export async function awaitMemberChanges(
-  { circles, context, delivery }: SharingDeps,
-  account: Did,
-  policy: Policy,
-): Promise<void> {
-  const rosters = await Promise.all(policy.circles.map((id) => circles.roster(account, id)))
-  const members = rosters.flatMap((roster) => [...(roster?.members ?? [])])
-  if (!members.some(([id, { role }]) => id !== account && rolePermissions[role].includes('remove'))) return
-  await foreground.awaitBacklog(async (delayMs) => {
-    const timeout = Promise.withResolvers<void>()
-    const cancel = context.after(MAILBOX_WAIT_MS + delayMs, timeout.resolve)
-    await Promise.race([delivery.repair.collected(account), timeout.promise]).finally(cancel)
-  })
 }
 
 /** The epoch number for each circle, new ones checked against the author's role. Errors: `not-found`, `forbidden`. */

@@ -4,6 +4,7 @@ import { hash } from 'node:crypto'
 import { decode } from '@ipld/dag-cbor'
 import type { z } from 'zod'
 import { encodable } from '../../base/records/index.ts'
+import { DAY } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
@@ -14,7 +15,6 @@ import { type Item, pairScope } from '../reconcile/index.ts'
 import type { SharingDeps } from './deps.ts'
 import { type Claim, type PostProof, postIdOf, postStatement, wirePost } from './messages.ts'
 
-const DAY = 86_400_000
 /** Public posts are reconciled for this many days. */
 export const PUBLIC_DAYS = 30
 export const dayOf = (time: number): number => Math.floor(time / DAY)

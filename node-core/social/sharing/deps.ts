@@ -39,6 +39,7 @@ export interface SharingServices {
     | 'hasReplies'
     | 'requestLater'
     | 'send'
+    | 'sendGate'
     | 'sign'
     | 'verify'
   >

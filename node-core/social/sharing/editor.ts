@@ -13,7 +13,7 @@ import { scopedId } from '../../crypto/scoped-id.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import type { Query } from '../../ports/storage.ts'
 import type { Access } from './access.ts'
-import { awaitMemberChanges, circleEpochs, findStakeholders, hasAudience, ownerOnly, resolvePolicy } from './audience.ts'
+import { circleEpochs, findStakeholders, hasAudience, ownerOnly, resolvePolicy } from './audience.ts'
 import { checksFor } from './content/check.ts'
 import { type Composed, compose, recompose } from './content/compose.ts'
 import { creditedPost } from './content/credit.ts'
@@ -329,7 +329,8 @@ export async function saveShare(
     throw new VivimError('too-large', `There are ${MAX_DRAFTS} drafts. Send or discard some.`)
   const policy = await resolvePolicy(deps, account, old.policy, givenPolicy)
   if (old.draft && !draft) await checkSendable(deps, account, policy, hasInvite)
-  if (!draft) await awaitMemberChanges(deps, account, policy)
+  // The epoch decides which new members get the share.
+  if (!draft) await deps.delivery.sendGate.settled(account, policy.circles, { isUserWaiting: true })
   const epochs = await circleEpochs(deps, account, policy, old.draft ? {} : old.epochs)
   const { snapshot, queries = [] } = taken ?? (await takeSnapshot(deps, open, call, old, source))
   if (digest && digest !== snapshot.digest)

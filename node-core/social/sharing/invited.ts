@@ -25,6 +25,10 @@ export function shareInviteHandlers(deps: SharingDeps, { open, publish, receiver
 
   invites.onShare({
     isRevoked: async (account, id) => !(await records(account).get(shares, id))?.snapshot,
+    async titleOf(account, id) {
+      const content = (await records(account).get(shares, id))?.snapshot?.content
+      return content?.title || content?.comment || ''
+    },
     async admit(account, id, who) {
       await records(account).update(async (batch) => {
         const share = await batch.get(shares, id)
@@ -58,7 +62,7 @@ export function shareInviteHandlers(deps: SharingDeps, { open, publish, receiver
     },
     'shares.invite-file': async (input, { account }) =>
       (await import('./file/invite.ts')).writeInviteFile(deps, open, account, input),
-    'shares.accept-file': async (_, { account, body }) =>
-      (await import('./file/invite.ts')).acceptInviteFile(deps, receiver, account, body.bytes),
+    'shares.accept-file': async ({ ask }, { account, body }) =>
+      (await import('./file/invite.ts')).acceptInviteFile(deps, receiver, account, body.bytes, ask),
   }
 }

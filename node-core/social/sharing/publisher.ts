@@ -11,7 +11,7 @@ import { createLocks } from '../../util/lock.ts'
 import { type Access, accessOf, isReader, loadAccess, postOf, reviewersOf, stateOf, termsOf } from './access.ts'
 import type { SharingDeps } from './deps.ts'
 import { fanOut, wholePostDue } from './fan-out.ts'
-import { consentAsk, consentCancel, piecesOf, postGroup } from './messages.ts'
+import { consentAsk, consentCancel, piecesOf } from './messages.ts'
 import { needsPackage } from './packages.ts'
 import { dueShares, type Progress, progresses, type StoredShare, seenBlocks, seenEpochs } from './store.ts'
 
@@ -138,13 +138,6 @@ async function showUnpublished(deps: SharingDeps, account: Did): Promise<void> {
 }
 
 export function createPublisher(deps: SharingDeps): Publish {
-  deps.delivery.extend({
-    async isRemoved(account, to, { type, body }) {
-      const roster = type === postGroup.type && (await deps.circles.roster(account, postGroup.schema.parse(body()).circle))
-      return !!roster && !isReader(roster, to)
-    },
-  })
-
   /** Returns the next time at which the share's state changes without user action. */
   async function reconcile(account: Did, id: string): Promise<number> {
     const access = await deps.context.records(account).update(async (batch) => {

@@ -121,8 +121,7 @@ export function receivePosts(deps: SharingDeps, downloads: Downloads): Receiver 
   async function checkJoining(account: Did, circle: string, from: string, wasParked = false): Promise<void> {
     const standing = await circles.standing(account, circle)
     if (standing === 'invited') throw new Parked(circleScope(circle), 'if-room')
-    // A restored node may have joined after its backup.
-    if (standing === 'joining' || reconcile.isHeld(account, circle)) return
+    if (standing === 'joining') return
     const isTrusted = await deps.people.isTrusted(account, from)
     // The author's member list may still name this account, if the owner is away.
     if (standing === 'former' || (wasParked && !isTrusted)) throw new VivimError('not-a-member')

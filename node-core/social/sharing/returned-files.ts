@@ -1,5 +1,7 @@
 /** Completes an own share that came back after a restore without its files, once any recipient supplies them. */
+
 import { createCache } from '../../base/cache/index.ts'
+import { DAY } from '../../contract/durations.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import type { BlobId, Did } from '../../contract/ids.ts'
 import { encodeRequest } from '../../network/delivery/index.ts'
@@ -15,7 +17,7 @@ import { progresses, type Snapshot, shares } from './store.ts'
 
 const RECIPIENTS_ASKED = 10
 const AFTER_CONTACT_MS = 500
-const limits = { items: 200, bytes: Infinity, age: 120 * 86_400_000 }
+const limits = { items: 200, bytes: Infinity, age: 120 * DAY }
 
 interface Incomplete {
   id: string

@@ -1,4 +1,5 @@
 /** Serves own shares to other nodes and to link holders. A denial looks the same as an unknown id. */
+
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import type { FastifyPluginAsync } from 'fastify'
@@ -6,23 +7,36 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { PackageRef } from '../../contract/social/post.ts'
 import { NONCE_BYTES, wrapForLink } from '../../contract/social/share-package.ts'
-import { ignoringViews, loadAccess, reviewersOf, takeView, viewerOf } from './access.ts'
+import { ignoringViews, loadAccess, passesGate, reviewersOf, takeView, viewerOf } from './access.ts'
 import type { SharingDeps } from './deps.ts'
 import { PIECE_BYTES, postFetch, postPiece, postTicket, postView, wirePost } from './messages.ts'
 import { mayPassOn } from './passing-on.ts'
+import { editionOf, sentTo } from './recipients.ts'
 import { decide } from './rules.ts'
 import { keptPackages, shares } from './store.ts'
 import { visiblePost } from './visible.ts'
 
 export function answerRequests(deps: SharingDeps): void {
   const { delivery } = deps
+
+  /** Keeps back an edition that `who` was not sent, unless the send gate would let it pass. Error: `not-found`. */
+  async function assertSendable(account: Did, id: string, who: string): Promise<void> {
+    const access = await loadAccess(deps, account, id)
+    if (!access || (await passesGate(deps, access, who))) return
+    const isCurrent = access.progress.edition === editionOf(access.share)
+    if (!isCurrent || !(await sentTo(deps.context.records(account), id)).get(who)) throw new VivimError('not-found')
+  }
   delivery.answer(postFetch, async ({ account, from, body }) => {
+    await assertSendable(account, body.id, from)
     const post = await visiblePost(deps, account, body.id, from)
     if (!post) throw new VivimError('not-found')
     if (post.audience === 'public') await deps.readers.add(account, post.id, from)
     return wirePost.parse(post)
   })
-  delivery.answer(postView, async ({ account, from, body }) => (await takeView(deps, account, body.id, { id: from })).ref)
+  delivery.answer(postView, async ({ account, from, body }) => {
+    await assertSendable(account, body.id, from)
+    return (await takeView(deps, account, body.id, { id: from })).ref
+  })
   async function authorizePackage(account: Did, from: string, id: string, blob: string, offset = 0): Promise<PackageRef> {
     const access = await loadAccess(deps, account, id)
     const received = access ? undefined : await deps.posts.find(account, id)

@@ -10,7 +10,7 @@ import type { shares as methods } from '../../contract/api/social/shares.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { isDid, requestOrAsk } from '../../network/delivery/index.ts'
 import { createOffers } from '../circles/index.ts'
-import { ignoringViews, loadAccess, viewerOf } from './access.ts'
+import { circleOf, ignoringViews, loadAccess, passesGate, viewerOf } from './access.ts'
 import { consentHandlers, receiveAnswers } from './consent.ts'
 import type { SharingDeps, SharingServices } from './deps.ts'
 import { createDownloads } from './downloads.ts'
@@ -106,6 +106,14 @@ export function createSharing(
       for (const who of (await sentTo(context.records(account), id)).keys())
         if (decide(ignoringViews(access), await viewerOf(deps, access, who), 'view').allowed) allowed.push(who)
       return allowed
+    },
+    async groupsOf(account, id) {
+      const access = await loadAccess(deps, account, id)
+      return access && ((who) => circleOf(access, who))
+    },
+    async passesGate(account, id, who) {
+      const access = await loadAccess(deps, account, id)
+      return !!access && (await passesGate(deps, access, who))
     },
     fellowReaders: (account, post) => fellowReaders(deps, account, post),
     parkWhileJoining: circles.parkWhileJoining,

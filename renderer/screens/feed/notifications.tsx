@@ -109,9 +109,15 @@ function Row({ about: { from, kind, text: excerpt, time, written }, words, path,
 function Request({ request }: { request: StrangerRequest }) {
   const text = useText()
   const { id, from, kind } = request
+  const invite = (['invite', 'invite-circle', 'invite-share'] as const).find((one) => one === kind)
   const message = kind === 'follow' ? 'follow-request' : kind === 'circle' ? 'circle-invite' : 'request'
   return (
-    <Row about={request} words={text(`social.notice.${message}`, { name: from.name })} path={profilePath(from.id)} unread>
+    <Row
+      about={request}
+      words={text(invite ? `friends.request.${invite}` : `social.notice.${message}`, { name: from.name })}
+      path={profilePath(from.id)}
+      unread
+    >
       <ActionButton kind="primary" label={text('social.accept')} action={(call) => call(people['requests.accept'], { id })} />
       <ActionButton label={text('social.decline')} action={(call) => call(people['requests.decline'], { id })} />
     </Row>

@@ -1,4 +1,5 @@
 /** The “Add a friend” dialog: send an invite, or paste one. */
+
 import { useState } from 'react'
 import { useLocation } from 'wouter'
 import { invites } from '../../../node-core/contract/api/social/invites.ts'
@@ -6,9 +7,10 @@ import { people } from '../../../node-core/contract/api/social/people.ts'
 import { findInvite, MAX_PASTED_LENGTH } from '../../../node-core/contract/social/invite-text.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button, type ButtonProps } from '../../components/button.tsx'
-import { Form, Modal, TextArea } from '../../components/social/controls.tsx'
+import { ActionButton, Form, Modal, TextArea } from '../../components/social/controls.tsx'
 import { NeedsProfile } from '../../components/social/profile-form.tsx'
 import css from '../../components/social/social.module.css'
+import { canAskAnyway } from './ask-anyway.tsx'
 import { ConnectOverInternet, useNetworkStatus } from './connect.tsx'
 import { ConnectionProgress, useShownConnections } from './connections.tsx'
 import { HelpOffers } from './help.tsx'
@@ -54,13 +56,26 @@ function PasteInvite({ invite, close }: Pick<Props, 'invite'> & { close: () => v
   const text = useText()
   const [, navigate] = useLocation()
   const { shown, show } = useShownConnections()
+  /** The invite that was refused as used or expired. */
+  const [refused, setRefused] = useState<string>()
+  /** A new value clears the form and its error. */
+  const [asked, setAsked] = useState<string>()
   return (
     <div className={css.card}>
       <Form
+        key={asked}
         submit={text('friends.paste.submit')}
         action={async (call, field) => {
           const pasted = field('invite')
-          if (findInvite(pasted) || /\s/.test(pasted)) return show((await call(invites['invites.accept'], { text: pasted })).id)
+          setRefused(undefined)
+          if (findInvite(pasted) || /\s/.test(pasted))
+            return await call(invites['invites.accept'], { text: pasted }).then(
+              ({ id }) => show(id),
+              (error: unknown) => {
+                if (canAskAnyway(error)) setRefused(pasted)
+                throw error
+              },
+            )
           const { id } = await call(people['people.lookup'], { who: pasted })
           close()
           navigate(`/people?${new URLSearchParams({ id })}`)
@@ -68,6 +83,18 @@ function PasteInvite({ invite, close }: Pick<Props, 'invite'> & { close: () => v
       >
         <TextArea label={text('friends.paste')} name="invite" required maxLength={MAX_PASTED_LENGTH} defaultValue={invite} />
       </Form>
+      {refused && (
+        <div>
+          <ActionButton
+            label={text('friends.ask-anyway')}
+            action={async (call) => {
+              show((await call(invites['invites.accept'], { text: refused, ask: true })).id)
+              setAsked(refused)
+              setRefused(undefined)
+            }}
+          />
+        </div>
+      )}
       <OpenInviteFile
         before={(open) => {
           close()

@@ -41,12 +41,14 @@ export function WaitingInvites() {
 
 export function ConnectionProgress({ connection, onLeave }: { connection: FriendConnection; onLeave?: () => void }) {
   const text = useText()
-  const { id, person, state, error, oneWay, mailed } = connection
+  const { id, person, state, error, oneWay, mailed, asked } = connection
   const trouble = useOwnTrouble(state === 'waiting' && !mailed)
   const wait = mailed ? 'mailed' : trouble ? 'held-up' : 'waiting'
   return (
     <div className={css.row}>
-      {state === 'failed' ? (
+      {asked ? (
+        <p>{text('friends.progress.asked', { name: person.name })}</p>
+      ) : state === 'failed' ? (
         <p>
           <bdi>{person.name}</bdi>: {text(`error.${error ?? 'internal'}`)}
         </p>

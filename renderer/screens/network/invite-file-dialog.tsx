@@ -1,4 +1,5 @@
 /** Asks whether to connect with the author of a shared file that holds an invite. */
+
 import { useState } from 'react'
 import { useLocation } from 'wouter'
 import { MAX_NAME_LENGTH } from '../../../node-core/contract/api/social/people.ts'
@@ -16,6 +17,7 @@ import { saveName } from '../../components/social/save-name.ts'
 import css from '../../components/social/social.module.css'
 import { type Action, useAction, useProfile } from '../../queries/social.ts'
 import { acceptInvite } from './accept-invite.ts'
+import { AskAnyway } from './ask-anyway.tsx'
 import { ConnectConsent, useNetworkStatus } from './connect.tsx'
 
 export default function InviteFileDialog({ file, from, importOnly, close }: InviteFile & { close(): void }) {
@@ -29,16 +31,22 @@ export default function InviteFileDialog({ file, from, importOnly, close }: Invi
   const { mutate, error, isPending } = useAction()
   const mayConnect = status?.mode === 'off' && !status.torOnly
   const author = { name: from.slice(0, MAX_NAME_LENGTH) }
-  const connect: Action = async (call) => {
-    if (!own?.profile) await saveName(call, name)
-    const { post } = await acceptInvite(call, () => upload(shareInvites['shares.accept-file'], {}, file), mayConnect)
-    changePreferences({ welcomed: true })
-    close()
-    go(post ? `/post/${post}` : '/feed')
-  }
+  const connect =
+    (ask: boolean): Action =>
+    async (call) => {
+      if (!own?.profile) await saveName(call, name)
+      const { post } = await acceptInvite(
+        call,
+        () => upload(shareInvites['shares.accept-file'], ask ? { ask } : {}, file),
+        mayConnect,
+      )
+      changePreferences({ welcomed: true })
+      close()
+      go(post ? `/post/${post}` : '/feed')
+    }
   return (
     <Modal title={text('friends.share.open.title', author)} close={close}>
-      <form className={css.stack} onSubmit={handleSubmit(() => mutate(connect))}>
+      <form className={css.stack} onSubmit={handleSubmit(() => mutate(connect(false)))}>
         <p>{text('friends.share.open.about', author)}</p>
         {own && !own.profile && (
           <Field
@@ -53,6 +61,7 @@ export default function InviteFileDialog({ file, from, importOnly, close }: Invi
         )}
         {mayConnect && <ConnectConsent onAccepting />}
         {error && <ErrorNotice error={error} />}
+        <AskAnyway error={error} ask={() => mutate(connect(true))} />
         <p role="status">{isPending && text('friends.progress.looking', author)}</p>
         <div className={dialog.actions}>
           <Button

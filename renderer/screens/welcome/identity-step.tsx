@@ -14,6 +14,7 @@ import { saveName } from '../../components/social/save-name.ts'
 import { useIsHostedUser } from '../../queries/hosting.ts'
 import { useAction, useProfile } from '../../queries/social.ts'
 import { acceptInvite } from '../network/accept-invite.ts'
+import { AskAnyway } from '../network/ask-anyway.tsx'
 import { ConnectConsent, useNetworkStatus } from '../network/connect.tsx'
 import { ConnectionProgress, useConnections } from '../network/connections.tsx'
 import { OpenInviteFile } from '../network/open-invite-file.tsx'
@@ -54,7 +55,7 @@ export function IdentityStep({ next, finish }: Props) {
 
   const saveThen = (onSuccess: () => void): void =>
     name.trim() ? mutate((call) => saveName(call, name), { onSuccess }) : onSuccess()
-  function submit(): void {
+  function submit(ask = false): void {
     if (isPending) return
     if (invite && isComputerLink(invite)) {
       setPendingNode({ url: invite, code: '' })
@@ -63,13 +64,13 @@ export function IdentityStep({ next, finish }: Props) {
     else
       mutate(async (call) => {
         await saveName(call, name)
-        const accept = () => call(invites['invites.accept'], { text: invite ?? '' })
+        const accept = () => call(invites['invites.accept'], { text: invite ?? '', ...(ask && { ask }) })
         setInviter((await acceptInvite(call, accept, mayConnect)).id)
       })
   }
 
   return (
-    <form className={css.first} onSubmit={handleSubmit(submit)}>
+    <form className={css.first} onSubmit={handleSubmit(() => submit())}>
       <p className={css.lead}>{text('welcome.identity.text')}</p>
       <div className={css.identity}>
         <Field
@@ -94,6 +95,7 @@ export function IdentityStep({ next, finish }: Props) {
         {hasInvite && !isWaiting && <OpenInviteFile before={saveThen} />}
       </div>
       {error && <ErrorNotice error={error} />}
+      <AskAnyway error={error} ask={() => submit(true)} />
       {hasInvite && (
         <div role="status" className={css.progress}>
           {isPending && accepts ? (

@@ -78,7 +78,7 @@ export function createChatModel(machines: readonly Machine[], group: string) {
       added.add(member)
       for (const [id, { chat, mayRead }] of written) if (chat === group && !copyAt(owner, id)) mayRead.add(member)
     },
-    /** A restored owner gets its later member lists back only from members whom it reaches directly. */
+    /** A restored owner gets a later roster back only if a member who has it answers during the hold. */
     async noteLostMembers(owner: Machine): Promise<void> {
       const { members = [] } = owner.node ? await owner.call('chats.get', { chat: group }) : {}
       for (const one of added) if (!members.some(({ id }) => id === one.did)) departed.add(one)
@@ -129,12 +129,13 @@ export function createChatModel(machines: readonly Machine[], group: string) {
       }),
 
     /** Everyone who should have a message has the writer's version of it, and the writer knows that. */
-    checkOutcome(): void {
+    checkOutcome(isPastResending: (to: Machine, time: number) => boolean = () => false): void {
       for (const [id, message] of written) {
         const { index, writer } = message
         const own = copyAt(writer, id)
         for (const to of own ? message.recipients.filter((one) => !mayFail(message, one)) : []) {
           const copy = copyAt(to, id)
+          if (message.readers.has(to) && isPastResending(to, own?.time ?? 0)) continue
           assert(copy, `No convergence: message ${index} is missing at ${to.name}, and shown as ${JSON.stringify(own?.delivery)}`)
           if (!restored.has(writer))
             assert.deepEqual(

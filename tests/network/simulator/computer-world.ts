@@ -22,7 +22,7 @@ const SUBMISSION_MS = 1100
 const MAX_ROUNDS = 200
 
 /** All machines are off. */
-export function startComputerWorld(images: readonly Image[] = []) {
+export function startComputerWorld(images: readonly Image[] = [], names = NAMES) {
   const folder = newFolder()
   const time = timers()
   let now = images[0]?.time ?? Date.now()
@@ -54,7 +54,7 @@ export function startComputerWorld(images: readonly Image[] = []) {
     machines.push(machine)
     return machine
   }
-  for (const [index, image] of images.entries()) add(NAMES[index] ?? `machine${index}`, image)
+  for (const [index, image] of images.entries()) add(names[index] ?? `machine${index}`, image)
 
   async function wait(milliseconds: number): Promise<void> {
     advance(milliseconds)

@@ -15,6 +15,8 @@ interface StoredMail {
 
 export function createMailRelays(now: () => number, onSubmit: () => void) {
   const boxes = new Map<string, StoredMail[]>()
+  /** By address: the machine that read it last. */
+  const readers = new Map<string, string>()
   const sessions = new Set<{ address: string; onMail(): void }>()
   /** Every mail that was submitted, once for all its recipients. */
   const submitted: StoredMail[] = []
@@ -46,6 +48,7 @@ export function createMailRelays(now: () => number, onSubmit: () => void) {
           const headerOf = ({ bytes }: StoredMail): string => bytes.toString('latin1', 0, bytes.indexOf('\r\n\r\n'))
           const listed = ({ uid, bytes, arrived }: StoredMail) => ({ uid, size: bytes.length, arrived })
           sessions.add(session)
+          readers.set(address, sender)
           signal.addEventListener('abort', close, { once: true })
           return {
             close,
@@ -82,6 +85,8 @@ export function createMailRelays(now: () => number, onSubmit: () => void) {
     networkOf,
     submitted,
     deliver,
+    hasMailFor: (name: string): boolean =>
+      [...boxes.keys()].some((address) => (readers.get(address) ?? name) === name && boxOf(address).length > 0),
     stored: (): StoredMail[] => [...new Set([...boxes.keys()].flatMap(boxOf))],
     /** Every relay loses these mails. */
     lose(isLost: (mail: StoredMail) => boolean): void {

@@ -5,12 +5,15 @@ import { runChatSchedule } from './chat-schedule.ts'
 import { runComputerSchedule } from './computer-schedule.ts'
 import { prepareComputers } from './computer-world.ts'
 import { reuseKeyAgreements } from './reuse-key-agreements.ts'
+import { prepareNewcomer, runRhythmSchedule } from './rhythm-schedule.ts'
 import { runSchedule } from './schedule.ts'
 import { runVisitSchedule } from './visit-schedule.ts'
 import { type Prepared, prepare, prepareApart, prepareChats } from './world.ts'
 
 const kinds = {
   visits: [prepareApart, runVisitSchedule],
+  rhythms: [prepareApart, runRhythmSchedule],
+  newcomers: [prepareNewcomer, runRhythmSchedule],
   posts: [prepare, runSchedule],
   chats: [prepareChats, runChatSchedule],
   computers: [prepareComputers, runComputerSchedule],

@@ -31,6 +31,8 @@ interface Post {
   isRevoked?: boolean
   /** Its author restored an earlier backup, so the picture exists only if a reader got it. */
   wasLost?: boolean
+  /** Their disk was lost after a visit that was not observed. */
+  lostUnseen?: Machine
 }
 /** What a node showed at its last visit. */
 interface View {
@@ -76,10 +78,15 @@ export function createPostModel(machines: readonly Machine[], circle: string, { 
       if (post.author === machine) {
         const share = await call('shares.get', { share: id }).catch(allowRefusal)
         if (share?.state === 'active') view.active.push(id)
-        // A visit that ended in a crash was not observed.
+        // A visit that ended in a crash was not observed, so the claim is checked after that person's next one.
         for (const one of machines.filter((other) => share?.delivery?.received.some((person) => person.id === other.did)))
           assert(
-            readers.has(one) || one.crashes > 0 || post.isRevoked || removed === one || removed === machine,
+            readers.has(one) ||
+              one.hasChanged ||
+              post.lostUnseen === one ||
+              post.isRevoked ||
+              removed === one ||
+              removed === machine,
             `False state: post ${index} is shown as delivered to ${one.name}`,
           )
       } else if (feed.includes(id)) {
@@ -189,6 +196,7 @@ export function createPostModel(machines: readonly Machine[], circle: string, { 
       if (machine === owner) removal = 'uncertain'
       isRemovalForgotten = machine === owner && removed === guest && !isGuestInBackup
       views.delete(machine)
+      for (const post of machine.hasChanged ? posts : []) post.lostUnseen = machine
       for (const { dropped } of posts) dropped.delete(machine)
     },
   }

@@ -132,22 +132,24 @@ const follow = command({
   summary: 'follows a person',
   words: 'WHO',
   least: 1,
+  options: { ask: { type: 'boolean', summary: 'asks the inviter to accept you even if the invite is used or has expired' } },
   examples: [
     ['follow bob@example.org', 'by address or DID'],
     ['follow "PASTED MESSAGE"', 'by the invite link in it'],
     ['follow shared.html', 'by the invite in a shared file, whose post enters your feed'],
   ],
-  run: ({ words: [who = ''], context }) =>
+  run: ({ words: [who = ''], values: { ask }, context }) =>
     printResult(
       context,
       async (node, signal) => {
         const found = findInvite(who)
         if (!found && !(await isFile(who))) return await node.call('people.follow', { who }, signal)
-        const { id, state, oneWay, mailed, post } = await (found
-          ? node.call('invites.accept', { text: found.link }, signal)
-          : node.upload('shares.accept-file', {}, createReadStream(who), signal))
+        const { id, state, oneWay, mailed, post, asked } = await (found
+          ? node.call('invites.accept', { text: found.link, ask }, signal)
+          : node.upload('shares.accept-file', { ask }, createReadStream(who), signal))
         if (post) context.terminal.say(`The post ${post} is in your feed.`)
-        if (state !== 'connected')
+        if (asked) context.terminal.say('They have been asked. You will be connected if they accept.')
+        else if (state !== 'connected')
           context.terminal.say(
             mailed
               ? 'Your request is on its way. You will be connected after your friend has been online.'

@@ -33,6 +33,10 @@ const connection = z
     post: z.string().optional().describe('The post that came in a file with the invite.'),
     circleName: z.string().optional().describe('Until the inviter answers: the circle that the link says it leads to.'),
     oneWay: z.boolean().optional().describe('True if the link was for anyone, and the inviter does not follow you.'),
+    asked: z
+      .boolean()
+      .optional()
+      .describe('The invite was used or had expired, and the inviter has been asked to accept you anyway.'),
     mailed: z.boolean().describe('Whether a mail relay has taken the request, so that the two need not be online together.'),
   })
   .meta({ id: 'FriendConnection' })
@@ -78,7 +82,13 @@ export const invites = defineMethods({
     http: 'POST /api/v1/invites/accept',
     summary:
       'Connects with the person whose invite link is in the text. Waits up to 20 seconds, then keeps trying in the background.',
-    input: z.strictObject({ text: z.string().max(MAX_PASTED_LENGTH) }),
+    input: z.strictObject({
+      text: z.string().max(MAX_PASTED_LENGTH),
+      ask: z
+        .boolean()
+        .optional()
+        .describe('If the invite is used, or expired up to 30 days ago, asks the inviter to accept you anyway.'),
+    }),
     output: connection,
     errors: [
       'profile-needed',

@@ -39,7 +39,15 @@ export type PersonDetails = z.output<typeof personDetails>
 
 const id = z.string().regex(/^[\w-]{1,64}$/)
 const request = z
-  .object({ id, kind: z.string().describe('follow, share, circle or message.'), from: person, text: z.string(), time })
+  .object({
+    id,
+    kind: z
+      .string()
+      .describe('follow, share, circle or message. For a used or expired invite: invite, invite-circle or invite-share.'),
+    from: person,
+    text: z.string(),
+    time,
+  })
   .meta({ id: 'StrangerRequest' })
 export type StrangerRequest = z.output<typeof request>
 

@@ -34,7 +34,7 @@ export const shareInvites = defineMethods({
     http: 'POST /api/v1/shares/accept-file',
     summary: 'Accepts the invite in a shared HTML file, and puts the file’s post in the feed.',
     kind: 'upload',
-    input: z.strictObject({}),
+    input: accept.input.pick({ ask: true }),
     output: accept.output,
     errors: [...accept.errors, 'file-altered', 'file-encrypted', 'file-without-invite'],
   },

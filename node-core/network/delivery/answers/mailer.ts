@@ -1,7 +1,9 @@
 /** Puts answers into other people's mailboxes, so that a file can be opened while its sender is offline. */
+
 import { LRUCache } from 'lru-cache'
 import { createCache } from '../../../base/cache/index.ts'
 import type { ContextWith } from '../../../base/feature.ts'
+import { HOUR, relayRetention } from '../../../contract/durations.ts'
 import { ignoreErrors, isVivimError, VivimError } from '../../../contract/errors.ts'
 import { type Did, toBase32 } from '../../../contract/ids.ts'
 import { createLocks } from '../../../util/lock.ts'
@@ -11,7 +13,7 @@ import type { Gate } from '../gate.ts'
 import type { Identities } from '../identities.ts'
 import type { Inbox } from '../inbox.ts'
 import type { Contact, Cryptography, Transport } from '../types.ts'
-import { DAY, HOUR, toCbor } from '../wire/encoding.ts'
+import { toCbor } from '../wire/encoding.ts'
 import { pad, sealEnvelope } from '../wire/envelope.ts'
 import type { ActorId } from '../wire/message.ts'
 import type { Charge } from './upload-limit.ts'
@@ -23,8 +25,6 @@ export const MAX_MAILED_FILE_BYTES = 4 * 1024 * 1024
 const OVERHEAD_BYTES = 16 * 1024
 /** With its encoding, this leaves room for text in a sender's 16 MiB of a relay's default mailbox. */
 const BYTES_PER_SMALL_MAILBOX = 10 * 1024 * 1024
-/** Mail relays keep large mail for this long. */
-const KEPT_MS = 7 * DAY
 
 interface MailerDeps {
   identities: Identities
@@ -34,7 +34,7 @@ interface MailerDeps {
   sign: Cryptography['sign']
   charge: Charge
 }
-/** The requests whose answers go ahead of a message, and everyone who still lacks those files. */
+/** The requests whose answers are mailed with a message, ahead of being asked for, and everyone who still lacks those files. */
 export interface Ahead {
   requests: readonly EncodedRequest[]
   recipients(): Promise<ActorId[]>
@@ -47,12 +47,12 @@ export type AnswerMailer = ReturnType<typeof createAnswerMailer>
 export function createAnswerMailer(context: ContextWith<'clock' | 'random' | 'storage'>, deps: MailerDeps) {
   const { clock, random } = context
   /** The bytes of answers in each recipient's small mailbox, as far as this node knows. */
-  const filled = new LRUCache<string, number>({ ...entryLimit(10_000), ttl: KEPT_MS })
+  const filled = new LRUCache<string, number>({ ...entryLimit(10_000), ttl: relayRetention.largeMail })
   /** How many of a list's answers were uploaded for a recipient. An upload resumes there after a restart, a retry or an edit. */
   const uploaded = createCache<{ count: number; time: number }>(context, {
     name: 'delivery.uploaded',
     time: ({ time }) => time,
-    limits: () => ({ items: 50_000, bytes: Infinity, age: KEPT_MS }),
+    limits: () => ({ items: 50_000, bytes: Infinity, age: relayRetention.largeMail }),
   })
   const locked = createLocks()
   /** When each answer was last sent because it was missing. A node that was away is asked for it in several ways at once. */
@@ -104,7 +104,7 @@ export function createAnswerMailer(context: ContextWith<'clock' | 'random' | 'st
 
   async function countUploaded(account: Did, who: ActorId, list: string): Promise<number> {
     const progress = await uploaded.get(account, `${who} ${list}`)
-    return progress && progress.time > clock.now() - KEPT_MS ? progress.count : 0
+    return progress && progress.time > clock.now() - relayRetention.largeMail ? progress.count : 0
   }
 
   /** The card of `who`, if the mailbox reaches them and they may have the answer to `request`. */
@@ -153,7 +153,7 @@ export function createAnswerMailer(context: ContextWith<'clock' | 'random' | 'st
     wasRepeated,
     noteRepeated,
     trim: uploaded.trim,
-    /** Call it before the message itself is mailed. The recipient asks later for whatever could not be sent. */
+    /** Call it once the message itself is mailed. The recipient asks later for whatever could not be sent. */
     async sendAhead(account: Did, to: Contact, mailbox: Transport, ahead: Ahead, signal: AbortSignal): Promise<void> {
       if (ahead.requests.some((request) => wasRepeated(account, to.account, request))) return
       try {

@@ -1,14 +1,16 @@
 /** Requests for the asking side: a stored answer first, then the other node directly, and a mailbox if the feature wishes. */
+
 import type { ContextWith } from '../../../base/feature.ts'
 import type { Scheduler } from '../../../base/scheduler.ts'
 import { backoff } from '../../../contract/backoff.ts'
+import { DAY, HOUR } from '../../../contract/durations.ts'
 import { ignoreErrors, isVivimError, VivimError } from '../../../contract/errors.ts'
 import { type Did, toBase32 } from '../../../contract/ids.ts'
 import type { Identities } from '../identities.ts'
 import { isFinal, remoteError } from '../outbound/failures.ts'
 import type { Sender } from '../outbound/sender.ts'
 import type { Delivery } from '../types.ts'
-import { DAY, encodeBody, fromCbor, HOUR } from '../wire/encoding.ts'
+import { encodeBody, fromCbor } from '../wire/encoding.ts'
 import { MAX_REQUEST_BYTES, openReply } from '../wire/envelope.ts'
 import type { ActorId, RequestKind } from '../wire/message.ts'
 import type { MailedReplyStore } from './stored.ts'

@@ -1,8 +1,9 @@
 /** Keeps the answers that came through a mailbox until their requests use them. */
+
 import { createCache } from '../../../base/cache/index.ts'
 import type { ContextWith } from '../../../base/feature.ts'
+import { DAY, relayRetention } from '../../../contract/durations.ts'
 import type { Did } from '../../../contract/ids.ts'
-import { DAY } from '../wire/encoding.ts'
 import type { Incoming } from '../wire/message.ts'
 import { type Answer, type EncodedRequest, listName, requestName } from './wire.ts'
 
@@ -28,7 +29,8 @@ export function createMailedReplyStore(context: ContextWith<'clock' | 'storage'>
     time,
     // The key as a group lets `missing` count an answer without decrypting it.
     groups: ({ from, key }) => (key ? [from, key] : [from]),
-    limits: () => ({ items: 10_000, bytes: 256 * 1024 * 1024, age: 30 * DAY }),
+    // A file's other pieces are sent again for this long.
+    limits: () => ({ items: 10_000, bytes: 256 * 1024 * 1024, age: relayRetention.address }),
   })
   const asked = createCache<Asked>(context, {
     name: 'delivery.asked',

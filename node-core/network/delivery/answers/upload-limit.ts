@@ -1,11 +1,12 @@
 /** Uploads cost the user and the relays, so each contact can ask for only so much in a day. A restart does not reset the count. */
+
 import { createCache } from '../../../base/cache/index.ts'
 import type { ContextWith } from '../../../base/feature.ts'
+import { DAY } from '../../../contract/durations.ts'
 import { ignoreErrors, VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { createLocks } from '../../../util/lock.ts'
 import type { Contacts } from '../contacts.ts'
-import { DAY } from '../wire/encoding.ts'
 
 /** Each upload counts as a whole number of these. */
 const UNIT_BYTES = 32 * 1024

@@ -1,8 +1,10 @@
 /** Classifies the errors of other nodes, and decides when to try again. */
+
 import { backoff } from '../../../contract/backoff.ts'
+import { HOUR } from '../../../contract/durations.ts'
 import { errorOf, isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { HttpResponse } from '../../../ports/web.ts'
-import { HOUR, parseObject } from '../wire/encoding.ts'
+import { parseObject } from '../wire/encoding.ts'
 
 /** Whether trying again cannot help. */
 export const isFinal = (error: unknown): error is VivimError => isVivimError(error) && error.status < 499 && !error.retryable

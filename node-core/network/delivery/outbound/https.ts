@@ -1,12 +1,13 @@
 /** The HTTPS transport: a handshake, then `POST /inbox`. */
+
 import { LRUCache } from 'lru-cache'
+import { HOUR, MINUTE } from '../../../contract/durations.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { HttpClient } from '../../../ports/web.ts'
 import { entryLimit } from '../../../util/lru-limit.ts'
 import type { Handshake } from '../handshake.ts'
 import type { Transport } from '../types.ts'
-import { HOUR, MINUTE } from '../wire/encoding.ts'
 import { MAX_ENVELOPE_BYTES } from '../wire/envelope.ts'
 import { isFinal, statedError } from './failures.ts'
 

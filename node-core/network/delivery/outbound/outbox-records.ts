@@ -11,6 +11,7 @@ const messageSchema = z.object({
   body: anyBytes,
   to: z.array(z.string()),
   stream: z.string().optional(),
+  group: z.string().optional(),
   urgent: z.boolean().optional(),
   optional: z.boolean().optional(),
   tracked: z.boolean().optional(),

@@ -15,11 +15,12 @@ import { entryLimit } from '../../../util/lru-limit.ts'
 import { type EncodedRequest, encodeRequest, listName } from '../answers/wire.ts'
 import type { Contacts } from '../contacts.ts'
 import type { HomeRole } from '../home-role.ts'
-import type { Delivery } from '../types.ts'
+import type { Delivery, SendOptions } from '../types.ts'
 import { CLOCK_SKEW_MS, encodeBody } from '../wire/encoding.ts'
 import { type ActorId, isDid } from '../wire/message.ts'
 import { supports } from '../wire/support.ts'
 import { isFinal } from './failures.ts'
+import type { GroupCheck } from './group-check.ts'
 import { confirmations, type Message, outboxMessages, outcomes } from './outbox-records.ts'
 import { type Attempt, createQueue, type MailboxUse, type Queue } from './queue.ts'
 import type { QueuedMessage, QueueRow, Target } from './rows.ts'
@@ -49,6 +50,7 @@ interface OutboxDeps {
   role: HomeRole
   contacts: Contacts
   sender: Sender
+  check: GroupCheck
   tasks: Scheduler
   grew(account: Did, rows: number): void
 }
@@ -72,25 +74,28 @@ export interface Outbox extends Pick<Delivery, 'send' | 'cancel' | 'failUnconfir
   checkpoint(account: Did): Promise<void>
 }
 
-function splitRecipients(recipients: readonly ActorId[]): ActorId[][] {
-  const groups: ActorId[][] = []
-  let free = 0
-  for (const one of new Set(recipients)) {
-    if (!isDid(one) && !isPhoneFriend(one) && (one.length > 2048 || !/^https?:\/\//.test(one)))
-      throw new VivimError('bad-request', 'A recipient must be a DID or an actor URL.')
-    if (free <= 0) {
-      groups.push([])
-      free = RECIPIENT_BYTES_PER_RECORD
+/** The recipients of each of a message's records. Those of one record have the same group. */
+function splitRecipients(recipients: readonly ActorId[], given: SendOptions['group']): Pick<Message, 'to' | 'group'>[] {
+  const parts: Pick<Message, 'to' | 'group'>[] = []
+  for (const [group, all] of Map.groupBy(new Set(recipients), (to) => (typeof given === 'function' ? given(to) : given))) {
+    let free = 0
+    for (const one of all) {
+      if (!isDid(one) && !isPhoneFriend(one) && (one.length > 2048 || !/^https?:\/\//.test(one)))
+        throw new VivimError('bad-request', 'A recipient must be a DID or an actor URL.')
+      if (free <= 0) {
+        parts.push({ to: [], group })
+        free = RECIPIENT_BYTES_PER_RECORD
+      }
+      parts.at(-1)?.to.push(one)
+      free -= Buffer.byteLength(one) + 3
     }
-    groups.at(-1)?.push(one)
-    free -= Buffer.byteLength(one) + 3
   }
-  return groups
+  return parts
 }
 
 export function createOutbox(
   context: ContextWith<'accounts' | 'clock' | 'config' | 'failed' | 'random' | 'records' | 'storage'>,
-  { role, contacts, sender, tasks, grew }: OutboxDeps,
+  { role, contacts, sender, check, tasks, grew }: OutboxDeps,
 ): Outbox {
   const { reader, writer, clock, accountOf } = context
   /** Has the accounts that this node is delivering for. */
@@ -123,9 +128,12 @@ export function createOutbox(
     }
     // It was cancelled for this recipient, so the row's result is never recorded.
     if (!message.to.includes(to)) return 'delivered'
-    if (await role.isRemoved(account, to, message)) throw new VivimError('not-a-member')
+
     const { id, type, time, body, answers } = message
     const name = account + key + to
+    const verdict = await check(account, to, message, use !== 'needed' || askedFor.has(name))
+    if (verdict === 'drop') throw new VivimError('not-a-member')
+    if (verdict === 'wait') return 'held'
     const isLarge = !message.urgent && !message.lasting && (body.length > SMALL_MESSAGE_BYTES || !!answers?.length)
     const awaitsSummary = use === 'timed' && isLarge && supports(await contacts.get(account, to), 'catch-up')
     try {
@@ -137,6 +145,8 @@ export function createOutbox(
       return mailed && !message.optional ? 'on-its-way' : 'delivered'
     } catch (error) {
       if (isVivimError(error, 'message-parked') || (awaitsSummary && isVivimError(error) && !isFinal(error))) return 'on-its-way'
+      // A removal must still arrive after the rule is lifted.
+      if (isVivimError(error, 'domain-blocked') && (message.lasting || message.urgent)) throw new VivimError('unavailable')
       if (message.optional && isFinal(error)) return 'delivered'
       throw error
     }
@@ -335,9 +345,9 @@ export function createOutbox(
       const id = toBase32(context.random(16))
       const now = clock.now()
       lastTime = lastTime > now + CLOCK_SKEW_MS ? now : Math.max(now, lastTime + 1)
-      for (const [part, to] of splitRecipients(recipients).entries()) {
+      for (const [part, { to, group }] of splitRecipients(recipients, options?.group).entries()) {
         const key = `${id}.${part}`
-        batch.add(outboxMessages, key, { id, type, time: lastTime, body, to, stream, answers, ...flags })
+        batch.add(outboxMessages, key, { id, type, time: lastTime, body, to, group, stream, answers, ...flags })
         noteWritten(batch, account, key)
         if (files) withSameFiles.set(files, [...(withSameFiles.get(files) ?? []).slice(-MAX_MESSAGES_WITH_SAME_FILES), key])
         batch.afterCommit(() => contacts.save(account, to))

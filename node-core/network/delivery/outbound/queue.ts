@@ -4,16 +4,18 @@
  * awaits its receipt is outside that order. So is a dormant row, whose `resend` is the earliest time for a mailbox.
  * A revocation keeps its place until a row before it is refused, and then overtakes that row.
  */
+
 import { LRUCache } from 'lru-cache'
 import type { ContextWith } from '../../../base/feature.ts'
 import type { Scheduler } from '../../../base/scheduler.ts'
+import { DAY, HOUR, MINUTE } from '../../../contract/durations.ts'
 import { isVivimError, toProblem } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { Statement, Value } from '../../../ports/storage.ts'
 import { entryLimit } from '../../../util/lru-limit.ts'
 import { createRateLimiter } from '../../../util/rate-limiter.ts'
-import { DORMANT, RETRY_FOR_MS } from '../tables.ts'
-import { DAY, HOUR, MINUTE, toText } from '../wire/encoding.ts'
+import { DORMANT, HELD, RETRY_FOR_MS } from '../tables.ts'
+import { toText } from '../wire/encoding.ts'
 import { type ActorId, isDid } from '../wire/message.ts'
 import { isFinal, retryDelay } from './failures.ts'
 import { createRows, isRevocation, ofRow, pendingOf, type QueueRow, type Scope, waitingOf } from './rows.ts'
@@ -41,8 +43,8 @@ const ambiguousErrors = ['peer-unreachable', 'peer-stalled', 'mailbox-full'] as 
 /** After this many such failures of a row, another is tried to tell an outage from a bad message. */
 const FAILURES_BEFORE_COMPARING = 2
 
-/** `gone`: the message is no longer this node's to send. */
-export type Attempt = 'delivered' | 'on-its-way' | 'gone'
+/** `gone`: the message is no longer this node's to send. `held`: it waits for `resume`. */
+export type Attempt = 'delivered' | 'on-its-way' | 'gone' | 'held'
 /** `none`: the message is in the mailbox, so only the recipient's own node is tried. `timed`: it was mailed a while ago. */
 export type MailboxUse = 'none' | 'timed' | 'needed'
 interface QueueDeps {
@@ -73,6 +75,7 @@ export function createQueue(
   const heldHere = isCluster ? 'AND account IN (SELECT value FROM json_each(?))' : ''
   let started = false
   let lastStart = 0
+  let resumptions = 0
 
   const { recipientName, recipientOf, targetOf, insertions, dropOvertaken } = createRows(
     context,
@@ -157,10 +160,18 @@ export function createQueue(
       const resend = inMailbox ? row.resend : now + Math.min(Math.max(DAY, now - row.created), RETRY_FOR_MS / 2)
       return update('due = ?, resend = ?, error = NULL', row.created < now - RETRY_FOR_MS ? DORMANT : resend, resend)
     }
+    const resumptionsBefore = resumptions
     const to = recipientOf(account, row)
     let statement: Statement
     try {
       const result = await attempt(account, row.message, to, inMailbox ? 'none' : row.resend ? 'timed' : 'needed')
+      if (result === 'held') {
+        await writer.execute([
+          { sql: `UPDATE delivery_queue SET due = ${HELD} WHERE ${ofRow} AND due IS NOT NULL`, parameters: key },
+        ])
+        if (resumptions !== resumptionsBefore) await resume(account)
+        return 'done'
+      }
       if (result === 'gone') statement = { sql: `DELETE FROM delivery_queue WHERE ${ofRow}`, parameters: key }
       else statement = result === 'delivered' ? finish(null) : awaitReceipt()
     } catch (error) {
@@ -296,8 +307,13 @@ export function createQueue(
     wake()
   }
 
-  async function makeDue(where: string, parameters: Value[]): Promise<void> {
-    const later = `${where} AND due > 0 AND due < ${DORMANT}`
+  function resume(account: Did): Promise<void> {
+    resumptions++
+    return makeDue('account = ? AND due IS NOT NULL', [accountOf(account).id], `due = ${HELD}`)
+  }
+
+  async function makeDue(where: string, parameters: Value[], which = `due > 0 AND due < ${DORMANT}`): Promise<void> {
+    const later = `${where} AND ${which}`
     if (await reader.get(`SELECT 1 FROM delivery_queue WHERE ${later} LIMIT 1`, parameters))
       await writer.execute([{ sql: `UPDATE delivery_queue SET due = 0 WHERE ${later}`, parameters }])
     wake()
@@ -329,6 +345,7 @@ export function createQueue(
           parameters: [error, accountOf(account).id, key, recipientName(account, to)],
         })),
       ),
+    resume,
     retry,
     async mailAgain(account: Did, to: ActorId, keys: readonly string[]): Promise<void> {
       const sql = `UPDATE delivery_queue SET due = 0, resend = 0 WHERE ${ofRow} AND due IS NOT NULL AND resend > 0`

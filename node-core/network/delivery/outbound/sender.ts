@@ -88,10 +88,12 @@ export function createSender({ clock }: ContextWith<'clock'>, deps: SenderDeps):
       // The mailbox of a former home node would swallow the message.
       if (transport.mailbox && failure?.code === 'not-home') break
       try {
-        if (transport.mailbox && route.ahead) await deps.mailer.sendAhead(account, to, transport, route.ahead, signal)
         const until = hasMailbox && !transport.mailbox ? AbortSignal.any([signal, deps.mailOnly]) : signal
         until.throwIfAborted()
-        return { reply: await counted(transport.name, transport.send(to, envelope, until, about)), mailed: transport.mailbox }
+        const reply = await counted(transport.name, transport.send(to, envelope, until, about))
+        // The files go last, so that they cannot take the message's room in a mailbox that is nearly full.
+        if (transport.mailbox && route.ahead) await deps.mailer.sendAhead(account, to, transport, route.ahead, signal)
+        return { reply, mailed: transport.mailbox }
       } catch (cause) {
         if (isVivimError(cause, 'message-parked')) throw cause
         if (isFinal(cause)) throw remoteError(cause.code, cause.detail)

@@ -4,14 +4,15 @@ import type { ContextWith, Unsent } from '../../../base/feature.ts'
 import type { delivery } from '../../../contract/api/social/delivery.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { Output } from '../../../contract/method.ts'
-import { DORMANT, isDormant } from '../tables.ts'
+import { DORMANT, HELD, isDormant } from '../tables.ts'
 import { outboxMessages } from './outbox-records.ts'
 import type { Queue } from './queue.ts'
 import type { QueueRow } from './rows.ts'
 
 type Status = Pick<Output<(typeof delivery)['delivery.status']>, 'pending' | 'onItsWay' | 'overdue' | 'failed' | 'items'>
 const conditions = {
-  pending: 'due IS NOT NULL AND resend IS NULL',
+  // What waits for a member list is reported with its hold.
+  pending: `due IS NOT NULL AND due < ${HELD} AND resend IS NULL`,
   overdue: `due = ${DORMANT}`,
   failed: 'due IS NULL AND error IS NOT NULL',
 } as const
@@ -42,8 +43,8 @@ export async function queueStatus(
     }
   }
   const awaiting = await reader.get<{ recipients: number; messages: number }>(
-    `SELECT count(*) AS recipients, count(DISTINCT message) AS messages FROM delivery_queue
-      WHERE account = ? AND due IS NOT NULL AND resend IS NOT NULL`,
+    `SELECT count(resend) AS recipients, count(DISTINCT message) AS messages FROM delivery_queue
+      WHERE account = ? AND due IS NOT NULL AND (resend IS NOT NULL OR due = ${HELD})`,
     [accountOf(account).id],
   )
   status.onItsWay = (awaiting?.recipients ?? 0) - status.overdue
@@ -55,7 +56,7 @@ export async function queueStatus(
 export async function unsentInQueue({ reader, clock }: ContextWith<'clock' | 'reader'>): Promise<Unsent> {
   const row = await reader.get<{ messages: number; next: number | null }>(
     `SELECT count(*) AS messages, min(due) AS next FROM delivery_queue
-      WHERE due IS NOT NULL AND (resend IS NULL OR (resend = 0 AND due = 0))`,
+      WHERE due IS NOT NULL AND due < ${HELD} AND (resend IS NULL OR (resend = 0 AND due = 0))`,
   )
   return { messages: row?.messages ?? 0, isSending: (row?.next ?? Infinity) <= clock.now() }
 }

@@ -1,16 +1,15 @@
 /** Bounded parsing of untrusted bytes, and the encoding of message bodies. */
+
 import { hash } from 'node:crypto'
 import { decode } from '@ipld/dag-cbor'
 import { z } from 'zod'
 import { encodable } from '../../../base/records/index.ts'
 import { attempt } from '../../../contract/attempt.ts'
+import { MINUTE } from '../../../contract/durations.ts'
 import { type ErrorCode, VivimError } from '../../../contract/errors.ts'
 import { encode } from '../../../log/encoding/dag-cbor.ts'
 import { isObject } from '../../../util/is-object.ts'
 
-export const MINUTE = 60_000
-export const HOUR = 60 * MINUTE
-export const DAY = 24 * HOUR
 /** How far another node's clock may differ from ours. */
 export const CLOCK_SKEW_MS = 60 * MINUTE
 const MAX_JSON_DEPTH = 32

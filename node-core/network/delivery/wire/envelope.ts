@@ -1,8 +1,10 @@
 /** The wire format between VIVIM accounts: a signed activity around a padded, encrypted payload. Pure. */
+
 import { createCipheriv, createDecipheriv } from 'node:crypto'
 import { z } from 'zod'
 import { did, time } from '../../../contract/api/fields.ts'
 import { attempt } from '../../../contract/attempt.ts'
+import { DAY } from '../../../contract/durations.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { hpkeOpen, hpkeSeal } from '../../../crypto/hpke.ts'
@@ -10,7 +12,7 @@ import type { X25519KeyPair } from '../../../crypto/x25519.ts'
 import { isObject } from '../../../util/is-object.ts'
 import type { Contact } from '../types.ts'
 import type { Card } from './card.ts'
-import { anyBytes, bytesOf, CLOCK_SKEW_MS, DAY, fromCbor, fromText, sha256, toCbor, toText } from './encoding.ts'
+import { anyBytes, bytesOf, CLOCK_SKEW_MS, fromCbor, fromText, sha256, toCbor, toText } from './encoding.ts'
 import { addProof, type Signer, verifyDocument } from './proof.ts'
 
 export const MAX_ENVELOPE_BYTES = 1 << 20

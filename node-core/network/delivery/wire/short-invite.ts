@@ -2,14 +2,16 @@
  * Short invite links: a DID and enough addresses to fetch its card. docs/reference/invites.md has the format. Pure.
  * Only the DID is trusted: the addresses are hints, and whatever card they lead to is checked against it.
  */
+
 import { base58 } from '@scure/base'
+import { MINUTE } from '../../../contract/durations.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { findInvite } from '../../../contract/social/invite-text.ts'
 import { didOf, publicKeyOf } from '../../../crypto/ed25519.ts'
 import type { Mailboxes } from '../types.ts'
 import { cardInInvite, INVITE_PREFIX, mailboxesSchema } from './card.ts'
-import { fromText, MINUTE, sha256, toText } from './encoding.ts'
+import { fromText, sha256, toText } from './encoding.ts'
 
 export const MAX_LINK_LENGTH = 250
 const MAX_LENGTH_WITH_MAIL = 320

@@ -9,6 +9,10 @@ export const supportedHere = [
   'catch-up',
   /** Takes a group message that any member has encrypted to its prekey, not only the owner. */
   'member-first',
+  /** Takes the late answer to an invite that was refused as used or expired. */
+  'invite-granted',
+  /** Takes a queued note about a call that could not ring. */
+  'missed-calls',
 ] as const
 
 /** A malformed list is ignored, so that a later version can change it. */

@@ -78,6 +78,7 @@ export async function acceptInviteFile(
   receiver: Receiver,
   account: Did,
   upload: AsyncIterable<Uint8Array>,
+  ask?: boolean,
 ): Promise<FriendConnection> {
   const tooLarge = (): VivimError => new VivimError('too-large', 'A shared file can have 128 MiB.')
   const html = new TextDecoder().decode(await readAtMost(upload, MAX_FILE_BYTES, tooLarge))
@@ -89,14 +90,14 @@ export async function acceptInviteFile(
   if (!link) throw new VivimError('file-without-invite')
   const { signer, post, ...contents } = file
   if (!signer || inviterIn(link)?.account !== signer) throw new VivimError('file-altered')
-  if (!post) return await deps.invites.accept(account, link)
+  if (!post) return await deps.invites.accept(account, link, { ask })
   if (!(await isFromCurrentDevice(deps, account, signer, post, file.content))) throw new VivimError('file-altered')
 
   const id = postIdOf(signer, post.key)
   const key = newKey(deps)
   const inline = await sealPackage(id, key, contents, deps.context.random(NONCE_BYTES))
   const ref = { blob: blobIdOf(hash('sha256', inline, 'buffer')), size: inline.length, key }
-  const connection = await deps.invites.accept(account, link, id)
+  const connection = await deps.invites.accept(account, link, { post: id, ask })
   // The author's own profile is newer than this, and so is every revision and revocation that they send.
   if (file.author) await deps.people.remember(account, signer, { ...file.author, bio: '', updated: 0 })
   const { statement: _statement, ...fields } = post

@@ -1,13 +1,10 @@
 /** Decides whether the members' answers confirm a member list that is in doubt. Pure. */
 import type { Did } from '../../contract/ids.ts'
-import { DAY } from './timing.ts'
 import type { Group, ListAnswer } from './types.ts'
 
 const ENOUGH_MEMBERS = 3
-/** How long the other members get to contradict an answer that may come from the removed person. */
-export const SECOND_ANSWER_MS = 2 * DAY
 
-/** `likely` is enough once nobody has contradicted it for `SECOND_ANSWER_MS`. */
+/** `likely` is enough once nobody has contradicted it for two days. */
 export function judgeList(
   { owner, others, removers }: Pick<Group, 'owner' | 'others' | 'removers'>,
   answers: Readonly<Partial<Record<Did, ListAnswer>>>,

@@ -1,0 +1,59 @@
+/** Someone with the right secret of a used or expired invite may ask. They get nothing until the user accepts their request. */
+
+import { z } from 'zod'
+import type { ContextWith } from '../../base/feature.ts'
+import { ignoreErrors } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { supports } from '../../network/delivery/index.ts'
+import { createRateLimiter } from '../../util/rate-limiter.ts'
+import { remoteProfile } from '../people/index.ts'
+import type { InvitesDeps } from './deps.ts'
+import { grantedMessage } from './messages.ts'
+import type { ShareListener } from './types.ts'
+
+const REQUESTS_PER_SENDER_AND_HOUR = 5
+
+const schema = z.object({
+  /** The invite's id. */
+  id: z.string(),
+  circle: z.string().nullable(),
+  share: z.string().optional(),
+  profile: remoteProfile,
+})
+type LateRequest = z.output<typeof schema>
+
+/** Returns the function that puts a request before the user, and says whether it is there. */
+export function createLateRequests(
+  { clock, records }: ContextWith<'clock' | 'records'>,
+  { delivery, people, circles }: InvitesDeps,
+  shareListeners: readonly ShareListener[],
+): (account: Did, from: Did, request: LateRequest) => Promise<boolean> {
+  const mayAsk = createRateLimiter(clock, REQUESTS_PER_SENDER_AND_HOUR)
+
+  async function accept(account: Did, from: string, { id, circle, share, profile }: LateRequest): Promise<void> {
+    const who = from as Did
+    await people.remember(account, who, profile)
+    await people.befriend(account, who)
+    const admit = (to: string) => circles.admit(account, to, who, id).then(() => to)
+    const joined = circle ? await admit(circle).catch(ignoreErrors('not-found', 'too-large', 'already-there')) : undefined
+    // The share is older than this membership, so the person is also named in it.
+    if (share) for (const listener of shareListeners) await listener.admit(account, share, who)
+    if (!supports(await delivery.contact(account, who), 'invite-granted')) return
+    const body = { profile: await people.introduction(account), circle: joined ?? null }
+    await records(account).update((batch) => delivery.send(batch, account, grantedMessage, body, [who]))
+  }
+  const queueOf = (name: string) => people.defineRequest({ name, schema, accept })
+  const queues = { friend: queueOf('invite'), circle: queueOf('invite-circle'), share: queueOf('invite-share') }
+
+  return async (account, from, request) => {
+    const { id, circle, share } = request
+    const queue = queues[circle ? 'circle' : share ? 'share' : 'friend']
+    if (await queue.get(account, from, id)) return true
+    if (!mayAsk(account, from)) return false
+    const names = [circle && (await circles.roster(account, circle))?.name]
+    if (share) for (const listener of shareListeners) names.push(await listener.titleOf(account, share))
+    await people.remember(account, from, request.profile)
+    const held = queue.hold(account, { from, key: id, text: names.filter(Boolean).join(': '), value: request })
+    return (await held.then(() => true).catch(ignoreErrors('too-many-requests'))) ?? false
+  }
+}

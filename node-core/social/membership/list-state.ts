@@ -1,0 +1,46 @@
+/** The state machine of one member list, which is either current (undefined) or held. Pure. */
+import { DAY, relayRetention } from '../../contract/durations.ts'
+import type { Did } from '../../contract/ids.ts'
+import { judgeList } from './confirmations.ts'
+import type { Group, Hold, ListAnswer, MailboxState } from './types.ts'
+
+/** A hold ends after this time even if nobody answers. */
+export const MAX_HOLD_MS = 30 * DAY
+/** How long the other members get to contradict an answer that may come from the removed person. */
+const SECOND_ANSWER_MS = 2 * DAY
+
+export type ListEvent =
+  /** The mailbox went unread for longer than relays keep mail. */
+  { kind: 'gap' } | { kind: 'answer'; who: Did; answer: ListAnswer; sent: number } | { kind: 'review'; mailbox: MailboxState }
+
+interface Circumstances {
+  account: Did
+  group: Pick<Group, 'owner' | 'others' | 'removers'>
+  now: number
+}
+
+export function nextState(hold: Hold | undefined, event: ListEvent, circumstances: Circumstances): Hold | undefined {
+  const { account, group, now } = circumstances
+  if (event.kind === 'gap') {
+    // A removal that followed the answers may have expired. The 30 days keep running.
+    if (hold) return { reason: hold.reason, since: hold.since, answers: {} }
+    return group.removers.length > 0 ? { reason: 'away', since: now, answers: {} } : undefined
+  }
+  if (!hold) return undefined
+  const isRestoredOwner = hold.reason === 'restored' && group.owner === account
+
+  if (event.kind === 'answer') {
+    // Whatever followed a younger answer is still in the mailbox, unless the computer that was lost has taken it out.
+    const oldest = Math.max(now - relayRetention.mail, hold.reason === 'restored' ? Math.min(hold.since, now) : 0)
+    if (event.sent < oldest || !group.others.includes(event.who)) return hold
+    const answers = { ...hold.answers, [event.who]: event.answer }
+    const likely = judgeList(group, answers, isRestoredOwner) === 'likely' ? (hold.likely ?? now) : undefined
+    return nextState({ ...hold, answers, likely }, { kind: 'review', mailbox: 'unread' }, circumstances)
+  }
+
+  // Unread mail may hold a later removal. A restored owner needs its list at once, to answer the members.
+  if (event.mailbox === 'unread' && !isRestoredOwner) return hold
+  const deadline = Math.min(hold.since + MAX_HOLD_MS, (hold.likely ?? Infinity) + SECOND_ANSWER_MS)
+  const isOverdue = event.mailbox === 'read' && now >= deadline
+  return isOverdue || judgeList(group, hold.answers, isRestoredOwner) === 'confirmed' ? undefined : hold
+}

@@ -1,0 +1,220 @@
+/** Applies `nextState` to each of an account's groups, and stores the holds. Circles and chats store the lists themselves. */
+import { createCache } from '../../base/cache/index.ts'
+import type { ContextWith, FeatureHooks } from '../../base/feature.ts'
+import { DAY, relayRetention } from '../../contract/durations.ts'
+import { ignoreErrors } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { type Delivery, supports } from '../../network/delivery/index.ts'
+import { createLocks } from '../../util/lock.ts'
+import { type ListEvent, nextState } from './list-state.ts'
+import { createRestores } from './restores.ts'
+import { createSendGate } from './send-gate.ts'
+import type { Group, GroupSource, Hold, Membership } from './types.ts'
+
+interface Stored {
+  /** When the latest gap was noted. */
+  time: number
+  holds?: Map<string, Hold>
+  /** Release 0.3.0 stored only the ids of the groups that the gap had put on hold. */
+  held?: string[]
+}
+interface State extends Required<Pick<Stored, 'time' | 'holds'>> {
+  /** When one of the account's computers last read its mailboxes as the home node. */
+  present: number | undefined
+  /** The node has started or noted a gap since the last review. */
+  isNew: boolean
+}
+interface MembershipDeps {
+  delivery: Pick<Delivery, 'contact' | 'extend' | 'repair' | 'resume'>
+  /** Tells the app that the holds have changed. */
+  refresh(account: Did): void
+}
+
+export function createMembership(
+  context: ContextWith<'after' | 'clock' | 'records' | 'sharedRows' | 'storage'>,
+  { delivery, refresh }: MembershipDeps,
+): Membership & FeatureHooks {
+  const { clock } = context
+  const states = new Map<Did, State>()
+  const sources: GroupSource[] = []
+  const listeners: ((account: Did) => void)[] = []
+  const exclusive = createLocks()
+  const stored = createCache<Stored>(context, {
+    name: 'reconcile.return',
+    time: () => clock.now(),
+    limits: () => ({ items: 10, bytes: Infinity }),
+  })
+  const restores = createRestores(context, (account) => (hasGap(account) ? states.get(account)?.present : undefined))
+  const { recovery } = restores
+
+  const groups = async (account: Did): Promise<Group[]> => (await Promise.all(sources.map((one) => one.groups(account)))).flat()
+  const canCatchUp = async (account: Did, who: Did): Promise<boolean> =>
+    supports(await delivery.contact(account, who), 'catch-up')
+  function requestReview(account: Did): void {
+    for (const listener of listeners) listener(account)
+  }
+
+  /** True from the end of a long absence until `noteGap` has run. */
+  function hasGap(account: Did): boolean {
+    const { present, time = 0 } = states.get(account) ?? {}
+    return present !== undefined && clock.now() - Math.max(present, time) > relayRetention.mail
+  }
+
+  function holdOf(account: Did, id: string, chatOwner?: Did): Hold | undefined {
+    const hold = states.get(account)?.holds.get(id)
+    // A restored member of a chat needs no hold: it gets the roster with its new keys.
+    if (!recovery.needsRecovery(account, id) || (chatOwner ?? account) !== account)
+      return hold?.reason === 'away' ? hold : undefined
+    const since = recovery.startedAt(account) ?? clock.now()
+    return hold?.reason === 'restored' && hold.since === since ? hold : { reason: 'restored', since, answers: {} }
+  }
+  const holdOfGroup = (account: Did, { id, kind, owner }: Group): Hold | undefined =>
+    holdOf(account, id, kind === 'chat' ? owner : undefined)
+
+  const holdOn: Membership['holdOn'] = (account, id, chatOwner) => {
+    if (!hasGap(account)) return holdOf(account, id, chatOwner)?.reason
+    requestReview(account)
+    return holdOf(account, id, chatOwner)?.reason ?? 'away'
+  }
+
+  const held: Membership['held'] = async (account) => {
+    const mayBeHeld = recovery.restoredFrom(account) !== undefined || states.get(account)?.holds.size
+    return (mayBeHeld ? await groups(account) : []).flatMap((group) => {
+      const { reason, answers = {} } = holdOfGroup(account, group) ?? {}
+      return reason ? { group, reason, silent: group.others.filter((who) => (answers[who] ?? 'newer') === 'newer') } : []
+    })
+  }
+
+  const save = (account: Did): Promise<void> =>
+    exclusive(account, async () => {
+      const state = states.get(account)
+      if (state) await stored.put(account, 'latest', { time: state.time, holds: state.holds })
+    })
+
+  async function markCurrent(account: Did, id: string): Promise<void> {
+    const hadHold = states.get(account)?.holds.delete(id)
+    await recovery.markRecovered(account, id)
+    if (hadHold) await save(account)
+  }
+
+  async function resume(account: Did, group: Group): Promise<void> {
+    await sources.find(({ kind }) => kind === group.kind)?.resume(account, group)
+    await delivery.resume(account)
+    refresh(account)
+  }
+  const release = (account: Did, group: Group): Promise<void> => markCurrent(account, group.id).then(() => resume(account, group))
+
+  async function apply(account: Did, group: Group, event: ListEvent): Promise<void> {
+    const before = holdOfGroup(account, group)
+    const hold = nextState(before, event, { account, group, now: clock.now() })
+    if (hold === before) return
+    if (!hold) return await release(account, group)
+    states.get(account)?.holds.set(group.id, hold)
+    await save(account)
+    refresh(account)
+  }
+
+  /** An older owner can be asked about a circle, but not about a chat. */
+  async function canBeAsked(account: Did, { kind, others, removers }: Group): Promise<boolean> {
+    return (await Promise.all((kind === 'circle' ? others : removers).map((who) => canCatchUp(account, who)))).includes(true)
+  }
+
+  async function noteGap(account: Did): Promise<void> {
+    await restores.begin(account)
+    const state = states.get(account)
+    if (!state || !hasGap(account)) return
+    const all = await groups(account)
+    const askable = await Promise.all(all.map((group) => canBeAsked(account, group)))
+    // No wait from here to the new state, so that a second call cannot discard an answer that came in between.
+    if (!hasGap(account)) return
+    const holds = new Map<string, Hold>()
+    for (const [index, group] of all.entries()) {
+      const before = holdOfGroup(account, group)
+      const hold = (before || askable[index]) && nextState(before, { kind: 'gap' }, { account, group, now: clock.now() })
+      if (hold) holds.set(group.id, hold)
+    }
+    Object.assign(state, { holds, time: clock.now(), isNew: true })
+    await save(account)
+    for (const group of all) if (!holds.has(group.id)) await resume(account, group)
+    refresh(account)
+  }
+
+  /** A computer that takes over has missed only the mail that the former home node has missed. */
+  const sharePresence = context.sharedRows.define<number>({
+    name: 'reconcile.present',
+    isMinor: true,
+    keys: async () => ['latest'],
+    // Holds are not shared, so the other computer must still see the absence that caused one.
+    read: async (account) => ((await held(account)).length > 0 ? undefined : states.get(account)?.present),
+    async write(account, _, time) {
+      const state = states.get(account)
+      if (!state || typeof time !== 'number' || time <= (state.present ?? 0)) return
+      state.present = Math.min(time, clock.now())
+      await delivery.repair.notePresent(account, state.present)
+    },
+  })
+
+  async function notePresent(account: Did, state: State): Promise<void> {
+    const isNewDay = Math.floor(clock.now() / DAY) !== Math.floor((state.present ?? 0) / DAY)
+    state.present = clock.now()
+    await delivery.repair.notePresent(account, state.present)
+    if (isNewDay) await sharePresence(account, 'latest')
+  }
+
+  async function load({ did: account }: { did: Did }): Promise<void> {
+    if (states.has(account)) return
+    const { time = 0, held: ids = [], holds } = (await stored.get(account, 'latest')) ?? {}
+    const present = await delivery.repair.lastPresent(account)
+    await restores.load(account)
+    const earlier = new Map<string, Hold>(ids.map((id) => [id, { reason: 'away', since: time, answers: {} }]))
+    states.set(account, { time, holds: holds ?? earlier, present, isNew: true })
+  }
+
+  delivery.extend({ sendGate: createSendGate(context, delivery, sources, holdOn) })
+
+  return {
+    recovery,
+    groups,
+    holdOn,
+    held,
+    markCurrent,
+    sendAnyway: release,
+    addGroups: (source) => void sources.push(source),
+    onReviewDue: (listener) => void listeners.push(listener),
+    absence: (account) => clock.now() - (states.get(account)?.present ?? clock.now()),
+
+    async confirm(account, id, who, { time: sent = Infinity, answer: given } = {}) {
+      // The answer may be among the first mail after a return.
+      if (hasGap(account)) await noteGap(account).catch(ignoreErrors('storage-full'))
+      if (!holdOf(account, id)) return
+      const answer = given ?? ((await canCatchUp(account, who)) ? 'unsure' : 'sure')
+      const group = (await groups(account)).find((one) => one.id === id)
+      if (group) await apply(account, group, { kind: 'answer', who, answer, sent })
+      requestReview(account)
+    },
+
+    async review(account, mailbox) {
+      await noteGap(account)
+      const state = states.get(account)
+      if (!state) return false
+      // A node that cannot reach its mailboxes misses as much as one that is off.
+      if (mailbox === 'read') await notePresent(account, state)
+      for (const { group } of await held(account)) await apply(account, group, { kind: 'review', mailbox })
+      if (mailbox !== 'unread') {
+        // The holds after a restore also end by the clock alone.
+        await delivery.resume(account)
+        return false
+      }
+      const { isNew } = state
+      state.isNew = false
+      return isNew
+    },
+
+    prepareAccount: load,
+    openAccount: load,
+    closeAccount({ did }) {
+      states.delete(did)
+      restores.close(did)
+    },
+  }
+}

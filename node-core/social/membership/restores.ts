@@ -1,0 +1,74 @@
+/** The account's latest restore, and which steps of its recovery are done. */
+import type { ContextWith } from '../../base/feature.ts'
+import { relayRetention } from '../../contract/durations.ts'
+import type { Did } from '../../contract/ids.ts'
+import { createLocks } from '../../util/lock.ts'
+import { MAX_HOLD_MS } from './list-state.ts'
+import type { Membership } from './types.ts'
+
+/** Contacts are asked for as long as their addresses last, and the last answer then needs time to arrive. */
+const MAX_RETURN_MS = relayRetention.address + MAX_HOLD_MS
+
+interface Restore {
+  /** When the backup was made, or 0 after recovery from the phrase alone. */
+  backup: number
+  /** The first start after the restore. */
+  started: number | null
+  /** The groups that are no longer held, and the recovery steps that are done. */
+  done: Set<string>
+}
+
+/** `gapStart` gives the last reading of the mailbox, if a gap has followed it and has not been noted yet. */
+export function createRestores(context: ContextWith<'clock' | 'storage'>, gapStart: (account: Did) => number | undefined) {
+  const { reader, writer, clock } = context
+  const restores = new Map<Did, Restore>()
+  const exclusive = createLocks()
+  const sealerOf = (account: Did) => context.keysOf(context.accountOf(account).id).sealer
+  const ageOf = (account: Did): number => clock.now() - (restores.get(account)?.started ?? Infinity)
+
+  /** A gap soon after a restore may have cost the answers, so the recovery starts again, once. */
+  function isInterrupted(account: Did): boolean {
+    const { started, done } = restores.get(account) ?? {}
+    return !!started && !done?.has('repeated') && (gapStart(account) ?? Infinity) - started < MAX_HOLD_MS
+  }
+  const recent = (account: Did): Restore | undefined =>
+    ageOf(account) < MAX_HOLD_MS || isInterrupted(account) ? restores.get(account) : undefined
+
+  const recovery: Membership['recovery'] = {
+    restoredFrom: (account) => recent(account)?.backup,
+    startedAt: (account) => recent(account)?.started ?? null,
+    lostSince: (account) => (ageOf(account) < MAX_RETURN_MS ? restores.get(account)?.backup : undefined),
+    needsRecovery: (account, step) => recent(account)?.done.has(step) === false,
+    async markRecovered(account, ...steps) {
+      const restore = recent(account)
+      if (!restore || steps.length === 0) return
+      for (const step of steps) restore.done.add(step)
+      await exclusive(account, async () => {
+        const sealed = sealerOf(account).seal(`restored/${account}`, Buffer.from(JSON.stringify([...restore.done])))
+        const sql = 'UPDATE restored SET started = ?, sealed = ? WHERE account = ?'
+        await writer.execute([{ sql, parameters: [restore.started, new Uint8Array(sealed), context.accountOf(account).id] }])
+      })
+    },
+  }
+
+  return {
+    recovery,
+    close: (account: Did): void => void restores.delete(account),
+    async load(account: Did): Promise<void> {
+      const row = await reader.get<Pick<Restore, 'backup' | 'started'> & { sealed: Uint8Array | null }>(
+        'SELECT backup, started, sealed FROM restored WHERE account = ?',
+        [context.accountOf(account).id],
+      )
+      const done = row?.sealed && Buffer.from(sealerOf(account).open(`restored/${account}`, row.sealed)).toString()
+      if (row) restores.set(account, { backup: row.backup, started: row.started, done: new Set(JSON.parse(done ?? '[]')) })
+    },
+    /** Starts the 30 days, if that is due. */
+    async begin(account: Did): Promise<void> {
+      const restore = restores.get(account)
+      if (!restore || (restore.started !== null && !isInterrupted(account))) return
+      const step = restore.started === null ? 'started' : 'repeated'
+      restore.started = clock.now()
+      await recovery.markRecovered(account, step)
+    },
+  }
+}

@@ -1,0 +1,81 @@
+/** What a member who has missed a removal can still send, and how long an answer stays available. */
+import { expect, it } from 'vitest'
+import { threadRequest } from '../../node-core/social/feed/messages.ts'
+import { postFetch } from '../../node-core/social/sharing/messages.ts'
+import { nodeOf } from '../kit/nodes/prepared-world.ts'
+import { replyTexts } from '../kit/social/feed.ts'
+import { sdpWith } from '../kit/social/realtime.ts'
+import { prepareVisits } from '../kit/social/visiting-friends.ts'
+import { DAY } from '../network/simulator/chance.ts'
+
+const { circle, post, postPicture, start } = await prepareVisits()
+
+it('gives a removed member neither a reply nor an edit when they ask an author who missed the removal', async () => {
+  await using world = await start()
+  const { ada, bo, cy, di, visit, visits } = world
+  const id = await visit(bo, () => post(bo))
+  await visits(cy, di, bo)
+  await visit(ada, () => ada.call('circles.remove', { circle, who: di.did }))
+  await world.wait(25 * DAY)
+  await di.start()
+  await visit(bo, async () => {
+    await bo.call('feed.reply', { id, text: 'Secret' })
+    await bo.call('shares.edit', { share: id, comment: 'Secret' })
+    await world.wait(1000)
+    const { delivery } = nodeOf(di)
+    expect(await delivery.request(di.did, bo.did, threadRequest, { post: id, have: [] })).toBeNull()
+    await expect(delivery.request(di.did, bo.did, postFetch, { id })).rejects.toMatchObject({ code: 'not-found' })
+  })
+  expect(await visit(di, () => replyTexts(di, id))).toEqual([])
+  await visits(ada, bo)
+  expect(await visit(cy, () => replyTexts(cy, id))).toEqual(['Secret'])
+})
+
+it('uploads a file again for 90 days for someone who asked, and never for someone who did not', async () => {
+  await using world = await start()
+  const { ada, bo, cy, visit } = world
+  await visit(ada, () => postPicture(ada))
+  await world.wait(10 * DAY)
+  await visit(bo)
+  const hasFile = ({ mailbox }: typeof bo): boolean => mailbox.some(({ length }) => length > 200_000)
+  const uploads: boolean[][] = []
+  for (const days of [0, 3, 40, 40, 20]) {
+    for (const { mailbox } of [bo, cy]) mailbox.length = 0
+    await world.wait(days * DAY)
+    await visit(ada)
+    uploads.push([bo, cy].map(hasFile))
+  }
+  expect(uploads).toEqual([true, false, true, true, false].map((forBo) => [forBo, false]))
+})
+
+it('mails a post before its picture', async () => {
+  await using world = await start()
+  const { ada, bo, visit } = world
+  await visit(ada, () => postPicture(ada))
+  expect(bo.mailbox.slice(0, 2).map(({ length }) => length > 200_000)).toEqual([false, true])
+})
+
+it('leaves a missed call for someone who is off', async () => {
+  await using world = await start()
+  const { ada, bo, visit } = world
+  await visit(ada, () =>
+    expect(ada.call('calls.offer', { peer: bo.did, sdp: sdpWith('AA') })).rejects.toMatchObject({ code: 'peer-unreachable' }),
+  )
+  const { items } = await visit(bo, () => bo.call('notifications.list', {}))
+  expect(items.filter(({ kind }) => kind === 'call')).toMatchObject([{ from: { id: ada.did } }])
+})
+
+it('sends a removal that a domain rule had refused once the rule is gone', async () => {
+  await using world = await start()
+  const { ada, bo, visit } = world
+  await visit(ada, async () => {
+    // With an allow rule, accounts without a host are refused.
+    await ada.call('domains.set', { domain: 'good.example', rule: 'allow' })
+    await ada.call('circles.remove', { circle, who: bo.did })
+    await world.wait(1000)
+    expect(bo.mailbox).toEqual([])
+    await ada.call('domains.remove', { domain: 'good.example' })
+    await ada.call('delivery.retry', {})
+  })
+  expect((await visit(bo, () => bo.call('circles.list', {}))).items).toEqual([])
+})
