@@ -39,7 +39,9 @@ export function explainCause({ kind, name }: NetworkCause): { text: string; reme
     'proxy': { text: `The connection goes through the proxy ${name}.` },
     'proxy-invalid': {
       text: 'The proxy setting cannot be used.',
-      remedy: 'Set HTTPS_PROXY to an http, https or socks5 address, like http://proxy.example.org:3128.',
+      remedy:
+        'Set HTTPS_PROXY to an http, https or socks5 address, like http://proxy.example.org:3128. ' +
+        'In a password, write / as %2F, ? as %3F and # as %23.',
     },
     'proxy-unreachable': {
       text: `The proxy ${name} does not answer.`,

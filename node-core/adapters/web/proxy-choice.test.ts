@@ -27,6 +27,12 @@ it.each([
   expect(inspect(error)).not.toContain('secret')
 })
 
+it.each(['/', '?', '#'])('says how to write %s when a password holds it unescaped', async (sign) => {
+  const choose = (written: string) => createProxyChoice({ httpsProxy: `http://ada:a${written}b@proxy.test` })('a.example', 443)
+  await expect(choose(sign)).rejects.toMatchObject({ detail: expect.stringContaining(`${sign} as ${encodeURIComponent(sign)}`) })
+  expect(await choose(encodeURIComponent(sign))).toMatchObject({ login: { password: `a${sign}b` } })
+})
+
 it.each([
   ['*', 'a.example', true],
   ['b.example, A.example', 'a.example.', true],
