@@ -9,6 +9,8 @@ export interface ForwardProxy {
   readonly host: string
   readonly port: number
   readonly login?: { readonly user: string; readonly password: string } | undefined
+  /** The system's settings allow a direct connection while this proxy is down. */
+  readonly isOptional?: boolean
 }
 /** Undefined for a direct connection. Error: `NetworkError` if the setting cannot be used. */
 export type ChooseProxy = (host: string, port: number) => Promise<ForwardProxy | undefined>
@@ -53,7 +55,8 @@ function parsePacAnswer(answer: string): ForwardProxy | undefined {
   for (const entry of answer.split(';')) {
     const [type = '', address] = entry.trim().split(/\s+/)
     if (type === 'DIRECT') return undefined
-    if (pacSchemes[type]) return parseProxy(`${pacSchemes[type]}://${address ?? ''}`)
+    if (pacSchemes[type])
+      return { ...parseProxy(`${pacSchemes[type]}://${address ?? ''}`), isOptional: /;\s*DIRECT\b/.test(answer) }
   }
   throw new NetworkError({ kind: 'proxy-invalid', name: '' })
 }

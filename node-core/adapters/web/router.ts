@@ -10,8 +10,9 @@ import type { NetworkCause } from '../../contract/network-cause.ts'
 import { type DnsResolver, isLoopbackHost } from '../../ports/web.ts'
 import { behindNat64, isPublicAddress, isVpnPlaceholder } from './addresses.ts'
 import { type Dialer, directDialer, type Route } from './connections.ts'
+import { NetworkError } from './network-error.ts'
 import { createProxies, type Proxies } from './proxies.ts'
-import type { ChooseProxy } from './proxy-choice.ts'
+import type { ChooseProxy, ForwardProxy } from './proxy-choice.ts'
 import { nameOf, throughProxy } from './proxy-tunnel.ts'
 import { createRoots, type RootSources } from './roots.ts'
 
@@ -49,14 +50,19 @@ export function createRouter(deps: RouterDeps): (host: string, port?: number) =>
     return await (hasProxy ? Promise.race([answer, setTimeout(DNS_BEHIND_PROXY_MS, [], { ref: false })]) : answer)
   }
 
-  return async (host, port = HTTPS_PORT) => {
-    if (loopback && isLoopbackHost(host)) return { addresses: isIP(host) ? [host] : ['127.0.0.1', '::1'], dial, proxied: false }
-    const literal = isIP(host) ? [host] : undefined
-    assertPublic(host, literal ?? [])
-    const overlay = dialerFor(host)
-    if (overlay) return { addresses: literal ?? [], dial: overlay, proxied: true }
+  /** The direct connection passes the guard again, and is refused if it would need stricter roots than the request has. */
+  const orDirect =
+    (tunnel: Dialer, roots: Route['roots']): Dialer =>
+    (target, signal) =>
+      tunnel(target, signal).catch(async (error: unknown) => {
+        if (!(error instanceof NetworkError) || error.reason.kind !== 'proxy-unreachable') throw error
+        const direct = await routeThrough(undefined, target.host, target.port)
+        if (direct.roots === 'bundled' && roots !== 'bundled') throw error
+        return await dial({ ...target, addresses: direct.addresses }, signal)
+      })
 
-    const proxy = await deps.chooseProxy?.(host, port)
+  async function routeThrough(proxy: ForwardProxy | undefined, host: string, port: number): Promise<Route> {
+    const literal = isIP(host) ? [host] : undefined
     const isChosen = host === deps.configuredHost || deps.isChosen?.(host, port) === true
     // A network that filters DNS gives false answers, so the proxy resolves a chosen name.
     const answers = literal ?? (proxy && isChosen ? [] : await lookUp(host, proxy !== undefined))
@@ -71,10 +77,22 @@ export function createRouter(deps: RouterDeps): (host: string, port?: number) =>
       throw new VivimError('forbidden', 'A VPN or proxy hides that host’s address, so only port 443 is allowed.')
 
     const common = { proxied: false, isBlind, roots: isRestricted ? 'bundled' : 'system' } as const
-    if (proxy)
-      return { ...common, addresses: real, dial: throughProxy(proxy, tunnelDeps), cause: { kind: 'proxy', name: nameOf(proxy) } }
+    if (proxy) {
+      const tunnel = throughProxy(proxy, tunnelDeps)
+      const dialProxy = proxy.isOptional ? orDirect(tunnel, common.roots) : tunnel
+      return { ...common, addresses: real, dial: dialProxy, cause: { kind: 'proxy', name: nameOf(proxy) } }
+    }
     const kind = isBlind ? 'vpn' : answers.some((address) => !real.includes(address)) ? 'dns64' : undefined
     const cause: NetworkCause | undefined = kind && { kind, name: '' }
     return { ...common, addresses: isBlind ? placeholders : answers, dial, cause }
+  }
+
+  return async (host, port = HTTPS_PORT) => {
+    if (loopback && isLoopbackHost(host)) return { addresses: isIP(host) ? [host] : ['127.0.0.1', '::1'], dial, proxied: false }
+    const literal = isIP(host) ? [host] : undefined
+    assertPublic(host, literal ?? [])
+    const overlay = dialerFor(host)
+    if (overlay) return { addresses: literal ?? [], dial: overlay, proxied: true }
+    return await routeThrough(await deps.chooseProxy?.(host, port), host, port)
   }
 }
