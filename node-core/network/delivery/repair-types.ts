@@ -3,7 +3,7 @@ import type { Did } from '../../contract/ids.ts'
 import type { EncodedRequest } from './answers/wire.ts'
 import type { ActorId, Incoming, MessageKind } from './wire/message.ts'
 
-/** A tracked message that was mailed or refused, or is overdue. One that release 4f3a13ca sent has no type or stream. */
+/** A tracked message that was mailed or refused, or is overdue. One that version 0.1.0 sent has no type or stream. */
 export interface Unconfirmed {
   readonly id: string
   readonly type?: string | undefined

@@ -193,7 +193,7 @@ export interface RecipientState {
 }
 export interface Recipients {
   readonly states: Map<ActorId, RecipientState>
-  /** The last release sent some of the messages. It kept no confirmations, so those who have one are missing from `states`. */
+  /** Version 0.1.0 sent some of the messages. It kept no confirmations, so those who have one are missing from `states`. */
   readonly isPartial: boolean
 }
 

@@ -200,7 +200,7 @@ export function createTurns(deps: MessagesDeps, { history, sessions, began, stor
         for (const write of writes) await write(batch)
       })
     if (wasRequest) await history.dropRequest(account, chat.id)
-    // A parked message may be readable now. The last release also waits for the receipt of a copy that it has replaced.
+    // A parked message may be readable now. Version 0.1.0 also waits for the receipt of a copy that it has replaced.
     const hasNewKeys = session.group?.era !== before.group?.era || session.group?.epoch !== before.group?.epoch
     const isUnnumbered = ({ from, event, number }: StoredMessage): boolean => from !== account && !event && !number
     if (turn.home && (isGroup(chat) || !turn.created) && (hasNewKeys || edited || messages.some(isUnnumbered)))

@@ -82,7 +82,7 @@ export function createViews(
     return view
   }
 
-  /** By recipient. Release 4f3a13ca, whose messages have no number, recorded only who lacks them. */
+  /** By recipient. Version 0.1.0, whose messages have no number, recorded only who lacks them. */
   async function statesOf(account: Did, chat: StoredChat | undefined, message: StoredMessage): Promise<Map<Did, RecipientState>> {
     if (!chat || message.from !== account || message.event) return new Map()
     const to = othersIn(chat, account).filter((who) => isFor(chat, message, who))

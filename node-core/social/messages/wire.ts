@@ -59,7 +59,7 @@ export const change = z.discriminatedUnion('kind', [
 ])
 export type Change = z.output<typeof change>
 
-/** Where a message belongs. Release 4f3a13ca sends none of this, and `time` is the order of its messages. */
+/** Where a message belongs. Version 0.1.0 sends none of this, and `time` is the order of its messages. */
 const place = z
   .object({
     /** Above the order of everything that the writer had seen, and otherwise the time. Messages are sorted by it. */

@@ -71,7 +71,7 @@ export function withQuoteRemoval(deps: SharingDeps, open: OpenPackage): Announce
 
   async function removeQuotes(account: Did, source: StoredPost, isStale: (quoted: string) => boolean): Promise<void> {
     const records = context.records(account)
-    // Release 3a448a35 did not group shares by their quote. Reading them all is affordable only for the rarer sources.
+    // Version 0.1.0 did not group shares by their quote. Reading them all is affordable only for the rarer sources.
     const candidates =
       source.author === account || source.audience !== 'public'
         ? await records.all(shares)

@@ -1,5 +1,5 @@
 /**
- * Notes, edits and tags name a unit by its index in the message. Release 3a448a35 stored injected text inside prompts, and removing
+ * Notes, edits and tags name a unit by its index in the message. Version 0.1.0 stored injected text inside prompts, and removing
  * it would move them to other text. Such a prompt keeps its stored parts. Sharing still leaves the injected text out.
  * An answer whose tool content is now set apart keeps one part for each of its stored units.
  */

@@ -15,7 +15,7 @@ const messageSchema = z.object({
   urgent: z.boolean().optional(),
   optional: z.boolean().optional(),
   tracked: z.boolean().optional(),
-  /** Confirmations are recorded. Release 4f3a13ca tracked only failures. */
+  /** Confirmations are recorded. Version 0.1.0 tracked only failures. */
   counted: z.boolean().optional(),
   lasting: z.boolean().optional(),
   answers: z.array(z.object({ type: z.string(), body: anyBytes })).optional(),

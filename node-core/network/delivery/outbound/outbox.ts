@@ -373,7 +373,7 @@ export function createOutbox(
         if (!value) continue
         const to = recipients ? value.to.filter((one) => !recipients.includes(one)) : []
         if (to.length === value.to.length) continue
-        // Without this record, the message would pass for one of the last release once it has left the outbox.
+        // Without this record, the message would pass for one of version 0.1.0 once it has left the outbox.
         if (recipients && value.counted && !(await batch.get(confirmations, key))) batch.put(confirmations, key, { id, by: [] })
         batch.put(outboxMessages, key, { ...value, body: to.length > 0 ? value.body : new Uint8Array(), to })
         batch.afterCommit(() => {

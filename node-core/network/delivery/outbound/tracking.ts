@@ -75,7 +75,7 @@ export async function correctFailure(batch: RecordBatch, key: string, who: Actor
   const outcome = await batch.get(outcomes, key)
   if (!outcome?.failed.some(([one]) => one === who)) return
   await forgetFailures(batch, key, [who])
-  // A message of the last release has no list of confirmations, and a new list would leave out its other recipients.
+  // A message of version 0.1.0 has no list of confirmations, and a new list would leave out its other recipients.
   if (await batch.get(confirmations, key)) await addConfirmations(batch, key, outcome.id, [who])
 }
 

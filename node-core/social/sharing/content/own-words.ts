@@ -59,7 +59,7 @@ interface StoredMessage {
   extra?: Record<string, unknown> | undefined
 }
 
-/** The messages of a Codex thread that its user took back. Release 3a448a35 stored them in line, with the event beside them. */
+/** The messages of a Codex thread that its user took back. Version 0.1.0 stored them in line, with the event beside them. */
 export async function rolledBack(messages: AsyncIterable<StoredMessage>): Promise<Set<string>> {
   const turns: string[][] = []
   const gone = new Set<string>()
