@@ -1,7 +1,7 @@
 import { Link } from 'wouter'
 import { useText } from '../../app/language/language.tsx'
 import css from './imports.module.css'
-import { PasteForm } from './paste-form.tsx'
+import { PasteAndShare } from './paste-and-share.tsx'
 
 /** The ways to add one conversation without an account export. */
 export function OneConversation() {
@@ -9,7 +9,7 @@ export function OneConversation() {
   return (
     <section className={css.how}>
       <h2>{text('extension.paste.title')}</h2>
-      <PasteForm />
+      <PasteAndShare />
       <p>
         <Link href="/import/extension">{text('extension.offer')}</Link>
       </p>

@@ -1,5 +1,5 @@
 import { useMutation } from '@tanstack/react-query'
-import { useDeferredValue, useMemo, useState } from 'react'
+import { type ReactNode, useDeferredValue, useMemo, useState } from 'react'
 import { Link } from 'wouter'
 import { type Captured, capture } from '../../../node-core/contract/api/library/capture.ts'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
@@ -11,7 +11,6 @@ import { Button } from '../../components/button.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { Actions } from '../../components/parts.tsx'
 import { TextArea } from '../../components/social/controls.tsx'
-import { ShareButton } from '../../components/social/share-button.tsx'
 import { isUnsent } from '../../offline/social/unsent.ts'
 import css from './paste-form.module.css'
 import { SpeakerQuestion } from './speaker-question.tsx'
@@ -22,10 +21,13 @@ export function PasteForm({
   initial = '',
   kind = 'plain',
   saved,
+  actions,
 }: {
   initial?: string
   kind?: 'plain' | 'primary'
   saved?(id: ConversationId): void
+  /** Further buttons for the saved conversation. */
+  actions?(id: ConversationId): ReactNode
 }) {
   const text = useText()
   const client = useClient()
@@ -63,13 +65,13 @@ export function PasteForm({
             <p role="status">{text('phone.paste')}</p>
           </Notice>
         ) : (
-          <Saved {...save.data} />
+          <Saved {...save.data}>{save.data.id && actions?.(save.data.id)}</Saved>
         ))}
     </div>
   )
 }
 
-function Saved({ id, messages, missingFiles, warnings = [] }: Captured) {
+function Saved({ id, messages, missingFiles, warnings = [], children }: Captured & { children: ReactNode }) {
   const text = useText()
   const say = useReason()
   return (
@@ -82,7 +84,7 @@ function Saved({ id, messages, missingFiles, warnings = [] }: Captured) {
       {id && (
         <div className={css.next}>
           <Link href={`/c/${id}`}>{text('extension.paste.open')}</Link>
-          <ShareButton label={text('social.share')} source={{ items: [id] }} />
+          {children}
         </div>
       )}
     </Notice>

@@ -3,7 +3,7 @@ import { useEffect, useState } from 'react'
 import { useLocation, useSearch } from 'wouter'
 import { useText } from '../../app/language/language.tsx'
 import { Page, PageHead } from '../../components/page.tsx'
-import { PasteForm } from './paste-form.tsx'
+import { PasteAndShare } from './paste-and-share.tsx'
 
 export default function Paste() {
   const text = useText()
@@ -20,7 +20,7 @@ export default function Paste() {
   return (
     <Page>
       <PageHead title={text('extension.paste.title')} />
-      <PasteForm initial={shared} />
+      <PasteAndShare initial={shared} />
     </Page>
   )
 }

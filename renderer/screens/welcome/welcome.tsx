@@ -9,7 +9,7 @@ import { Page } from '../../components/page.tsx'
 import type { MessageId } from '../../messages/shape.ts'
 import { useAccount } from '../../queries/account.ts'
 import { useImports } from '../../queries/library/imports.ts'
-import { PasteForm } from '../imports/paste-form.tsx'
+import { PasteAndShare } from '../imports/paste-and-share.tsx'
 import { MakeBackup } from '../settings/data/make-backup.tsx'
 import { PhraseSteps } from '../settings/keys/phrase-steps.tsx'
 import { BackupFolder } from './backup-folder.tsx'
@@ -78,7 +78,7 @@ export default function Welcome() {
       {step === 'paste' && (
         <div className={css.first}>
           <p className={css.lead}>{text('welcome.paste.text')}</p>
-          <PasteForm kind="primary" saved={setPasted} />
+          <PasteAndShare kind="primary" saved={setPasted} />
           <p>
             <Link href={pathOf('import')}>{text('welcome.paste.all')}</Link>
           </p>
