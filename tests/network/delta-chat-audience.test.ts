@@ -72,6 +72,23 @@ it('keeps a circle’s members and a phone from learning of each other', async (
   await phone.loses('For the family')
 })
 
+it('leaves another member’s words out of a quote for a phone', async () => {
+  const { ada, phone, friend } = await setUp()
+  await using bo = await socialNode({ handle: 'bo' })
+  const circle = await circleOf(ada, 'Family', [bo])
+  await ada.call('circles.invite', { circle, who: friend })
+  const policy = { circles: [circle], permissions: { quote: true } }
+  const [bos, own] = [await share(bo, 'Words by Bo', policy), await share(ada, 'Words by Ada', policy)]
+  await settled(bo, ada)
+  const { id } = await ada.call('shares.create', { comment: 'Quoting a member', quote: bos, policy })
+  await ada.call('shares.create', { comment: 'Quoting myself', quote: own, policy })
+  const got = await phone.gets('Quoting a member')
+  expect(got.text + (await phone.page(got))).not.toContain('Words by Bo')
+  expect(await phone.page(await phone.gets('Quoting myself'))).toContain('Words by Ada')
+  await settled(ada, bo)
+  expect((await bo.call('feed.thread', { id })).post.content.quote?.text).toBe('Words by Bo')
+})
+
 it('sends a phone no public share and none with a view limit, and deletes one that expires', async () => {
   const { ada, phone, friend } = await setUp()
   await share(ada, 'Public', { public: true })

@@ -22,7 +22,9 @@ export async function phoneShareOf(
     excerpt: snapshot.content,
     hasStakeholders: stakeholders.length > 0,
     async page(language: PageLanguage) {
-      const { content, files } = await open(account, { id, author: account }, snapshot.package)
+      const { content: whole, files } = await open(account, { id, author: account }, snapshot.package)
+      // A quoted member of a circle cannot see that a phone reads along.
+      const content = whole.quote?.author === account ? whole : { ...whole, quote: undefined }
       const { name, handle } = await deps.people.requireProfile(account)
       const published = access.progress.published ?? created
       return `${await writePage({ content, files, author: { name, handle }, published }, { language, inChat: true })}</body></html>\n`
