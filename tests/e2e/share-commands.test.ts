@@ -24,6 +24,12 @@ it('“vivim follow FILE” connects with the author of a file from “share --i
   expect((await bo.done(['feed'])).stdout).toContain('Order rye')
 })
 
+it('refuses a link for a phone to a share with a view limit', async () => {
+  await using ada = await newMachine()
+  const { code, stderr } = await ada.vivim(['share', 'a'.repeat(26), '--invite', '--phone', '--max-views', '2'])
+  expect([code, stderr]).toEqual([2, expect.stringContaining('Delta Chat cannot limit views')])
+})
+
 it('“vivim share --circle” delivers a snippet to the feed of a circle member on another node', async () => {
   await using cleanup = new AsyncDisposableStack()
   async function user(handle: string) {

@@ -23,7 +23,7 @@ import { useToast } from '../overlays/toasts.tsx'
 import { ContentOptions } from './content-options.tsx'
 import { Field, Fold, Modal, Select, TextArea } from './controls.tsx'
 import { AttachConversation } from './conversation-picker.tsx'
-import { PhonesLeftOut } from './delta-chat/notices.tsx'
+import { usePhonesLeftOut } from './delta-chat/notices.tsx'
 import { conversationOf } from './part-selection.ts'
 import { NeedsProfile } from './profile-form.tsx'
 import { ReviewDialog, SendButton } from './review/review-dialog.tsx'
@@ -149,6 +149,8 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
   })
   const lacksAddress = useLacksAddress(invite !== undefined)
   const isOnWeb = useWebAddress(policy.public === true)?.state !== 'none'
+  const isSearching = preview.search.isUnfinished && !preview.search.isSkipped
+  const leftOut = usePhonesLeftOut(policy, invite !== undefined)
   const hint =
     hasInvite && !policy.link && !policy.public
       ? 'friends.share.readers'
@@ -170,9 +172,15 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
       isWide={hasItems}
       extent={hasItems && shown && extentOf(shown.parts, text)}
       notice={preview.error && !isAway ? <ErrorNotice error={preview.error} /> : hasItems && preview.isLoading && <Loading />}
-      hint={text(
-        isAway ? 'phone.draft.why' : preview.search.isUnfinished && !preview.search.isSkipped ? 'redaction.model.waiting' : hint,
-      )}
+      hint={
+        isAway || isSearching ? (
+          text(isAway ? 'phone.draft.why' : 'redaction.model.waiting')
+        ) : leftOut ? (
+          <strong>{leftOut}</strong>
+        ) : (
+          text(hint)
+        )
+      }
       actions={
         <>
           {isAway && (
@@ -194,7 +202,6 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
       <NeedsProfile>
         <Audience policy={policy} change={setPolicy} focused={hasItems} someoneNew={share ? undefined : someoneNew} />
         <Invitees policy={policy} invite={invite} setInvite={share ? undefined : setInvite} />
-        <PhonesLeftOut policy={policy} hasInvite={invite !== undefined} />
         {(policy.link || policy.public) && <NeedsAddress kind={policy.link ? 'link' : 'public'} asFile={asFile} />}
         {!invite && Boolean(policy.friends || policy.circles?.length || policy.people?.length) && <NetworkOff />}
       </NeedsProfile>

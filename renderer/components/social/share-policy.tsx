@@ -55,11 +55,9 @@ export function Audience({ policy, change, focused, someoneNew }: AudienceProps)
     ({ state, can }) => state === 'active' && can.includes('share'),
   )
   const chosen = policy.people ?? []
-  const contacts = useContacts()
-  const hasFriends = contacts.some(
-    ({ vivim, following, follower }) => vivim && following === 'accepted' && follower === 'accepted',
-  )
-  const offered = contacts.flatMap(({ id, vivim }) => (vivim ? id : [])).slice(0, FIRST_CONTACTS)
+  const contacts = useContacts().filter(({ vivim, deltaChat }) => vivim || deltaChat)
+  const hasFriends = contacts.some(({ following, follower }) => following === 'accepted' && follower === 'accepted')
+  const offered = contacts.slice(0, FIRST_CONTACTS).map(({ id }) => id)
   const setPeople = (ids: string[]): void => change({ ...policy, public: false, people: ids })
   return (
     <fieldset className={`${css.group} ${css.focusable}`} tabIndex={-1} data-autofocus={focused || undefined}>

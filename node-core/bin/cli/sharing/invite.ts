@@ -18,6 +18,8 @@ export function checkInviteOptions(values: ShareValues, editing: boolean): void 
   if (values['earlier-posts'] && !(invite && circle.length > 0))
     throw new VivimError('bad-request', '--earlier-posts needs --invite and --circle.')
   if (values.phone && !invite) throw new VivimError('bad-request', '--phone needs --invite.')
+  if (values.phone && values['max-views'])
+    throw new VivimError('bad-request', '--phone cannot be combined with --max-views, because Delta Chat cannot limit views.')
   if (!invite) return
   if (editing) throw new VivimError('bad-request', '--invite makes a new share. Use “vivim share ID --invite”.')
   if (link || isPublic) throw new VivimError('bad-request', '--invite cannot be combined with --link or --public.')

@@ -8,7 +8,7 @@ import { useDeltaChat } from '../../../queries/delta-chat.ts'
 import { Notice } from '../../notice.tsx'
 
 /** Names the friends in the audience who would not get a share with a view limit. */
-export function PhonesLeftOut({ policy, hasInvite }: { policy: PolicyInput; hasInvite: boolean }) {
+export function usePhonesLeftOut(policy: PolicyInput, hasInvite: boolean): string | undefined {
   const text = useText()
   const intl = useIntl()
   const isLimited = Boolean(policy.maxViews)
@@ -18,12 +18,8 @@ export function PhonesLeftOut({ policy, hasInvite }: { policy: PolicyInput; hasI
         policy.friends || policy.people?.includes(person.id) || circles.some((id) => policy.circles?.includes(id)),
     )
     .map(({ person }) => person.name)
-  if (!isLimited || (names.length === 0 && !hasInvite)) return null
-  return (
-    <Notice kind="warning">
-      <p>{names.length > 0 ? text('delta.left-out', { names: intl.formatList(names) }) : text('delta.left-out.new')}</p>
-    </Notice>
-  )
+  if (!isLimited || (names.length === 0 && !hasInvite)) return undefined
+  return names.length > 0 ? text('delta.left-out', { names: intl.formatList(names) }) : text('delta.left-out.new')
 }
 
 /** Names the friends whose chats have ended, and says when a phone could not join. */
