@@ -80,7 +80,12 @@ it('does not answer a blocked person who shares no circle or group', async () =>
   await visit(di, () => di.call('reconcile.run', {}))
   expect(ada.mailbox).not.toHaveLength(0)
   await visits(ada)
-  expect(di.mailbox).toHaveLength(0)
+  await di.start()
+  const received = new Set<string>()
+  nodeOf(di).delivery.extend({ filter: ({ type, direction }) => direction === 'out' || received.add(type).size > 0 })
+  await visits(di)
+  // The receipt tells the sender that the summary was refused.
+  expect([...received]).toEqual(['delivery.receipt'])
 })
 
 it('leaves a post with its readers when the author restores a backup from before an exception, and can still revoke it', async () => {
