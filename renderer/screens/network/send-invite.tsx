@@ -85,8 +85,8 @@ export function SendInvite({ circle, reach }: { circle: string | undefined; reac
   )
 }
 
-/** A one-time link, with a message to send it in. */
-export function OneTimeInvite({ link, reachable }: { link: string; reachable: boolean }) {
+/** A one-time link, with a message to send it in. Beside a link for a phone it has no QR code, so that nobody scans the wrong one. */
+export function OneTimeInvite({ link, reachable, phoneLink }: { link: string; reachable: boolean } & PhoneLink) {
   const text = useText()
   const name = useProfile().data?.profile?.name ?? ''
   const hasMailbox = useMailStatus()?.state === 'ready'
@@ -98,6 +98,7 @@ export function OneTimeInvite({ link, reachable }: { link: string; reachable: bo
       {!reachable && <p>{text('friends.invite.nearby')}</p>}
       <InviteLink
         link={link}
+        hasCode={!phoneLink}
         message={text(isPage ? 'friends.invite.message' : 'friends.invite.message.source', { name, link })}
       />
       {!isPage && <p className={css.soft}>{text('friends.invite.source')}</p>}
@@ -105,11 +106,11 @@ export function OneTimeInvite({ link, reachable }: { link: string; reachable: bo
   )
 }
 
-function InviteLink({ link, message }: { link: string; message: string }) {
+function InviteLink({ link, message, hasCode = true }: { link: string; message: string; hasCode?: boolean }) {
   const text = useText()
   return (
     <div className={own.invite}>
-      <QrCode content={link} label={text('friends.invite.qr')} />
+      {hasCode && <QrCode content={link} label={text('friends.invite.qr')} />}
       <div className={css.stack}>
         <code dir="ltr">{link}</code>
         <div>
