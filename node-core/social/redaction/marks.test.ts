@@ -21,8 +21,17 @@ it.each([
   'then pass utf8mb4 to it',
   'Chapter 1,902.44',
   'the pass is closed',
+  'Mark the date in the calendar.',
 ])('marks nothing in “%s”', async (text) => {
   expect(await marksOf(text)).toEqual([])
+})
+
+it.each([
+  ['Mark\nHere is the draft.', ['Mark']],
+  ['Mark E Haedicke\nPlease be brief.', ['Mark', 'Haedicke']],
+  ['per my call\nJohn Lamb@ENRON\nIt is attached.', ['John', 'Lamb']],
+])('marks a name that fills a line although it is made of ordinary words, in %j', async (text, parts) => {
+  for (const part of parts) expect((await marksOf(text))?.join()).toContain(part)
 })
 
 it('hides possible secrets with hideSecrets, except those that are kept', async () => {
@@ -30,6 +39,13 @@ it('hides possible secrets with hideSecrets, except those that are kept', async 
   const { texts, uncertain } = await redact([{ text }], { hideSecrets: true })
   expect(texts).toEqual(['my pass is [redacted secret]'])
   expect((await redact([{ text }], { hideSecrets: true, keep: uncertain.map(({ id }) => id) })).texts).toEqual([text])
+})
+
+it('shows the whole of a phone number with a country code when its one mark is kept', async () => {
+  const text = 'Try +1 (415) 555-0132 today'
+  const [marks = []] = (await redact([{ text }], {})).marks
+  expect(marks).toHaveLength(1)
+  expect((await redact([{ text }], { keep: marks.map(({ id }) => id) })).texts).toEqual([text])
 })
 
 it('marks a thousand finds, and lets one beyond the list be shown', async () => {

@@ -76,6 +76,15 @@ it.each([
   expect(await redacted(label + number, { region })).toBe(`${label}[redacted phone]`)
 })
 
+it.each([
+  ['Holyoke, MA 01040-2841 (413) 555-0132', 'Holyoke, MA 01040-2841 [redacted phone]'],
+  ['Houston, TX 77002 713-555-0132', 'Houston, TX 77002 [redacted phone]'],
+  ['713-555-0132 713-555-0178', '[redacted phone] [redacted phone]'],
+  ['Room 12 +44 20 7946 0958', 'Room 12 [redacted phone]'],
+])('redacts a phone number that stands beside another number in “%s”', async (text, expected) => {
+  expect(await redacted(text)).toBe(expected)
+})
+
 it('yields to the event loop while redacting a text with 3,000 phone numbers', async () => {
   const text = 'at +44 20 7946 0958\n'.repeat(3000)
   await redacted('Loads the rules')

@@ -39,15 +39,15 @@ const mention = new RegExp(`@(${mentionAddress})`, 'dgi')
 /** A mentioned person is sent the share for review, so text that someone else wrote must never mention anyone by default. */
 export const findMentions = (text: string): Span[] => matchSpans(text, mention, 'email')
 
-/** A whole run of digits and separators. Longer runs are tables of numbers. */
-const phoneShape = /(?<![\w+.,/-]|\d[ )])(?:\+|\(\+?)?\d(?:[ ./()-]{0,2}\d){6,16}(?!\w|[.,/-]\d)/g
+/** A whole run of digits and separators. Longer runs are tables of numbers. A country code starts a new run. */
+const phoneShape = /(?<![\w+.,/-]|\d[ )](?!\(?\+\d{1,3}[ )]))(?:\+|\(\+?)?\d(?:[ ./()-]{0,2}\d){6,16}(?!\w|[.,/-]\d)/g
 const phoneLabel =
   /(?:phone|\bt[eé]l(?:efon\w{0,6}|[eé]fono)?|\b(?:call|mobile?|cell|fax|whatsapp|handy\w{0,6}|rufnummer|m[oó]vil|celular|ll[aá]m[ae]\w{0,4}|portable|joignable|(?:reach|text|ring) (?:me|her|him|us)|or ring|my number))\b\D{0,20}$|(?:電話|携帯|連絡先|هاتف|جوال|موبايل|رقمي|واتساب)\D{0,12}$/i
 /** Decimals, dates and IP addresses. */
 const notPhone =
   /^\+?(?:\d+\.\d+(?: .*)?|[1-9]\d?(?:\.\d{3})+|\d\d[./-]\d\d[./-](?:\d\d){1,2}(?: \d\d?)?|(?:19|20)\d\d[/-]\d\d[/-]\d\d(?: .*)?|\d{1,3}(?:\.\d{1,3}){3}(?:[/ ].*)?)$/
-/** A familiar layout counts even if libphonenumber considers the number unassigned. */
-const familiar = /^(?:1[ .-])?(?:\(\d{3}\) ?|\d{3}[.-])\d{3}[.-]\d{4}$/
+/** A familiar layout counts even if libphonenumber considers the number unassigned, or it stands beside another, such as a ZIP code. */
+const familiar = /(?<![\w+.,/-])(?:1[ .-])?(?:\(\d{3}\) ?|\d{3}[.-])\d{3}[.-]\d{4}(?!\w|[.,/-]\d)/g
 const digitsOf = (text: string): string => text.replaceAll(/\D/g, '')
 
 /** Frequent words of a language, and the countries whose national numbers a text in it may have. */
@@ -76,11 +76,11 @@ export function findPhones(text: string, country: CountryCode | undefined): Span
     // In some countries almost any run of digits is a valid number, so it must also have its trunk prefix.
     return !!number?.isValid() && (/^(?:00|011)/.test(written) || digitsOf(written).endsWith(digitsOf(number.formatNational())))
   }
-  return matchSpans(text, phoneShape, 'phone', (written, start) => {
+  const runs = matchSpans(text, phoneShape, 'phone', (written, start) => {
     if (notPhone.test(written) || nobodysPhone.test(written)) return false
     if (/^\(?\+[1-9]/.test(written)) return digitsOf(written).length >= 8
     const lead = before(text, start, 30)
-    if (familiar.test(written) || phoneLabel.test(lead)) return true
+    if (phoneLabel.test(lead)) return true
     if (/^[1-9]\d*$|\([^)]*$/.test(written) || otherNumber.test(lead)) return false
     if (isValidIn(written, country)) return true
     const end = start + written.length
@@ -88,4 +88,5 @@ export function findPhones(text: string, country: CountryCode | undefined): Span
     const nearby = text.slice(Math.max(0, start - 200), end + 100)
     return languages.some(([words, countries]) => words.test(nearby) && countries.some((one) => isValidIn(written, one)))
   })
+  return [...runs, ...matchSpans(text, familiar, 'phone', (written) => !nobodysPhone.test(written))]
 }

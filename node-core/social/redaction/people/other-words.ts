@@ -7,6 +7,15 @@ import { notName } from './names.ts'
 
 const capitalized = /(?<![\p{Cased}\p{M}\d_\\])\p{Lu}(?:['’]\p{Lu})?[\p{Ll}\p{Lu}\p{M}]{1,30}(?![\p{Cased}\d_]|['’]t\b|\(\))/gu
 const MAX_CANDIDATES = 5000
+/** One or two capitalized words, with or without an initial, that fill a line, as in a signature or above an email. */
+const nameLine = /^(\p{Lu}\p{Ll}{1,30})(?: \p{Lu}\.?)?(?: (\p{Lu}\p{Ll}{1,30}))? *(?:$|[@<])/gmu
+
+/** The parts of names that fill a line. These may be ordinary words too, such as “Mark” or “Lamb”. */
+function signaturesIn(passage: string, lexicon: Lexicon): string[] {
+  return [...passage.matchAll(nameLine)]
+    .filter(([, first = '']) => lexicon.givenNames.has(fold(first)) && !notName.has(fold(first)))
+    .flatMap(([, first = '', last]) => (last && !notName.has(fold(last)) ? [first, last] : [first]))
+}
 
 /** How much a word looks like a name in this place, or undefined for an ordinary word. */
 function likelihood(word: string, passage: string, at: number, isEnglish: boolean, lexicon: Lexicon): number | undefined {
@@ -40,6 +49,8 @@ export function otherWordsIn(
       if (score !== undefined && score > (found.get(fold(word))?.score ?? -Infinity))
         found.set(fold(word), { word: word.normalize(), score })
     }
+    for (const word of signaturesIn(passage, lexicon))
+      if (!found.has(fold(word))) found.set(fold(word), { word: word.normalize(), score: 1 })
   }
   for (const word of new Set(fromModel)) found.set(fold(word), { word, score: (found.get(fold(word))?.score ?? 1) + 1 })
   return { words: [...found.values()].sort((a, b) => b.score - a.score).map(({ word }) => word), hasOtherLanguage }
