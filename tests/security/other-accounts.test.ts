@@ -35,7 +35,7 @@ type IdField = (typeof idFields)[number]
 const otherFields = new Set(
   `accountOnly suspended uses group count member earlierPosts stored keepChanges remembered
   accept budget discoverable helpFriends indexable language portMapping program publicStun unchanged withInvite withName words
-  approved notices phone assistant document
+  approved notices phone assistant document ask
   stream subscription route input place pictures site stopped discardProfile
   automatic extent refresh replace reusable hidePersonal hideSecrets since written me open toolOutput unchecked
   auth content emoji endpoint everyone in p256dh passphrase proof replyTo titles nameModel names
