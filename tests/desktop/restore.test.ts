@@ -65,6 +65,7 @@ const noteIn = async (page: Page): Promise<string[]> => (await ask(page, 'notes'
 it('gives a fresh installation the backup’s account and conversations, but a new device identity, after a restore', async () => {
   await using app = await launchApp()
   const page = await app.firstWindow()
+  await button(page, 'I already use VIVIM').click()
   await page.getByRole('link', { name: 'Restore an existing account' }).click()
   await heading(page, 'Restore your data').waitFor()
   expect(await axeFindings(page)).toEqual([])
