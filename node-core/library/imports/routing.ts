@@ -69,9 +69,15 @@ export async function routeFiles(source: ExportSource, signal: AbortSignal, answ
   return { owners, formats: found.size > 0 ? formats.filter((format) => found.has(format)) : [await detectOrAsk(source, signal)] }
 }
 
-/** The speakers to offer for a file that no format recognizes. Undefined if it is no saved text. */
-const choicesFor = async (file: ExportFile, signal: AbortSignal): Promise<ReturnType<typeof choicesIn>> =>
-  (await isSavedText(file)) ? choicesIn(await markdownText(file, signal)) : undefined
+/**
+ * The speakers to offer for a file that no format recognizes. Undefined if there is nothing to ask, so that the upload is not kept:
+ * it is no saved text, it is blank, or it is a JSON file without speakers.
+ */
+async function choicesFor(file: ExportFile, signal: AbortSignal): Promise<ReturnType<typeof choicesIn>> {
+  const text = (await isSavedText(file)) ? await markdownText(file, signal) : ''
+  const choices = /\S/.test(text) ? choicesIn(text) : undefined
+  return choices?.length === 0 && /\.(nd)?jsonl?$/i.test(file.path) ? undefined : choices
+}
 
 async function detectOrAsk(source: ExportSource, signal: AbortSignal): Promise<Format> {
   try {
