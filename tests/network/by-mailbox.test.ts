@@ -112,7 +112,8 @@ it('refuses a parcel that was altered on its way', async () => {
   await using world = await friends()
   const { ada, bo, circle, visit, waitingFor } = world
   await visit(ada, () => sharePicture(ada, noisyPicture(MB), { circles: [circle] }))
-  const parcel = Buffer.from(waitingFor(bo).splice(0)[0]?.bytes ?? [])
+  const mails = waitingFor(bo).splice(0)
+  const parcel = Buffer.from(mails.find(({ bytes }) => bytes.length > 100_000)?.bytes ?? [])
   parcel.writeUInt8(parcel.readUInt8(100_000) ^ 1, 100_000)
   await visit(bo, async () => {
     await expect(bo.delivery.receiveParcel(bo.did, parcel)).rejects.toMatchObject({ code: 'proof-invalid' })
