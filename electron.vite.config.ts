@@ -40,8 +40,8 @@ const withoutApiDocs = {
   name: 'without-api-docs',
   enforce: 'pre' as const,
   transform: (code: string, id: string): string | undefined =>
-    id.includes('/node-core/contract/api/')
-      ? code.replaceAll(/(\.describe\(\s*|^ {4}summary:\s*)'[^'\\\n]*'/gm, "$1''")
+    id.includes('/node-core/contract/')
+      ? code.replaceAll(/\.describe\(\s*'[^'\\\n]*',?\s*\)/g, '').replaceAll(/^( {4}summary:\s*)'[^'\\\n]*'/gm, "$1''")
       : undefined,
 }
 
