@@ -7,6 +7,7 @@ import { threadEntry } from './entry.ts'
 import { connect, expose } from './rpc.ts'
 import type { SearchData, SearchHost, SearchThread } from './search-thread.ts'
 
+/** The thread ends after this long without a search. The next search then takes a few tenths of a second longer. */
 const IDLE_MS = 30_000
 const MAX_RUNNING = 256
 /** Young generation in MB. */
