@@ -115,7 +115,7 @@ export interface Conversation {
   created?: number
   /** The provider's last change, in epoch milliseconds. Decides which of several exports wins. */
   updated?: number
-  /** The export's date in epoch milliseconds, if known. Used only to break ties on `updated`. */
+  /** The export's date in epoch milliseconds, if known. It orders exports instead of `updated` if it is later. */
   asOf?: number
   model?: string
   project?: { id: string; name?: string }
