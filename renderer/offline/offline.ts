@@ -45,9 +45,14 @@ export interface OfflineDeps {
   readonly erase: () => Promise<void>
 }
 
+/** Milliseconds that requests wait for the cache to open. A page that the browser has suspended can keep its database locked. */
+const openingPatienceMs = 10_000
+
 export function createOffline({ base, device, wanted, load, install, erase }: OfflineDeps): Offline {
   let currentState: OfflineState = { state: 'off', figures: undefined, version: 0, lost: [] }
   let layer: Promise<Layer | undefined> = Promise.resolve(undefined)
+  /** The layer, or nothing while it takes too long to open. */
+  let usable = layer
   const listeners = new Set<() => void>()
   const become = (next: Partial<OfflineState>) => {
     currentState = { ...currentState, ...next }
@@ -57,7 +62,7 @@ export function createOffline({ base, device, wanted, load, install, erase }: Of
     const moved = content || figures.away !== (currentState.figures?.away ?? false)
     become({ figures, version: currentState.version + (moved ? 1 : 0) })
   }
-  const through = async (): Promise<Client> => (await layer)?.client ?? base
+  const through = async (): Promise<Client> => (await usable)?.client ?? base
   return {
     client: {
       call: async (method, input, signal) => await (await through()).call(method, input, signal),
@@ -87,8 +92,11 @@ export function createOffline({ base, device, wanted, load, install, erase }: Of
         const kept = wanted() ? await device.load() : undefined
         return kept && (await load(kept, onStats))
       })().catch(() => undefined)
+      usable = Promise.race([layer, new Promise<undefined>((resolve) => setTimeout(resolve, openingPatienceMs))])
       const opened = await layer
-      become({ state: opened ? 'on' : 'off' })
+      const isLate = opened !== (await usable)
+      usable = layer
+      become({ state: opened ? 'on' : 'off', version: currentState.version + Number(isLate) })
       if (opened) await install.begin()
     },
     async remove(lost) {
@@ -96,6 +104,7 @@ export function createOffline({ base, device, wanted, load, install, erase }: Of
       const unsent = opened && lost ? await opened.unsent().catch(() => []) : []
       opened?.close()
       layer = Promise.resolve(undefined)
+      usable = layer
       become({ state: 'off', figures: undefined, lost: unsent })
       await erase()
       await install.end()

@@ -8,7 +8,7 @@ import { expect, it } from 'vitest'
 import { fileFolder } from '../kit/cleanup.ts'
 import { connectedToMail, mailMachine, soon } from '../kit/mail/nodes.ts'
 import { mailRelay, type TestRelay } from '../kit/mail/relay.ts'
-import { type Host, type Internet, newInternet } from '../kit/network/internet.ts'
+import { type Host, type Internet, newInternet, withFiles } from '../kit/network/internet.ts'
 import { run } from '../kit/network/public-web.ts'
 import { type ProcessNode, userOn } from '../kit/nodes/process-node.ts'
 import { findProgram } from '../kit/programs.ts'
@@ -33,12 +33,6 @@ async function file(text: string): Promise<string> {
   const path = join(folder, String(files++))
   await writeFile(path, text)
   return path
-}
-/** The same host with other files in /etc. */
-function withFiles(host: Host, replaced: Record<string, string>): Host {
-  const mounts = Object.entries(replaced).map(([target, source]) => `mount --bind ${source} ${target} && `)
-  const wrap = (line: readonly string[]) => ['sh', '-c', `${mounts.join('')}exec "$@"`, 'sh', ...line]
-  return { ...host, place: (line) => host.place(wrap(line)), start: (line) => host.start(wrap(line)) }
 }
 const listening = (host: Host, port: number) => soon(() => host.sockets().join()).toContain(`:${port} `)
 

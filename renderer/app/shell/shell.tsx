@@ -75,6 +75,8 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
         <ErrorBoundary fallback={null}>
           <Suspense>{settled && <FollowingButton />}</Suspense>
         </ErrorBoundary>
+        {/* The states change their width after the start. In front of the bell, they do not move it away from a press. */}
+        <StatusButton settled={settled} />
         <Link href="/notifications" className={css.bell} title={text('social.nav.notifications')}>
           <Bell size={20} strokeWidth={1.75} aria-hidden />
           <span className="visually-hidden">{text('social.nav.notifications')}</span>
@@ -82,7 +84,6 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
             <Suspense>{settled && <UnreadBadge />}</Suspense>
           </ErrorBoundary>
         </Link>
-        <StatusButton settled={settled} />
         <ProfileMenu settled={settled} />
       </header>
       <ErrorBoundary fallback={null}>

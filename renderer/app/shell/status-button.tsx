@@ -62,7 +62,12 @@ export function StatusButton({ settled }: { settled: boolean }) {
   }, [own?.trouble, queries])
   const { runs } = useImports()
   const { figures } = useOfflineState()
-  if (figures && (figures.away || figures.waiting + figures.refused.length > 0)) return <OfflineStatus figures={figures} />
+  if (figures && (figures.away || figures.waiting + figures.refused.length > 0))
+    return (
+      <div className={css.states}>
+        <OfflineStatus figures={figures} />
+      </div>
+    )
   // The recovery phrase reminder waits until there are conversations or contacts to lose. The sample can be imported again.
   const sample = runs?.find(({ name, state }) => name === sampleName && (state === 'done' || state === 'importing'))
   const hasOwn = runs && sample?.state !== 'importing' && (status?.account.conversations ?? 0) > (sample?.conversations ?? 0)

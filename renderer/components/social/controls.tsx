@@ -119,9 +119,10 @@ interface FormProps {
   children: ReactNode
   /** Keeps the entered values after success. They are always kept after an error. */
   keep?: boolean
+  kind?: 'primary' | 'plain'
 }
 
-export function Form({ submit, action, children, keep }: FormProps) {
+export function Form({ submit, action, children, keep, kind = 'primary' }: FormProps) {
   const text = useText()
   const { mutate, error, isPending, isSuccess } = useAction()
   const send = (form: HTMLFormElement): void => {
@@ -136,7 +137,7 @@ export function Form({ submit, action, children, keep }: FormProps) {
       {children}
       {error && <ErrorNotice error={error} />}
       <div className={css.row}>
-        <Button kind="primary" type="submit" disabled={isPending}>
+        <Button kind={kind} type="submit" disabled={isPending}>
           {submit}
         </Button>
         {keep && <span role="status">{isSuccess && text('app.done')}</span>}

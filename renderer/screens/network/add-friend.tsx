@@ -64,6 +64,7 @@ function PasteInvite({ invite, close }: Pick<Props, 'invite'> & { close: () => v
     <div className={css.card}>
       <Form
         key={asked}
+        kind={invite === undefined ? 'plain' : 'primary'}
         submit={text('friends.paste.submit')}
         action={async (call, field) => {
           const pasted = field('invite')

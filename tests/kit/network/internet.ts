@@ -132,3 +132,10 @@ export function newInternet(): Internet {
     },
   }
 }
+
+/** The same host with other files in /etc. */
+export function withFiles(host: Host, replaced: Record<string, string>): Host {
+  const mounts = Object.entries(replaced).map(([target, source]) => `mount --bind ${source} ${target} && `)
+  const wrap = (line: readonly string[]) => ['sh', '-c', `${mounts.join('')}exec "$@"`, 'sh', ...line]
+  return { ...host, place: (line) => host.place(wrap(line)), start: (line) => host.start(wrap(line)) }
+}
