@@ -89,7 +89,7 @@ it('joins a friend who used two circle links in one visit, and returns after 35 
 })
 
 it('lets someone ask with an expired invite, and sends them nothing until the inviter accepts', async (test) => {
-  const { ada, bo, cy, open, visit, leave, skipDays } = await startFamily(test)
+  const { ada, bo, cy, open, visit, leave, passDays, skipDays } = await startFamily(test)
   const { id: circle } = await ada.call('circles.create', { name: 'Bakers' })
   const { id: share, invite } = await ada.call('shares.invite', { comment: 'Sourdough', circle, days: 1 })
   const revoked = await ada.call('invites.create', {})
@@ -117,7 +117,7 @@ it('lets someone ask with an expired invite, and sends them nothing until the in
     await soon(async () => [await feedIds(di), await circlesAt(di)]).toEqual([[share], ['Bakers active']])
     expect((await di.call('invites.connections', {})).items).toMatchObject([{ state: 'connected' }])
   })
-  skipDays(22)
+  await passDays(22)
   await visit(cy, () =>
     expect(cy.call('invites.accept', { text: invite.link, ask: true })).rejects.toMatchObject({ code: 'invite-expired' }),
   )
