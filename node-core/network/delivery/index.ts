@@ -19,6 +19,7 @@ export type {
   Delivery,
   Mailboxes,
   Outgoing,
+  Purpose,
   RecipientState,
   SendGate,
   SendOptions,

@@ -40,7 +40,7 @@ export function createReceipts(
     while (all.length > 0) {
       const body = toCbor({ results: all.splice(0, RESULTS_PER_RECEIPT) })
       const payload = { id: toBase32(random(16)), type: receiptMessage.type, time: clock.now(), body }
-      await transmit(account, to, payload, tasks.signal).catch(ignoreErrors())
+      await transmit(account, to, payload, tasks.signal, { mailbox: true, purpose: 'receipt' }).catch(ignoreErrors())
     }
   }
 

@@ -92,7 +92,7 @@ export function createRepair(context: ContextWith<'clock' | 'random' | 'records'
       await charge(account, to, body.length)
       if (body.length > LARGE_BYTES) renewals.noteLargeMail(account, to)
       const payload = { id: toBase32(context.random(16)), type, time: clock.now(), body, ...(receipt && { receipt }) }
-      return (await sender.transmit(account, to, payload, deps.stopping)).mailed === true
+      return (await sender.transmit(account, to, payload, deps.stopping, { mailbox: true, purpose: 'repair' })).mailed === true
     },
     unconfirmed: async (account, who) =>
       (await records(account).cached([outcomes], 'by recipient', () => unconfirmedByRecipient(account))).get(who) ?? [],

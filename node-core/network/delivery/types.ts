@@ -46,12 +46,16 @@ export interface Contact extends Addresses {
   readonly bytes: Uint8Array
 }
 
+/**
+ * Decides how long an envelope may wait to share a mail. `removal` takes something away. `minor` is a like, or what an author
+ * passes on. `repair` asks for something that is missing, or supplies it. Whatever a person writes has none.
+ */
+export type Purpose = 'removal' | 'receipt' | 'minor' | 'repair'
 /** What a transport may know about an envelope. */
 export interface Sending {
   /** The sender. */
   readonly account: Did
-  /** A receipt can wait a few seconds for other traffic. */
-  readonly isReceipt?: boolean
+  readonly purpose?: Purpose | undefined
   /** A mailbox has the message or will take it, so a slow connection is not worth waiting for. */
   readonly hasMailbox?: boolean
 }
@@ -181,6 +185,8 @@ export interface SendOptions {
   readonly stream?: string
   /** Marks a deletion whose kind is not `protective`. It is kept for a recipient who stays away, however much else is. */
   readonly lasting?: boolean
+  /** An urgent or lasting message is always a `removal`. */
+  readonly purpose?: Purpose | undefined
   /** Requests that the recipient will make, such as for a file's pieces. If the message goes to a mailbox, so do the replies. */
   readonly answers?: readonly ExpectedRequest[]
 }

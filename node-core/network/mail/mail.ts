@@ -31,6 +31,7 @@ interface MailDeps {
     | 'card'
     | 'contacts'
     | 'holdsHomeRole'
+    | 'lastHeard'
     | 'otherNodes'
     | 'mode'
     | 'onCard'
@@ -241,9 +242,9 @@ export function createMail(
     ownMailRead,
     collected: async (account) => (await exclusive(async () => routes.get(account)))?.collected() ?? true,
     reaches: (to) => routes.size > 0 && to.mail !== undefined,
-    async send({ mail }, bytes, signal, about) {
+    async send({ account: who, mail }, bytes, signal, about) {
       if (!mail) throw new VivimError('peer-unreachable')
-      await routeOf(about.account).spool.send(mail, { kind: 'envelope', bytes }, signal, about.isReceipt)
+      await routeOf(about.account).sendEnvelope(who, mail, bytes, signal, about.purpose)
       return undefined
     },
     async sendToMany(account, to, bytes, signal) {

@@ -5,11 +5,12 @@ import type { ContextWith, Unsent } from '../../base/feature.ts'
 import type { MailProblem, MailRelay, MailStatus } from '../../contract/api/mail.ts'
 import type { IceServer } from '../../contract/api/social/calls.ts'
 import { isVivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
 import { operatorPage } from '../../contract/mail.ts'
 import { failureOf, MailError, type MailNetwork } from '../../ports/mail.ts'
 import { hexOf } from '../../util/bytes.ts'
 import { MAX_BACKLOG_DELAY_MS } from '../../util/foreground.ts'
-import type { TransportHost } from '../delivery/index.ts'
+import type { Mailboxes, Purpose, TransportHost } from '../delivery/index.ts'
 import { createCollector } from './collector.ts'
 import type { bouncedIn } from './format.ts'
 import { createLink, type Link } from './link.ts'
@@ -28,6 +29,8 @@ const COLLECT_TIMEOUT_MS = 60_000 + MAX_BACKLOG_DELAY_MS
 const SECOND_RELAY_MS = 3000
 /** Long enough to tell a few hundred contacts of a revocation. */
 const FORMER_SENDER_MS = 10 * MINUTE
+/** Someone counts as away when they have not been heard from for this long. */
+const AWAY_MS = 10 * MINUTE
 const BOUNCES = { count: 20, age: 7 * DAY }
 
 export type RouteContext = ContextWith<'clock' | 'config' | 'failed' | 'random' | 'records' | 'scheduler' | 'storage'>
@@ -35,7 +38,7 @@ export interface RouteDeps extends OwnMailDeps {
   network: MailNetwork
   delivery: Pick<
     TransportHost,
-    'addressesChanged' | 'card' | 'contacts' | 'holdsHomeRole' | 'otherNodes' | 'retryNow' | 'revokedNodes'
+    'addressesChanged' | 'card' | 'contacts' | 'holdsHomeRole' | 'lastHeard' | 'otherNodes' | 'retryNow' | 'revokedNodes'
   >
   candidates(): Candidates
   /** Called when the first mailbox connects, also after an outage. */
@@ -128,7 +131,7 @@ export async function openRoute(context: RouteContext, deps: RouteDeps) {
     if (isReady() && !wasReady) {
       deps.onReady()
       delivery.retryNow()
-      quiet.run('flush', () => spool.flush())
+      quiet.run('retry', () => spool.retry())
     }
     wasReady = isReady()
     if (active().some((link) => link.isLost())) review()
@@ -225,6 +228,15 @@ export async function openRoute(context: RouteContext, deps: RouteDeps) {
 
   return {
     spool,
+    async sendEnvelope(who: Did, to: Mailboxes, bytes: Uint8Array, signal: AbortSignal, purpose?: Purpose): Promise<void> {
+      const item = { kind: 'envelope', bytes } as const
+      // While no relay works, a message stays in the outbox, which says so and tries other routes. A receipt has no such place.
+      if (!purpose || (purpose !== 'receipt' && senders().every((link) => link.status().problem)))
+        return spool.send(to, item, signal)
+      // A newcomer's first messages can come with their request to join, which does not count as hearing from them.
+      const heard = (await delivery.lastHeard(account, who)) ?? (purpose === 'receipt' ? clock.now() : 0)
+      return spool.send(to, item, signal, { purpose, isAway: heard < clock.now() - AWAY_MS })
+    },
     upload: uploader.upload,
     charge: uploader.charge,
     ownMailRead: ownMail.read,

@@ -56,6 +56,7 @@ export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) 
         if (to.length > 0)
           delivery.send(batch, account, kind === 'like' ? likeMessage : reshareMessage, body, to, {
             group: (who) => (active && who === post.author ? post.circle?.id : undefined),
+            purpose: active && kind === 'like' ? 'minor' : undefined,
           })
       })
       const totals = await responses.totals.get(account, postId)
@@ -84,6 +85,7 @@ export function createReactions(deps: FeedDeps, posts: Posts, threads: Threads) 
         if (reply.author !== account)
           delivery.send(batch, account, likeMessage, { post: ref, active }, to, {
             group: active ? group : undefined,
+            purpose: active ? 'minor' : undefined,
           })
       })
       notifications.refresh(account, 'feed')

@@ -86,6 +86,7 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
     const update = { post: post.id, replies: [], deleted: [], ...(await responses.reactions(account, post.id)), ...change }
     return delivery.send(batch, account, tracked ? { ...threadMessage, tracked } : threadMessage, update, to, {
       group: await sharing.groupsOf(account, post.id),
+      purpose: update.deleted.length > 0 ? 'removal' : tracked ? undefined : 'minor',
     })
   }
 

@@ -89,7 +89,7 @@ export function createAsking(context: ContextWith<'clock' | 'records' | 'storage
     const own = await exchange.summarize(account, question.peer, question)
     await context.records(account).update(async (batch) => {
       if (question.sent) await delivery.cancel(batch, question.sent.message)
-      const message = delivery.send(batch, account, summaryMessage, pack(own), [question.peer])
+      const message = delivery.send(batch, account, summaryMessage, pack(own), [question.peer], { purpose: 'repair' })
       question.sent = { id: own.id, message, pages: 0 }
     })
     if (isSending(question)) question.state = 'sent'

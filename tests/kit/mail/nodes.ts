@@ -65,6 +65,8 @@ export async function trusting(relays: readonly TestRelay[], machine: Machine): 
 export async function exchanged(node: Omit<Visitor, 'start' | 'stop'>, relays: readonly TestRelay[]): Promise<void> {
   async function isQuiet(): Promise<boolean> {
     await node.node?.idle()
+    // Likes and receipts for someone who is away would wait for a minute.
+    await node.node?.settle()
     for (const relay of [...relays, ...relays]) await relay.drained()
     const [{ pending }, mail] = [await node.call('delivery.status', {}), await node.call('mail.status', {})]
     const stored = await Promise.all(

@@ -75,6 +75,7 @@ export function createAnswerMailer(context: ContextWith<'clock' | 'random' | 'st
     const payload = { id: toBase32(random(16)), type: answerMessage.type, time: clock.now(), body: toCbor(answer) }
     await mailbox.send(to, await sealEnvelope(await deps.identities.signer(account), to, payload, clock.now()), signal, {
       account,
+      purpose: 'repair',
     })
     if (!mailbox.sendToMany) filled.set(account + to.account, bytes + answer.reply.length)
   }

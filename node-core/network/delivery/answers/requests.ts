@@ -9,10 +9,10 @@ import { type Did, toBase32 } from '../../../contract/ids.ts'
 import type { Identities } from '../identities.ts'
 import { isFinal, remoteError } from '../outbound/failures.ts'
 import type { Sender } from '../outbound/sender.ts'
-import type { Delivery } from '../types.ts'
+import type { Delivery, Purpose } from '../types.ts'
 import { encodeBody, fromCbor } from '../wire/encoding.ts'
 import { MAX_REQUEST_BYTES, openReply } from '../wire/envelope.ts'
-import type { ActorId, RequestKind } from '../wire/message.ts'
+import type { ActorId, MessageKind, RequestKind } from '../wire/message.ts'
 import type { MailedReplyStore } from './stored.ts'
 import { askMessage, type EncodedRequest, listName } from './wire.ts'
 
@@ -81,16 +81,22 @@ export function createRequests(
     }
   }
 
-  const sendOnce: Delivery['sendOnce'] = async (account, to, { type, schema }, value) => {
+  async function sendOnce<Body>(
+    account: Did,
+    to: ActorId,
+    { type, schema }: MessageKind<Body>,
+    value: Body,
+    purpose?: Purpose,
+  ): Promise<void> {
     const payload = { id: toBase32(random(16)), type, time: clock.now(), body: encodeBody(schema, value, MAX_REQUEST_BYTES) }
-    await sender.transmit(account, to, payload, tasks.signal, { mailbox: 'only' })
+    await sender.transmit(account, to, payload, tasks.signal, { mailbox: 'only', purpose })
   }
 
   async function ask(account: Did, to: ActorId, all: readonly EncodedRequest[]): Promise<void> {
     const { count = 0, again = 0 } = (await answers.lastAsked(account, to, all)) ?? {}
     const requests = await answers.missing(account, to, all)
     if (requests.length === 0 || again > clock.now()) return
-    await sendOnce(account, to, askMessage, { requests })
+    await sendOnce(account, to, askMessage, { requests }, 'repair')
     await answers.noteAsked(account, to, all, { count: count + 1, again: clock.now() + backoff(ASK_AGAIN, count + 1) })
   }
 

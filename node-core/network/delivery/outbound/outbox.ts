@@ -15,7 +15,7 @@ import { entryLimit } from '../../../util/lru-limit.ts'
 import { type EncodedRequest, encodeRequest, listName } from '../answers/wire.ts'
 import type { Contacts } from '../contacts.ts'
 import type { HomeRole } from '../home-role.ts'
-import type { Delivery, SendOptions } from '../types.ts'
+import type { Delivery, Purpose, SendOptions } from '../types.ts'
 import { CLOCK_SKEW_MS, encodeBody } from '../wire/encoding.ts'
 import { type ActorId, isDid } from '../wire/message.ts'
 import { supports } from '../wire/support.ts'
@@ -108,6 +108,8 @@ export function createOutbox(
   /** By account, message key and recipient. */
   const mailedAt = new LRUCache<string, number>(entryLimit(20_000))
   const askedFor = new LRUCache<string, true>(entryLimit(20_000))
+  /** By message id. After a restart, a message is sent as if it had none. */
+  const purposes = new LRUCache<string, Purpose>(entryLimit(20_000))
   let lastTime = 0
 
   /** Everyone who has not confirmed this message, or another with the same files. */
@@ -136,10 +138,11 @@ export function createOutbox(
     if (verdict === 'wait') return 'held'
     const isLarge = !message.urgent && !message.lasting && (body.length > SMALL_MESSAGE_BYTES || !!answers?.length)
     const awaitsSummary = use === 'timed' && isLarge && supports(await contacts.get(account, to), 'catch-up')
+    const purpose = message.urgent || message.lasting ? 'removal' : use === 'timed' ? 'repair' : purposes.get(id)
     try {
       const recipients = () => lackingFiles(account, key, answers ?? [])
       const ahead = answers && { requests: answers, recipients, isAsked: askedFor.delete(name) }
-      const route = { mailbox: use !== 'none' && !awaitsSummary, ahead }
+      const route = { mailbox: use !== 'none' && !awaitsSummary, ahead, purpose }
       const { mailed } = await sender.transmit(account, to, { id, type, time, body, receipt: true }, tasks.signal, route)
       if (mailed) mailedAt.set(name, clock.now())
       return mailed && !message.optional ? 'on-its-way' : 'delivered'
@@ -343,6 +346,7 @@ export function createOutbox(
       const files = answers?.length ? account + listName(answers) : undefined
       const body = encodeBody(schema, value, MAX_MESSAGE_BYTES)
       const id = toBase32(context.random(16))
+      if (options?.purpose) purposes.set(id, options.purpose)
       const now = clock.now()
       lastTime = lastTime > now + CLOCK_SKEW_MS ? now : Math.max(now, lastTime + 1)
       for (const [part, { to, group }] of splitRecipients(recipients, options?.group).entries()) {

@@ -12,7 +12,7 @@ import type { HomeRole } from '../home-role.ts'
 import type { Identities } from '../identities.ts'
 import type { Inbox } from '../inbox.ts'
 import type { DeliveryMetrics } from '../metrics.ts'
-import type { Bridge, Carrier, Contact, Subject, Transport } from '../types.ts'
+import type { Bridge, Carrier, Contact, Purpose, Subject, Transport } from '../types.ts'
 import type { Card } from '../wire/card.ts'
 import { fromCbor } from '../wire/encoding.ts'
 import { type Payload, packPayload, sealEnvelope } from '../wire/envelope.ts'
@@ -41,6 +41,7 @@ interface SenderDeps {
 interface Route {
   mailbox: boolean | 'only'
   ahead?: Ahead | undefined
+  purpose?: Purpose | undefined
 }
 interface Sent {
   /** A mailbox took the message, not its recipient. */
@@ -82,7 +83,7 @@ export function createSender({ clock }: ContextWith<'clock'>, deps: SenderDeps):
     if (usable.length === 0) throw new VivimError('peer-unreachable', 'The account has no address that this node can use.')
     const envelope = await sealEnvelope(await identities.signer(account), to, payload, clock.now())
     const hasMailbox = !payload.replyKey && mailboxOf(to) !== undefined
-    const about = { account, isReceipt: payload.type === 'delivery.receipt', hasMailbox }
+    const about = { account, purpose: route.purpose, hasMailbox }
     let failure: VivimError | undefined
     for (const transport of usable) {
       // The mailbox of a former home node would swallow the message.
@@ -153,10 +154,10 @@ export function createSender({ clock }: ContextWith<'clock'>, deps: SenderDeps):
     }
   }
 
-  const transmit: Sender['transmit'] = async (account, to, payload, ...rest) => {
-    const receipts = Number(payload.type === 'delivery.receipt')
+  const transmit: Sender['transmit'] = async (account, to, payload, signal, route) => {
+    const receipts = Number(route?.purpose === 'receipt')
     confirming += receipts
-    const sent = await viaAnyRoute(account, to, payload, ...rest).finally(() => {
+    const sent = await viaAnyRoute(account, to, payload, signal, route).finally(() => {
       confirming -= receipts
     })
     if (!sent.mailed) deps.reached(account, to)
