@@ -67,6 +67,7 @@ export const variants: Readonly<Record<string, string>> = {
   'e2e/tabs': 'e2e/import',
   'e2e/uploads': 'e2e/import',
   'electron/launch-electron': 'electron/stand-in',
+  'network/delta-chat-homes': 'network/delta-chat-browser',
   'network/home-to-home': 'network/mail-homes',
   'network/mail-actions': 'network/mail',
   'network/overlays': 'network/tor-routing',
