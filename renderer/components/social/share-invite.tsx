@@ -14,7 +14,7 @@ import { fileLanguages } from '../../../node-core/contract/social/share-file.ts'
 import { useText } from '../../app/language/language.tsx'
 import { type Action, useRead } from '../../queries/social.ts'
 import { EarlierPosts } from '../../screens/circles/earlier-posts.tsx'
-import { ConnectOverInternet } from '../../screens/network/connect.tsx'
+import { ConnectOverInternet, useNetworkStatus } from '../../screens/network/connect.tsx'
 import { OneTimeInvite } from '../../screens/network/send-invite.tsx'
 import { Button } from '../button.tsx'
 import { downloadBlob } from '../save-file.ts'
@@ -68,9 +68,17 @@ export function Invitees({ policy, invite, setInvite }: Props) {
           onChange={({ target }) => setInvite?.({ ...invite, earlierPosts: target.checked })}
         />
       )}
-      {invite && <ConnectOverInternet />}
+      {invite && <ConnectIfNeeded />}
     </>
   )
+}
+
+/** Shows nothing to someone who was connected already, and the result to someone who connects here. */
+function ConnectIfNeeded() {
+  const reach = useNetworkStatus().data?.reach
+  const [isNeeded, setNeeded] = useState(false)
+  if (reach && reach !== 'internet' && !isNeeded) setNeeded(true)
+  return isNeeded && <ConnectOverInternet />
 }
 
 /** An invite holds the addresses of the moment, so it waits for one. On another device, it leads to the home node. */
