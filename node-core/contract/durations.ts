@@ -11,3 +11,6 @@ export const relayRetention = {
   /** For an address that nobody logs in to. */
   address: 90 * DAY,
 } as const
+
+/** How late an answer can come. It is repeated for as long as the asker's address lasts, and the last copy must still be read. */
+export const LATEST_ANSWER_MS = relayRetention.address + 30 * DAY

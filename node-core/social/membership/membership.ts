@@ -44,7 +44,7 @@ export function createMembership(
     time: () => clock.now(),
     limits: () => ({ items: 10, bytes: Infinity }),
   })
-  const restores = createRestores(context, (account) => (hasGap(account) ? states.get(account)?.present : undefined))
+  const restores = createRestores(context)
   const { recovery } = restores
 
   const groups = async (account: Did): Promise<Group[]> => (await Promise.all(sources.map((one) => one.groups(account)))).flat()
@@ -201,7 +201,7 @@ export function createMembership(
       if (mailbox === 'read') await notePresent(account, state)
       for (const { group } of await held(account)) await apply(account, group, { kind: 'review', mailbox })
       if (mailbox !== 'unread') {
-        // The holds after a restore also end by the clock alone.
+        // A crash may have come between the end of a hold and `resume`.
         await delivery.resume(account)
         return false
       }

@@ -1,13 +1,10 @@
 /** The account's latest restore, and which steps of its recovery are done. */
 import type { ContextWith } from '../../base/feature.ts'
-import { relayRetention } from '../../contract/durations.ts'
+import { LATEST_ANSWER_MS } from '../../contract/durations.ts'
 import type { Did } from '../../contract/ids.ts'
 import { createLocks } from '../../util/lock.ts'
 import { MAX_HOLD_MS } from './list-state.ts'
-import type { Membership } from './types.ts'
-
-/** Contacts are asked for as long as their addresses last, and the last answer then needs time to arrive. */
-const MAX_RETURN_MS = relayRetention.address + MAX_HOLD_MS
+import type { Recovery } from './types.ts'
 
 interface Restore {
   /** When the backup was made, or 0 after recovery from the phrase alone. */
@@ -18,26 +15,18 @@ interface Restore {
   done: Set<string>
 }
 
-/** `gapStart` gives the last reading of the mailbox, if a gap has followed it and has not been noted yet. */
-export function createRestores(context: ContextWith<'clock' | 'storage'>, gapStart: (account: Did) => number | undefined) {
+export function createRestores(context: ContextWith<'clock' | 'storage'>) {
   const { reader, writer, clock } = context
   const restores = new Map<Did, Restore>()
   const exclusive = createLocks()
   const sealerOf = (account: Did) => context.keysOf(context.accountOf(account).id).sealer
   const ageOf = (account: Did): number => clock.now() - (restores.get(account)?.started ?? Infinity)
+  const recent = (account: Did): Restore | undefined => (ageOf(account) < LATEST_ANSWER_MS ? restores.get(account) : undefined)
 
-  /** A gap soon after a restore may have cost the answers, so the recovery starts again, once. */
-  function isInterrupted(account: Did): boolean {
-    const { started, done } = restores.get(account) ?? {}
-    return !!started && !done?.has('repeated') && (gapStart(account) ?? Infinity) - started < MAX_HOLD_MS
-  }
-  const recent = (account: Did): Restore | undefined =>
-    ageOf(account) < MAX_HOLD_MS || isInterrupted(account) ? restores.get(account) : undefined
-
-  const recovery: Membership['recovery'] = {
+  const recovery: Recovery = {
     restoredFrom: (account) => recent(account)?.backup,
     startedAt: (account) => recent(account)?.started ?? null,
-    lostSince: (account) => (ageOf(account) < MAX_RETURN_MS ? restores.get(account)?.backup : undefined),
+    isJustRestored: (account) => restores.has(account) && ageOf(account) < MAX_HOLD_MS,
     needsRecovery: (account, step) => recent(account)?.done.has(step) === false,
     async markRecovered(account, ...steps) {
       const restore = recent(account)
@@ -62,13 +51,12 @@ export function createRestores(context: ContextWith<'clock' | 'storage'>, gapSta
       const done = row?.sealed && Buffer.from(sealerOf(account).open(`restored/${account}`, row.sealed)).toString()
       if (row) restores.set(account, { backup: row.backup, started: row.started, done: new Set(JSON.parse(done ?? '[]')) })
     },
-    /** Starts the 30 days, if that is due. */
+    /** Notes the first start after a restore. */
     async begin(account: Did): Promise<void> {
       const restore = restores.get(account)
-      if (!restore || (restore.started !== null && !isInterrupted(account))) return
-      const step = restore.started === null ? 'started' : 'repeated'
+      if (restore?.started !== null) return
       restore.started = clock.now()
-      await recovery.markRecovered(account, step)
+      await recovery.markRecovered(account, 'started')
     },
   }
 }

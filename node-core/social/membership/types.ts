@@ -44,17 +44,19 @@ export type MailboxState = 'unread' | 'read' | 'unreachable'
 
 /** The time after a restore, in which contacts return what the backup lacks. */
 export interface Recovery {
-  /** For 30 days after a restore: when its backup was made, or 0 if there was none. */
+  /** For 120 days after a restore: when its backup was made, or 0 if there was none. */
   restoredFrom(account: Did): number | undefined
-  /** The same for as long as a contact's first answer may still arrive. */
-  lostSince(account: Did): number | undefined
+  /** The first start after the restore. */
+  startedAt(account: Did): number | null
+  /** True for the first 30 days, in which the node looks for all of its contacts every hour. */
+  isJustRestored(account: Did): boolean
   /** Whether the account was restored lately, and has yet to take `step`, which must happen only once. */
   needsRecovery(account: Did, step: string): boolean
   markRecovered(account: Did, ...steps: string[]): Promise<void>
 }
 
 export interface Membership {
-  readonly recovery: Recovery & { startedAt(account: Did): number | null }
+  readonly recovery: Recovery
   addGroups(source: GroupSource): void
   groups(account: Did): Promise<Group[]>
   /** Why a group's list is not current, if it is not. After a restore, an unknown group counts as held. Chats pass their owner. */

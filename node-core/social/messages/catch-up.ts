@@ -64,7 +64,7 @@ export function catchUpChats(deps: MessagesDeps, { history, keys, repair, withCh
     reconcile.restoredFrom(account) !== undefined && (await people.isTrusted(account, peer))
 
   const doubtsRoster = (account: Did, peer: Did, chat: StoredChat): boolean =>
-    holdOn(deps, account, chat) === 'away' || (chat.owner === peer && isLive(chat) && reconcile.lostSince(account) !== undefined)
+    holdOn(deps, account, chat) === 'away' || (chat.owner === peer && isLive(chat) && reconcile.restoredFrom(account) !== undefined)
 
   async function totalFrom(account: Did, chat: string, sender: Did): Promise<number> {
     const seen = await history.numbersFrom(account, chat, sender)

@@ -93,7 +93,8 @@ export function recoverRelations(deps: PeopleDeps, directory: Directory) {
     for (const { proof, follow } of returned) {
       const { from, time, body } = await delivery.verify(account, relationStatement, proof)
       if (from !== account || (body.relation !== 'profile' && body.who !== peer)) throw new VivimError('proof-invalid')
-      if (time <= backup) continue
+      // A statement from after the restore was never lost, and the user may have taken it back since.
+      if (time <= backup || time > (reconcile.startedAt(account) ?? time)) continue
       await restoreRelation(account, peer, body, follow, time)
       // Lost chats are asked only of people whom the account trusts.
       if (body.relation === 'following') reconcile.request(account, peer)

@@ -5,7 +5,7 @@ import { storeIfRoom } from '../../base/allowance.ts'
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
-import { DAY } from '../../contract/durations.ts'
+import { DAY, LATEST_ANSWER_MS } from '../../contract/durations.ts'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type Delivery, isDid } from '../../network/delivery/index.ts'
@@ -20,7 +20,7 @@ import { BATCH_MS } from './timing.ts'
 const PEERS_AT_ONCE = 8
 const QUESTIONS_PER_PEER_AND_HOUR = 30
 const MAX_REASONS = 100
-const limits = { items: 5000, bytes: Infinity, age: 120 * DAY }
+const limits = { items: 5000, bytes: Infinity, age: LATEST_ANSWER_MS }
 
 /** The latest time that the account asked one contact. */
 export interface Question {

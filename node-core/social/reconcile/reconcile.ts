@@ -60,7 +60,7 @@ export function createReconcile(
 ): Reconcile & Feature<typeof methods> {
   const { clock } = context
   const { delivery, membership } = deps
-  const { startedAt, ...recovery } = membership.recovery
+  const { recovery } = membership
   const tasks = context.scheduler.scope('comparing with contacts')
   const sending = tasks.scope('catching up with contacts')
   const topics: Topic[] = []
@@ -177,7 +177,6 @@ export function createReconcile(
     ...recovery,
     handlers: {
       async 'reconcile.status'(_, { account }) {
-        const backup = recovery.restoredFrom(account)
         const held = (await membership.held(account)).map(async ({ group: { id, kind, name }, reason, silent }) => {
           return {
             id,
@@ -191,8 +190,9 @@ export function createReconcile(
           .of(account)
           .slice(0, 100)
           .map(async ({ who, error, time }) => ({ error, time, person: await deps.person(account, who) }))
+        const restored = { backup: recovery.restoredFrom(account) || null, started: recovery.startedAt(account) }
         return {
-          restored: backup === undefined ? null : { backup: backup || null, started: startedAt(account) },
+          restored: recovery.isJustRestored(account) ? restored : null,
           held: await Promise.all(held),
           problems: await Promise.all(faults),
         }

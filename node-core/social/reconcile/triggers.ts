@@ -178,7 +178,7 @@ export function createTriggers({ clock, random }: ContextWith<'clock' | 'random'
     const due = (await listed(account, 'peers')).filter((peer) => isDue(account, peer))
     const offset = Buffer.from(random(4)).readUInt32BE() % Math.max(1, due.length)
     // A restored node asks again for what a contact could not give, such as a member list that was dated ahead.
-    const isRestored = recovery.restoredFrom(account) !== undefined
+    const isRestored = recovery.isJustRestored(account)
     const limit = isRestored ? MAX_PEERS : PEERS_PER_ROUND
     await compareWith(account, [...due.slice(offset), ...due.slice(0, offset)].slice(0, limit), isRestored)
   }

@@ -1,7 +1,7 @@
 /** Completes an own share that came back after a restore without its files, once any recipient supplies them. */
 
 import { createCache } from '../../base/cache/index.ts'
-import { DAY } from '../../contract/durations.ts'
+import { LATEST_ANSWER_MS } from '../../contract/durations.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import type { BlobId, Did } from '../../contract/ids.ts'
 import { encodeRequest } from '../../network/delivery/index.ts'
@@ -17,7 +17,7 @@ import { progresses, type Snapshot, shares } from './store.ts'
 
 const RECIPIENTS_ASKED = 10
 const AFTER_CONTACT_MS = 500
-const limits = { items: 200, bytes: Infinity, age: 120 * DAY }
+const limits = { items: 200, bytes: Infinity, age: LATEST_ANSWER_MS }
 
 interface Incomplete {
   id: string
@@ -46,7 +46,7 @@ export function createReturnedFiles(deps: SharingDeps, open: OpenPackage, signal
     return isSame ? { share, progress } : undefined
   }
   async function* awaited(account: Did): AsyncIterable<Incomplete & { recipients: string[] }> {
-    if (reconcile.lostSince(account) === undefined) return
+    if (reconcile.restoredFrom(account) === undefined) return
     const records = context.records(account)
     for (const one of (await incomplete.list(account, { limit: limits.items })).items)
       if (await unchanged(records, one))
@@ -80,7 +80,7 @@ export function createReturnedFiles(deps: SharingDeps, open: OpenPackage, signal
   }
 
   delivery.onContact((account, who, mailedAt) => {
-    if (reconcile.lostSince(account) !== undefined)
+    if (reconcile.restoredFrom(account) !== undefined)
       tasks.soon(`${account} ${who}`, AFTER_CONTACT_MS, () => takeFrom(account, who, mailedAt === undefined))
   })
   reconcile.addFiles(async (account) => {

@@ -157,7 +157,7 @@ export function createTakeBack(deps: SharingDeps, open: OpenPackage, publish: Pu
 
   return async (account, from, proof, post) => {
     const { claim } = proof
-    const backup = deps.reconcile.lostSince(account)
+    const backup = deps.reconcile.restoredFrom(account)
     const { key, scope, version, state, live } = claim
     const id = postIdOf(account, key)
     // A revocation is final. For anything else, the account's own records are the truth up to its backup.
