@@ -227,7 +227,7 @@ export async function createDelivery(
       }),
     mailOnly: mailOnly.signal,
   })
-  const outbox = createOutbox(context, { role, contacts, sender, tasks, grew, check: groups.check })
+  const outbox = createOutbox(context, { role, contacts, sender, tasks, grew, groups })
   const maintenance = createMaintenance(context, { identities, role, contacts, outbox, tasks, tidy })
   inbox.on(cardChanged, () => {})
   inbox.on(answerMessage, answers.put)

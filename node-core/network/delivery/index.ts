@@ -40,4 +40,4 @@ export {
 } from './wire/message.ts'
 export { verifyDocument, verifyProof } from './wire/proof.ts'
 export { inviterIn, readShortInvite, SECRET_BYTES, type ShortInvite, shortLink } from './wire/short-invite.ts'
-export { supports } from './wire/support.ts'
+export type { Addition } from './wire/support.ts'

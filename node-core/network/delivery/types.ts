@@ -39,7 +39,7 @@ export interface Contact extends Addresses {
   readonly key: Uint8Array
   readonly prekey?: Prekey | undefined
   readonly mail?: Mailboxes | undefined
-  /** The additions to the protocol that the home node understands. Read it with `supports()`. */
+  /** The additions to the protocol that the home node understands. Only `social/older-nodes` reads it. */
   readonly supports?: readonly string[] | undefined
   readonly sequence: number
   /** The signed card. */
@@ -155,6 +155,16 @@ export interface SendGate {
   settled(account: Did, groups: readonly string[], options?: { isUserWaiting?: boolean }): Promise<void>
 }
 
+/** How the outbox deals with earlier releases. */
+export interface OlderNodeRules {
+  /** The group of a queued message that names none, because an earlier release wrote it. */
+  groupOf(message: { type: string; body(): unknown }): string | undefined
+  /** Whether the recipient's node knows this type of message. Otherwise it is not sent. */
+  knows(account: Did, to: ActorId, type: string): Promise<boolean>
+  /** Whether the recipient's node asks for what it lacks, so that a large message need not be mailed again on a timer. */
+  asksForMissing(account: Did, to: ActorId): Promise<boolean>
+}
+
 /** What a later feature can add to delivery, apart from a transport. */
 export interface Extension {
   /** Addresses for this node's cards. Call `addressesChanged` when the result changes. */
@@ -163,8 +173,7 @@ export interface Extension {
   readonly filter?: Filter
   readonly carrier?: Carrier
   readonly sendGate?: SendGate
-  /** The group of a queued message that names none, because an earlier release wrote it. */
-  readonly groupOf?: (message: { type: string; body(): unknown }) => string | undefined
+  readonly olderNodes?: OlderNodeRules
   /** A prekey for the cards of a home node. Called for every signature, also inside batches. Only the first provider is used. */
   readonly prekey?: (account: Did) => Promise<Prekey | undefined>
   /** The first bridge also receives the inbox requests that are not envelopes. */

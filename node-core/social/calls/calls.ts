@@ -7,7 +7,7 @@ import type { ChatMessage } from '../../contract/api/social/chats.ts'
 import type { PresenceEvent } from '../../contract/api/social/presence.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
-import { type Delivery, isDid, supports } from '../../network/delivery/index.ts'
+import { type Delivery, isDid } from '../../network/delivery/index.ts'
 import { queueEvents } from '../../util/async-queue.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import type { Notifications } from '../notifications/index.ts'
@@ -29,7 +29,7 @@ const settings = defineCollection({
 })
 
 interface CallsDeps extends AcquaintanceDeps {
-  delivery: Pick<Delivery, 'answer' | 'contact' | 'isHome' | 'on' | 'request' | 'send' | 'sign' | 'verify'>
+  delivery: Pick<Delivery, 'answer' | 'isHome' | 'on' | 'request' | 'send' | 'sign' | 'verify'>
   notifications: Notifications
   presence: PresenceService
   /** Adds the call to the chat's history, or updates it there. */
@@ -119,7 +119,7 @@ export function createCalls(
     return null
   })
   async function leaveMissedCall(account: Did, { id, peer, kind }: Omit<Call, 'stage'>): Promise<void> {
-    if (kind !== 'file' && supports(await delivery.contact(account, peer), 'missed-calls'))
+    if (kind !== 'file')
       await records(account).update((batch) => delivery.send(batch, account, missedMessage, { id, kind }, [peer]))
   }
   delivery.on(missedMessage, async ({ account, from, body }) => {

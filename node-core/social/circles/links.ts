@@ -9,7 +9,7 @@ import { DAY } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { circleId } from '../../contract/social/policy.ts'
-import { supports } from '../../network/delivery/index.ts'
+import { joinsEarly } from '../older-nodes/index.ts'
 import type { Owner } from './owner.ts'
 import { applyCommand, findMember, joinedFrom, type StoredCircle } from './rules.ts'
 import { type CirclesDeps, circleScope, circles, grantPosts, isFromBackup, ownedCircle } from './store.ts'
@@ -66,7 +66,7 @@ export function createLinks(
       const known = await records(account).get(circles, id)
       // A member who uses a link has lost the circle, for example in a recovery from the phrase.
       if (known && findMember(known, who)?.state === 'active') await reconcile.supplyAll(account, who, circleScope(id))
-      const joinsNow = supports(await delivery.contact(account, who), 'early-join')
+      const joinsNow = await joinsEarly(delivery, account, who)
       const { settings } = await records(account).update(async (batch) => {
         const circle = await ownedCircle(batch, account, id)
         if (isFromBackup(membership, account, id)) throw new VivimError('members-awaited')

@@ -6,7 +6,8 @@ import type { RecordBatch } from '../../base/records/index.ts'
 import { DAY } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
-import { isDid, Parked, supports } from '../../network/delivery/index.ts'
+import { isDid, Parked } from '../../network/delivery/index.ts'
+import { joinsEarly } from '../older-nodes/index.ts'
 import { givenNames, rememberNames } from '../people/index.ts'
 import { anonymousPostsSince, postMessage } from './anonymous/store.ts'
 import {
@@ -72,11 +73,11 @@ export function createOwner(
   { delivery, notifications, people, membership }: CirclesDeps,
   changed: (account: Did) => Promise<void>,
 ): Owner {
-  /** Whether an invited person gets the key is decided when they are invited. Release 0.2.0 would drop it, and refuse the posts. */
+  /** Whether an invited person gets the key is decided when they are invited. */
   async function nextReaders({ owner, members, epoch }: Parameters<Owner['rotate']>[1], member?: Member): Promise<Member[]> {
     const ids = new Set(idsOf(epoch?.invited ?? []))
     const hasRoom = member?.began !== undefined && ids.size < MAX_INVITED_READERS
-    if (hasRoom && supports(await delivery.contact(owner, member.id), 'early-join')) ids.add(member.id)
+    if (hasRoom && (await joinsEarly(delivery, owner, member.id))) ids.add(member.id)
     return members.filter(({ id, state }) => state === 'invited' && ids.has(id))
   }
 

@@ -4,7 +4,6 @@ import { z } from 'zod'
 import type { ContextWith } from '../../base/feature.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { supports } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { remoteProfile } from '../people/index.ts'
 import type { InvitesDeps } from './deps.ts'
@@ -38,7 +37,6 @@ export function createLateRequests(
     const joined = circle ? await admit(circle).catch(ignoreErrors('not-found', 'too-large', 'already-there')) : undefined
     // The share is older than this membership, so the person is also named in it.
     if (share) for (const listener of shareListeners) await listener.admit(account, share, who)
-    if (!supports(await delivery.contact(account, who), 'invite-granted')) return
     const body = { profile: await people.introduction(account), circle: joined ?? null }
     await records(account).update((batch) => delivery.send(batch, account, grantedMessage, body, [who]))
   }

@@ -4,7 +4,8 @@ import type { ContextWith, FeatureHooks } from '../../base/feature.ts'
 import { DAY, relayRetention } from '../../contract/durations.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { type Delivery, supports } from '../../network/delivery/index.ts'
+import type { Delivery } from '../../network/delivery/index.ts'
+import { takesSummaries } from '../older-nodes/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import { type ListEvent, nextState } from './list-state.ts'
 import { createRestores } from './restores.ts'
@@ -48,8 +49,6 @@ export function createMembership(
   const { recovery } = restores
 
   const groups = async (account: Did): Promise<Group[]> => (await Promise.all(sources.map((one) => one.groups(account)))).flat()
-  const canCatchUp = async (account: Did, who: Did): Promise<boolean> =>
-    supports(await delivery.contact(account, who), 'catch-up')
   function requestReview(account: Did): void {
     for (const listener of listeners) listener(account)
   }
@@ -116,7 +115,7 @@ export function createMembership(
 
   /** An older owner can be asked about a circle, but not about a chat. */
   async function canBeAsked(account: Did, { kind, others, removers }: Group): Promise<boolean> {
-    return (await Promise.all((kind === 'circle' ? others : removers).map((who) => canCatchUp(account, who)))).includes(true)
+    return (await Promise.all((kind === 'circle' ? others : removers).map((who) => takesSummaries(delivery, account, who)))).includes(true)
   }
 
   async function noteGap(account: Did): Promise<void> {
@@ -187,7 +186,7 @@ export function createMembership(
       // The answer may be among the first mail after a return.
       if (hasGap(account)) await noteGap(account).catch(ignoreErrors('storage-full'))
       if (!holdOf(account, id)) return
-      const answer = given ?? ((await canCatchUp(account, who)) ? 'unsure' : 'sure')
+      const answer = given ?? ((await takesSummaries(delivery, account, who)) ? 'unsure' : 'sure')
       const group = (await groups(account)).find((one) => one.id === id)
       if (group) await apply(account, group, { kind: 'answer', who, answer, sent })
       requestReview(account)

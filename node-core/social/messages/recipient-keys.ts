@@ -1,6 +1,7 @@
 /** Decides for each member of a chat whether messages go through MLS, go to their prekey, or wait. */
 import type { Did } from '../../contract/ids.ts'
-import { type Contact, supports } from '../../network/delivery/index.ts'
+import type { Delivery } from '../../network/delivery/index.ts'
+import { takesMemberPrekey } from '../older-nodes/index.ts'
 import { isGroup, memberOf } from './collections.ts'
 import { positionOf } from './missed.ts'
 import type { Turn } from './turn.ts'
@@ -22,11 +23,11 @@ function isNewcomer({ account, chat, holder, session }: Turn, who: Did): boolean
 }
 
 /** Whether to write to the prekey of `who`, because agreeing on keys would cost a round trip. */
-export async function needsPrekey(turn: Turn, who: Did, cardOf: () => Promise<Contact | undefined>): Promise<boolean> {
+export async function needsPrekey(turn: Turn, who: Did, delivery: Pick<Delivery, 'contact'>): Promise<boolean> {
   const { account, chat, session } = turn
   if (canRead(turn, who) && !session.withOtherKeys?.includes(who)) return false
   if (isNewcomer(turn, who) || (session.isSwitching && (!isGroup(chat) || chat.owner === account))) return true
-  if (!supports(await cardOf(), 'member-first')) return false
+  if (!(await takesMemberPrekey(delivery, account, who))) return false
   if (session.isSwitching || chat.owner === account || chat.owner === who) return true
   // Without keys, the roster may come from a backup and name a removed person.
   return session.group !== undefined

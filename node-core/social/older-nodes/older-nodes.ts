@@ -1,18 +1,19 @@
 /**
  * Repair with nodes of release 0.2.0 and earlier, which do not know the catch-up exchange. They fetch each kind of thing with
- * requests of its own, mostly over a live connection. No other feature imports this folder.
+ * requests of its own, mostly over a live connection.
  */
 
 import { z } from 'zod'
 import { withAllowance } from '../../base/allowance.ts'
 import { DAY } from '../../contract/durations.ts'
 import { isVivimError, type VivimError } from '../../contract/errors.ts'
-import { cardChanged, supports } from '../../network/delivery/index.ts'
+import { cardChanged } from '../../network/delivery/index.ts'
 import { repairChats } from './chats.ts'
 import { repairCircles } from './circles.ts'
 import type { Fetch, OlderNodesDeps } from './deps.ts'
 import { repairItems } from './items.ts'
 import { relationsRequest } from './messages.ts'
+import { takesMessage, takesSummaries } from './versions.ts'
 
 /** After an absence of this length, older nodes may have stopped retrying. They resume when they hear from the account. */
 const LONG_ABSENCE_MS = 13 * DAY
@@ -24,15 +25,19 @@ export function supportOlderNodes(
   others: Omit<OlderNodesDeps, 'context' | 'isOlder'>,
 ): object {
   const { delivery, reconcile, relations } = others
-  const isOlder: OlderNodesDeps['isOlder'] = async (account, who) => !supports(await delivery.contact(account, who), 'catch-up')
+  const isOlder: OlderNodesDeps['isOlder'] = async (account, who) => !(await takesSummaries(delivery, account, who))
   const deps = { context, isOlder, ...others }
   const circles = repairCircles(deps)
 
-  // Up to release 0.3.0, queued messages name no group. They come from before an upgrade, or from the account's other computer.
   delivery.extend({
-    groupOf({ type, body }) {
-      const field = GROUP_FIELDS[type]
-      return field && z.object({ [field]: z.string() }).safeParse(body()).data?.[field]
+    olderNodes: {
+      // Up to release 0.3.0, queued messages name no group. They come from before an upgrade, or from the account's other computer.
+      groupOf({ type, body }) {
+        const field = GROUP_FIELDS[type]
+        return field && z.object({ [field]: z.string() }).safeParse(body()).data?.[field]
+      },
+      knows: async (account, to, type) => (await takesMessage[type]?.(delivery, account, to)) ?? true,
+      asksForMissing: (account, to) => takesSummaries(delivery, account, to),
     },
   })
 

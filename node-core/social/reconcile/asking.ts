@@ -9,6 +9,7 @@ import { DAY, LATEST_ANSWER_MS } from '../../contract/durations.ts'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type Delivery, isDid } from '../../network/delivery/index.ts'
+import { takesSummaries } from '../older-nodes/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import type { Answering } from './answering.ts'
 import type { Exchange } from './exchange.ts'
@@ -44,7 +45,7 @@ export interface AskOptions {
   reason?: string
 }
 interface AskingDeps {
-  delivery: Pick<Delivery, 'cancel' | 'isHome' | 'on' | 'repair' | 'seemsOffline' | 'send'>
+  delivery: Pick<Delivery, 'cancel' | 'contact' | 'isHome' | 'on' | 'repair' | 'seemsOffline' | 'send'>
   exchange: Exchange
   answering: Answering
   live: Live
@@ -76,7 +77,7 @@ export function createAsking(context: ContextWith<'clock' | 'records' | 'storage
     stored.put(account, question.peer, Object.assign(question, changes)).catch(ignoreErrors('storage-full'))
 
   const canMail = async (account: Did, peer: Did): Promise<boolean> =>
-    !(await live.isOlder(account, peer)) && (await delivery.repair.sharesMailboxes(account, peer))
+    (await takesSummaries(delivery, account, peer)) && (await delivery.repair.sharesMailboxes(account, peer))
 
   async function finish(account: Did, question: Question): Promise<void> {
     // Something new may have become due during the exchange.

@@ -5,7 +5,8 @@ import { withAllowance } from '../../base/allowance.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { type Delivery, isDid, supports } from '../../network/delivery/index.ts'
+import { type Delivery, isDid } from '../../network/delivery/index.ts'
+import { takesSummaries } from '../older-nodes/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import { entryLimit } from '../../util/lru-limit.ts'
 import type { Answering } from './answering.ts'
@@ -62,8 +63,6 @@ export function createLive({ clock, records }: ContextWith<'clock' | 'records'>,
   const pairs = new LRUCache<string, Pair>(entryLimit(PAIRS))
   const exclusive = createLocks()
   const within = (milliseconds: number): AbortSignal => AbortSignal.any([deps.stopping, AbortSignal.timeout(milliseconds)])
-  const isOlder = async (account: Did, peer: Did): Promise<boolean> =>
-    !supports(await delivery.contact(account, peer), 'catch-up')
   function pairOf(account: Did, peer: Did): Pair {
     const pair = pairs.get(account + peer) ?? {}
     pairs.set(account + peer, pair)
@@ -85,7 +84,7 @@ export function createLive({ clock, records }: ContextWith<'clock' | 'records'>,
       pairOf(account, from).compared = clock.monotonic()
       return null
     }
-    if (!body.isAnswer && (await isOlder(account, from))) deps.differs(account, from)
+    if (!body.isAnswer && !(await takesSummaries(delivery, account, from))) deps.differs(account, from)
     return marks
   })
 
@@ -126,14 +125,12 @@ export function createLive({ clock, records }: ContextWith<'clock' | 'records'>,
     const unconfirmed = await delivery.repair.unconfirmed(account, peer)
     const stateWith = (marks: Mark[]): string => [marks, theirs, unconfirmed].map(digestOf).join()
     if (!thorough && ((!reply && unconfirmed.length === 0) || pair.settled === stateWith(own))) return
-    if (await isOlder(account, peer))
-      for (const older of deps.olderNodes) await older.fetch(account, peer, theirs, within(EXCHANGE_TIMEOUT_MS))
-    else await fetchPages(account, peer, detail)
+    if (await takesSummaries(delivery, account, peer)) await fetchPages(account, peer, detail)
+    else for (const older of deps.olderNodes) await older.fetch(account, peer, theirs, within(EXCHANGE_TIMEOUT_MS))
     pair.settled = stateWith(await marksFor(account, peer))
   }
 
   return {
-    isOlder,
     comparedAt: (account: Did, peer: Did): number => pairOf(account, peer).compared ?? -Infinity,
     /** Returns false if the peer did not answer or sent something invalid. */
     compare: (account: Did, peer: Did, options: LiveOptions): Promise<boolean> =>

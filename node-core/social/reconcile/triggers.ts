@@ -8,6 +8,7 @@ import { DAY, HOUR, MINUTE, relayRetention } from '../../contract/durations.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type Delivery, isDid } from '../../network/delivery/index.ts'
+import { takesSummaries } from '../older-nodes/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import type { Group, Membership } from '../membership/index.ts'
 import type { Asking } from './asking.ts'
@@ -31,7 +32,7 @@ const PEERS_AT_ONCE = 4
 const HELD_RETRY = { first: 5000, most: HOUR }
 
 interface TriggerDeps {
-  delivery: Pick<Delivery, 'isHome' | 'lastHeard' | 'onContact' | 'repair'>
+  delivery: Pick<Delivery, 'contact' | 'isHome' | 'lastHeard' | 'onContact' | 'repair'>
   asking: Asking
   live: Live
   membership: Membership
@@ -72,7 +73,7 @@ export function createTriggers({ clock, random }: ContextWith<'clock' | 'random'
     const questions = await asking.questions(account)
     const ranked: { who: Did; attempts: number; heard: number }[] = []
     for (const who of members)
-      if (!(await live.isOlder(account, who)))
+      if ((await takesSummaries(delivery, account, who)))
         ranked.push({ who, attempts: questions.get(who)?.attempts ?? 0, heard: (await delivery.lastHeard(account, who)) ?? 0 })
     return ranked.sort((a, b) => a.attempts - b.attempts || b.heard - a.heard).map(({ who }) => who)
   }
@@ -138,7 +139,7 @@ export function createTriggers({ clock, random }: ContextWith<'clock' | 'random'
       // The pause doubles for as long as the same messages stay unconfirmed.
       const pause = Math.min(Math.max(DAY, time - written), ASK_AGAIN.most)
       const isCovered = state === 'answered' ? time - written > LONG_ABSENCE_MS : time > written
-      if (!isCovered && ageOf(time) >= pause && !(await live.isOlder(account, peer))) await asking.ask(account, peer)
+      if (!isCovered && ageOf(time) >= pause && (await takesSummaries(delivery, account, peer))) await asking.ask(account, peer)
     }
   }
 

@@ -4,7 +4,7 @@ import type { RecordBatch, RecordReader } from '../../base/records/index.ts'
 import { isPhoneFriend } from '../../contract/social/phone-friend.ts'
 import { actions, type Permissions } from '../../contract/social/policy.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
-import { supports } from '../../network/delivery/index.ts'
+import { joinsEarly } from '../older-nodes/index.ts'
 import type { Roster } from '../circles/index.ts'
 import { type Access, ignoringViews, isReader, knownViewer, predatesReader, readersOf, stateOf } from './access.ts'
 import { dayOf } from './claims.ts'
@@ -64,8 +64,7 @@ export async function audienceOf(deps: SharingDeps, access: Access, sent: Iterab
     // A person who is also named must not have to accept an invitation first.
     const isNamed = share.policy.people.some((person) => person === id)
     const roster = rosters.find(({ members }) => members.has(id)) ?? rosters.find(({ invited }) => !isNamed && invited.has(id))
-    // Release 0.2.0 refuses a post for good if the owner has not confirmed its author.
-    const mustWait = roster && !roster.isConfirmed && !supports(await deps.delivery.contact(account, id), 'early-join')
+    const mustWait = roster && !roster.isConfirmed && !(await joinsEarly(deps.delivery, account, id))
     const joinedLater = !!roster && predatesReader(roster, id, share.epochs[roster.id] ?? 0)
     audience.push({ id, roster: mustWait ? { ...roster, epoch: undefined } : roster, permissions, joinedLater })
   }

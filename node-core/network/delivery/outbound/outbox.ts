@@ -18,7 +18,6 @@ import type { HomeRole } from '../home-role.ts'
 import type { Delivery, Purpose, SendOptions } from '../types.ts'
 import { CLOCK_SKEW_MS, encodeBody } from '../wire/encoding.ts'
 import { type ActorId, isDid } from '../wire/message.ts'
-import { supports } from '../wire/support.ts'
 import { isFinal } from './failures.ts'
 import type { GroupCheck } from './group-check.ts'
 import { confirmations, type Message, outboxMessages, outcomes } from './outbox-records.ts'
@@ -50,7 +49,7 @@ interface OutboxDeps {
   role: HomeRole
   contacts: Contacts
   sender: Sender
-  check: GroupCheck
+  groups: GroupCheck
   tasks: Scheduler
   grew(account: Did, rows: number): void
 }
@@ -95,7 +94,7 @@ function splitRecipients(recipients: readonly ActorId[], given: SendOptions['gro
 
 export function createOutbox(
   context: ContextWith<'accounts' | 'clock' | 'config' | 'failed' | 'random' | 'records' | 'storage'>,
-  { role, contacts, sender, check, tasks, grew }: OutboxDeps,
+  { role, contacts, sender, groups: { check, olderNodes }, tasks, grew }: OutboxDeps,
 ): Outbox {
   const { reader, writer, clock, accountOf } = context
   /** Has the accounts that this node is delivering for. */
@@ -128,8 +127,8 @@ export function createOutbox(
       progress.get(account)?.known.delete(key)
       return 'gone'
     }
-    // It was cancelled for this recipient, so the row's result is never recorded.
-    if (!message.to.includes(to)) return 'delivered'
+    // It was cancelled for this recipient, or their node is too old for it. Neither result is recorded.
+    if (!message.to.includes(to) || !(await olderNodes.knows(account, to, message.type))) return 'delivered'
 
     const { id, type, time, body, answers } = message
     const name = account + key + to
@@ -137,8 +136,8 @@ export function createOutbox(
     if (verdict === 'drop') throw new VivimError('not-a-member')
     if (verdict === 'wait') return 'held'
     const isLarge = !message.urgent && !message.lasting && (body.length > SMALL_MESSAGE_BYTES || !!answers?.length)
-    const awaitsSummary = use === 'timed' && isLarge && supports(await contacts.get(account, to), 'catch-up')
     const purpose = message.urgent || message.lasting ? 'removal' : use === 'timed' ? 'repair' : purposes.get(id)
+    const awaitsSummary = use === 'timed' && isLarge && (await olderNodes.asksForMissing(account, to))
     try {
       const recipients = () => lackingFiles(account, key, answers ?? [])
       const ahead = answers && { requests: answers, recipients, isAsked: askedFor.delete(name) }

@@ -14,12 +14,7 @@ export const supportedHere = [
   /** Takes a queued note about a call that could not ring. */
   'missed-calls',
 ] as const
+export type Addition = (typeof supportedHere)[number]
 
 /** A malformed list is ignored, so that a later version can change it. */
 export const supportsSchema = z.array(z.string().max(32)).max(32).optional().catch(undefined)
-
-/** Whether the account's home node announces `name`. False if its card is unknown. */
-export const supports = (
-  contact: { readonly supports?: readonly string[] | undefined } | undefined,
-  name: (typeof supportedHere)[number],
-): boolean => contact?.supports?.includes(name) ?? false
