@@ -27,7 +27,6 @@ import {
   joinedCircles,
   waitingChanges,
 } from './store.ts'
-import type { Circles } from './types.ts'
 import { waitingIn } from './waiting.ts'
 
 /** A restored owner's mark for an unconfirmed list. Only a former member reacts to it. */
@@ -58,6 +57,8 @@ type Version = z.output<typeof version>
 type HeldCircle = z.output<typeof heldCircle>
 type Part = z.output<typeof part>
 
+/** Asks the sender of a post, the owner and other members for an epoch that this node lacks. */
+export type AskForKey = (account: Did, circle: string, epoch: string, from: Did) => Promise<void>
 /** The single steps, for nodes that do not know the exchange. */
 export type ListSteps = ReturnType<typeof catchUpCircles>['listSteps']
 
@@ -79,7 +80,7 @@ export function catchUpCircles(context: ContextWith<'clock' | 'records'>, deps: 
   const { records, clock } = context
   const { delivery, membership, reconcile, people, owner } = deps
   const lists = createPassingOn(context, deps)
-  const gapListeners: Circles['askForKey'][] = []
+  const gapListeners: AskForKey[] = []
   /** By account: the epochs that parked posts named, and who sent those. Parked posts are tried again at each start. */
   const gaps = new LRUCache<Did, { circle: string; epoch: string; from: Did }[]>(entryLimit(1000))
   const mayUpdate = createRateLimiter(clock, UPDATES_PER_MEMBER_AND_HOUR)
@@ -236,7 +237,7 @@ export function catchUpCircles(context: ContextWith<'clock' | 'records'>, deps: 
     },
   })
 
-  const askForKey: Circles['askForKey'] = async (account, id, epoch, from) => {
+  const askForKey: AskForKey = async (account, id, epoch, from) => {
     const others = (gaps.get(account) ?? []).filter((gap) => gap.epoch !== epoch || gap.from !== from)
     gaps.set(account, [...others, { circle: id, epoch, from }].slice(-EARLIER_KEYS))
     async function isOpen(): Promise<boolean> {
@@ -247,6 +248,6 @@ export function catchUpCircles(context: ContextWith<'clock' | 'records'>, deps: 
     for (const listener of gapListeners) await listener(account, id, epoch, from)
   }
 
-  const onGap = (listener: Circles['askForKey']): void => void gapListeners.push(listener)
+  const onGap = (listener: AskForKey): void => void gapListeners.push(listener)
   return { askForKey, listSteps: { ...lists, find, onGap, sendAgain: owner.sendAgain } }
 }

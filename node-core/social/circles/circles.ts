@@ -7,7 +7,7 @@ import type { anonymousPosts } from '../../contract/api/social/anonymous-posts.t
 import type { circles as methods } from '../../contract/api/social/circles.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { Parked } from '../../network/delivery/index.ts'
+import { checkIncoming } from './incoming.ts'
 import type { PeerHost } from '../../network/p2p/index.ts'
 import { anonymousHandlers, receiveAnonymous } from './anonymous/author.ts'
 import { createIssuer } from './anonymous/issuer.ts'
@@ -21,13 +21,10 @@ import { rosterOf } from './roster.ts'
 import { activeMembers, can, findMember, type StoredCircle } from './rules.ts'
 import {
   type CirclesDeps,
-  circleScope,
   circles,
   epochKeys,
   epochName,
-  formerCircles,
   invitations,
-  isFromBackup,
   joinedCircle,
   joinedCircles,
 } from './store.ts'
@@ -48,8 +45,8 @@ export function createCircles(
   }
   const offers = createOffers(context, people, invitations)
   const owner = createOwner(context, deps, changed)
-  const catchUp = catchUpCircles(context, { ...deps, offers, changed, owner })
-  const joining = receiveFromOwners(context, deps, offers, changed, catchUp.askForKey)
+  const { askForKey, listSteps } = catchUpCircles(context, { ...deps, offers, changed, owner })
+  const joining = receiveFromOwners(context, deps, offers, changed, askForKey)
   receiveRemovals(context, deps, joining, changed)
   const issuer = createIssuer(context, deps)
   deps.anonymousRoute.onRequest(issuer.accept)
@@ -60,6 +57,16 @@ export function createCircles(
       hold: membership.holdOn(account, circle.id),
       now: context.clock.now(),
     })
+
+  const reading: Pick<Circles, 'epochKey' | 'roster' | 'rosters'> = {
+    async roster(account, id) {
+      const circle = await joinedCircle(context.records(account), account, id)
+      return circle && (await rosterFor(account, circle))
+    },
+    rosters: async (account) =>
+      Promise.all((await joinedCircles(context.records(account), account)).map((circle) => rosterFor(account, circle))),
+    epochKey: async (account, id, epoch) => (await context.records(account).get(epochKeys, epochName(id, epoch)))?.key,
+  }
 
   async function visibleCircle(account: Did, id: string, viewer: string | undefined): Promise<StoredCircle | undefined> {
     const circle = await context.records(account).get(circles, id)
@@ -85,29 +92,11 @@ export function createCircles(
       ...circleHandlers(context, { ...deps, owner, offers, joining, changed }),
       ...anonymousHandlers(context, deps, issuer),
     },
-    ...catchUp,
+    listSteps,
     ...createLinks(context, deps, owner, changed),
     onChange: (listener) => void listeners.push(listener),
-    async roster(account, id) {
-      const circle = await joinedCircle(context.records(account), account, id)
-      return circle && (await rosterFor(account, circle))
-    },
-    rosters: async (account) =>
-      Promise.all((await joinedCircles(context.records(account), account)).map((circle) => rosterFor(account, circle))),
-    async standing(account, id) {
-      const offer = await offers.get(account, id)
-      if (offer) return offer.accepted ? 'joining' : 'invited'
-      // A restored node may have joined after its backup.
-      if (isFromBackup(membership, account, id)) return 'joining'
-      return (await context.records(account).get(formerCircles, id)) ? 'former' : 'unknown'
-    },
-    async parkWhileJoining(account, from, wasParked) {
-      await joining.parkIfInvitedWith(account, from)
-      // Just after joining, the parked posts may not have been opened yet. Parking a member's message once puts it behind them.
-      for (const { id, members, unconfirmed } of await feature.rosters(account))
-        if (unconfirmed.has(from) || (members.has(from) && !wasParked)) throw new Parked(circleScope(id), 'if-room')
-    },
-    epochKey: async (account, id, epoch) => (await context.records(account).get(epochKeys, epochName(id, epoch)))?.key,
+    ...reading,
+    ...checkIncoming(context, { ...deps, ...reading, offers, joining, askForKey }),
     async view(account, id, viewer) {
       const circle = await visibleCircle(account, id, viewer)
       if (!circle) return undefined

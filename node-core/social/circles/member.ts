@@ -26,14 +26,14 @@ import {
   isParticipant,
   putReductions,
 } from './store.ts'
-import type { Circles } from './types.ts'
+import type { AskForKey } from './catch-up.ts'
 
 export function receiveFromOwners(
   context: ContextWith<'clock' | 'records' | 'sharedRows' | 'storage'>,
   { delivery, people, notifications, membership, reconcile }: CirclesDeps,
   offers: Offers<Invitation>,
   changed: (account: Did) => Promise<void>,
-  askForList: Circles['askForKey'],
+  askForList: AskForKey,
 ): Joining {
   const joining = createJoining(context, people, offers, {
     apply: (account, message) =>

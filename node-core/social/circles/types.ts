@@ -1,7 +1,7 @@
 /** The circles feature's interface for other features. */
 import type { Did } from '../../contract/ids.ts'
 import type { CircleRole } from '../../contract/social/policy.ts'
-import type { Contact } from '../../network/delivery/index.ts'
+import type { Contact, Incoming } from '../../network/delivery/index.ts'
 import type { PhoneMember } from './phone-members.ts'
 
 /** Carries a request to another node through Tor or a relay, so that the recipient does not learn who sent it. */
@@ -51,8 +51,8 @@ export interface Roster {
 export interface Circles {
   roster(account: Did, circle: string): Promise<Roster | undefined>
   rosters(account: Did): Promise<Roster[]>
-  /** For a circle without a roster. `joining`: accepted, but the key has not arrived. `former`: declined, left or removed. */
-  standing(account: Did, circle: string): Promise<'invited' | 'joining' | 'former' | 'unknown'>
+  /** Throws `Parked` while the key or either side's membership is awaited. Errors: `not-a-member`, `not-found`. */
+  keyForPost(post: Incoming<{ circle: string; epoch: string; epochNumber: number }>): Promise<{ key: string; roster: Roster }>
   /** Throws `Parked` if the sender's posts may be parked, because the joining of either side is unfinished. */
   parkWhileJoining(account: Did, from: string, wasParked?: boolean): Promise<void>
   /** Starts the epoch of an invite link to an own circle. `earlierPosts` adds the account's earlier posts. Error: `not-found`. */
@@ -62,8 +62,6 @@ export interface Circles {
   /** Adds the person who used a link, and queues their posts. Errors: `not-found`, `already-there`, `too-large`, `members-awaited`. */
   admit(account: Did, circle: string, who: Did, link: string): Promise<void>
   epochKey(account: Did, circle: string, epoch: string): Promise<string | undefined>
-  /** Asks the sender of a post, the owner and other members for an epoch that this node lacks. */
-  askForKey(account: Did, circle: string, epoch: string, from: Did): Promise<void>
   /** Calls `listener` after this node changes a circle's members or settings. Not called for changes that sync brings in. */
   onChange(listener: (account: Did) => Promise<unknown>): void
   /** A circle that `account` owns, as `viewer` (undefined: anonymous) may see it. */

@@ -15,7 +15,6 @@ import { highestIn, includes } from './numbers.ts'
 import type { PassedMail } from './passed-mail.ts'
 import type { Prekeys } from './prekeys.ts'
 import type { Schedule } from './repair.ts'
-import { isFromBackup } from './restored.ts'
 import { MAX_ORDER } from './roster.ts'
 import { loadMls, type Turn } from './turn.ts'
 import * as wire from './wire.ts'
@@ -134,9 +133,8 @@ export function createContentReceiver(deps: MessagesDeps, { history, prekeys, pa
         throw new VivimError('not-found')
       }
       const order = wire.compare(body.at, positionOf(turn))
-      // The sender may be a new member whose addition is still on its way, or has yet to return to a restored owner.
-      if (!mayWrite(chat, from, body) && (order <= 0 || chat.owner === account))
-        throw isFromBackup(deps, account, chat) ? new Parked(chat.id) : new VivimError('not-a-member')
+      // The sender may be a new member whose addition is still on its way.
+      if (!mayWrite(chat, from, body) && (order <= 0 || chat.owner === account)) throw new VivimError('not-a-member')
       const mls = await loadMls()
       const isCurrent = order <= 0 && group?.era === body.at.era
       const opened =

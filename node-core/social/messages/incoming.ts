@@ -17,7 +17,7 @@ import type { Advance } from './outgoing.ts'
 import type { PassedMail } from './passed-mail.ts'
 import type { Prekeys } from './prekeys.ts'
 import type { Repair, Schedule } from './repair.ts'
-import { askForInvitation, isFromBackup } from './restored.ts'
+import { askForInvitation, isFromBackup, parkingWhileRestored } from './restored.ts'
 import { announceLeaving, applyRemovals, applyRoster, directChat, MAX_ORDER, nextRevision, without } from './roster.ts'
 import { emptySession } from './sessions.ts'
 import { loadMls, type Turn, type WithChatLock } from './turn.ts'
@@ -70,7 +70,7 @@ export function receiveMessages(
         const chat = await records(account).get(chatRecords, body.chat)
         if (!chat || !isGroup(chat) || !isLive(chat)) throw new VivimError('forbidden')
       }
-      await handler({ ...message, from })
+      await parkingWhileRestored(deps, account, body.chat, () => handler({ ...message, from }))
     })
   }
   function requireMember({ chat }: Turn, who: Did): void {
@@ -226,7 +226,7 @@ export function receiveMessages(
       message.body.chat,
       async (turn) => {
         const { from, time, body } = message
-        if (isFromBackup(deps, turn.account, turn.chat)) throw new Parked(turn.chat.id)
+        if (isFromBackup(deps, turn.account, turn.chat)) throw new VivimError('members-awaited')
         requireMember(turn, from)
         if (turn.chat.owner !== turn.account) throw new VivimError('forbidden')
         spend(turn, from)
@@ -277,8 +277,6 @@ export function receiveMessages(
     async function take(turn: Turn): Promise<void> {
       const { chat, created } = turn
       const isOwnGroup = isGroup(chat) && chat.owner === account
-      // A restored owner may have added the sender after its backup.
-      if (isOwnGroup && !memberOf(chat, from) && isFromBackup(deps, account, chat)) throw new Parked(chat.id)
       // The sender's addition may come with the keys that this node lacks.
       const isBehind = !isOwnGroup && isLive(chat) && wire.compare(body.at, positionOf(turn)) > 0
       if (isBehind && isGroup(chat) && !memberOf(chat, from)) throw new Parked(chat.id, false)

@@ -3,8 +3,9 @@
  * A member who was away learns of removals from the others before it writes to them.
  */
 
-import { VivimError } from '../../contract/errors.ts'
+import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
+import { Parked } from '../../network/delivery/index.ts'
 import type { Group, Membership } from '../membership/index.ts'
 import { allChats, chatRecords, isGroup, isLive, othersIn, type StoredChat } from './collections.ts'
 import type { MessagesDeps } from './deps.ts'
@@ -18,6 +19,21 @@ export const holdOn = ({ membership }: MessagesDeps, account: Did, chat: StoredC
 /** Whether an own group's roster is held after a restore. It must then get no new keys, and may lack members. */
 export const isFromBackup = (deps: MessagesDeps, account: Did, chat: StoredChat): boolean =>
   holdOn(deps, account, chat) === 'restored'
+
+/** A restored owner may have added a sender after its backup, so what it would refuse is parked until its hold ends. */
+export async function parkingWhileRestored(
+  { context, membership }: MessagesDeps,
+  account: Did,
+  id: string,
+  handle: () => Promise<void>,
+): Promise<void> {
+  const wasHeld = membership.holdOn(account, id) === 'restored'
+  await handle().catch(async (error: unknown) => {
+    const mayWait = wasHeld && isVivimError(error, 'not-a-member', 'members-awaited')
+    const chat = mayWait && (await context.records(account).get(chatRecords, id))
+    throw chat && isGroup(chat) && chat.owner === account ? new Parked(id) : error
+  })
+}
 
 /** Takes a later roster of the group's owner, which a member has passed on. Error: `proof-invalid`. */
 export async function adoptRoster(

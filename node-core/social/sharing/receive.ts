@@ -5,8 +5,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
 import { openBox, parseJson, withoutFileUrls } from '../../contract/social/share-package.ts'
-import { isDid, Parked } from '../../network/delivery/index.ts'
-import { circleScope } from '../circles/index.ts'
+import { isDid } from '../../network/delivery/index.ts'
 import type { Item } from '../reconcile/index.ts'
 import { mayShareTo } from './access.ts'
 import { itemOf } from './claims.ts'
@@ -117,38 +116,13 @@ export function receivePosts(deps: SharingDeps, downloads: Downloads): Receiver 
     await downloads.confirmWithFiles(message, post)
   })
 
-  /** For a circle that the account does not have. Returns only if its key is worth asking for. */
-  async function checkJoining(account: Did, circle: string, from: string, wasParked = false): Promise<void> {
-    const standing = await circles.standing(account, circle)
-    if (standing === 'invited') throw new Parked(circleScope(circle), 'if-room')
-    if (standing === 'joining') return
-    const isTrusted = await deps.people.isTrusted(account, from)
-    // The author's member list may still name this account, if the owner is away.
-    if (standing === 'former' || (wasParked && !isTrusted)) throw new VivimError('not-a-member')
-    // The post may have overtaken the invitation. A stranger has to send it again.
-    throw new Parked(circleScope(circle), isTrusted && 'if-room')
-  }
-
   delivery.on(postGroup, async (message) => {
-    const { account, from, wasParked } = message
-    const { circle, epoch, epochNumber, sealed, proofs, ...carried } = message.body
-    const roster = await circles.roster(account, circle)
-    // The circle may arrive between the two reads, so the second must not refuse a member's post.
-    if (!roster)
-      await checkJoining(account, circle, from, wasParked).catch(async (error: unknown) => {
-        throw (await circles.roster(account, circle)) ? new Parked(circleScope(circle)) : error
-      })
-    const key = await circles.epochKey(account, circle, epoch)
-    const since = roster?.members.get(account)?.since ?? 0
-    if (epochNumber < since || !isDid(from)) throw new VivimError('not-found')
-    if (!roster || !key || epochNumber > roster.version) {
-      await circles.askForKey(account, circle, epoch, from)
-      throw new Parked(circleScope(circle))
-    }
-    if (roster.unconfirmed.has(from)) throw new Parked(circleScope(circle), 'if-room')
+    const { account, from } = message
+    const { circle, sealed, proofs, inline, addition } = message.body
+    const { key, roster } = await circles.keyForPost(message)
     if (!mayShareTo(roster, from)) throw new VivimError('not-found')
     const post = receivedPost(from, parseJson(wirePost, await openBox(key, groupPurpose(circle, from), sealed)))
-    await store(account, { ...post, audience: 'circle', circle: { id: circle, name: roster.name } }, proofs, carried)
+    await store(account, { ...post, audience: 'circle', circle: { id: circle, name: roster.name } }, proofs, { inline, addition })
     await downloads.confirmWithFiles(message, post)
   })
 
