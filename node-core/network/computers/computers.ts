@@ -40,6 +40,9 @@ export function createComputers(context: ComputersContext, given: ComputersDeps)
   const { clock, records } = context
   const { delivery, mail, log } = given
   const tasks = context.scheduler.scope('updating your other computers')
+  const notices = tasks.scope((error) => {
+    if (!isVivimError(error, 'peer-unreachable')) context.failed('telling a computer of its revocation')(error)
+  })
   const journal = createJournal(context)
   const pairs = createPairs(context, journal.noteExisting)
   const deps = { ...given, journal, pairs, content: createContent(context, log) }
@@ -90,14 +93,9 @@ export function createComputers(context: ComputersContext, given: ComputersDeps)
     }
   }
   function reviewRevoked(account: Did): void {
-    tasks.run(`revoked ${account}`, async () => {
+    notices.run(account, async () => {
       running++
-      await tellRevoked(account)
-        .catch((error: unknown) => {
-          if (!isVivimError(error, 'peer-unreachable')) throw error
-          tasks.later(`retry revoked ${account}`, MINUTE, async () => reviewRevoked(account))
-        })
-        .finally(() => running--)
+      await tellRevoked(account).finally(() => running--)
     })
   }
 

@@ -29,7 +29,7 @@ const MAX_PEERS = 1000
 const SETTLE_MS = 20_000
 const PEERS_PER_ROUND = 30
 const PEERS_AT_ONCE = 4
-const HELD_RETRY = { first: 5000, most: HOUR }
+const FIRST_RETRY_MS = 5000
 
 interface TriggerDeps {
   delivery: Pick<Delivery, 'contact' | 'isHome' | 'lastHeard' | 'onContact' | 'repair'>
@@ -47,7 +47,8 @@ interface TriggerDeps {
 export function createTriggers({ clock, random }: ContextWith<'clock' | 'random'>, deps: TriggerDeps) {
   const { delivery, asking, live, membership, tasks } = deps
   const { recovery } = membership
-  const started = new Set<Did>()
+  /** By started account: how many retries have run since the latest holds began. */
+  const started = new Map<Did, number>()
   const mayTry = createRateLimiter(clock, 1, HOUR / 6)
   const mayAskUnknown = createRateLimiter(clock, 600)
   const isDue = (account: Did, peer: Did): boolean => live.comparedAt(account, peer) + HOUR <= clock.monotonic()
@@ -148,13 +149,14 @@ export function createTriggers({ clock, random }: ContextWith<'clock' | 'random'
     if (await membership.review(account, 'unread')) {
       for (const { group } of await membership.held(account))
         for (const older of deps.olderNodes) await older.askOwner(account, group)
-      tasks.later(`held ${account}`, HELD_RETRY.first, () => compareWhileHeld(account, 2))
+      if (started.has(account)) started.set(account, 0)
     }
+    if ((await membership.held(account)).length > 0) retryLater(account, HOUR)
     const isConnected = await delivery.repair.collected(account, tasks.signal)
     const absence = membership.absence(account)
     if (recovery.restoredFrom(account) !== undefined) await askAfterRestore(account)
     if (absence >= relayRetention.largeMail && isConnected) await askAfterAbsence(account, absence)
-    if (!isConnected) tasks.later(`reconnect ${account}`, MINUTE, async () => review(account))
+    if (!isConnected) retryLater(account, MINUTE)
     await askAgain(account)
     await askAboutLateReceipts(account)
     await membership.review(account, isConnected ? 'read' : 'unreachable')
@@ -163,11 +165,15 @@ export function createTriggers({ clock, random }: ContextWith<'clock' | 'random'
   const review = (account: Did): void =>
     deps.sending.soon(`review ${account}`, BATCH_MS / 3, () => checkReasons(account).catch(ignoreErrors('storage-full')))
 
-  async function compareWhileHeld(account: Did, attempt: number): Promise<void> {
-    const held = started.has(account) ? await membership.held(account) : []
-    if (held.length === 0) return
-    await compareWith(account, [...new Set(held.flatMap(({ silent }) => silent))], true)
-    tasks.later(`held ${account}`, backoff(HELD_RETRY, attempt), () => compareWhileHeld(account, attempt + 1))
+  /** While a group is held or the mailboxes are out of reach, looks for the silent members online, and reviews again. */
+  function retryLater(account: Did, most: number): void {
+    const attempt = (started.get(account) ?? 0) + 1
+    tasks.later(`retry ${account}`, backoff({ first: FIRST_RETRY_MS, most }, attempt), async () => {
+      if (!started.has(account)) return
+      started.set(account, attempt)
+      await compareWith(account, [...new Set((await membership.held(account)).flatMap(({ silent }) => silent))], true)
+      review(account)
+    })
   }
 
   async function round(account: Did): Promise<void> {
@@ -219,7 +225,7 @@ export function createTriggers({ clock, random }: ContextWith<'clock' | 'random'
     /** Returns false if the account was started before. */
     start(account: Did): boolean {
       if (started.has(account)) return false
-      started.add(account)
+      started.set(account, 0)
       tasks.later(`round ${account}`, SETTLE_MS, () => round(account))
       return true
     },
