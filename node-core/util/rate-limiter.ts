@@ -1,7 +1,7 @@
 /** Limits how often something may happen, counted in fixed windows in this process. */
+import { HOUR } from '../contract/durations.ts'
 import type { Clock } from '../ports/clock.ts'
 
-const HOUR_MS = 3_600_000
 const MAX_OWNERS = 10_000
 const MAX_KEYS_PER_OWNER = 10_000
 
@@ -16,7 +16,7 @@ export interface RateLimiter {
  * Allows `limit` uses per owner and key in each window, which starts at the owner's first use. An owner with too many keys is
  * refused new ones, and other owners are not affected. With too many owners, the oldest window is forgotten.
  */
-export function createRateLimiter(clock: Pick<Clock, 'now'>, limit: number, windowMs = HOUR_MS): RateLimiter {
+export function createRateLimiter(clock: Pick<Clock, 'now'>, limit: number, windowMs = HOUR): RateLimiter {
   /** The oldest first. */
   const windows = new Map<string, { start: number; counts: Map<string, number> }>()
   function allow(owner: string, key = ''): boolean {

@@ -1,5 +1,6 @@
 /** Scheduled backups. */
 
+import { HOUR, MINUTE } from '../../contract/durations.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
 import { type ErrorCode, isVivimError } from '../../contract/errors.ts'
 import type { Clock } from '../../ports/clock.ts'
@@ -41,12 +42,11 @@ export interface BackupSchedule {
   close(): Promise<void>
 }
 
-const HOUR = 3_600_000
 /** Delay after startup, so interactive work goes first. */
 const STARTUP_DELAY_MS = 60_000
 const RETRY_MS = HOUR
 /** Polling interval while saving power. */
-const DEFERRED_POLL_MS = 10 * 60_000
+const DEFERRED_POLL_MS = 10 * MINUTE
 /** Longest single wait, to avoid timer overflow. */
 const MAX_TIMER_MS = 24 * HOUR
 

@@ -3,6 +3,7 @@
  * Invariant: after `refresh` resolves, a device without a valid grant has no sessions.
  */
 
+import { DAY } from '../../contract/durations.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
 import type { Grant, Capability as Granted } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -51,7 +52,7 @@ export interface DeviceAuthorization {
 /** `grant` and `publish` are absent: a device signs those events itself, never through the node. */
 const apiCapabilities: Partial<Record<Granted, Capability>> = { read: 'read', write: 'write', share: 'share' }
 /** Longest single wait, to avoid timer overflow. */
-const MAX_TIMER_MS = 24 * 3_600_000
+const MAX_TIMER_MS = DAY
 
 interface CachedListing {
   position: number

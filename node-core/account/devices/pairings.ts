@@ -3,6 +3,7 @@
  * Invariants: only one device can claim a pairing, and its keys are then fixed. Confirmation requires a claim and the
  * fingerprint the user saw. A code stops working after too many wrong guesses.
  */
+import { MINUTE } from '../../contract/durations.ts'
 import { encode } from '@ipld/dag-cbor'
 import { VivimError } from '../../contract/errors.ts'
 import type { Grant } from '../../contract/events.ts'
@@ -12,7 +13,7 @@ import { verifyFor } from '../../crypto/signing.ts'
 import type { Clock, RandomBytes } from '../../ports/clock.ts'
 import { isSameSecret } from '../../util/bytes.ts'
 
-export const pairingLifetime = 10 * 60_000
+export const pairingLifetime = 10 * MINUTE
 /** Wrong guesses allowed per pairing. Keeps the chance of guessing the 40-bit code below 10^-11. */
 export const MAX_WRONG_CODES = 10
 /** Pairings per account. The oldest is evicted. */

@@ -2,6 +2,7 @@
  * Gives the owner's browser the recovery phrase and a folder chooser.
  * Invariant: every call needs a direct loopback connection, a session from a sign-in link, and a fresh proof.
  */
+import { MINUTE } from '../../contract/durations.ts'
 import { mkdir, rmdir } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import type { ContextWith, Feature } from '../../base/feature.ts'
@@ -24,7 +25,7 @@ interface FirstRunDeps {
   handlers: Handlers<Pick<Api, 'account.phrase' | 'account.confirm-phrase' | 'backups.schedule' | 'backups.set-schedule'>>
 }
 
-const PROOF_MS = 30 * 60_000
+const PROOF_MS = 30 * MINUTE
 const ATTEMPTS_PER_HOUR = 10
 const BACKUP_FOLDER = 'VIVIM Backups'
 

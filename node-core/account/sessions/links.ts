@@ -2,12 +2,13 @@
  * Single-use sign-in links, valid for five minutes. Only the secret's hash is kept, in memory, so a restart invalidates
  * them.
  */
+import { MINUTE } from '../../contract/durations.ts'
 import { createHash, timingSafeEqual } from 'node:crypto'
 import type { Did } from '../../contract/ids.ts'
 import type { Capability } from '../../contract/method.ts'
 import type { Clock, RandomBytes } from '../../ports/clock.ts'
 
-export const linkLifetime = 5 * 60_000
+export const linkLifetime = 5 * MINUTE
 /** Maximum unused links. The oldest is evicted. */
 const MAX_LINKS = 50
 

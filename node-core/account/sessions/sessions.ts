@@ -1,4 +1,5 @@
 /** Manages sessions. All are kept in memory, so revocation is immediate. Renewable sessions are also stored in the database. */
+import { DAY } from '../../contract/durations.ts'
 import type { KeyObject } from 'node:crypto'
 import type { AccessToken, DeviceToken, PublicKey } from '../../contract/api/auth.ts'
 import type { SignedEvent } from '../../contract/api/sync.ts'
@@ -13,7 +14,7 @@ import type { SessionRecord, SessionStore } from './store.ts'
 import { createTokens, type NodeKey, tokenLifetime } from './tokens.ts'
 
 /** A session expires after this long without renewal. */
-export const sessionLifetime = 90 * 24 * 3_600_000
+export const sessionLifetime = 90 * DAY
 /** Sessions per account. The least recently used is evicted. */
 const MAX_SESSIONS_PER_ACCOUNT = 100
 /** Sessions per device. Each browser tab has its own. */

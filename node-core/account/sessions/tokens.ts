@@ -3,6 +3,7 @@
  * Invariant: the algorithm is pinned to EdDSA, and this node is both issuer and audience. Everything else the key signs
  * starts with `vivim/v1/…` NUL, so it cannot pass as a JWT.
  */
+import { MINUTE } from '../../contract/durations.ts'
 import { hash, type KeyObject } from 'node:crypto'
 import { jwtVerify, SignJWT } from 'jose'
 import { z } from 'zod'
@@ -12,7 +13,7 @@ import { type Did, didPattern } from '../../contract/ids.ts'
 import { type Capability, capabilities, type SessionId } from '../../contract/method.ts'
 import type { Clock } from '../../ports/clock.ts'
 
-export const tokenLifetime = 15 * 60_000
+export const tokenLifetime = 15 * MINUTE
 /** Capacity of the verified-token cache. */
 const MAX_CACHED_TOKENS = 4096
 /** Maximum token length. */

@@ -1,4 +1,5 @@
 /** Long-lived API tokens. They belong to one node: they are neither synced nor restored from backups. */
+import { MINUTE } from '../../contract/durations.ts'
 import { hash } from 'node:crypto'
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { auth } from '../../contract/api/auth.ts'
@@ -33,7 +34,6 @@ interface TokensDeps {
 export const TOKEN_PREFIX = 'vivim_'
 const MAX_TOKENS = 100
 /** The last-used time is written, and expiry applied to open streams, at this resolution. */
-const MINUTE = 60_000
 const select = 'SELECT t.id, a.did, t.used, t.sealed FROM api_token t JOIN account a ON a.id = t.account'
 const hashOf = (secret: string): Uint8Array => hash('sha256', secret, 'buffer')
 

@@ -2,6 +2,7 @@
  * Names by which an anonymous request finds its account: handles, ids of shares and circles, and the secrets of sign-in
  * links and pairings. An alias only routes a request; the account's holder still authorizes it. Only hashes are stored.
  */
+import { MINUTE } from '../../contract/durations.ts'
 import { hash } from 'node:crypto'
 import { z } from 'zod'
 import type { Writer } from '../../base/writer.ts'
@@ -22,7 +23,7 @@ CREATE INDEX IF NOT EXISTS account_alias_by_account ON account_alias (account, k
 
 type Kind = 'handle' | 'id' | 'secret'
 /** Outlasts a sign-in link, and a pairing that was extended twice. */
-const SECRET_LIFETIME_MS = 30 * 60_000
+const SECRET_LIFETIME_MS = 30 * MINUTE
 
 const nameOf = (kind: Kind, text: string): Uint8Array => hash('sha256', `${kind}\0${text}`, 'buffer')
 const insert = 'INSERT INTO account_alias (name, account, kind, expires) VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING'

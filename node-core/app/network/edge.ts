@@ -1,4 +1,5 @@
 /** The edge role: a verifying cache of one node's public posts. It has no account and stores nothing on disk. */
+import { HOUR } from '../../contract/durations.ts'
 import { setMaxListeners } from 'node:events'
 import type { AddressInfo } from 'node:net'
 import { systemClock } from '../../adapters/clock.ts'
@@ -36,7 +37,7 @@ export async function startEdge(config: Config, logger: Logger, clock: Clock = s
     base,
     origin: createOrigin(originClient(originUrl, stopping.signal), clock, config.edgeAuthors),
     maxBytes: config.edgeCacheBytes,
-    staleMs: config.edgeStaleHours * 3_600_000,
+    staleMs: config.edgeStaleHours * HOUR,
     onFailure: (error) => logger.error({ err: error }, 'loading from the origin'),
   })
   const server = newServer(createEdgeHandler({ cache, originUrl, commonHeaders, base }), stopping.signal)

@@ -1,5 +1,6 @@
 /** Wires up help between friends: this node as their relay and mailbox, and their offers to it. */
 
+import { HOUR } from '../../contract/durations.ts'
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { helpOffers } from '../../contract/api/social/invites.ts'
 import { peerIdOf } from '../../crypto/peer-id.ts'
@@ -12,7 +13,7 @@ import type { People } from '../../social/people/index.ts'
 import { createCleanupStack } from '../cleanup.ts'
 import { openRelayStore } from './relay.ts'
 
-const relayQuota = { members: 64, bytes: 256 << 20, milliseconds: 3_600_000 }
+const relayQuota = { members: 64, bytes: 256 << 20, milliseconds: HOUR }
 const MAX_MAILBOX_TOTAL_BYTES = 1 << 30
 
 interface HelpingDeps {

@@ -1,11 +1,12 @@
 /** Lists the copies of the database that upgrades have kept, and removes them when they expire. */
+import { HOUR } from '../../contract/durations.ts'
 import { removeStore } from '../../adapters/storage-sqlite/files.ts'
 import { listUpgradeCopies } from '../../adapters/storage-sqlite/upgrade-copies.ts'
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { upgradeCopies } from '../../contract/api/upgrade-copies.ts'
 
 /** Timers stand still while a computer sleeps, so one long timer could be days late. */
-const CHECK_MS = 3_600_000
+const CHECK_MS = HOUR
 
 export async function createUpgradeCopies({
   clock,

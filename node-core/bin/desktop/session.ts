@@ -1,4 +1,5 @@
 /** The windows' session: created from a sign-in link and renewed with a key that never leaves this process. */
+import { MINUTE } from '../../contract/durations.ts'
 import { generateKeyPairSync, type KeyObject, sign } from 'node:crypto'
 import { setTimeout as wait } from 'node:timers/promises'
 import type { AccessToken } from '../../contract/api/auth.ts'
@@ -7,7 +8,7 @@ import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { NodeClient } from '../client/client.ts'
 
 /** Renew a token this many milliseconds before it expires. */
-const renewMarginMs = 5 * 60_000
+const renewMarginMs = 5 * MINUTE
 /** Retry delay after a failed renewal, in milliseconds. */
 const retryDelayMs = 10_000
 

@@ -1,4 +1,5 @@
 /** Says when each source last brought something, and which automatic ones have stopped working. */
+import { DAY } from '../../contract/durations.ts'
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { SourceList } from '../../contract/api/library/capture.ts'
@@ -8,7 +9,7 @@ import type { Did } from '../../contract/ids.ts'
 import { states } from '../conversations/index.ts'
 
 /** The extension repeats its report whenever a chat is opened, so only the report of a removed or unused one expires. */
-const REPORT_MS = 14 * 24 * 3_600_000
+const REPORT_MS = 14 * DAY
 
 /** Outcomes 0 and 1 are `imported` and `updated`. */
 const selectLatest = `SELECT c.source, max(p.milliseconds) AS latest FROM contribution p

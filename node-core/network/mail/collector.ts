@@ -3,6 +3,7 @@
  * in which it was sent, so that nothing overtakes the revocation of its signer. Only a flood from strangers waits for contacts' mail.
  * Junk is deleted by its size and headers without being downloaded.
  */
+import { HOUR, MINUTE } from '../../contract/durations.ts'
 import { LRUCache } from 'lru-cache'
 import type { ContextWith } from '../../base/feature.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
@@ -23,7 +24,6 @@ import {
   unpackItems,
 } from './format.ts'
 import type { Link } from './link.ts'
-import { HOUR, MINUTE } from './state.ts'
 
 const MAILS_PER_LISTING = 20_000
 const MAILS_PER_COMMAND = 200

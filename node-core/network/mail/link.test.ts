@@ -1,8 +1,8 @@
+import { DAY } from '../../contract/durations.ts'
 import { expect, it } from 'vitest'
 import { fakeClock, testScheduler } from '../../../tests/kit/clock.ts'
 import type { MailInbox, MailNetwork } from '../../ports/mail.ts'
 import { createLink } from './link.ts'
-import { DAY } from './state.ts'
 
 it('logs in again every week while its connection lasts', async () => {
   const clock = fakeClock(0)

@@ -1,4 +1,5 @@
 /** The connections to one mailbox: an IMAP session that stays open, and an SMTP session while there is mail to send. */
+import { DAY, HOUR, MINUTE } from '../../contract/durations.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
 import type { MailProblem, MailRelay } from '../../contract/api/mail.ts'
@@ -14,7 +15,7 @@ import {
   type RefusedRecipient,
 } from '../../ports/mail.ts'
 import { MAX_MAIL_BYTES, parseTurn, TURN_ENTRY, withSender } from './format.ts'
-import { createHealth, DAY, HOUR, type Mailbox, MINUTE, type Notebook } from './state.ts'
+import { createHealth, type Mailbox, type Notebook } from './state.ts'
 
 const RECONNECT_DELAYS = { first: 1000, most: 10 * MINUTE }
 /** A relay deletes an address that has had no login for 90 days, even if a connection has lasted that long. */

@@ -2,6 +2,7 @@
  * Connects two nodes that are both online but cannot find each other, with one mail each way. The mails carry current contact
  * cards and a WebRTC offer and answer. A node offers only when the user calls, or when fresh mail shows that a contact is online.
  */
+import { HOUR, MINUTE } from '../../contract/durations.ts'
 import { setTimeout as delay } from 'node:timers/promises'
 import { LRUCache } from 'lru-cache'
 import { z } from 'zod'
@@ -17,9 +18,9 @@ import { type Contact, type Delivery, defineMessage, type Incoming, isDid } from
 import { type PeerHost, targetOfContact } from '../p2p/index.ts'
 
 /** Mail that is older than this says nothing about whether its sender is online. It allows for clocks that differ a little. */
-const FRESH_MS = 3 * 60_000
+const FRESH_MS = 3 * MINUTE
 /** Between offers to a contact that the user did not ask for. A connection resets it. */
-const OFFER_AGAIN = { first: 10 * 60_000, most: 6 * 3_600_000 }
+const OFFER_AGAIN = { first: 10 * MINUTE, most: 6 * HOUR }
 /** How long a call waits for the connection. */
 const WAIT_MS = 20_000
 const SIGNALS_PER_HOUR = 12

@@ -1,9 +1,9 @@
+import { DAY, HOUR } from '../../contract/durations.ts'
 import { expect, it } from 'vitest'
 import { fakeClock } from '../../../tests/kit/clock.ts'
 import { socialNode } from '../../../tests/kit/nodes/social-node.ts'
 import { MailError } from '../../ports/mail.ts'
 import { createProvision } from './provision.ts'
-import { DAY, HOUR } from './state.ts'
 
 it('asks three relays an hour with a password of 23 characters, and leaves those that refuse alone for a week', async () => {
   await using node = await socialNode({ handle: 'ada' })

@@ -1,4 +1,5 @@
 /** Keeps an account on two relays: signs up, replaces mailboxes that are lost, and rotates the key after a revocation. */
+import { DAY, HOUR } from '../../contract/durations.ts'
 import { withAllowance } from '../../base/allowance.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { MailProblem } from '../../contract/api/mail.ts'
@@ -10,7 +11,7 @@ import { failureOf, type MailNetwork } from '../../ports/mail.ts'
 import { hexOf } from '../../util/bytes.ts'
 import type { TransportHost } from '../delivery/index.ts'
 import { MAX_MAIL_BYTES } from './format.ts'
-import { activeOf, DAY, HOUR, type Mailbox, type Notebook, readSetup, SETUP, type Setup, setups } from './state.ts'
+import { activeOf, type Mailbox, type Notebook, readSetup, SETUP, type Setup, setups } from './state.ts'
 
 const MAILBOXES = 2
 /** Contacts who have not heard of a replacement still write to the old address. */

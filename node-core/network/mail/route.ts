@@ -1,5 +1,6 @@
 /** The running mail route of one account. */
 
+import { DAY, MINUTE } from '../../contract/durations.ts'
 import { setTimeout } from 'node:timers/promises'
 import type { ContextWith, Unsent } from '../../base/feature.ts'
 import type { MailProblem, MailRelay, MailStatus } from '../../contract/api/mail.ts'
@@ -17,7 +18,7 @@ import { createLink, type Link } from './link.ts'
 import { createOwnMail, type OwnMailDeps } from './own-mail.ts'
 import { type Candidates, createProvision } from './provision.ts'
 import { openSpool } from './spool.ts'
-import { createNotesStore, DAY, MINUTE, readSetup, type Setup } from './state.ts'
+import { createNotesStore, readSetup, type Setup } from './state.ts'
 import { createUploader } from './uploader.ts'
 
 const SAVE_NOTES_MS = 1000

@@ -1,4 +1,5 @@
 /** What the mail route stores: mailboxes and keys in the account's log, and this node's own notes about relays. */
+import { DAY } from '../../contract/durations.ts'
 import { z } from 'zod'
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
@@ -8,9 +9,6 @@ import type { MailProblem, MailStatus } from '../../contract/api/mail.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Mailboxes } from '../delivery/index.ts'
 
-export const MINUTE = 60_000
-export const HOUR = 60 * MINUTE
-export const DAY = 24 * HOUR
 
 const bytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array)
 const mailbox = z.object({

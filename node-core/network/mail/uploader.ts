@@ -1,4 +1,5 @@
 /** Encrypts mails and submits them one at a time, within the relays' rates and the day's limit. */
+import { DAY } from '../../contract/durations.ts'
 import { setTimeout } from 'node:timers/promises'
 import type { ContextWith } from '../../base/feature.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
@@ -10,7 +11,7 @@ import { createLock } from '../../util/lock.ts'
 import type { Mailboxes } from '../delivery/index.ts'
 import { composeMail, type Item, packItems } from './format.ts'
 import type { Link } from './link.ts'
-import { DAY, type Notebook } from './state.ts'
+import { type Notebook } from './state.ts'
 
 /** A relay that asks for a longer pause counts as failed, so that the outbox takes the message back. */
 const MAX_WAIT_MS = 20_000

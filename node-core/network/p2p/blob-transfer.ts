@@ -1,4 +1,5 @@
 /** Lets features move a large blob between accounts over one stream. The feature decides who gets a ticket. */
+import { MINUTE } from '../../contract/durations.ts'
 import { buffer } from 'node:stream/consumers'
 import { LRUCache } from 'lru-cache'
 import type { ContextWith } from '../../base/feature.ts'
@@ -27,7 +28,7 @@ export interface BlobTransfer {
   ): Promise<Uint8Array | undefined>
 }
 
-const TICKET_LIMITS = { ...entryLimit(4096), ttl: 600_000 }
+const TICKET_LIMITS = { ...entryLimit(4096), ttl: 10 * MINUTE }
 
 export function createBlobTransfer(
   { blobs, random }: ContextWith<'blobs' | 'random'>,

@@ -1,4 +1,5 @@
 /** Plugs the peer into delivery: envelopes over streams, addresses on contact cards, and cards in the DHT. */
+import { HOUR } from '../../contract/durations.ts'
 import { setTimeout } from 'node:timers/promises'
 import { LRUCache } from 'lru-cache'
 import type { ContextWith } from '../../base/feature.ts'
@@ -25,7 +26,7 @@ const DHT_TIMEOUT_MS = 10_000
 const OFFLINE_MS = 3000
 /** A dial to a closed laptop takes up to half a minute to fail, so a message that can go by mail waits less, and seldom. */
 const BEFORE_MAIL = { waitMs: 1500, againMs: 60_000 }
-const REPUBLISH_MS = 3_600_000
+const REPUBLISH_MS = HOUR
 const RECONNECT_MS = 300_000
 const NEW_CONTACT_MS = 15_000
 const REDIAL_MS = [3000, 30_000]

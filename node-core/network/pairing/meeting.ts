@@ -2,6 +2,7 @@
  * Connects two computers of one account, so that the library can follow. The one that lacks content mails a WebRTC offer. If the
  * other one is off, the offer waits in the mailbox. Its late answer then shows that it is back, and a new offer follows.
  */
+import { HOUR } from '../../contract/durations.ts'
 import { decode, encode } from '@ipld/dag-cbor'
 import { z } from 'zod'
 import type { ContextWith } from '../../base/feature.ts'
@@ -22,7 +23,7 @@ const PAUSE_MS = 1500
 const OFFER_MS = 45_000
 const MAILBOX_POLL_MS = 5000
 /** Between offers that led to no connection. */
-const OFFER_AGAIN = { first: 120_000, most: 6 * 3_600_000 }
+const OFFER_AGAIN = { first: 120_000, most: 6 * HOUR }
 const SIGNALS_PER_HOUR = 12
 const MAX_ADDRESSES = 32
 

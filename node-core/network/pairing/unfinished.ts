@@ -1,10 +1,11 @@
 /** Revokes a computer that was approved and then abandoned its first copy. It may hold some of the account's keys. */
+import { HOUR } from '../../contract/durations.ts'
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { Did } from '../../contract/ids.ts'
 
 /** Until then the computer can resume as the same device. */
-const ABANDONED_MS = 3_600_000
+const ABANDONED_MS = HOUR
 const MAX_TRACKED = 100
 
 export interface UnfinishedCopies {

@@ -1,5 +1,6 @@
 /** Collects from one host: holds a poll open, passes what arrives to the inbox, and reports each result. */
 
+import { MINUTE } from '../../contract/durations.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import { attempt } from '../../contract/attempt.ts'
 import { backoff } from '../../contract/backoff.ts'
@@ -18,7 +19,6 @@ import {
   signPoll,
 } from './wire.ts'
 
-const MINUTE = 60_000
 const RETRY_DELAYS = { first: 1000, most: 5 * MINUTE }
 const VISIT = { waitMs: 10_000, pauseMs: 15 * MINUTE }
 /** Results that are ready this soon, and are this small, travel with the next poll. The others get a request of their own. */

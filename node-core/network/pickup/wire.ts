@@ -1,4 +1,5 @@
 /** The polls with which a node that cannot be reached collects envelopes from a contact's host. Pure. */
+import { MINUTE } from '../../contract/durations.ts'
 import type { KeyObject } from 'node:crypto'
 import { z } from 'zod'
 import { did, time } from '../../contract/api/fields.ts'
@@ -11,7 +12,7 @@ import { CLOCK_SKEW_MS, MAX_ENVELOPE_BYTES } from '../delivery/index.ts'
 export const PICKUP_PATH = '/.well-known/vivim/pickup'
 export const MAX_BODY_BYTES = 2 * MAX_ENVELOPE_BYTES
 export const MAX_BATCH = 32
-export const MAX_WAIT_MS = 30 * 60_000
+export const MAX_WAIT_MS = 30 * MINUTE
 /** While a host holds a poll, it sends a line break this often. By default nginx ends a response that is silent for a minute. */
 export const HEARTBEAT_MS = 50_000
 

@@ -1,5 +1,6 @@
 /** A node's use of relays: reservations, its own mailboxes, other people's mailboxes and directories. */
 
+import { HOUR } from '../../contract/durations.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { RelayStatus } from '../../contract/api/network.ts'
 import { backoff } from '../../contract/backoff.ts'
@@ -14,7 +15,7 @@ import { openMail, sealMail } from './mail-cipher.ts'
 import { collect, deposit, lookUp, MAX_LISTED_CARDS, notify, register, relayInfo } from './protocol.ts'
 
 const CHECK_MS = 60_000
-const REFUSAL_DELAYS = { first: CHECK_MS / 2, most: 6 * 3_600_000 }
+const REFUSAL_DELAYS = { first: CHECK_MS / 2, most: 6 * HOUR }
 
 export function createRelayClient(
   { instance, clock, scheduler }: ContextWith<'clock' | 'instance' | 'scheduler'>,

@@ -1,5 +1,6 @@
 /** The services that a relay offers besides the circuit relay and the DHT. */
 
+import { HOUR } from '../../contract/durations.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { peerIdOf } from '../../crypto/peer-id.ts'
@@ -39,5 +40,5 @@ export async function serveRelay(
   })
   await serveRpc(peer, collect, ({ after, done }, from) => store.collect(from, after, done))
   await serveRpc(peer, lookUp, async (account) => (config.relayDirectory ? ((await store.lookUp(account)) ?? null) : null))
-  scheduler.scope('expiring mailboxes', peer.stopped).repeat('sweep', { everyMs: 3_600_000 }, store.sweep)
+  scheduler.scope('expiring mailboxes', peer.stopped).repeat('sweep', { everyMs: HOUR }, store.sweep)
 }

@@ -1,4 +1,5 @@
 /** The relay's own database: mailboxes with quotas and expiry, and the directory. */
+import { DAY } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Clock } from '../../ports/clock.ts'
@@ -69,7 +70,7 @@ const scalar = async (tx: Transaction, sql: string, parameters: Value[] = []): P
   (await tx.get<{ n: number | null }>(sql, parameters))?.n ?? 0
 
 export function createRelayStore(storage: Transactor, clock: Clock, limits: RelayLimits): RelayStore {
-  const expiry = (): number => clock.now() + limits.mailboxDays * 86_400_000
+  const expiry = (): number => clock.now() + limits.mailboxDays * DAY
   return {
     register: (peer, cards) =>
       storage.transaction(async (tx) => {

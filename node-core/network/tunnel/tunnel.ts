@@ -1,5 +1,6 @@
 /** Handlers for `contract/api/tunnel.ts`. Stores the user's choice, and gives the tunnel's address to delivery. */
 
+import { MINUTE } from '../../contract/durations.ts'
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import { ownSession, requireOwnComputer } from '../../base/own-computer.ts'
 import type { tunnel as methods, TunnelStatus } from '../../contract/api/tunnel.ts'
@@ -33,7 +34,7 @@ export interface Tunnel extends Feature<typeof methods> {
   links(): { isDown: boolean; lostAt: number | undefined }
 }
 
-const SIGN_IN_MS = 15 * 60_000
+const SIGN_IN_MS = 15 * MINUTE
 
 const choiceOf = ({ on: _on, address: _address, links: _links, ...choice }: TunnelSettings): TunnelChoice => choice
 

@@ -3,6 +3,7 @@
  * writer.
  */
 
+import { DAY } from '../../contract/durations.ts'
 import { blobsInUse, orphanedBlobs } from '../../base/files/index.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
 import type { Writer } from '../../base/writer.ts'
@@ -56,7 +57,6 @@ const MERGE_DELAY_MS = 1500
 const IMPORT_MERGE_DELAY_MS = 3000
 const MAX_MERGE_CONFLICTS = 5
 const REINDEX_STEPS_PER_MERGE = 20
-const DAY = 24 * 3600_000
 const ERASE_AFTER = 30 * DAY
 const TICK = 60_000
 /** Idle time before a note is compacted. Notes outside the recent window are compacted at startup. */

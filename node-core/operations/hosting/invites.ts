@@ -1,4 +1,5 @@
 /** Invite codes. Only their hashes are stored. */
+import { DAY } from '../../contract/durations.ts'
 import { hash } from 'node:crypto'
 import type { ContextWith } from '../../base/feature.ts'
 import { DEFAULT_INVITE_DAYS, type HostingInvite, type hosting } from '../../contract/api/hosting.ts'
@@ -9,7 +10,6 @@ import type { Handlers } from '../../contract/method.ts'
 type InviteMethods = Pick<typeof hosting, 'hosting.create-invite' | 'hosting.invites' | 'hosting.revoke-invite'>
 
 const MAX_INVITES = 1000
-const DAY = 86_400_000
 const selectUsable = 'SELECT id, note, quota, uses, used, created, expires FROM invite_code WHERE used < uses AND expires > ?'
 
 /** People retype codes, so case, spaces and dashes do not count. */

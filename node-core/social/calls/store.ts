@@ -3,7 +3,7 @@
 import type { ContextWith } from '../../base/feature.ts'
 import { type CallKind, RING_MS, type Signal, type SignalEvent } from '../../contract/api/social/calls.ts'
 import type { Json } from '../../contract/content.ts'
-import { HOUR } from '../../contract/durations.ts'
+import { HOUR, MINUTE } from '../../contract/durations.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { EventSource } from '../../util/async-queue.ts'
 import { createLocks } from '../../util/lock.ts'
@@ -12,7 +12,7 @@ import { createLocks } from '../../util/lock.ts'
 const stages = {
   ringing: { counter: 1, ttlMs: RING_MS + 15_000 },
   active: { counter: 2, ttlMs: 12 * HOUR },
-  ended: { counter: 3, ttlMs: 600_000 },
+  ended: { counter: 3, ttlMs: 10 * MINUTE },
 } as const
 
 export type Call = { id: string; peer: Did; kind: CallKind; outgoing: boolean; stage: keyof typeof stages; answered?: number }

@@ -3,6 +3,7 @@
  * at once. This is only a hint: the outbox guarantees delivery.
  */
 
+import { MINUTE } from '../../contract/durations.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type Delivery, verifyCard } from '../../network/delivery/index.ts'
@@ -15,7 +16,7 @@ interface Membership {
   readonly secret: Uint8Array
   readonly members: ReadonlyMap<string, unknown>
 }
-const REFRESH_MS = 600_000
+const REFRESH_MS = 10 * MINUTE
 
 export function linkCircleTopics(
   { clock, random, scheduler, onCommit }: ContextWith<'clock' | 'onCommit' | 'random' | 'scheduler'>,

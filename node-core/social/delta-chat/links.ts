@@ -1,4 +1,5 @@
 /** The account's address and key, and the links that name them. */
+import { DAY, MINUTE } from '../../contract/durations.ts'
 import { hash } from 'node:crypto'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -10,10 +11,10 @@ import { type Identity, identities, SELF, storedIdentity, type Token, tokens } f
 import { joinLink } from './wire/compose.ts'
 import { generateKey } from './wire/openpgp.ts'
 
-const OWN_PHONE_MS = 10 * 60_000
+const OWN_PHONE_MS = 10 * MINUTE
 const MAX_TOKENS = 600
 /** A request that arrived in time may be read this much later, and the phone may then take as long to answer. */
-const KEEP_MS = 60 * 86_400_000
+const KEEP_MS = 60 * DAY
 
 export type Links = ReturnType<typeof createLinks>
 

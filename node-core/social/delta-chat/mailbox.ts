@@ -1,4 +1,5 @@
 /** Empties an account's Delta Chat mailbox, in order. A mail that is refused or has to wait never holds up another sender's. */
+import { MINUTE } from '../../contract/durations.ts'
 import { setImmediate } from 'node:timers/promises'
 import type { Scheduler } from '../../base/scheduler.ts'
 import type { MailRefusal } from '../../contract/api/social/delta-chat.ts'
@@ -12,7 +13,7 @@ import { MAX_MAIL_BYTES, senderIn } from './wire/read.ts'
 import { Refusal } from './wire/refusal.ts'
 
 const MAILS_PER_ROUND = 200
-const RETRY_DELAYS = { first: 2000, most: 600_000 }
+const RETRY_DELAYS = { first: 2000, most: 10 * MINUTE }
 /** A mail that keeps causing an unexpected error is given up. */
 const MAX_FAILURES = 10
 

@@ -1,4 +1,5 @@
 /** Assembles the feature, and keeps the mailbox open on each account's home node. */
+import { DAY } from '../../contract/durations.ts'
 import { withAllowance } from '../../base/allowance.ts'
 import { createCache } from '../../base/cache/index.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
@@ -21,7 +22,7 @@ import { createShares } from './shares.ts'
 import { readPrivateKey } from './wire/openpgp.ts'
 
 const TICK_MS = 15_000
-const REFUSALS_KEPT_MS = 30 * 86_400_000
+const REFUSALS_KEPT_MS = 30 * DAY
 
 export type Running = ReturnType<typeof createRunning>
 

@@ -1,5 +1,6 @@
 /** Assembles the feed feature. */
 
+import { HOUR } from '../../contract/durations.ts'
 import type { Feature } from '../../base/feature.ts'
 import type { feed } from '../../contract/api/social/feed.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -26,7 +27,7 @@ import type { Feed } from './types.ts'
 import { newsSince, unreadHandlers } from './unread.ts'
 import { createViews } from './views.ts'
 
-const SWEEP_INTERVAL_MS = 3_600_000
+const SWEEP_INTERVAL_MS = HOUR
 /** How long a thread waits for its author's node. A later answer arrives as a refresh hint. */
 const PULL_WAIT_MS = 1000
 const MAX_PULLS = 50

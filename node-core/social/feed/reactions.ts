@@ -1,5 +1,6 @@
 /** Likes and reshares. */
 
+import { DAY } from '../../contract/durations.ts'
 import { createCache } from '../../base/cache/index.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -17,7 +18,7 @@ import type { Threads } from './threads.ts'
 
 const REACTIONS_PER_SENDER_AND_HOUR = 300
 const MAX_RESHARERS = 20
-const awaitedLimits = { items: 500, bytes: Infinity, age: 30 * 86_400_000 }
+const awaitedLimits = { items: 500, bytes: Infinity, age: 30 * DAY }
 const actionOf = { like: 'react', reshare: 'reshare' } as const
 
 type Reaction = Incoming<{ post: PostRef; active: boolean; card?: Uint8Array | undefined; byGroup?: boolean | undefined }>

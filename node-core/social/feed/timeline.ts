@@ -1,4 +1,5 @@
 /** Stores posts in two tiers: own and accepted private posts as records, and all others in the cache. */
+import { DAY } from '../../contract/durations.ts'
 import { z } from 'zod'
 import { storeIfRoom } from '../../base/allowance.ts'
 import { createSharedCache } from '../../base/cache/index.ts'
@@ -80,7 +81,7 @@ export function createTimeline(
     groups: ({ post }) => listsOf(post),
     async limits(account) {
       const { days, posts: items, megabytes } = await retentionOf(account)
-      return { items, bytes: megabytes * 1_000_000, age: days * 86_400_000 }
+      return { items, bytes: megabytes * 1_000_000, age: days * DAY }
     },
   })
 

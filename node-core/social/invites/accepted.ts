@@ -4,7 +4,7 @@ import type { ContextWith, FeatureHooks, Unsent } from '../../base/feature.ts'
 import { createHomeTask } from '../../base/home-task.ts'
 import type { FriendConnection, invites } from '../../contract/api/social/invites.ts'
 import { backoff } from '../../contract/backoff.ts'
-import { DAY } from '../../contract/durations.ts'
+import { DAY, LATEST_ANSWER_MS, MINUTE } from '../../contract/durations.ts'
 import { type ErrorCode, ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
@@ -14,7 +14,7 @@ import { createLocks } from '../../util/lock.ts'
 import { unreachable } from '../people/index.ts'
 import { type Accepted, accepted } from './accepted-records.ts'
 import type { InviteMail } from './by-mail.ts'
-import { AWAIT_MS, type InvitesDeps, KEEP_MS } from './deps.ts'
+import { type InvitesDeps, KEEP_MS } from './deps.ts'
 import { createEarlyMessages } from './early.ts'
 import { grantedMessage, type Redeemed, redeemRequest } from './messages.ts'
 import { readInvite } from './read-invite.ts'
@@ -29,7 +29,7 @@ const MAIL_AFTER_MS = 2000
 /** How long the user waits for a reply by mail, in case the inviter is online. */
 const MAIL_ANSWER_WAIT_MS = 3000
 /** The request is mailed again after a day, or sooner if the inviter has evidently answered it. */
-const MAIL_AGAIN_MS = { usual: DAY, answered: 600_000 }
+const MAIL_AGAIN_MS = { usual: DAY, answered: 10 * MINUTE }
 /** An inviter sends these before the reply in any case. */
 const PRECEDES_REPLY = /^(people|circles?|delivery|invites)\./
 
@@ -194,7 +194,7 @@ export function acceptInvites(
     for (const { key, value: entry } of await records(account).all(accepted)) {
       const state = attempts.get(`${account} ${entry.link}`)
       const isOpen = entry.link || entry.circle || entry.replaced?.length || entry.ask
-      if (entry.created + (isOpen ? AWAIT_MS : KEEP_MS) < clock.now()) await forget(account, key as Did, 'invite-expired')
+      if (entry.created + (isOpen ? LATEST_ANSWER_MS : KEEP_MS) < clock.now()) await forget(account, key as Did, 'invite-expired')
       else if (entry.link) {
         if (!state?.running && (state?.next ?? 0) <= clock.now())
           tasks.run(`${account} ${key}`, () => attempt(account, key as Did, entry))

@@ -1,4 +1,4 @@
-import { DAY, relayRetention } from '../../contract/durations.ts'
+import { DAY } from '../../contract/durations.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
 import type { Mail } from '../../network/mail/index.ts'
@@ -40,5 +40,3 @@ export interface InvitesDeps {
 
 /** How long finished invites stay listed, and how long after its expiry an invite can be used to ask. */
 export const KEEP_MS = 30 * DAY
-/** How long both sides remember a used invite, in case one of them stays away. */
-export const AWAIT_MS = relayRetention.address + KEEP_MS

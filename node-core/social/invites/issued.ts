@@ -7,7 +7,7 @@ import { defineCollection } from '../../base/records/index.ts'
 import { time } from '../../contract/api/fields.ts'
 import type { inviteLinks } from '../../contract/api/social/delivery.ts'
 import type { FriendInvite, invites } from '../../contract/api/social/invites.ts'
-import { DAY } from '../../contract/durations.ts'
+import { DAY, LATEST_ANSWER_MS, MINUTE } from '../../contract/durations.ts'
 import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
@@ -15,7 +15,7 @@ import { siteInviteLink } from '../../contract/site.ts'
 import { isPhoneFriend } from '../../contract/social/phone-friend.ts'
 import { SECRET_BYTES, type ShortInvite, shortLink } from '../../network/delivery/index.ts'
 import { reachOf } from '../../network/p2p/index.ts'
-import { AWAIT_MS, type InvitesDeps, KEEP_MS } from './deps.ts'
+import { type InvitesDeps, KEEP_MS } from './deps.ts'
 import { createLateRequests } from './late-requests.ts'
 import { type Redeem, redeemRequest } from './messages.ts'
 import { readInvite } from './read-invite.ts'
@@ -154,14 +154,14 @@ export function issueInvites(
       throw new VivimError('not-found', 'You own no such circle.')
     await waitForMailbox(account)
     const [secret, created] = [random(SECRET_BYTES), clock.now()]
-    const expires = Math.ceil((created + days * DAY) / 60_000) * 60_000
+    const expires = Math.ceil((created + days * DAY) / MINUTE) * MINUTE
     const invite = { created, expires, circle, share, usedBy: null, revoked: false, welcomed: false }
     const link = await linkFor(account, { secret, expires }, circle ? (await circles.roster(account, circle))?.name : undefined)
     await records(account).update(async (batch) => {
       const all = await batch.all(issued)
       // Someone who used an invite may still ask for the reply, so those are forgotten early only to make room.
       const keepsUsed = all.length < MAX_INVITES
-      const old = all.filter(({ value }) => value.expires + (value.usedBy && keepsUsed ? AWAIT_MS : KEEP_MS) < created)
+      const old = all.filter(({ value }) => value.expires + (value.usedBy && keepsUsed ? LATEST_ANSWER_MS : KEEP_MS) < created)
       if (all.length - old.length >= MAX_INVITES)
         throw new VivimError('too-large', `An account keeps up to ${MAX_INVITES} invites, until 30 days after they expire.`)
       for (const { key } of old) batch.delete(issued, key)

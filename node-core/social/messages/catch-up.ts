@@ -1,5 +1,6 @@
 /** What chats hold and supply when contacts catch up: messages by their numbers, lost chats, and rosters. */
 
+import { MINUTE } from '../../contract/durations.ts'
 import { z } from 'zod'
 import { time } from '../../contract/api/fields.ts'
 import { chatId } from '../../contract/api/social/chats.ts'
@@ -20,7 +21,7 @@ import type { Turn, WithChatLock } from './turn.ts'
 import { compare, directId, position, roster } from './wire.ts'
 
 /** A restored node sends its key package and its summary at the same start. */
-const SAME_START_MS = 10 * 60_000
+const SAME_START_MS = 10 * MINUTE
 
 /** `have` is the numbers of the recipient's messages, and `at` the sender's keys. Both are absent unless the chat is active. */
 const heldChat = z.object({ id: chatId, at: position.optional(), have: numbers.optional() })

@@ -10,7 +10,7 @@ import { chatLimits } from '../../contract/api/social/chats.ts'
 import type { FileCheck } from '../../contract/api/social/shares.ts'
 import { inertTypes } from '../../contract/api/store.ts'
 import { backoff } from '../../contract/backoff.ts'
-import { relayRetention } from '../../contract/durations.ts'
+import { MINUTE, relayRetention } from '../../contract/durations.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { BlobId, Did } from '../../contract/ids.ts'
 import type { Download, UploadBody } from '../../contract/method.ts'
@@ -24,7 +24,7 @@ import type { MessagesDeps } from './deps.ts'
 import { PIECE_BYTES, pieceRequest } from './wire.ts'
 
 export const OPAQUE = 'application/octet-stream'
-const RETRY_DELAYS = { first: 2000, most: 30 * 60_000 }
+const RETRY_DELAYS = { first: 2000, most: 30 * MINUTE }
 const GIVE_UP_MS = relayRetention.address
 const FETCHES_PER_RUN = 200
 

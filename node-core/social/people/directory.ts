@@ -1,5 +1,6 @@
 /** Other people's profiles: look-up, caching and background refresh. */
 
+import { DAY } from '../../contract/durations.ts'
 import { createSharedCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { RecordBatch } from '../../base/records/index.ts'
@@ -17,7 +18,7 @@ import { profileMessage, profileRequest } from './messages.ts'
 import { cleanProfile, hostOf, personOf, publicProfile } from './rules.ts'
 import type { KnownProfile, RemoteProfile } from './types.ts'
 
-const FRESH_MS = 86_400_000
+const FRESH_MS = DAY
 const TIMEOUT_MS = 8000
 const MAX_WAITING_REFRESHES = 200
 const REFRESH_LANES = 4

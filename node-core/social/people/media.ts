@@ -1,5 +1,6 @@
 /** Avatars and remote attachments. The node fetches them on first view, so a reader's browser never contacts their host. */
 
+import { DAY } from '../../contract/durations.ts'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { createCache } from '../../base/cache/index.ts'
@@ -31,7 +32,7 @@ export function createMedia(deps: PeopleDeps, directory: Directory) {
   const files = createCache<Media & { time: number }>(deps.context, {
     name: 'people.media',
     time: ({ time }) => time,
-    limits: () => ({ items: 5000, bytes: 128 * 1024 * 1024, age: 14 * 86_400_000 }),
+    limits: () => ({ items: 5000, bytes: 128 * 1024 * 1024, age: 14 * DAY }),
   })
   const exclusive = createLocks()
   const mayTry = createRateLimiter(clock, 5)

@@ -1,5 +1,6 @@
 /** The bounded queue in which strangers' follows and content wait for the user. A full queue refuses; it never evicts. */
 
+import { DAY } from '../../contract/durations.ts'
 import { hash } from 'node:crypto'
 import { createSharedCache } from '../../base/cache/index.ts'
 import type { people } from '../../contract/api/social/people.ts'
@@ -33,7 +34,7 @@ export function createRequests(deps: PeopleDeps, directory: Directory) {
     keyOf: ({ id }) => id,
     time: ({ time }) => time,
     groups: ({ from }) => [from, hostOf(from) ?? from],
-    limits: () => ({ items: requestLimits.total, bytes: Infinity, age: 30 * 86_400_000 }),
+    limits: () => ({ items: requestLimits.total, bytes: Infinity, age: 30 * DAY }),
   })
   const kinds = new Map<string, RequestKind<unknown>>()
   const exclusive = createLocks()

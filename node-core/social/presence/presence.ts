@@ -3,6 +3,7 @@
  * invisible mode are records. Everything else is in the presence store, and expires.
  */
 
+import { DAY } from '../../contract/durations.ts'
 import { z } from 'zod'
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import { defineCollection } from '../../base/records/index.ts'
@@ -25,7 +26,7 @@ import { createAnnouncer } from './announcer.ts'
 import { type Announcement, announce } from './messages.ts'
 
 /** How long "last seen" and a chosen status are remembered. */
-const MEMORY_MS = 86_400_000
+const MEMORY_MS = DAY
 /** Heartbeats of several sessions within this time share one announcement. */
 const ANNOUNCE_INTERVAL_MS = 20_000
 const MAX_SESSIONS = 100

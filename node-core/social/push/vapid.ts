@@ -1,10 +1,11 @@
 /** The VAPID token (RFC 8292) by which a push service knows the sender. */
+import { HOUR } from '../../contract/durations.ts'
 import { isIP } from 'node:net'
 import { LRUCache } from 'lru-cache'
 import type { Clock } from '../../ports/clock.ts'
 
 /** A token lasts 12 hours. Apple asks for at most one new token an hour. */
-const REUSE_MS = 6 * 3_600_000
+const REUSE_MS = 6 * HOUR
 const MAX_TOKENS = 1000
 const PRIVATE_NAME = /^[^.]*$|\.(?:localhost|local|lan|home|internal|invalid|arpa|onion|i2p)$/
 

@@ -1,4 +1,5 @@
 /** An exchange with a contact who is online: a digest first, and the summary only if something may be missing. */
+import { MINUTE } from '../../contract/durations.ts'
 import { hash } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
 import { withAllowance } from '../../base/allowance.ts'
@@ -16,7 +17,7 @@ import type { Problems } from './problems.ts'
 import type { Mark, OlderNodes, Topic } from './types.ts'
 
 const MARKS_TIMEOUT_MS = 30_000
-const EXCHANGE_TIMEOUT_MS = 10 * 60_000
+const EXCHANGE_TIMEOUT_MS = 10 * MINUTE
 /** Bounds one exchange. The next one continues. */
 const MAX_PAGES = 500
 const PAIRS = 20_000

@@ -1,4 +1,5 @@
 /** Keeps the index up to date in the background, and holds the words of recently searched accounts in memory. */
+import { MINUTE } from '../../contract/durations.ts'
 import { setImmediate } from 'node:timers/promises'
 import { LRUCache } from 'lru-cache'
 import type { ContextWith, FeatureHooks } from '../../base/feature.ts'
@@ -10,8 +11,8 @@ import { createIndexPart, type Indexed, type IndexPart } from './store.ts'
 /** Keeps indexing away from the commit that caused it, and batches a burst of them. */
 const COMMIT_DELAY_MS = 5000
 /** Cached values arrive without a commit. A search indexes any backlog first, so this only keeps the backlog small. */
-const INTERVAL_MS = 600_000
-const MEMORY_MS = 600_000
+const INTERVAL_MS = 10 * MINUTE
+const MEMORY_MS = 10 * MINUTE
 const ACCOUNTS_IN_MEMORY = 8
 /** Characters of distinct words that are loaded for each source and tier. Older documents are not searched. */
 const MAX_TERMS = 32_000_000

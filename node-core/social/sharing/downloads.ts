@@ -4,7 +4,7 @@ import { withAllowance } from '../../base/allowance.ts'
 import { createCache } from '../../base/cache/index.ts'
 import type { FeatureHooks } from '../../base/feature.ts'
 import { backoff } from '../../contract/backoff.ts'
-import { relayRetention } from '../../contract/durations.ts'
+import { MINUTE, relayRetention } from '../../contract/durations.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { PackageRef, StoredPost } from '../../contract/social/post.ts'
@@ -19,7 +19,7 @@ import { keptPackages } from './store.ts'
 
 /** Further packages wait for the next retry. */
 const MAX_PREFETCHES = 100
-const RETRY_DELAYS = { first: 5000, most: 30 * 60_000 }
+const RETRY_DELAYS = { first: 5000, most: 30 * MINUTE }
 const RETRY_AFTER_CONTACT_MS = 500
 const awaitedLimits = { items: 2000, bytes: Infinity, age: relayRetention.address }
 

@@ -1,5 +1,6 @@
 /** Gathers what `planFanOut` needs, and carries out its plan: signs the claims and queues the messages. */
 
+import { MINUTE } from '../../contract/durations.ts'
 import type { RecordBatch } from '../../base/records/index.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { type Access, postOf, predatesReader, readersOf, stateOf } from './access.ts'
@@ -17,7 +18,7 @@ const INLINE_BYTES_PER_SHARE = 2 * 1024 * 1024
 const MAX_TRACKED_MESSAGES = 2000
 const MAX_TRACKED_DELETIONS = 100
 /** Those who cannot use additions get a growing post at most this often. */
-const WHOLE_POST_INTERVAL = 10 * 60_000
+const WHOLE_POST_INTERVAL = 10 * MINUTE
 
 export const wholePostDue = ({ wholePost }: Progress): number => (wholePost?.sent ?? 0) + WHOLE_POST_INTERVAL
 

@@ -1,4 +1,5 @@
 /** Reads the whole content and the files of any post: own, received, or waiting for the account's consent. */
+import { MINUTE } from '../../contract/durations.ts'
 import { LRUCache } from 'lru-cache'
 import type { posts } from '../../contract/api/social/posts.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -20,7 +21,7 @@ interface PostReader extends Pick<Sharing, 'open'> {
 
 export function createPostReader(deps: SharingDeps, openPackage: OpenPackage, requests: Offers<ReceivedRequest>): PostReader {
   /** The key from a counted view is never stored. It stays in memory just long enough to load the files. */
-  const viewing = new LRUCache<string, PackageRef>({ max: 100, ttl: 10 * 60_000 })
+  const viewing = new LRUCache<string, PackageRef>({ max: 100, ttl: 10 * MINUTE })
 
   async function find(account: Did, id: string, review: boolean | undefined): Promise<Openable> {
     if (review) {

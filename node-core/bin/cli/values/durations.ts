@@ -1,4 +1,5 @@
 /** Durations on the command line, such as `7d`. */
+import { MINUTE } from '../../../contract/durations.ts'
 import type { Validator } from './validators.ts'
 
 const MINUTES: Readonly<Record<string, number>> = { m: 1, h: 60, d: 1440, w: 10_080, y: 525_600 }
@@ -9,4 +10,4 @@ export const duration: Validator = {
 }
 
 /** Converts a valid duration to milliseconds. */
-export const durationOf = (text: string): number => Number.parseInt(text, 10) * (MINUTES[text.slice(-1)] ?? 0) * 60_000
+export const durationOf = (text: string): number => Number.parseInt(text, 10) * (MINUTES[text.slice(-1)] ?? 0) * MINUTE

@@ -2,6 +2,7 @@
  * Parses timestamps written for people, such as `Jan 15, 2024, 12:33:45 PM UTC`, `15.01.24 12:33` and
  * `2024年1月15日 下午1:02:03 CST`.
  */
+import { MINUTE } from '../../../contract/durations.ts'
 import { afternoon, monthIn, morning, zoneOffset } from './date-names.ts'
 
 export type DateOrder = 'day-first' | 'month-first'
@@ -42,7 +43,7 @@ export function parseWrittenTime(written: string, assumed: DateOrder = 'day-firs
   const [, sign, hours = 0, minutes = 0, name] = zone ?? []
   const offset = name ? zoneOffset(name, text) : (Number(hours) * 60 + Number(minutes)) * (sign === '+' ? 1 : -1)
   return {
-    time: wallClock - (offset ?? 0) * 60_000,
+    time: wallClock - (offset ?? 0) * MINUTE,
     wallClock,
     ...(name && offset === undefined && { zone: name }),
     ...(date.order && { order: date.order }),

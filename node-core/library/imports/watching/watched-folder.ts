@@ -3,6 +3,7 @@
  * restarts by size, modification time and inode.
  */
 
+import { MINUTE } from '../../../contract/durations.ts'
 import type { Scheduler } from '../../../base/scheduler.ts'
 import { type ErrorCode, isVivimError } from '../../../contract/errors.ts'
 import type { Clock } from '../../../ports/clock.ts'
@@ -46,7 +47,7 @@ export interface PendingFile extends ScannedFile {
 }
 
 /** Polling intervals in milliseconds, with and without complete change notifications. */
-const SLOW_POLL_MS = 600_000
+const SLOW_POLL_MS = 10 * MINUTE
 const FAST_POLL_MS = 60_000
 /** Debounce delay between a change and a scan, in milliseconds. */
 const DEBOUNCE_MS = 2000

@@ -3,6 +3,7 @@
  * and yield to manual imports. Each is a normal import marked `watched`.
  */
 
+import { MINUTE } from '../../../contract/durations.ts'
 import type { Scheduler } from '../../../base/scheduler.ts'
 import { type ErrorCode, isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { ImportId } from '../../../contract/ids.ts'
@@ -75,7 +76,7 @@ interface Watched {
 const MAX_LISTED_FAILURES = 20
 /** Retry delays in milliseconds: while another import runs, and after a failure unrelated to the files. */
 const BUSY_RETRY_MS = 2000
-const FAILURE_RETRY_MS = 600_000
+const FAILURE_RETRY_MS = 10 * MINUTE
 /** Minimum milliseconds between imports of active sessions, because each adds a history entry. */
 const SESSION_THROTTLE_MS = 60_000
 

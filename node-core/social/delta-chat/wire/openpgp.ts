@@ -1,4 +1,5 @@
 /** Keys, encryption and signatures as Delta Chat's core uses them. */
+import { DAY } from '../../../contract/durations.ts'
 import { createHash, createHmac } from 'node:crypto'
 import * as openpgp from 'openpgp'
 import { Refusal } from './refusal.ts'
@@ -10,7 +11,6 @@ const MAX_RECIPIENTS = 100
 const MAX_PASSWORD_MAIL_BYTES = 16 * 1024
 const MAX_PLAIN_BYTES = 16 * 1024 * 1024
 const MAX_KEY_BYTES = 16 * 1024
-const DAY = 86_400_000
 const config = { maxDecompressedMessageSize: MAX_PLAIN_BYTES }
 /** Turns off the library's checks of dates, because a phone's clock may be wrong. Replays are found by their Message-ID. */
 const anyDate = null as unknown as Date

@@ -1,4 +1,5 @@
 /** An author's signed description of one public path. The edge serves nothing else. Pure. */
+import { HOUR } from '../../../contract/durations.ts'
 import { z } from 'zod'
 import { count } from '../../../contract/api/fields.ts'
 import { VivimError } from '../../../contract/errors.ts'
@@ -8,7 +9,7 @@ import { verifyDocument } from '../../../network/delivery/index.ts'
 
 export const STATEMENT_PREFIX = '/edge'
 /** Allows for clock skew, and bounds the replay of a statement about a revoked post. */
-const MAX_STATEMENT_AGE_MS = 3_600_000
+const MAX_STATEMENT_AGE_MS = HOUR
 
 const text = z.string()
 const time = z.int().min(0).max(8.64e15)

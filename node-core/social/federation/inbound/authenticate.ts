@@ -2,6 +2,7 @@
  * Establishes that an activity comes from its actor. Keys are read from the actor's own document, so a `keyId` is compared
  * but never fetched. Linked Data signatures count for nothing.
  */
+import { DAY } from '../../../contract/durations.ts'
 import type { KeyObject } from 'node:crypto'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
@@ -14,7 +15,7 @@ import { badSignature, readSignature, type Signature, type SignedRequest } from 
 import { type Document, documentsOf, idOf, sameOrigin, sameUrl, timeOf, webUrl } from '../vocabulary.ts'
 
 /** Shorter than the time for which activity ids are remembered, so that a forwarded activity cannot be replayed. */
-const MAX_PROOF_AGE_MS = 24 * 3_600_000
+const MAX_PROOF_AGE_MS = DAY
 
 export interface Signer {
   readonly actor: RemoteActor

@@ -1,4 +1,5 @@
 /** Places replies whose parent is not stored: it may be on its way, or older than the follow. */
+import { HOUR } from '../../../contract/durations.ts'
 import { LRUCache } from 'lru-cache'
 import { isVivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
@@ -20,7 +21,7 @@ const MAX_ANCESTORS = 8
 const FETCHES_PER_ACTOR_AND_HOUR = 300
 const MAX_WAITING_PER_PARENT = 20
 const MAX_WAITING_CHARACTERS = 4_000_000
-const WAIT_MS = 3_600_000
+const WAIT_MS = HOUR
 
 export const locate = ({ feed }: BridgeDeps, account: Did, url: string): ReturnType<Feed['locate']> =>
   feed.locate(account, parseUrl(url)?.key ?? url)

@@ -1,4 +1,5 @@
 /** A bounded cache of remote actors and their keys. A key counts only if its owner's own document lists it. */
+import { HOUR } from '../../../contract/durations.ts'
 import { createPublicKey, type KeyObject } from 'node:crypto'
 import { base58 } from '@scure/base'
 import { LRUCache } from 'lru-cache'
@@ -32,7 +33,7 @@ export interface Actors {
 }
 
 export const RECHECK_MS = 60_000
-const MAX_AGE_MS = 6 * 3_600_000
+const MAX_AGE_MS = 6 * HOUR
 const MAX_ACTORS = 5000
 const MAX_CACHED_CHARACTERS = 8_000_000
 const MAX_FAILURES = 1000

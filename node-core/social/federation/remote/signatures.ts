@@ -2,6 +2,7 @@
  * HTTP signatures: draft-cavage out, draft-cavage and RFC 9421 in. This module decides what a signature must cover.
  * The key's type selects the algorithm, never the request's label.
  */
+import { MINUTE } from '../../../contract/durations.ts'
 import { hash, type KeyObject, sign, verify } from 'node:crypto'
 import { promisify } from 'node:util'
 import { cavage, httpbis, type VerifyConfig } from 'http-message-signatures'
@@ -32,7 +33,7 @@ interface Candidate {
   created: number | undefined
 }
 
-const MAX_SKEW_MS = 65 * 60_000
+const MAX_SKEW_MS = 65 * MINUTE
 const EXPIRY_GRACE_SECONDS = 300
 const signAsync = promisify(sign)
 export const badSignature = (detail: string, cause?: unknown): VivimError =>

@@ -1,4 +1,5 @@
 /** Makes and applies additions, which rebuild a package from the one before it. See `package-addition.ts` for the format. */
+import { DAY } from '../../../contract/durations.ts'
 import { hash } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { createCache } from '../../../base/cache/index.ts'
@@ -12,7 +13,6 @@ import { blobIdOf } from '../../../crypto/blob-id.ts'
 import { type Delivery, isDid } from '../../../network/delivery/index.ts'
 import { MAX_ADDITION_BYTES, postAdditionsKnown } from '../messages.ts'
 
-const DAY = 86_400_000
 /** A package that is further than this from a stored one is downloaded instead. */
 const MAX_CHAIN = 50
 const MAX_ASKED = 100

@@ -1,5 +1,6 @@
 /** Watches the conversations of followed shares. Only the node on which following began does so, since it has the session. */
 
+import { DAY } from '../../../contract/durations.ts'
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
 import { withAllowance } from '../../../base/allowance.ts'
@@ -19,7 +20,7 @@ import type { OpenPackage } from '../packages.ts'
 import { conversationOf, type StoredShare } from '../store.ts'
 import { prepareUpdate, type Update, updatable } from './update.ts'
 
-const QUIET_MS = 86_400_000
+const QUIET_MS = DAY
 /** A session is read once it has been the same at two looks this far apart. */
 const POLL_MS = 1000
 const IDLE_POLL_MS = 60_000

@@ -1,4 +1,5 @@
 /** Imports Cursor's agent transcripts: JSON Lines of `{role, message}`, named by session id. Subagents are in `<id>/subagents/`. */
+import { MINUTE } from '../../../../contract/durations.ts'
 import type { Conversation, JsonObject, Message, Part } from '../../../../contract/content.ts'
 import { parseWrittenTime } from '../../reading/dates.ts'
 import { filesByHead } from '../detect.ts'
@@ -89,7 +90,7 @@ function timeIn(parts: readonly Part[]): number | undefined {
   for (const part of parts) {
     const [, written, sign, hours = 0, minutes = 0] = (part.type === 'text' && stamp.exec(part.text)) || []
     const local = written ? parseWrittenTime(written.trim())?.time : undefined
-    if (local !== undefined) return local - (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes)) * 60_000
+    if (local !== undefined) return local - (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes)) * MINUTE
   }
   return undefined
 }
