@@ -216,12 +216,13 @@ export const features = featureList<Core>()
   })
   .add('invites', {
     hosted: ['invites', 'delivery.invite'],
-    create: async (context, { delivery, mail, people, notifications, circles, hosting, peer }) =>
+    create: async (context, { delivery, mail, people, notifications, circles, reconcile, hosting, peer }) =>
       (await import('./network/invites.ts')).createInvitesFeature(context, {
         delivery,
         mail,
         people,
         circles,
+        reconcile,
         notifications,
         hosting,
         host: peer.host,

@@ -1,7 +1,7 @@
 /** Scheduled backups. */
 
-import { HOUR, MINUTE } from '../../contract/durations.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
+import { HOUR, MINUTE } from '../../contract/durations.ts'
 import { type ErrorCode, isVivimError } from '../../contract/errors.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { WorkPolicy } from '../../ports/work-policy.ts'

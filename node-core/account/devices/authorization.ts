@@ -3,8 +3,8 @@
  * Invariant: after `refresh` resolves, a device without a valid grant has no sessions.
  */
 
-import { DAY } from '../../contract/durations.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
+import { DAY } from '../../contract/durations.ts'
 import type { Grant, Capability as Granted } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Capability } from '../../contract/method.ts'

@@ -3,8 +3,9 @@
  * Invariants: only one device can claim a pairing, and its keys are then fixed. Confirmation requires a claim and the
  * fingerprint the user saw. A code stops working after too many wrong guesses.
  */
-import { MINUTE } from '../../contract/durations.ts'
+
 import { encode } from '@ipld/dag-cbor'
+import { MINUTE } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Grant } from '../../contract/events.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'

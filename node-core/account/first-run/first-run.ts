@@ -2,13 +2,14 @@
  * Gives the owner's browser the recovery phrase and a folder chooser.
  * Invariant: every call needs a direct loopback connection, a session from a sign-in link, and a fresh proof.
  */
-import { MINUTE } from '../../contract/durations.ts'
+
 import { mkdir, rmdir } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import { elsewhere, ownSession } from '../../base/own-computer.ts'
 import type { firstRun } from '../../contract/api/first-run.ts'
 import type { Api } from '../../contract/api/index.ts'
+import { MINUTE } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type Call, Encoded, type Handlers, type SessionId } from '../../contract/method.ts'
 import { passphraseBytes } from '../../crypto/passphrase.ts'

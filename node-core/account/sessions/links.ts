@@ -2,8 +2,9 @@
  * Single-use sign-in links, valid for five minutes. Only the secret's hash is kept, in memory, so a restart invalidates
  * them.
  */
-import { MINUTE } from '../../contract/durations.ts'
+
 import { createHash, timingSafeEqual } from 'node:crypto'
+import { MINUTE } from '../../contract/durations.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Capability } from '../../contract/method.ts'
 import type { Clock, RandomBytes } from '../../ports/clock.ts'

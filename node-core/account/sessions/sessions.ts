@@ -1,8 +1,9 @@
 /** Manages sessions. All are kept in memory, so revocation is immediate. Renewable sessions are also stored in the database. */
-import { DAY } from '../../contract/durations.ts'
+
 import type { KeyObject } from 'node:crypto'
 import type { AccessToken, DeviceToken, PublicKey } from '../../contract/api/auth.ts'
 import type { SignedEvent } from '../../contract/api/sync.ts'
+import { DAY } from '../../contract/durations.ts'
 import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { Capability, SessionId } from '../../contract/method.ts'

@@ -3,11 +3,12 @@
  * Invariant: the algorithm is pinned to EdDSA, and this node is both issuer and audience. Everything else the key signs
  * starts with `vivim/v1/…` NUL, so it cannot pass as a JWT.
  */
-import { MINUTE } from '../../contract/durations.ts'
+
 import { hash, type KeyObject } from 'node:crypto'
 import { jwtVerify, SignJWT } from 'jose'
 import { z } from 'zod'
 import { did, sessionId } from '../../contract/api/fields.ts'
+import { MINUTE } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, didPattern } from '../../contract/ids.ts'
 import { type Capability, capabilities, type SessionId } from '../../contract/method.ts'

@@ -1,10 +1,11 @@
 /** Long-lived API tokens. They belong to one node: they are neither synced nor restored from backups. */
-import { MINUTE } from '../../contract/durations.ts'
+
 import { hash } from 'node:crypto'
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { auth } from '../../contract/api/auth.ts'
 import type { extensionPairing } from '../../contract/api/library/capture.ts'
 import type { Access, ApiToken, tokens } from '../../contract/api/tokens.ts'
+import { MINUTE } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { Capability, Handlers } from '../../contract/method.ts'

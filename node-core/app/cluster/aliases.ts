@@ -2,10 +2,11 @@
  * Names by which an anonymous request finds its account: handles, ids of shares and circles, and the secrets of sign-in
  * links and pairings. An alias only routes a request; the account's holder still authorizes it. Only hashes are stored.
  */
-import { MINUTE } from '../../contract/durations.ts'
+
 import { hash } from 'node:crypto'
 import { z } from 'zod'
 import type { Writer } from '../../base/writer.ts'
+import { MINUTE } from '../../contract/durations.ts'
 import { eventTypes } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Projection } from '../../log/projection.ts'

@@ -1,10 +1,11 @@
 /** The edge role: a verifying cache of one node's public posts. It has no account and stores nothing on disk. */
-import { HOUR } from '../../contract/durations.ts'
+
 import { setMaxListeners } from 'node:events'
 import type { AddressInfo } from 'node:net'
 import { systemClock } from '../../adapters/clock.ts'
 import { originClient } from '../../adapters/origin-http.ts'
 import type { Config } from '../../config/config.ts'
+import { HOUR } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { commonHeaders } from '../../http/headers.ts'
 import { createHosts } from '../../http/hosts.ts'

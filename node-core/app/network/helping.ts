@@ -1,8 +1,8 @@
 /** Wires up help between friends: this node as their relay and mailbox, and their offers to it. */
 
-import { HOUR } from '../../contract/durations.ts'
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { helpOffers } from '../../contract/api/social/invites.ts'
+import { HOUR } from '../../contract/durations.ts'
 import { peerIdOf } from '../../crypto/peer-id.ts'
 import type { Contact, TransportHost } from '../../network/delivery/index.ts'
 import { isHelping, type PeerHost, type PeerSettings } from '../../network/p2p/index.ts'

@@ -1,9 +1,10 @@
 /** Lists the copies of the database that upgrades have kept, and removes them when they expire. */
-import { HOUR } from '../../contract/durations.ts'
+
 import { removeStore } from '../../adapters/storage-sqlite/files.ts'
 import { listUpgradeCopies } from '../../adapters/storage-sqlite/upgrade-copies.ts'
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { upgradeCopies } from '../../contract/api/upgrade-copies.ts'
+import { HOUR } from '../../contract/durations.ts'
 
 /** Timers stand still while a computer sleeps, so one long timer could be days late. */
 const CHECK_MS = HOUR

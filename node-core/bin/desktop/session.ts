@@ -1,9 +1,10 @@
 /** The windows' session: created from a sign-in link and renewed with a key that never leaves this process. */
-import { MINUTE } from '../../contract/durations.ts'
+
 import { generateKeyPairSync, type KeyObject, sign } from 'node:crypto'
 import { setTimeout as wait } from 'node:timers/promises'
 import type { AccessToken } from '../../contract/api/auth.ts'
 import { publicKey as publicKeyType } from '../../contract/api/auth.ts'
+import { MINUTE } from '../../contract/durations.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { NodeClient } from '../client/client.ts'
 

@@ -1,10 +1,11 @@
 /** Says when each source last brought something, and which automatic ones have stopped working. */
-import { DAY } from '../../contract/durations.ts'
+
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { SourceList } from '../../contract/api/library/capture.ts'
 import { type ChatSite, chatSites, type StopReason } from '../../contract/capture.ts'
 import { sources } from '../../contract/content.ts'
+import { DAY } from '../../contract/durations.ts'
 import type { Did } from '../../contract/ids.ts'
 import { states } from '../conversations/index.ts'
 

@@ -13,6 +13,7 @@ export type ComputersContext = ContextWith<
   | 'blobs'
   | 'clock'
   | 'config'
+  | 'failed'
   | 'instance'
   | 'onCommit'
   | 'pubsub'

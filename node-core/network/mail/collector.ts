@@ -3,11 +3,12 @@
  * in which it was sent, so that nothing overtakes the revocation of its signer. Only a flood from strangers waits for contacts' mail.
  * Junk is deleted by its size and headers without being downloaded.
  */
-import { HOUR, MINUTE } from '../../contract/durations.ts'
+
 import { LRUCache } from 'lru-cache'
 import type { ContextWith } from '../../base/feature.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
 import { backoff } from '../../contract/backoff.ts'
+import { HOUR, MINUTE } from '../../contract/durations.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import { MailError, type MailInbox } from '../../ports/mail.ts'
 import { foreground } from '../../util/foreground.ts'

@@ -1,6 +1,6 @@
-import { DAY } from '../../contract/durations.ts'
 import { expect, it } from 'vitest'
 import { fakeClock, testScheduler } from '../../../tests/kit/clock.ts'
+import { DAY } from '../../contract/durations.ts'
 import type { MailInbox, MailNetwork } from '../../ports/mail.ts'
 import { createLink } from './link.ts'
 

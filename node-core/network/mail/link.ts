@@ -1,10 +1,11 @@
 /** The connections to one mailbox: an IMAP session that stays open, and an SMTP session while there is mail to send. */
-import { DAY, HOUR, MINUTE } from '../../contract/durations.ts'
+
 import type { ContextWith } from '../../base/feature.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
 import type { MailProblem, MailRelay } from '../../contract/api/mail.ts'
 import type { IceServer } from '../../contract/api/social/calls.ts'
 import { backoff } from '../../contract/backoff.ts'
+import { DAY, HOUR, MINUTE } from '../../contract/durations.ts'
 import { operatorPage } from '../../contract/mail.ts'
 import {
   failureOf,

@@ -2,12 +2,13 @@
  * Connects two nodes that are both online but cannot find each other, with one mail each way. The mails carry current contact
  * cards and a WebRTC offer and answer. A node offers only when the user calls, or when fresh mail shows that a contact is online.
  */
-import { HOUR, MINUTE } from '../../contract/durations.ts'
+
 import { setTimeout as delay } from 'node:timers/promises'
 import { LRUCache } from 'lru-cache'
 import { z } from 'zod'
 import type { ContextWith } from '../../base/feature.ts'
 import { backoff } from '../../contract/backoff.ts'
+import { HOUR, MINUTE } from '../../contract/durations.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import { peerIdOf } from '../../crypto/peer-id.ts'

@@ -1,7 +1,7 @@
-import { DAY, HOUR } from '../../contract/durations.ts'
 import { expect, it } from 'vitest'
 import { fakeClock } from '../../../tests/kit/clock.ts'
 import { socialNode } from '../../../tests/kit/nodes/social-node.ts'
+import { DAY, HOUR } from '../../contract/durations.ts'
 import { MailError } from '../../ports/mail.ts'
 import { createProvision } from './provision.ts'
 

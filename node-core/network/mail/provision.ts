@@ -1,9 +1,10 @@
 /** Keeps an account on two relays: signs up, replaces mailboxes that are lost, and rotates the key after a revocation. */
-import { DAY, HOUR } from '../../contract/durations.ts'
+
 import { withAllowance } from '../../base/allowance.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { MailProblem } from '../../contract/api/mail.ts'
 import { backoff } from '../../contract/backoff.ts'
+import { DAY, HOUR } from '../../contract/durations.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import { addressOn } from '../../contract/mail.ts'
 import { x25519Of } from '../../crypto/x25519.ts'

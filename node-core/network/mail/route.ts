@@ -1,10 +1,10 @@
 /** The running mail route of one account. */
 
-import { DAY, MINUTE } from '../../contract/durations.ts'
 import { setTimeout } from 'node:timers/promises'
 import type { ContextWith, Unsent } from '../../base/feature.ts'
 import type { MailProblem, MailRelay, MailStatus } from '../../contract/api/mail.ts'
 import type { IceServer } from '../../contract/api/social/calls.ts'
+import { DAY, MINUTE } from '../../contract/durations.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { operatorPage } from '../../contract/mail.ts'

@@ -3,7 +3,7 @@
  * soon as one of them is due. An item that may not wait is uploaded before it is accepted. So the outbox hears that a post or
  * reply is on its way only if a relay has just taken mail for that recipient.
  */
-import { DAY } from '../../contract/durations.ts'
+
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { Scheduler } from '../../base/scheduler.ts'

@@ -1,14 +1,14 @@
 /** What the mail route stores: mailboxes and keys in the account's log, and this node's own notes about relays. */
-import { DAY } from '../../contract/durations.ts'
+
 import { z } from 'zod'
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import { defineCollection, type Records } from '../../base/records/index.ts'
 import { time } from '../../contract/api/fields.ts'
 import type { MailProblem, MailStatus } from '../../contract/api/mail.ts'
+import { DAY } from '../../contract/durations.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Mailboxes } from '../delivery/index.ts'
-
 
 const bytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array)
 const mailbox = z.object({

@@ -1,9 +1,10 @@
 /** Encrypts mails and submits them one at a time, within the relays' rates and the day's limit. */
-import { DAY } from '../../contract/durations.ts'
+
 import { setTimeout } from 'node:timers/promises'
 import type { ContextWith } from '../../base/feature.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
 import type { MailStatus } from '../../contract/api/mail.ts'
+import { DAY } from '../../contract/durations.ts'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import { MailError, type MailNetwork, type RefusedRecipient } from '../../ports/mail.ts'
 import { collect } from '../../util/collect.ts'
@@ -11,7 +12,7 @@ import { createLock } from '../../util/lock.ts'
 import type { Mailboxes } from '../delivery/index.ts'
 import { composeMail, type Item, packItems } from './format.ts'
 import type { Link } from './link.ts'
-import { type Notebook } from './state.ts'
+import type { Notebook } from './state.ts'
 
 /** A relay that asks for a longer pause counts as failed, so that the outbox takes the message back. */
 const MAX_WAIT_MS = 20_000

@@ -1,8 +1,9 @@
 /** Lets features move a large blob between accounts over one stream. The feature decides who gets a ticket. */
-import { MINUTE } from '../../contract/durations.ts'
+
 import { buffer } from 'node:stream/consumers'
 import { LRUCache } from 'lru-cache'
 import type { ContextWith } from '../../base/feature.ts'
+import { MINUTE } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type BlobId, type Did, toBase32 } from '../../contract/ids.ts'
 import { entryLimit } from '../../util/lru-limit.ts'

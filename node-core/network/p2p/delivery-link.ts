@@ -1,9 +1,10 @@
 /** Plugs the peer into delivery: envelopes over streams, addresses on contact cards, and cards in the DHT. */
-import { HOUR } from '../../contract/durations.ts'
+
 import { setTimeout } from 'node:timers/promises'
 import { LRUCache } from 'lru-cache'
 import type { ContextWith } from '../../base/feature.ts'
 import { did } from '../../contract/api/fields.ts'
+import { HOUR } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { targetOf } from '../../contract/multiaddr.ts'

@@ -2,13 +2,14 @@
  * Connects two computers of one account, so that the library can follow. The one that lacks content mails a WebRTC offer. If the
  * other one is off, the offer waits in the mailbox. Its late answer then shows that it is back, and a new offer follows.
  */
-import { HOUR } from '../../contract/durations.ts'
+
 import { decode, encode } from '@ipld/dag-cbor'
 import { z } from 'zod'
 import type { ContextWith } from '../../base/feature.ts'
 import { did } from '../../contract/api/fields.ts'
 import { attempt } from '../../contract/attempt.ts'
 import { backoff } from '../../contract/backoff.ts'
+import { HOUR } from '../../contract/durations.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import { peerIdOf } from '../../crypto/peer-id.ts'

@@ -1,7 +1,8 @@
 /** Revokes a computer that was approved and then abandoned its first copy. It may hold some of the account's keys. */
-import { HOUR } from '../../contract/durations.ts'
+
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
+import { HOUR } from '../../contract/durations.ts'
 import type { Did } from '../../contract/ids.ts'
 
 /** Until then the computer can resume as the same device. */

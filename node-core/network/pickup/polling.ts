@@ -1,9 +1,9 @@
 /** Collects from one host: holds a poll open, passes what arrives to the inbox, and reports each result. */
 
-import { MINUTE } from '../../contract/durations.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import { attempt } from '../../contract/attempt.ts'
 import { backoff } from '../../contract/backoff.ts'
+import { MINUTE } from '../../contract/durations.ts'
 import { ignoreErrors, isVivimError, toProblem, VivimError } from '../../contract/errors.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { responseError, type TransportHost } from '../delivery/index.ts'

@@ -1,9 +1,10 @@
 /** The polls with which a node that cannot be reached collects envelopes from a contact's host. Pure. */
-import { MINUTE } from '../../contract/durations.ts'
+
 import type { KeyObject } from 'node:crypto'
 import { z } from 'zod'
 import { did, time } from '../../contract/api/fields.ts'
 import { attempt } from '../../contract/attempt.ts'
+import { MINUTE } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { isOverlayHost } from '../../contract/tunnel.ts'
 import { signFor, verifyFor } from '../../crypto/signing.ts'

@@ -1,9 +1,9 @@
 /** A node's use of relays: reservations, its own mailboxes, other people's mailboxes and directories. */
 
-import { HOUR } from '../../contract/durations.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { RelayStatus } from '../../contract/api/network.ts'
 import { backoff } from '../../contract/backoff.ts'
+import { HOUR } from '../../contract/durations.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { targetOf } from '../../contract/multiaddr.ts'

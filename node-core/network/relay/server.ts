@@ -1,7 +1,7 @@
 /** The services that a relay offers besides the circuit relay and the DHT. */
 
-import { HOUR } from '../../contract/durations.ts'
 import type { ContextWith } from '../../base/feature.ts'
+import { HOUR } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { peerIdOf } from '../../crypto/peer-id.ts'
 import type { Peer } from '../../ports/p2p.ts'

@@ -1,9 +1,9 @@
 /** Handlers for `contract/api/tunnel.ts`. Stores the user's choice, and gives the tunnel's address to delivery. */
 
-import { MINUTE } from '../../contract/durations.ts'
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import { ownSession, requireOwnComputer } from '../../base/own-computer.ts'
 import type { tunnel as methods, TunnelStatus } from '../../contract/api/tunnel.ts'
+import { MINUTE } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Call, Output } from '../../contract/method.ts'
 import { type TunnelChoice, type TunnelSettings, traitsOf, tunnelFault } from '../../contract/tunnel.ts'

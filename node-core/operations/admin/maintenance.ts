@@ -3,10 +3,10 @@
  * writer.
  */
 
-import { DAY } from '../../contract/durations.ts'
 import { blobsInUse, orphanedBlobs } from '../../base/files/index.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
 import type { Writer } from '../../base/writer.ts'
+import { DAY } from '../../contract/durations.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { erasableImports, leftoverTombstones } from '../../library/conversations/index.ts'

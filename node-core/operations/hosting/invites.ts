@@ -1,8 +1,9 @@
 /** Invite codes. Only their hashes are stored. */
-import { DAY } from '../../contract/durations.ts'
+
 import { hash } from 'node:crypto'
 import type { ContextWith } from '../../base/feature.ts'
 import { DEFAULT_INVITE_DAYS, type HostingInvite, type hosting } from '../../contract/api/hosting.ts'
+import { DAY } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { toBase32 } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'

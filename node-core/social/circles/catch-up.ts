@@ -199,7 +199,9 @@ export function catchUpCircles(context: ContextWith<'clock' | 'records'>, deps: 
         if (known) await confirm(asked, known)
         // The end of a hold can replace the key.
         const current = (await find(asked.account, circle.id)) ?? circle
-        if (known || asked.isRestored) yield* supplyList(asked, current, known ?? unknownCircle(circle.id))
+        // A member who does not name the circle may never have received the owner's reply to their invite.
+        if (known || asked.isRestored || circle.owner === asked.account)
+          yield* supplyList(asked, current, known ?? unknownCircle(circle.id))
       }
       for (const unshared of named.values()) yield await refuse(asked, unshared)
     },

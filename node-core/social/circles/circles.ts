@@ -7,27 +7,19 @@ import type { anonymousPosts } from '../../contract/api/social/anonymous-posts.t
 import type { circles as methods } from '../../contract/api/social/circles.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { checkIncoming } from './incoming.ts'
 import type { PeerHost } from '../../network/p2p/index.ts'
 import { anonymousHandlers, receiveAnonymous } from './anonymous/author.ts'
 import { createIssuer } from './anonymous/issuer.ts'
 import { catchUpCircles, type ListSteps } from './catch-up.ts'
 import { circleHandlers, resolveVivimAccount } from './handlers.ts'
+import { checkIncoming } from './incoming.ts'
 import { createLinks } from './links.ts'
 import { receiveFromOwners } from './member.ts'
 import { createOffers } from './offers.ts'
 import { createOwner } from './owner.ts'
 import { rosterOf } from './roster.ts'
 import { activeMembers, can, findMember, type StoredCircle } from './rules.ts'
-import {
-  type CirclesDeps,
-  circles,
-  epochKeys,
-  epochName,
-  invitations,
-  joinedCircle,
-  joinedCircles,
-} from './store.ts'
+import { type CirclesDeps, circles, epochKeys, epochName, invitations, joinedCircle, joinedCircles } from './store.ts'
 import { linkCircleTopics } from './topics.ts'
 import type { Circles, Roster } from './types.ts'
 import { forgetFinished, receiveRemovals } from './waiting.ts'

@@ -7,6 +7,7 @@ import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { rememberNames } from '../people/index.ts'
+import type { AskForKey } from './catch-up.ts'
 import { createJoining, type FromOwner, type Joining, type Update } from './joining.ts'
 import { circleCards, circleInvite, circleRemoved, circleUpdate } from './messages.ts'
 import type { Offers } from './offers.ts'
@@ -26,7 +27,6 @@ import {
   isParticipant,
   putReductions,
 } from './store.ts'
-import type { AskForKey } from './catch-up.ts'
 
 export function receiveFromOwners(
   context: ContextWith<'clock' | 'records' | 'sharedRows' | 'storage'>,

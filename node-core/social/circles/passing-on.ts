@@ -143,7 +143,9 @@ export function createPassingOn(context: ContextWith<'clock' | 'records'>, deps:
   async function offerAgain(account: Did, circle: StoredCircle): Promise<void> {
     const { id, nonce, settings, owner, members } = circle
     const own = findMember(circle, account)
-    if (!own || own.role === 'owner' || reconcile.restoredFrom(account) === undefined || (await offers.get(account, id))) return
+    if (!own || own.role === 'owner' || (await offers.get(account, id)) || (await deps.people.isBlocked(account, owner))) return
+    // A restored account may have joined again since its backup.
+    if (reconcile.restoredFrom(account) === undefined && (await records(account).get(formerCircles, id))) return
     const invitation = { id, nonce, settings, role: own.role, memberCount: members.length, version: own.version - 1 }
     await offers.put(account, { ...invitation, from: owner, time: clock.now(), accepted: false })
     deps.notifications.refresh(account, 'circles')

@@ -3,8 +3,8 @@
  * at once. This is only a hint: the outbox guarantees delivery.
  */
 
-import { MINUTE } from '../../contract/durations.ts'
 import type { ContextWith } from '../../base/feature.ts'
+import { MINUTE } from '../../contract/durations.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type Delivery, verifyCard } from '../../network/delivery/index.ts'
 import { joinTopic, type PeerHost, type Topic, topicName } from '../../network/p2p/index.ts'

@@ -1,6 +1,7 @@
 /** The account's address and key, and the links that name them. */
-import { DAY, MINUTE } from '../../contract/durations.ts'
+
 import { hash } from 'node:crypto'
+import { DAY, MINUTE } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { hexOf } from '../../util/bytes.ts'

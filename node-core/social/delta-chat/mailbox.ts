@@ -1,9 +1,10 @@
 /** Empties an account's Delta Chat mailbox, in order. A mail that is refused or has to wait never holds up another sender's. */
-import { MINUTE } from '../../contract/durations.ts'
+
 import { setImmediate } from 'node:timers/promises'
 import type { Scheduler } from '../../base/scheduler.ts'
 import type { MailRefusal } from '../../contract/api/social/delta-chat.ts'
 import { backoff } from '../../contract/backoff.ts'
+import { MINUTE } from '../../contract/durations.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { ExtraMailbox } from '../../network/mail/index.ts'

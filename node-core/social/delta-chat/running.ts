@@ -1,9 +1,10 @@
 /** Assembles the feature, and keeps the mailbox open on each account's home node. */
-import { DAY } from '../../contract/durations.ts'
+
 import { withAllowance } from '../../base/allowance.ts'
 import { createCache } from '../../base/cache/index.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
 import { type DeltaChatStatus, type MailRefusal, mailRefusal } from '../../contract/api/social/delta-chat.ts'
+import { DAY } from '../../contract/durations.ts'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Outgoing } from '../../network/delivery/index.ts'

@@ -2,9 +2,10 @@
  * Keeps the replies and deletions that arrive before their post. A lost post with files comes again only on request, long after
  * its replies were confirmed. The sender may still be a stranger, such as a new member whom the owner has yet to announce.
  */
-import { DAY } from '../../contract/durations.ts'
+
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
+import { DAY } from '../../contract/durations.ts'
 import type { Did } from '../../contract/ids.ts'
 import { hexOf } from '../../util/bytes.ts'
 import type { ThreadUpdate } from './messages.ts'

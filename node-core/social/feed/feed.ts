@@ -1,8 +1,8 @@
 /** Assembles the feed feature. */
 
-import { HOUR } from '../../contract/durations.ts'
 import type { Feature } from '../../base/feature.ts'
 import type { feed } from '../../contract/api/social/feed.ts'
+import { HOUR } from '../../contract/durations.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'

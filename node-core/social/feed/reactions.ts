@@ -1,7 +1,7 @@
 /** Likes and reshares. */
 
-import { DAY } from '../../contract/durations.ts'
 import { createCache } from '../../base/cache/index.ts'
+import { DAY } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { isPhoneFriend } from '../../contract/social/phone-friend.ts'

@@ -1,5 +1,5 @@
 /** Stores posts in two tiers: own and accepted private posts as records, and all others in the cache. */
-import { DAY } from '../../contract/durations.ts'
+
 import { z } from 'zod'
 import { storeIfRoom } from '../../base/allowance.ts'
 import { createSharedCache } from '../../base/cache/index.ts'
@@ -7,6 +7,7 @@ import type { ContextWith } from '../../base/feature.ts'
 import { defineCollection, type Entry, type RecordBatch } from '../../base/records/index.ts'
 import { time } from '../../contract/api/fields.ts'
 import { type Retention, retention } from '../../contract/api/social/feed.ts'
+import { DAY } from '../../contract/durations.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import { postExtent, type StoredPost, storedPost } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'

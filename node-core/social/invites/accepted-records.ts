@@ -5,6 +5,7 @@ import { inviteFailures } from '../../contract/api/social/invites.ts'
 
 const schema = z.object({
   created: time,
+  answered: time.optional(),
   /** Present until the inviter has answered. */
   link: z.string().nullable(),
   /** The same person's unanswered one-time invites that `link` replaced. They are used first. */

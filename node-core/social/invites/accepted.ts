@@ -14,6 +14,7 @@ import { createLocks } from '../../util/lock.ts'
 import { unreachable } from '../people/index.ts'
 import { type Accepted, accepted } from './accepted-records.ts'
 import type { InviteMail } from './by-mail.ts'
+import { catchUpInvites } from './catch-up.ts'
 import { type InvitesDeps, KEEP_MS } from './deps.ts'
 import { createEarlyMessages } from './early.ts'
 import { grantedMessage, type Redeemed, redeemRequest } from './messages.ts'
@@ -28,8 +29,8 @@ const ATTEMPT_TIMEOUT_MS = 60_000
 const MAIL_AFTER_MS = 2000
 /** How long the user waits for a reply by mail, in case the inviter is online. */
 const MAIL_ANSWER_WAIT_MS = 3000
-/** The request is mailed again after a day, or sooner if the inviter has evidently answered it. */
-const MAIL_AGAIN_MS = { usual: DAY, answered: 10 * MINUTE }
+/** The pause before the request is mailed again: if the inviter has evidently answered it, or has been silent for 120 days. */
+const MAIL_AGAIN_MS = { usual: DAY, answered: 10 * MINUTE, silent: 16 * DAY }
 /** An inviter sends these before the reply in any case. */
 const PRECEDES_REPLY = /^(people|circles?|delivery|invites)\./
 
@@ -37,8 +38,19 @@ const RETRY_DELAYS = { first: 2000, most: 60_000 }
 
 /** An invite that seems to have expired may have been used in time, with the reply still in the mailbox. */
 const awaitsReply = ({ link, error, ask }: Accepted): boolean => link !== null || error === 'invite-expired' || ask === 'open'
+/** The user follows the inviter only because of this invite, so the inviter's word that the two are friends answers it. */
+const asksForFriendship = (entry: Accepted | undefined): entry is Accepted => entry?.early?.follows === true && awaitsReply(entry)
 
-const circlesOf = ({ circle, moreCircles = [] }: Partial<Accepted>): string[] => [...(circle ? [circle] : []), ...moreCircles]
+function expiryOf({ created, answered = created, link, circle, replaced, ask, early }: Accepted): number {
+  // Like any pending follow, it lasts until it is answered or taken back. Only the link says how to reach the inviter.
+  if (link && early?.follows && !ask) return Infinity
+  return answered + (link || circle || replaced?.length || ask ? LATEST_ANSWER_MS : KEEP_MS)
+}
+
+const circlesOf = ({ circle, moreCircles = [] }: Pick<Accepted, 'circle' | 'moreCircles'>): string[] => [
+  ...(circle ? [circle] : []),
+  ...moreCircles,
+]
 function withCircles(circles: readonly string[]): Pick<Accepted, 'circle' | 'moreCircles'> {
   const [circle = null, ...moreCircles] = [...new Set(circles)].slice(-MAX_REPLACED - 1)
   return { circle, moreCircles }
@@ -97,21 +109,23 @@ export function acceptInvites(
     }
     await people.remember(account, inviter, reply.profile)
     await people.befriend(account, inviter, { isAsked: entry.early?.follows === true })
-    const circles = withCircles([...circlesOf(entry), ...(reply.circle ? [reply.circle] : [])])
+    const circles = withCircles([...circlesOf(entry), ...circlesOf(reply)])
     return { ...circles, error: null, isStranger: false, early: { follows: false } }
   }
 
   /** Applies the answer to the invite that was accepted at `created`. It may come both directly and by mail. */
-  const settle = (account: Did, inviter: Did, created: number, reply: Redeemed | undefined): Promise<void> =>
+  const settle = (account: Did, inviter: Did, created: number, given: Redeemed | undefined): Promise<void> =>
     locked(`answer ${account} ${inviter}`, async () => {
       const entry = await records(account).get(accepted, inviter)
       const isCurrent = entry?.created === created
       const replaced = entry?.replaced?.filter((one) => one.created !== created)
       if (!entry || !((!isCurrent && replaced?.length !== entry.replaced?.length) || awaitsReply(entry))) return
+      const reply = (given && 'error' in given && entry.early?.follows && given.welcome) || given
       const isWelcome = reply !== undefined && !('error' in reply)
       // An earlier invite from the same person still connects the two, whatever becomes of the latest.
       const changes = isCurrent || isWelcome ? await connect(account, inviter, entry, reply) : {}
-      await change(account, inviter, entry, { ...(isCurrent && { link: null, ask: undefined }), ...changes, replaced })
+      const closed = isCurrent && { link: null, ask: undefined, answered: clock.now() }
+      await change(account, inviter, entry, { ...closed, ...changes, replaced })
       if (isCurrent) attempts.delete(`${account} ${entry.link}`)
       if (entry.early) delivery.retryNow()
     })
@@ -151,6 +165,15 @@ export function acceptInvites(
     if (entry) await settle(account, from as Did, entry.created, body)
   })
 
+  catchUpInvites(deps, {
+    awaitsWelcome: async (account, inviter) => asksForFriendship(await records(account).get(accepted, inviter)),
+    async takeWelcome(account, inviter, welcome) {
+      const entry = await records(account).get(accepted, inviter)
+      // Of several invites, the inviter may have seen only one. Their requests then stay open.
+      if (asksForFriendship(entry)) await settle(account, inviter, entry.replaced?.length ? 0 : entry.created, welcome)
+    },
+  })
+
   // Other mail from the inviter suggests that the reply was lost. It waits only if it would be dropped as a stranger's.
   delivery.extend({
     async filter({ account, peer, direction, type }) {
@@ -167,7 +190,8 @@ export function acceptInvites(
     const state = attempts.get(key) ?? { failures: 0, next: 0 }
     attempts.set(key, state)
     async function run(): Promise<void> {
-      const byMail = (): Promise<void> => requestByMail(account, inviter, MAIL_AGAIN_MS.usual)
+      const gap = MAIL_AGAIN_MS[clock.now() - entry.created > LATEST_ANSWER_MS ? 'silent' : 'usual']
+      const byMail = (): Promise<void> => requestByMail(account, inviter, gap)
       // A new user's mailbox may be ready only a few seconds later.
       const byMailSoon = (): void =>
         tasks.later(`mail ${account} ${inviter}`, MAIL_AFTER_MS, () => byMail().then(() => state.running && byMailSoon()))
@@ -193,8 +217,7 @@ export function acceptInvites(
     let next = Infinity
     for (const { key, value: entry } of await records(account).all(accepted)) {
       const state = attempts.get(`${account} ${entry.link}`)
-      const isOpen = entry.link || entry.circle || entry.replaced?.length || entry.ask
-      if (entry.created + (isOpen ? LATEST_ANSWER_MS : KEEP_MS) < clock.now()) await forget(account, key as Did, 'invite-expired')
+      if (expiryOf(entry) < clock.now()) await forget(account, key as Did, 'invite-expired')
       else if (entry.link) {
         if (!state?.running && (state?.next ?? 0) <= clock.now())
           tasks.run(`${account} ${key}`, () => attempt(account, key as Did, entry))

@@ -6,6 +6,7 @@ import type { PeerHost } from '../../network/p2p/index.ts'
 import type { Circles } from '../circles/index.ts'
 import type { Notifications } from '../notifications/index.ts'
 import type { People } from '../people/index.ts'
+import type { Reconcile } from '../reconcile/index.ts'
 
 export interface InvitesDeps {
   delivery: Pick<
@@ -32,7 +33,8 @@ export interface InvitesDeps {
   mail: Pick<Mail, 'introduce' | 'isReady' | 'onIntroduction' | 'status'>
   people: People
   notifications: Pick<Notifications, 'notify'>
-  circles: Pick<Circles, 'admit' | 'closeLink' | 'openLink' | 'roster'>
+  circles: Pick<Circles, 'admit' | 'closeLink' | 'openLink' | 'roster' | 'rosters'>
+  reconcile: Pick<Reconcile, 'addTopic'>
   /** Error: `not-found` until the circle's invitation has arrived. */
   acceptCircle(account: Did, circle: string): Promise<unknown>
   host: PeerHost

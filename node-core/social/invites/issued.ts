@@ -15,6 +15,7 @@ import { siteInviteLink } from '../../contract/site.ts'
 import { isPhoneFriend } from '../../contract/social/phone-friend.ts'
 import { SECRET_BYTES, type ShortInvite, shortLink } from '../../network/delivery/index.ts'
 import { reachOf } from '../../network/p2p/index.ts'
+import { welcomeFor } from './catch-up.ts'
 import { type InvitesDeps, KEEP_MS } from './deps.ts'
 import { createLateRequests } from './late-requests.ts'
 import { type Redeem, redeemRequest } from './messages.ts'
@@ -113,7 +114,7 @@ export function issueInvites(
       batch.put(issued, id, { ...found, usedBy: from })
       return { ...found, usedBy: from }
     })
-    if (!invite) return { error: 'invite-unknown' as const }
+    if (!invite) return { error: 'invite-unknown', welcome: await welcomeFor(deps, account, from) }
     if (invite.usedBy !== from) {
       const mayAsk = !invite.revoked && (arrived ?? clock.now()) < invite.expires + KEEP_MS
       const isAsked =

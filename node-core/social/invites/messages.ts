@@ -4,7 +4,14 @@ import type { Did } from '../../contract/ids.ts'
 import { defineMessage, defineRequest } from '../../network/delivery/index.ts'
 import { remoteProfile } from '../people/index.ts'
 
-const welcome = z.object({ profile: remoteProfile, circle: z.string().max(64).nullable() })
+export const MAX_MORE_CIRCLES = 10
+const circle = z.string().max(64)
+export const welcome = z.object({
+  profile: remoteProfile,
+  circle: circle.nullable(),
+  moreCircles: z.array(circle).max(MAX_MORE_CIRCLES).optional(),
+})
+export type Welcome = z.output<typeof welcome>
 
 /** The inviter has accepted someone who asked with a used or expired invite. */
 export const grantedMessage = defineMessage('invites.granted', welcome, { urgent: true })
@@ -14,8 +21,14 @@ export const redeemRequest = defineRequest(
   'invites.redeem',
   z.object({ secret: z.instanceof(Uint8Array), profile: remoteProfile }),
   z.union([
-    // With `isAsked`, the inviter has been asked, and may still send `grantedMessage`.
-    z.object({ error: z.enum(inviteFailures), isShareRevoked: z.boolean().optional(), isAsked: z.boolean().optional() }),
+    z.object({
+      error: z.enum(inviteFailures),
+      isShareRevoked: z.boolean().optional(),
+      /** The inviter has been asked, and may still send `grantedMessage`. */
+      isAsked: z.boolean().optional(),
+      /** The invite is forgotten, but the two are friends. */
+      welcome: welcome.optional(),
+    }),
     welcome,
   ]),
 )

@@ -5,8 +5,8 @@ import { DAY, relayRetention } from '../../contract/durations.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
-import { takesSummaries } from '../older-nodes/index.ts'
 import { createLocks } from '../../util/lock.ts'
+import { takesSummaries } from '../older-nodes/index.ts'
 import { type ListEvent, nextState } from './list-state.ts'
 import { createRestores } from './restores.ts'
 import { createSendGate } from './send-gate.ts'
@@ -115,7 +115,9 @@ export function createMembership(
 
   /** An older owner can be asked about a circle, but not about a chat. */
   async function canBeAsked(account: Did, { kind, others, removers }: Group): Promise<boolean> {
-    return (await Promise.all((kind === 'circle' ? others : removers).map((who) => takesSummaries(delivery, account, who)))).includes(true)
+    return (
+      await Promise.all((kind === 'circle' ? others : removers).map((who) => takesSummaries(delivery, account, who)))
+    ).includes(true)
   }
 
   async function noteGap(account: Did): Promise<void> {

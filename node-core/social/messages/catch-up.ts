@@ -1,9 +1,9 @@
 /** What chats hold and supply when contacts catch up: messages by their numbers, lost chats, and rosters. */
 
-import { MINUTE } from '../../contract/durations.ts'
 import { z } from 'zod'
 import { time } from '../../contract/api/fields.ts'
 import { chatId } from '../../contract/api/social/chats.ts'
+import { MINUTE } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type Asked, MAX_SUBJECTS } from '../reconcile/index.ts'
@@ -65,7 +65,8 @@ export function catchUpChats(deps: MessagesDeps, { history, keys, repair, withCh
     reconcile.restoredFrom(account) !== undefined && (await people.isTrusted(account, peer))
 
   const doubtsRoster = (account: Did, peer: Did, chat: StoredChat): boolean =>
-    holdOn(deps, account, chat) === 'away' || (chat.owner === peer && isLive(chat) && reconcile.restoredFrom(account) !== undefined)
+    holdOn(deps, account, chat) === 'away' ||
+    (chat.owner === peer && isLive(chat) && reconcile.restoredFrom(account) !== undefined)
 
   async function totalFrom(account: Did, chat: string, sender: Did): Promise<number> {
     const seen = await history.numbersFrom(account, chat, sender)

@@ -7,8 +7,8 @@ import { chatLimits } from '../../contract/api/social/chats.ts'
 import { DAY } from '../../contract/durations.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { takesSummaries } from '../older-nodes/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
+import { takesSummaries } from '../older-nodes/index.ts'
 import {
   departureOf,
   isFor,

@@ -1,10 +1,10 @@
 /** Other people's profiles: look-up, caching and background refresh. */
 
-import { DAY } from '../../contract/durations.ts'
 import { createSharedCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { RecordBatch } from '../../base/records/index.ts'
 import { MAX_NAME_LENGTH } from '../../contract/api/social/people.ts'
+import { DAY } from '../../contract/durations.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Person } from '../../contract/social/person.ts'

@@ -1,10 +1,10 @@
 /** Avatars and remote attachments. The node fetches them on first view, so a reader's browser never contacts their host. */
 
-import { DAY } from '../../contract/durations.ts'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { createCache } from '../../base/cache/index.ts'
 import { stripImage } from '../../base/files/index.ts'
+import { DAY } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Download } from '../../contract/method.ts'

@@ -1,9 +1,9 @@
 /** The bounded queue in which strangers' follows and content wait for the user. A full queue refuses; it never evicts. */
 
-import { DAY } from '../../contract/durations.ts'
 import { hash } from 'node:crypto'
 import { createSharedCache } from '../../base/cache/index.ts'
 import type { people } from '../../contract/api/social/people.ts'
+import { DAY } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'

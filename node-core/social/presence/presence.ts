@@ -3,7 +3,6 @@
  * invisible mode are records. Everything else is in the presence store, and expires.
  */
 
-import { DAY } from '../../contract/durations.ts'
 import { z } from 'zod'
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import { defineCollection } from '../../base/records/index.ts'
@@ -14,6 +13,7 @@ import {
   type PresenceEvent,
   type presence,
 } from '../../contract/api/social/presence.ts'
+import { DAY } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Input } from '../../contract/method.ts'

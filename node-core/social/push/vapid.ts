@@ -1,7 +1,8 @@
 /** The VAPID token (RFC 8292) by which a push service knows the sender. */
-import { HOUR } from '../../contract/durations.ts'
+
 import { isIP } from 'node:net'
 import { LRUCache } from 'lru-cache'
+import { HOUR } from '../../contract/durations.ts'
 import type { Clock } from '../../ports/clock.ts'
 
 /** A token lasts 12 hours. Apple asks for at most one new token an hour. */

@@ -1,15 +1,16 @@
 /** An exchange with a contact who is online: a digest first, and the summary only if something may be missing. */
-import { MINUTE } from '../../contract/durations.ts'
+
 import { hash } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
 import { withAllowance } from '../../base/allowance.ts'
 import type { ContextWith } from '../../base/feature.ts'
+import { MINUTE } from '../../contract/durations.ts'
 import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type Delivery, isDid } from '../../network/delivery/index.ts'
-import { takesSummaries } from '../older-nodes/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import { entryLimit } from '../../util/lru-limit.ts'
+import { takesSummaries } from '../older-nodes/index.ts'
 import type { Answering } from './answering.ts'
 import type { Exchange } from './exchange.ts'
 import { MAX_SUBJECTS, marksRequest, pack, page, pageRequest, unpack } from './messages.ts'

@@ -6,9 +6,9 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Person } from '../../contract/social/person.ts'
 import { type Delivery, encodeRequest, isDid, listName } from '../../network/delivery/index.ts'
-import { takesSummaries } from '../older-nodes/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import type { Membership } from '../membership/index.ts'
+import { takesSummaries } from '../older-nodes/index.ts'
 import { createAnswering } from './answering.ts'
 import { createAsking } from './asking.ts'
 import { createExchange } from './exchange.ts'
@@ -161,7 +161,8 @@ export function createReconcile(
         const awaited = (await Promise.all(fileSources.map((source) => source(account)))).flat()
         const file = awaited.find((one) => one.author === author && listName(one.pieces) === reason)
         if (!file || !isDid(author)) return
-        if (!(await takesSummaries(delivery, account, author))) return void (await delivery.requestLater(account, author, kind, bodies))
+        if (!(await takesSummaries(delivery, account, author)))
+          return void (await delivery.requestLater(account, author, kind, bodies))
         const { length: missing } = await delivery.repair.missingPieces(account, author, pieces)
         if (missing === 0) return
         if (missing < missingBefore) return afterCollecting(account, reason, FILE_GRACE_MS, () => askIfStalled(missing))
@@ -172,7 +173,7 @@ export function createReconcile(
     },
     async supplyAll(account, peer, scope) {
       const origin = { account, peer, time: clock.now(), isLive: false }
-      if ((await takesSummaries(delivery, account, peer)))
+      if (await takesSummaries(delivery, account, peer))
         await answering.enqueue(origin, await exchange.emptySummary(origin, [{ scope, filesOf: 'all' }]), false)
     },
     ...recovery,

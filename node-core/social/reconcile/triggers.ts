@@ -8,9 +8,9 @@ import { DAY, HOUR, MINUTE, relayRetention } from '../../contract/durations.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { type Delivery, isDid } from '../../network/delivery/index.ts'
-import { takesSummaries } from '../older-nodes/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import type { Group, Membership } from '../membership/index.ts'
+import { takesSummaries } from '../older-nodes/index.ts'
 import type { Asking } from './asking.ts'
 
 import type { Live } from './live.ts'
@@ -74,7 +74,7 @@ export function createTriggers({ clock, random }: ContextWith<'clock' | 'random'
     const questions = await asking.questions(account)
     const ranked: { who: Did; attempts: number; heard: number }[] = []
     for (const who of members)
-      if ((await takesSummaries(delivery, account, who)))
+      if (await takesSummaries(delivery, account, who))
         ranked.push({ who, attempts: questions.get(who)?.attempts ?? 0, heard: (await delivery.lastHeard(account, who)) ?? 0 })
     return ranked.sort((a, b) => a.attempts - b.attempts || b.heard - a.heard).map(({ who }) => who)
   }

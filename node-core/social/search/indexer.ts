@@ -1,8 +1,9 @@
 /** Keeps the index up to date in the background, and holds the words of recently searched accounts in memory. */
-import { MINUTE } from '../../contract/durations.ts'
+
 import { setImmediate } from 'node:timers/promises'
 import { LRUCache } from 'lru-cache'
 import type { ContextWith, FeatureHooks } from '../../base/feature.ts'
+import { MINUTE } from '../../contract/durations.ts'
 import type { Did } from '../../contract/ids.ts'
 import { createLocks } from '../../util/lock.ts'
 import type { SearchSource } from './source.ts'

@@ -1,7 +1,7 @@
 /** Gathers what `planFanOut` needs, and carries out its plan: signs the claims and queues the messages. */
 
-import { MINUTE } from '../../contract/durations.ts'
 import type { RecordBatch } from '../../base/records/index.ts'
+import { MINUTE } from '../../contract/durations.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { type Access, postOf, predatesReader, readersOf, stateOf } from './access.ts'
 import { createSigner, digestOf, itemOf } from './claims.ts'

@@ -1,7 +1,8 @@
 /** Reads the whole content and the files of any post: own, received, or waiting for the account's consent. */
-import { MINUTE } from '../../contract/durations.ts'
+
 import { LRUCache } from 'lru-cache'
 import type { posts } from '../../contract/api/social/posts.ts'
+import { MINUTE } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'

@@ -3,8 +3,8 @@
  * restarts by size, modification time and inode.
  */
 
-import { MINUTE } from '../../../contract/durations.ts'
 import type { Scheduler } from '../../../base/scheduler.ts'
+import { MINUTE } from '../../../contract/durations.ts'
 import { type ErrorCode, isVivimError } from '../../../contract/errors.ts'
 import type { Clock } from '../../../ports/clock.ts'
 import type { Query, Reader } from '../../../ports/storage.ts'

@@ -3,8 +3,8 @@
  * and yield to manual imports. Each is a normal import marked `watched`.
  */
 
-import { MINUTE } from '../../../contract/durations.ts'
 import type { Scheduler } from '../../../base/scheduler.ts'
+import { MINUTE } from '../../../contract/durations.ts'
 import { type ErrorCode, isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { ImportId } from '../../../contract/ids.ts'
 import { toBase32 } from '../../../contract/ids.ts'

@@ -1,7 +1,8 @@
 /** Keys, encryption and signatures as Delta Chat's core uses them. */
-import { DAY } from '../../../contract/durations.ts'
+
 import { createHash, createHmac } from 'node:crypto'
 import * as openpgp from 'openpgp'
+import { DAY } from '../../../contract/durations.ts'
 import { Refusal } from './refusal.ts'
 
 const { enums } = openpgp

@@ -1,7 +1,8 @@
 /** An author's signed description of one public path. The edge serves nothing else. Pure. */
-import { HOUR } from '../../../contract/durations.ts'
+
 import { z } from 'zod'
 import { count } from '../../../contract/api/fields.ts'
+import { HOUR } from '../../../contract/durations.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { postLimits, postUnit } from '../../../contract/social/post.ts'

@@ -2,8 +2,9 @@
  * Establishes that an activity comes from its actor. Keys are read from the actor's own document, so a `keyId` is compared
  * but never fetched. Linked Data signatures count for nothing.
  */
-import { DAY } from '../../../contract/durations.ts'
+
 import type { KeyObject } from 'node:crypto'
+import { DAY } from '../../../contract/durations.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { didOf } from '../../../crypto/ed25519.ts'

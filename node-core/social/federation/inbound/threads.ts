@@ -1,6 +1,7 @@
 /** Places replies whose parent is not stored: it may be on its way, or older than the follow. */
-import { HOUR } from '../../../contract/durations.ts'
+
 import { LRUCache } from 'lru-cache'
+import { HOUR } from '../../../contract/durations.ts'
 import { isVivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { PostContent, StoredPost } from '../../../contract/social/post.ts'

@@ -1,9 +1,10 @@
 /** A bounded cache of remote actors and their keys. A key counts only if its owner's own document lists it. */
-import { HOUR } from '../../../contract/durations.ts'
+
 import { createPublicKey, type KeyObject } from 'node:crypto'
 import { base58 } from '@scure/base'
 import { LRUCache } from 'lru-cache'
 import { backoff } from '../../../contract/backoff.ts'
+import { HOUR } from '../../../contract/durations.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { Clock } from '../../../ports/clock.ts'

@@ -2,10 +2,11 @@
  * HTTP signatures: draft-cavage out, draft-cavage and RFC 9421 in. This module decides what a signature must cover.
  * The key's type selects the algorithm, never the request's label.
  */
-import { MINUTE } from '../../../contract/durations.ts'
+
 import { hash, type KeyObject, sign, verify } from 'node:crypto'
 import { promisify } from 'node:util'
 import { cavage, httpbis, type VerifyConfig } from 'http-message-signatures'
+import { MINUTE } from '../../../contract/durations.ts'
 import { VivimError } from '../../../contract/errors.ts'
 
 export interface SigningKey {

@@ -1,9 +1,10 @@
 /** Makes and applies additions, which rebuild a package from the one before it. See `package-addition.ts` for the format. */
-import { DAY } from '../../../contract/durations.ts'
+
 import { hash } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { createCache } from '../../../base/cache/index.ts'
 import type { ContextWith } from '../../../base/feature.ts'
+import { DAY } from '../../../contract/durations.ts'
 import { ignoreErrors, isVivimError } from '../../../contract/errors.ts'
 import type { BlobId, Did } from '../../../contract/ids.ts'
 import { applyAddition, openAddition, sealAddition } from '../../../contract/social/package-addition.ts'

@@ -1,6 +1,5 @@
 /** Watches the conversations of followed shares. Only the node on which following began does so, since it has the session. */
 
-import { DAY } from '../../../contract/durations.ts'
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
 import { withAllowance } from '../../../base/allowance.ts'
@@ -8,6 +7,7 @@ import type { FeatureHooks } from '../../../base/feature.ts'
 import { defineCollection } from '../../../base/records/index.ts'
 import { whyUnread } from '../../../contract/api/models.ts'
 import { type Following, followingState } from '../../../contract/api/social/share-updates.ts'
+import { DAY } from '../../../contract/durations.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { ConversationId, Did } from '../../../contract/ids.ts'
 import { decoded, Encoded } from '../../../contract/method.ts'

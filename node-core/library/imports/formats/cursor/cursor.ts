@@ -1,6 +1,7 @@
 /** Imports Cursor's agent transcripts: JSON Lines of `{role, message}`, named by session id. Subagents are in `<id>/subagents/`. */
-import { MINUTE } from '../../../../contract/durations.ts'
+
 import type { Conversation, JsonObject, Message, Part } from '../../../../contract/content.ts'
+import { MINUTE } from '../../../../contract/durations.ts'
 import { parseWrittenTime } from '../../reading/dates.ts'
 import { filesByHead } from '../detect.ts'
 import { damaged } from '../documents.ts'

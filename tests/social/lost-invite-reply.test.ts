@@ -1,0 +1,79 @@
+/** The inviter has a new friend and member, who never got the reply. */
+import { expect, it } from 'vitest'
+import { VivimError } from '../../node-core/contract/errors.ts'
+import { nodeOf } from '../kit/nodes/prepared-world.ts'
+import { DAY } from '../network/simulator/chance.ts'
+import { startComputerWorld } from '../network/simulator/computer-world.ts'
+import type { Machine } from '../network/simulator/machine.ts'
+import { startWorld } from '../network/simulator/world.ts'
+
+async function standingOf({ call }: Machine, inviter: Machine) {
+  const { following, follower } = await call('people.get', { person: inviter.did })
+  const circles = (await call('circles.list', {})).items.map(({ name, state }) => `${name} ${state}`)
+  return { following, follower, circles, invite: (await call('invites.connections', {})).items[0]?.state }
+}
+const joined = { following: 'accepted', follower: 'accepted', circles: ['Family active'], invite: 'connected' }
+
+async function inviteToCircle(ada: Machine, di: Machine) {
+  for (const { name, call } of [ada, di]) await call('profile.set', { handle: name })
+  const { id: circle } = await ada.call('circles.create', { name: 'Family' })
+  return async () => ({ circle, ...(await ada.call('invites.create', { circle })) })
+}
+/** The call waits for a reply for some seconds of simulated time. */
+async function accept({ wait }: { wait(milliseconds: number): Promise<void> }, { call }: Machine, text: string) {
+  const accepting = call('invites.accept', { text }).then(() => true)
+  while (!(await Promise.race([accepting, wait(1000)])));
+}
+
+it('makes a friend and member of someone who returns after 160 days, when the inviter has forgotten the invite', async () => {
+  await using world = startComputerWorld()
+  const { add, start, visit, quit, wait } = world
+  const [ada, di] = [add('ada'), add('di')]
+  await start(ada, di)
+  const invite = await inviteToCircle(ada, di)
+  await wait(1000)
+  const { id, link } = await invite()
+  await quit(ada)
+  await visit(di, () => accept(world, di, link))
+  await visit(ada)
+  await wait(160 * DAY)
+  await visit(ada, async () => {
+    await invite()
+    expect((await ada.call('invites.list', {})).items.map((one) => one.id)).not.toContain(id)
+  })
+  world.relays.lose(() => true)
+  for (const machine of [di, ada, di, ada]) await visit(machine)
+  expect(await visit(di, () => standingOf(di, ada))).toEqual(joined)
+  expect([...ada.errors, ...di.errors]).toEqual([])
+})
+
+it.for([
+  ['a friend and member', false, joined],
+  ['neither of someone who was removed since', true, { circles: [], invite: 'waiting' }],
+] as const)('catching up makes %s', async ([, isRemoved, expected]) => {
+  await using world = await startWorld([], 2)
+  const [ada, di] = world.machines as [Machine, Machine]
+  const { circle, link } = await (await inviteToCircle(ada, di))()
+  const { delivery } = nodeOf(di)
+  const { request } = delivery
+  delivery.request = async (account, to, kind, ...rest) => {
+    const reply = await request(account, to, kind, ...rest)
+    if (kind.type === 'invites.redeem') throw new VivimError('peer-unreachable')
+    return reply
+  }
+  // The messages that go with the reply are lost too.
+  let isLosing = true
+  nodeOf(ada).delivery.extend({ filter: ({ direction, type }) => !isLosing || direction === 'in' || type === 'invites.redeem' })
+  await accept(world, di, link)
+  await world.wait(1000)
+  expect(await standingOf(di, ada)).toMatchObject({ following: 'pending', circles: [] })
+  if (isRemoved) {
+    await ada.call('circles.remove', { circle, who: di.did })
+    await ada.call('people.remove-follower', { who: di.did })
+    await world.wait(1000)
+  }
+  isLosing = false
+  await di.call('reconcile.run', {})
+  await world.wait(1000)
+  expect(await standingOf(di, ada)).toMatchObject(expected)
+})
