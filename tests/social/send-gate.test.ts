@@ -5,7 +5,7 @@ import { postFetch } from '../../node-core/social/sharing/messages.ts'
 import { nodeOf } from '../kit/nodes/prepared-world.ts'
 import { replyTexts } from '../kit/social/feed.ts'
 import { sdpWith } from '../kit/social/realtime.ts'
-import { prepareVisits } from '../kit/social/visiting-friends.ts'
+import { hasPicture, prepareVisits } from '../kit/social/visiting-friends.ts'
 import { DAY } from '../network/simulator/chance.ts'
 
 const { circle, post, postPicture, start } = await prepareVisits()
@@ -34,7 +34,7 @@ it('gives a removed member neither a reply nor an edit when they ask an author w
 it('uploads a file again for 90 days for someone who asked, and never for someone who did not', async () => {
   await using world = await start()
   const { ada, bo, cy, visit } = world
-  await visit(ada, () => postPicture(ada))
+  const id = await visit(ada, () => postPicture(ada))
   await world.wait(10 * DAY)
   await visit(bo)
   const hasFile = ({ mailbox }: typeof bo): boolean => mailbox.some(({ length }) => length > 200_000)
@@ -46,6 +46,9 @@ it('uploads a file again for 90 days for someone who asked, and never for someon
     uploads.push([bo, cy].map(hasFile))
   }
   expect(uploads).toEqual([true, false, true, true, false].map((forBo) => [forBo, false]))
+  // After that, asking again takes one round trip.
+  await world.visits(bo, ada)
+  expect(await visit(bo, () => hasPicture(bo, id))).toBe(true)
 })
 
 it('mails a post before its picture', async () => {
