@@ -65,6 +65,8 @@ export class Machine {
   readonly #world: Surroundings
   readonly #clock = { now: () => this.#world.now() + this.skew, monotonic: () => this.#world.now() }
   readonly #crashed: VivimNode[] = []
+  /** The node that `sleep` has suspended, and its timers that have come due since. */
+  #asleep: { node: VivimNode; due: Set<() => void> } | undefined
   #nextCrash = Promise.withResolvers<void>()
   #directory: string
   #keychain: Keychain
@@ -83,6 +85,7 @@ export class Machine {
   }
 
   async start(): Promise<void> {
+    if (this.#asleep) return this.#wake()
     const { crashes } = this
     const isAlive = (): boolean => this.crashes === crashes
     const config = readConfig(
@@ -95,7 +98,7 @@ export class Machine {
       keychain: this.#keychain,
       logger: { info() {}, error: (facts: object, message: string) => isAlive() && this.errors.push({ message, ...facts }) },
       clock: this.#clock,
-      after: this.#world.after,
+      after: (milliseconds, run) => this.#after(milliseconds, run),
       startWriter: inlineWriter(
         this.#clock,
         () => {
@@ -117,12 +120,18 @@ export class Machine {
   async idle(): Promise<void> {
     const { node } = this
     if (node) await Promise.race([node.idle(), this.#nextCrash.promise])
-    if (!this.node) await this.stop()
+    if (!this.node && !this.#asleep) await this.stop()
+  }
+
+  /** Suspends an idle node, as closing a laptop does. It counts as off until `start`, which then costs much less. */
+  sleep(): void {
+    if (this.node) this.#asleep = { node: this.node, due: new Set() }
+    this.node = undefined
   }
 
   async stop(): Promise<void> {
-    const { node } = this
-    this.node = undefined
+    const node = this.node ?? this.#asleep?.node
+    this.node = this.#asleep = undefined
     await node?.close()
     for (const crashed of this.#crashed.splice(0)) await crashed.close()
   }
@@ -151,6 +160,21 @@ export class Machine {
     const parts = { keychain: this.#keychain, clock: this.#clock, random, device: { name: 'new', kind: 'server' } } as const
     await recoverStore(this.#directory, phrase, parts)
     await this.start()
+  }
+
+  #after(milliseconds: number, run: () => void): () => void {
+    const cancel = this.#world.after(milliseconds, () => (this.#asleep ? this.#asleep.due.add(run) : run()))
+    return () => {
+      cancel()
+      this.#asleep?.due.delete(run)
+    }
+  }
+
+  #wake(): void {
+    const { node, due = [] } = this.#asleep ?? {}
+    this.node = node
+    this.#asleep = undefined
+    for (const run of due) run()
   }
 
   async #keptDatabase(): Promise<Storage | undefined> {

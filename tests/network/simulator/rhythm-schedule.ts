@@ -22,10 +22,12 @@ const RETENTION_MS = 20 * DAY
 const MAX_HOLD_MS = 30 * DAY
 /** A quick person who has no mail skips visits for up to this long, which saves most of a schedule's time. */
 const NAP_MS = 4 * DAY
+/** In one of this many schedules, nobody leaves VIVIM open on a sleeping computer, and a picture has two pieces. */
+const COSTLY_EVERY = 10
 const ACTIONS = 6
 const NAMES = ['ada', 'bo', 'cy', 'di']
-/** Large enough for the relays' shorter time limit, also after compression. */
-const picture = noisePicture(300)
+/** Both are large enough for the relays' shorter time limit, also after compression. */
+const PICTURES = { small: noisePicture(120), large: noisePicture(300) }
 
 interface Written {
   kind: 'post' | 'picture' | 'reply' | 'message'
@@ -43,6 +45,8 @@ type PreparedRhythms = Prepared & { readonly newcomer?: boolean }
 export async function runRhythmSchedule(prepared: PreparedRhythms, seed: number): Promise<number> {
   const { group: circle, chat = '', images, newcomer: hasNewcomer } = prepared
   await using world = hasNewcomer ? startComputerWorld(images, NAMES) : await startWorld(images, images.length, 'off')
+  const isCostly = seed % COSTLY_EVERY === 0
+  const picture = PICTURES[isCostly ? 'large' : 'small']
   const { below, pick } = chanceOf(`rhythms ${seed}`)
   const [owner, bo, cy, last] = world.machines as [Machine, Machine, Machine, Machine]
   const newcomer = hasNewcomer ? last : undefined
@@ -154,17 +158,22 @@ export async function runRhythmSchedule(prepared: PreparedRhythms, seed: number)
     const own = plan.filter(({ actor, time }) => actor === machine && time <= dueOf(machine))
     const time = dueOf(machine)
     due.set(machine, time + rhythmOf(machine))
-    // A file must be uploaded again on the day before it expires.
+    // A file is uploaded again on the day before it expires, so it takes a visit on the day before its reader comes.
     const owesFile = written.some(
-      ({ kind, writer, readers }) => kind === 'picture' && writer === machine && members.some((one) => !readers.has(one)),
+      ({ kind, writer, readers }) =>
+        kind === 'picture' && writer === machine && members.some((one) => !readers.has(one) && dueOf(one) <= dueOf(machine)),
     )
     const pause = time + rhythmOf(machine) - (visited.get(machine) ?? 0)
-    if (own.length === 0 && !hasMail(machine) && pause <= (owesFile ? DAY : NAP_MS)) return
+    const isEmpty = own.length === 0 && !hasMail(machine)
+    if (isEmpty && !owesFile && pause <= NAP_MS) return
     await world.wait(time - now)
     now = time
     visited.set(machine, now)
     trace(`Day ${(now / DAY).toFixed(1)}: ${machine.name} finds ${machine.mailbox.length} mails`)
-    await world.visit(machine, async () => {
+    // A start costs most of an empty visit. Whatever a visit brings is still followed by a restart.
+    const sleeps = isEmpty && !newcomer && isQuick(machine) && !isCostly
+    if (!isEmpty) await machine.stop()
+    async function work(): Promise<void> {
       for (const step of own) {
         plan.splice(plan.indexOf(step), 1)
         steps.push(`day ${Math.floor(now / DAY)} ${machine.name} ${step.action}`)
@@ -172,7 +181,8 @@ export async function runRhythmSchedule(prepared: PreparedRhythms, seed: number)
       }
       await world.wait(1000)
       await observe(machine)
-    })
+    }
+    await world.visit(machine, work, sleeps ? 'sleep' : 'stop')
   }
 
   try {

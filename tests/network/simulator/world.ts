@@ -106,13 +106,13 @@ export async function startWorld(
       }
     },
     /** Starts the machine if it is off, lets it collect its mail, runs `work`, and stops it once it has nothing left to do. */
-    async visit<T>(machine: Machine, work?: () => Promise<T>): Promise<T> {
+    async visit<T>(machine: Machine, work?: () => Promise<T>, end: 'stop' | 'sleep' = 'stop'): Promise<T> {
       if (!machine.node) await machine.start()
       await world.collect(machine)
       await world.wait(1000)
       const result = await work?.()
       await world.wait(11_000)
-      await machine.stop()
+      await machine[end]()
       return result as T
     },
     async [Symbol.asyncDispose](): Promise<void> {
