@@ -1,0 +1,220 @@
+/** The social features, which follow those of the network. `features.ts` has the whole list. */
+
+import type { Did } from '../contract/ids.ts'
+import { deletedActorsMigration } from '../social/federation/tables.ts'
+import { reconcileMigration } from '../social/reconcile/tables.ts'
+import { socialSearchMigration } from '../social/search/tables.ts'
+import { networkFeatures } from './network-features.ts'
+
+export const socialFeatures = networkFeatures
+  .add('fediverse', {
+    create: async (context, { delivery }) => (await import('../social/federation/index.ts')).createFediverse(context, delivery),
+  })
+  .add('profiles', {
+    create: async (context, { delivery, fediverse }) =>
+      (await import('../social/people/profiles.ts')).createProfiles(context, { delivery, fediverse }),
+  })
+  .add('notifications', {
+    hosted: ['notifications'],
+    create: async (context, { profiles }) =>
+      (await import('../social/notifications/notifications.ts')).createNotifications(context, profiles),
+  })
+  .add('membership', {
+    async create(context, { delivery, notifications }) {
+      const { createMembership } = await import('../social/membership/membership.ts')
+      return createMembership(context, { delivery, refresh: (account) => notifications.refresh(account, 'circles') })
+    },
+  })
+  .add('reconcile', {
+    hosted: ['reconcile'],
+    tables: { 18: reconcileMigration },
+    async create(context, { delivery, membership, profiles }) {
+      const { createReconcile } = await import('../social/reconcile/reconcile.ts')
+
+      return createReconcile(context, { delivery, person: profiles.directory.person, isBlocked: profiles.isBlocked, membership })
+    },
+  })
+  .add('people', {
+    hosted: ['profile', 'people', 'requests', 'reports'],
+    create: async (context, { delivery, reconcile, notifications, profiles }) =>
+      (await import('../social/people/people.ts')).createPeople(context, { delivery, reconcile, notifications, profiles }),
+  })
+  .add('circles', {
+    hosted: ['circles', 'anonymous-posts'],
+    async create(context, { delivery, membership, reconcile, people, notifications, peer: { host }, tunnel }) {
+      const anonymousRoute = (await import('../network/relay/anonymous-route.ts')).createAnonymousRoute(
+        context,
+        host,
+        tunnel.torRoute,
+      )
+      const { createCircles } = await import('../social/circles/circles.ts')
+      return createCircles(context, { delivery, membership, reconcile, people, notifications, anonymousRoute, host })
+    },
+  })
+  .add('invites', {
+    hosted: ['invites', 'delivery.invite'],
+    create: async (context, { delivery, mail, people, notifications, circles, reconcile, hosting, peer }) =>
+      (await import('./network/invites.ts')).createInvitesFeature(context, {
+        delivery,
+        mail,
+        people,
+        circles,
+        reconcile,
+        notifications,
+        hosting,
+        host: peer.host,
+      }),
+  })
+  .add('helping', {
+    hosted: ['help-offers.list'],
+    create: async (context, { delivery, people, peer: { host }, p2p: { applySettings } }) =>
+      (await import('./network/helping.ts')).createHelping(context, { delivery, people, host, applySettings }),
+  })
+  .add('timeline', {
+    create: async (context, { people }) => ({
+      posts: (await import('../social/feed/timeline.ts')).createTimeline(context, people.keep),
+    }),
+  })
+  .add('models', {
+    hosted: ['models.list'],
+    create: async (context, { hosting, outbound }) =>
+      (await import('../social/redaction/model/models.ts')).createModels(context, { hosting, openWeb: outbound.hubClient }),
+  })
+  .add('sharing', {
+    hosted: ['shares', 'posts', 'consents'],
+    async create(
+      context,
+      {
+        delivery,
+        reconcile,
+        hosting,
+        people,
+        notifications,
+        circles,
+        invites,
+        p2p: { transfer },
+        tunnel,
+        library,
+        notes,
+        imports: { jobs },
+        timeline: { posts },
+        models: { readNames },
+      },
+    ) {
+      const { createSharing } = await import('../social/sharing/sharing.ts')
+      const reads = { ...library.handlers, ...notes.handlers }
+      const { createIdentities } = await import('./identities.ts')
+      return createSharing(context, {
+        identityOf: createIdentities(context),
+        delivery,
+        reconcile,
+        hosting,
+        people,
+        notifications,
+        circles,
+        transfer,
+        tunnel,
+        posts,
+        readNames,
+        library: reads,
+        findSession: (await import('../library/agents/session-source.ts')).createSessionFinder(context, jobs),
+        invites,
+        invite: invites.handlers['delivery.invite'],
+      })
+    },
+  })
+  .add('messages', {
+    hosted: ['chats', 'safety-numbers'],
+    async create(context, { delivery, membership, reconcile, people, notifications, invites, sharing }) {
+      const { createMessages } = await import('../social/messages/messages.ts')
+      return createMessages(context, {
+        delivery,
+        membership,
+        reconcile,
+        people,
+        notifications,
+        invites,
+        preview: sharing.handlers['shares.preview'],
+      })
+    },
+  })
+  .add('olderNodes', {
+    async create(context, { delivery, membership, reconcile, people, circles, messages }) {
+      const { supportOlderNodes } = await import('../social/older-nodes/older-nodes.ts')
+      const steps = { relations: people.relationSteps, lists: circles.listSteps, chats: messages.chatSteps }
+      return supportOlderNodes(context, { delivery, membership, reconcile, ...steps })
+    },
+  })
+  .add('feed', {
+    hosted: ['feed', 'retention.get'],
+    async create(
+      context,
+      { delivery, reconcile, notifications, people, sharing, fediverse, timeline: { posts: timeline }, library },
+    ) {
+      const { createFeed } = await import('../social/feed/feed.ts')
+      return createFeed(context, {
+        delivery,
+        reconcile,
+        notifications,
+        people,
+        sharing,
+        fediverse,
+        timeline,
+        library: library.library,
+      })
+    },
+  })
+  .add('socialSearch', {
+    tables: { 18: socialSearchMigration },
+    async create(context, { library, people, messages, feed }) {
+      const { createSocialSearch } = await import('../social/search/social-search.ts')
+      const { contactSearchSource } = await import('../social/people/search.ts')
+      const sources = [contactSearchSource(people), messages.searchSource, ...feed.searchSources]
+      return createSocialSearch(context, { sources, library: library.handlers })
+    },
+  })
+  .add('presence', {
+    hosted: ['presence'],
+    create: async (context, { delivery, people, circles }) =>
+      (await import('../social/presence/presence.ts')).createPresence(context, { delivery, people, circles }),
+  })
+  .add('meeting', {
+    async create(context, { delivery, people, circles, messages: { hasChatWith }, mail, peer: { host } }) {
+      const { createMeeting } = await import('../network/mail/meeting.ts')
+      const { findIceServers } = await import('../network/turn/index.ts')
+      const { isAcquaintance } = await import('../social/calls/acquaintance.ts')
+      const iceServers = (account: Did) => findIceServers(context, host, account, mail.iceServers)
+      const mayMeet = async (account: Did, who: Did) =>
+        mail.isReady(account) && (await isAcquaintance({ people, circles, hasChatWith }, account, who))
+      return { iceServers, ...createMeeting(context, { delivery, host, iceServers, mayMeet }) }
+    },
+  })
+  .add('calls', {
+    hosted: ['calls'],
+    async create(context, { delivery, people, circles, notifications, presence, messages, meeting: { iceServers, meet } }) {
+      const { createCalls } = await import('../social/calls/calls.ts')
+      const { hasChatWith, logCall } = messages
+      return createCalls(context, { delivery, people, circles, notifications, presence, hasChatWith, logCall, iceServers, meet })
+    },
+  })
+  .add('push', {
+    hosted: ['push'],
+    async create(context, { outbound, notifications, people, delivery: { publicUrl }, devices: { sessions } }) {
+      const { createPush } = await import('../social/push/push.ts')
+      const isSignedIn = (account: Did, owner: string) =>
+        sessions.list(account).some(({ id, device }) => (device?.did ?? id) === owner)
+      return createPush(context, { http: outbound.createClient(() => {}), notifications, people, publicUrl, isSignedIn })
+    },
+  })
+  .add('activities', {
+    hosted: ['activities'],
+    create: async (context, { feed, people }) =>
+      (await import('../social/activities/activities.ts')).createActivities(context, { feed, people }),
+  })
+  .add('federation', {
+    tables: { 20: deletedActorsMigration },
+    async create(context, { delivery, hosting, fediverse, people, circles, sharing, feed }) {
+      const { createFederation } = await import('../social/federation/index.ts')
+      return createFederation(context, { delivery, hosting, fediverse, people, circles, sharing, feed })
+    },
+  })
