@@ -1,6 +1,5 @@
 /** Every feature of the node, each after the ones it uses. The social ones and those before them have their own files. */
 
-
 import { socialFeatures } from './social-features.ts'
 
 export const features = socialFeatures

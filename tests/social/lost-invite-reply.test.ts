@@ -61,10 +61,11 @@ it.for([
     if (kind.type === 'invites.redeem') throw new VivimError('peer-unreachable')
     return reply
   }
-  // The messages that go with the reply are lost too.
+  // Everything else between the two is lost too.
   let isLosing = true
-  nodeOf(ada).delivery.extend({ filter: ({ direction, type }) => !isLosing || direction === 'in' || type === 'invites.redeem' })
+  nodeOf(ada).delivery.extend({ filter: ({ type }) => !isLosing || type === 'invites.redeem' })
   await accept(world, di, link)
+  while ((await ada.call('invites.list', {})).items[0]?.state !== 'used') await world.wait(1000)
   await world.wait(1000)
   expect(await standingOf(di, ada)).toMatchObject({ following: 'pending', circles: [] })
   if (isRemoved) {

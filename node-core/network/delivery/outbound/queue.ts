@@ -158,7 +158,11 @@ export function createQueue(
     /** The mailbox may lose the message, so it is stored again after about 1, 2, 4 and 8 days. */
     function awaitReceipt(): Statement {
       const resend = inMailbox ? row.resend : now + Math.min(Math.max(DAY, now - row.created), RETRY_FOR_MS / 2)
-      const { sql, parameters } = update('due = ?, resend = ?, error = NULL', row.created < now - RETRY_FOR_MS ? DORMANT : resend, resend)
+      const { sql, parameters } = update(
+        'due = ?, resend = ?, error = NULL',
+        row.created < now - RETRY_FOR_MS ? DORMANT : resend,
+        resend,
+      )
       // If the recipient has asked for a new copy during the attempt, the row stays due.
       return { sql: row.resend ? `${sql} AND coalesce(resend, 1) > 0` : sql, parameters }
     }
