@@ -18,7 +18,7 @@ const entries = [
   'node/writer.js',
   'node/importer.js',
   'node/search-thread.js',
-  'node/model-thread.js',
+  'node/model-process.js',
   'node/ort-wasm-simd-threaded.mjs',
   'node/ort-wasm-simd-threaded.wasm',
 ]

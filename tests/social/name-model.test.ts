@@ -1,5 +1,7 @@
 /** The name model's download and failures, without the model. `tests/e2e/name-model.test.ts` runs the real one. */
+import type { ChildProcess } from 'node:child_process'
 import { hash, randomBytes } from 'node:crypto'
+import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { mkdir, readdir, symlink, truncate, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
@@ -136,6 +138,32 @@ it('keeps the rules working with a damaged model, and sends nothing that was to 
   session.turn(text, 'Yes.')
   const items = [await session.importInto(node)]
   await expect(node.call('shares.create', { items, hidePersonal: true, policy })).rejects.toThrow('at most 200,000 characters')
+})
+
+it('shares nothing that a killed model process was to read', async () => {
+  const modelsDir = testFolder()
+  await writeWrongModel(join(modelsDir, 'names'))
+  await using node = await socialNode({ handle: 'ada', settings: { modelsDir } })
+  const { id } = await node.call('library.capture', { text: 'My son Theo is bored, and so is tendayi' })
+  const source = { items: [id], hidePersonal: true }
+  {
+    function killModel(message: unknown) {
+      const child = (message as { process: ChildProcess }).process
+      child.once('spawn', () => child.spawnargs.join().includes('model-process') && child.kill('SIGKILL'))
+    }
+    subscribe('child_process', killModel)
+    using _killing = { [Symbol.dispose]: () => void unsubscribe('child_process', killModel) }
+    expect(await node.call('shares.preview', source)).toMatchObject({
+      uncertain: [{ text: 'Theo' }],
+      nameModel: { state: 'failed', error: { code: 'model-failed' }, blocksSharing: true },
+    })
+    await expect(node.call('shares.create', { ...source, policy: { link: true } })).rejects.toMatchObject({
+      code: 'names-unread',
+    })
+    expect(await modelOf(node)).toMatchObject({ state: 'installed', loaded: false })
+  }
+  // Only a new process can tell that the files are wrong.
+  expect((await node.call('shares.preview', source)).nameModel?.error?.code).toBe('model-damaged')
 })
 
 it('keeps hiding a name in updates when only the title introduced it', async () => {

@@ -1,10 +1,10 @@
-/** A thread that does one job at a time. It starts on demand, and ends when it has been idle. */
-import { once } from 'node:events'
-import { parentPort, Worker } from 'node:worker_threads'
+/** A thread or process that does one job at a time. It starts on demand, and ends when it has been idle. */
 import { type ErrorCode, isVivimError, VivimError } from '../../contract/errors.ts'
 import { createLock } from '../../util/lock.ts'
+import { onJobs, type Runner, type RunnerEvents } from './runners.ts'
 
-type Answer<Result> = { result: Result } | { code: ErrorCode; detail: string | undefined }
+/** `crash` is an unexpected error, or the reason why no answer came. */
+type Answer<Result> = { result: Result } | { code: ErrorCode; detail: string | undefined } | { crash: unknown }
 
 const MAX_WAITING = 32
 const IDLE_MS = 30_000
@@ -13,39 +13,52 @@ const TIME_LIMIT_MS = 120_000
 export interface JobWorker<Job, Result> {
   /** Errors: the job's own, and `too-many-requests`. */
   run(job: Job, timeLimit?: number): Promise<Result>
-  /** Ends the thread after the jobs that were given so far. */
+  /** Ends the worker after the jobs that were given so far. */
   end(): Promise<void>
   isRunning(): boolean
 }
 
-/** `failure` makes the error for a job that crashes or takes too long. The next job then starts a new thread. */
+/** `failure` makes the error for a job that crashes, is killed or takes too long. The next job then starts a new worker. */
 export function createJobWorker<Job, Result>(
-  name: string,
-  entry: URL,
+  start: (events: RunnerEvents) => Runner,
   failure: (cause: unknown) => VivimError,
 ): JobWorker<Job, Result> {
   const exclusive = createLock()
   let waiting = 0
-  let worker: Worker | undefined
+  let runner: Runner | undefined
   let timer: NodeJS.Timeout | undefined
+  let settle: ((answer: Answer<Result>) => void) | undefined
 
   async function end(): Promise<void> {
     clearTimeout(timer)
-    const ending = worker
-    worker = undefined
-    await ending?.terminate()
+    const ending = runner
+    runner = undefined
+    await ending?.end()
+  }
+  function startRunner(): Runner {
+    const started = start({
+      onAnswer: (answer) => runner === started && settle?.(answer as Answer<Result>),
+      onExit(crash) {
+        if (runner !== started) return
+        settle?.({ crash })
+        void end()
+      },
+    })
+    return started
   }
   async function ask(job: Job, timeLimit: number): Promise<Answer<Result>> {
     clearTimeout(timer)
-    worker ??= new Worker(entry, { name, execArgv: [] })
-    worker.ref()
-    worker.postMessage(job)
-    const [answer] = await once(worker, 'message', { signal: AbortSignal.timeout(timeLimit) }).catch((cause: unknown) => {
-      void end()
-      throw failure(cause)
-    })
-    worker.unref()
-    timer = setTimeout(end, IDLE_MS).unref()
+    const answer = await new Promise<Answer<Result>>((resolve) => {
+      settle = resolve
+      runner ??= startRunner()
+      runner.setBusy(true)
+      runner.post(job)
+      timer = setTimeout(() => resolve({ crash: new Error('The job took too long.') }), timeLimit).unref()
+    }).catch((crash: unknown) => ({ crash }))
+    clearTimeout(timer)
+    runner?.setBusy(false)
+    if ('crash' in answer) void end()
+    else timer = setTimeout(end, IDLE_MS).unref()
     return answer
   }
   return {
@@ -53,22 +66,22 @@ export function createJobWorker<Job, Result>(
       if (waiting >= MAX_WAITING) throw new VivimError('too-many-requests')
       waiting++
       const answer = await exclusive(() => ask(job, timeLimit)).finally(() => waiting--)
+      if ('crash' in answer) throw failure(answer.crash)
       if ('code' in answer) throw new VivimError(answer.code, answer.detail)
       return answer.result
     },
     end: () => exclusive(end),
-    isRunning: () => worker !== undefined,
+    isRunning: () => runner !== undefined,
   }
 }
 
-/** The thread's side. Any error but a `VivimError` ends the thread. */
+/** The worker's side. After any error but a `VivimError`, the worker is ended. */
 export function answerJobs<Job, Result>(work: (job: Job) => Promise<Result>): void {
-  parentPort?.on('message', async (job: Job) => {
-    try {
-      parentPort?.postMessage({ result: await work(job) })
-    } catch (error) {
-      if (!isVivimError(error)) throw error
-      parentPort?.postMessage({ code: error.code, detail: error.detail })
-    }
-  })
+  onJobs(
+    (job: Job): Promise<Answer<Result>> =>
+      work(job).then(
+        (result) => ({ result }),
+        (error: unknown) => (isVivimError(error) ? { code: error.code, detail: error.detail } : { crash: error }),
+      ),
+  )
 }

@@ -4,6 +4,7 @@ import { postLimits } from '../../contract/social/post.ts'
 import type { Field } from './field.ts'
 import { createJobWorker } from './job-worker.ts'
 import type { Redacted, RedactOptions } from './redact.ts'
+import { startThread } from './runners.ts'
 
 export interface Job {
   fields: readonly Field[]
@@ -23,8 +24,7 @@ const isAboutWriter = /\b(?:i|me|we|our|ich|mi(?:ch|r|s)?|meine?|je|ma|mon)\b/i
 const entry = new URL(import.meta.url.endsWith('.ts') ? './redact-thread.ts' : './redact-thread.js', import.meta.url)
 
 const worker = createJobWorker<Job, Redacted>(
-  'redact',
-  entry,
+  (events) => startThread('redact', entry, events),
   (cause) =>
     new VivimError('unavailable', 'The text could not be checked, so nothing was sent. Try again, or share less.', { cause }),
 )

@@ -13,7 +13,7 @@ import { socketOf } from '../../kit/nodes/socket-path.ts'
 import { median, rounded } from './figures.ts'
 
 const targets = { rulesResult: 1.1, wholePreview: 1.3, extraMegabytes: 20 }
-/** Threads end after 30 seconds, and the node then collects its garbage. */
+/** The model's process and the threads end after 30 seconds, and the node then collects its garbage. */
 const UNTIL_IDLE_MS = 60_000
 const QUICK_PREVIEWS = 30
 
@@ -31,13 +31,21 @@ async function timeOf(work: () => Promise<unknown>): Promise<number> {
   return performance.now() - started
 }
 
+/** The resident memory of a process and its children. */
+function megabytesOf(pid: number | undefined): number {
+  const rows = execFileSync('ps', ['-A', '-o', 'pid=,ppid=,rss='], { encoding: 'utf8' }).trim().split('\n')
+  return rows
+    .map((row) => row.trim().split(/\s+/).map(Number))
+    .reduce((sum, [id, parent, kilobytes = 0]) => sum + (id === pid || parent === pid ? kilobytes / 1024 : 0), 0)
+}
+
 async function startNode(cleanup: AsyncDisposableStack, modelsDir?: string) {
   const machine = cleanup.use(await newMachine())
   await changeSettings(machine.data, { modelsDir })
   const { child } = await machine.serve()
   const { call } = socketClient(socketOf(machine), undefined)
   return {
-    megabytes: () => Number(execFileSync('ps', ['-o', 'rss=', '-p', String(child.pid)])) / 1024,
+    megabytes: () => megabytesOf(child.pid),
     async previewOf(text: string) {
       const items = [(await call('library.capture', { title: 'Keys', text })).id]
       return (nameModel: ModelWait) => timeOf(() => call('shares.preview', { items, title: '', nameModel }))

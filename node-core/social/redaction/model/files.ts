@@ -3,7 +3,8 @@ import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
 import { readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { VivimError } from '../../../contract/errors.ts'
+import { diskError } from '../../../adapters/durable-file.ts'
+import { isVivimError, VivimError } from '../../../contract/errors.ts'
 
 export interface PinnedFile {
   name: string
@@ -34,6 +35,13 @@ export const sizeOf = async (folder: string, { name }: PinnedFile): Promise<numb
   (await stat(join(folder, name)).catch(() => undefined))?.size
 
 export const wrongFile = ({ name }: PinnedFile): VivimError => new VivimError('model-damaged', `${name} has the wrong content.`)
+
+export function folderError(cause: unknown): VivimError {
+  const error = diskError(cause)
+  if (isVivimError(error)) return error
+  const reason = cause instanceof Error && 'code' in cause ? ` (${cause.code})` : ''
+  return new VivimError('model-failed', `Its files could not be read or written${reason}.`, { cause })
+}
 
 export async function isIntact(folder: string, file: PinnedFile): Promise<boolean> {
   if ((await sizeOf(folder, file)) !== file.bytes) return false

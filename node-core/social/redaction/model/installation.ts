@@ -1,24 +1,23 @@
 /** Installs, runs and removes the name model in its folder. It needs no account, so the CLI also uses it without a node. */
 import { mkdir, rm } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
-import { diskError } from '../../../adapters/durable-file.ts'
 import type { Model } from '../../../contract/api/models.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { HttpClient } from '../../../ports/web.ts'
 import { createLock } from '../../../util/lock.ts'
 import { createJobWorker } from '../job-worker.ts'
+import { startModelProcess } from '../runners.ts'
 import { download } from './download.ts'
-import { graph, HUB_PATH, isIntact, sizeOf, vocabulary, weights } from './files.ts'
+import { folderError, graph, HUB_PATH, isIntact, sizeOf, vocabulary, weights } from './files.ts'
 import type { ScoredWord } from './inference.ts'
-import type { ModelJob } from './model-thread.ts'
+import type { ModelJob } from './model-process.ts'
 
-const entry = new URL(import.meta.url.endsWith('.ts') ? './model-thread.ts' : './model-thread.js', import.meta.url)
+const entry = new URL(import.meta.url.endsWith('.ts') ? './model-process.ts' : './model-process.js', import.meta.url)
 
-/** The self-test's check that the model's thread can run a graph. It needs no model. */
+/** The self-test's check that the model's process can run a graph. It needs no model. */
 export async function checkModelRuntime(): Promise<void> {
   const worker = createJobWorker<ModelJob, ScoredWord[]>(
-    'self-test',
-    entry,
+    (events) => startModelProcess(entry, events),
     (cause) => new VivimError('model-failed', String(cause)),
   )
   await worker.run('self-test').finally(worker.end)
@@ -36,21 +35,15 @@ export interface Installation {
   stop(): Promise<void>
 }
 
-function folderError(cause: unknown): VivimError {
-  const error = diskError(cause)
-  if (isVivimError(error)) return error
-  const reason = cause instanceof Error && 'code' in cause ? ` (${cause.code})` : ''
-  return new VivimError('model-failed', `Its files could not be read or written${reason}.`, { cause })
-}
-
 export function createInstallation(
   config: { dataDirectory: string; modelsDir?: string | undefined; modelsHub: string },
   openWeb: () => Pick<HttpClient, 'request'> & { close(): void },
 ): Installation {
   const folder = resolve(config.modelsDir ?? join(config.dataDirectory, 'models'), 'names')
   const downloads = join(folder, 'download')
-  const worker = createJobWorker<ModelJob, ScoredWord[]>('name model', entry, (cause) =>
-    cause instanceof Error && 'syscall' in cause ? folderError(cause) : new VivimError('model-failed', undefined, { cause }),
+  const worker = createJobWorker<ModelJob, ScoredWord[]>(
+    (events) => startModelProcess(entry, events),
+    (cause) => new VivimError('model-failed', undefined, { cause }),
   )
   const exclusive = createLock()
   let installing: AbortController | undefined

@@ -1,9 +1,9 @@
-/** Worker thread that converts or runs the name model. Ending it frees the model's memory. */
+/** The process that converts or runs the name model. Ending it frees the model's memory. */
 import { chmod } from 'node:fs/promises'
 import { join } from 'node:path'
 import { writeAndRename } from '../../../adapters/durable-file.ts'
 import { answerJobs } from '../job-worker.ts'
-import { graph, type PinnedFile, readChecked, sizeOf, vocabulary, weights } from './files.ts'
+import { folderError, graph, type PinnedFile, readChecked, sizeOf, vocabulary, weights } from './files.ts'
 import type { loadModel, ScoredWord } from './inference.ts'
 
 export type ModelJob = 'self-test' | ({ folder: string } & ({ installFrom: string } | { passage: string }))
@@ -28,7 +28,7 @@ async function install(from: string, folder: string): Promise<void> {
 
 let read: Awaited<ReturnType<typeof loadModel>> | undefined
 
-answerJobs(async (job: ModelJob): Promise<ScoredWord[]> => {
+async function work(job: ModelJob): Promise<ScoredWord[]> {
   if (job === 'self-test') return await (await import('./inference.ts')).checkRuntime().then(() => [])
   const { folder } = job
   if ('installFrom' in job) return await install(job.installFrom, folder).then(() => [])
@@ -37,4 +37,10 @@ answerJobs(async (job: ModelJob): Promise<ScoredWord[]> => {
     read = await (await import('./inference.ts')).loadModel(...files)
   }
   return await read(job.passage)
-})
+}
+
+answerJobs((job: ModelJob) =>
+  work(job).catch((error: unknown) => {
+    throw error instanceof Error && 'syscall' in error ? folderError(error) : error
+  }),
+)
