@@ -1,7 +1,7 @@
 /** Collects the words that may be names although nothing recognized them: capitalized words that the dictionary lacks. */
 import { languagesOf } from '../prose.ts'
 import { fold, isOrdinary, type Lexicon } from './lexicon.ts'
-import { followsDeterminer, followsGreeting, followsTitle, isInSentence } from './name-contexts.ts'
+import { followsCapitalized, followsDeterminer, followsGreeting, followsTitle, isInSentence } from './name-contexts.ts'
 import { opensWish } from './name-forms.ts'
 import { notName } from './names.ts'
 
@@ -28,6 +28,8 @@ function likelihood(word: string, passage: string, at: number, isEnglish: boolea
   // Only English has a dictionary. Elsewhere, a capital means little at the start of a sentence or after an article.
   if (!isEnglish && !isListed && (hasArticle || !isInSentence(passage, at) || isOrdinary(key, lexicon))) return undefined
   const isAddressed = followsTitle(passage, at) || followsGreeting(passage, at)
+  // After another capital, it may be a surname.
+  if (lexicon.otherTerms.has(key) && !isListed && !isAddressed && !followsCapitalized(passage, at)) return undefined
   const signs = [isListed, isListed, isAddressed, isAddressed, !hasArticle, !isCapitals, word.length > 3]
   return signs.filter(Boolean).length - 3 * Number(lexicon.words.has(key))
 }
