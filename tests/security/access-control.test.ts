@@ -62,6 +62,7 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'anonymous-posts.create': 'share',
   'anonymous-posts.delete': 'share',
   'shares.preview': 'share',
+  'shares.prepare': 'share',
   'shares.file': 'share',
   'shares.invite': 'share',
   'shares.invite-file': 'share',

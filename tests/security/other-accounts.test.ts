@@ -54,6 +54,7 @@ const inputs: { [Name in keyof Api]?: (a: Record<IdField, string>) => Record<str
   'conversations.list': ({ import: one }) => [{ import: one }],
   'continuations.prepare': ({ conversation }) => [{ id: conversation }],
   'computers.send': ({ conversation, device }) => [{ conversation }, { conversation, device }],
+  'shares.prepare': ({ conversation }) => [{ conversation }],
   'conversations.get': ({ conversation }) => [{ conversation }],
   'conversations.tree': ({ conversation }) => [{ conversation }],
   'conversations.messages': ({ conversation, message }) => [

@@ -16,6 +16,7 @@ import { sharesOf } from './by-conversation.ts'
 import { clip } from './content/excerpt.ts'
 import { notUnderstoodIn } from './content/not-understood.ts'
 import type { AccountCall } from './content/select.ts'
+import { warmUp } from './content/warm-up.ts'
 import { deliveryOf, noRecipientsOf, notToldOf } from './delivery-state.ts'
 import type { SharingDeps } from './deps.ts'
 import { previewOf, privateQuoteOf, revokeShare, type ShareChange, saveShare } from './editor.ts'
@@ -109,6 +110,10 @@ export function shareHandlers(
       const { redactions, uncertain, otherWords, moreWords, otherLanguage, nameModel, marked } = found
       const finds = { redactions, uncertain, otherWords, moreWords, otherLanguage, nameModel, marked }
       return { content, digest, ...finds, files, omitted, parts, steps, privateQuote, stakeholders, notUnderstood }
+    },
+    async 'shares.prepare'({ conversation }, call) {
+      await warmUp(deps, call, conversation)
+      return {}
     },
     async 'shares.of-conversations'({ conversations }, { account }) {
       const items: Share[] = []

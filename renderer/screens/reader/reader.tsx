@@ -9,6 +9,7 @@ import { Deferred } from '../../components/deferred.tsx'
 import { Empty } from '../../components/empty.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { useSummary } from '../../queries/library/conversations.ts'
+import { usePreparedPreview } from '../../queries/prepared-preview.ts'
 import { Announcer } from './announce.tsx'
 import { ReaderConversationProvider } from './conversation-context.ts'
 import { FriendsReplies } from './friends-replies.tsx'
@@ -39,6 +40,7 @@ function Opened({ conversation, leading }: { conversation: ConversationId; leadi
   const text = useText()
   const { data, error, refetch } = useSummary(conversation)
   const { leaf, unit, setLeaf } = useReaderUrl(conversation)
+  usePreparedPreview(conversation)
   const path = { conversation, leaf }
   // A history entry's saved position takes precedence over the URL.
   const [entry] = useState(() => currentEntryKey(path))

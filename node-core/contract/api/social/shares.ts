@@ -266,6 +266,16 @@ export const shares = defineMethods({
     output: sharePreview,
     errors: ['not-found', 'conflict', 'too-large'],
   },
+  'shares.prepare': {
+    http: 'POST /api/v1/shares/prepare',
+    summary: 'Makes a preview of this conversation quicker for the next 30 seconds. Stores and sends nothing.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'share',
+    input: z.strictObject({ conversation: conversationId }),
+    output: nothing,
+    errors: ['not-found'],
+  },
   'shares.file': {
     http: 'POST /api/v1/shares/file',
     summary: 'Returns the previewed content as one self-contained HTML file. Stores and sends nothing.',
