@@ -91,6 +91,50 @@ it('offers an undone turn for removal, and removes it only when that is confirme
   expect(await read(bo, id)).toMatch(/The moon\.\n\nIs it rock\?\n\nYes\.$/)
 })
 
+async function titled(title: string, prompt: string, answer: string) {
+  const session = claudeSession(home)
+  session.turn(prompt, answer)
+  const conversation = await session.importInto(ada)
+  await ada.call('conversations.edit', { conversation, title })
+  const { id } = await ada.call('shares.create', { items: [conversation], hidePersonal: true, policy: { circles: [circle] } })
+  async function add(...turn: Parameters<typeof session.turn>) {
+    session.turn(...turn)
+    await ada.call('shares.update', { share: id, refresh: true })
+    return await ada.call('posts.open', { post: id })
+  }
+  return { conversation, add }
+}
+
+it('keeps the number of a stand-in that the title has too', async () => {
+  const { add } = await titled('I was diagnosed with diabetes', 'I was diagnosed with diabetes', 'I am sorry.')
+  await add('Is diabetes common?', 'Yes.')
+  const { title, units } = await add('I also have asthma', 'That is common too.')
+  expect([title, ...units.filter(({ role }) => role === 'user').map(({ text }) => text)]).toEqual([
+    'I was diagnosed with [redacted health detail 1]',
+    'I was diagnosed with [redacted health detail 1]',
+    'Is [redacted health detail 1] common?',
+    'I also have [redacted health detail 2]',
+  ])
+})
+
+it('hides a detail in new turns when only the title introduced it', async () => {
+  const { add } = await titled('I have asthma', 'Hello', 'Hello.')
+  expect(textOf(await add('What is asthma?', 'A disease.'))).not.toContain('asthma')
+})
+
+it('keeps the shared title when the conversation is renamed', async () => {
+  const { add, conversation } = await titled('Tides', 'Hello', 'Hello.')
+  await ada.call('conversations.edit', { conversation, title: 'Private plans' })
+  expect((await add('More', 'Yes.')).title).toBe('Tides')
+})
+
+it('keeps a word hidden in the title after it has left the list of words to hide', async () => {
+  await ada.call('shares.set-words', { words: ['tides'] })
+  const { add } = await titled('About tides', 'Hello', 'Hello.')
+  await ada.call('shares.set-words', { words: [] })
+  expect((await add('More', 'Yes.')).title).toBe('About [redacted]')
+})
+
 it('asks for consent again before new turns reach anyone', async () => {
   const { id, add } = await shared('The moon.', { stakeholders: [bo.did] })
   await bo.call('consents.answer', { share: id, answer: 'granted' })

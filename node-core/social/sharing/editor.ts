@@ -75,13 +75,16 @@ export async function privateQuoteOf(deps: SharingDeps, account: Did, id: string
     : { circles: post?.circle ? [post.circle.id] : [], people: post ? [post.author] : [] }
 }
 
-/** Builds the content for `given`, or for an edit of `old`. An edit keeps the same units unless it selects again. */
+/**
+ * Builds the content for `given`, or for an edit of `old`. An edit keeps the same units unless it selects again.
+ * With `keepsTitle`, even that ignores a new title of the conversation.
+ */
 export async function prepare(
   deps: SharingDeps,
   call: AccountCall,
   given: ShareSource,
   old?: Snapshot,
-  { textsOnly = false } = {},
+  { textsOnly = false, keepsTitle = false } = {},
 ): Promise<
   Composed & Pick<Snapshot, 'source' | 'selection'> & Pick<SharePreview, 'omitted' | 'parts' | 'steps' | 'notUnderstood'>
 > {
@@ -98,7 +101,7 @@ export async function prepare(
   const units = selected.units.slice(0, pinned?.count)
   const hash = hashOf(units)
   if (pinned && pinned.hash !== hash) throw new VivimError('conflict', 'The conversation has changed. Select the content again.')
-  const { title } = pinned ?? selected
+  const { title } = (keepsTitle ? old?.selection : pinned) ?? selected
   const quote =
     source.quote === old?.source.quote || !source.quote ? old?.content.quote : await quoteOf(deps, call.account, source.quote)
   const shared = selected.shared.slice(0, units.length).flat()

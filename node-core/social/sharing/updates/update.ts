@@ -38,7 +38,7 @@ export function updatable(share: StoredShare): { snapshot: Snapshot; conversatio
 async function sourceOf(
   { library }: SharingDeps,
   call: AccountCall,
-  { source, content }: Snapshot,
+  { source }: Snapshot,
   conversation: ConversationId,
   choices: UpdateChoices,
 ): Promise<ShareSource> {
@@ -52,12 +52,14 @@ async function sourceOf(
   return {
     ...source,
     leaf,
-    title: source.title ?? content.title ?? '',
     hidePersonal: source.hidePersonal || choices.hidePersonal,
     hideSecrets: source.hideSecrets || choices.hideSecrets,
     ...Object.fromEntries(lists),
   }
 }
+
+/** Whether `title` has text, apart from stand-ins, that `shared` lacks. */
+const revealsMore = (title = '', shared = ''): boolean => title.split(/\[redacted[^\]]*\]/).some((part) => !shared.includes(part))
 
 /** The marks of the added units and their files, with the places that they have in an update's preview. */
 function markedIn({ content, marked = [] }: Pick<UpdatePreview, 'content' | 'marked'>, added: readonly PostUnit[]): MarkedText[] {
@@ -82,14 +84,19 @@ export async function prepareUpdate(
   const { id, policy } = share
   const { snapshot: old, conversation } = updatable(share)
   const source = await sourceOf(deps, call, old, conversation, choices)
-  const given = { ...source, nameModel: choices.nameModel }
-  const prepared = await prepare(deps, call, given, { ...old, source, selection: { ...old.selection, pastEnd: true } }).catch(
-    (error: unknown) => {
-      if (!isVivimError(error, 'too-large')) throw error
-      throw new VivimError('too-large', `${error.detail ?? ''} The share is full, and stays as it is.`.trim(), { cause: error })
-    },
-  )
+  const extended = { ...old, source, selection: { ...old.selection, pastEnd: true } }
+  const prepareWith = (title: string | undefined): ReturnType<typeof prepare> =>
+    prepare(deps, call, { ...source, title, nameModel: choices.nameModel }, extended, { keepsTitle: true }).catch(
+      (error: unknown) => {
+        if (!isVivimError(error, 'too-large')) throw error
+        throw new VivimError('too-large', `${error.detail ?? ''} The share is full, and stays as it is.`.trim(), { cause: error })
+      },
+    )
   const { content: before } = old.truncated ? await open(account, { id, author: account }, old.package) : old
+  // The title is checked as it was written, because its finds recur in the text and have the first numbers.
+  let prepared = await prepareWith(source.title)
+  // An update's preview does not show the title, so the update must reveal nothing there.
+  if (revealsMore(prepared.content.title, before.title)) prepared = await prepareWith(before.title ?? '')
   const { added, removed, isExtension } = compareUnits(before.units, prepared.content.units)
   const known = new Set(old.finds)
   const fresh = (finds: Redaction[]): Redaction[] => finds.filter((find) => !known.has(fingerprintOf(find)))
