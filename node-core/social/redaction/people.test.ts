@@ -102,6 +102,7 @@ it.each([
   expect(await redact([{ text, voice: 'tool' }], {})).toEqual({
     texts: [text],
     marks: [[]],
+    scans: new Map(),
     redactions: [],
     uncertain: [],
     otherWords: [],

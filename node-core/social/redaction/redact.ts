@@ -9,6 +9,7 @@ import {
   type ShareSource,
 } from '../../contract/api/social/shares.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
+import type { Scans } from './detect/blocks.ts'
 import { countUpTo, type Range } from './detect/decode.ts'
 import { type DetectOptions, detect } from './detect/detect.ts'
 import { disjoint, occurrences, type Span } from './detect/spans.ts'
@@ -38,6 +39,8 @@ export interface Redacted extends Pick<SharePreview, 'redactions' | 'uncertain' 
   marks: Mark[][]
   /** To be given as `names` when the share is built again. */
   names: RememberedName[]
+  /** To be given as `scans` with a later version of the text. */
+  scans: Scans
 }
 
 type List = keyof typeof listedFinds
@@ -125,6 +128,7 @@ function inCopies<One extends Span>(
   return placed.flatMap((copy, index) => {
     const { isCopy, order } = fields[index] ?? {}
     const spans = (isCopy && order !== undefined && byUnit.get(order)) || []
+    if (spans.length === 0) return []
     const originals = new Map(spans.map((span) => [text.slice(span.start, span.end), span]))
     const within = text.slice(copy.start, copy.end)
     const isWhole = ({ start, end }: Range): boolean => !/\w/.test(within.charAt(start - 1) + within.charAt(end))
@@ -149,7 +153,7 @@ export async function redact(fields: readonly Field[], options: RedactOptions): 
     kind === 'email' && text[start - 1] === '@' && !!fieldAt(start)?.hasMentions
   const documents = placed.filter(({ json }) => json)
   const candidates = await candidatesIn(fields, options)
-  const found = await detect(text, documents, (at) => fieldAt(at)?.voice ?? 'user', candidates, options)
+  const { spans: found, scans } = await detect(text, documents, (at) => fieldAt(at)?.voice ?? 'user', candidates, options)
   const mentions = disjoint(found.filter(isMention))
   const isInMention = coveredBy(mentions)
   const {
@@ -235,5 +239,6 @@ export async function redact(fields: readonly Field[], options: RedactOptions): 
     ...wordList,
     otherLanguage: candidates.hasOtherLanguage || undefined,
     names: names(),
+    scans,
   }
 }

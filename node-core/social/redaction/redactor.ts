@@ -1,6 +1,8 @@
 /** Runs redaction in a thread, which starts on demand and ends when it has been idle. */
+import { LRUCache } from 'lru-cache'
 import { VivimError } from '../../contract/errors.ts'
 import { postLimits } from '../../contract/social/post.ts'
+import type { Scans } from './detect/blocks.ts'
 import type { Field } from './field.ts'
 import { createJobWorker } from './job-worker.ts'
 import type { Redacted, RedactOptions } from './redact.ts'
@@ -13,7 +15,18 @@ export interface Job {
 interface Purpose {
   /** The caller shows no list of finds, so those that change no text may be missing. */
   textsOnly?: boolean | undefined
+  /** Names the text, such as by its conversation. The rules then skip what they have read of its previous version. */
+  subject?: string | undefined
 }
+type Result = Omit<Redacted, 'scans'>
+
+/** By subject. They are kept here, because the thread ends between the turns of a conversation. */
+const recentScans = new LRUCache<string, Scans>({
+  max: 40,
+  maxSize: 100_000,
+  // A block takes about as much memory as ten finds.
+  sizeCalculation: (scans) => scans.values().reduce((sum, finds) => sum + 10 + Object.values(finds).flat().length, 1),
+})
 
 /** A post this short takes less time than starting the thread, and should not wait behind a long one. */
 const INLINE_CHARACTERS = 2000
@@ -30,18 +43,19 @@ const worker = createJobWorker<Job, Redacted>(
 )
 
 let rules: typeof import('./redact.ts') | undefined
-async function redactInline(fields: readonly Field[], options: RedactOptions): Promise<Redacted> {
+async function redactInline(fields: readonly Field[], options: RedactOptions): Promise<Result> {
   // Each `import()` resolves its path again.
   rules ??= await import('./redact.ts')
-  return await rules.redact(fields, { ...options, withoutLexicon: true })
+  const { scans: _, ...result } = await rules.redact(fields, { ...options, withoutLexicon: true })
+  return result
 }
 
 /** Errors: `too-large`, `too-many-requests`, `bad-request`; `unavailable` if a detector fails or takes too long. */
 export async function redactFields(
   fields: readonly Field[],
-  { textsOnly, ...options }: RedactOptions & Purpose,
+  { textsOnly, subject, ...options }: RedactOptions & Purpose,
   timeLimit?: number,
-): Promise<Redacted> {
+): Promise<Result> {
   const size = fields.reduce((sum, { text, isCopy }) => sum + (isCopy ? 0 : text.length), 0)
   if (size > postLimits.text) throw new VivimError('too-large', 'A share can hold 2 million characters, including text files.')
   const withoutListed = textsOnly && !options.hidePersonal && !options.anonymous && !options.accept?.length
@@ -63,5 +77,8 @@ export async function redactFields(
     const result = await redactInline(fields, { ...options, known, withoutListed })
     if (result.redactions.length === 0) return result
   }
-  return await worker.run({ fields, options }, timeLimit)
+  const earlier = subject === undefined ? undefined : recentScans.get(subject)
+  const { scans, ...result } = await worker.run({ fields, options: { ...options, scans: earlier } }, timeLimit)
+  if (subject !== undefined && scans.size > 0) recentScans.set(subject, scans)
+  return result
 }

@@ -1,5 +1,7 @@
 /** Finds postal addresses, unless they are those of a public place or an example. */
+
 import { around, type Reading, words } from '../people/context.ts'
+import type { Scan } from './blocks.ts'
 import { anyOf, before, matchAt, matchSpans, type Span, withRecurrences } from './spans.ts'
 
 const word = String.raw`\p{Lu}[\p{L}\p{M}'’.-]{0,30}`
@@ -76,10 +78,10 @@ const example =
 
 const anyBritishCode = new RegExp(britishCode)
 
-export function findAddresses({ text, voiceAt, isFiction }: Reading): Span[] {
-  const found: Span[] = []
-  /** An address recurs as its street alone. */
-  const streetOf = new Map<string, string>()
+type Address = Span & { streetLength?: number }
+
+function addressesIn({ text, voiceAt, isFiction }: Reading): Address[] {
+  const found: Address[] = []
   let done = 0
   for (const { index } of text.matchAll(/(?<![\w+:-])(?<!\d[.,])\d(?=\d{0,4}(?!\d|[.:]\d))/g)) {
     if (index < done) continue
@@ -88,10 +90,9 @@ export function findAddresses({ text, voiceAt, isFiction }: Reading): Span[] {
       if (!street) continue
       const start = index - (street[1]?.length ?? 0)
       done = index + street[0].length
-      const line = text.slice(start, done)
+      const streetLength = done - start
       for (let parts = 0; parts < 3; parts++) done += matchAt(locality, text, done)?.[0].length ?? 0
-      found.push({ kind: 'address', start, end: done })
-      streetOf.set(text.slice(start, done), line)
+      found.push({ kind: 'address', start, end: done, streetLength })
       break
     }
   }
@@ -113,7 +114,7 @@ export function findAddresses({ text, voiceAt, isFiction }: Reading): Span[] {
     ...matchSpans(text, flatAlone, 'address', (_, start) => !taken[start]),
     ...matchSpans(text, labelledCode, 'address', (one) => one !== '12345'),
   )
-  const personal = found.filter(({ start, end }) => {
+  return found.filter(({ start, end }) => {
     if (example.test(text.slice(start, end)) || isFiction(start)) return false
     const { lead, rest } = around(text, start, end)
     if (home.test(lead)) return true
@@ -122,6 +123,15 @@ export function findAddresses({ text, voiceAt, isFiction }: Reading): Span[] {
     if (venue.test(`${nearby} ${rest.slice(0, 60)}`)) return false
     // A model names places to visit in sentences and lists, and people's addresses in letterheads.
     return voiceAt(start) !== 'assistant' || lead.trim() === '' || home.test(rest)
+  })
+}
+
+export function findAddresses({ text }: Reading, scan: Scan): Span[] {
+  /** An address recurs as its street alone. */
+  const streetOf = new Map<string, string>()
+  const personal = scan('addresses', addressesIn).map(({ streetLength, ...span }) => {
+    if (streetLength) streetOf.set(text.slice(span.start, span.end), text.slice(span.start, span.start + streetLength))
+    return span
   })
   return withRecurrences(text, personal, (address) => {
     const street = streetOf.get(address) ?? address

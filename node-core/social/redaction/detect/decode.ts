@@ -66,7 +66,7 @@ export const decodeJson = (text: string, ranges: readonly Range[]): Decoded =>
   decode(unquoteBlocks(text, ranges), ranges, /\\(?:u.{4}|.)/g, (found) => JSON.parse(`"${found}"`))
 
 const escapes =
-  /'\\''|'"'"'|\\\r?\n|\\{1,8}(?:u[\da-fA-F]{4}|x[\da-fA-F]{2}|[nrt"'/_*.#!$@&+~`|()[\]<>-])|%(?:[cC][3-9a-fA-F]|[dD][\da-fA-F]|[eE][1-9a-cA-C]%[89abAB][\da-fA-F])%[89abAB][\da-fA-F]|%(?:25)?[0-7][\da-fA-F]|&(?:#\d{2,3}|#x[\da-fA-F]{2}|quot|apos|amp|lt|gt);|[\u00ad\u200b-\u200d\u2060\ufeff\u00a0]|(?![\t\n\r])\p{Cc}\[[\d;]{0,20}m/gu
+  /'\\''|'"'"'|\\\r?\n|\\{1,8}(?:u[\da-fA-F]{4}|x[\da-fA-F]{2}|[nrt"'/_*.#!$@&+~`|()[\]<>-])|%(?:[cC][3-9a-fA-F]|[dD][\da-fA-F]|[eE][1-9a-cA-C]%[89abAB][\da-fA-F])%[89abAB][\da-fA-F]|%(?:25)?[0-7][\da-fA-F]|&(?:#\d{2,3}|#x[\da-fA-F]{2}|quot|apos|amp|lt|gt);|[\u00ad\u200b-\u200d\u2060\ufeff\u00a0]|[^\t\n\r\P{Cc}]\[[\d;]{0,20}m/gu
 const named: Record<string, string> = { n: '\n', r: '\r', t: '\t', quot: '"', apos: "'", amp: '&', lt: '<', gt: '>' }
 const hexCharacter = (digits: string): string => String.fromCharCode(Number.parseInt(digits, 16))
 

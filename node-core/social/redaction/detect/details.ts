@@ -1,5 +1,7 @@
 /** Finds personal details by their label or shape: birth dates, reference numbers, numbers in messenger links and MAC addresses. */
+
 import { around, firstPerson, followedBy, precededBy, type Reading, relative, words } from '../people/context.ts'
+import type { Scan } from './blocks.ts'
 import { anyOf, matchAt, matchSpans, type Span, withRecurrences } from './spans.ts'
 
 const month = String.raw`(?:${anyOf('jan feb f[eé]v m[aä]r a[pbv]r ma[iy] ju[nl] jui aug ago aoû sep o[ck]t nov d[eéi][cz] ene')}\p{L}{0,7}\.?|[\u0621-\u064a]{4,7})`
@@ -59,7 +61,7 @@ const mac =
 const sharedMac =
   /^(?:00.00.00|ff.ff|01.00.5e|33.33|00.00.5e|02.42|52.54.00|aa.bb.cc|00.11.22|01.23.45|12.34.56|de.ad.be|00.1a.2b)/i
 
-export function findDetails(reading: Reading): Span[] {
+function detailsIn(reading: Reading): Span[] {
   const { text } = reading
   const spans: Span[] = []
   let done = 0
@@ -95,15 +97,16 @@ export function findDetails(reading: Reading): Span[] {
     )
       spans.push({ kind: 'id', start: at, end: done })
   }
-  const [codes, others] = [spans.filter(({ kind }) => kind === 'secret'), spans.filter(({ kind }) => kind !== 'secret')]
   return [
-    ...codes,
-    ...withRecurrences(
-      text,
-      others.filter(({ start }) => !reading.isFiction(start)),
-      (found) => [found],
-    ),
+    ...spans,
     ...matchSpans(text, messengerNumber, 'phone'),
     ...(/[:-]\w\w[:-]\w\w[:-]|\.\w{4}\./.test(text) ? matchSpans(text, mac, 'mac', (found) => !sharedMac.test(found)) : []),
   ]
+}
+
+export function findDetails({ text, isFiction }: Reading, scan: Scan): Span[] {
+  const spans = scan('details', detailsIn)
+  const ofKinds = (...kinds: Span['kind'][]): Span[] => spans.filter(({ kind }) => kinds.includes(kind))
+  const personal = ofKinds('birth', 'id').filter(({ start }) => !isFiction(start))
+  return [...ofKinds('secret'), ...withRecurrences(text, personal, (found) => [found]), ...ofKinds('phone', 'mac')]
 }

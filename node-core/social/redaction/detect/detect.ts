@@ -5,12 +5,13 @@ import { VivimError } from '../../../contract/errors.ts'
 import { createReading, type Voice } from '../people/context.ts'
 import { type Candidates, findPeople, type PeopleOptions } from '../people/people.ts'
 import { findAddresses } from './addresses.ts'
+import { createScanner, type Scans } from './blocks.ts'
 import { findEmails, findMentions, findPhones } from './contacts.ts'
 import { findCredentials, findInUrls } from './credentials.ts'
 import { decodeEscapes, decodeJson, type Range, withAsciiDigits } from './decode.ts'
 import { findDetails } from './details.ts'
 import { findDoubtfulSecrets } from './doubtful.ts'
-import { findLabelled } from './labelled.ts'
+import { findInTables, findLabelled } from './labelled.ts'
 import { findPasswords } from './passwords.ts'
 import { findAuthors, findHomes, findNumbers } from './personal.ts'
 import { literal, occurrences, type Span, withRecurrences } from './spans.ts'
@@ -24,6 +25,8 @@ export interface DetectOptions extends PeopleOptions {
   redact?: readonly string[] | undefined
   /** Like `redact`, but a short one only as a whole word. */
   words?: readonly string[] | undefined
+  /** The result of checking an earlier version of the text. */
+  scans?: Scans | undefined
 }
 
 const systemCountry = new Intl.Locale(new Intl.DateTimeFormat().resolvedOptions().locale).region ?? 'US'
@@ -61,7 +64,7 @@ export async function detect(
   voiceAt: (at: number) => Voice,
   candidates: Candidates,
   options: DetectOptions,
-): Promise<Span[]> {
+): Promise<{ spans: Span[]; scans: Scans }> {
   const { region, redact = [], words = [] } = options
   if (region && !isSupportedCountry(region)) throw new VivimError('bad-request', 'region: not a known country code.')
   const country = region ?? systemCountry
@@ -69,22 +72,25 @@ export async function detect(
   const read = decodeEscapes(written.text)
   const text = withAsciiDigits(read.text)
   const reading = createReading(text, (at) => voiceAt(written.position(read.position(at))))
-  const addresses = findAddresses(reading)
+  const { scan, scanAsync, scans } = createScanner(reading, `${country} ${candidates.lexicon.english.size}`, options.scans)
+  const scanText = (name: string, rule: (part: string) => Span[]): Span[] => scan(name, (part) => rule(part.text))
+  const addresses = findAddresses(reading, scan)
   const phrases = [...redact.map(phraseSource), ...words.map(wordSource)].map((pattern) => new RegExp(pattern, 'gi'))
   const inBothForms = (form: string): Span[] => [
     ...findMentions(form),
     ...phrases.flatMap((pattern) => phraseSpans(form, pattern)),
   ]
 
-  const spoken = findSpokenSecrets(text)
+  const spoken = scanText('spoken secrets', findSpokenSecrets)
   const labelled = [
-    ...findLabelled(text),
-    ...findCredentials(text),
-    ...findPasswords(text),
+    ...scanText('labelled', findLabelled),
+    ...findInTables(text),
+    ...scanText('credentials', findCredentials),
+    ...scanText('passwords', findPasswords),
     ...spoken,
-    ...findRandomStrings(text),
+    ...scanText('random strings', findRandomStrings),
   ]
-  const secrets = [...(await lintSecrets(text)), ...findVendorTokens(text), ...labelled]
+  const secrets = [...(await scanAsync('secretlint', lintSecrets)), ...scanText('tokens', findVendorTokens), ...labelled]
   let covered = 0
   const whole = secrets
     .sort((a, b) => a.start - b.start)
@@ -94,22 +100,24 @@ export async function detect(
       covered = extended.end
       return extended
     })
+  const sureStarts = new Set(whole.map(({ start }) => start))
   const spans = [
     ...whole,
     ...recurrences(text, secrets),
     ...withRecurrences(text, spoken, (found) => [found.replace(/^[#*]|[#*!]$/g, '')]),
-    ...findDoubtfulSecrets(text, whole),
-    ...findPhrases(text),
-    ...findNumbers(text),
-    ...findDetails(reading),
+    ...scanText('doubtful secrets', findDoubtfulSecrets).filter(({ start }) => !sureStarts.has(start)),
+    ...scanText('seed phrases', findPhrases),
+    ...scanText('numbers', findNumbers),
+    ...findDetails(reading, scan),
     ...addresses,
-    ...findPeople(reading, { authors: findAuthors(text), addresses }, candidates, options),
-    ...findEmails(text),
-    ...findPhones(text, isSupportedCountry(country) ? country : undefined),
+    ...findPeople(reading, scan, { authors: scanText('authors', findAuthors), addresses }, candidates, options),
+    ...scanText('emails', findEmails),
+    ...scanText('phones', (part) => findPhones(part, isSupportedCountry(country) ? country : undefined)),
     ...inBothForms(text),
   ].map(read.source)
   const undecoded = text === written.text ? [] : [...findInUrls(written.text), ...inBothForms(written.text)]
   // Text that was selected in a preview is spelled as in the source, with its escapes.
   const asSelected = text === source ? [] : redact.flatMap((phrase) => phraseSpans(source, new RegExp(literal(phrase), 'g')))
-  return [...[...spans, ...undecoded, ...findHomes(written.text, options.known?.login)].map(written.source), ...asSelected]
+  const homes = findHomes(written.text, options.known?.login)
+  return { spans: [...[...spans, ...undecoded, ...homes].map(written.source), ...asSelected], scans }
 }

@@ -27,9 +27,7 @@ const isStated = (lead: string): boolean =>
   /(?: is| was|['’]s|[:=-]| now| still) ["“'`]?$/.test(lead) ||
   /\b(?:my|our|the|wi-?fi|with|user(?:name)? \S+(?: and)?) (?:pass|pwd?) ["“'`]?$/i.test(lead)
 
-/** `known` are the secrets that other rules found. */
-export function findDoubtfulSecrets(text: string, known: readonly Span[]): Span[] {
-  const starts = new Set(known.map(({ start }) => start))
+export function findDoubtfulSecrets(text: string): Span[] {
   return [
     ...matchSpans(text, bareArgument, 'uncertain', (found, start) => isBareSecret(text, found, start)),
     ...matchSpans(
@@ -38,5 +36,5 @@ export function findDoubtfulSecrets(text: string, known: readonly Span[]): Span[
       'uncertain',
       (found, start) => isPasswordLike(found) && !isPlaceholder(found) && isStated(before(text, start, 60)),
     ),
-  ].filter(({ start }) => !starts.has(start))
+  ]
 }

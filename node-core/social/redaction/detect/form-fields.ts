@@ -2,6 +2,7 @@
 import type { Reading } from '../people/context.ts'
 import { fold, isOrdinary, type Lexicon } from '../people/lexicon.ts'
 import { notName, particle } from '../people/names.ts'
+import type { Scan } from './blocks.ts'
 import { anyOf, matchAt, matchesOf, type Span } from './spans.ts'
 
 /** A label starts a line or a column, and ends in a colon or at the next column. */
@@ -84,9 +85,8 @@ function namesIn(value: string, offset: number, lexicon: Lexicon): Span[] {
   return spans
 }
 
-export function findFormFields({ text, voiceAt, isFiction }: Reading, lexicon: Lexicon): Span[] {
+function fieldsIn({ text, voiceAt, isFiction }: Reading, lexicon: Lexicon): Span[] {
   const spans: Span[] = []
-  const isMedical = hasPatient.test(text)
   for (const { 0: lead, 1: written = '', 2: gap = '', 3: line = '', index } of [
     ...matchesOf(text, field),
     ...matchesOf(text, amountField),
@@ -96,7 +96,7 @@ export function findFormFields({ text, voiceAt, isFiction }: Reading, lexicon: L
     const name = written.replace(/ ?\(.*\)$/, '')
     const value = line.slice(0, line.search(columnEnd)).trimEnd()
     const add = (kind: Span['kind'], match: RegExpExecArray | null): void => {
-      if (match && (kind !== 'health' || isMedical)) spans.push({ kind, start, end: start + match[0].length })
+      if (match) spans.push({ kind, start, end: start + match[0].length })
     }
     if (personLabel.test(name) || lexicon.givenNames.has(fold(surnameFirst.exec(value)?.[1] ?? '')))
       spans.push(...namesIn(value, start, lexicon))
@@ -104,4 +104,10 @@ export function findFormFields({ text, voiceAt, isFiction }: Reading, lexicon: L
     add('health', labValue.exec(line))
   }
   return spans
+}
+
+export function findFormFields({ text }: Reading, scan: Scan, lexicon: Lexicon): Span[] {
+  const spans = scan('form fields', (part) => fieldsIn(part, lexicon))
+  const others = spans.filter(({ kind }) => kind !== 'health')
+  return others.length < spans.length && hasPatient.test(text) ? spans : others
 }

@@ -217,7 +217,8 @@ const columnLabels = (header: string, separator: string): (Label | undefined)[] 
   cellsOf(header, 0, separator).map(({ text }) => (text.length < 40 ? labelOf(text) : undefined))
 
 /** Secret columns of Markdown tables, database output and CSV. */
-function inTables(text: string): Span[] {
+/** A table may continue in the next message. */
+export function findInTables(text: string): Span[] {
   const spans: Span[] = []
   let table: { separator: string; columns: (Label | undefined)[]; rows: number } | undefined
   for (const { 0: line, index } of text.matchAll(/[^\n\0]+/g)) {
@@ -276,5 +277,5 @@ export function findLabelled(text: string): Span[] {
     if (value) spans.push(spanOf(value))
     done = value ? value.start + value.text.length : end
   }
-  return [...spans, ...inTables(text), ...inInsertions(text)]
+  return [...spans, ...inInsertions(text)]
 }

@@ -83,17 +83,27 @@ export function occurrences(
   if (known.size === 0) return []
   // For a short text, filling a large table would take longer than the search.
   const mask = text.length < 4096 ? 0xff : 0xffff
-  const prefixAt = (within: string, at: number): number =>
-    (within.charCodeAt(at) * 1681 + within.charCodeAt(at + 1) * 41 + (shortest > 2 ? within.charCodeAt(at + 2) : 0)) & mask
-  const lengths = new Array<Set<number> | undefined>(mask + 1).fill(undefined)
+  const pairOf = (first: number, second: number): number => (first * 251 + second) & mask
+  const fourAt = (within: string, at: number): number =>
+    (within.charCodeAt(at) * 68921 +
+      within.charCodeAt(at + 1) * 1681 +
+      within.charCodeAt(at + 2) * 41 +
+      within.charCodeAt(at + 3)) &
+    mask
+  // Longer strings are looked up by four characters, because with thousands of them nearly every pair of letters starts some.
+  const lengths = new Map<number, Set<number>>()
+  const shortLengths = new Set<number>()
+  const [SHORT, LONG] = [1, 2]
+  const byPair = new Uint8Array(mask + 1)
   for (const one of known) {
-    const prefix = prefixAt(one, 0)
-    if (one.length >= shortest) lengths[prefix] = (lengths[prefix] ?? new Set()).add(one.length)
+    if (one.length < shortest) continue
+    const pair = pairOf(one.charCodeAt(0), one.charCodeAt(1))
+    byPair[pair] = (byPair[pair] ?? 0) | (one.length > 3 ? LONG : SHORT)
+    if (one.length > 3) lengths.set(fourAt(one, 0), (lengths.get(fourAt(one, 0)) ?? new Set<number>()).add(one.length))
+    else shortLengths.add(one.length)
   }
-  const spans: Span[] = []
-  for (let start = 0; start <= text.length - shortest; start++) {
-    const candidates = lengths[prefixAt(text, start)]
-    if (!candidates) continue
+  function longestAt(start: number, candidates: ReadonlySet<number> | undefined): number {
+    if (!candidates) return 0
     let longest = 0
     for (const length of candidates)
       if (
@@ -103,6 +113,14 @@ export function occurrences(
         (!accept || accept({ start, end: start + length }))
       )
         longest = length
+    return longest
+  }
+  const spans: Span[] = []
+  for (let start = 0; start <= text.length - shortest; start++) {
+    const kinds = byPair[pairOf(text.charCodeAt(start), text.charCodeAt(start + 1))]
+    if (!kinds) continue
+    const longest =
+      (kinds & LONG && longestAt(start, lengths.get(fourAt(text, start)))) || (kinds & SHORT && longestAt(start, shortLengths))
     if (longest === 0) continue
     spans.push({ kind, start, end: start + longest })
     start += longest - 1

@@ -4,7 +4,7 @@ import { wordlist } from '@scure/bip39/wordlists/english.js'
 import { lintSource } from '@secretlint/core'
 import { secretLintProfiler } from '@secretlint/profiler'
 import { rules } from '@secretlint/secretlint-rule-preset-recommend'
-import { findLabelled } from './labelled.ts'
+import { findInTables, findLabelled } from './labelled.ts'
 import { anyOf, before, matchAt, matchSpans, type Span } from './spans.ts'
 import { base64Text, isHex, isPlaceholder, isRandom, isUuid } from './values.ts'
 
@@ -145,7 +145,8 @@ function classify(text: string, start: number, end: number): Span['kind'] | unde
   if (found.length > 20_000 || publicPrefix.test(found) || !isRandom(found) || isPlaceholder(found)) return undefined
   const inside = base64Text(found)
   if (inside)
-    return /PRIVATE KEY-|^[\w.@-]+:(?!\/\/)\S+$/.test(inside) || findLabelled(inside).length + findVendorTokens(inside).length > 0
+    return /PRIVATE KEY-|^[\w.@-]+:(?!\/\/)\S+$/.test(inside) ||
+      [findLabelled, findInTables, findVendorTokens].some((find) => find(inside).length > 0)
       ? 'secret'
       : undefined
   // Part of a URL, a path or a file name.

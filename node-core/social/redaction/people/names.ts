@@ -63,6 +63,8 @@ const nextPart = new RegExp(String.raw` (?:(?:${particle}|L[ae]|El)[ -]){0,2}(?:
 const german = /\b(?:ich|und|nicht|ist|der|das|eine?n?|meine?[mnr]?|bitte|für|mit)\b/i
 const english = /\b(?:the|and|is|to|my|I|it|of|for|with|this|you)\b/
 const listJoint = /(?: \(\d\d?\))?(?:,? (?:and|und|y|et|&) |, )(?=\p{Lu})/uy
+/** A name makes the next one likelier if it is at most this far before it. */
+export const NAME_REACH = 300
 const exampleNames = /^(?:alice|bob|charlie|carol|eve|mallory|john|jane)$/
 
 /** The end of the name that starts at `start`, and its parts. */
@@ -162,7 +164,7 @@ export function findNames({ text, voiceAt, isFiction }: Reading, lexicon: Lexico
       )
     if (followsDash(text, start) && /^ *(?:$|[\r\n\0])/.test(text.slice(end, end + 3))) return isGiven && !isFull
     if (text[end] === ':' && startsLine(text, start)) {
-      const isSpeaker = isPlain || (looksLikeOne && !isAcronym && start - lastSpeaker < 300)
+      const isSpeaker = isPlain || (looksLikeOne && !isAcronym && start - lastSpeaker < NAME_REACH)
       if (isSpeaker) lastSpeaker = start
       return isSpeaker
     }

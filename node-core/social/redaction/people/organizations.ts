@@ -1,4 +1,5 @@
 /** Finds where the writer or a relative works or studies. */
+import type { Scan } from '../detect/blocks.ts'
 import { matchAt, matchSpans, type Span, withRecurrences } from '../detect/spans.ts'
 import { around, firstPerson, followedBy, my, nearby, precededBy, type Reading, words } from './context.ts'
 import type { Lexicon } from './lexicon.ts'
@@ -48,7 +49,7 @@ const japanese = new RegExp(
 const arabic =
   /(?:[أاتي]عمل|[أاتيب]شتغل|معك|أنا|استقالة|ابني|ابنتي|بنتي|ولدي|موظفة?|[أاتي]درس|طالبة?|معلمة?|ممرضة?|مهندسة?|محاسبة?|طبيبة?)(?: [\u0621-\u0652]{2,12}){0,2} (?:في|لدى|من|ب) ?((?:شركة|مدرسة|جامعة|مستشفى|بنك|مؤسسة|روضة) (?!في |كبير|صغير|خاص|حكومي)[\u0621-\u064a]{2,15}(?: (?:ال|لل)[\u0621-\u064a]{2,15}){0,2})/dg
 
-export function findOrganizations({ text, voiceAt, isFiction }: Reading, lexicon: Lexicon): Span[] {
+function organizationsIn({ text, voiceAt, isFiction }: Reading): Span[] {
   const isPersonal = (start: number, end: number): boolean => {
     const { lead, rest } = around(text, start, end)
     return (
@@ -95,13 +96,13 @@ export function findOrganizations({ text, voiceAt, isFiction }: Reading, lexicon
           isPersonal(start, start + found.length),
       ),
     )
+  return spans.filter(({ start }) => !isFiction(start))
+}
+
+export function findOrganizations({ text }: Reading, scan: Scan, lexicon: Lexicon): Span[] {
   const shortForms = (found: string): string[] => {
     const short = found.replace(legalForm, '').replace('株式会社', '')
     return lexicon.words.has(short.toLowerCase()) ? [found] : [found, short]
   }
-  return withRecurrences(
-    text,
-    spans.filter(({ start }) => !isFiction(start)),
-    shortForms,
-  )
+  return withRecurrences(text, scan('organizations', organizationsIn), shortForms)
 }

@@ -1,4 +1,5 @@
 /** Finds passages about the health or the money of the writer or a relative. A general question has no such subject. */
+import type { Scan } from '../detect/blocks.ts'
 import { countUpTo, type Range } from '../detect/decode.ts'
 import { before, matchesOf, matchSpans, type Span, withRecurrences } from '../detect/spans.ts'
 import {
@@ -125,17 +126,21 @@ function sentencesAbout({ text, voiceAt }: Reading, names: readonly Span[]): Ran
 
 /** The messages in which the user wrote a line. Most of a conversation is the assistant's, and need not be searched. */
 const messagesOfUser = ({ text, voiceAt }: Pick<Reading, 'text' | 'voiceAt'>): RegExpExecArray[] =>
-  [...text.matchAll(/[^\0]+/g)].filter(({ 0: message, index }) =>
-    message.matchAll(/[^\n]+/g).some((line) => voiceAt(index + line.index) === 'user'),
+  matchesOf(text, /[^\0]+/g).filter(({ 0: message, index }) =>
+    matchesOf(message, /[^\n]+/g).some((line) => voiceAt(index + line.index) === 'user'),
   )
 
-/** The sentences that have a word for health, or a sum. Most text has none, and is read only once. */
-function* sentences(text: string, messages: readonly RegExpExecArray[]): Iterable<Range> {
-  const starts = messages.flatMap(({ 0: message, index: offset }) =>
+/** The starts of the words for health, and of the sums, in the user's messages. */
+const cuesIn = (reading: Reading): Range[] =>
+  messagesOfUser(reading).flatMap(({ 0: message, index: offset }) =>
     [healthTerm, healthCue, amount, hardship].flatMap((pattern) =>
-      Array.from(matchesOf(message, pattern), ({ index }) => offset + index),
+      matchesOf(message, pattern).map(({ index }) => ({ start: offset + index, end: offset + index })),
     ),
   )
+
+/** The sentences that have a cue. Most text has none, and is read only once. */
+function* sentences(text: string, cues: readonly Range[]): Iterable<Range> {
+  const starts = cues.map(({ start }) => start)
   let end = 0
   for (const at of starts.sort((a, b) => a - b)) {
     if (at < end) continue
@@ -147,7 +152,7 @@ function* sentences(text: string, messages: readonly RegExpExecArray[]): Iterabl
 }
 
 /** `names` are the people in the text, in order. A passage's condition or amount is also found wherever it recurs. */
-export function findPassages(reading: Reading, names: readonly Span[], lexicon: Lexicon): Span[] {
+export function findPassages(reading: Reading, scan: Scan, names: readonly Span[], lexicon: Lexicon): Span[] {
   const { text, voiceAt, isFiction } = reading
   const messages = messagesOfUser(reading)
   const nameStarts = names.map(({ start }) => start)
@@ -156,7 +161,7 @@ export function findPassages(reading: Reading, names: readonly Span[], lexicon: 
   const terms = new Map<string, string[]>()
   const isNamedIn = (start: number, end: number): boolean =>
     countUpTo(nameStarts, end) > countUpTo(nameStarts, start - 1) || aboutRelative.test(text.slice(Math.max(0, start), end))
-  const written = [...sentences(text, messages)].filter(({ start }) => voiceAt(start) === 'user')
+  const written = [...sentences(text, scan('health and money', cuesIn))].filter(({ start }) => voiceAt(start) === 'user')
   for (const { start, end } of [...written, ...sentencesAbout(reading, names)].sort((a, b) => a.start - b.start)) {
     if (isFiction(start) || (voiceAt(start) !== 'user' && health.length === 0)) continue
     const sentence = text.slice(start, end)

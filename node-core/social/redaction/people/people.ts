@@ -1,13 +1,14 @@
 /** Finds what identifies people without having a fixed shape: names, employers and schools, health and money. */
 
 import type { ShareSource } from '../../../contract/api/social/shares.ts'
+import type { Scan } from '../detect/blocks.ts'
 import { findFormFields } from '../detect/form-fields.ts'
 import { type Span, withRecurrences } from '../detect/spans.ts'
 import type { Reading } from './context.ts'
 import { fold, isOrdinary, type Lexicon } from './lexicon.ts'
 import type { ModelNames } from './model-names.ts'
 import { isUpper, mayBeName, mentionsOf, searchForm } from './name-forms.ts'
-import { findNames } from './names.ts'
+import { findNames, NAME_REACH } from './names.ts'
 import { findOrganizations } from './organizations.ts'
 import { findPassages } from './passages.ts'
 import { findPersons, type KnownNames } from './persons.ts'
@@ -31,12 +32,13 @@ export interface Candidates extends Pick<ModelNames, 'people' | 'employers'> {
 /** `authors` were found in git's output. Names inside `addresses` belong to streets. */
 export function findPeople(
   reading: Reading,
+  scan: Scan,
   { authors, addresses }: { authors: readonly Span[]; addresses: readonly Span[] },
   { lexicon, people, employers, hiddenWords, otherWords }: Candidates,
   { known, anonymous = false, withoutListed, names: remembered = [] }: PeopleOptions,
 ): Span[] {
   const { text } = reading
-  const fields = findFormFields(reading, lexicon)
+  const fields = findFormFields(reading, scan, lexicon)
   const inFields = (...kinds: Span['kind'][]): Span[] => fields.filter(({ kind }) => kinds.includes(kind))
   const repeated = (...kinds: Span['kind'][]): Span[] => withRecurrences(text, inFields(...kinds), (found) => [found])
   if (withoutListed && authors.length === 0) return repeated('id', 'address')
@@ -48,16 +50,19 @@ export function findPeople(
       .filter((one) => isUpper(text[one.start]) || !isOrdinary(fold(one.name), lexicon) || mayBeName(text, one))
       .map(({ start, end, name }) => ({ kind, start, end, identity: name, recurs: true }))
 
-  const byRules = [...findOrganizations(reading, lexicon), ...repeated('organization')]
+  const byRules = [...findOrganizations(reading, scan, lexicon), ...repeated('organization')]
   const taken = new Uint8Array(text.length)
   for (const { start, end } of [...byRules, ...addresses]) taken.fill(1, start, end)
-  const names = [...findNames(reading, lexicon), ...findUncasedNames(reading, lexicon), ...inFields('name')].filter(
-    ({ start }) => !taken[start],
-  )
+  const names = [
+    ...scan('names', (part) => findNames(part, lexicon), NAME_REACH),
+    ...findUncasedNames(reading, scan, lexicon),
+    ...inFields('name'),
+  ].filter(({ start }) => !taken[start])
   const found = { names, authors, earlier: earlier('name'), fromModel: people }
   const persons = findPersons(searchable, found, { ...known, isAnonymous: anonymous }, lexicon)
   const passages = findPassages(
     reading,
+    scan,
     persons.toSorted((a, b) => a.start - b.start),
     lexicon,
   )

@@ -163,7 +163,9 @@ export function findPersons(
     formAt(range)?.isHandle && range.end - range.start > 8 ? range.end : nameEnd(text, range, lexicon)
   const matches = [
     ...occurrences(searched, new Set(forms.keys()), 'name', 2, (range) => endOf(range) !== undefined),
-    ...matchSpans(text, singleKanji, 'name', (kanji) => forms.has(kanji)),
+    ...(forms.keys().some(({ length }) => length === 1)
+      ? matchSpans(text, singleKanji, 'name', (kanji) => forms.has(kanji))
+      : []),
   ]
   for (const match of matches.sort((a, b) => a.start - b.start)) {
     const [form, end] = [formAt(match), endOf(match)]

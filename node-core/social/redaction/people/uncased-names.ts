@@ -1,4 +1,5 @@
 /** Finds Japanese and Arabic names, which no capital marks. */
+import type { Scan } from '../detect/blocks.ts'
 import { matchSpans, type Span } from '../detect/spans.ts'
 import { arabicRelative, japaneseRelative, nearby, type Reading } from './context.ts'
 import { fold, type Lexicon, setOf } from './lexicon.ts'
@@ -129,8 +130,8 @@ function findArabic({ text, voiceAt }: Reading, { givenNames, surnames }: Lexico
   return [...introduced, ...addressed, ...matchSpans(text, arabicFullName, 'name', isPrivate)]
 }
 
-export const findUncasedNames = (reading: Reading, lexicon: Lexicon): Span[] =>
+export const findUncasedNames = (reading: Reading, scan: Scan, lexicon: Lexicon): Span[] =>
   [
-    ...(/[ぁ-ヺ一-龯]/.test(reading.text) ? findJapanese(reading, lexicon) : []),
-    ...(/[\u0621-\u064a]/.test(reading.text) ? findArabic(reading, lexicon) : []),
+    ...(/[ぁ-ヺ一-龯]/.test(reading.text) ? scan('Japanese names', (part) => findJapanese(part, lexicon)) : []),
+    ...(/[\u0621-\u064a]/.test(reading.text) ? scan('Arabic names', (part) => findArabic(part, lexicon)) : []),
   ].filter(({ start }) => !reading.isFiction(start))

@@ -2,6 +2,7 @@
 import { type ModelWait, whyUnread } from '../../../contract/api/models.ts'
 import { MAX_REMEMBERED_NAMES, type Mark, type SharePreview, type ShareSource } from '../../../contract/api/social/shares.ts'
 import { VivimError } from '../../../contract/errors.ts'
+import type { Did } from '../../../contract/ids.ts'
 import { type Field, type KnownNames, type ReadNames, redactFields } from '../../redaction/index.ts'
 import type { SharingDeps } from '../deps.ts'
 import { knownNames } from '../known-names.ts'
@@ -9,6 +10,7 @@ import { wordsOf } from '../words.ts'
 import type { AccountCall } from './select.ts'
 
 export interface Checks {
+  account: Did
   /** The account's always-redacted words. */
   words: readonly string[]
   known: KnownNames
@@ -24,6 +26,7 @@ export interface Finds
 }
 
 export const checksFor = async (deps: SharingDeps, call: AccountCall, wait: ModelWait = 'wait'): Promise<Checks> => ({
+  account: call.account,
   words: await wordsOf(deps, call.account),
   known: await knownNames(deps, call.account),
   wait,
@@ -33,7 +36,7 @@ export const checksFor = async (deps: SharingDeps, call: AccountCall, wait: Mode
 /** Returns one redacted text for each field. Only library content is given to the model. Error: `too-large`. */
 export async function checkFields(
   fields: readonly Field[],
-  { words, known, textsOnly, wait, readNames }: Checks,
+  { account, words, known, textsOnly, wait, readNames }: Checks,
   source: ShareSource,
 ): Promise<Finds & { texts: string[]; marks: Mark[][] }> {
   const { progress, scored } = source.items?.length ? await readNames(fields) : {}
@@ -51,6 +54,7 @@ export async function checkFields(
     textsOnly,
     scored,
     names: source.names,
+    subject: source.items?.[0] && `${account} ${source.items[0]}`,
   }
   const { names, ...finds } = await redactFields(fields, options)
   if (!progress) return { ...finds, source }

@@ -25,6 +25,7 @@ interface Material extends Checks {
 
 /** Names are cut after redaction, because half a secret would not be detected. */
 const SHORT_TEXT = 2000
+const labels = ['name', 'title', 'language', 'model'] as const
 const sourceFile =
   /\.(?:[cm]?[jt]sx?|py|rb|go|rs|java|kt|swift|[ch](?:pp)?|cs|php|sh|ps1|sql|s?css|jsonl?|ya?ml|toml|ipynb|diff|patch|log)(?:\.txt)?$/i
 
@@ -161,9 +162,7 @@ async function assemble(
     ),
     ...units.flatMap((unit, order) => fieldOf(`units.${order}.`, unit, 'code', { isCopy: true, voice: 'tool', order })),
     ...units.flatMap((unit, order) =>
-      (['name', 'title', 'language', 'model'] as const).flatMap((key) =>
-        fieldOf(`units.${order}.`, unit, key, { voice: 'tool', order }),
-      ),
+      labels.filter((key) => unit[key]).flatMap((key) => fieldOf(`units.${order}.`, unit, key, { voice: 'tool', order })),
     ),
     ...attached.flatMap(({ attachment, report }, index) => {
       const order = units.findIndex((unit) => unit.attachment === index)

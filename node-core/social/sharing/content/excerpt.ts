@@ -37,7 +37,8 @@ const clipUnit = (unit: PostUnit): PostUnit => ({
 
 /** `unitBytes` sets a lower limit for the units alone. */
 export function excerptOf(whole: PostContent, unitBytes = EXCERPT_BYTES): { content: PostContent; truncated: boolean } {
-  if (sizeOf(whole) <= EXCERPT_BYTES && sizeOf(whole.units) <= unitBytes) return { content: whole, truncated: false }
+  const isLong = whole.units.reduce((sum, { text }) => sum + text.length, 0) > EXCERPT_BYTES
+  if (!isLong && sizeOf(whole) <= EXCERPT_BYTES && sizeOf(whole.units) <= unitBytes) return { content: whole, truncated: false }
   let content: PostContent = { ...whole, units: [] }
   for (let length = 1024; length >= 1 && sizeOf(content) > EXCERPT_BYTES; length /= 2) content = shortened(whole, length)
   let left = Math.min(unitBytes, EXCERPT_BYTES - sizeOf(content))

@@ -1,6 +1,6 @@
 /** Compares a share's units with those that its conversation would give now. */
 import { diffArrays } from 'diff'
-import type { PostUnit } from '../../../contract/social/post.ts'
+import { type PostUnit, postUnit } from '../../../contract/social/post.ts'
 
 /** Beyond this many differing units, everything after the first difference counts as replaced. */
 const MAX_EDIT_LENGTH = 500
@@ -12,8 +12,8 @@ export interface Difference {
   isExtension: boolean
 }
 
-/** Both sides were parsed by the same schema, so their keys are in the same order. */
-const isSame = (a: PostUnit, b: PostUnit | undefined): boolean => a.text === b?.text && JSON.stringify(a) === JSON.stringify(b)
+const unitKeys = postUnit.keyof().options
+const isSame = (a: PostUnit, b: PostUnit | undefined): boolean => !!b && unitKeys.every((key) => a[key] === b[key])
 /** An answer that was captured while it was written, or a block that gained its closing blank line. */
 const isContinuedBy = (a: PostUnit, b: PostUnit | undefined): boolean =>
   a.role === b?.role && a.kind === b.kind && a.attachment === b.attachment && b.text.startsWith(a.text)
