@@ -91,6 +91,15 @@ describe.each(globSync('*/social.json.gz', { cwd: import.meta.dirname }).map(dir
       expect([...ada.errors, ...bo.errors]).toEqual([])
     })
 
+    it('finds nothing changed when a share of the release is updated', async () => {
+      await using ada = await upgradedNodes()('ada')
+      const share = made.circlePost
+      const before = await ada.call('posts.open', { post: share })
+      expect(await ada.call('shares.preview-update', { share })).toMatchObject({ turns: 0, removed: [] })
+      await ada.call('shares.update', { share })
+      expect(await ada.call('posts.open', { post: share })).toEqual(before)
+    })
+
     it('fetches a post from its author after the upgrade when the post’s queued delivery was lost', async () => {
       const start = upgradedNodes()
       await using ada = await start('ada')
