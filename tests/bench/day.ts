@@ -11,22 +11,19 @@
  * `node_modules/.cache/vivim`. `--profile` writes a CPU profile of each of the large node's threads, and the times of its stalls,
  * actions and requests.
  */
-import { spawnSync } from 'node:child_process'
-import { once } from 'node:events'
-import { cp, readFile, rm, writeFile } from 'node:fs/promises'
+import { readFile, writeFile } from 'node:fs/promises'
 import { stripTypeScriptTypes } from 'node:module'
-import { createServer } from 'node:net'
 import { join } from 'node:path'
 import type { Browser } from 'playwright-core'
-import { changeSettings } from '../../node-core/config/change-settings.ts'
 import { launchChromium } from '../kit/browser/chromium.ts'
 import { until } from '../kit/mail/nodes.ts'
-import { mailAuthority, mailRelay } from '../kit/mail/relay.ts'
+import { mailRelay } from '../kit/mail/relay.ts'
 import { linkOf } from '../screens/sign-in.ts'
-import { type Account, accountWith, PER_CONTACT, portOf, USER_PORT } from './kit/day/account.ts'
+import { type Account, accountWith, PER_CONTACT } from './kit/day/account.ts'
 import { actions, type Timing } from './kit/day/actions.ts'
 import type { Stall } from './kit/day/stalls.child.ts'
-import { benchFolder, runFolder } from './kit/exports.ts'
+import { copyOf, prepareEnvironment, restartInNamespace, serveOptions, silenceContacts } from './kit/day/surroundings.ts'
+import { benchFolder } from './kit/exports.ts'
 import { median, printFigures, rounded, say } from './kit/figures.ts'
 import { readOptions } from './kit/options.ts'
 import { type Served, serve } from './kit/served.ts'
@@ -41,23 +38,7 @@ const probeCode = stripTypeScriptTypes(await readFile(new URL('kit/day/stalls.ch
 const probe = ['--import', `data:text/javascript,${encodeURIComponent(probeCode)}`]
 const profiles = join(benchFolder, `profiles-${process.pid}`)
 
-// A connected node announces itself on the local network, so everything runs in a namespace that has only loopback.
-if (!has('in-namespace')) {
-  const command = [process.execPath, ...process.argv.slice(1), '--in-namespace']
-  const { status, error } = spawnSync('unshare', ['--net', 'sh', '-c', 'ip link set lo up && exec "$@"', '-', ...command], {
-    stdio: 'inherit',
-  })
-  if (error) throw error
-  process.exit(status ?? 1)
-}
-
-async function copyOf({ folder }: Account, cleanup: AsyncDisposableStack): Promise<string> {
-  const copy = cleanup.adopt(await runFolder('day'), (path) => rm(path, { recursive: true, force: true }))
-  await cp(folder, copy, { recursive: true })
-  // The node's first commit would otherwise wait for the whole copy to reach the disk.
-  spawnSync('sync', ['--file-system', copy])
-  return copy
-}
+if (!has('in-namespace')) restartInNamespace()
 
 async function goThroughDay(browser: Browser, node: Served, account: Account): Promise<Map<string, Timing>> {
   await using context = await browser.newContext({ viewport: { width: 1440, height: 900 }, reducedMotion: 'reduce' })
@@ -77,14 +58,12 @@ async function idleDay(browser: Browser, account: Account): Promise<Map<string, 
 
 async function busyDay(browser: Browser, account: Account) {
   await using cleanup = new AsyncDisposableStack()
-  const folder = await copyOf(account, cleanup)
   const relay = cleanup.use(await mailRelay({ from: account.relay }))
+  const folder = await copyOf(account, cleanup, relay)
   const waiting = (): Promise<number> => relay.stored(account.address)
   const mails = await waiting()
-  const settings = { network: 'internet', portMapping: false, mail: true, mailRelays: [relay.name], defaultMailRelays: [] }
-  await changeSettings(join(folder, 'data'), settings)
   const flags = has('profile') ? [...probe, '--cpu-prof', `--cpu-prof-dir=${profiles}`] : probe
-  const node = await serve(folder, flags, ['--port', String(USER_PORT), '--allow-loopback-peers'])
+  const node = await serve(folder, flags, serveOptions)
   cleanup.defer(node.stop)
   const times = await goThroughDay(browser, node, account)
   const mailsLeft = await waiting()
@@ -125,15 +104,9 @@ async function busyDay(browser: Browser, account: Account) {
 }
 
 await using running = new AsyncDisposableStack()
-// Nodes look for agents' sessions in the home folder.
-process.env['HOME'] = running.adopt(await runFolder('home'), (path) => rm(path, { recursive: true, force: true }))
-process.env['NODE_EXTRA_CA_CERTS'] = (await mailAuthority()).file
+await prepareEnvironment(running)
 const [small, large] = [await accountWith(FEW_CONTACTS), await accountWith(contacts)]
-// A computer that is off does not refuse a connection: it never answers.
-for (let n = 0; n < contacts; n++) {
-  const silent = createServer((socket) => socket.on('error', () => {}).resume())
-  await once(silent.unref().listen(portOf(n), '127.0.0.1'), 'listening')
-}
+await silenceContacts(contacts)
 if (has('profile')) say(`CPU profiles go to ${profiles}`)
 const browser = running.use(await launchChromium())
 const runs: ({ idle: Map<string, Timing> } & Awaited<ReturnType<typeof busyDay>>)[] = []

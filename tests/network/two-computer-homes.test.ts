@@ -9,7 +9,7 @@ import { skipIntroduction } from '../kit/browser/first-run.ts'
 import { goTo } from '../kit/browser/navigate.ts'
 import { pairThroughScreens } from '../kit/browser/pair-computer.ts'
 import { press } from '../kit/browser/social-browser.ts'
-import { connectedToMail, exchanged, mailMachine, soon } from '../kit/mail/nodes.ts'
+import { connectedToMail, mailMachine, soon } from '../kit/mail/nodes.ts'
 import { mailRelay } from '../kit/mail/relay.ts'
 import { newInternet } from '../kit/network/internet.ts'
 import { socketOf } from '../kit/nodes/socket-path.ts'
@@ -143,7 +143,7 @@ it('pairs a laptop from the screens, and brings everything to both computers and
   for (const computer of [laptop, desktop]) await computer.visit(() => soon(() => textsOn(computer)).toEqual(written.toSorted()))
   await cy.visit(async () => {
     await soon(async () => (await cy.call('circles.list', {})).items).toEqual([])
-    await exchanged(cy, relays)
+    await soon(async () => (await cy.call('mail.status', {})).checking).toBeUndefined()
     expect((await textsOn(cy)).filter((text) => text !== 'Ada posts 0')).toEqual([])
   })
   // A node counts its mails from its start, so a relay may ask it to wait when visits are seconds apart.

@@ -24,7 +24,9 @@ export const PER_CONTACT = 50
 const OWN_POSTS = 10
 /** A contact sends this many. Their older posts go straight to the feed's store, which saves minutes. */
 const DELIVERED_POSTS = 2
-const MAILS_PER_CONTACT = 5
+export const MAILS_PER_CONTACT = 5
+/** Starts the text of each post that waits on the relay. */
+export const WAITING = 'While you were away.'
 const CIRCLE_MEMBERS = 20
 const AT_ONCE = 5
 const DAY = 86_400_000
@@ -133,7 +135,11 @@ async function build(folder: string, count: number): Promise<Omit<Account, 'fold
     await node.start()
     for (const mail of range(MAILS_PER_CONTACT)) {
       if (mail % 2) await node.call('chats.send', { chat, text: `Message ${mail}` })
-      else await node.call('shares.create', { comment: textOf(mail), policy: mail ? { people: [user.did] } : { public: true } })
+      else
+        await node.call('shares.create', {
+          comment: `${WAITING} ${textOf(mail)}`,
+          policy: mail ? { people: [user.did] } : { public: true },
+        })
       await sent(node)
     }
     await node.close()
