@@ -43,8 +43,10 @@ if (!has('in-namespace')) restartInNamespace()
 async function goThroughDay(browser: Browser, node: Served, account: Account): Promise<Map<string, Timing>> {
   await using context = await browser.newContext({ viewport: { width: 1440, height: 900 }, reducedMotion: 'reduce' })
   const page = await context.newPage()
-  await page.goto(await linkOf(node))
-  await page.getByRole('navigation').first().waitFor()
+  // At its root address, the app would open the feed, which is the first action.
+  const link = new URL(await linkOf(node))
+  await page.goto(`${link.origin}/search${link.hash}`)
+  await page.getByRole('navigation').getByRole('link', { name: 'Library' }).first().click()
   await page.locator('main a[href^="/c/"]').first().waitFor()
   return new Map(await Array.fromAsync(actions(page, account)))
 }
