@@ -117,6 +117,26 @@ it('keeps the number of a stand-in that the title has too', async () => {
   ])
 })
 
+it('hides a word in an old turn without asking when a new turn gives it away', async () => {
+  const { add } = await titled('Questions', 'What is asthma?', 'A disease.')
+  const text = textOf(await add('I was diagnosed with asthma', 'I am sorry.'))
+  expect([text.includes('asthma'), text.includes('I am sorry.')]).toEqual([false, true])
+})
+
+it('keeps a password hidden in an old turn after the turn that gave it away is undone', async () => {
+  const session = claudeSession(home)
+  session.turn('It printed Plum-Tart62 once', 'Show me.')
+  session.turn('DB_PASSWORD=Plum-Tart62', 'That is a password.')
+  const { id } = await ada.call('shares.create', { items: [await session.importInto(ada)], policy: { circles: [circle] } })
+  expect(await read(ada, id)).not.toContain('Plum')
+  session.undo()
+  for (const prompt of ['Never mind', 'One more thing']) {
+    session.turn(prompt, 'Fine.')
+    await ada.call('shares.update', { share: id, refresh: true, replace: true })
+    expect(await read(ada, id)).toMatch(new RegExp(`It printed \\[redacted\\] once.*${prompt}`, 's'))
+  }
+})
+
 it('hides a detail in new turns when only the title introduced it', async () => {
   const { add } = await titled('I have asthma', 'Hello', 'Hello.')
   expect(textOf(await add('What is asthma?', 'A disease.'))).not.toContain('asthma')

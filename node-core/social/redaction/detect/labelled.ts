@@ -216,8 +216,7 @@ const secretCells = (columns: readonly (Label | undefined)[], cells: readonly Va
 const columnLabels = (header: string, separator: string): (Label | undefined)[] =>
   cellsOf(header, 0, separator).map(({ text }) => (text.length < 40 ? labelOf(text) : undefined))
 
-/** Secret columns of Markdown tables, database output and CSV. */
-/** A table may continue in the next message. */
+/** Secret columns of Markdown tables, database output and CSV. A table may continue in the next message. */
 export function findInTables(text: string): Span[] {
   const spans: Span[] = []
   let table: { separator: string; columns: (Label | undefined)[]; rows: number } | undefined

@@ -1,7 +1,7 @@
 /** Extends a share with what its conversation has gained. The whole text is checked again, because a secret can recur. */
 import { whyUnread } from '../../../contract/api/models.ts'
 import type { PauseReason, UpdateChoices, UpdatePreview } from '../../../contract/api/social/share-updates.ts'
-import type { MarkedText, Redaction, ShareSource } from '../../../contract/api/social/shares.ts'
+import { MAX_PHRASES, type MarkedText, type Redaction, type ShareSource } from '../../../contract/api/social/shares.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { ConversationId } from '../../../contract/ids.ts'
 import { decoded } from '../../../contract/method.ts'
@@ -13,7 +13,7 @@ import type { SharingDeps } from '../deps.ts'
 import { fingerprintOf, prepare, saveShare, snapshotOf } from '../editor.ts'
 import { needsPackage, type OpenPackage } from '../packages.ts'
 import { conversationOf, type Snapshot, type StoredShare } from '../store.ts'
-import { compareUnits } from './compare.ts'
+import { compareUnits, revealedBy, STAND_IN } from './compare.ts'
 
 /** Recipients of a growing private post hold its package, so each update repeats only this much of its start. */
 const GROWING_EXCERPT_BYTES = 1500
@@ -59,7 +59,7 @@ async function sourceOf(
 }
 
 /** Whether `title` has text, apart from stand-ins, that `shared` lacks. */
-const revealsMore = (title = '', shared = ''): boolean => title.split(/\[redacted[^\]]*\]/).some((part) => !shared.includes(part))
+const revealsMore = (title = '', shared = ''): boolean => title.split(STAND_IN).some((part) => !shared.includes(part))
 
 /** The marks of the added units and their files, with the places that they have in an update's preview. */
 function markedIn({ content, marked = [] }: Pick<UpdatePreview, 'content' | 'marked'>, added: readonly PostUnit[]): MarkedText[] {
@@ -84,19 +84,38 @@ export async function prepareUpdate(
   const { id, policy } = share
   const { snapshot: old, conversation } = updatable(share)
   const source = await sourceOf(deps, call, old, conversation, choices)
-  const extended = { ...old, source, selection: { ...old.selection, pastEnd: true } }
+  const selection = { ...old.selection, pastEnd: true }
   const prepareWith = (title: string | undefined): ReturnType<typeof prepare> =>
-    prepare(deps, call, { ...source, title, nameModel: choices.nameModel }, extended, { keepsTitle: true }).catch(
-      (error: unknown) => {
-        if (!isVivimError(error, 'too-large')) throw error
-        throw new VivimError('too-large', `${error.detail ?? ''} The share is full, and stays as it is.`.trim(), { cause: error })
-      },
-    )
+    prepare(
+      deps,
+      call,
+      { ...source, title, nameModel: choices.nameModel },
+      { ...old, source, selection },
+      { keepsTitle: true },
+    ).catch((error: unknown) => {
+      if (!isVivimError(error, 'too-large')) throw error
+      throw new VivimError('too-large', `${error.detail ?? ''} The share is full, and stays as it is.`.trim(), { cause: error })
+    })
   const { content: before } = old.truncated ? await open(account, { id, author: account }, old.package) : old
   // The title is checked as it was written, because its finds recur in the text and have the first numbers.
-  let prepared = await prepareWith(source.title)
+  let { title } = source
+  let prepared = await prepareWith(title)
   // An update's preview does not show the title, so the update must reveal nothing there.
-  if (revealsMore(prepared.content.title, before.title)) prepared = await prepareWith(before.title ?? '')
+  if (revealsMore(prepared.content.title, before.title)) {
+    title = before.title ?? ''
+    prepared = await prepareWith(title)
+  }
+  // A word stays hidden although the turn that gave it away is gone, unless the user has chosen to show it.
+  const shown = [...prepared.redactions, ...prepared.uncertain, ...prepared.otherWords]
+    .filter((find) => choices.keep?.includes(find.id))
+    .flatMap(({ text, forms = [] }) => [text, ...forms])
+  const revealed = revealedBy(compareUnits(before.units, prepared.content.units)).filter((text) => !shown.includes(text))
+  if (revealed.length > 0) {
+    source.redact = [...new Set([...(source.redact ?? []), ...revealed])]
+    if (source.redact.length > MAX_PHRASES)
+      throw new VivimError('too-large', 'This update would show text that the share hides. Share the conversation again.')
+    prepared = await prepareWith(title)
+  }
   const { added, removed, isExtension } = compareUnits(before.units, prepared.content.units)
   const known = new Set(old.finds)
   const fresh = (finds: Redaction[]): Redaction[] => finds.filter((find) => !known.has(fingerprintOf(find)))
