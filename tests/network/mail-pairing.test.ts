@@ -104,6 +104,9 @@ it.concurrent('resumes an interrupted copy as the same device, and fetches the l
   expect(readSettings(laptop.data)).toMatchObject({ mail: true, mailRelays: [relay.name] })
   await connectedToMail({ call }, 1)
   expect((await call('mail.status', {})).relays.map(({ address }) => address)).toEqual(mailboxes)
+  // Imported content is never mailed, and its absence is no damage.
+  const verified = await Array.fromAsync(laptop.client(desktop.did).events('doctor.verify', {}))
+  expect(verified.at(-1)).toMatchObject({ event: 'done', data: { problems: 0 } })
   // The desktop returns on another port, so only mail can bring the two together.
   await desktop.start()
   await until(async () => !(await call('status.get', {})).account.incomplete)

@@ -136,6 +136,19 @@ it('ends a restored owner’s hold after 30 days despite an absence, and takes b
   expect(await visit(ada, () => feedIds(ada))).toEqual([lost])
 })
 
+it('does not take back a follow that was made and ended after the restore', async () => {
+  await using world = await start()
+  const { bo, cy, visit } = world
+  await (await world.backUp(bo))()
+  await visit(bo)
+  await visit(bo, () => bo.call('people.follow', { who: cy.did }))
+  await visit(cy)
+  const answer = bo.mailbox.splice(0)
+  await visit(bo, () => bo.call('people.unfollow', { who: cy.did }))
+  bo.mailbox.push(...answer)
+  expect((await visit(bo, () => bo.call('people.list', {}))).items.map(({ id }) => id)).not.toContain(cy.did)
+})
+
 it('sends a held post when the user chooses to, and does not hold an owner whose list nobody else can change', async () => {
   await using world = await start()
   const { ada, bo, visit } = world
