@@ -106,7 +106,7 @@ export async function prepareUpdate(
     prepared = await prepareWith(title)
   }
   // A word stays hidden although the turn that gave it away is gone, unless the user has chosen to show it.
-  const shown = [...prepared.redactions, ...prepared.uncertain, ...prepared.otherWords]
+  const shown = [...prepared.redactions, ...prepared.uncertain]
     .filter((find) => choices.keep?.includes(find.id))
     .flatMap(({ text, forms = [] }) => [text, ...forms])
   const revealed = revealedBy(compareUnits(before.units, prepared.content.units)).filter((text) => !shown.includes(text))
