@@ -91,7 +91,9 @@ export function acceptInvites(
       return mailed === undefined && (await settleWith({ error: 'invite-expired' }))
     const signal = AbortSignal.any([tasks.signal, AbortSignal.timeout(ATTEMPT_TIMEOUT_MS)])
     await delivery.resolve(account, link, signal)
-    const body = once && { secret: once.secret, profile: await people.introduction(account) }
+    // A user who still waits for the answer can choose whether to ask.
+    const ask = entry.ask !== undefined || (await records(account).get(accepted, inviter))?.early !== undefined
+    const body = once && { secret: once.secret, profile: await people.introduction(account), ask }
     return await settleWith(body && (await delivery.request(account, inviter, redeemRequest, body, signal)))
   }
 
@@ -108,7 +110,9 @@ export function acceptInvites(
       return { error: reply.error, ask: reply.isAsked ? 'open' : undefined }
     }
     await people.remember(account, inviter, reply.profile)
-    await people.befriend(account, inviter, { isAsked: entry.early?.follows === true })
+    const isAsked = entry.early?.follows === true
+    // Until the first answer, only the user or the inviter can have ended the invite's follow.
+    await people.befriend(account, inviter, { isAsked, keepsUnfollow: isAsked && entry.link !== null })
     const circles = withCircles([...circlesOf(entry), ...circlesOf(reply)])
     return { ...circles, error: null, isStranger: false, early: { follows: false } }
   }
@@ -277,6 +281,7 @@ export function acceptInvites(
       entry.replaced = old && unanswered(old, link)
       if (old) Object.assign(entry, withCircles(circlesOf(old)), { created: Math.max(entry.created, old.created + 1) })
       if (old?.link) entry.early = old.early
+      if (entry.early?.follows) await people.followInviter(batch, account, inviter, { send: false })
       if (old?.post && (old.link === link || old.post.id === post)) entry.post = old.post
       batch.put(accepted, inviter, entry)
       return old
@@ -290,7 +295,8 @@ export function acceptInvites(
     await early.begin(account, inviter)
     const after = (await records(account).get(accepted, inviter)) ?? entry
     if (!after.error || (ask && after.ask === 'open')) return await view(account, inviter, after)
-    await records(account).update((batch) => (before ? batch.put(accepted, inviter, before) : batch.delete(accepted, inviter)))
+    // A mailed request has asked the inviter, who may still accept it.
+    if (after.ask !== 'open') await records(account).update((batch) => (before ? batch.put(accepted, inviter, before) : batch.delete(accepted, inviter)))
     throw new VivimError(after.error)
   }
 

@@ -104,7 +104,7 @@ export function createInviteMail(
     onReply: (handler) => void replyHandlers.push(handler),
     async request(account, { account: to, once, mail: addresses, prekey }, accepted, payload) {
       if (!addresses) return
-      const body = once && { secret: new Uint8Array(once.secret), profile: await people.introduction(account) }
+      const body = once && { secret: new Uint8Array(once.secret), profile: await people.introduction(account), ask: true }
       const carried = payload && prekey && (await hpkeSeal('invite', `${account} ${to}`, payload, prekey))
       await mail.introduce(
         account,

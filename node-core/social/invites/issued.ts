@@ -116,7 +116,7 @@ export function issueInvites(
     })
     if (!invite) return { error: 'invite-unknown', welcome: await welcomeFor(deps, account, from) }
     if (invite.usedBy !== from) {
-      const mayAsk = !invite.revoked && (arrived ?? clock.now()) < invite.expires + KEEP_MS
+      const mayAsk = body.ask && !invite.revoked && (arrived ?? clock.now()) < invite.expires + KEEP_MS
       const isAsked =
         mayAsk && (await askUser(account, from, { id, circle: invite.circle, share: invite.share, profile: body.profile }))
       return { error: failureOf(invite), ...(isAsked && { isAsked }) }

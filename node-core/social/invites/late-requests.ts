@@ -35,8 +35,7 @@ export function createLateRequests(
     await people.befriend(account, who)
     const admit = (to: string) => circles.admit(account, to, who, id).then(() => to)
     const joined = circle ? await admit(circle).catch(ignoreErrors('not-found', 'too-large', 'already-there')) : undefined
-    // The share is older than this membership, so the person is also named in it.
-    if (share) for (const listener of shareListeners) await listener.admit(account, share, who)
+    if (share) for (const listener of shareListeners) await listener.admit(account, share, who, { asMember: circle !== null })
     const body = { profile: await people.introduction(account), circle: joined ?? null }
     await records(account).update((batch) => delivery.send(batch, account, grantedMessage, body, [who]))
   }

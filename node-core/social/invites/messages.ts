@@ -19,7 +19,12 @@ export const grantedMessage = defineMessage('invites.granted', welcome, { urgent
 /** Uses a one-time invite. The same person may repeat it, because a reply can be lost. */
 export const redeemRequest = defineRequest(
   'invites.redeem',
-  z.object({ secret: z.instanceof(Uint8Array), profile: remoteProfile }),
+  z.object({
+    secret: z.instanceof(Uint8Array),
+    profile: remoteProfile,
+    /** If the invite is used or has expired, the inviter is to be asked. */
+    ask: z.boolean().optional(),
+  }),
   z.union([
     z.object({
       error: z.enum(inviteFailures),

@@ -10,8 +10,8 @@ type Create = (typeof invites)['invites.create']
 export interface ShareListener {
   isRevoked(account: Did, share: string): Promise<boolean>
   titleOf(account: Did, share: string): Promise<string>
-  /** Adds the person who used the invite to the share's audience. Idempotent. */
-  admit(account: Did, share: string, who: Did): Promise<void>
+  /** Adds the person who used the invite to the share's audience. `asMember`: only while they are in its circle. Idempotent. */
+  admit(account: Did, share: string, who: Did, options?: { asMember: boolean }): Promise<void>
   /** Removes a post that came in a file, and that its author has revoked. */
   withdraw(account: Did, author: Did, post: string): Promise<void>
 }

@@ -34,7 +34,10 @@ export const following = defineCollection({
   group: ({ state }) => state,
 })
 export const followers = defineCollection({ name: 'people.follower', schema: z.object({ follow: z.string() }) })
-/** Fediverse followers whom the user removed, with the account's public URL at that time. */
+/**
+ * Followers whom the user removed, with the account's public URL at that time: those on the Fediverse, and invited friends
+ * whose follow had not arrived yet.
+ */
 export const removedFollowers = defineCollection({ name: 'people.removed-follower', schema: z.string() })
 export const muted = defineCollection({ name: 'people.muted', schema: z.literal(true) })
 export const blocked = defineCollection({ name: 'people.blocked', schema: z.literal(true) })

@@ -46,6 +46,7 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
     await records(account).update(async (batch) => {
       if (await batch.get(blocked, from)) throw new VivimError('forbidden')
       batch.put(followers, from, { follow })
+      if ((await batch.get(removedFollowers, from)) !== undefined) batch.delete(removedFollowers, from)
       await directory.keep(batch, account, from)
       keepStatement(batch, 'following', from, theirs)
       const profile = await introduction(account)
@@ -75,10 +76,11 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
   }
 
   /** Follows `id`, and approves their follow whether it has arrived or not. */
-  const befriend: People['befriend'] = (account, id, { hasAgreed, isAsked } = {}) =>
+  const befriend: People['befriend'] = (account, id, { hasAgreed, isAsked, keepsUnfollow } = {}) =>
     exclusive(`${account} ${id}`, async () => {
       await records(account).update(async (batch) => {
-        if (!isAsked || !(await batch.get(following, id))?.follow) await follow(batch, account, id)
+        const before = await batch.get(following, id)
+        if (before ? !isAsked || !before.follow : !keepsUnfollow) await follow(batch, account, id)
         const own = await batch.get(following, id)
         if (own?.state === 'pending')
           batch.put(following, id, { ...own, state: hasAgreed ? 'accepted' : 'pending', byInvite: true })
@@ -113,7 +115,7 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
   async function removeFollower(batch: RecordBatch, account: Did, id: string): Promise<void> {
     const current = await batch.get(followers, id)
     if (current) delivery.send(batch, account, rejectMessage, current, [id])
-    if (current && !isDid(id)) batch.put(removedFollowers, id, delivery.publicUrl() ?? '')
+    if (current && (!isDid(id) || !current.follow)) batch.put(removedFollowers, id, delivery.publicUrl() ?? '')
     batch.delete(followers, id)
   }
 
@@ -148,7 +150,9 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
     if (await declineAfterMove(account, from, id)) return
     if (body.profile) await directory.remember(account, from, body.profile)
     const known = await records(account).get(followers, from)
-    const open = known || (!approveFollowers && (await records(account).count(followers)) < followLimits.total)
+    // An invited friend's node follows by itself when it reads the invite's reply, which must not undo a removal.
+    const needsApproval = approveFollowers || (await records(account).get(removedFollowers, from)) !== undefined
+    const open = known || (!needsApproval && (await records(account).count(followers)) < followLimits.total)
     if (!open || !mayAccept(account))
       return await queue.hold(account, { from, key: '', text: '', value: { follow: id, proof: body.proof } })
     await accept(account, from, id, body.proof)

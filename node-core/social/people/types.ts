@@ -110,9 +110,10 @@ export interface People {
   endVivimFollows(account: Did): Promise<void>
   /**
    * Follows `id`, and accepts them as a follower without asking the user. `hasAgreed`: they used the account's invite, so the
-   * follow counts as accepted. `isAsked`: a follow that `followInviter` sent is not sent again.
+   * follow counts as accepted. `isAsked`: a follow that `followInviter` sent is not sent again. `keepsUnfollow`: a follow that
+   * has ended is not started again.
    */
-  befriend(account: Did, id: string, options?: { hasAgreed?: boolean; isAsked?: boolean }): Promise<void>
+  befriend(account: Did, id: string, options?: { hasAgreed?: boolean; isAsked?: boolean; keepsUnfollow?: boolean }): Promise<void>
   /** Starts a pending follow. Without `send`, its message is left to `befriend`. False if there is a follow already. */
   followInviter(batch: RecordBatch, account: Did, id: string, options: { send: boolean }): Promise<boolean>
   /** Takes back a pending follow without telling the person. */

@@ -84,7 +84,9 @@ export function knownViewer({ account, share, rosters }: Access, id: string, isB
     const member = members.get(id) ?? invited.get(id)
     const epoch = share.epochs[circle] ?? 0
     const grant = grants.get(id)
-    const isGranted = grant !== undefined && share.created >= grant.from && epoch <= grant.lastEpoch
+    const isGranted =
+      share.lateMembers?.some((who) => who === id) ||
+      (grant !== undefined && share.created >= grant.from && epoch <= grant.lastEpoch)
     return member ? { circle, role: member.role, joinedLater: !history && member.since > epoch && !isGranted } : []
   })
   return { id, memberships, isOwner: id === account, isBlocked }

@@ -29,14 +29,15 @@ export function shareInviteHandlers(deps: SharingDeps, { open, publish, receiver
       const content = (await records(account).get(shares, id))?.snapshot?.content
       return content?.title || content?.comment || ''
     },
-    async admit(account, id, who) {
+    async admit(account, id, who, options) {
       await records(account).update(async (batch) => {
         const share = await batch.get(shares, id)
         if (!share?.snapshot) return
+        markDue(deps, batch, id)
+        if (options?.asMember) return batch.put(shares, id, { ...share, lateMembers: [...new Set(share.lateMembers).add(who)] })
         const policy = canonicalPolicy({ ...share.policy, people: [...share.policy.people, who] })
         // As with any wider audience, stakeholders are asked again.
         batch.put(shares, id, { ...share, policy, askedPolicy: isWithin(policy, share.askedPolicy) ? share.askedPolicy : policy })
-        markDue(deps, batch, id)
       })
       await publish(account)
     },

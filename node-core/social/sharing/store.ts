@@ -74,6 +74,8 @@ const storedShare = z.object({
   linkKey: symmetricKey,
   /** Each circle's epoch number when it was added to the audience. */
   epochs: z.record(circleId, count),
+  /** People who may read the share as members of its circles, although they joined after it was made. */
+  lateMembers: z.array(did).optional(),
   rule: consentRule,
   stakeholders: z.array(stakeholder),
   mentions: z.array(actorId),
