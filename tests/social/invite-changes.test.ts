@@ -69,3 +69,13 @@ it('does not follow the inviter again when their reply comes after an unfollow',
   expect(await relation(bo, ada)).toMatchObject({ following: 'none' })
   await eventually(() => relation(ada, bo)).toMatchObject({ follower: 'none' })
 })
+
+it('leaves the inviter’s followers and circle when the answer to a dismissed invite comes', async () => {
+  const { ada, cy, circle, text, acceptRequest } = await usedInvite()
+  await cy.call('invites.accept', { text, ask: true })
+  await cy.call('invites.dismiss', { id: ada.did })
+  await acceptRequest()
+  await eventually(() => relation(ada, cy)).toMatchObject({ follower: 'none' })
+  await eventually(async () => (await ada.call('circles.get', { circle })).members).toHaveLength(2)
+  expect([(await cy.call('circles.list', {})).items, await connectionsAt(cy)]).toEqual([[], []])
+})

@@ -8,8 +8,8 @@ import { invitePageRoute } from '../../social/federation/pages/invite.ts'
 import type { InvitesDeps } from '../../social/invites/deps.ts'
 import { createInvites } from '../../social/invites/invites.ts'
 
-interface Deps extends Omit<InvitesDeps, 'acceptCircle'> {
-  circles: InvitesDeps['circles'] & Feature<Pick<typeof circleMethods, 'circles.accept'>>
+interface Deps extends Omit<InvitesDeps, 'acceptCircle' | 'declineCircle'> {
+  circles: InvitesDeps['circles'] & Feature<Pick<typeof circleMethods, 'circles.accept' | 'circles.leave'>>
   hosting: Pick<Hosting, 'isActive'>
 }
 
@@ -18,18 +18,16 @@ export function createInvitesFeature(
   { hosting, ...deps }: Deps,
 ): ReturnType<typeof createInvites> {
   const { circles, people, delivery } = deps
-  const acceptCircle = (account: Did, circle: string) =>
-    circles.handlers['circles.accept'](
-      { circle },
-      { account, caller: 'local', capabilities: [], signal: context.scheduler.signal },
-    )
+  const callBy = (account: Did) => ({ account, caller: 'local' as const, capabilities: [], signal: context.scheduler.signal })
+  const acceptCircle = (account: Did, circle: string) => circles.handlers['circles.accept']({ circle }, callBy(account))
+  const declineCircle = (account: Did, circle: string) => circles.handlers['circles.leave']({ circle }, callBy(account))
   async function nameOf(handle: string): Promise<string | undefined> {
     const account = await people.accountByHandle(handle)
     const profile = account && (await hosting.isActive(account)) ? await people.profileOf(account) : undefined
     return profile && (profile.name || profile.handle)
   }
   return {
-    ...createInvites(context, { ...deps, acceptCircle }),
+    ...createInvites(context, { ...deps, acceptCircle, declineCircle }),
     routes: invitePageRoute(delivery.publicUrl, nameOf, context.config.siteUrl),
   }
 }

@@ -16,6 +16,7 @@ import { type Accepted, accepted } from './accepted-records.ts'
 import type { InviteMail } from './by-mail.ts'
 import { catchUpInvites } from './catch-up.ts'
 import { type InvitesDeps, KEEP_MS } from './deps.ts'
+import { createDismissals, dismissed } from './dismissed.ts'
 import { createEarlyMessages } from './early.ts'
 import { grantedMessage, type Redeemed, redeemRequest } from './messages.ts'
 import { readInvite } from './read-invite.ts'
@@ -73,6 +74,7 @@ export function acceptInvites(
 ) {
   const { delivery, people, mail, acceptCircle } = deps
   const early = createEarlyMessages(context, deps, inviteMail)
+  const dismissals = createDismissals(context, deps)
   const { records, clock } = context
   const tasks = context.scheduler.scope('connecting with a friend')
   const locked = createLocks()
@@ -93,7 +95,7 @@ export function acceptInvites(
     await delivery.resolve(account, link, signal)
     // A user who still waits for the answer can choose whether to ask.
     const ask = entry.ask !== undefined || (await records(account).get(accepted, inviter))?.early !== undefined
-    const body = once && { secret: once.secret, profile: await people.introduction(account), ask }
+    const body = once && { secret: new Uint8Array(once.secret), profile: await people.introduction(account), ask }
     return await settleWith(body && (await delivery.request(account, inviter, redeemRequest, body, signal)))
   }
 
@@ -121,6 +123,7 @@ export function acceptInvites(
   const settle = (account: Did, inviter: Did, created: number, given: Redeemed | undefined): Promise<void> =>
     locked(`answer ${account} ${inviter}`, async () => {
       const entry = await records(account).get(accepted, inviter)
+      if (!entry && given && !('error' in given)) return await dismissals.takeWelcome(account, inviter, given)
       const isCurrent = entry?.created === created
       const replaced = entry?.replaced?.filter((one) => one.created !== created)
       if (!entry || !((!isCurrent && replaced?.length !== entry.replaced?.length) || awaitsReply(entry))) return
@@ -137,7 +140,11 @@ export function acceptInvites(
   async function forget(account: Did, inviter: Did, reason: ErrorCode): Promise<void> {
     const entry = await records(account).get(accepted, inviter)
     if (entry?.link) await early.abandon(account, inviter, entry, reason)
-    await records(account).update((batch) => batch.delete(accepted, inviter))
+    await records(account).update((batch) => {
+      batch.delete(accepted, inviter)
+      if (reason === 'cancelled' && entry && awaitsReply(entry) && !entry.oneWay)
+        batch.put(dismissed, inviter, { at: clock.now() })
+    })
   }
 
   /** Applies `changes` unless the entry was dismissed or replaced meanwhile. */
@@ -166,7 +173,7 @@ export function acceptInvites(
   inviteMail.onReply(settle)
   delivery.on(grantedMessage, async ({ account, from, body }) => {
     const entry = await records(account).get(accepted, from)
-    if (entry) await settle(account, from as Did, entry.created, body)
+    await settle(account, from as Did, entry?.created ?? 0, body)
   })
 
   catchUpInvites(deps, {
@@ -218,7 +225,7 @@ export function acceptInvites(
 
   /** Returns when to run again. The circle's invitation is a commit, which also causes a run. */
   async function resume(account: Did): Promise<number> {
-    let next = Infinity
+    let next = await dismissals.resume(account)
     for (const { key, value: entry } of await records(account).all(accepted)) {
       const state = attempts.get(`${account} ${entry.link}`)
       if (expiryOf(entry) < clock.now()) await forget(account, key as Did, 'invite-expired')
@@ -284,6 +291,7 @@ export function acceptInvites(
       if (entry.early?.follows) await people.followInviter(batch, account, inviter, { send: false })
       if (old?.post && (old.link === link || old.post.id === post)) entry.post = old.post
       batch.put(accepted, inviter, entry)
+      if (await batch.get(dismissed, inviter)) batch.delete(dismissed, inviter)
       return old
     })
     const timeout = Promise.withResolvers<void>()
@@ -296,7 +304,8 @@ export function acceptInvites(
     const after = (await records(account).get(accepted, inviter)) ?? entry
     if (!after.error || (ask && after.ask === 'open')) return await view(account, inviter, after)
     // A mailed request has asked the inviter, who may still accept it.
-    if (after.ask !== 'open') await records(account).update((batch) => (before ? batch.put(accepted, inviter, before) : batch.delete(accepted, inviter)))
+    if (after.ask !== 'open')
+      await records(account).update((batch) => (before ? batch.put(accepted, inviter, before) : batch.delete(accepted, inviter)))
     throw new VivimError(after.error)
   }
 

@@ -37,6 +37,8 @@ export interface InvitesDeps {
   reconcile: Pick<Reconcile, 'addTopic'>
   /** Error: `not-found` until the circle's invitation has arrived. */
   acceptCircle(account: Did, circle: string): Promise<unknown>
+  /** Error: as for `acceptCircle`. */
+  declineCircle(account: Did, circle: string): Promise<unknown>
   host: PeerHost
 }
 

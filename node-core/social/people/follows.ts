@@ -106,6 +106,10 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
     batch.delete(following, id)
   }
 
+  const disownFollow: People['disownFollow'] = async (batch, account, id) => {
+    if (!(await batch.get(following, id))) delivery.send(batch, account, unfollowMessage, {}, [id])
+  }
+
   async function unfollow(batch: RecordBatch, account: Did, id: string): Promise<void> {
     const current = await batch.get(following, id)
     if (current) delivery.send(batch, account, unfollowMessage, { follow: current.follow }, [id])
@@ -215,6 +219,7 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
     befriend,
     followInviter,
     cancelFollow,
+    disownFollow,
     unfollow,
     removeFollower,
     isWaiting: async (account: Did, id: string): Promise<boolean> => (await queue.get(account, id, '')) !== undefined,

@@ -105,6 +105,7 @@ export function createPeople(
     befriend: follows.befriend,
     followInviter: follows.followInviter,
     cancelFollow: follows.cancelFollow,
+    disownFollow: follows.disownFollow,
     async friends(account) {
       const followed = await keysOf(account, following, 'accepted')
       return (await unblocked(account, followers)).filter((id): id is Did => followed.has(id) && (isDid(id) || isPhoneFriend(id)))

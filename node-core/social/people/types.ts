@@ -118,6 +118,8 @@ export interface People {
   followInviter(batch: RecordBatch, account: Did, id: string, options: { send: boolean }): Promise<boolean>
   /** Takes back a pending follow without telling the person. */
   cancelFollow(batch: RecordBatch, id: string): Promise<void>
+  /** Tells `id` to drop the account from their followers, unless it follows them. */
+  disownFollow(batch: RecordBatch, account: Did, id: string): Promise<void>
   /** The VIVIM accounts and friends on Delta Chat with whom the follow is mutual. */
   friends(account: Did): Promise<Did[]>
   /** Calls `listener` with what the user typed, before `people.follow` resolves it. An error stops the follow. */
