@@ -65,7 +65,8 @@ it.for([
   let isLosing = true
   nodeOf(ada).delivery.extend({ filter: ({ type }) => !isLosing || type === 'invites.redeem' })
   await accept(world, di, link)
-  while ((await ada.call('invites.list', {})).items[0]?.state !== 'used') await world.wait(1000)
+  // The invite counts as used before its user is a member.
+  while ((await ada.call('circles.get', { circle })).members.length < 2) await world.wait(1000)
   await world.wait(1000)
   expect(await standingOf(di, ada)).toMatchObject({ following: 'pending', circles: [] })
   if (isRemoved) {
