@@ -8,7 +8,7 @@ import { basename } from 'node:path'
 /**
  * Returns a function that names a module's chunk. Modules share a chunk if the same programs use them, so the CLI and the threads
  * load none of the node's other code. Modules that no program loads at startup are left to the bundler.
- * @param {{ entries: string[], cli: string[], node: string, features: string }} paths `node` opens a node, which loads every
+ * @param {{ entries: string[], cli: string[], node: string, features: string[] }} paths `node` opens a node, which loads every
  * dynamic import of `node` and `features`. `cli` lists the stages in which the command line's code loads.
  * @returns {(id: string, graph: Graph) => string | null}
  */
@@ -21,8 +21,8 @@ export function startupChunks({ entries, cli, node, features }) {
     const imports = (/** @type {string} */ id) => graph.getModuleInfo(id)?.importedIds ?? []
     const dynamic = (/** @type {string} */ id) => graph.getModuleInfo(id)?.dynamicallyImportedIds ?? []
     const withoutNode = (/** @type {string} */ id) =>
-      [...imports(id), ...(id === features ? [] : dynamic(id))].filter((next) => next !== node)
-    const atStartup = [...[...entries, ...cli, node].map((id) => [id]), [node, features].flatMap(dynamic)].map((ids) =>
+      [...imports(id), ...(features.includes(id) ? [] : dynamic(id))].filter((next) => next !== node)
+    const atStartup = [...[...entries, ...cli, node].map((id) => [id]), [node, ...features].flatMap(dynamic)].map((ids) =>
       reachable(ids, imports),
     )
     const sets = [...atStartup, ...entries.map((id) => reachable([id], withoutNode))]

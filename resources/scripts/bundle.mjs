@@ -34,7 +34,7 @@ const chunkOf = startupChunks({
     source(`bin/${name}.ts`),
   ),
   node: source('app/node.ts'),
-  features: source('app/features.ts'),
+  features: globSync('app/*features.ts', { cwd: join(root, 'node-core') }).map(source),
 })
 
 /** From source, these modules compute their text. The bundle holds the result. */
