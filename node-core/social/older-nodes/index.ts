@@ -1,2 +1,2 @@
-/** What other features may ask about the nodes of earlier releases. */
+/** Exports the checks that other features use to support nodes of earlier releases. */
 export { joinsEarly, takesMemberPrekey, takesSummaries } from './versions.ts'

@@ -7,7 +7,7 @@ import { crc32 } from 'node:zlib'
 import type { Reading } from '../people/context.ts'
 import { countUpTo, type Range } from './decode.ts'
 
-/** What each rule found in each block, by the block's hash and the rule's name. It has positions and kinds, but no text. */
+/** A cache of finds, keyed by a block's hash and a rule's name. It holds positions and kinds, but no text. */
 export type Scans = Map<string, Record<string, Range[]>>
 
 /**
@@ -45,7 +45,7 @@ function blocksOf(text: string): Range[] {
 const withMargins = ({ start, end }: Range): Range => ({ start: Math.max(0, start - MARGIN), end: end + MARGIN })
 const moved = <Find extends Range>(find: Find, by: number): Find => ({ ...find, start: find.start + by, end: find.end + by })
 
-/** Who speaks, and whether in a story. Both can change only at the start of a line. */
+/** Lists the positions at which the speaker changes, or fiction begins or ends. That happens only at the start of a line. */
 function speakersOf({ text, voiceAt, isFiction }: Reading): { starts: number[]; speakers: string[] } {
   const starts: number[] = []
   const speakers: string[] = []
