@@ -15,7 +15,7 @@ import { cipherTextIn } from '../../node-core/network/mail/format.ts'
 import { openMailChannel } from '../../node-core/network/pairing/client.ts'
 import { formatComputerLink, parseComputerLink } from '../../node-core/network/pairing/link.ts'
 import { paths } from '../../node-core/network/pairing/wire.ts'
-import { connectedToMail, mailMachine, mailNode, relaysOnly, until } from '../kit/mail/nodes.ts'
+import { connectedToMail, exchanged, mailMachine, mailNode, relaysOnly, until } from '../kit/mail/nodes.ts'
 import { mailAuthority, mailRelay, type TestRelay } from '../kit/mail/relay.ts'
 import { LOOPBACK } from '../kit/network/bare-peer.ts'
 import { newInternet } from '../kit/network/internet.ts'
@@ -69,7 +69,37 @@ async function join(
   }
 }
 
-it.concurrent('resumes an interrupted copy as the same device, and fetches the library once both computers are on', async () => {
+async function quit(node: SocialNode): Promise<void> {
+  await node.node.finishSending()
+  await node.stop()
+  await relay.drained()
+}
+
+/** Both computers are running. The friend is off while each message is read, so nobody can ask him for a new copy. */
+async function readsAfterEachSwitch(desktop: SocialNode, laptop: SocialNode): Promise<void> {
+  const { did } = desktop
+  await using bo = await mailNode('bo', [relay])
+  await bo.call('invites.accept', { text: (await desktop.call('invites.create', {})).link })
+  await until(async () => (await bo.call('people.get', { person: did })).follower === 'accepted')
+  const { id: chat } = await bo.call('chats.open', { who: did })
+  await bo.call('chats.send', { chat, text: 'Hello' })
+  await until(async () => (await bo.call('chats.messages', { chat })).items[0]?.delivery?.state === 'delivered')
+  for (const node of [laptop, desktop]) await quit(node)
+  for (const [text, computer] of Object.entries({ One: laptop, Two: desktop })) {
+    if (computer === desktop) await bo.start()
+    await exchanged(bo, [relay])
+    await bo.call('chats.send', { chat, text })
+    await exchanged(bo, [relay])
+    await quit(bo)
+    await computer.start()
+    const { call } = computer.client(did)
+    await call('delivery.set-home', {})
+    await until(async () => (await call('chats.messages', { chat })).items[0]?.text === text)
+    await quit(computer)
+  }
+}
+
+it.concurrent('resumes an interrupted copy as the same device, fetches the library once both computers are on, and reads chats after a switch', async () => {
   await using desktop = await mailNode('ada', [relay], { settings: { p2pListen: [LOOPBACK] } })
   await using laptop = await freshInstall()
   // This also keeps the laptop out of internet mode, which would use the local network.
@@ -119,8 +149,9 @@ it.concurrent('resumes an interrupted copy as the same device, and fetches the l
   expect([...relay.accounts.values()].filter((password) => inLink.includes(password))).toEqual([])
   const seen = Buffer.concat(relay.submitted.flatMap(({ text }) => cipherTextIn(Buffer.from(text, 'latin1')) ?? []))
   expect(['Sourdough', desktop.did, 'laptop'].filter((secret) => seen.includes(secret))).toEqual([])
+  await readsAfterEachSwitch(desktop, laptop)
   expect([...desktop.errors, ...laptop.errors]).toEqual([])
-}, 180_000)
+}, 300_000)
 
 it.concurrent('adds no device for a refused number, a cancelled request, or a used or damaged link', async () => {
   await using desktop = await mailNode('ada', [relay])
