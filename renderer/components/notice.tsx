@@ -31,6 +31,7 @@ const bySubject = {
     'bad-request': 'places.error.share.bad-request',
     'forbidden': 'places.error.share.forbidden',
   },
+  invite: { 'invite-used': 'friends.refused.used', 'invite-expired': 'friends.refused.expired' },
   picture: { 'unsupported-media-type': 'places.error.picture', 'too-large': 'places.error.picture' },
 } as const satisfies Record<string, Partial<Record<ErrorCode, MessageId>>>
 type Subject = keyof typeof bySubject

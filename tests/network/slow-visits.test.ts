@@ -107,7 +107,7 @@ it('lets someone ask with an expired invite, and sends them nothing until the in
   await di.node.finishSending()
   await di.stop()
   const { items } = await visit(ada, () => ada.call('requests.list', {}))
-  expect(items).toMatchObject([{ kind: 'invite-circle', text: 'Bakers: Sourdough', from: { name: 'di' } }])
+  expect(items).toMatchObject([{ kind: 'invite-circle-share', text: 'Bakers: Sourdough', from: { name: 'di' } }])
   await visit(di, async () => {
     expect((await di.call('invites.connections', {})).items).toMatchObject([{ error: 'invite-used', asked: true }])
     expect([await feedIds(di), await circlesAt(di)]).toEqual([[], []])

@@ -52,6 +52,34 @@ it('holds the follow of someone who was removed before they read that their requ
   expect(await relation(ada, cy)).toMatchObject({ follower: 'pending' })
 })
 
+it('holds the follow of an earlier follower who was removed after their request was accepted', async () => {
+  const { ada, cy, text, acceptRequest } = await usedInvite()
+  await cy.call('people.follow', { who: (await ada.call('delivery.invite', {})).link })
+  await settled(ada, cy)
+  await cy.call('invites.accept', { text, ask: true })
+  await acceptRequest()
+  await settled(ada, cy)
+  await ada.call('people.remove-follower', { who: cy.did })
+  await settled(ada, cy)
+  // A node that reads the answer only now sends this follow by itself.
+  await cy.call('people.follow', { who: ada.did })
+  await settled(ada, cy)
+  expect(await relation(ada, cy)).toMatchObject({ follower: 'pending' })
+})
+
+it('files no second request from someone who was accepted, until they are removed from the circle', async () => {
+  const { ada, cy, circle, share, text, acceptRequest } = await usedInvite()
+  await cy.call('invites.accept', { text, ask: true })
+  await acceptRequest()
+  await eventually(() => feedIds(cy)).toEqual([share])
+  expect(await cy.call('invites.accept', { text, ask: true })).toMatchObject({ state: 'connected' })
+  expect(await requestsAt(ada)).toEqual([])
+
+  await ada.call('circles.remove', { circle, who: cy.did })
+  await cy.call('invites.accept', { text, ask: true })
+  expect(await requestsAt(ada)).toMatchObject([{ kind: 'invite-circle-share' }])
+})
+
 it('files no request when a used invite is pasted without asking', async () => {
   const { ada, cy, text } = await usedInvite()
   await expect(cy.call('invites.accept', { text })).rejects.toMatchObject({ code: 'invite-used' })

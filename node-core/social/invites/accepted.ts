@@ -127,7 +127,7 @@ export function acceptInvites(
       const isCurrent = entry?.created === created
       const replaced = entry?.replaced?.filter((one) => one.created !== created)
       if (!entry || !((!isCurrent && replaced?.length !== entry.replaced?.length) || awaitsReply(entry))) return
-      const reply = (given && 'error' in given && entry.early?.follows && given.welcome) || given
+      const reply = (given && 'error' in given && (entry.early?.follows || entry.ask) && given.welcome) || given
       const isWelcome = reply !== undefined && !('error' in reply)
       // An earlier invite from the same person still connects the two, whatever becomes of the latest.
       const changes = isCurrent || isWelcome ? await connect(account, inviter, entry, reply) : {}

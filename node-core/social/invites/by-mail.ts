@@ -86,7 +86,7 @@ export function createInviteMail(
     const isInvited = redeemed !== undefined && !('error' in redeemed)
     if (carried) return isInvited ? await receive(account, from, carried) : undefined
     if (!(isInvited ? mayAnswerInvited(account, from) : mayAnswerOthers(account))) return
-    // One renewal for each invite, however often it is used, and one for all that are forgotten.
+    // One renewal for each invite, however often it is used, and one for all that are refused to a friend.
     if (body && isInvited) await replyUntilRead(account, from, { accepted, redeemed }, inviteIdOf(body.secret))
     else if (redeemed && 'error' in redeemed && redeemed.welcome) await replyUntilRead(account, from, { accepted, redeemed })
     else await reply(account, from, { accepted, redeemed })

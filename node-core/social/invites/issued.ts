@@ -117,15 +117,14 @@ export function issueInvites(
     if (!invite) return { error: 'invite-unknown', welcome: await welcomeFor(deps, account, from) }
     if (invite.usedBy !== from) {
       const mayAsk = body.ask && !invite.revoked && (arrived ?? clock.now()) < invite.expires + KEEP_MS
-      const isAsked =
-        mayAsk && (await askUser(account, from, { id, circle: invite.circle, share: invite.share, profile: body.profile }))
-      return { error: failureOf(invite), ...(isAsked && { isAsked }) }
+      const request = { id, circle: invite.circle, share: invite.share, profile: body.profile }
+      return { error: failureOf(invite), ...(mayAsk && (await askUser(account, from, request))) }
     }
     let { circle } = invite
     // A second use must not undo a removal from the followers or the circle.
     if (!invite.welcomed) {
       await people.remember(account, from, body.profile)
-      await people.befriend(account, from, { hasAgreed: arrived !== undefined })
+      await people.befriend(account, from, { isInviter: true, hasAgreed: arrived !== undefined })
       if (circle)
         await circles.admit(account, circle, from, id).catch(async (error: unknown) => {
           // The circle was deleted or is full, or the person is a member.

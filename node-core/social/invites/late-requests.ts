@@ -6,8 +6,9 @@ import { ignoreErrors } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { remoteProfile } from '../people/index.ts'
+import { welcomeFor } from './catch-up.ts'
 import type { InvitesDeps } from './deps.ts'
-import { grantedMessage } from './messages.ts'
+import { grantedMessage, type Welcome } from './messages.ts'
 import type { ShareListener } from './types.ts'
 
 const REQUESTS_PER_SENDER_AND_HOUR = 5
@@ -21,18 +22,19 @@ const schema = z.object({
 })
 type LateRequest = z.output<typeof schema>
 
-/** Returns the function that puts a request before the user, and says whether it is there. */
+/** Returns the function that puts a request before the user. Someone who already has all that it asks for gets `welcome` instead. */
 export function createLateRequests(
   { clock, records }: ContextWith<'clock' | 'records'>,
-  { delivery, people, circles }: InvitesDeps,
+  deps: InvitesDeps,
   shareListeners: readonly ShareListener[],
-): (account: Did, from: Did, request: LateRequest) => Promise<boolean> {
+): (account: Did, from: Did, request: LateRequest) => Promise<{ isAsked?: boolean; welcome?: Welcome }> {
+  const { delivery, people, circles } = deps
   const mayAsk = createRateLimiter(clock, REQUESTS_PER_SENDER_AND_HOUR)
 
   async function accept(account: Did, from: string, { id, circle, share, profile }: LateRequest): Promise<void> {
     const who = from as Did
     await people.remember(account, who, profile)
-    await people.befriend(account, who)
+    await people.befriend(account, who, { isInviter: true })
     const admit = (to: string) => circles.admit(account, to, who, id).then(() => to)
     const joined = circle ? await admit(circle).catch(ignoreErrors('not-found', 'too-large', 'already-there')) : undefined
     if (share) for (const listener of shareListeners) await listener.admit(account, share, who, { asMember: circle !== null })
@@ -40,17 +42,29 @@ export function createLateRequests(
     await records(account).update((batch) => delivery.send(batch, account, grantedMessage, body, [who]))
   }
   const queueOf = (name: string) => people.defineRequest({ name, schema, accept })
-  const queues = { friend: queueOf('invite'), circle: queueOf('invite-circle'), share: queueOf('invite-share') }
+  const queues = {
+    friend: { alone: queueOf('invite'), withShare: queueOf('invite-share') },
+    circle: { alone: queueOf('invite-circle'), withShare: queueOf('invite-circle-share') },
+  }
+
+  async function isAdmitted(account: Did, who: Did, { circle, share }: LateRequest): Promise<boolean> {
+    if (circle && !(await circles.roster(account, circle))?.members.has(who)) return false
+    for (const listener of shareListeners) if (share && !(await listener.isAdmitted(account, share, who))) return false
+    return true
+  }
 
   return async (account, from, request) => {
     const { id, circle, share } = request
-    const queue = queues[circle ? 'circle' : share ? 'share' : 'friend']
-    if (await queue.get(account, from, id)) return true
-    if (!mayAsk(account, from)) return false
+    const queue = queues[circle ? 'circle' : 'friend'][share ? 'withShare' : 'alone']
+    if (await queue.get(account, from, id)) return { isAsked: true }
+    // The asker repeats the request until they read an answer, so a copy can arrive after the user has accepted it.
+    const welcome = (await isAdmitted(account, from, request)) && (await welcomeFor(deps, account, from))
+    if (welcome) return { welcome }
+    if (!mayAsk(account, from)) return {}
     const names = [circle && (await circles.roster(account, circle))?.name]
     if (share) for (const listener of shareListeners) names.push(await listener.titleOf(account, share))
     await people.remember(account, from, request.profile)
     const held = queue.hold(account, { from, key: id, text: names.filter(Boolean).join(': '), value: request })
-    return (await held.then(() => true).catch(ignoreErrors('too-many-requests'))) ?? false
+    return (await held.then(() => ({ isAsked: true }), ignoreErrors('too-many-requests'))) ?? {}
   }
 }

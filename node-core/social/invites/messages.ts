@@ -31,7 +31,7 @@ export const redeemRequest = defineRequest(
       isShareRevoked: z.boolean().optional(),
       /** The inviter has been asked, and may still send `grantedMessage`. */
       isAsked: z.boolean().optional(),
-      /** The invite is forgotten, but the two are friends. */
+      /** The invite is forgotten or would add nothing, and the two are friends. */
       welcome: welcome.optional(),
     }),
     welcome,

@@ -12,6 +12,8 @@ export interface ShareListener {
   titleOf(account: Did, share: string): Promise<string>
   /** Adds the person who used the invite to the share's audience. `asMember`: only while they are in its circle. Idempotent. */
   admit(account: Did, share: string, who: Did, options?: { asMember: boolean }): Promise<void>
+  /** Whether `admit` has added them. */
+  isAdmitted(account: Did, share: string, who: Did): Promise<boolean>
   /** Removes a post that came in a file, and that its author has revoked. */
   withdraw(account: Did, author: Did, post: string): Promise<void>
 }

@@ -33,10 +33,14 @@ export const following = defineCollection({
   }),
   group: ({ state }) => state,
 })
-export const followers = defineCollection({ name: 'people.follower', schema: z.object({ follow: z.string() }) })
+/** `isInvited`: they followed already when they were sent the answer to an invite. */
+export const followers = defineCollection({
+  name: 'people.follower',
+  schema: z.object({ follow: z.string(), isInvited: z.boolean().optional() }),
+})
 /**
  * Followers whom the user removed, with the account's public URL at that time: those on the Fediverse, and invited friends
- * whose follow had not arrived yet.
+ * whose node may still follow because of the invite.
  */
 export const removedFollowers = defineCollection({ name: 'people.removed-follower', schema: z.string() })
 export const muted = defineCollection({ name: 'people.muted', schema: z.literal(true) })

@@ -76,7 +76,7 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
   }
 
   /** Follows `id`, and approves their follow whether it has arrived or not. */
-  const befriend: People['befriend'] = (account, id, { hasAgreed, isAsked, keepsUnfollow } = {}) =>
+  const befriend: People['befriend'] = (account, id, { hasAgreed, isAsked, isInviter, keepsUnfollow } = {}) =>
     exclusive(`${account} ${id}`, async () => {
       await records(account).update(async (batch) => {
         const before = await batch.get(following, id)
@@ -84,7 +84,9 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
         const own = await batch.get(following, id)
         if (own?.state === 'pending')
           batch.put(following, id, { ...own, state: hasAgreed ? 'accepted' : 'pending', byInvite: true })
-        if (!(await batch.get(followers, id))) batch.put(followers, id, { follow: '' })
+        const theirs = await batch.get(followers, id)
+        if (!theirs) batch.put(followers, id, { follow: '' })
+        else if (isInviter) batch.put(followers, id, { ...theirs, isInvited: true })
       })
       const waiting = await queue.get(account, id, '')
       if (waiting === undefined) return
@@ -118,8 +120,9 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
 
   async function removeFollower(batch: RecordBatch, account: Did, id: string): Promise<void> {
     const current = await batch.get(followers, id)
-    if (current) delivery.send(batch, account, rejectMessage, current, [id])
-    if (current && (!isDid(id) || !current.follow)) batch.put(removedFollowers, id, delivery.publicUrl() ?? '')
+    if (current) delivery.send(batch, account, rejectMessage, { follow: current.follow }, [id])
+    if (current && (!isDid(id) || !current.follow || current.isInvited))
+      batch.put(removedFollowers, id, delivery.publicUrl() ?? '')
     batch.delete(followers, id)
   }
 

@@ -111,9 +111,13 @@ export interface People {
   /**
    * Follows `id`, and accepts them as a follower without asking the user. `hasAgreed`: they used the account's invite, so the
    * follow counts as accepted. `isAsked`: a follow that `followInviter` sent is not sent again. `keepsUnfollow`: a follow that
-   * has ended is not started again.
+   * has ended is not started again. `isInviter`: if the user removes them later, their next follow needs approval.
    */
-  befriend(account: Did, id: string, options?: { hasAgreed?: boolean; isAsked?: boolean; keepsUnfollow?: boolean }): Promise<void>
+  befriend(
+    account: Did,
+    id: string,
+    options?: Partial<Record<'hasAgreed' | 'isAsked' | 'isInviter' | 'keepsUnfollow', boolean>>,
+  ): Promise<void>
   /** Starts a pending follow. Without `send`, its message is left to `befriend`. False if there is a follow already. */
   followInviter(batch: RecordBatch, account: Did, id: string, options: { send: boolean }): Promise<boolean>
   /** Takes back a pending follow without telling the person. */

@@ -41,6 +41,10 @@ export function shareInviteHandlers(deps: SharingDeps, { open, publish, receiver
       })
       await publish(account)
     },
+    async isAdmitted(account, id, who) {
+      const share = await records(account).get(shares, id)
+      return [...(share?.policy.people ?? []), ...(share?.lateMembers ?? [])].includes(who)
+    },
     withdraw: (account, author, id) => deps.announce.withdrawal(account, { id, author, revision: 0 }),
   })
 

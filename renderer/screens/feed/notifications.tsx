@@ -109,7 +109,7 @@ function Row({ about: { from, kind, text: excerpt, time, written }, words, path,
 function Request({ request }: { request: StrangerRequest }) {
   const text = useText()
   const { id, from, kind } = request
-  const invite = (['invite', 'invite-circle', 'invite-share'] as const).find((one) => one === kind)
+  const invite = (['invite', 'invite-circle', 'invite-share', 'invite-circle-share'] as const).find((one) => one === kind)
   const message = kind === 'follow' ? 'follow-request' : kind === 'circle' ? 'circle-invite' : 'request'
   return (
     <Row

@@ -7,10 +7,11 @@ import { people } from '../../../node-core/contract/api/social/people.ts'
 import { findInvite, MAX_PASTED_LENGTH } from '../../../node-core/contract/social/invite-text.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button, type ButtonProps } from '../../components/button.tsx'
-import { ActionButton, Form, Modal, TextArea } from '../../components/social/controls.tsx'
+import { ErrorSubject } from '../../components/notice.tsx'
+import { Form, Modal, TextArea } from '../../components/social/controls.tsx'
 import { NeedsProfile } from '../../components/social/profile-form.tsx'
 import css from '../../components/social/social.module.css'
-import { canAskAnyway } from './ask-anyway.tsx'
+import { canAskAnyway } from './accept-invite.ts'
 import { ConnectOverInternet, useNetworkStatus } from './connect.tsx'
 import { ConnectionProgress, useShownConnections } from './connections.tsx'
 import { HelpOffers } from './help.tsx'
@@ -56,46 +57,41 @@ function PasteInvite({ invite, close }: Pick<Props, 'invite'> & { close: () => v
   const text = useText()
   const [, navigate] = useLocation()
   const { shown, show } = useShownConnections()
-  /** The invite that was refused as used or expired. */
-  const [refused, setRefused] = useState<string>()
-  /** A new value clears the form and its error. */
-  const [asked, setAsked] = useState<string>()
+  /** Set while the field holds an invite that was refused as used or expired. */
+  const [ask, setAsk] = useState(false)
   return (
     <div className={css.card}>
-      <Form
-        key={asked}
-        kind={invite === undefined ? 'plain' : 'primary'}
-        submit={text('friends.paste.submit')}
-        action={async (call, field) => {
-          const pasted = field('invite')
-          setRefused(undefined)
-          if (findInvite(pasted) || /\s/.test(pasted))
-            return await call(invites['invites.accept'], { text: pasted }).then(
-              ({ id }) => show(id),
-              (error: unknown) => {
-                if (canAskAnyway(error)) setRefused(pasted)
-                throw error
-              },
-            )
-          const { id } = await call(people['people.lookup'], { who: pasted })
-          close()
-          navigate(`/people?${new URLSearchParams({ id })}`)
-        }}
-      >
-        <TextArea label={text('friends.paste')} name="invite" required maxLength={MAX_PASTED_LENGTH} defaultValue={invite} />
-      </Form>
-      {refused && (
-        <div>
-          <ActionButton
-            label={text('friends.ask-anyway')}
-            action={async (call) => {
-              show((await call(invites['invites.accept'], { text: refused, ask: true })).id)
-              setAsked(refused)
-              setRefused(undefined)
-            }}
+      <ErrorSubject value="invite">
+        <Form
+          kind={invite === undefined && !ask ? 'plain' : 'primary'}
+          submit={text(ask ? 'friends.ask-anyway' : 'friends.paste.submit')}
+          action={async (call, field) => {
+            const pasted = field('invite')
+            if (findInvite(pasted) || /\s/.test(pasted)) {
+              const { id } = await call(invites['invites.accept'], { text: pasted, ...(ask && { ask }) }).catch(
+                (error: unknown) => {
+                  setAsk(canAskAnyway(error))
+                  throw error
+                },
+              )
+              setAsk(false)
+              return show(id)
+            }
+            const { id } = await call(people['people.lookup'], { who: pasted })
+            close()
+            navigate(`/people?${new URLSearchParams({ id })}`)
+          }}
+        >
+          <TextArea
+            label={text('friends.paste')}
+            name="invite"
+            required
+            maxLength={MAX_PASTED_LENGTH}
+            defaultValue={invite}
+            onChange={() => setAsk(false)}
           />
-        </div>
-      )}
+        </Form>
+      </ErrorSubject>
       <OpenInviteFile
         before={(open) => {
           close()

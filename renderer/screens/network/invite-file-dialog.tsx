@@ -10,14 +10,13 @@ import { usePreference } from '../../app/preferences-context.tsx'
 import type { InviteFile } from '../../app/uploads/invite-files.ts'
 import { Button } from '../../components/button.tsx'
 import { handleSubmit } from '../../components/forms/handle-submit.ts'
-import { ErrorNotice } from '../../components/notice.tsx'
+import { ErrorNotice, ErrorSubject } from '../../components/notice.tsx'
 import dialog from '../../components/overlays/dialog.module.css'
 import { Field, Modal } from '../../components/social/controls.tsx'
 import { saveName } from '../../components/social/save-name.ts'
 import css from '../../components/social/social.module.css'
 import { type Action, useAction, useProfile } from '../../queries/social.ts'
-import { acceptInvite } from './accept-invite.ts'
-import { AskAnyway } from './ask-anyway.tsx'
+import { acceptInvite, canAskAnyway } from './accept-invite.ts'
 import { ConnectConsent, useNetworkStatus } from './connect.tsx'
 
 export default function InviteFileDialog({ file, from, importOnly, close }: InviteFile & { close(): void }) {
@@ -31,22 +30,21 @@ export default function InviteFileDialog({ file, from, importOnly, close }: Invi
   const { mutate, error, isPending } = useAction()
   const mayConnect = status?.mode === 'off' && !status.torOnly
   const author = { name: from.slice(0, MAX_NAME_LENGTH) }
-  const connect =
-    (ask: boolean): Action =>
-    async (call) => {
-      if (!own?.profile) await saveName(call, name)
-      const { post } = await acceptInvite(
-        call,
-        () => upload(shareInvites['shares.accept-file'], ask ? { ask } : {}, file),
-        mayConnect,
-      )
-      changePreferences({ welcomed: true })
-      close()
-      go(post ? `/post/${post}` : '/feed')
-    }
+  const ask = canAskAnyway(error)
+  const connect: Action = async (call) => {
+    if (!own?.profile) await saveName(call, name)
+    const { post } = await acceptInvite(
+      call,
+      () => upload(shareInvites['shares.accept-file'], ask ? { ask } : {}, file),
+      mayConnect,
+    )
+    changePreferences({ welcomed: true })
+    close()
+    go(post ? `/post/${post}` : '/feed')
+  }
   return (
     <Modal title={text('friends.share.open.title', author)} close={close}>
-      <form className={css.stack} onSubmit={handleSubmit(() => mutate(connect(false)))}>
+      <form className={css.stack} onSubmit={handleSubmit(() => mutate(connect))}>
         <p>{text('friends.share.open.about', author)}</p>
         {own && !own.profile && (
           <Field
@@ -60,8 +58,7 @@ export default function InviteFileDialog({ file, from, importOnly, close }: Invi
           />
         )}
         {mayConnect && <ConnectConsent onAccepting />}
-        {error && <ErrorNotice error={error} />}
-        <AskAnyway error={error} ask={() => mutate(connect(true))} />
+        <ErrorSubject value="invite">{error && <ErrorNotice error={error} />}</ErrorSubject>
         <p role="status">{isPending && text('friends.progress.looking', author)}</p>
         <div className={dialog.actions}>
           <Button
@@ -74,7 +71,7 @@ export default function InviteFileDialog({ file, from, importOnly, close }: Invi
             {text('friends.share.open.import')}
           </Button>
           <Button kind="primary" type="submit" disabled={!own || isPending}>
-            {text('friends.paste.submit')}
+            {text(ask ? 'friends.ask-anyway' : 'friends.paste.submit')}
           </Button>
         </div>
       </form>

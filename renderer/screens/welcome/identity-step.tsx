@@ -7,14 +7,13 @@ import { MAX_PASTED_LENGTH } from '../../../node-core/contract/social/invite-tex
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { handleSubmit } from '../../components/forms/handle-submit.ts'
-import { ErrorNotice } from '../../components/notice.tsx'
+import { ErrorNotice, ErrorSubject } from '../../components/notice.tsx'
 import { Field, TextArea } from '../../components/social/controls.tsx'
 import { profilePath } from '../../components/social/person.tsx'
 import { saveName } from '../../components/social/save-name.ts'
 import { useIsHostedUser } from '../../queries/hosting.ts'
 import { useAction, useProfile } from '../../queries/social.ts'
-import { acceptInvite } from '../network/accept-invite.ts'
-import { AskAnyway } from '../network/ask-anyway.tsx'
+import { acceptInvite, canAskAnyway } from '../network/accept-invite.ts'
 import { ConnectConsent, useNetworkStatus } from '../network/connect.tsx'
 import { ConnectionProgress, useConnections } from '../network/connections.tsx'
 import { OpenInviteFile } from '../network/open-invite-file.tsx'
@@ -35,7 +34,7 @@ export function IdentityStep({ next, finish }: Props) {
   const isHosted = useIsHostedUser()
   const status = useNetworkStatus().data
   const linked = new URLSearchParams(useSearch()).get('invite')
-  const { mutate, error, isPending } = useAction()
+  const { mutate, reset, error, isPending } = useAction()
   const [typedName, setName] = useState<string>()
   const [invite, setInvite] = useState(linked ? `vivim://invite/${linked}` : undefined)
   const [inviter, setInviter] = useState<string>()
@@ -44,6 +43,7 @@ export function IdentityStep({ next, finish }: Props) {
   const hasInvite = invite !== undefined
   const isWaiting = connection !== undefined && connection.state !== 'failed'
   const accepts = Boolean(invite?.trim()) && !isComputerLink(invite ?? '') && !isWaiting
+  const ask = canAskAnyway(error)
   /** Whether accepting may connect over the internet. The form then says what that means. */
   const mayConnect = hasInvite && status?.mode === 'off' && !status.torOnly
 
@@ -55,7 +55,7 @@ export function IdentityStep({ next, finish }: Props) {
 
   const saveThen = (onSuccess: () => void): void =>
     name.trim() ? mutate((call) => saveName(call, name), { onSuccess }) : onSuccess()
-  function submit(ask = false): void {
+  function submit(): void {
     if (isPending) return
     if (invite && isComputerLink(invite)) {
       setPendingNode({ url: invite, code: '' })
@@ -70,7 +70,7 @@ export function IdentityStep({ next, finish }: Props) {
   }
 
   return (
-    <form className={css.first} onSubmit={handleSubmit(() => submit())}>
+    <form className={css.first} onSubmit={handleSubmit(submit)}>
       <p className={css.lead}>{text('welcome.identity.text')}</p>
       <div className={css.identity}>
         <Field
@@ -89,13 +89,15 @@ export function IdentityStep({ next, finish }: Props) {
             maxLength={MAX_PASTED_LENGTH}
             readOnly={isWaiting}
             value={invite}
-            onChange={(event) => setInvite(event.target.value)}
+            onChange={(event) => {
+              setInvite(event.target.value)
+              if (ask) reset()
+            }}
           />
         )}
         {hasInvite && !isWaiting && <OpenInviteFile before={saveThen} />}
       </div>
-      {error && <ErrorNotice error={error} />}
-      <AskAnyway error={error} ask={() => submit(true)} />
+      <ErrorSubject value="invite">{error && <ErrorNotice error={error} />}</ErrorSubject>
       {hasInvite && (
         <div role="status" className={css.progress}>
           {isPending && accepts ? (
@@ -108,7 +110,7 @@ export function IdentityStep({ next, finish }: Props) {
       {mayConnect && <ConnectConsent onAccepting />}
       <div>
         <Button kind="primary" type="submit" aria-busy={isPending}>
-          {text(accepts ? 'friends.paste.submit' : 'welcome.next')}
+          {text(ask ? 'friends.ask-anyway' : accepts ? 'friends.paste.submit' : 'welcome.next')}
         </Button>
       </div>
       <div className={css.others}>

@@ -43,7 +43,9 @@ const request = z
     id,
     kind: z
       .string()
-      .describe('follow, share, circle or message. For a used or expired invite: invite, invite-circle or invite-share.'),
+      .describe(
+        'follow, share, circle or message. For a used or expired invite: invite, invite-circle, invite-share or invite-circle-share.',
+      ),
     from: person,
     text: z.string(),
     time,
