@@ -127,6 +127,39 @@ it('opens the welcome with a linked invite in a new installation, and keeps the 
   expect((await machine.done(['profile', '--json'])).stdout).toContain('"Bodil"')
 })
 
+it('offers to ask anyway with a used invite, in the welcome and in Add a friend', async () => {
+  await using machine = await newMachine()
+  const node = await machine.serve(['--allow-loopback-peers'])
+  await using cy = await socialNode({ handle: 'cy' })
+  const { id: circle } = await ada.call('circles.create', { name: 'Bakers' })
+  const [first, second] = [await ada.call('invites.create', {}), await ada.call('invites.create', { circle })]
+  for (const { link } of [first, second]) await cy.call('invites.accept', { text: link })
+  await using context = await browser.newContext()
+  const page = await context.newPage()
+  async function ask(label: string, link: string): Promise<void> {
+    await page.getByLabel(label).fill(link)
+    await press(page, 'Accept invite')
+    await page.getByRole('alert').getByText('You can still ask its sender').waitFor()
+    await press(page, 'Ask anyway')
+    await page.getByText('has been asked to accept you').first().waitFor()
+  }
+  const requestKinds = async () => (await ada.call('requests.list', {})).items.map(({ kind }) => kind).sort()
+
+  await page.goto(node.link)
+  await page.getByLabel('Display name').fill('Bo')
+  await press(page, 'I have an invite')
+  await ask('Paste the invite', first.link)
+  await page.getByRole('button', { name: 'Continue' }).waitFor()
+  expect(await requestKinds()).toEqual(['invite'])
+
+  await press(page, 'Skip the introduction')
+  await page.waitForURL(`${node.origin}/`)
+  await page.goto(`${node.origin}/people`)
+  await press(page, 'Add a friend')
+  await ask('Got an invite? Paste it here', second.link)
+  await expect.poll(requestKinds).toEqual(['invite', 'invite-circle'])
+})
+
 it('explains a damaged, missing or expired invite on the site, and shows a hostile name as text', async () => {
   await using context = await browser.newContext()
   const page = await context.newPage()

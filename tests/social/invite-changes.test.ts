@@ -26,6 +26,7 @@ it('sends a circle’s share to someone who asked with its used invite only whil
   await cy.call('invites.accept', { text, ask: true })
   await acceptRequest()
   await eventually(() => feedIds(cy)).toEqual([share])
+  await eventually(() => feedIds(bo)).toContain(share)
   await ada.call('shares.edit', { share, comment: 'Rye' })
   await bo.call('feed.reply', { id: share, text: 'Welcome' })
   await eventually(() => replyTexts(cy, share)).toEqual(['Welcome'])

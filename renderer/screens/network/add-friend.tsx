@@ -92,17 +92,17 @@ function PasteInvite({ invite, close }: Pick<Props, 'invite'> & { close: () => v
           />
         </Form>
       </ErrorSubject>
+      <div role="status" className={css.stack}>
+        {shown.map((connection) => (
+          <ConnectionProgress key={connection.id} connection={connection} onLeave={close} />
+        ))}
+      </div>
       <OpenInviteFile
         before={(open) => {
           close()
           open()
         }}
       />
-      <div role="status" className={css.stack}>
-        {shown.map((connection) => (
-          <ConnectionProgress key={connection.id} connection={connection} onLeave={close} />
-        ))}
-      </div>
     </div>
   )
 }

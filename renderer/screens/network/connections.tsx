@@ -3,6 +3,7 @@ import { useState } from 'react'
 import { Link } from 'wouter'
 import { type FriendConnection, invites } from '../../../node-core/contract/api/social/invites.ts'
 import { useText } from '../../app/language/language.tsx'
+import { Notice } from '../../components/notice.tsx'
 import { ActionButton } from '../../components/social/controls.tsx'
 import { profilePath } from '../../components/social/person.tsx'
 import css from '../../components/social/social.module.css'
@@ -47,7 +48,9 @@ export function ConnectionProgress({ connection, onLeave }: { connection: Friend
   return (
     <div className={css.row}>
       {asked ? (
-        <p>{text('friends.progress.asked', { name: person.name })}</p>
+        <Notice>
+          <p>{text('friends.progress.asked', { name: person.name })}</p>
+        </Notice>
       ) : state === 'failed' ? (
         <p>
           <bdi>{person.name}</bdi>: {text(`error.${error ?? 'internal'}`)}

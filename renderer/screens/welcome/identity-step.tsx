@@ -41,7 +41,7 @@ export function IdentityStep({ next, finish }: Props) {
   const connection = useConnections().find(({ id }) => id === inviter)
   const name = typedName ?? profile?.name ?? ''
   const hasInvite = invite !== undefined
-  const isWaiting = connection !== undefined && connection.state !== 'failed'
+  const isWaiting = connection !== undefined && (connection.state !== 'failed' || connection.asked === true)
   const accepts = Boolean(invite?.trim()) && !isComputerLink(invite ?? '') && !isWaiting
   const ask = canAskAnyway(error)
   /** Whether accepting may connect over the internet. The form then says what that means. */
