@@ -12,7 +12,7 @@ import { noisePicture } from '../../kit/network/public-network.ts'
 import { allowRefusal, chanceOf, DAY, HOUR } from './chance.ts'
 import { startComputerWorld } from './computer-world.ts'
 import type { Machine } from './machine.ts'
-import { trace } from './trace.ts'
+import { trace, watchTraffic } from './trace.ts'
 import { newFolder, type Prepared, startWorld } from './world.ts'
 
 const RHYTHMS = [6 * HOUR, DAY, 3 * DAY, 10 * DAY, 22 * DAY, 22 * DAY, 30 * DAY, 35 * DAY, 60 * DAY]
@@ -182,7 +182,10 @@ export async function runRhythmSchedule(prepared: PreparedRhythms, seed: number)
       await world.wait(1000)
       await observe(machine)
     }
+    if (!machine.node) await machine.start()
+    const traffic = watchTraffic(machine, people)
     await world.visit(machine, work, sleeps ? 'sleep' : 'stop')
+    if (traffic.length > 0) trace(`  ${traffic.join(' ')}`)
   }
 
   try {
