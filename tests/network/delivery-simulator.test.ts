@@ -14,6 +14,8 @@ const REGRESSIONS = sampled([48, 1063, 1444, 2054, 9613], 2)
 const CHAT_REGRESSIONS = [22]
 /** Holds that ended too late or too early, messages under outdated keys, and a parked post that expired early. */
 const VISIT_REGRESSIONS = [109, 1611, 1135, 1321, 2095, 3179]
+/** A post that was parked without its key, and expired before its reader's next visit. */
+const RHYTHM_REGRESSIONS = [203]
 let prepared: Prepared
 let chats: Prepared
 let apart: Prepared
@@ -42,7 +44,7 @@ it.each([...Array.from({ length: schedules }, (_, n) => first + n), ...CHAT_REGR
   async (seed) => void (await runChatSchedule(chats, seed)),
 )
 
-it.each(Array.from({ length: schedules }, (_, n) => first + n))(
+it.each([...Array.from({ length: schedules }, (_, n) => first + n), ...RHYTHM_REGRESSIONS])(
   'gives people with rhythms from hours to 60 days what the visits allow, and a removed member nothing (DELIVERY_SEED=%i)',
   async (seed) => void (await runRhythmSchedule(apart, seed)),
 )
