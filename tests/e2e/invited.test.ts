@@ -130,9 +130,10 @@ it('opens the welcome with a linked invite in a new installation, and keeps the 
 it('offers to ask anyway with a used invite, in the welcome and in Add a friend', async () => {
   await using machine = await newMachine()
   const node = await machine.serve(['--allow-loopback-peers'])
+  await using di = await socialNode({ handle: 'di' })
   await using cy = await socialNode({ handle: 'cy' })
-  const { id: circle } = await ada.call('circles.create', { name: 'Bakers' })
-  const [first, second] = [await ada.call('invites.create', {}), await ada.call('invites.create', { circle })]
+  const { id: circle } = await di.call('circles.create', { name: 'Bakers' })
+  const [first, second] = [await di.call('invites.create', {}), await di.call('invites.create', { circle })]
   for (const { link } of [first, second]) await cy.call('invites.accept', { text: link })
   await using context = await browser.newContext()
   const page = await context.newPage()
@@ -143,7 +144,7 @@ it('offers to ask anyway with a used invite, in the welcome and in Add a friend'
     await press(page, 'Ask anyway')
     await page.getByText('has been asked to accept you').first().waitFor()
   }
-  const requestKinds = async () => (await ada.call('requests.list', {})).items.map(({ kind }) => kind).sort()
+  const requestKinds = async () => (await di.call('requests.list', {})).items.map(({ kind }) => kind).sort()
 
   await page.goto(node.link)
   await page.getByLabel('Display name').fill('Bo')
