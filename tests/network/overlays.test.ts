@@ -20,7 +20,8 @@ const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 180_000, i
 const feedText = async (node: ProcessNode): Promise<string> => JSON.stringify(await node.call('feed.list', {}))
 
 async function addressOf(node: ProcessNode): Promise<string> {
-  await eventually(() => node.call('tunnel.status', {})).toMatchObject({ state: 'up', reachability: 'reachable' })
+  // The node's own checks are soon a minute apart.
+  await eventually(() => node.call('tunnel.check', {})).toMatchObject({ state: 'up', reachability: 'reachable' })
   return (await node.call('tunnel.status', {})).url ?? ''
 }
 async function expectSharing(author: ProcessNode, reader: ProcessNode, who: string): Promise<string> {
@@ -106,7 +107,6 @@ it('a node has the same I2P address after its I2P tunnel restarts, and routes re
   expect(await start()).toBe(url)
 })
 
-// A network of five routers sometimes fails to build tunnels within three minutes.
 if (soak)
   it('delivers a share between two nodes that use I2P addresses', async (test) => {
     requiresPrograms(test, 'i2pd')

@@ -1,7 +1,5 @@
 /** Private Tor and I2P networks on hosts of a test internet, which has no route out. */
-import type { ChildProcess } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { once } from 'node:events'
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -57,7 +55,12 @@ export async function torNetwork(host: Host) {
   }
 }
 
-/** Starts three floodfill routers, each on its own host. `join` prepares another router's directory. */
+/**
+ * Starts three floodfill routers, each on its own host. `join` prepares another router's directory.
+ *
+ * When two routers dial each other at once, i2pd cancels one attempt, marks that peer unreachable and drops messages to it for
+ * up to a minute. So the routers start one after another, and each knows only the earlier ones.
+ */
 export async function i2pNetwork(internet: Internet) {
   const folder = await mkdtemp(join(tmpdir(), 'vivim-i2p-'))
   const infos: Buffer[] = []
@@ -68,7 +71,7 @@ export async function i2pNetwork(internet: Internet) {
       lines(
         ...['netid = 77', `host = ${host.address}`, 'port = 17000', 'nat = false', 'bandwidth = X', `floodfill = ${floodfill}`],
         ...['[ssu2]', 'enabled = false', '[reseed]', 'threshold = 0', 'urls ='],
-        ...['[exploratory]', 'inbound.length = 1', 'outbound.length = 1'],
+        ...['exploratory', 'socksproxy'].flatMap((pool) => [`[${pool}]`, 'inbound.length = 1', 'outbound.length = 1']),
       ),
     )
     for (const info of infos) {
@@ -78,17 +81,14 @@ export async function i2pNetwork(internet: Internet) {
       await writeFile(join(directory, 'netDb', `r${name[0]}`, `routerInfo-${name}.dat`), info)
     }
   }
-  const routers = [0, 1, 2].map((index) => ({ host: internet.publicHost(), directory: join(folder, `${index}`) }))
-  async function start({ host, directory }: (typeof routers)[number]): Promise<ChildProcess> {
+  const off = ['http', 'httpproxy', 'socksproxy', 'sam', 'upnp', 'addressbook'].map((service) => `--${service}.enabled=false`)
+  for (const index of [0, 1, 2]) {
+    const [host, directory] = [internet.publicHost(), join(folder, `${index}`)]
     await prepare(host, directory, true)
-    const off = ['http', 'httpproxy', 'socksproxy', 'sam', 'upnp', 'addressbook'].map((service) => `--${service}.enabled=false`)
-    const child = host.start(['i2pd', `--datadir=${directory}`, `--conf=${directory}/i2pd.conf`, '--tunconf=/dev/null', ...off])
-    await eventually(() => host.sockets().join()).toContain(':17000 ')
-    return child
+    host.start(['i2pd', `--datadir=${directory}`, `--conf=${directory}/i2pd.conf`, '--tunconf=/dev/null', ...off])
+    // It listens, and has a connection to each earlier router.
+    await eventually(() => host.sockets().filter((line) => line.includes(':17000 ')).length).toBeGreaterThan(index)
+    infos.push(await readFile(join(directory, 'router.info')))
   }
-  // The first start creates the routers' identities, which the second gives to all of them.
-  for (const child of await Promise.all(routers.map(start))) if (child.kill('SIGKILL')) await once(child, 'exit')
-  for (const { directory } of routers) infos.push(await readFile(join(directory, 'router.info')))
-  await Promise.all(routers.map(start))
   return { join: prepare, [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true, maxRetries: 5 }) }
 }
