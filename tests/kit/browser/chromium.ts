@@ -29,8 +29,27 @@ const quiet = [
 /** The timeout for page actions, in milliseconds. Half of it is too little for a busy machine. */
 const timeoutMs = 60_000
 
-/** Animations are drawn in software here, so ordinary test runs turn them off. Soak runs and benchmarks keep them. */
-export const reducedMotion = process.env['VITEST'] && !soak ? 'reduce' : 'no-preference'
+/** Ordinary test runs save CPU time with settings that users do not have. Soak runs and benchmarks keep the defaults. */
+const savesCpu = Boolean(process.env['VITEST']) && !soak
+
+/** Animations are drawn in software here. */
+export const reducedMotion = savesCpu ? 'reduce' : 'no-preference'
+
+/** A test's page lives for seconds, which is too short to repay most optimizing and garbage collection. */
+const v8Flags = [
+  '--invocation-count-for-maglev=10000',
+  '--invocation-count-for-turbofan=60000',
+  '--single-threaded-gc',
+  '--initial-old-space-size=128',
+  '--no-flush-bytecode',
+]
+const commonArgs = savesCpu ? [...quiet, `--js-flags=${v8Flags.join(' ')}`] : quiet
+
+/**
+ * A navigation within a site keeps the frame and its compositor. Only the last `--enable-features` counts, so this repeats the
+ * feature that Playwright enables for screenshots.
+ */
+const REUSE_FRAMES = '--enable-features=RenderDocument:level/crashed-frame,CDPScreenshotNewSurface'
 
 /** Playwright is slow to load, and many tests that import this file start no browser. */
 const chromium = async (): Promise<BrowserType> => (await import('playwright-core')).chromium
@@ -76,7 +95,7 @@ export async function launchChromiumAt(folder: string, place: (line: readonly st
  */
 export async function chromiumProgram(headless = false): Promise<{ path: string; args: string[]; screen: boolean }> {
   // Linux denies the sandbox to root, and Ubuntu also denies it to unknown programs.
-  const always = process.platform === 'linux' ? [...quiet, '--no-sandbox'] : quiet
+  const always = process.platform === 'linux' ? [...commonArgs, '--no-sandbox'] : commonArgs
   const windowed = headless ? undefined : windowedBrowser()
   if (windowed !== undefined) return { path: windowed, args: always, screen: true }
   const args = [...always, '--headless']
@@ -102,7 +121,7 @@ function longPoll(browser: Browser): Browser {
 async function launchOptions(): Promise<LaunchOptions> {
   const options = await locate()
   if (typeof options === 'string') throw new Error(options)
-  return { ...options, args: quiet }
+  return { ...options, args: savesCpu && options.executablePath ? [...commonArgs, REUSE_FRAMES] : commonArgs }
 }
 
 /**
