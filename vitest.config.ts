@@ -3,10 +3,12 @@ import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
 import { testFiles } from './tests/kit/suites.ts'
 
-const { unit, ui, programs, node } = testFiles(process.env['VIVIM_SUITE'])
+const { unit, ui, programs, isolated, node } = testFiles(process.env['VIVIM_SUITE'])
 
-/** Importing the code takes longer than most tests, so files share processes. Node loads them faster than Vite does. */
-const shared = { isolate: false, experimental: { viteModuleRunner: false, nodeLoader: false } }
+/** Node loads and runs the code faster than Vite does. */
+const withoutVite = { experimental: { viteModuleRunner: false, nodeLoader: false } }
+/** Importing the code takes longer than most tests, so files share processes. */
+const shared = { isolate: false, ...withoutVite }
 const longTimeouts = { testTimeout: 480_000, hookTimeout: 480_000 }
 
 export default defineConfig({
@@ -30,7 +32,9 @@ export default defineConfig({
       { extends: true, test: { name: 'programs', include: programs, ...shared, ...longTimeouts } },
       // These share processes too, but need Vite for JSX and `import.meta.glob`.
       { extends: true, test: { name: 'ui', include: ui, isolate: false } },
-      // Each of these changes global state or needs Vite, and has its own process.
+      // Each of these changes global state, and has its own process.
+      { extends: true, test: { name: 'isolated', include: isolated, ...withoutVite, ...longTimeouts } },
+      // These have their own processes too, and need Vite.
       { extends: true, test: { name: 'node', include: node, ...longTimeouts } },
       // `npm run test:desktop`: the desktop tests in real Electron.
       { extends: true, test: { name: 'desktop', include: ['tests/desktop/*.test.ts'], env: { VIVIM_DESKTOP: 'electron' } } },

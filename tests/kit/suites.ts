@@ -88,14 +88,18 @@ export function suiteOf(file: string): 'quick' | 'full' | 'soak' {
 const globalChange =
   /\bvi\.(mock|doMock|stub|useFakeTimers|setSystemTime)|fake-indexeddb|globalThis|process\.(chdir|umask|env\S* (\?\?)?= )|(delete |assign\()process\.env|needs a process of its own/
 
+/** Source text of a test that mocks a module or runs the UI's code. */
+const mayNeedVite = /\bvi\.(mock|doMock)|\/renderer\/|fake-indexeddb/
+
 /** Source text of a test that needs a browser or another program. */
 const heavyImport = /requires\.ts|kit\/browser|\/(renderer|main)\/|process-node\.ts|machine\.ts/
 
 /** The Vitest project that runs a file. See `vitest.config.ts`. */
-function projectOf(file: string): 'unit' | 'ui' | 'programs' | 'node' {
+function projectOf(file: string): 'unit' | 'ui' | 'programs' | 'isolated' | 'node' {
   const text = readFileSync(join(root, file), 'utf8')
   // Only Vite can load the translations and the sample library.
-  if (globalChange.test(text) || (!light(file) && /renderer\/messages|resources\/sample/.test(text))) return 'node'
+  if (!light(file) && /renderer\/messages|resources\/sample/.test(text)) return 'node'
+  if (globalChange.test(text)) return /^tests\/(?!meta\/)/.test(file) && !mayNeedVite.test(text) ? 'isolated' : 'node'
   const isInProcess = light(file) || (/^tests\/(security|network)\//.test(file) && !heavyImport.test(text))
   if (!isInProcess) return 'programs'
   return /^(renderer|tests\/meta)\//.test(file) ? 'ui' : 'unit'
@@ -106,5 +110,5 @@ export function testFiles(suite?: string): Record<ReturnType<typeof projectOf>, 
   const files = globSync('{node-core,main,preload,renderer,tests}/**/*.test.{ts,tsx}', { cwd: root })
     .map((file) => file.replaceAll('\\', '/'))
     .filter((file) => !suite || suiteOf(file) === suite)
-  return { unit: [], ui: [], programs: [], node: [], ...Object.groupBy(files, projectOf) }
+  return { unit: [], ui: [], programs: [], isolated: [], node: [], ...Object.groupBy(files, projectOf) }
 }
