@@ -13,7 +13,7 @@ import { importSamples, notesOn } from '../kit/exports/sample-conversations.ts'
 import { recordingProxy } from '../kit/network/recording-proxy.ts'
 import { type Machine, newMachine } from '../kit/nodes/machine.ts'
 import { loopbackRelay } from '../kit/nodes/peer-nodes.ts'
-import { signIn } from '../kit/nodes/plain-http.ts'
+import { type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
 import { leaveOut, requires } from '../kit/requires.ts'
 import { soak } from '../kit/soak.ts'
 
@@ -23,13 +23,13 @@ const phoneContext = (browser: Browser) => browser.newContext({ viewport: { widt
 const connection = (page: Page) => page.locator('section', { hasText: 'This device’s connection' }).last()
 
 /** Uploads an export that spans several frames, and waits until the node has imported it. */
-async function importOnPhone(page: Page, origin: string, machine: Machine, title: string): Promise<void> {
+async function importOnPhone(page: Page, origin: string, machine: Machine, http: PlainHttp, title: string): Promise<void> {
   const parts = [{ type: 'text' as const, text: randomBytes(300_000).toString('base64').replaceAll('+', ' ') }]
   const messages = [{ id: 'q', parent: null, role: 'user' as const, time: 2000, parts }]
   const file = await writeOwnExport(machine.folder, { key: title, title, created: 1000, messages })
   await page.goto(`${origin}/import`)
   await page.locator('input[type=file]').first().setInputFiles(file)
-  await expect.poll(async () => (await machine.done(['list', '--json'])).stdout).toContain(title)
+  await expect.poll(async () => JSON.stringify((await http.json('conversations.list')).items)).toContain(title)
 }
 
 it('with “Encrypt requests” on, a proxy between phone and node sees no token or content, and cannot replay a request', async () => {
@@ -52,7 +52,7 @@ it('with “Encrypt requests” on, a proxy between phone and node sees no token
   await page.goto(`${proxy.origin}/c/${ids.bread}`)
   await noteOnFirst(page, 'Written on the phone')
   await expect.poll(() => notesOn(http, ids.bread)).toEqual(['Written on the phone'])
-  await importOnPhone(page, proxy.origin, machine, 'Uploaded in secret')
+  await importOnPhone(page, proxy.origin, machine, http, 'Uploaded in secret')
 
   // Only the event stream can tell the open page about this change.
   await page.goto(`${proxy.origin}/settings/devices`)
@@ -151,7 +151,7 @@ it.for(['directly', 'through a relay'])(
     await page.goto(`${proxy.origin}/c/${ids.moon}`)
     await noteOnFirst(page, 'Sent without HTTPS')
     await expect.poll(() => notesOn(http, ids.moon)).toEqual(['Sent without HTTPS'])
-    await importOnPhone(page, proxy.origin, machine, 'Uploaded over WebRTC')
+    await importOnPhone(page, proxy.origin, machine, http, 'Uploaded over WebRTC')
 
     await page.goto(`${proxy.origin}/settings/devices`)
     // Each new name costs a request. There are more of them than the node allows open streams, so a leak would show.
