@@ -56,6 +56,10 @@ it('brings a share to a phone on visit 4, and its reply back on visit 5', async 
   expect(page).toContain('Sourdough notes')
   expect(page).not.toMatch(/<script|npm start/)
   await phone.reply(share, 'Which flour?')
+  // The reply can leave before the phone's join. With the first request that makes three mails, of which a restart may repeat one.
+  const sentIds = () =>
+    relay.submitted.flatMap(({ from, text }) => (from === phone.address && /^Message-ID:.*/im.exec(text)?.[0]) || [])
+  await soon(() => new Set(sentIds()).size).toBeGreaterThanOrEqual(3)
   await phone.stop()
 
   await ada.start()
