@@ -93,8 +93,12 @@ export default defineConfig({
       chunkSizeWarningLimit: 700,
       rolldownOptions: {
         input: join(root, 'renderer/index.html'),
-        // The first screen's code compresses better as one file than as dozens of small ones.
-        output: { codeSplitting: { groups: [{ name: 'start', tags: ['$initial'] }] } },
+        output: {
+          // The first screen's code compresses better as one file than as dozens of small ones.
+          codeSplitting: { groups: [{ name: 'start', tags: ['$initial'] }] },
+          // That file names most of the others, and hashes do not compress.
+          chunkFileNames: 'assets/[name]-[hash:7].js',
+        },
       },
     },
   },
