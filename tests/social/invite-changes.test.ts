@@ -62,7 +62,7 @@ it('holds the follow of an earlier follower who was removed after their request 
   await settled(ada, cy)
   await ada.call('people.remove-follower', { who: cy.did })
   await settled(ada, cy)
-  // A node that reads the answer only now sends this follow by itself.
+  // This stands in for the automatic follow that Cy's node would send if the answer arrived after the removal.
   await cy.call('people.follow', { who: ada.did })
   await settled(ada, cy)
   expect(await relation(ada, cy)).toMatchObject({ follower: 'pending' })

@@ -81,7 +81,7 @@ export function createAnswering(
       if (isLive || !('items' in theirs.holdings)) return isMailed
       // They had read their mailbox by the summary's time, so what they have neither confirmed nor parked is lost.
       const before = isRenewed ? Math.max(time, clock.now() - DAY) : time
-      // What they had parked may have expired by the time that they read a renewed answer.
+      // A node deletes a message that it cannot open after 30 days, so a renewed answer sends those again too.
       const parked = isRenewed ? [] : (theirs.parked ?? [])
       return (await delivery.repair.mailAgain(account, peer, before, parked)) || isMailed
     })
