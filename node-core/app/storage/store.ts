@@ -63,7 +63,8 @@ export async function openStore(
   const ofForks: ((account: number) => void)[] = []
   const openListeners: ((account: number) => void)[] = []
   const closeListeners: ((account: OpenAccount) => void)[] = []
-  let integrity: Integrity = { state: 'sound', checked: null, problems: [] }
+  /** What the check after an unclean shutdown has found. Its results can arrive before the writer's first answer. */
+  let integrity: Integrity | undefined
   let generation = 0
 
   const failed =
@@ -86,7 +87,7 @@ export async function openStore(
     } else if (news.news === 'fork') for (const listener of ofForks) listener(news.account)
     else if (news.news === 'rebuild') onStart?.(`Rebuilding ${news.projection}: ${news.position} events`)
     else if (news.news === 'uncertain') cluster?.membership.startOver()
-    else integrity = integrityOf(integrity, news, clock.now())
+    else integrity = integrityOf(integrity?.problems ?? [], news, clock.now())
   }
   const { writer, closed } = await startWriter(
     { dataDirectory: config.dataDirectory, shared: prepared?.shared, migrations },
@@ -96,7 +97,7 @@ export async function openStore(
     await writer.close().catch(() => {})
     await closed
   })
-  if ((await writer.facts()).unclean) integrity = { state: 'checking', checked: null, problems: [] }
+  const { unclean } = await writer.facts()
   cluster = await prepared?.connect({ writer, clock, random, after, closing, onError: failed('renewing leases') })
   const reader: Reader = cluster?.reader ?? given.reader ?? (await openLocalReader(config.dataDirectory, closing))
   const scheduler = createScheduler({ clock, after, failed })
@@ -193,7 +194,7 @@ export async function openStore(
     /** Increases on each commit or invalidation. Cached results are valid while it is unchanged. */
     generation: (): number => generation,
     stale: (): void => void generation++,
-    integrity: (): Integrity => integrity,
+    integrity: (): Integrity => integrity ?? { state: unclean ? 'checking' : 'sound', checked: null, problems: [] },
     /** Returns a callback that logs a background error. */
     failed,
   }
