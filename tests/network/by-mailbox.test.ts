@@ -5,6 +5,7 @@ import { buffer } from 'node:stream/consumers'
 import { expect, it } from 'vitest'
 import { systemClock } from '../../node-core/adapters/clock.ts'
 import { askMessage } from '../../node-core/network/delivery/answers/wire.ts'
+import { encodeRequest } from '../../node-core/network/delivery/index.ts'
 import { toCbor } from '../../node-core/network/delivery/wire/encoding.ts'
 import { memberReplyMessage, replyStatement } from '../../node-core/social/feed/messages.ts'
 import { piecesOf } from '../../node-core/social/sharing/messages.ts'
@@ -132,6 +133,21 @@ it('asks the author for only the lost piece of a share, and opens the share when
   await visit(ada)
   expect(uploads.filter(({ bytes }) => bytes.length > 100_000)).toHaveLength(1)
   expect((await visit(bo, () => fileOf(bo, id))).equals(picture)).toBe(true)
+})
+
+it('does not count the pieces of a file as missing while the file is being stored', async () => {
+  await using world = await friends()
+  const { ada, bo, visit } = world
+  const { id, pieces } = await visit(ada, async () => {
+    const id = await sharePicture(ada, noisyPicture(MB), { people: [bo.did] })
+    const ref = (await ada.context.records(ada.did).get(shares, id))?.snapshot?.package
+    return { id, pieces: piecesOf(id, ref).map(encodeRequest) }
+  })
+  await visit(bo, async () => {
+    await fileOf(bo, id)
+    expect(await storedAnswers(bo)).toEqual([])
+    expect(await bo.delivery.repair.missingPieces(bo.did, ada.did, pieces)).toEqual([])
+  })
 })
 
 it('gives a refusal, and no piece, to someone who asks by mail for a share that was not for them', async () => {

@@ -64,7 +64,12 @@ it('keeps a file available for a reader who visits every 30 days, and stops once
   await passDays(7)
   const before = relay.submitted.length
   await visit(ada)
-  expect(relay.submitted.slice(before).filter(({ text }) => text.length > 200_000)).toEqual([])
+  expect(
+    relay.submitted
+      .slice(before)
+      .map(({ text }) => text.length)
+      .filter((size) => size > 200_000),
+  ).toEqual([])
 })
 
 it('joins a friend who used two circle links in one visit, and returns after 35 days, to both circles', async (test) => {

@@ -70,7 +70,7 @@ export function createRepair(context: ContextWith<'clock' | 'random' | 'records'
     charge,
     parkedFrom: deps.parkedFrom,
     sharesMailboxes: sender.sharesMailboxes,
-    missingPieces: deps.answers.missing,
+    missingPieces: deps.answers.needed,
     lastPresent: deps.lastHeard.lastRunning,
     notePresent: deps.lastHeard.noteRunning,
     contactIds: deps.contacts.savedIds,

@@ -70,6 +70,7 @@ export function createRequests(
       const [gap] = missing
       const first = gap && (await replyTo(gap))
       for (const request of requests) yield fromCbor(kind.reply, first && request === gap ? first : await replyTo(request))
+      answers.noteUsed(account, to, used)
     } catch (error) {
       mayResume = !isFinal(error)
       throw error

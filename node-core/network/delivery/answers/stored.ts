@@ -1,13 +1,17 @@
 /** Keeps the answers that came through a mailbox until their requests use them. */
 
+import { LRUCache } from 'lru-cache'
 import { createCache } from '../../../base/cache/index.ts'
 import type { ContextWith } from '../../../base/feature.ts'
-import { DAY, relayRetention } from '../../../contract/durations.ts'
+import { DAY, MINUTE, relayRetention } from '../../../contract/durations.ts'
 import type { Did } from '../../../contract/ids.ts'
+import { entryLimit } from '../../../util/lru-limit.ts'
 import type { Incoming } from '../wire/message.ts'
 import { type Answer, type EncodedRequest, listName, requestName } from './wire.ts'
 
 const ANSWERS_PER_SENDER = 200
+/** A file is stored only after its pieces were deleted here. For this long, nobody is asked for them again. */
+const STORING_MS = MINUTE
 
 interface Stored extends Pick<Answer, 'reply' | 'error'> {
   from: string
@@ -39,6 +43,13 @@ export function createMailedReplyStore(context: ContextWith<'clock' | 'storage'>
   })
   const keyOf = (from: string, request: EncodedRequest): string => `${from} ${requestName(request)}`
   const askedKey = (from: string, requests: readonly EncodedRequest[]): string => `${from} ${listName(requests)}`
+  const usedAt = new LRUCache<string, number>(entryLimit(10_000))
+
+  async function missing(account: Did, from: string, requests: readonly EncodedRequest[]): Promise<EncodedRequest[]> {
+    const keys = requests.map((request) => keyOf(from, request))
+    const counts = await answers.countMany(account, keys)
+    return requests.filter((_, index) => !counts[index])
+  }
 
   return {
     get: (account: Did, from: string, request: EncodedRequest) => answers.get(account, keyOf(from, request)),
@@ -47,10 +58,15 @@ export function createMailedReplyStore(context: ContextWith<'clock' | 'storage'>
       const key = `${from} ${request}`
       await answers.put(account, key, { from, key, error, reply: new Uint8Array(reply) })
     },
-    async missing(account: Did, from: string, requests: readonly EncodedRequest[]): Promise<EncodedRequest[]> {
-      const keys = requests.map((request) => keyOf(from, request))
-      const counts = await answers.countMany(account, keys)
-      return requests.filter((_, index) => !counts[index])
+    missing,
+    /** Like `missing`, without the pieces of a file that is being stored. */
+    async needed(account: Did, from: string, requests: readonly EncodedRequest[]): Promise<EncodedRequest[]> {
+      const isJustUsed = (request: EncodedRequest): boolean =>
+        Math.abs(time() - (usedAt.get(account + keyOf(from, request)) ?? -Infinity)) < STORING_MS
+      return (await missing(account, from, requests)).filter((request) => !isJustUsed(request))
+    },
+    noteUsed(account: Did, from: string, used: Iterable<EncodedRequest>): void {
+      for (const request of used) usedAt.set(account + keyOf(from, request), time())
     },
     /** Deletes the answers in `used`, and lets `requests` be asked again. */
     async forget(account: Did, from: string, requests: readonly EncodedRequest[], used: Iterable<EncodedRequest>): Promise<void> {
