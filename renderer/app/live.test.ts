@@ -1,4 +1,4 @@
-import { QueryClient, QueryObserver } from '@tanstack/react-query'
+import { QueryClient } from '@tanstack/react-query'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { chats } from '../../node-core/contract/api/social/chats.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
@@ -148,18 +148,5 @@ describe('a page that is still loading', () => {
     await vi.advanceTimersByTimeAsync(1000)
     expect(page.stale.includes('conversations')).toBe(reloads)
     page.close()
-  })
-
-  it('repeats a query when the server announces a data change before the query’s first response arrives', async () => {
-    const queries = new QueryClient()
-    const first = Promise.withResolvers<string>()
-    const queryFn = vi.fn(async () => 'new').mockReturnValueOnce(first.promise)
-    const list = new QueryObserver(queries, { queryKey: ['conversations'], queryFn })
-    const unsubscribe = list.subscribe(() => {})
-    createInvalidator(queries, new AbortController().signal)(['library.captured'])
-    await vi.advanceTimersByTimeAsync(1000)
-    first.resolve('old')
-    await vi.waitFor(() => expect(list.getCurrentResult().data).toBe('new'))
-    unsubscribe()
   })
 })

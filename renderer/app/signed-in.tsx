@@ -1,4 +1,4 @@
-import { QueryClient, QueryClientProvider } from '@tanstack/react-query'
+import { type QueryClient, QueryClientProvider } from '@tanstack/react-query'
 import { lazy, Suspense, useCallback, useEffect, useMemo, useRef, useState } from 'react'
 import { useLocation } from 'wouter'
 import { captureWindowPath } from '../../node-core/contract/desktop/shell-capture.ts'
@@ -8,6 +8,7 @@ import type { Client } from '../client.ts'
 import { ErrorBoundary } from '../components/boundary.tsx'
 import { ToastProvider } from '../components/overlays/toasts.tsx'
 import { useWarmUpSearch } from '../queries/library/search.ts'
+import { AppQueryClient } from '../queries/query-client.ts'
 import { createInvalidator } from '../queries/topics.ts'
 import { ClientProvider } from './client-context.tsx'
 import { useClock } from './clock.tsx'
@@ -36,7 +37,7 @@ const preloadDelayMs = 500
 
 /** Caches results until the node reports a change. Retries retryable errors twice unless offline (`away`). */
 const newQueries = (away: () => boolean): QueryClient =>
-  new QueryClient({
+  new AppQueryClient({
     defaultOptions: {
       queries: {
         staleTime: 60_000,

@@ -1,5 +1,5 @@
 /** Which queries a change invalidates. A query's key starts with its resource, or with `social` and its resource. */
-import type { QueryClient, QueryFilters, QueryKey } from '@tanstack/react-query'
+import type { QueryClient, QueryKey } from '@tanstack/react-query'
 import type { RefreshTopic } from '../../node-core/contract/api/social/notifications.ts'
 import { apiRoot, type Method } from '../../node-core/contract/method.ts'
 
@@ -53,19 +53,12 @@ export function createInvalidator(queries: QueryClient, signal: AbortSignal): (t
       for (const resource of resources) waiting.add(resource)
     }
   }
-  /** Invalidation does not restart a query's first load, whose answer may be older than the change. */
-  async function reload(filters: QueryFilters): Promise<void> {
-    const fetching = queries.getQueryCache().findAll({ ...filters, fetchStatus: 'fetching' })
-    const loading = fetching.filter(({ state }) => state.data === undefined)
-    await queries.invalidateQueries(filters)
-    if (loading.length > 0 && !signal.aborted) await queries.invalidateQueries({ predicate: (query) => loading.includes(query) })
-  }
   const log = batch(delaysMs.log, (resources) => {
-    for (const resource of resources) void reload({ queryKey: [resource] })
+    for (const resource of resources) void queries.invalidateQueries({ queryKey: [resource] })
   })
   const social = batch(delaysMs.social, (resources) => {
     const isStale = (resource: string): boolean => resources.has(resource) || !listed.has(resource)
-    void reload({ queryKey: ['social'], predicate: ({ queryKey }) => isStale(String(queryKey[1])) })
+    void queries.invalidateQueries({ queryKey: ['social'], predicate: ({ queryKey }) => isStale(String(queryKey[1])) })
   })
   return (topics) => {
     for (const topic of topics) {
