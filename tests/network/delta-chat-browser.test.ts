@@ -163,9 +163,13 @@ it('reads a phone’s reply on visit 5, and pairs the user’s own phone', { tim
     await press(page, 'Pair a device')
     await page.getByRole('button', { name: 'Use Delta Chat' }).waitFor()
     await look(page, 'ways')
+    const linkRequests: string[] = []
+    page.on('request', (request) => request.url().endsWith('/delta-chat/phones') && linkRequests.push(request.method()))
     await press(page, 'Use Delta Chat')
     const chat = await own.open(await readQr(page.getByRole('img', { name: 'Code to scan with Delta Chat' }), page))
     await look(page, 'pair')
+    // A second link would cancel the first.
+    expect(linkRequests).toEqual(['POST'])
     const [code = ''] = /\d{6}/.exec((await own.gets('Approve this phone')).text) ?? []
     const dialog = page.getByRole('dialog')
     await dialog.getByText(code).waitFor()

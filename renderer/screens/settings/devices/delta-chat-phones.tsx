@@ -1,5 +1,5 @@
 /** The user's own phone through Delta Chat: pairing it, and its entry among the devices. */
-import { useEffect, useState } from 'react'
+import { useCallback, useEffect, useRef, useState } from 'react'
 import { useIntl } from 'react-intl'
 import { type DeltaChatStatus, deltaChat, phoneNotices } from '../../../../node-core/contract/api/social/delta-chat.ts'
 import { useNow } from '../../../app/clock.tsx'
@@ -12,7 +12,7 @@ import { Entry, EntryFact } from '../../../components/parts.tsx'
 import { ActionButton, Modal, Select } from '../../../components/social/controls.tsx'
 import { NeedsProfile } from '../../../components/social/profile-form.tsx'
 import { useDeltaChat, usePhoneLink } from '../../../queries/delta-chat.ts'
-import { useAction } from '../../../queries/social.ts'
+import { useAction, useProfile } from '../../../queries/social.ts'
 import { ConnectOverInternet } from '../../network/connect.tsx'
 import { useMailStatus } from '../../network/mail-consent.tsx'
 import css from './pair-device.module.css'
@@ -27,6 +27,8 @@ export function PairDeltaChat({ close }: { close: () => void }) {
   const [approvedId, setApprovedId] = useState<string>()
   const waiting = status?.phones.find(({ approved, needsInvite }) => !approved && !needsInvite)
   const paired = status?.phones.find(({ id, approved }) => id === approvedId && approved)
+  const hasProfile = Boolean(useProfile().data?.profile)
+  const pairing = usePairingLink(!waiting && !paired, mail === 'ready' && hasProfile)
   return (
     <Modal title={text(waiting ? 'devices.confirm.title' : 'delta.pair')} close={close}>
       {paired ? (
@@ -47,8 +49,8 @@ export function PairDeltaChat({ close }: { close: () => void }) {
         </div>
       ) : (
         <NeedsProfile>
-          {mail === 'ready' ? (
-            <PairingCode />
+          {pairing.made || mail === 'ready' ? (
+            <PairingCode {...pairing} />
           ) : mail === undefined || mail === 'connecting' ? (
             <Loading />
           ) : (
@@ -70,21 +72,34 @@ export function PairDeltaChat({ close }: { close: () => void }) {
   )
 }
 
-function PairingCode() {
-  const text = useText()
+/** Each request cancels the link before it, so this must be called outside the dialog, whose content can mount twice. */
+function usePairingLink(isWanted: boolean, canMake: boolean) {
   const { language } = usePhoneLink()
   const { mutate, error } = useAction()
   const [made, setMade] = useState<{ link: string; expires: number }>()
-  const now = useNow(1000)
+  const isAsked = useRef(false)
+  const discard = useCallback(() => {
+    isAsked.current = false
+    setMade(undefined)
+  }, [])
   useEffect(() => {
-    if (!made) mutate(async (call) => setMade(await call(deltaChat['delta-chat.pair'], { language })))
-  }, [made, mutate, language])
+    if (!isWanted) return discard()
+    if (made || !canMake || isAsked.current) return
+    isAsked.current = true
+    mutate(async (call) => setMade(await call(deltaChat['delta-chat.pair'], { language })))
+  }, [isWanted, canMake, made, discard, mutate, language])
+  return { made, error, discard }
+}
+
+function PairingCode({ made, error, discard }: ReturnType<typeof usePairingLink>) {
+  const text = useText()
+  const now = useNow(1000)
   if (!made) return error ? <ErrorNotice error={error} /> : <Loading />
   if (made.expires <= now)
     return (
       <div>
         <p>{text('devices.add.over')}</p>
-        <Button onClick={() => setMade(undefined)}>{text('app.again')}</Button>
+        <Button onClick={discard}>{text('app.again')}</Button>
       </div>
     )
   return (
