@@ -40,7 +40,8 @@ export default function InviteFileDialog({ file, from, importOnly, close }: Invi
     )
     changePreferences({ welcomed: true })
     close()
-    go(post ? `/post/${post}` : '/feed')
+    // A reply is not delivered before the inviter accepts, and the feed says that they were asked.
+    go(post && !ask ? `/post/${post}` : '/feed')
   }
   return (
     <Modal title={text('friends.share.open.title', author)} close={close}>
