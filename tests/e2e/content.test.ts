@@ -6,6 +6,7 @@ import { describe, expect, it } from 'vitest'
 import { toProblem, VivimError } from '../../node-core/contract/errors.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { launchChromium } from '../kit/browser/chromium.ts'
+import { passRequests } from '../kit/browser/intercept.ts'
 import { zipOf } from '../kit/exports/zip.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { setUpWith } from '../kit/requires.ts'
@@ -165,7 +166,7 @@ describe('content that has not synced yet', () => {
     await page.getByText('“garden.png” has not synced yet.').waitFor()
     await page.getByText('image/png').waitFor()
     expect(await axeFindings(page)).toEqual([])
-    await page.unroute('**/api/v1/blobs/**')
+    await passRequests(page, '**/api/v1/blobs/**')
     await page.getByRole('button', { name: 'Try again' }).click()
     await page.getByRole('button', { name: 'garden.png, enlarge' }).locator('img').waitFor()
   })

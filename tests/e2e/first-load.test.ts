@@ -55,7 +55,7 @@ it('loads at most 250 KB of script before the library is shown', async () => {
   await page.clock.install()
   await Promise.all([page.waitForRequest(list), page.goto(node.link)])
   await page.clock.fastForward(60_000)
-  await release()
+  release()
   await expect.poll(() => scripts.length).toBeGreaterThan(1)
   const sizes = await Promise.all(scripts.map(async (path) => gzipSync(await readFile(`out/renderer${path}`)).length))
   expect(sizes.reduce((sum, size) => sum + size, 0)).toBeLessThanOrEqual(most)
@@ -73,7 +73,7 @@ it('shows a conversation less than 200 ms after the reader’s code has loaded',
   await page.clock.pauseAt(new Date(Date.now() + 60_000))
   await row.click()
   await page.getByText('Loading …').waitFor({ state: 'attached' })
-  await release()
+  release()
   let waited = 0
   const shown = async () => {
     await page.clock.runFor(1)

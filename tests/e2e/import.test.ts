@@ -4,6 +4,7 @@ import { basename, join } from 'node:path'
 import type { Locator, Page } from 'playwright-core'
 import { describe, expect, it } from 'vitest'
 import { axeFindings } from '../kit/browser/axe.ts'
+import { passRequests } from '../kit/browser/intercept.ts'
 import { goTo } from '../kit/browser/navigate.ts'
 import { type SignedInBrowser, signedInBrowser } from '../kit/browser/signed-in.ts'
 import { ownExport } from '../kit/exports/own-export.ts'
@@ -338,7 +339,7 @@ describe('an upload', () => {
     await choose('Choose files', path)
     await page.getByRole('alert').getByText('VIVIM is not responding').waitFor()
     expect(await axeFindings(page)).toEqual([])
-    await page.unroute(uploads)
+    await passRequests(page, uploads)
     await button('Try again').click()
     await past(path).getByText(`${truth.conversations} conversations new or updated`).waitFor()
 

@@ -1,19 +1,21 @@
 import type { Page } from 'playwright-core'
 
-/** Delays the page's requests to matching URLs until the returned function is called. */
-export async function delayRequests(page: Page, address: RegExp): Promise<() => Promise<void>> {
-  let release = () => {}
-  const held = new Promise<void>((resolve) => {
-    release = resolve
-  })
+/**
+ * Lets requests to matching URLs through again. Use it instead of `page.unroute` unless the page is loaded again next: removing the
+ * last route turns interception off, and a request that starts at that moment can stay unanswered.
+ */
+export async function passRequests(page: Page, address: string | RegExp): Promise<void> {
+  await page.route(address, (route) => route.continue())
+}
+
+/** Delays the page's requests to matching URLs until the returned function is called. The route stays, as in {@link passRequests}. */
+export async function delayRequests(page: Page, address: RegExp): Promise<() => void> {
+  const held = Promise.withResolvers<void>()
   await page.route(address, async (route) => {
-    await held
+    await held.promise
     await route.continue()
   })
-  return async () => {
-    release()
-    await page.unrouteAll({ behavior: 'wait' })
-  }
+  return held.resolve
 }
 
 /** Lets the node handle the page's next `verb` request to a URL, then drops the response. `lost` runs before the page notices. */
