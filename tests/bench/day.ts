@@ -43,9 +43,9 @@ if (!has('in-namespace')) restartInNamespace()
 async function goThroughDay(browser: Browser, node: Served, account: Account): Promise<Map<string, Timing>> {
   await using context = await browser.newContext({ viewport: { width: 1440, height: 900 }, reducedMotion: 'reduce' })
   const page = await context.newPage()
-  // At its root address, the app would open the feed, which is the first action.
+  // At its root address, the app would open the feed, which is the first action. The help starts no work on the node.
   const link = new URL(await linkOf(node))
-  await page.goto(`${link.origin}/search${link.hash}`)
+  await page.goto(`${link.origin}/help${link.hash}`)
   await page.getByRole('navigation').getByRole('link', { name: 'Library' }).first().click()
   await page.locator('main a[href^="/c/"]').first().waitFor()
   return new Map(await Array.fromAsync(actions(page, account)))
