@@ -74,7 +74,7 @@ export function createAnswering(
     withAllowance('control', async () => {
       const { account, peer, time, isLive, isRenewed } = origin
       let isMailed = false
-      // The receipt for the last page ends the renewals.
+      // The receipt for the last page ends the renewals. It costs one small envelope, and saves up to 14 copies of the answer.
       for await (const page of pagesFor(origin, theirs, withSummary))
         if (await delivery.repair.sendNow(account, peer, pageMessage, pack(page), page.isLast && !isLive)) isMailed = true
       // Someone who blocks this account lists no items, and would refuse the copies.
