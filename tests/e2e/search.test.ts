@@ -305,7 +305,7 @@ describe('search', () => {
     const { release } = await toEndWithoutFrames(page)
     await page.keyboard.press('Escape')
     await expect.poll(() => page.evaluate(() => document.activeElement?.tagName)).toBe('INPUT')
-    release()
+    await release()
     expect(await page.evaluate(() => document.activeElement?.tagName)).toBe('INPUT')
     await page.close()
   })
