@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, it } from 'vitest'
 import { sampled, sized, testSeed } from '../kit/soak.ts'
 import { runChatSchedule } from './simulator/chat-schedule.ts'
-import { runRhythmSchedule } from './simulator/rhythm-schedule.ts'
+import { prepareNewcomer, runRhythmSchedule } from './simulator/rhythm-schedule.ts'
 import { runSchedule } from './simulator/schedule.ts'
 import { runVisitSchedule } from './simulator/visit-schedule.ts'
 import { type Prepared, prepare, prepareApart, prepareChats } from './simulator/world.ts'
@@ -48,3 +48,8 @@ it.each([...Array.from({ length: schedules }, (_, n) => first + n), ...RHYTHM_RE
   'gives people with rhythms from hours to 60 days what the visits allow, and a removed member nothing (DELIVERY_SEED=%i)',
   async (seed) => void (await runRhythmSchedule(apart, seed)),
 )
+
+it('makes an invited friend a member on their first return, after 60 days', async () => {
+  using withNewcomer = await prepareNewcomer()
+  await runRhythmSchedule(withNewcomer, 35)
+}, 480_000)

@@ -7,6 +7,7 @@
 import { z } from 'zod'
 import type { ContextWith } from '../../base/feature.ts'
 import { did, time } from '../../contract/api/fields.ts'
+import { DAY } from '../../contract/durations.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { hpkeOpen, hpkeSeal } from '../../crypto/hpke.ts'
@@ -39,6 +40,7 @@ const mailedReply = defineMessage(
   'invites.mailed-reply',
   z.object({ to: did, accepted: time, redeemed: redeemRequest.reply.optional() }),
 )
+type Reply = Omit<z.output<typeof mailedReply.schema>, 'to'>
 
 export interface InviteMail {
   /** `accepted` is when the user accepted the invite. `payload` needs an invite with a prekey. Error: `peer-unreachable`. */
@@ -66,13 +68,19 @@ export function createInviteMail(
       }
   }
 
-  async function reply(account: Did, asker: Did, body: Omit<z.output<typeof mailedReply.schema>, 'to'>): Promise<boolean> {
+  async function reply(account: Did, asker: Did, body: Reply): Promise<boolean> {
     const to = (await delivery.contact(account, asker))?.mail
     if (!to || (await people.isBlocked(account, asker))) return false
     await mail.introduce(account, to, await delivery.sign(account, mailedReply, { ...body, to: asker }))
     return true
   }
-  const replyUntilRead = delivery.repair.renewable('invite', reply)
+  const replyUntilRead = delivery.repair.renewable<Reply>('invite', async (account, asker, body, isRenewed) => {
+    const isMailed = await reply(account, asker, body)
+    // What the invite granted, such as a circle's invitation, expires in the mailbox as the reply does.
+    if (isMailed && isRenewed)
+      await delivery.repair.mailAgain(account, asker, clock.now() - DAY, []).catch(ignoreErrors('too-many-requests'))
+    return isMailed
+  })
 
   async function answer(
     account: Did,
