@@ -63,7 +63,7 @@ export async function openStore(
   const ofForks: ((account: number) => void)[] = []
   const openListeners: ((account: number) => void)[] = []
   const closeListeners: ((account: OpenAccount) => void)[] = []
-  /** What the check after an unclean shutdown has found. Its results can arrive before the writer's first answer. */
+  /** The result of the integrity check that follows an unclean shutdown. It can arrive before `writer.facts()` resolves. */
   let integrity: Integrity | undefined
   let generation = 0
 

@@ -76,7 +76,7 @@ export function createInviteMail(
   }
   const replyUntilRead = delivery.repair.renewable<Reply>('invite', async (account, asker, body, isRenewed) => {
     const isMailed = await reply(account, asker, body)
-    // What the invite granted, such as a circle's invitation, expires in the mailbox as the reply does.
+    // The mail relay also deletes the messages that followed the reply, such as a circle's invitation, so mail those again.
     if (isMailed && isRenewed)
       await delivery.repair.mailAgain(account, asker, clock.now() - DAY, []).catch(ignoreErrors('too-many-requests'))
     return isMailed
