@@ -85,8 +85,11 @@ export function createMailRelays(now: () => number, onSubmit: () => void) {
     networkOf,
     submitted,
     deliver,
-    hasMailFor: (name: string): boolean =>
-      [...boxes.keys()].some((address) => (readers.get(address) ?? name) === name && boxOf(address).length > 0),
+    /** True also for a machine that has not connected yet, since its addresses are unknown. */
+    hasMailFor(name: string): boolean {
+      const own = [...readers].filter(([, reader]) => reader === name)
+      return own.length === 0 || own.some(([address]) => boxOf(address).length > 0)
+    },
     stored: (): StoredMail[] => [...new Set([...boxes.keys()].flatMap(boxOf))],
     /** Every relay loses these mails. */
     lose(isLost: (mail: StoredMail) => boolean): void {
