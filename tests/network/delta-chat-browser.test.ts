@@ -154,7 +154,7 @@ it('reads a phone’s reply on visit 5, and pairs the user’s own phone', { tim
     await picture(page, 'updated')
     await press(editor, 'Done')
     await press(page, 'Revoke')
-    await page.getByRole('button', { name: 'Revoke', exact: true }).last().click()
+    await press(page.getByRole('alertdialog'), 'Revoke')
     await bea.loses('Now updated')
 
     const own = cleanup.use(await deltaChatPhone('Pocket', relay, home.host()))

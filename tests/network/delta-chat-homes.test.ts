@@ -102,7 +102,7 @@ it('takes a phone’s link while the computer is off, and keeps a friend after a
     await bea.gets(`Updated ${words}`)
     await press(dialog, 'Done')
     await press(page, 'Revoke')
-    await page.getByRole('button', { name: 'Revoke', exact: true }).last().click()
+    await press(page.getByRole('alertdialog'), 'Revoke')
     await bea.loses(`Updated ${words}`)
   }
 
