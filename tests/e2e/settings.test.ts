@@ -1,4 +1,5 @@
 /** Settings and help: how the page looks, who may come in, taking everything out, signing out; by keyboard too. */
+
 import { readFile } from 'node:fs/promises'
 import type { Browser, BrowserContext, Locator, Page } from 'playwright-core'
 import { describe, expect, it } from 'vitest'
@@ -8,6 +9,7 @@ import { openZip } from '../../node-core/library/imports/reading/archives/zip.ts
 import { sectionIds } from '../../renderer/screens/settings/sections.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { launchChromium } from '../kit/browser/chromium.ts'
+import { delayRequests } from '../kit/browser/intercept.ts'
 import { pushRoute } from '../kit/browser/push-route.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
@@ -144,7 +146,12 @@ describe('the settings screens', () => {
     // Where a browser cannot ask for a place the file is offered as a download.
     const own = await context.newPage()
     await own.addInitScript(() => Reflect.deleteProperty(window, 'showSaveFilePicker'))
+    const showUsage = await delayRequests(own, /\/api\/v1\/storage/)
     await own.goto(`${node.origin}/settings/storage`)
+    await heading('Storage', own).waitFor()
+    // The table of disk usage would move it during a press.
+    expect(await own.getByRole('button', { name: 'Custom export …' }).count()).toBe(0)
+    showUsage()
     await own.getByRole('button', { name: 'Custom export …' }).click()
     await own.getByRole('combobox', { name: 'Service' }).click()
     await own.getByRole('option', { name: 'DeepSeek' }).click()

@@ -18,19 +18,24 @@ const kinds = ['log', 'blobs', 'library', 'search', 'staging'] as const
 /** Disk usage, export and deletion. */
 export function StorageSection() {
   const text = useText()
-  const { data: use, error, refetch } = useStorage()
+  const { data: use, error, isLoading, refetch } = useStorage()
   return (
     <Page title={text('settings.storage')} lead={text('settings.storage.lead')}>
       {use ? <DiskUsage use={use} /> : error ? <ErrorNotice error={error} again={() => void refetch()} /> : <Loading />}
-      <ExportPart />
-      <PageSection title={text('settings.delete')}>
-        <p>{text('settings.delete.conversation')}</p>
-        <p>
-          {text('settings.delete.import')} <Link href="/import">{text('settings.delete.import.link')}</Link>
-        </p>
-        <HelpText>{text('settings.delete.all')}</HelpText>
-        <DataFolder />
-      </PageSection>
+      {/* The table would push these buttons away from under a finger. */}
+      {!isLoading && (
+        <>
+          <ExportPart />
+          <PageSection title={text('settings.delete')}>
+            <p>{text('settings.delete.conversation')}</p>
+            <p>
+              {text('settings.delete.import')} <Link href="/import">{text('settings.delete.import.link')}</Link>
+            </p>
+            <HelpText>{text('settings.delete.all')}</HelpText>
+            <DataFolder />
+          </PageSection>
+        </>
+      )}
     </Page>
   )
 }
