@@ -63,7 +63,7 @@ function PasteInvite({ invite, close }: Pick<Props, 'invite'> & { close: () => v
     <div className={css.card}>
       <ErrorSubject value="invite">
         <Form
-          kind={invite === undefined && !ask ? 'plain' : 'primary'}
+          kind={invite === undefined ? 'plain' : 'primary'}
           submit={text(ask ? 'friends.ask-anyway' : 'friends.paste.submit')}
           action={async (call, field) => {
             const pasted = field('invite')

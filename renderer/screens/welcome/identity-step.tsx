@@ -107,7 +107,7 @@ export function IdentityStep({ next, finish }: Props) {
           )}
         </div>
       )}
-      {mayConnect && <ConnectConsent onAccepting />}
+      {mayConnect && !isWaiting && <ConnectConsent onAccepting />}
       <div>
         <Button kind="primary" type="submit" aria-busy={isPending}>
           {text(ask ? 'friends.ask-anyway' : accepts ? 'friends.paste.submit' : 'welcome.next')}
