@@ -123,8 +123,7 @@ it('sends a burst of 100 messages in at most 10 mails and in order, lets receipt
   expect(sentFrom([...adas, ...bos])).toHaveLength(total)
 })
 
-it('opens a share that came by mail without dialling its author', async (test) => {
-  if (!soak) leaveOut(test, 'runs in the soak suite')
+it('opens a share that came by mail without dialling its author', async () => {
   const settings = { p2pListen: [LOOPBACK] }
   await using ada = await mailNode('ada', relays, { settings })
   await using bo = await mailNode('bo', relays, { settings })

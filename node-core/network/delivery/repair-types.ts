@@ -17,6 +17,8 @@ export interface Repair {
    * passes its signal, which rejects the wait: features stop before mail does, and would hold up the stop for a minute.
    */
   collected(account: Did, signal?: AbortSignal): Promise<boolean>
+  /** Like `collected`, for a user's action: it waits a few seconds at most. */
+  collectedOrTimeout(account: Did): Promise<void>
   /** Whether each of the two accounts can leave mail for the other. */
   sharesMailboxes(account: Did, who: ActorId): Promise<boolean>
   /** The time of the last `notePresent`. */

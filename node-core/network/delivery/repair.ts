@@ -6,6 +6,7 @@ import type { ContextWith } from '../../base/feature.ts'
 import { DAY } from '../../contract/durations.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
+import { foreground } from '../../util/foreground.ts'
 import type { MailedReplyStore } from './answers/stored.ts'
 import type { Charge } from './answers/upload-limit.ts'
 import type { Contacts } from './contacts.ts'
@@ -26,6 +27,8 @@ import { isDid } from './wire/message.ts'
 const SCANNED = 2000
 /** With its encoding, a larger body can make a mail that relays keep for only a week. */
 const LARGE_BYTES = 128 * 1024
+/** How long a user's action waits for the mailbox. */
+const USER_WAIT_MS = 5000
 const awaitingReceipt = 'FROM delivery_queue WHERE account = ? AND due IS NOT NULL AND resend > 0'
 
 interface RepairDeps {
@@ -43,7 +46,10 @@ interface RepairDeps {
   stopping: AbortSignal
 }
 
-export function createRepair(context: ContextWith<'clock' | 'random' | 'records' | 'storage'>, deps: RepairDeps): Repair {
+export function createRepair(
+  context: ContextWith<'after' | 'clock' | 'random' | 'records' | 'storage'>,
+  deps: RepairDeps,
+): Repair {
   const { clock, reader, records, accountOf } = context
   const { outbox, sender, charge, renewals } = deps
   const heldReceipts = createCache<{ from: Did; id: string; files: string }>(context, {
@@ -52,6 +58,13 @@ export function createRepair(context: ContextWith<'clock' | 'random' | 'records'
     groups: ({ files }) => [files],
     limits: () => ({ items: 5000, bytes: Infinity }),
   })
+
+  async function collected(account: Did, signal = deps.stopping): Promise<boolean> {
+    const aborted = Promise.withResolvers<never>()
+    using _ = addAbortListener(signal, () => aborted.reject(signal.reason))
+    const results = Promise.all(deps.transports.map((one) => one.collected?.(account) ?? true))
+    return (await Promise.race([results, aborted.promise])).every(Boolean)
+  }
 
   async function unconfirmedByRecipient(account: Did): Promise<Map<string, Unconfirmed[]>> {
     const found = new Map<string, Unconfirmed[]>()
@@ -75,12 +88,13 @@ export function createRepair(context: ContextWith<'clock' | 'random' | 'records'
     notePresent: deps.lastHeard.noteRunning,
     contactIds: deps.contacts.savedIds,
     keepContact: (account, who) => deps.contacts.saveNow(account, who),
-    async collected(account, signal = deps.stopping) {
-      const aborted = Promise.withResolvers<never>()
-      using _ = addAbortListener(signal, () => aborted.reject(signal.reason))
-      const results = Promise.all(deps.transports.map((one) => one.collected?.(account) ?? true))
-      return (await Promise.race([results, aborted.promise])).every(Boolean)
-    },
+    collected,
+    collectedOrTimeout: (account) =>
+      foreground.awaitBacklog(async (delayMs) => {
+        const timeout = Promise.withResolvers<void>()
+        const cancel = context.after(USER_WAIT_MS + delayMs, timeout.resolve)
+        await Promise.race([collected(account), timeout.promise]).finally(cancel)
+      }),
     renewable: renewals.renewable,
     renewAnswers: renewals.renewAnswers,
     async mailFile(account, to, pieces) {

@@ -2,14 +2,10 @@
 import type { ContextWith } from '../../base/feature.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Delivery, SendGate } from '../../network/delivery/index.ts'
-import { foreground } from '../../util/foreground.ts'
 import type { GroupSource, MemberList, Membership } from './types.ts'
 
-/** How long a user's action waits for the mailbox. The outbox waits for the rest. */
-const USER_WAIT_MS = 5000
-
 export function createSendGate(
-  { after, records }: ContextWith<'after' | 'records'>,
+  { records }: ContextWith<'records'>,
   { repair }: Pick<Delivery, 'repair'>,
   sources: readonly GroupSource[],
   holdOn: Membership['holdOn'],
@@ -31,12 +27,8 @@ export function createSendGate(
     async settled(account, groups, { isUserWaiting = false } = {}) {
       const lists = await Promise.all(groups.map((id) => find(account, id)))
       if (!lists.some((list) => list?.removers.length)) return
-      if (!isUserWaiting) return void (await repair.collected(account))
-      await foreground.awaitBacklog(async (delayMs) => {
-        const timeout = Promise.withResolvers<void>()
-        const cancel = after(USER_WAIT_MS + delayMs, timeout.resolve)
-        await Promise.race([repair.collected(account), timeout.promise]).finally(cancel)
-      })
+      // After a timeout, the outbox waits for the rest.
+      await (isUserWaiting ? repair.collectedOrTimeout(account) : repair.collected(account))
     },
   }
 }

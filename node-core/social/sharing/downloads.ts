@@ -1,4 +1,7 @@
-/** Fetches a post's package when the post arrives, and tries again until its author or another member can be reached. */
+/**
+ * Fetches a post's package when the post arrives, and tries again until its author or another member can be reached. A post is
+ * mailed before its package, so each attempt first waits for unread mail.
+ */
 
 import { withAllowance } from '../../base/allowance.ts'
 import { createCache } from '../../base/cache/index.ts'
@@ -39,6 +42,7 @@ export function createDownloads(deps: SharingDeps, open: OpenPackage, signal: Ab
   /** By account: who may have the packages that are awaited. */
   const suppliers = new Map<Did, Set<string>>()
   let waiting = 0
+  const collected = (account: Did): Promise<boolean> => deps.delivery.repair.collected(account, tasks.signal)
 
   /** Keeps `ref`, or else the package kept before, but only if the stored post still names it. */
   const updateKept = (account: Did, id: string, ref?: PackageRef): Promise<void> =>
@@ -94,9 +98,11 @@ export function createDownloads(deps: SharingDeps, open: OpenPackage, signal: Ab
 
   async function retry(account: Did, failures: number): Promise<void> {
     if (!context.accounts().some(({ did }) => did === account)) return
-    const offline = new Set<string>()
     suppliers.delete(account)
-    for (const { id, author } of (await awaited.list(account, { limit: awaitedLimits.items })).items) {
+    const { items } = await awaited.list(account, { limit: awaitedLimits.items })
+    if (items.length > 0) await collected(account)
+    const offline = new Set<string>()
+    for (const { id, author } of items) {
       const post = await deps.posts.find(account, id)
       if (post) await watch(account, post)
       if (post && offline.has(author) && !(await hasArrived(account, post))) continue
@@ -119,7 +125,9 @@ export function createDownloads(deps: SharingDeps, open: OpenPackage, signal: Ab
     if (waiting >= MAX_PREFETCHES) return retryLater(account, 1)
     tasks.run(`${account} ${post.id}`, async () => {
       waiting++
-      const isDone = await prefetching(() => attempt(account, post)).finally(() => waiting--)
+      const isDone = await collected(account)
+        .then(() => prefetching(() => attempt(account, post)))
+        .finally(() => waiting--)
       if (isDone) return await awaited.delete(account, post.id)
       retryLater(account, 1)
     })

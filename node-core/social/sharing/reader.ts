@@ -46,11 +46,18 @@ export function createPostReader(deps: SharingDeps, openPackage: OpenPackage, re
     return post.package && needsPackage(post) ? openPackage(account, post, post.package) : { content: post.content, files: [] }
   }
 
+  /** A post is mailed before its package, which may therefore be in unread mail. */
+  async function awaitPackage(account: Did, { package: ref }: Openable): Promise<void> {
+    if (ref && (await deps.context.blobs.size(account, ref.blob)) === undefined)
+      await deps.delivery.repair.collectedOrTimeout(account)
+  }
+
   return {
     open,
     handlers: {
       async 'posts.open'({ post: id, review }, { account }) {
         const post = await find(account, id, review)
+        if (post.truncated) await awaitPackage(account, post)
         return (post.truncated || post.limited ? await open(account, post) : post).content
       },
       async 'posts.file'({ post: id, index, review }, { account }) {
@@ -60,6 +67,7 @@ export function createPostReader(deps: SharingDeps, openPackage: OpenPackage, re
           const { bytes, mime } = await deps.people.fetchMedia(account, remote.url)
           return downloadOf(bytes, mime, remote.name)
         }
+        await awaitPackage(account, post)
         const ref = post.limited ? viewing.get(`${account}/${id}`) : post.package
         const file = ref && fileOf(await openPackage(account, post, ref), index)
         if (!file) throw new VivimError('not-found')
