@@ -150,9 +150,12 @@ export function createFiles(deps: MessagesDeps, stopping: AbortSignal) {
 
   return {
     /** Fetches the files that are still with their senders. Returns the time of the next attempt. */
-    async prefetchAll(account: Did): Promise<number> {
+    async prefetchAll(account: Did, signal: AbortSignal): Promise<number> {
       let next = Infinity
-      for (const { key } of (await records(account).list(fetchRecords, { limit: FETCHES_PER_RUN })).items)
+      const { items } = await records(account).list(fetchRecords, { limit: FETCHES_PER_RUN })
+      // A message is mailed before its files, which may therefore be in unread mail.
+      if (items.length > 0) await delivery.repair.collected(account, signal)
+      for (const { key } of items)
         if (!stopping.aborted) next = Math.min(next, await withAllowance('content', () => prefetch(account, key)))
       return next
     },
@@ -173,6 +176,7 @@ export function createFiles(deps: MessagesDeps, stopping: AbortSignal) {
       return stored.equals(bytes) ? { id: blob, size: stored.length } : await blobs.put(account, Readable.from([bytes]))
     },
     async download(account: Did, message: string, index: number): Promise<Download> {
+      if (await records(account).get(fetchRecords, message)) await delivery.repair.collectedOrTimeout(account)
       const { blob, name, mime } = await fetchFile(account, message, index).catch(async (error: unknown) => {
         // Summaries no longer list a file whose download was given up, so opening it asks for it.
         const isGivenUp = isVivimError(error, 'peer-unreachable') && !(await records(account).get(fetchRecords, message))
