@@ -15,10 +15,12 @@ import { openMail, sealMail } from './mail-cipher.ts'
 import { collect, deposit, lookUp, MAX_LISTED_CARDS, notify, register, relayInfo } from './protocol.ts'
 
 const CHECK_MS = 60_000
+/** How long other work waits for a relay's first connection, and for its mailbox to be read. */
+const WAIT_MS = { connecting: 10_000, reading: 60_000 }
 const REFUSAL_DELAYS = { first: CHECK_MS / 2, most: 6 * HOUR }
 
 export function createRelayClient(
-  { instance, clock, scheduler }: ContextWith<'clock' | 'instance' | 'scheduler'>,
+  { after: startTimer, instance, clock, scheduler }: ContextWith<'after' | 'clock' | 'instance' | 'scheduler'>,
   host: PeerHost,
   delivery: Pick<TransportHost, 'addTransport' | 'noteTime' | 'onCard' | 'receive'>,
 ): { status(): RelayStatus[] } {
@@ -26,6 +28,27 @@ export function createRelayClient(
   const links = new Map<string, { status: RelayStatus; check(): void }>()
   /** Anyone can fill a mailbox with messages that are refused. They are skipped for a growing time, to save bandwidth. */
   const refusals = new Map<string, { after: number; count: number; until: number }>()
+  const readings = new Set<Promise<void>>()
+
+  /** Makes `collected` wait until the returned function is called, or the time is up. */
+  function beginReading(milliseconds: number): () => void {
+    const { promise, resolve } = Promise.withResolvers<void>()
+    const cancel = startTimer(milliseconds, end)
+    function end(): void {
+      cancel()
+      readings.delete(promise)
+      resolve()
+    }
+    readings.add(promise)
+    return end
+  }
+  /** A relay that cannot be reached does not count against the result, since a helping friend is often offline. */
+  async function collected(): Promise<boolean> {
+    if (activeRelays(host.settings()).length > 0) await host.settled()
+    // The second turn covers a reading that began during the wait for a connection.
+    for (let turn = 0; turn < 2 && readings.size > 0; turn++) await Promise.all(readings)
+    return true
+  }
 
   /** `done`: handled, or it never can be. `refused`: may be accepted later, for example once a clock is right. */
   async function receive(message: Uint8Array): Promise<'done' | 'refused' | 'failed'> {
@@ -82,7 +105,7 @@ export function createRelayClient(
       if (time) delivery.noteTime(relay.id, time)
     }
     // A node that is no longer a member can still collect what was stored for it.
-    if (status.mailbox || status.state === 'refused') await emptyMailbox(peer, relay)
+    if (status.mailbox || status.state === 'refused') await emptyMailbox(peer, relay).finally(beginReading(WAIT_MS.reading))
     if (failure) throw failure
   }
 
@@ -108,6 +131,7 @@ export function createRelayClient(
     mailbox: true,
     reaches: (to) => host.state() !== 'off' && to.relays.length > 0,
     send: leaveMessage,
+    collected,
     async resolve(account, signal) {
       const peer = await host.settled()
       if (!peer) return undefined
@@ -136,7 +160,10 @@ export function createRelayClient(
     const tasks = scheduler.scope(() => {}, peer.stopped)
     for (const address of activeRelays(host.settings())) {
       const status: RelayStatus = { address, state: 'connecting', mailbox: false }
-      links.set(address, { status, check: tasks.repeat(address, { everyMs: CHECK_MS }, () => checkRelay(peer, status)) })
+      const endFirst = beginReading(WAIT_MS.connecting)
+      peer.stopped.addEventListener('abort', endFirst)
+      const check = tasks.repeat(address, { everyMs: CHECK_MS }, () => checkRelay(peer, status).finally(endFirst))
+      links.set(address, { status, check })
     }
   })
 
