@@ -46,7 +46,7 @@ interface P2pDeps {
 
 export function createP2p(
   context: ContextWith<
-    'accounts' | 'blobs' | 'clock' | 'config' | 'failed' | 'host' | 'instance' | 'random' | 'scheduler' | 'storage'
+    'accounts' | 'after' | 'blobs' | 'clock' | 'config' | 'failed' | 'host' | 'instance' | 'random' | 'scheduler' | 'storage'
   >,
   { delivery, host, mail }: P2pDeps,
 ): P2p {
