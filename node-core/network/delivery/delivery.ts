@@ -75,6 +75,7 @@ const DOMAINS_POLL_MS = 10_000
 export async function createDelivery(
   context: ContextWith<
     | 'accounts'
+    | 'after'
     | 'clock'
     | 'config'
     | 'failed'
