@@ -22,6 +22,23 @@ jobs:
           init-shell: none
       - run: sh resources/scripts/ci-debian.sh
       - run: npm run test:soak
+        env:
+          DELIVERY_SCHEDULES: 0 # The next job runs them. Here they would use one core, and exceed the time limit.
+
+  schedules:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        schedules: [2000 visits, 1000 posts, 1000 chats, 1000 rhythms, 300 computers]
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      - run: npm run build
+      - run: node_modules/.bin/node tests/network/simulator/run.ts $((GITHUB_RUN_NUMBER * 2000)) ${{ matrix.schedules }}
 
   wine:
     runs-on: ubuntu-24.04
