@@ -336,3 +336,22 @@ it('tells a member of their removal again when both its mail and the owner’s d
   await visits(ada, bo, ada)
   expect((await visit(cy, () => cy.call('circles.list', {}))).items).toEqual([])
 })
+
+it('shows a circle as joining while only a change to its member list has arrived', async () => {
+  await using world = await start()
+  const { ada, bo, cy, visit } = world
+  const { id: circle } = await visit(ada, () => ada.call('circles.create', { name: 'Choir' }))
+  await visit(ada, () => ada.call('circles.invite', { circle, who: bo.did }))
+  await bo.start()
+  nodeOf(bo).delivery.extend({ filter: ({ type }) => type !== 'circle.update' })
+  await visit(bo, () => bo.call('circles.accept', { circle }))
+  const acceptance = ada.mailbox.splice(0)
+  await visit(ada, () => ada.call('circles.invite', { circle, who: cy.did }))
+  const id = await visit(ada, () => post(ada, { policy: { circles: [circle] } }))
+  const shown = () => visit(bo, () => bo.call('circles.get', { circle }))
+  expect(await shown()).toMatchObject({ state: 'joining', role: 'member' })
+  ada.mailbox.unshift(...acceptance)
+  await visit(ada)
+  expect(await shown()).toMatchObject({ state: 'active', role: 'member', memberCount: 2 })
+  expect(await visit(bo, () => feedIds(bo))).toEqual([id])
+})

@@ -13,7 +13,7 @@ import { createLocks } from '../../util/lock.ts'
 import type { People } from '../people/index.ts'
 import type { circleCards, circleUpdate } from './messages.ts'
 import type { Offers } from './offers.ts'
-import { circleScope, circles, hasAccepted, type Invitation, invitations } from './store.ts'
+import { circleScope, hasAccepted, type Invitation, invitations, joinedCircle } from './store.ts'
 
 const limits = { items: 1000, bytes: 16 * 1024 * 1024, age: 30 * DAY }
 
@@ -70,7 +70,7 @@ export function createJoining(
   }
 
   async function parkIfInvited(account: Did, circle: string): Promise<void> {
-    if ((await offers.get(account, circle)) && !(await records(account).get(circles, circle)))
+    if ((await offers.get(account, circle)) && !(await joinedCircle(records(account), account, circle)))
       throw new Parked(circleScope(circle), 'if-room')
   }
 

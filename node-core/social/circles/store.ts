@@ -105,9 +105,13 @@ export const isFromBackup = (membership: Membership, account: Did, id: string): 
 export const hasAccepted = async (records: RecordReader, id: string): Promise<boolean> =>
   Boolean((await records.get(invitations, id))?.accepted || (await records.get(circles, id)))
 
-/** A circle is stored only once the account has accepted, so an invited reader counts as having joined. */
+/**
+ * A circle is stored only once the account has accepted, so an invited reader counts as having joined. But a list without its
+ * owner holds only single changes, which came before the whole list.
+ */
 export const isParticipant = (circle: StoredCircle, account: Did): boolean =>
-  can(findMember(circle, account), 'view') || invitedReaders(circle).some(({ id }) => id === account)
+  can(findMember(circle, account), 'view') ||
+  (findMember(circle, circle.owner) !== undefined && invitedReaders(circle).some(({ id }) => id === account))
 
 export async function joinedCircle(records: RecordReader, account: Did, id: string): Promise<StoredCircle | undefined> {
   const circle = await records.get(circles, id)
