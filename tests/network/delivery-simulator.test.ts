@@ -13,7 +13,7 @@ const REGRESSIONS = sampled([48, 1063, 1444, 2054, 9613], 2)
 /** A member who was restored from before joining a group whose owner has not written. */
 const CHAT_REGRESSIONS = [22]
 /** Holds that ended too late or too early, messages under outdated keys, and a parked post that expired early. */
-const VISIT_REGRESSIONS = [109, 1611, 1135, 1321, 2095, 3179]
+const VISIT_REGRESSIONS = [109, 230, 1611, 1135, 1321, 2095, 3179]
 /** A post that was parked without its key, and expired before its reader's next visit. */
 const RHYTHM_REGRESSIONS = [203]
 let prepared: Prepared

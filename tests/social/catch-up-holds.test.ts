@@ -170,3 +170,37 @@ it('ends a restored owner’s hold on a group when the last answer is from a mem
   expect(await visit(di, async () => (await di.call('chats.list', {})).items.map((chat) => chat.id))).not.toContain(id)
   expect(await visit(ada, () => heldAt(ada))).toEqual([])
 })
+
+it.for(['Send anyway', '30 days'])(
+  'keeps a hold when the only answer is from a removed member whose hold ended by %s',
+  async (end) => {
+    await using world = await start()
+    const { ada, bo, cy, di, visit, visits } = world
+    await visit(ada, async () => {
+      await ada.call('circles.remove', { circle, who: cy.did })
+      await ada.call('chats.remove', { chat: group, who: cy.did })
+    })
+    await world.wait(25 * DAY)
+    await visit(cy)
+    await (end === '30 days' ? world.wait(31 * DAY) : visit(cy, () => cy.call('reconcile.resume', {})))
+    expect(await visit(cy, () => heldAt(cy))).toEqual([])
+    const waiting = await visit(bo, () => bo.call('chats.send', { chat: group, text: 'Hello' }).then(() => post(bo)))
+    await visits(cy, bo)
+    await world.wait(3 * DAY)
+    expect(await visit(bo, () => heldAt(bo))).toMatchObject([{ id: circle }, { id: group }])
+    expect(await visit(cy, async () => [await feedIds(cy), await textsAt(cy, group)])).toEqual([[], []])
+    await visits(ada, bo, di, ada)
+    expect(await visit(di, () => feedIds(di))).toEqual([waiting])
+  },
+)
+
+it('trusts a member who chose Send anyway once they have read their mail for 30 days', async () => {
+  await using world = await start()
+  const { bo, cy, visit, visits } = world
+  await world.wait(25 * DAY)
+  await visit(cy, () => cy.call('reconcile.resume', {}))
+  for (const days of [15, 16]) await world.wait(days * DAY).then(() => visit(cy))
+  await visits(bo, cy, bo)
+  await world.wait(3 * DAY)
+  expect(await visit(bo, () => heldAt(bo))).toEqual([])
+})

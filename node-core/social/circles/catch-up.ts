@@ -95,7 +95,7 @@ export function catchUpCircles(context: ContextWith<'clock' | 'records'>, deps: 
 
   async function versionOf(account: Did, peer: Did, circle: StoredCircle): Promise<Version> {
     const { id, epoch } = circle
-    const doubt = doubts[membership.holdOn(account, id) ?? 'none']
+    const doubt = doubts[membership.doubtOn(account, id) ?? 'none']
     const removing = (await removingIn(account, circle)).filter((who) => who !== peer).slice(0, MAX_SUBJECTS)
     return { circle: id, number: epoch.number, id: epoch.id, doubt, removing }
   }

@@ -19,15 +19,27 @@ interface Circumstances {
   now: number
 }
 
+const isOwnRestore = ({ reason }: Hold, { account, group }: Circumstances): boolean =>
+  reason === 'restored' && group.owner === account
+
+/**
+ * Until when a list whose hold ends now must not end other members' holds. It may belong to someone who has missed their own
+ * removal, and Send anyway or a recent gap has left the others no time to say so. A restored owner's list becomes the valid one.
+ */
+export function doubtedUntil(hold: Hold, lastGap: number, circumstances: Circumstances): number | undefined {
+  if (isOwnRestore(hold, circumstances) || judgeList(circumstances.group, hold.answers, false) !== 'unknown') return undefined
+  return Math.max(hold.since, lastGap) + MAX_HOLD_MS
+}
+
 export function nextState(hold: Hold | undefined, event: ListEvent, circumstances: Circumstances): Hold | undefined {
-  const { account, group, now } = circumstances
+  const { group, now } = circumstances
   if (event.kind === 'gap') {
     // A removal that followed the answers may have expired. The 30 days keep running.
     if (hold) return { reason: hold.reason, since: hold.since, answers: {} }
     return group.removers.length > 0 ? { reason: 'away', since: now, answers: {} } : undefined
   }
   if (!hold) return undefined
-  const isRestoredOwner = hold.reason === 'restored' && group.owner === account
+  const isRestoredOwner = isOwnRestore(hold, circumstances)
 
   if (event.kind === 'answer') {
     // Whatever followed a younger answer is still in the mailbox, unless the computer that was lost has taken it out.

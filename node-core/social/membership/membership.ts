@@ -7,7 +7,7 @@ import type { Did } from '../../contract/ids.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import { takesSummaries } from '../older-nodes/index.ts'
-import { type ListEvent, nextState } from './list-state.ts'
+import { doubtedUntil, type ListEvent, nextState } from './list-state.ts'
 import { createRestores } from './restores.ts'
 import { createSendGate } from './send-gate.ts'
 import type { Group, GroupSource, Hold, Membership } from './types.ts'
@@ -16,10 +16,12 @@ interface Stored {
   /** When the latest gap was noted. */
   time: number
   holds?: Map<string, Hold>
+  /** By group: the result of `doubtedUntil` for its last hold. */
+  doubts?: Map<string, number>
   /** Release 0.3.0 stored only the ids of the groups that the gap had put on hold. */
   held?: string[]
 }
-interface State extends Required<Pick<Stored, 'time' | 'holds'>> {
+interface State extends Required<Pick<Stored, 'time' | 'holds' | 'doubts'>> {
   /** When one of the account's computers last read its mailboxes as the home node. */
   present: number | undefined
   /** The node has started or noted a gap since the last review. */
@@ -87,13 +89,13 @@ export function createMembership(
   const save = (account: Did): Promise<void> =>
     exclusive(account, async () => {
       const state = states.get(account)
-      if (state) await stored.put(account, 'latest', { time: state.time, holds: state.holds })
+      if (state) await stored.put(account, 'latest', { time: state.time, holds: state.holds, doubts: state.doubts })
     })
 
   async function markCurrent(account: Did, id: string): Promise<void> {
     const hadHold = states.get(account)?.holds.delete(id)
     await recovery.markRecovered(account, id)
-    if (hadHold) await save(account)
+    if (hadHold || states.get(account)?.doubts.has(id)) await save(account)
   }
 
   async function resume(account: Did, group: Group): Promise<void> {
@@ -101,7 +103,14 @@ export function createMembership(
     await delivery.resume(account)
     refresh(account)
   }
-  const release = (account: Did, group: Group): Promise<void> => markCurrent(account, group.id).then(() => resume(account, group))
+
+  async function release(account: Did, group: Group): Promise<void> {
+    const [state, hold] = [states.get(account), holdOfGroup(account, group)]
+    const until = state && hold && doubtedUntil(hold, state.time, { account, group, now: clock.now() })
+    if (until) state.doubts.set(group.id, until)
+    await markCurrent(account, group.id)
+    await resume(account, group)
+  }
 
   async function apply(account: Did, group: Group, event: ListEvent): Promise<void> {
     const before = holdOfGroup(account, group)
@@ -134,7 +143,7 @@ export function createMembership(
       const hold = (before || askable[index]) && nextState(before, { kind: 'gap' }, { account, group, now: clock.now() })
       if (hold) holds.set(group.id, hold)
     }
-    Object.assign(state, { holds, time: clock.now(), isNew: true })
+    Object.assign(state, { holds, doubts: new Map(), time: clock.now(), isNew: true })
     await save(account)
     for (const group of all) if (!holds.has(group.id)) await resume(account, group)
     refresh(account)
@@ -164,11 +173,11 @@ export function createMembership(
 
   async function load({ did: account }: { did: Did }): Promise<void> {
     if (states.has(account)) return
-    const { time = 0, held: ids = [], holds } = (await stored.get(account, 'latest')) ?? {}
+    const { time = 0, held: ids = [], holds, doubts = new Map() } = (await stored.get(account, 'latest')) ?? {}
     const present = await delivery.repair.lastPresent(account)
     await restores.load(account)
     const earlier = new Map<string, Hold>(ids.map((id) => [id, { reason: 'away', since: time, answers: {} }]))
-    states.set(account, { time, holds: holds ?? earlier, present, isNew: true })
+    states.set(account, { time, holds: holds ?? earlier, doubts, present, isNew: true })
   }
 
   delivery.extend({ sendGate: createSendGate(context, delivery, sources, holdOn) })
@@ -177,6 +186,8 @@ export function createMembership(
     recovery,
     groups,
     holdOn,
+    doubtOn: (account, id) =>
+      holdOn(account, id) ?? (clock.now() < (states.get(account)?.doubts.get(id) ?? 0) ? 'away' : undefined),
     held,
     markCurrent,
     sendAnyway: release,

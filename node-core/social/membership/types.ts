@@ -61,6 +61,8 @@ export interface Membership {
   groups(account: Did): Promise<Group[]>
   /** Why a group's list is not current, if it is not. After a restore, an unknown group counts as held. Chats pass their owner. */
   holdOn(account: Did, group: string, chatOwner?: Did): Hold['reason'] | undefined
+  /** Why the account cannot confirm the list to others: a hold, or one that lately ended without answers. */
+  doubtOn(account: Did, group: string): Hold['reason'] | undefined
   /** The held groups, each with the members who have not confirmed its list. */
   held(account: Did): Promise<{ group: Group; reason: Hold['reason']; silent: Did[] }[]>
   /** Notes what `who` said at `time`. The default is `unsure`, or `sure` for an older node, which cannot tell. */

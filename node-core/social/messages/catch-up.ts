@@ -143,7 +143,7 @@ export function catchUpChats(deps: MessagesDeps, { history, keys, repair, withCh
         // Someone who stays away will need the roster to end a hold.
         const isWanted = known.has(id) || isRenewed
         if (owner === peer ? !isRestored : !isWanted || !isLive(chat) || isFromBackup(deps, account, chat)) continue
-        const isSure = isLive(chat) && !membership.holdOn(account, id)
+        const isSure = isLive(chat) && !membership.doubtOn(account, id)
         yield { id, revision, isSure, signed: revision > (known.get(id) ?? 0) ? signed : undefined }
       }
       for (const [id, revision] of known) {
