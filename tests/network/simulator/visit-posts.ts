@@ -5,7 +5,7 @@ import { inProcessClient } from '../../../node-core/bin/client/in-process.ts'
 import { loggedResponses } from '../../../node-core/social/feed/responses.ts'
 import { keptPackages } from '../../../node-core/social/sharing/store.ts'
 import { noisePicture } from '../../kit/network/public-network.ts'
-import { allowRefusal, type chanceOf, namesOf } from './chance.ts'
+import { allowRefusal, type chanceOf, DAY, namesOf } from './chance.ts'
 import type { Machine } from './machine.ts'
 import type { Missing } from './visit-rounds.ts'
 
@@ -53,6 +53,8 @@ export function createPostModel(machines: readonly Machine[], circle: string, { 
   let removed: Machine | undefined
   /** While it is `expired`, everyone knows of the removal or holds the circle. A hold can run out, and a restore can undo it. */
   let removal: 'mailed' | 'expired' | 'uncertain' = 'mailed'
+  /** When each unanswered hold runs out. A return does not restart it, and SECURITY.md says that the author's posts then leave. */
+  const holdEnds = new Map<Machine, number>()
   let isGuestInvited = false
   let postsInBackup = 0
   let isGuestInBackup = false
@@ -64,10 +66,20 @@ export function createPostModel(machines: readonly Machine[], circle: string, { 
     return machines.filter(({ did }) => members.some(({ person, state }) => person.id === did && states.includes(state)))
   }
 
+  async function observeHold(machine: Machine, now: number): Promise<void> {
+    const isHeld = (await machine.call('reconcile.status', {})).held.some(({ id }) => id === circle)
+    const isBeforeEnd = now < (holdEnds.get(machine) ?? 0)
+    if (isHeld && !isBeforeEnd) holdEnds.set(machine, now + 30 * DAY)
+    if (!isHeld && isBeforeEnd) holdEnds.delete(machine)
+  }
+
   async function observe(machine: Machine): Promise<void> {
     const { call, name, node, did } = machine
+    const { context } = node ?? assert.fail()
+    const now = context.clock.now()
+    await observeHold(machine, now)
     // Opening a post would ask for a missing picture or reply, and so help the node along.
-    const records = (node ?? assert.fail()).context.records(did)
+    const records = context.records(did)
     const feed = (await call('feed.list', { limit: 200 })).items.map(({ id }) => id)
     const replies = (await records.all(loggedResponses)).map(({ key }) => key)
     const view: View = { feed, replies, whole: [], active: [], members: await listedAt(machine, 'active') }
@@ -91,7 +103,8 @@ export function createPostModel(machines: readonly Machine[], circle: string, { 
           )
       } else if (feed.includes(id)) {
         assert(post.audience.includes(machine), `Outsider: ${name} reads post ${index}`)
-        assert(!(post.followsExpiry && removal === 'expired' && removed === machine), `Removed: ${name} reads post ${index}`)
+        const isProtected = post.followsExpiry && removal === 'expired' && now < (holdEnds.get(post.author) ?? Infinity)
+        assert(!(isProtected && removed === machine), `Removed: ${name} reads post ${index}`)
         assert(!dropped.has(machine), `Revocation undone: post ${index} is back for ${name}`)
         if (post.hasPicture && !(await records.get(keptPackages, id))) continue
         view.whole.push(id)
@@ -196,6 +209,7 @@ export function createPostModel(machines: readonly Machine[], circle: string, { 
       if (machine === owner) removal = 'uncertain'
       isRemovalForgotten = machine === owner && removed === guest && !isGuestInBackup
       views.delete(machine)
+      holdEnds.delete(machine)
       for (const post of machine.hasChanged ? posts : []) post.lostUnseen = machine
       for (const { dropped } of posts) dropped.delete(machine)
     },
