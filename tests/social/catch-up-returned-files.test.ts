@@ -36,3 +36,21 @@ it('adds no picture to a returned post whose audience the author has changed sin
   await visit(cy)
   expect(await world.attachments()).toEqual([])
 })
+
+// The author passes on the excerpt under the post's own version, and completing the post keeps that version. So nothing replaces the excerpt.
+it.fails('gives the picture to a member who got the returned post while its author lacked the picture', async () => {
+  await using world = await returnedWithoutPicture()
+  const { ada, cy, di, visit, visits, id } = world
+  di.mailbox.length = 0
+  await visit(di, () => di.call('reconcile.run', {}))
+  for (const round of [
+    [ada, di, ada, di],
+    [cy, ada, di],
+    [cy, ada, di],
+    [ada, di],
+  ])
+    await world.wait(2 * DAY).then(() => visits(...round))
+  expect(await world.attachments()).toHaveLength(1)
+  const { items } = await visit(di, () => di.call('feed.list', {}))
+  expect(items.find((post) => post.id === id)?.content.attachments).toHaveLength(1)
+})
