@@ -35,10 +35,11 @@ it('adds no picture to a returned post whose audience the author has changed sin
   await visit(ada, () => ada.call('shares.edit', { share: id, policy: { circles: [circle], people: [di.did] } }))
   await visit(cy)
   expect(await world.attachments()).toEqual([])
+  const { items } = await visit(di, () => di.call('feed.list', {}))
+  expect(items.find((post) => post.id === id)?.content.attachments).toEqual([])
 })
 
-// The author passes on the excerpt under the post's own version, and completing the post keeps that version. So nothing replaces the excerpt.
-it.fails('gives the picture to a member who got the returned post while its author lacked the picture', async () => {
+it('gives the picture to a member who got the returned post while its author lacked the picture', async () => {
   await using world = await returnedWithoutPicture()
   const { ada, cy, di, visit, visits, id } = world
   di.mailbox.length = 0
@@ -53,4 +54,19 @@ it.fails('gives the picture to a member who got the returned post while its auth
   expect(await world.attachments()).toHaveLength(1)
   const { items } = await visit(di, () => di.call('feed.list', {}))
   expect(items.find((post) => post.id === id)?.content.attachments).toHaveLength(1)
+  expect(await visit(di, () => hasPicture(di, id))).toBe(true)
+})
+
+it('leaves the picture with a member whose role changes while the author lacks the picture', async () => {
+  await using world = await returnedWithoutPicture()
+  const { ada, cy, di, visit, visits, id } = world
+  // Di's answer ends Ada's hold. Di lacks the picture too.
+  await visits(di, ada)
+  await world.wait(3 * DAY)
+  expect(await world.attachments()).toEqual([])
+  await visit(ada, () => ada.call('circles.set-role', { circle, who: cy.did, role: 'viewer' }))
+  await visits(cy, ada, cy)
+  const { items } = await visit(cy, () => cy.call('feed.list', {}))
+  expect(items.find((post) => post.id === id)?.permissions.comment).toBe(false)
+  expect(await visit(cy, () => hasPicture(cy, id))).toBe(true)
 })

@@ -14,6 +14,7 @@ import type { Reconcile } from '../reconcile/index.ts'
 import type { ReadNames } from '../redaction/index.ts'
 import type { LibraryReads } from './content/select.ts'
 import type { Announcer } from './events.ts'
+import type { IncompleteShares } from './incomplete.ts'
 import type { Readers } from './readers.ts'
 import type { StoredPosts } from './types.ts'
 import type { Additions } from './updates/additions.ts'
@@ -79,5 +80,6 @@ export interface SharingDeps extends SharingServices {
   >
   announce: Announcer
   readers: Readers
+  incomplete: IncompleteShares
   additions: Additions
 }

@@ -10,7 +10,8 @@ import { isNewEdition, type PlannedClaim, planFanOut, type Situation, type Targe
 import { type PostProof, postDelete } from './messages.ts'
 import { addSent, audienceOf, editionOf, saveSent, scopesOf, sentTo } from './recipients.ts'
 import { sendPost } from './send-post.ts'
-import type { Progress } from './store.ts'
+import type { Progress, Snapshot } from './store.ts'
+import { outgoingSnapshot } from './visible.ts'
 
 const INLINE_PACKAGE_BYTES = 128 * 1024
 /** Bounds what the copies of one package add to the log. */
@@ -50,9 +51,9 @@ async function situationOf(deps: SharingDeps, batch: RecordBatch, access: Access
 }
 
 /** Signs claims and keeps them for reconciliation. A direct claim is kept once for each of its recipients. */
-function createProver(deps: SharingDeps, batch: RecordBatch, access: Access) {
+function createProver(deps: SharingDeps, batch: RecordBatch, access: Access, snapshot: Snapshot | undefined) {
   const { account, share } = access
-  const { key, snapshot, policy } = share
+  const { key, policy } = share
   const { permissions } = policy
   const sign = createSigner(deps, account)
   const kept = new Set<PostProof>()
@@ -97,7 +98,8 @@ export async function fanOut(deps: SharingDeps, batch: RecordBatch, access: Acce
   else if (situation.postponesWholePost) progress.wholePost = { sent: before.wholePost?.sent ?? 0, isDue: true }
   else progress.wholePost = { sent: access.facts.now, isDue: false }
   const next = { ...access, progress }
-  const prove = createProver(deps, batch, next)
+  const snapshot = await outgoingSnapshot(deps, next)
+  const prove = createProver(deps, batch, next, snapshot)
   await prove(plan.claims)
   for (const { to, claims } of plan.deletions) {
     const body = { key: share.key, revision, proofs: await prove(claims, to.filter(isDid)) }
@@ -107,7 +109,7 @@ export async function fanOut(deps: SharingDeps, batch: RecordBatch, access: Acce
   const inlineBytes = Math.min(INLINE_PACKAGE_BYTES, INLINE_BYTES_PER_SHARE / plan.posts.length)
   for (const { claims, ...post } of plan.posts) {
     const sending = { ...post, proofs: await prove(claims, post.to), inlineBytes }
-    if (share.snapshot) progress.messages.push(await sendPost(deps, batch, next, share.snapshot, sending))
+    if (snapshot) progress.messages.push(await sendPost(deps, batch, next, snapshot, sending))
   }
   const newReaders =
     isPublic || before.published === undefined ? [] : [...plan.sent.keys()].filter((id) => !situation.sent.has(id))

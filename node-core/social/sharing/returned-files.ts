@@ -1,43 +1,28 @@
 /** Completes an own share that came back after a restore without its files, once any recipient supplies them. */
 
-import { createCache } from '../../base/cache/index.ts'
-import { LATEST_ANSWER_MS } from '../../contract/durations.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
-import type { BlobId, Did } from '../../contract/ids.ts'
+import type { Did } from '../../contract/ids.ts'
 import { encodeRequest } from '../../network/delivery/index.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
 import type { AwaitedFile } from '../reconcile/index.ts'
 import { loadAccess } from './access.ts'
 import type { SharingDeps } from './deps.ts'
+import { type Incomplete, incompleteLimits } from './incomplete.ts'
 import { piecesOf, postPiece } from './messages.ts'
 import type { OpenPackage } from './packages.ts'
 import { showInOwnFeed } from './publisher.ts'
 import { editionOf, sentTo } from './recipients.ts'
-import { progresses, type Snapshot, shares } from './store.ts'
+import { progresses, shares } from './store.ts'
 
 const RECIPIENTS_ASKED = 10
 const AFTER_CONTACT_MS = 500
-const limits = { items: 200, bytes: Infinity, age: LATEST_ANSWER_MS }
 
-interface Incomplete {
-  id: string
-  /** The contact that sent the share back after the restore. */
-  from: Did
-  whole: Snapshot
-  /** The package of the excerpt that the share has meanwhile. */
-  excerpt: BlobId
-}
 export type ReturnedFiles = ReturnType<typeof createReturnedFiles>
 
 export function createReturnedFiles(deps: SharingDeps, open: OpenPackage, signal: AbortSignal) {
-  const { context, delivery, reconcile } = deps
+  const { context, delivery, reconcile, incomplete } = deps
   const tasks = context.scheduler.scope('completing a returned share', signal)
   const mayRequest = createRateLimiter(context.clock, 1)
-  const incomplete = createCache<Incomplete>(context, {
-    name: 'sharing.incomplete',
-    time: () => context.clock.now(),
-    limits: () => limits,
-  })
 
   /** Undefined after an edit or a revocation, because the user decided on those without seeing the files. */
   async function unchanged(records: Parameters<typeof sentTo>[0], { id, excerpt }: Incomplete) {
@@ -48,7 +33,7 @@ export function createReturnedFiles(deps: SharingDeps, open: OpenPackage, signal
   async function* awaited(account: Did): AsyncIterable<Incomplete & { recipients: string[] }> {
     if (reconcile.restoredFrom(account) === undefined) return
     const records = context.records(account)
-    for (const one of (await incomplete.list(account, { limit: limits.items })).items)
+    for (const one of (await incomplete.list(account, { limit: incompleteLimits.items })).items)
       if (await unchanged(records, one))
         yield { ...one, recipients: [...new Set([one.from, ...(await sentTo(records, one.id)).keys()])] }
   }

@@ -18,6 +18,7 @@ import { signEarlierShares } from './earlier-shares.ts'
 import { revokeShare } from './editor.ts'
 import { createPostEvents } from './events.ts'
 import { shareHandlers } from './handlers.ts'
+import { createIncompleteShares } from './incomplete.ts'
 import { shareInviteHandlers } from './invited.ts'
 import { postFetch } from './messages.ts'
 import { createPackageReader, fileOf, readBlob } from './packages.ts'
@@ -45,7 +46,8 @@ export function createSharing(
   const { delivery, circles, people } = services
   const { announce, ...events } = createPostEvents()
   const additions = createAdditions({ context, delivery }, (account, blob) => readBlob({ context }, account, blob))
-  const base: SharingDeps = { context, ...services, announce, additions, readers: createReaders(context) }
+  const incomplete = createIncompleteShares(context)
+  const base: SharingDeps = { context, ...services, announce, additions, incomplete, readers: createReaders(context) }
   const stopping = new AbortController()
   const openPackage = createPackageReader(base, stopping.signal)
   const deps: SharingDeps = { ...base, announce: withQuoteRemoval(base, openPackage) }

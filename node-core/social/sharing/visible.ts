@@ -1,14 +1,29 @@
 /** An own share as one person gets it. */
 import type { Did } from '../../contract/ids.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
-import { loadAccess, postOf, viewerOf } from './access.ts'
+import { isDid } from '../../network/delivery/index.ts'
+import { type Access, loadAccess, postOf, viewerOf } from './access.ts'
 import type { SharingDeps } from './deps.ts'
+import { editionOf } from './recipients.ts'
 import { permissionsOf } from './rules.ts'
+import type { Snapshot } from './store.ts'
+
+/**
+ * What other nodes get. A returned share goes out as it was published, even while this node lacks its files. Its version stays the same
+ * when they arrive, so nothing would replace an excerpt.
+ */
+export async function outgoingSnapshot(deps: SharingDeps, { account, share, progress }: Access): Promise<Snapshot | undefined> {
+  const { snapshot } = share
+  if (!snapshot || !progress.returned || progress.edition !== editionOf(share)) return snapshot
+  return (await deps.incomplete.get(account, snapshot.package.blob))?.whole ?? snapshot
+}
 
 /** An own share as `actor` (undefined: anonymous) gets it, if they may view it. */
 export async function visiblePost(deps: SharingDeps, account: Did, id: string, actor?: string): Promise<StoredPost | undefined> {
   const access = await loadAccess(deps, account, id)
-  if (!access?.share.snapshot) return undefined
+  if (!access) return undefined
+  const snapshot = actor && isDid(actor) ? await outgoingSnapshot(deps, access) : access.share.snapshot
+  if (!snapshot) return undefined
   const permissions = permissionsOf(access.facts, await viewerOf(deps, access, actor))
-  return permissions.view ? postOf(access, access.share.snapshot, permissions) : undefined
+  return permissions.view ? postOf(access, snapshot, permissions) : undefined
 }
