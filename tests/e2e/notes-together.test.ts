@@ -73,6 +73,10 @@ describe('the collaborative note editor', () => {
     for (let n = 0; n < 2; n++) await desk.page.keyboard.press('Control+y')
     await both('rye dark bread and butter, salted')
 
+    // The other editor's name goes after three seconds. With reduced motion it is never half faded.
+    await desk.field.locator('.cm-other-name').evaluate((name) => {
+      for (const fade of name.getAnimations()) Object.assign(fade, { currentTime: 3150 }).pause()
+    })
     expect(await axeFindings(desk.page)).toEqual([])
     await desk.page.keyboard.press('Control+Enter')
     await desk.field.waitFor({ state: 'detached' })

@@ -44,7 +44,7 @@ export const theme = EditorView.theme({
     pointerEvents: 'none',
     zIndex: 1,
     // Fade the label because it covers text. The status line still lists the names.
-    animation: 'other-name-goes 300ms 3s forwards',
+    animation: 'other-name-goes var(--calm) 3s forwards',
   },
   '@keyframes other-name-goes': { to: { opacity: '0' } },
   '.cm-line:first-child .cm-other-name': { insetBlockEnd: 'auto', insetBlockStart: '1.25em' },
