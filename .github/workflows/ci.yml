@@ -22,7 +22,7 @@ jobs:
       - run: git config --global core.autocrlf false
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # The tests build the last release from history.
+          fetch-depth: 0 # The tests build earlier releases from history.
       - uses: actions/setup-node@v5
         with:
           node-version: 20 # The oldest that starts the scripts. Tests run on the pinned Node.

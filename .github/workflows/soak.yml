@@ -13,7 +13,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # The tests build the last release from history.
+          fetch-depth: 0 # The tests build earlier releases from history.
       - uses: actions/setup-node@v5
         with:
           node-version: 24
