@@ -29,7 +29,7 @@ interface Post {
   /** It was written after the mail about a removal had expired. */
   followsExpiry: boolean
   isRevoked?: boolean
-  /** Its author restored an earlier backup, so the picture exists only if a reader got it. */
+  /** Its author restored an earlier backup, so the picture exists only if a reader got it. A removed reader deletes it. */
   wasLost?: boolean
   /** Their disk was lost after a visit that was not observed. */
   lostUnseen?: Machine
@@ -80,7 +80,8 @@ export function createPostModel(machines: readonly Machine[], circle: string, { 
     await observeHold(machine, now)
     // Opening a post would ask for a missing picture or reply, and so help the node along.
     const records = context.records(did)
-    const feed = (await call('feed.list', { limit: 200 })).items.map(({ id }) => id)
+    const { items } = await call('feed.list', { limit: 200 })
+    const feed = items.map(({ id }) => id)
     const replies = (await records.all(loggedResponses)).map(({ key }) => key)
     const view: View = { feed, replies, whole: [], active: [], members: await listedAt(machine, 'active') }
     const before = views.get(machine)
@@ -90,6 +91,7 @@ export function createPostModel(machines: readonly Machine[], circle: string, { 
       if (post.author === machine) {
         const share = await call('shares.get', { share: id }).catch(allowRefusal)
         if (share?.state === 'active') view.active.push(id)
+        if (items.some((item) => item.id === id && item.content.attachments.length > 0)) view.whole.push(id)
         // A visit that ended in a crash was not observed, so the claim is checked after that person's next one.
         for (const one of machines.filter((other) => share?.delivery?.received.some((person) => person.id === other.did)))
           assert(
@@ -169,11 +171,15 @@ export function createPostModel(machines: readonly Machine[], circle: string, { 
     for (const [index, { id, author, to: friend, entitled, dropped, hasPicture, replies, wasLost, readers }] of posts.entries()) {
       const reached = friend ? [friend] : members.includes(author) ? members : []
       const isLive = viewOf(author).active.includes(id) && dropped.size === 0
+      const hasCopy =
+        !wasLost ||
+        viewOf(author).whole.includes(id) ||
+        [...readers].some((one) => one !== removed || viewOf(one).whole.includes(id))
       for (const to of reached) {
         const about = { index, group: friend ? undefined : circle, from: author, to, isRelayed: !friend && author === guest }
         if (!isLive && to !== author && viewOf(to).feed.includes(id)) yield { ...about, kind: 'revocation' }
         if (!isLive || !entitled.includes(to)) continue
-        const shown = wasLost && readers.size === 0 ? viewOf(to).feed : viewOf(to).whole
+        const shown = hasCopy ? viewOf(to).whole : viewOf(to).feed
         const lacksPost = to !== author && !shown.includes(id)
         const post = lacksPost && { needsFile: hasPicture, isReturned: wasLost ?? false }
         if (lacksPost) yield { ...about, ...post, kind: hasPicture ? 'picture' : 'post' }
