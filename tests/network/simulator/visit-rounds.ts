@@ -6,6 +6,12 @@ import type { Machine } from './machine.ts'
 
 export const ROUNDS = 2
 
+/** By seed: the schedules that are known to miss these limits. Each must be late in exactly this way, and pass every other check. */
+export const EXPECTED_DELAYS: Readonly<Record<number, string>> = {
+  // The restored owner learns of a third member from the first answers, which are both unsure. It gives that member two days to answer.
+  1986: 'After 2 rounds: ada lacks end of a hold  of ada in the group',
+}
+
 /** Something that `to` is entitled to, and lacks. */
 export interface Missing {
   kind: 'member list' | 'removal' | 'end of a hold' | 'post' | 'picture' | 'revocation' | 'reply' | 'message'

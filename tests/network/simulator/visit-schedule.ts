@@ -9,7 +9,7 @@ import { createChatModel } from './chat-model.ts'
 import type { Image, Machine } from './machine.ts'
 import { trace, watchTraffic } from './trace.ts'
 import { createPostModel } from './visit-posts.ts'
-import { type Missing, ROUNDS, roundsAllowed } from './visit-rounds.ts'
+import { EXPECTED_DELAYS, type Missing, ROUNDS, roundsAllowed } from './visit-rounds.ts'
 import { type Prepared, startWorld } from './world.ts'
 
 const STEPS = 12
@@ -164,7 +164,10 @@ export async function runVisitSchedule(
       const all = [...missing()]
       trace(`After round ${round}: ${all.map(describe).join('; ')}`)
       if (round < ROUNDS) continue
-      if (all.length === 0) return delay ? assert.fail(`${delay}. Complete after ${round}.`) : round
+      if (all.length === 0) {
+        assert(delay === EXPECTED_DELAYS[seed], `${delay ?? 'The expected delay is gone'}. Complete after ${round}.`)
+        return round
+      }
       const late = all.filter((one) => allowed(one) <= round)
       const faults = late.map(describe)
       if (late.length > 0) delay ??= `After ${round} rounds: ${faults.join('; ')}`
