@@ -88,8 +88,7 @@ describe('the desktop app', () => {
     expect(node).toBeGreaterThan(0)
     await again.kill('main')
     await expect.poll(() => alive(node ?? 0)).toBe(false)
-    // A node that is left alone closes its store. Electron gives it no time for that: the next start puts it right.
-    if (again.kind === 'stand-in') expect(storeRuns(again)).toBe(false)
+    // The node has only a second to close its store. `desktop-node.test.ts` checks that it does, without that deadline.
   })
 
   it('quits with exit code 0 after “lock everything” has stopped its node', async () => {

@@ -33,6 +33,15 @@ const chatLines = async (node: SocialNode) => (await node.call('chats.messages',
 
 it('brings a share to a phone on visit 4, and its reply back on visit 5', async () => {
   const { ada, phone } = await setUp()
+  // A phone that stops before the relay's acknowledgement repeats its request, and Ada would refuse that copy after the join.
+  const sentIds = new Set()
+  relay.rules.forward = (mail) => {
+    if (mail.from !== phone.address) return [mail]
+    const id = /^Message-ID:.*/im.exec(mail.text)?.[0]
+    if (sentIds.has(id)) return []
+    sentIds.add(id)
+    return [mail]
+  }
   const { id, invite } = await ada.call('shares.invite', { comment: 'Sourdough notes', phone: true })
   const { html } = await ada.call('shares.invite-file', { link: invite.link })
   const address = await addressOf(ada)
@@ -56,10 +65,8 @@ it('brings a share to a phone on visit 4, and its reply back on visit 5', async 
   expect(page).toContain('Sourdough notes')
   expect(page).not.toMatch(/<script|npm start/)
   await phone.reply(share, 'Which flour?')
-  // The reply can leave before the phone's join. With the first request that makes three mails, of which a restart may repeat one.
-  const sentIds = () =>
-    relay.submitted.flatMap(({ from, text }) => (from === phone.address && /^Message-ID:.*/im.exec(text)?.[0]) || [])
-  await soon(() => new Set(sentIds()).size).toBeGreaterThanOrEqual(3)
+  // The reply can leave before the phone's join. With the first request that makes three mails.
+  await soon(() => sentIds.size).toBeGreaterThanOrEqual(3)
   await phone.stop()
 
   await ada.start()

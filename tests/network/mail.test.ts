@@ -161,7 +161,9 @@ it('uploads a file once for all recipients, and names none of them in the mail',
   const picture = noisePicture()
   const { blob } = await ada.client().upload('shares.add-picture', {}, Readable.from([picture]))
   const { id: post } = await ada.call('shares.create', { pictures: [{ blob }], policy: { circles: [circle] } })
-  for (const node of [ada, bo, cy]) await exchanged(node, relays)
+  // `exchanged` ends a reader's wait for pieces that are still on their way, and the reader would then ask for a second copy.
+  await soon(async () => (await ada.call('shares.get', { share: post })).delivery).toMatchObject({ state: 'delivered' })
+  for (const node of [bo, cy, ada]) await exchanged(node, relays)
   for (const friend of [bo, cy])
     expect((await buffer((await friend.client().download('posts.file', { post, index: 0 })).bytes)).equals(picture)).toBe(true)
 
