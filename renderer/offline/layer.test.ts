@@ -26,10 +26,13 @@ const methods: Readonly<Record<string, Method>> = {
   ...people,
 }
 const random = (length: number) => crypto.getRandomValues(new Uint8Array(length))
+const storage = { estimate: async () => ({}), persisted: async () => true, persist: async () => true }
 
 let store: TestStore
 let layer: Layer
 let figures: CacheStats | undefined
+/** How often the screens were told to read again. */
+let refetches = 0
 /** The names of the methods that were called on the node. */
 let asked: string[]
 /** Called before the node does what it is asked: it may take its time, or not answer. */
@@ -39,7 +42,7 @@ beforeEach(async () => {
   store = await testStore()
   asked = []
   meanwhile = () => {}
-  layer = await open()
+  layer = await open(storage)
   layer.retry()
   await until(() => asked.includes('imports.list'))
 })
@@ -61,7 +64,7 @@ async function until(so: () => unknown) {
 }
 const passed = (milliseconds: number) => vi.advanceTimersByTimeAsync(milliseconds)
 
-async function open() {
+async function open(manager: object | undefined) {
   const { keys, account, grant, ask } = await phoneIn(store)
   const call = async (method: Method, input: object, signal?: AbortSignal) => {
     const name = Object.keys(methods).find((one) => methods[one] === method) ?? ''
@@ -72,18 +75,18 @@ async function open() {
     return name in { ...accounts, ...imports, ...people } ? {} : await store.call(name as 'notes.get', input as never)
   }
   const base = { call, listen: async function* () {} } as unknown as Client
-  const storage = { estimate: async () => ({}), persisted: async () => true, persist: async () => true }
   return await openLayer({
     base,
     random,
     locks: locksOf(),
-    storage: storage as unknown as StorageManager,
+    storage: manager as StorageManager | undefined,
     before: true,
     device: { ...keys, name: 'phone', account, instance: account, grant },
     now: store.clock.now,
     sendLater: () => {},
-    onStats: (now) => {
+    onStats: (now, content) => {
       figures = now
+      refetches += Number(content)
     },
   })
 }
@@ -139,6 +142,44 @@ it('sends both notes to the node when one was written offline and another during
   await late
   await until(allSent)
   expect((await written()).sort()).toEqual(['Before', 'Just then'])
+})
+
+async function reopen(manager: object | undefined) {
+  layer.close()
+  await removeDatabase()
+  figures = undefined
+  layer = await open(manager)
+}
+
+it('writes offline and sends later in a browser without navigator.storage', async () => {
+  await reopen(undefined)
+  expect(figures).toMatchObject({ persisted: false })
+  asked = []
+  layer.retry()
+  await until(() => asked.includes('imports.list'))
+  meanwhile = gone
+  await write('Offline')
+  expect(figures).toMatchObject({ away: true, waiting: 1 })
+  meanwhile = () => {}
+  layer.retry()
+  await until(allSent)
+  expect(await written()).toEqual(['Offline'])
+})
+
+it.each(['from the start', 'later'])('tells the screens that the node is back when the statistics fail %s', async (when) => {
+  let fails = when === 'from the start'
+  await reopen({ ...storage, persisted: () => (fails ? Promise.reject(new Error('Closed')) : storage.persisted()) })
+  meanwhile = gone
+  await layer.client.call(conversations['conversations.list'], {})
+  await until(() => fails || figures?.away)
+  fails = true
+  meanwhile = () => {}
+  asked = []
+  refetches = 0
+  layer.retry()
+  await until(() => asked.includes('imports.list'))
+  expect(refetches).toBeGreaterThan(0)
+  expect(figures?.away).not.toBe(true)
 })
 
 it('resumes syncing from its saved cursor, without asking the node again for the latest event of each device', async () => {

@@ -33,14 +33,15 @@ export interface LayerDeps {
   readonly device: PairedDevice
   readonly now: () => number
   readonly random: (length: number) => Uint8Array<ArrayBuffer>
-  readonly storage: StorageManager
+  /** WebKitGTK has none. */
+  readonly storage: StorageManager | undefined
   readonly locks: LockManager
   /** Requests a background sync, which can run after the page closes. */
   readonly sendLater: () => void
   /** Whether a cache existed before. */
   readonly before: boolean
-  /** Called when statistics change. `content` is true if cached data changed too. */
-  readonly onStats: (figures: CacheStats, content: boolean) => void
+  /** Called when statistics change. `content` is true if cached data changed too. `figures` is missing until they can be read. */
+  readonly onStats: (figures: CacheStats | undefined, content: boolean) => void
 }
 export interface Layer {
   readonly client: Client
@@ -91,15 +92,16 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
   }
   const withChanges = async () => new Set((await outbox.waiting()).map(({ shown }) => shown.conversation))
 
+  let figures: Awaited<ReturnType<typeof readCacheStats>> | undefined
   const tell = async (content: boolean): Promise<void> => {
     if (closing.signal.aborted) return
-    const figures = await social
+    figures = await social
       .stats()
       .then((stats) => readCacheStats(held, outbox, storage, stats))
-      // The database may be closed for a moment. The next change reads the figures again.
-      .catch(() => undefined)
-    if (figures && !closing.signal.aborted)
-      onStats({ ...figures, away, lastContact, capabilities, evicted: before && database.fresh }, content)
+      // The database may be closed for a moment. The screens must still learn of the change.
+      .catch(() => figures)
+    if (!closing.signal.aborted)
+      onStats(figures && { ...figures, away, lastContact, capabilities, evicted: before && database.fresh }, content)
   }
   const tellAll = async (content: boolean) => {
     if (!closing.signal.aborted) channel.postMessage(content)
@@ -214,7 +216,7 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
     if (!away) attempts.now()
     sendLater()
     // Protect unsynced changes from eviction. Most browsers do not prompt for this.
-    void storage.persist().catch(() => false)
+    void storage?.persist().catch(() => false)
   }
   const social = createSocial({
     base,
@@ -312,7 +314,7 @@ export async function openLayer(parts: LayerDeps): Promise<Layer> {
       return [...[...waiting, ...refused].filter(isChange).map(({ shown }) => shown), ...written]
     },
     async persist() {
-      await storage.persist()
+      await storage?.persist()
       await tell(false)
     },
     close() {

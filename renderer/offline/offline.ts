@@ -6,7 +6,7 @@ import type { Did } from '../../node-core/contract/ids.ts'
 import type { Client } from '../client.ts'
 import type { PairedDevice } from '../device/key.ts'
 import type { StoredValue } from '../stored-value.ts'
-import type { Layer } from './layer.ts'
+import type { Layer, LayerDeps } from './layer.ts'
 import type { RejectedChange } from './outbox.ts'
 import type { CacheStats } from './stats.ts'
 
@@ -38,7 +38,7 @@ export interface OfflineDeps {
   readonly device: StoredValue<PairedDevice>
   /** Whether the user has enabled offline storage. */
   readonly wanted: () => boolean
-  readonly load: (device: PairedDevice, onStats: (figures: CacheStats, content: boolean) => void) => Promise<Layer>
+  readonly load: (device: PairedDevice, onStats: LayerDeps['onStats']) => Promise<Layer>
   /** Registers and removes the service worker. */
   readonly install: { begin(): Promise<void>; end(): Promise<void> }
   /** Deletes the cache. */
@@ -58,8 +58,8 @@ export function createOffline({ base, device, wanted, load, install, erase }: Of
     currentState = { ...currentState, ...next }
     for (const listener of listeners) listener()
   }
-  const onStats = (figures: CacheStats, content: boolean) => {
-    const moved = content || figures.away !== (currentState.figures?.away ?? false)
+  const onStats: LayerDeps['onStats'] = (figures, content) => {
+    const moved = content || (figures?.away ?? false) !== (currentState.figures?.away ?? false)
     become({ figures, version: currentState.version + (moved ? 1 : 0) })
   }
   const through = async (): Promise<Client> => (await usable)?.client ?? base

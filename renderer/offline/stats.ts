@@ -31,17 +31,17 @@ const maxCacheBytes = 256 * 1024 * 1024
 const share = 0.5
 
 /** The cache limit in bytes. */
-export const budgetOf = async (storage: StorageManager): Promise<number> =>
-  Math.min(maxCacheBytes, ((await storage.estimate()).quota ?? maxCacheBytes) * share)
+export const budgetOf = async (storage: StorageManager | undefined): Promise<number> =>
+  Math.min(maxCacheBytes, ((await storage?.estimate())?.quota ?? maxCacheBytes) * share)
 
 /** The limit for posts, chats and their pictures, which comes on top of the library's. */
-export const socialBudgetOf = async (storage: StorageManager): Promise<number> => (await budgetOf(storage)) / 4
+export const socialBudgetOf = async (storage: StorageManager | undefined): Promise<number> => (await budgetOf(storage)) / 4
 
 /** Reads the current statistics. */
 export async function readCacheStats(
   held: OfflineCache,
   outbox: Outbox,
-  storage: StorageManager,
+  storage: StorageManager | undefined,
   social: SocialStats,
 ): Promise<Omit<CacheStats, 'away' | 'evicted' | 'lastContact' | 'capabilities'>> {
   const rows = await held.rows()
@@ -52,6 +52,6 @@ export async function readCacheStats(
     conversations: rows.length,
     size: rows.reduce((sum, row) => sum + row.size, 0),
     budget: await budgetOf(storage),
-    persisted: await storage.persisted(),
+    persisted: (await storage?.persisted()) ?? false,
   }
 }
