@@ -89,11 +89,44 @@ function reopenAfterFailures(database: Dexie): void {
   }
 }
 
+/**
+ * WebKit keeps a page that the user has left, for the Back button, and suspends its transactions without releasing their locks.
+ * The next page could then not read the database. This aborts them, as unloading the page would.
+ */
+function abortWhenLeft(database: Dexie, signal: AbortSignal): void {
+  const running = new Set<IDBTransaction>()
+  database.use({
+    stack: 'dbcore',
+    create: (core) => ({
+      ...core,
+      transaction(...parameters) {
+        const transaction = core.transaction(...parameters) as IDBTransaction
+        running.add(transaction)
+        for (const end of ['complete', 'abort']) transaction.addEventListener(end, () => running.delete(transaction))
+        return transaction
+      },
+    }),
+  })
+  const abort = (event: Event): void => {
+    if (!('persisted' in event && event.persisted)) return
+    for (const transaction of running) {
+      try {
+        transaction.abort()
+      } catch {
+        // It is already committing.
+      }
+    }
+  }
+  globalThis.addEventListener?.('pagehide', abort, { signal })
+}
+
 /** Opens the database, creating it and its encryption key if needed. */
 export async function openDatabase(random: (length: number) => Uint8Array<ArrayBuffer>): Promise<Database> {
   // By default Chromium acknowledges writes before flushing. Saved changes must survive a power cut.
   const database = new Dexie(databaseName, { chromeTransactionDurability: 'strict' })
   reopenAfterFailures(database)
+  const closing = new AbortController()
+  abortWhenLeft(database, closing.signal)
   database.version(1).stores({
     pieces: 'id, conversation',
     held: 'id, used',
@@ -123,7 +156,10 @@ export async function openDatabase(random: (length: number) => Uint8Array<ArrayB
     sealer: sealerOf(key, random),
     fresh,
     write: (work) => database.transaction('rw', [...tables], async () => void (await work())),
-    close: () => database.close(),
+    close() {
+      closing.abort()
+      database.close()
+    },
   }
 }
 

@@ -9,7 +9,7 @@ import { signIn } from '../kit/nodes/plain-http.ts'
 import { requires } from '../kit/requires.ts'
 
 it.for(['webkit', 'firefox'] as const)(
-  'the web UI pairs with a node, stays paired after a reload, and shows new conversations live in the browser %s',
+  'the web UI pairs with a node, stays paired after a reload, shows new conversations live and works offline in the browser %s',
   async (engine, test) => {
     await requires(test, engine)
     await using machine = await newMachine()
@@ -30,11 +30,18 @@ it.for(['webkit', 'firefox'] as const)(
     await click('Request access')
     await pairing.confirm()
     await shows('Quince')
+    await shows('This device is ready to work without your computer.')
 
     await tab.goto(`${node.origin}/?reloaded`)
     await shows('Quince')
     await http.json('library.capture', { text: 'Walnut' })
     await shows('Walnut')
+    await click('Quince')
+    await shows('Simmer slowly.')
+
+    await node.stop()
+    await tab.goto(`${node.origin}/?offline`)
+    await shows('Your computer has been unreachable')
     await click('Quince')
     await shows('Simmer slowly.')
   },
