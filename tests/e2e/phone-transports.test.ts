@@ -154,7 +154,6 @@ it.for(['directly', 'through a relay'])(
     await importOnPhone(page, proxy.origin, machine, http, 'Uploaded over WebRTC')
 
     await page.goto(`${proxy.origin}/settings/devices`)
-    // Each new name costs a request. There are more of them than the node allows open streams, so a leak would show.
     let renames = 0
     async function renameAndWait() {
       const name = `Phone ${++renames}`
@@ -162,7 +161,8 @@ it.for(['directly', 'through a relay'])(
       await page.getByText(name, { exact: true }).first().waitFor()
     }
     await connection(page).getByText('Peer-to-peer', { exact: true }).waitFor()
-    while (!relay && renames < 35) await renameAndWait()
+    // `system/peer-link` checks that streams do not leak. The soak suite repeats that over WebRTC, with a request for each name.
+    while (!relay && renames < (soak ? 35 : 1)) await renameAndWait()
     proxy.target = node.origin
     await expect.poll(() => renameAndWait().then(() => connection(page).getByText('HTTPS', { exact: true }).count())).toBe(1)
   },
