@@ -1,3 +1,4 @@
+/** A phone's screens and service worker. `tests/social/phone-library.test.ts` has the rules for offline changes. */
 import type { Browser, BrowserContext, Page } from 'playwright-core'
 import { describe, expect, it } from 'vitest'
 import { launchChromium } from '../kit/browser/chromium.ts'
@@ -109,7 +110,8 @@ describe('a phone', () => {
     await page.close()
   })
 
-  it('does not duplicate a note whose save response was lost, even if the note was edited on the node meanwhile', async () => {
+  it('does not duplicate a note whose save response was lost, even if the note was edited on the node meanwhile', async (test) => {
+    if (!soak) leaveOut(test, 'runs in the soak suite')
     const page = await openHeld(context, node.origin, 2)
     await page.goto(`${node.origin}/c/${ids['moon']}`)
     await page.getByText('Tides slowed its spin.').waitFor()
@@ -127,32 +129,6 @@ describe('a phone', () => {
     expect(await notesOn('moon')).toEqual(['Green cheese? No.'])
     for (const { id } of (await http.json('notes.list', { target: ids['moon'] })).items)
       await http.json('notes.delete', { note: id })
-    await page.close()
-  })
-
-  it('merges its offline edit of a note with an edit made on the node meanwhile', async () => {
-    const [note] = (await http.json('notes.list', { target: ids['bread'] })).items
-    const page = await openHeld(context, node.origin, 2)
-    await context.setOffline(true)
-    try {
-      await page.goto(`${node.origin}/c/${ids['bread']}`)
-      await page.getByText(note.text).waitFor()
-      await page.getByRole('button', { name: 'Edit this note' }).first().click()
-      await page.getByText('Your changes will be sent').waitFor()
-      await page.keyboard.press('Control+End')
-      await page.keyboard.type(' And millet?')
-      await page.keyboard.press('Control+Home')
-      await page.keyboard.type('Please! ')
-      await page.keyboard.press('Control+Enter')
-      await expect.poll(() => status(page).textContent()).toContain('1 change pending')
-      const text = note.text.replace('baker', 'miller')
-      await http.json('notes.update', { note: note.id, text, revision: note.revision })
-    } finally {
-      await context.setOffline(false)
-    }
-    const both = `Please! ${note.text.replace('baker', 'miller')} And millet?`
-    await expect.poll(async () => (await http.json('notes.get', { note: note.id })).text).toBe(both)
-    await page.getByText(both).waitFor()
     await page.close()
   })
 
@@ -205,7 +181,8 @@ describe('a phone', () => {
       await page.close()
     })
 
-  it('creates, edits and searches standalone notes while offline, and sends the changes to the node after reconnecting', async () => {
+  it('creates, edits and searches standalone notes while offline, and sends the changes to the node after reconnecting', async (test) => {
+    if (!soak) leaveOut(test, 'runs in the soak suite')
     const page = await openHeld(context, node.origin, 2)
     const notes = page.getByRole('list', { name: 'Your notes' }).getByRole('listitem')
     const change = async (words: string, more: string) => {
@@ -244,7 +221,8 @@ describe('a phone', () => {
     await page.close()
   })
 
-  it('shows a snippet saved while offline, and sends the snippet to the node after reconnecting', async () => {
+  it('shows a snippet saved while offline, and sends the snippet to the node after reconnecting', async (test) => {
+    if (!soak) leaveOut(test, 'runs in the soak suite')
     const page = await openHeld(context, node.origin, 2)
     await context.setOffline(true)
     try {
@@ -295,7 +273,8 @@ describe('a phone', () => {
     await other.close()
   })
 
-  it('offers “Discard” for an offline change that the node rejected, and still sends the remaining changes', async () => {
+  it('offers “Discard” for an offline change that the node rejected, and still sends the remaining changes', async (test) => {
+    if (!soak) leaveOut(test, 'runs in the soak suite')
     const page = await openHeld(context, node.origin, 2)
     await context.setOffline(true)
     try {
@@ -339,22 +318,6 @@ describe('a phone', () => {
       (await http.json('notes.list', { target: ids['moon'] })).items.map(({ text }: { text: string }) => text).sort()
     await expect.poll(texts).toEqual(['From the first tab', 'From the second tab', 'Sent while nobody looks'])
     await Promise.all([one.close(), two.close()])
-  })
-
-  it('has its offline changes accepted by the node even when the phone’s clock is an hour ahead', async () => {
-    const page = await openHeld(context, node.origin, 2)
-    await context.setOffline(true)
-    try {
-      await page.clock.setSystemTime(new Date(Date.now() + 3_600_000))
-      await page.goto(`${node.origin}/c/${ids['moon']}`)
-      await page.getByText('Tides slowed its spin.').waitFor()
-      await tagFirst(page, 'tomorrow')
-      await expect.poll(() => status(page).textContent()).toContain('1 change pending')
-    } finally {
-      await context.setOffline(false)
-    }
-    await expect.poll(() => tagsOn('moon')).toEqual(['tides', 'tomorrow'])
-    await page.close()
   })
 
   it('caches the app’s files, but no API response, in the service worker’s cache', async () => {

@@ -34,6 +34,7 @@ export const slow: readonly string[] = [
   'tests/social/feed-cache.test.ts',
   'tests/social/post-states.test.ts',
   'tests/social/quota.test.ts',
+  'tests/social/phone-library.test.ts',
   'tests/social/phone-offline.test.ts',
   'tests/social/recipient-crash.test.ts',
   'tests/social/restored-audience.test.ts',

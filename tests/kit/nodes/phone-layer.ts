@@ -1,5 +1,5 @@
 /** A phone's offline layer without a browser, paired with a whole node. The test file imports `fake-indexeddb/auto`. */
-import { vi } from 'vitest'
+import { expect, vi } from 'vitest'
 import type { InputOf } from '../../../node-core/bin/client/client.ts'
 import { type Api, api } from '../../../node-core/contract/api/index.ts'
 import type { Did } from '../../../node-core/contract/ids.ts'
@@ -43,10 +43,11 @@ export async function phoneOf(node: PhonesNode, paired?: PairedDevice) {
   }
   const token = (await signInDevice(send, device))?.accessToken
   let figures: CacheStats | undefined
-  let refreshed = (): void => {}
+  /** The locks of the refreshes that have finished. */
+  const refreshed = new Set<string>()
   async function request(name: string, options: LockOptions, work: () => Promise<unknown>): Promise<unknown> {
     const result = await navigator.locks.request(name, options, work)
-    if (name === 'vivim-held-social') refreshed()
+    refreshed.add(name)
     return result
   }
   const storage = { estimate: async () => ({ quota: world.quota }), persisted: async () => true, persist: async () => true }
@@ -84,10 +85,9 @@ export async function phoneOf(node: PhonesNode, paired?: PairedDevice) {
     /** Opens the app until it has sent its queue and refreshed its copies, and then opens it without a connection. */
     async visit(): Promise<void> {
       const opened = await reload(true)
-      await new Promise<void>((resolve) => {
-        refreshed = resolve
-        opened.retry()
-      })
+      refreshed.clear()
+      opened.retry()
+      await soon(() => expect([...refreshed]).toEqual(expect.arrayContaining(['vivim-held-social', 'vivim-held-keep'])))
       await reload(false)
     },
     close: () => layer?.close(),
