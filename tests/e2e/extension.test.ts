@@ -11,7 +11,7 @@ import { longPoll } from '../kit/nodes/paired-nodes.ts'
 import { type ProcessNode, userOn } from '../kit/nodes/process-node.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 import { leaveOut, requires, requiresPrograms } from '../kit/requires.ts'
-import { soak } from '../kit/soak.ts'
+import { sampled, soak } from '../kit/soak.ts'
 
 const signInLink = async ({ machine }: ProcessNode) => /http\S+/.exec((await machine.done(['link'])).stdout)?.[0] ?? ''
 
@@ -71,12 +71,16 @@ it('the browser extension in Chromium saves chats from five sites, shares one wi
 
   Object.assign(sites.state, { mode: 'paged', count: 100 })
   expect((await capture(chatUrls.chatgpt)).text).toMatch(/Messages: 100\.\s+Share/)
-  for (const [mode, url, message] of [
+  // `renderer/extension/sites.test.ts` tests each of these without a browser.
+  const failures = [
     ['broken-page', chatUrls.chatgpt, 'did not send the whole conversation'],
     ['signed-out', chatUrls.chatgpt, 'Sign in to this site'],
     ['signed-out', chatUrls.grok, 'Sign in to this site'],
     ['challenge', chatUrls.claude, 'browser check'],
     ['usual', 'https://claude.ai/new', 'Open a conversation first'],
+  ] as const
+  for (const [mode, url, message] of [
+    ...sampled(failures, 1),
     ['usual', 'https://claude.ai/share/share01', 'Messages: 101.'],
     ['changed', chatUrls.deepseek, 'The site has changed'],
     ['no-token', chatUrls.gemini, 'only the text on the page was saved'],
@@ -92,7 +96,7 @@ it('the browser extension in Chromium saves chats from five sites, shares one wi
   expect((await capture(chatUrls.claude)).text).toContain('VIVIM is not running')
 })
 
-it('saves the open chat without a click where that is turned on, and stops at a rate limit', {
+it('saves the open chat without a click where that is turned on', {
   timeout: 240_000,
 }, async (context) => {
   requiresPrograms(context, 'chromium', 'openssl')
@@ -120,18 +124,21 @@ it('saves the open chat without a click where that is turned on, and stops at a 
   expect((await ada.call('search.find', { q: '"claude message 7"' })).items).toHaveLength(1)
   expect(sites.state.requests.splice(0)).toEqual(oneSave)
 
-  sites.state.mode = 'rate-limit'
-  await page.reload()
-  await stoppedSites().toMatchObject([{ site: 'claude', reason: 'challenge' }])
-  await badge('!')
-  sites.state.mode = 'usual'
-  await page.goto(`${chatUrls.claude}?again`)
-  await badge('!')
-  expect(sites.state.requests.splice(0)).toHaveLength(1)
+  // `renderer/extension/automatic.test.ts` tests rate limits without a browser.
+  if (soak) {
+    sites.state.mode = 'rate-limit'
+    await page.reload()
+    await stoppedSites().toMatchObject([{ site: 'claude', reason: 'challenge' }])
+    await badge('!')
+    sites.state.mode = 'usual'
+    await page.goto(`${chatUrls.claude}?again`)
+    await badge('!')
+    expect(sites.state.requests.splice(0)).toHaveLength(1)
 
-  await browser.click(page)
-  await stoppedSites().toEqual([])
-  expect(sites.state.requests).toEqual(oneSave)
+    await browser.click(page)
+    await stoppedSites().toEqual([])
+    expect(sites.state.requests).toEqual(oneSave)
+  }
   await browser.options.getByLabel('claude.ai').uncheck()
   await expect.poll(() => browser.options.evaluate('chrome.scripting.getRegisteredContentScripts()'), longPoll).toEqual([])
 })

@@ -1,7 +1,7 @@
 /** Imitations of five chat sites on loopback, behind a proxy that takes every host name there. All content is made up. */
 import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
-import { createServer as createProxy, type IncomingMessage } from 'node:http'
+import { createServer as createProxy, type IncomingHttpHeaders } from 'node:http'
 import { createServer } from 'node:https'
 import type { AddressInfo, Socket } from 'node:net'
 import type { ChatSite } from '../../../node-core/contract/capture.ts'
@@ -134,7 +134,7 @@ const chatPage = (host: string): string => `<!doctype html><title>${host} title<
 <div data-message-author-role="user" data-key="${SITE_SECRET}"><p>Visible question</p></div>
 <div data-message-author-role="assistant"><p>Visible <b>answer</b></p><button>Copy</button></div></main>`
 
-type Mode = 'usual' | 'paged' | 'broken-page' | 'changed' | 'signed-out' | 'challenge' | 'rate-limit' | 'no-token'
+export type Mode = 'usual' | 'paged' | 'broken-page' | 'changed' | 'signed-out' | 'challenge' | 'rate-limit' | 'no-token'
 
 function publicReply({ host, pathname }: URL, count: number): unknown {
   if (pathname === '/share/share01' && host === 'chatgpt.com') return chatgptSharePage(siteReplies.chatgpt(count))
@@ -148,7 +148,7 @@ function publicReply({ host, pathname }: URL, count: number): unknown {
 }
 
 /** A number is an error status. */
-function privateReply({ pathname, searchParams }: URL, { headers }: IncomingMessage, count: number, mode: Mode): unknown {
+function privateReply({ pathname, searchParams }: URL, headers: IncomingHttpHeaders, count: number, mode: Mode): unknown {
   if (pathname === '/api/auth/session') return mode === 'signed-out' ? {} : { accessToken: SITE_SECRET }
   const needsToken = /^\/(?:backend-api|api\/v0)\//.test(pathname)
   const signedIn = needsToken ? headers.authorization === `Bearer ${SITE_SECRET}` : headers.cookie?.includes(SITE_SECRET)
@@ -177,6 +177,25 @@ function privateReply({ pathname, searchParams }: URL, { headers }: IncomingMess
   return routes[pathname] ?? 404
 }
 
+/** A site's response to any request but that for its page. */
+export function siteResponse(url: URL, sent: IncomingHttpHeaders, { mode, count }: { mode: Mode; count: number }) {
+  const respond = (status: number, body: string | typeof PIXEL, headers: Record<string, string> = {}) => ({
+    status,
+    body,
+    headers,
+  })
+  if (mode === 'challenge') return respond(403, '<html>Just a moment', { 'cf-mitigated': 'challenge' })
+  if (mode === 'rate-limit') return respond(429, '{}')
+  if (url.host === 'g.co') return respond(302, '', { location: 'https://gemini.google.com/share/share01' })
+  if (url.host === 'assets.grok.com')
+    return respond(200, PIXEL, { 'access-control-allow-origin': 'https://grok.com', 'access-control-allow-credentials': 'true' })
+  if (url.host === 'lh3.googleusercontent.com') return respond(200, PIXEL, { 'content-type': 'image/png' })
+  const reply = publicReply(url, count) ?? (/share/.test(url.pathname) ? 404 : privateReply(url, sent, count, mode))
+  if (typeof reply === 'number') return respond(reply, '{}')
+  if (reply === PIXEL) return respond(200, PIXEL)
+  return respond(200, typeof reply === 'string' ? reply : JSON.stringify(reply))
+}
+
 export async function chatSites() {
   const hosts = [...Object.values(chatUrls).map((url) => new URL(url).host), 'g.co']
   const pem = execFileSync(
@@ -195,18 +214,8 @@ export async function chatSites() {
       return response.writeHead(200, { 'content-type': 'text/html', 'set-cookie': cookie }).end(page)
     }
     if (hosts.includes(url.host) && url.pathname !== '/favicon.ico') state.requests.push(url.host + url.pathname)
-    if (state.mode === 'challenge') return response.writeHead(403, { 'cf-mitigated': 'challenge' }).end('<html>Just a moment')
-    if (state.mode === 'rate-limit') return response.writeHead(429).end('{}')
-    if (url.host === 'g.co') return response.writeHead(302, { location: 'https://gemini.google.com/share/share01' }).end()
-    if (url.host === 'assets.grok.com')
-      return response
-        .writeHead(200, { 'access-control-allow-origin': 'https://grok.com', 'access-control-allow-credentials': 'true' })
-        .end(PIXEL)
-    if (url.host === 'lh3.googleusercontent.com') return response.writeHead(200, { 'content-type': 'image/png' }).end(PIXEL)
-    const reply =
-      publicReply(url, state.count) ?? (/share/.test(url.pathname) ? 404 : privateReply(url, request, state.count, state.mode))
-    if (typeof reply === 'number') return response.writeHead(reply).end('{}')
-    return response.end(typeof reply === 'string' || reply === PIXEL ? reply : JSON.stringify(reply))
+    const { status, headers, body } = siteResponse(url, request.headers, state)
+    return response.writeHead(status, headers).end(body)
   })
   const sockets = new Set<Socket>()
   const proxy = createProxy((_, response) => response.writeHead(502).end()).on('connect', (_, socket: Socket) => {
