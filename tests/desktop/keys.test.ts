@@ -241,6 +241,9 @@ describe('the desktop app with a system keychain', () => {
     await app.drive.power('unlock-screen')
     await inLibrary(page)
 
+    // CI tests the rest without a window, in `tests/e2e/desktop-node.test.ts` and `node-core/bin/secrets/move.test.ts`.
+    if (!soak) return
+
     // Both ways between the keyring and a passphrase.
     const settings = async () => {
       await page.goto(new URL('/settings/keys', page.url()).href)

@@ -1,12 +1,18 @@
 /** The desktop app's node: it says where it is, keeps a session for the window, and ends when told and with the app. */
 import { type ChildProcess, fork, spawn } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { readFile, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { createKeychainProxy } from '../../main/keys/keychain-proxy.ts'
+import { openEntryNames } from '../../main/keys/names.ts'
+import { MemoryKeychain } from '../../node-core/adapters/keychain-memory/keychain.ts'
 import { type FromNode, fromNode, type ToNode } from '../../node-core/contract/desktop/desktop.ts'
+import { VivimError } from '../../node-core/contract/errors.ts'
+import { newPhrase } from '../../node-core/crypto/phrase.ts'
 import { testFolder } from '../kit/cleanup.ts'
 import { withoutProxy } from '../kit/network/without-proxy.ts'
 import { requires } from '../kit/requires.ts'
@@ -30,7 +36,12 @@ afterEach(async () => {
 })
 
 function app(options: Omit<ToNode & { type: 'start' }, 'type'>, parentPid = process.pid) {
-  const child = fork(program, [String(parentPid)], { execArgv, env, stdio: ['ignore', 'ignore', 'pipe', 'ipc'] })
+  const child = fork(program, [String(parentPid)], {
+    execArgv,
+    env,
+    serialization: 'advanced',
+    stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+  })
   children.push(child)
   const received: FromNode[] = []
   const waiting = new Set<() => void>()
@@ -53,7 +64,18 @@ function app(options: Omit<ToNode & { type: 'start' }, 'type'>, parentPid = proc
     })
   const forget = (type: FromNode['type']) =>
     void received.splice(0, received.length, ...received.filter((message) => message.type !== type))
-  return { say, next, ended, forget }
+  return { child, say, next, ended, forget }
+}
+
+/** Starts the node with its keys in a system keychain, which it reaches through the app. */
+function appWithKeychain(open: () => Promise<MemoryKeychain>, keys = {}) {
+  const proxy = createKeychainProxy(open, openEntryNames(join(folder, 'names.json'), data))
+  const node = app({ port: 0, passphraseFile: undefined, keys: { held: [], ...keys } })
+  node.child.on('message', async (message: FromNode) => {
+    if (message.type === 'keychain')
+      node.say({ type: 'keychain-answer', ask: message.ask, ...(await proxy.answer(message.question)) })
+  })
+  return node
 }
 
 describe('the desktop app’s node', () => {
@@ -155,6 +177,36 @@ describe('the desktop app’s node', () => {
     await first.ended
     await writeFile(passphraseFile, 'something else')
     expect(await app({ port: 0 }).next('failed')).toMatchObject({ code: 'keychain-wrong-passphrase' })
+  })
+
+  it('makes no new keys when the keychain is locked or empty, and recovers them only with the right phrase', async () => {
+    const [original, empty] = [new MemoryKeychain(), new MemoryKeychain()]
+    async function readAccountAndStop(node: ReturnType<typeof app>): Promise<string> {
+      const headers = { authorization: `Bearer ${(await node.next('session')).token}` }
+      const { did } = await (await fetch(`${(await node.next('ready')).origin}/api/v1/account`, { headers })).json()
+      expect(did).toMatch(/^did:/)
+      node.say({ type: 'stop' })
+      await node.ended
+      return did
+    }
+    const first = appWithKeychain(async () => original)
+    await first.next('session')
+    first.say({ type: 'keys', ask: 1, task: { do: 'phrase' } })
+    const { phrase } = await first.next('keys-answer')
+    const account = await readAccountAndStop(first)
+
+    const written = vi.spyOn(empty, 'set')
+    for (const [code, open, keys] of [
+      ['keychain-unavailable', () => Promise.reject(new VivimError('keychain-unavailable')), {}],
+      ['keys-missing', async () => empty, {}],
+      ['phrase-mismatch', async () => empty, { phrase: Buffer.from(newPhrase(randomBytes)) }],
+    ] as const) {
+      const node = appWithKeychain(open, keys)
+      expect(await node.next('failed')).toMatchObject({ code })
+      await node.ended
+    }
+    expect(written).not.toHaveBeenCalled()
+    expect(await readAccountAndStop(appWithKeychain(async () => empty, { phrase }))).toBe(account)
   })
 
   it('falls back to another port when the port in config.json is taken, but fails when a port passed at launch is taken', async () => {
