@@ -9,6 +9,7 @@ const read = (path: string): string => readFileSync(new URL(`../../${path}`, imp
 const defences = {
   'Stolen disk or backup': [
     'tests/security/planted-words: appear unencrypted in no file on disk',
+    'tests/security/imported-words: export unencrypted',
     'node-core/account/backup/backup: is malformed or belongs to another account',
   ],
   'Altered store': ['node-core/log/verify: when two events were swapped'],
@@ -81,7 +82,10 @@ const statements = {
   'with secrets redacted': ['tests/e2e/share-commands: redacts private words and a secret'],
   'From a terminal': ['tests/network/readme-commands: delivers the share of the README’s commands'],
   'Networking is off until you turn it on': ['tests/network/relay: opens no connection when networking is off'],
-  'They exchange everything else by mail': ['tests/network/two-computer-homes: across four switches'],
+  'They exchange everything else by mail': [
+    'tests/network/two-computer-homes: across switches',
+    'tests/network/two-computers: after each of four switches',
+  ],
   'tested against snac2 and Fedify': [
     'tests/network/snac: exchanges follows',
     'tests/network/fedify: Fedify verifies a signed VIVIM activity',

@@ -48,7 +48,7 @@ async function expectSharing(author: ProcessNode, reader: ProcessNode, who: stri
   await eventually(() => feedText(reader)).toContain('Sourdough needs patience')
 }
 
-it('two nodes behind NATs connect through a relay and then directly, and the relay stores shares for an offline node', async () => {
+it('two nodes behind NATs connect through a relay and then directly', async () => {
   await using internet = newInternet()
   const server = internet.publicHost()
   stunOn(server)
@@ -68,13 +68,7 @@ it('two nodes behind NATs connect through a relay and then directly, and the rel
   const circle = await formCircle(alice, bob, await bob.invite())
   await eventually(() => alice.peer(bob.peerId)).toMatchObject({ path: 'direct', contacts: [bob.did] })
   await expectLargeShare(alice, bob, circle)
-
-  expect(await bob.stop()).toBe(0)
-  await share(alice, circle, 'While you were away')
-  await eventually(() => alice.call('delivery.status', {})).toMatchObject({ pending: 0, failed: 0 })
-  expect(await alice.stop()).toBe(0)
-  await bob.start()
-  await eventually(() => feedText(bob)).toContain('While you were away')
+  expect(await Promise.all([alice.stop(), bob.stop()])).toEqual([0, 0])
 })
 
 it('transfers a large share through a relay, not directly, when both nodes are behind symmetric NATs', async (test) => {

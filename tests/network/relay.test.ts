@@ -47,6 +47,26 @@ it('limits the bytes that a relay stores per sender, per mailbox and in total, a
   await eventually(() => send(other, owner)).toBe('stored')
 })
 
+it('stores a share for an offline node, which gets it after the author has stopped', async () => {
+  await using relay = await loopbackRelay()
+  await using alice = await socialNode({ handle: 'alice', settings: peerSettings })
+  await using bob = await socialNode({ handle: 'bob', settings: { ...peerSettings, relays: [relay.address] } })
+  await eventually(() => relayOf(bob)).toMatchObject({ mailbox: true })
+  const { id: circle } = await alice.call('circles.create', { name: 'Friends' })
+  await alice.call('circles.invite', { circle, who: await bob.invite() })
+  await eventually(() => bob.call('circles.get', { circle })).toMatchObject({ state: 'invited' })
+  await bob.call('circles.accept', { circle })
+  await eventually(() => bob.call('circles.get', { circle })).toMatchObject({ confirmed: true })
+  await bob.stop()
+
+  const { id } = await alice.call('library.capture', { text: 'While you were away' })
+  await alice.call('shares.create', { items: [id], policy: { circles: [circle] } })
+  await settled(alice)
+  await alice.stop()
+  await bob.start()
+  await eventually(async () => JSON.stringify(await bob.call('feed.list', {}))).toContain('While you were away')
+})
+
 it('delivers every circle invitation once an offline node returns, even if its relay mailbox was full in between', async () => {
   await using relay = await loopbackRelay({ mailboxBytes: 65_536 })
   await using alice = await socialNode({ handle: 'alice', settings: peerSettings })

@@ -14,11 +14,14 @@ import { mailRelay } from '../kit/mail/relay.ts'
 import { newInternet } from '../kit/network/internet.ts'
 import { socketOf } from '../kit/nodes/socket-path.ts'
 import { requires } from '../kit/requires.ts'
+import { sized } from '../kit/soak.ts'
 import { textsOn } from './simulator/computer-world.ts'
 
 const TITLE = 'Why is my sourdough flat'
+/** `two-computers.test.ts` always makes four, on simulated time. */
+const SWITCHES = sized(2, 4)
 
-it('pairs a laptop from the screens, and brings everything to both computers and a friend across four switches', {
+it('pairs a laptop from the screens, and brings everything to both computers and a friend across switches', {
   timeout: 900_000,
 }, async (test) => {
   for (const requirement of ['network', 'nat', 'mail', 'chromium'] as const) await requires(test, requirement)
@@ -111,7 +114,7 @@ it('pairs a laptop from the screens, and brings everything to both computers and
     await call('shares.create', { comment, policy: { circles: [circle] } })
     written.push(comment)
   }
-  for (const [turn, computer] of [laptop, desktop, laptop, desktop].entries()) {
+  for (const [turn, computer] of [laptop, desktop, laptop, desktop].slice(0, SWITCHES).entries()) {
     await computer.visit(async (open) => {
       const page = await open()
       await page.goto(new URL(`/messages/${chat}`, page.url()).href)
@@ -138,8 +141,8 @@ it('pairs a laptop from the screens, and brings everything to both computers and
       await post(bo, `Bo posts ${turn}`)
     })
   }
-  await desktop.visit(() => soon(() => textsOn(desktop)).toEqual(expect.arrayContaining(['Bo says 3', 'Bo posts 3'])))
-  // Bo wrote “Bo says 2” before he heard of the last switch, so only the laptop can open it.
+  await desktop.visit(() => soon(() => textsOn(desktop)).toEqual(expect.arrayContaining(written.slice(-2))))
+  // Bo wrote one message before he heard of the last switch, so only the laptop can open it.
   for (const computer of [laptop, desktop]) await computer.visit(() => soon(() => textsOn(computer)).toEqual(written.toSorted()))
   await cy.visit(async () => {
     await soon(async () => (await cy.call('circles.list', {})).items).toEqual([])

@@ -17,6 +17,7 @@ import { type ExportFormat, exportFormats, wordsIn, writeExport } from '../kit/e
 import { type Machine, newMachine, type Serving } from '../kit/nodes/machine.ts'
 import { importEnds, type PlainHttp, signIn } from '../kit/nodes/plain-http.ts'
 import { requires } from '../kit/requires.ts'
+import { soak } from '../kit/soak.ts'
 import { lookInto, openedStore } from '../kit/store/opened-store.ts'
 
 /** Marker words that the user sends directly to the node. */
@@ -88,7 +89,10 @@ describe('unique marker words planted in user data', () => {
 
     const made: string[] = []
     let bare = ''
-    for (const [index, format] of (Object.keys(exportFormats) as ExportFormat[]).entries()) {
+    // `imported-words.test.ts` has every format. These are the kinds of container: a nested archive, a folder and a bare file.
+    const formats = Object.keys(exportFormats) as ExportFormat[]
+    for (const [index, format] of formats.entries()) {
+      if (!soak && !['chatgpt-nested', 'claude-parts', 'openwebui'].includes(format)) continue
       const { path } = writeExport(exports, format, { seed: 900 + index, conversations: 4 })
       if (format === 'openwebui') bare = path
       made.push(...(await wordsIn(path)).slice(0, 15))

@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import type { ExportFile } from '../../../node-core/library/imports/formats/format.ts'
 import { openPath, type Truth } from './exports.ts'
 
 const generator = fileURLToPath(new URL('../make-export.mjs', import.meta.url))
@@ -62,9 +63,11 @@ export async function phraseIn(path: string): Promise<string> {
 
 const vocabulary = readFileSync(generator, 'utf8')
 /** Distinct long nonsense words, sampled from the whole export. */
-export async function wordsIn(path: string): Promise<string[]> {
+export const wordsIn = async (path: string): Promise<string[]> => await wordsOf(await openPath(path, ''))
+
+export async function wordsOf(files: readonly ExportFile[]): Promise<string[]> {
   const words = new Set<string>()
-  for (const file of await openPath(path, '')) {
+  for (const file of files) {
     const text = Buffer.from(await file.bytes(2 ** 30)).toString()
     for (const [word] of text.matchAll(/\b[a-z]{10,}\b/g)) if (!vocabulary.includes(word)) words.add(word)
   }
