@@ -39,7 +39,8 @@ afterAll(async () => {
 describe('a fresh installation', () => {
   it('creates no store, and “account recover” exits with 1, when the recovery phrase is invalid', async () => {
     const wrong = join(empty.folder, 'wrong')
-    await writeFile(wrong, phrase.split(' ').reverse().join(' '))
+    // Fixed words, because one in 256 reordered phrases has a valid checksum.
+    await writeFile(wrong, 'abandon '.repeat(24))
     const ran = await empty.vivim(['account', 'recover', '--phrase-file', wrong])
     expect(ran.code).toBe(1)
     expect(await readdir(empty.data).catch(() => [])).not.toContain('store.db')
