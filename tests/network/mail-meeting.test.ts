@@ -56,7 +56,13 @@ it('connects a video call between two homes behind symmetric NATs, with mail as 
   const [caller, callee] = await Promise.all([pageOf(ada, bo), pageOf(bo, ada)])
   await press(caller, 'Video call')
   await press(callee.getByRole('region', { name: / with / }), 'Accept')
-  for (const page of [caller, callee]) await seesAndHears(page)
+  try {
+    for (const page of [caller, callee]) await seesAndHears(page)
+  } catch (cause) {
+    const cards = await Promise.all([caller, callee].map((page) => page.getByRole('region', { name: / with / }).allInnerTexts()))
+    const peers = await Promise.all([ada.peer(bo.peerId), bo.peer(ada.peerId)])
+    throw new Error(`The call has no picture or sound: ${JSON.stringify({ cards, peers })}`, { cause })
+  }
   await caller.getByText('Connected through a server').waitFor()
   expect(await ada.call('reconcile.run', {})).toEqual({ asked: 1, answered: 1 })
 })
