@@ -14,6 +14,9 @@ import type { Call } from '../client.ts'
 import { receiveFile, safeFileName, sendFile, type TransferListener } from './file-transfer.ts'
 
 const CONNECT_MS = 30_000
+/** Chromium gives up after 15 seconds without a route, which is sooner than the node reports a stalled request. */
+const CANDIDATES_TIMEOUT_MS = 5000
+const CANDIDATES_RETRY_MS = 1000
 
 type Candidate = NonNullable<Signal['ice']>[number]
 export type Outcome = EndReason | 'transferred' | 'elsewhere' | 'missed' | 'no-relay' | 'no-device'
@@ -239,17 +242,27 @@ export class PeerCall {
     this.#addCandidates()
   }
 
-  /** A candidate that is lost or unusable only removes one possible route. */
+  /** An unusable candidate only removes one possible route. */
   #addCandidates(): void {
     if (!this.#connection?.remoteDescription || this.#ended()) return
     for (const candidate of this.#remoteCandidates.splice(0)) this.#connection.addIceCandidate(candidate).catch(() => {})
   }
 
-  #sendCandidate({ candidate, sdpMid, sdpMLineIndex, usernameFragment }: RTCIceCandidate): void {
+  /** One signal often carries all of this side's candidates, so a lost one is repeated until the call connects or ends. */
+  #sendCandidate({ candidate, sdpMid, sdpMLineIndex, usernameFragment }: Candidate): void {
     this.#localCandidates.push({ candidate, sdpMid, sdpMLineIndex, usernameFragment })
     void this.#sending(async () => {
       const ice = this.#localCandidates.splice(0, MAX_CANDIDATES_PER_SIGNAL)
-      if (ice.length > 0 && !this.#ended()) await this.#call(calls['calls.ice'], { id: this.state.id, ice }).catch(() => {})
+      if (ice.length === 0 || this.#ended()) return
+      const request = new AbortController()
+      const timer = setTimeout(() => request.abort(), CANDIDATES_TIMEOUT_MS)
+      await this.#call(calls['calls.ice'], { id: this.state.id, ice }, request.signal).catch((error: unknown) => {
+        if (isVivimError(error) && !error.retryable) return
+        setTimeout(() => {
+          if (this.state.phase !== 'active') for (const lost of ice) this.#sendCandidate(lost)
+        }, CANDIDATES_RETRY_MS)
+      })
+      clearTimeout(timer)
     })
   }
 
