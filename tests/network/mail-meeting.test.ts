@@ -1,7 +1,7 @@
 /** Two homes with no IPFS and no VIVIM relay. A mail relay is their meeting point, and its STUN and TURN server. */
 import { randomBytes } from 'node:crypto'
 import { expect, it } from 'vitest'
-import { fakeDevices, recordConnections, seesAndHears } from '../kit/browser/calls.ts'
+import { callLogOf, fakeDevices, recordConnections, seesAndHears } from '../kit/browser/calls.ts'
 import { launchChromiumAt } from '../kit/browser/chromium.ts'
 import { press } from '../kit/browser/social-browser.ts'
 import { connectedToMail, mailMachine, soon } from '../kit/mail/nodes.ts'
@@ -61,7 +61,8 @@ it('connects a video call between two homes behind symmetric NATs, with mail as 
   } catch (cause) {
     const cards = await Promise.all([caller, callee].map((page) => page.getByRole('region', { name: / with / }).allInnerTexts()))
     const peers = await Promise.all([ada.peer(bo.peerId), bo.peer(ada.peerId)])
-    throw new Error(`The call has no picture or sound: ${JSON.stringify({ cards, peers })}`, { cause })
+    const logs = await Promise.all([caller, callee].map(callLogOf))
+    throw new Error(['The call has no picture or sound.', JSON.stringify({ cards, peers }), ...logs].join('\n\n'), { cause })
   }
   await caller.getByText('Connected through a server').waitFor()
   expect(await ada.call('reconcile.run', {})).toEqual({ asked: 1, answered: 1 })

@@ -58,14 +58,42 @@ export async function befriend(ada: NodeClient['call'], bo: NodeClient['call']):
   return [(await ada('account.get', {})).did, (await bo('account.get', {})).did]
 }
 
-/** Records the page's peer connections, so that a test can read their statistics. Pass it to `addInitScript`. */
+/** Records the page's peer connections and their signals for `statsOf` and `callLogOf`. Pass it to `addInitScript`. */
 export function recordConnections(): void {
   const connections: RTCPeerConnection[] = []
-  const recording = new Proxy(RTCPeerConnection, {
-    construct: (Original, [configuration]) => connections[connections.push(new Original(configuration)) - 1] as object,
-  })
-  Object.assign(globalThis, { connections, RTCPeerConnection: recording })
+  const callLog: string[] = []
+  const log = (...parts: unknown[]) => callLog.push([new Date().toISOString(), ...parts].join(' '))
+  class Recording extends RTCPeerConnection {
+    constructor(configuration?: RTCConfiguration) {
+      super(configuration)
+      connections.push(this)
+      log(
+        'servers',
+        configuration?.iceServers?.flatMap(({ urls }) => urls),
+      )
+      this.addEventListener('icecandidate', ({ candidate }) => log('local', candidate?.candidate))
+      this.addEventListener('icecandidateerror', ({ url, errorCode, errorText }) => log(url, errorCode, errorText))
+      for (const change of ['signalingstatechange', 'iceconnectionstatechange', 'connectionstatechange'])
+        this.addEventListener(change, () => log('states', this.signalingState, this.iceConnectionState, this.connectionState))
+    }
+    override addIceCandidate(remote?: RTCIceCandidateInit | null) {
+      log('remote', remote?.candidate)
+      return super.addIceCandidate(remote)
+    }
+    override close() {
+      log('close')
+      super.close()
+    }
+  }
+  new PerformanceObserver((requests) => {
+    for (const { name, responseStatus, duration } of requests.getEntries() as PerformanceResourceTiming[])
+      if (name.includes('/p2p/')) log(name, responseStatus, `${Math.round(duration)} ms`)
+  }).observe({ type: 'resource' })
+  Object.assign(globalThis, { connections, callLog, RTCPeerConnection: Recording })
 }
+
+/** Servers, candidates, states and requests in order, which explain a call that failed. */
+export const callLogOf = (page: Page): Promise<string> => page.evaluate(() => Reflect.get(globalThis, 'callLog').join('\n'))
 
 /** The statistics of the newest connection. */
 export const statsOf = (page: Page) =>
