@@ -11,6 +11,7 @@ import { isVivimError } from '../../node-core/contract/errors.ts'
 import type { Did } from '../../node-core/contract/ids.ts'
 import { createLock } from '../../node-core/util/lock.ts'
 import type { Call } from '../client.ts'
+import { hasBlockedPort } from './blocked-ports.ts'
 import { receiveFile, safeFileName, sendFile, type TransferListener } from './file-transfer.ts'
 
 const CONNECT_MS = 30_000
@@ -105,7 +106,7 @@ export class PeerCall {
       this.#connecting()
       this.#attempt(() => this.#setRemote(connection, answer))
     }
-    this.#remoteCandidates.push(...(ice ?? []))
+    this.#remoteCandidates.push(...(ice ?? []).filter(({ candidate }) => !hasBlockedPort(candidate)))
     this.#addCandidates()
   }
 

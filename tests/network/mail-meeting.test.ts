@@ -54,6 +54,13 @@ it('connects a video call between two homes behind symmetric NATs, with mail as 
     return page
   }
   const [caller, callee] = await Promise.all([pageOf(ada, bo), pageOf(bo, ada)])
+  // A symmetric NAT picks its ports at random, and sometimes one that browsers block. Here the caller always reports such a port.
+  const signals: string[] = []
+  await caller.route('**/p2p/ice', (route) => {
+    const postData = `${route.request().postData()}`.replaceAll(/\d+ typ srflx/g, '6566 typ srflx')
+    signals.push(postData)
+    return route.continue({ postData })
+  })
   await press(caller, 'Video call')
   await press(callee.getByRole('region', { name: / with / }), 'Accept')
   try {
@@ -65,6 +72,7 @@ it('connects a video call between two homes behind symmetric NATs, with mail as 
     throw new Error(['The call has no picture or sound.', JSON.stringify({ cards, peers }), ...logs].join('\n\n'), { cause })
   }
   await caller.getByText('Connected through a server').waitFor()
+  expect(signals.join()).toContain('6566 typ srflx')
   expect(await ada.call('reconcile.run', {})).toEqual({ asked: 1, answered: 1 })
 })
 
