@@ -147,3 +147,23 @@ it('imports the last week of a long history before the rest', async () => {
   expect(stored).toEqual([0, 2])
   await watching.close()
 })
+
+it('lists no further imports while twelve sessions keep growing', async () => {
+  const names = Array.from({ length: 12 }, (_, n) => `s${n}`)
+  for (const name of names) writeFileSync(join(path, `${name}.jsonl`), session(name, 'Warp'))
+  const kit = await watch()
+  const listed = []
+  for (let turns = 1; turns <= 4; turns++) {
+    for (const name of names) {
+      const file = join(path, `${name}.jsonl`)
+      appendFileSync(file, turn(name, 2 * turns, 'And then?'))
+      utimesSync(file, 1, store.clock.now() / 1000)
+      kit.notify(file)
+    }
+    await kit.run(5000)
+    listed.push((await kit.imports()).length)
+  }
+  expect(listed).toEqual([10, 14, 14, 14])
+  expect((await store.call('conversations.list', {})).items.map(({ messages }) => messages)).toEqual(names.map(() => 10))
+  await kit.watching.close()
+})

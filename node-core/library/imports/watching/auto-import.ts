@@ -22,8 +22,8 @@ const isSession = ({ source, format }: NonNullable<Recognised>): boolean =>
 const sessionsOnly = /^(?:claude-code|codex)$/
 /** A backlog of this many files starts with an import of the last week's. */
 const BACKLOG_FILES = 50
-/** Up to this many sessions that have changed get an import each, which their later changes join. */
-const MAX_FOLLOWED = 8
+/** A changed session gets an import of its own, which its later changes join. A backlog starts only this many at a time. */
+const MAX_NEWLY_FOLLOWED = 8
 const FOLLOWED_MS = HOUR
 
 /** A folder's state between imports. */
@@ -54,7 +54,7 @@ export interface AutoImportResult {
 
 /** Imports up to `limit` pending sessions, or one download. Resolves when the import ends. */
 export async function importNext(state: AutoImportState, deps: AutoImportDeps, signal: AbortSignal): Promise<AutoImportResult> {
-  const { folder, limit } = state
+  const { folder, limit, followed } = state
   const all = folder.paths()
   const recognise = remembering(folder.recognised, deps.recognise)
   const sessionOf = new Map<string, string>()
@@ -70,7 +70,12 @@ export async function importNext(state: AutoImportState, deps: AutoImportDeps, s
       ? [changed.slice(0, 1)]
       : groupBySession(changed, all, (path) => sessionOf.get(path)).slice(0, limit)
   const grown = new Set(known.filter(({ again }) => again).map(({ path }) => path))
-  const isApart = (group: string[]): boolean => groups.length <= MAX_FOLLOWED && group.some((path) => grown.has(path))
+  for (const [path, { until }] of followed) if (until <= deps.clock.now()) followed.delete(path)
+  const isFollowed = (group: string[]): boolean => group.some((path) => followed.has(path))
+  const starting = groups
+    .filter((group) => !isFollowed(group) && group.some((path) => grown.has(path)))
+    .slice(0, MAX_NEWLY_FOLLOWED)
+  const isApart = (group: string[]): boolean => isFollowed(group) || starting.includes(group)
   const baseOf = async (path: string): Promise<string | undefined> => (await recognise(folder.path, [path]))[0]?.base
   for (const batch of Map.groupBy(groups, (group) => isApart(group) && group).values()) {
     const inside = new Set(batch.flat())
@@ -106,14 +111,13 @@ const remembering =
 /** `inside` has all files of the sessions, `paths` adds what they inherit, and `files` are those that changed. */
 async function importBatch(
   { account, folder, limit, followed }: AutoImportState,
-  { jobs, free, clock }: AutoImportDeps,
+  { jobs, free }: AutoImportDeps,
   { sessions, inside, paths, files }: { sessions: number; inside: Set<string>; paths: string[]; files: PendingFile[] },
 ): Promise<AutoImportResult> {
   if ((await free()) < files.reduce((sum, { size }) => sum + size, 0) + MIN_FREE_BYTES) {
     folder.trouble('storage-full')
     return { rest: 'long', limit }
   }
-  for (const [path, { until }] of followed) if (until <= clock.now()) followed.delete(path)
   const own = folder.kind === 'sessions' && sessions === 1 ? [...inside].filter(growsByLines) : []
   const open = own.map((path) => followed.get(path)).find(Boolean)
   const name = basename(sessions === 1 ? (files[0]?.path ?? folder.path) : folder.path)
