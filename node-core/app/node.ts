@@ -39,6 +39,7 @@ import { type Accounts, createAccounts } from './storage/accounts.ts'
 import { stagingDirectory } from './storage/files.ts'
 import { keychainEntries } from './storage/keychain-entries.ts'
 import { openStore, type StoreOptions } from './storage/store.ts'
+import { spawnWriter, type WaitingWriter } from './workers/spawn.ts'
 
 /** Dependencies that differ between desktop, server and tests. */
 export interface NodeAdapters extends StoreOptions {
@@ -81,6 +82,14 @@ export interface VivimNode extends AsyncDisposable {
   /** Call it before `close`. Sends what waits for a few seconds, and returns the number of messages that are left. */
   finishSending(): Promise<number>
   close(): Promise<void>
+}
+
+/** Loads the code of the server and of the writer thread while the caller waits for a local store's keys. */
+export function preloadNode({ dataDirectory }: Config, standby: boolean | undefined): WaitingWriter {
+  const writer = spawnWriter({ dataDirectory, shared: undefined, standby, migrations })
+  // `createNode` imports it again, and reports a failure.
+  import('../http/server.ts').catch(() => {})
+  return writer
 }
 
 /** Opens the store, or creates it with a first account. Errors: `keys-missing`, storage and keychain errors. */

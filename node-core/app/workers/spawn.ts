@@ -17,12 +17,18 @@ export interface WriterHandle {
   terminate(): Promise<unknown>
 }
 
-/** Starts the writer thread and resolves once the store is open. Throws storage errors. */
-export async function startWriter(
-  data: WriterData,
-  onNews: (news: WriterNotification) => void,
-  entry = threadEntry('writer'),
-): Promise<WriterHandle> {
+type OnNews = (news: WriterNotification) => void
+
+export interface WaitingWriter extends Pick<WriterHandle, 'terminate'> {
+  /** Resolves once the store is open. Throws storage errors. */
+  open(onNews: OnNews): Promise<WriterHandle>
+}
+
+export const startWriter = (data: WriterData, onNews: OnNews, entry?: URL): Promise<WriterHandle> =>
+  spawnWriter(data, entry).open(onNews)
+
+/** Starts the writer thread. It loads its code, but does not touch the store before `open`. */
+export function spawnWriter(data: WriterData, entry = threadEntry('writer')): WaitingWriter {
   const worker = new Worker(entry, {
     workerData: data,
     name: 'writer',
@@ -35,17 +41,21 @@ export async function startWriter(
   worker.on('error', (error) => {
     crash = error
   })
-  worker.on('message', (message: unknown) => {
-    if (isNotification<WriterNotification>(message)) onNews(message)
-  })
   const writer = connect<WriterThread>(worker, closed)
-  try {
-    await writer.ready()
-  } catch (error) {
-    await worker.terminate()
-    throw crash ? new VivimError('internal', 'The writer thread crashed.', { cause: crash }) : error
+  const terminate = (): Promise<unknown> => worker.terminate()
+  async function open(onNews: OnNews): Promise<WriterHandle> {
+    worker.on('message', (message: unknown) => {
+      if (isNotification<WriterNotification>(message)) onNews(message)
+    })
+    try {
+      await writer.ready()
+    } catch (error) {
+      await terminate()
+      throw crash ? new VivimError('internal', 'The writer thread crashed.', { cause: crash }) : error
+    }
+    return { writer, closed, terminate }
   }
-  return { writer, closed, terminate: () => worker.terminate() }
+  return { open, terminate }
 }
 
 /** Heap limit for format detection in MB. Ample for entry names and file headers. */

@@ -59,7 +59,8 @@ async function openStorage(): Promise<{ storage: Storage; projections: Projectio
   return { storage, projections: [] }
 }
 
-const opened = (async (): Promise<Writer> => {
+const mayOpen = Promise.withResolvers<void>()
+const opened = mayOpen.promise.then(async (): Promise<Writer> => {
   const { storage, projections } = await openStorage()
   const accounts = new Map<Did, OpenAccount>()
   const cluster = shared && { shared, primary: storage }
@@ -98,7 +99,7 @@ const opened = (async (): Promise<Writer> => {
       setImmediate(() => process.exit(0))
     },
   }
-})()
+})
 
 /** An import's batches and merges leave megabytes of buffers but little heap, so V8 sees no reason to free them. */
 const MAX_BUFFER_GROWTH = 4 * 2 ** 20
@@ -118,6 +119,7 @@ function freeBuffers(): void {
 /** Calls wait for the store to open and fail with its error. */
 const methods = {
   ready: async () => {
+    mayOpen.resolve()
     await opened
   },
   mergeSearch: async (account: number, purge: boolean) => (await opened).mergeSearch(account, purge).finally(freeBuffers),

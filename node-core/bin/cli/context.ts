@@ -1,6 +1,7 @@
 /** The context passed to every command. */
 
 import type { VivimNode } from '../../app/node.ts'
+import type { WaitingWriter } from '../../app/workers/spawn.ts'
 import { type Config, dataDirectoryOf, type Environment, readConfig, type Settings } from '../../config/config.ts'
 import { did as didType } from '../../contract/api/fields.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -149,14 +150,26 @@ export function createContext(needs: {
       if (aside !== undefined) terminal.say(`The restored library is now active. The previous one is in ${aside}.`)
       await refuseLostStore(dataDirectory)
       const isNew = (await storeState(dataDirectory)) === 'new'
-      // If the code fails to load, the second call throws.
-      const onDeriving = (): void => void loadNode().catch(() => undefined)
-      lastOpened = (wishes?.again && lastOpened) || (await context.keychain(config, { ...wishes, onDeriving }))
+      const earlierCopies = await describeUpgradeCopies(dataDirectory)
+      let preloading: Promise<WaitingWriter | undefined> | undefined
+      const onDeriving = (): void => {
+        // If the code fails to load, the second call throws.
+        preloading ??= loadNode()
+          .then(([{ preloadNode }]) => preloadNode(config, wishes?.standby))
+          .catch(() => undefined)
+      }
+      try {
+        lastOpened = (wishes?.again && lastOpened) || (await context.keychain(config, { ...wishes, onDeriving }))
+      } catch (error) {
+        await (await preloading)?.terminate()
+        throw error
+      }
       const { keychain, remember } = lastOpened
       const [{ createNode }, { openLog }] = await loadNode()
       const page = findPage(folder)
-      const earlierCopies = await describeUpgradeCopies(dataDirectory)
+      const writer = await preloading
       const node = await createNode(config, {
+        ...(writer && { startWriter: (_data, onNews) => writer.open(onNews) }),
         keychain,
         standby: wishes?.standby,
         logger: openLog(config),
