@@ -118,3 +118,11 @@ it('returns no text when detection takes too long or crashes, and works again af
   await expect(redactFields(fields, { words: [null as never] })).rejects.toMatchObject({ code: 'unavailable' })
   expect((await redactFields(fields, { hidePersonal: true })).texts).toEqual(['My son [redacted name 1] is ill.'])
 })
+
+it.each([
+  ['the bug is in src/app/main.ts and priya raman said it is urgent', ['priya raman']],
+  ['send the file to dr okafor and tell him it is late', ['okafor']],
+  ['the deploy fails in jenkins and the ansible script is broken', []],
+])('marks only the people in the technical prompt “%s”', async (prompt, names) => {
+  expect((await scan([prompt])).uncertain.map(({ text }) => text)).toEqual(names)
+})

@@ -26,7 +26,6 @@ function withCapitals(reading: Reading, isProper: Test): Reading {
     for (const { 0: word, index } of matchesOf(line, lowerCaseWord)) {
       const capital = word.charAt(0).toUpperCase()
       if (capital.length > 1 || !isProper(fold(word), index, index === last + 1, line)) continue
-      if (technicalTopic.test(line.slice(Math.max(0, index - 80), index + 80))) continue
       pieces.push(text.slice(copied, offset + index), capital)
       copied = offset + index + 1
       last = index + word.length
@@ -35,6 +34,7 @@ function withCapitals(reading: Reading, isProper: Test): Reading {
   return pieces.length > 0 ? { ...reading, text: pieces.join('') + text.slice(copied) } : reading
 }
 
+const isTechnical = (line: string, at: number): boolean => technicalTopic.test(line.slice(Math.max(0, at - 80), at + 80))
 const isRare = (word: string, lexicon: Lexicon): boolean =>
   lexicon.english.size > 0 && word.length > 2 && !isOrdinary(word, lexicon) && !notName.has(word) && !isRole(word)
 
@@ -55,5 +55,5 @@ export const withCapitalOrganizations = (reading: Reading, lexicon: Lexicon): Re
   withCapitals(reading, (word, at, followsName, line) => {
     if (followsName) return institution.test(word) || isRare(word, lexicon)
     const isBrand = lexicon.otherTerms.has(word) && !lexicon.english.has(word)
-    return (isBrand || isRare(word, lexicon)) && followsPlace(line, at)
+    return (isBrand || isRare(word, lexicon)) && followsPlace(line, at) && !isTechnical(line, at)
   })
