@@ -183,6 +183,25 @@ it.each([
     'conversations.json',
     [{ uuid: 'a', name: 'A', chat_messages: withHook.map(([sender, text]) => ({ uuid: sender, sender, text })) }],
   ],
+  ['prompt.json', { chunkedPrompt: { chunks: withHook.map(([role, text]) => ({ role, text })) } }],
+  [
+    'prod-grok-backend.json',
+    {
+      conversations: [
+        {
+          conversation: { id: 'c' },
+          responses: withHook.map(([sender, message], at) => ({
+            response: {
+              _id: `r${at}`,
+              parent_response_id: at ? `r${at - 1}` : undefined,
+              sender: sender.replace('assistant', 'grok-4'),
+              message,
+            },
+          })),
+        },
+      ],
+    },
+  ],
 ])('keeps an unknown speaker of %s out of a share, with a warning', async (name, content) => {
   expect(await read(name, content)).toEqual({ said: exchange, findings: ['reasoning-unclear'] })
 })

@@ -6,7 +6,7 @@ import { attachment, embedded } from '../embedded.ts'
 import { obj, objects, text, time } from '../fields.ts'
 import type { Format, FormatContext } from '../format.ts'
 import { shapeOf } from '../heads.ts'
-import { roleOf } from '../message-builders.ts'
+import { foldUnknownSpeaker, roleOf } from '../message-builders.ts'
 import { contentParts } from '../shared/content-parts.ts'
 import { allRecords, fileFormat } from '../shared/file-format.ts'
 import { buildMessage, linearConversation } from '../shared/linear.ts'
@@ -43,5 +43,6 @@ async function readChunk(chunk: JsonObject, context: FormatContext): Promise<Mes
     else if (field.startsWith('inline') && typeof data === 'string')
       parts.push(await embedded(data, { mime: text(mimeType) }, context))
   }
-  return buildMessage(roleOf(chunk['role']) ?? 'user', parts, { time: time(chunk['createTime']) }, chunk)
+  const message = buildMessage(roleOf(chunk['role']) ?? 'user', parts, { time: time(chunk['createTime']) }, chunk)
+  return foldUnknownSpeaker(message, chunk['role'])
 }

@@ -6,7 +6,7 @@ import { attachment } from '../embedded.ts'
 import { arr, ident, obj, objects, str, text, time, unmappedFields } from '../fields.ts'
 import type { ExportFile, FormatContext } from '../format.ts'
 import { keepLeftover } from '../leftover.ts'
-import { emptyMessage, parsedJson, put, putMicros, roleOf } from '../message-builders.ts'
+import { messageBy, parsedJson, put, putMicros } from '../message-builders.ts'
 import { takeCitations } from '../shared/cited.ts'
 
 const responseFields = new Set([
@@ -37,7 +37,8 @@ export async function readResponse(
   const raw = obj(entry['response']) ?? entry
   const id = unique(objectId(raw['_id'] ?? raw['response_id']) ?? `response-${index}`)
   // Known senders are `human`, `assistant`, `ASSISTANT` and model names.
-  const message = emptyMessage(id, objectId(raw['parent_response_id']) ?? null, roleOf(raw['sender']) ?? 'assistant')
+  const isModel = raw['sender'] === raw['model'] || /grok/i.test(text(raw['sender']) ?? '')
+  const message = messageBy(id, objectId(raw['parent_response_id']) ?? null, isModel ? 'assistant' : raw['sender'])
   put(message, 'time', bsonTime(raw['create_time']))
   put(message, 'model', text(raw['model']))
 
