@@ -1,6 +1,6 @@
 import { withoutRecalled } from '../../text/recalled.ts'
 
-/** What an importer took out of a message's text, because a program or a page wrote it. Never what VIVIM told an agent. */
+/** Text that an importer removed from a message, because a program or a page wrote it. Excludes VIVIM's answers to an agent. */
 export function textsSetAside(extra: Readonly<Record<string, unknown>> | undefined): string[] {
   if (!extra?.['injected'] && !extra?.['around']) return []
   const parts = [extra['injected'], extra['around']]

@@ -95,7 +95,7 @@ export interface FormatContext {
   keepDeleted?: Intake['keepDeleted']
 }
 
-/** What something holds that others may depend on, and what it depends on. The keys are the format's own. */
+/** The keys that a file or line defines, and those that it refers to. Each format chooses its keys. */
 export interface Links {
   has: string[]
   needs: string[]

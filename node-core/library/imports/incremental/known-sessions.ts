@@ -95,7 +95,7 @@ export function knownSessions(deps: Deps, all: readonly ExportFile[]) {
       [...current].flatMap((known) => known.record.links.has.map((key) => ({ key, known }))),
       ({ key }) => key,
     )
-    /** What a file needs is read whole with it. */
+    /** A file's dependencies are read whole with it. */
     function drop(needs: readonly string[]): void {
       const keys = new Set(needs)
       for (const key of keys) {
