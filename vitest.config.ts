@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
+import { sized } from './tests/kit/soak.ts'
 import { testFiles } from './tests/kit/suites.ts'
 
 const { unit, ui, dom, programs, isolated, node } = testFiles(process.env['VIVIM_SUITE'])
@@ -20,8 +21,8 @@ export default defineConfig({
     env: { NODE_COMPILE_CACHE: join(import.meta.dirname, 'node_modules/.cache/vivim/compiled') },
     fsModuleCache: true,
     fsModuleCachePath: join(import.meta.dirname, 'node_modules/.cache/vivim/transformed'),
-    // Timeouts detect hangs, not slow machines.
-    testTimeout: 120_000,
+    // Timeouts detect hangs, not slow machines. In a soak run, a test may do a hundred times the work.
+    testTimeout: sized(120_000, longTimeouts.testTimeout),
     hookTimeout: 120_000,
     expect: { poll: { timeout: 60_000 } },
     globalSetup: './tests/kit/throwaway-home.ts',
