@@ -18,6 +18,10 @@ setUpWith('chromium', async (cleanup) => {
     const session = claudeSession(home)
     for (let n = 0; n < 60; n++) session.turn(`${name} question ${n}`, `${name} take **line ${n}** today.\n\n${table}`)
   }
+  const agent = claudeSession(home)
+  const step = { name: 'Bash', input: { command: 'ls' }, result: 'cart.ts' }
+  agent.turn('Cart question', 'Which cart?')
+  agent.turn('The empty one', 'The cookie had expired.', { ...step, preamble: 'Let me look.' }, ...Array(110).fill(step))
   const huge = claudeSession(home)
   for (let n = 0; n < 60; n++) huge.turn(`Logs question ${n}`, 'word '.repeat(n < 5 ? 100 : 8000))
   await machine.done(['import', join(home, '.claude', 'projects')])
@@ -51,7 +55,7 @@ it.each([
   [390, 'Buses'],
 ])('finds a copied, starred answer and the reading position again in a new window at %i px', async (width, name) => {
   const page = await open(name, width)
-  const answer = page.locator('article', { hasText: 'line 0 today' })
+  const answer = page.locator('article', { hasText: 'Harbour' }).first()
   await answer.getByRole('button', { name: 'Copy this answer' }).click()
   await page.getByText('Copied', { exact: true }).waitFor()
   expect(await pasted(page)).toBe(`${name} take **line 0** today.\n\n${table}\n`)
@@ -70,6 +74,15 @@ it.each([
   await next.goBack()
   await next.getByRole('region', { name: 'Continue reading' }).getByRole('link', { name }).click()
   await next.locator(`article[data-index="${index + 1}"]`).waitFor()
+})
+
+it('copies an agent’s whole answer from below its last words', async () => {
+  const page = await open('Cart')
+  const copy = page.getByRole('button', { name: 'Copy this answer' })
+  await page.locator('article', { hasText: 'The cookie had expired.' }).locator(copy).click()
+  await page.getByText('Copied', { exact: true }).waitFor()
+  expect(await pasted(page)).toBe('Let me look.\n\nThe cookie had expired.\n')
+  expect(await page.locator('article', { hasText: 'Let me look.' }).locator(copy).count()).toBe(0)
 })
 
 it.each(['key', 'menu'])('copies all 60 turns and none of the app’s text after “Select all” by %s', async (way) => {

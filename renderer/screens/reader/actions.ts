@@ -20,8 +20,9 @@ export interface RowActions {
   /** `returns`: whether to refocus the unit. Defaults to true. */
   closeEditor(returns?: boolean): void
   copyMessage(index: number): void
-  /** An answer runs from `index` to the next prompt. */
+  /** Copies the answer that ends at `index`. */
   copyAnswer(index: number): void
+  /** Stars its last message, which holds an agent's conclusion. */
   starAnswer(index: number): void
   copyLink(unit: string): void
   again(): void

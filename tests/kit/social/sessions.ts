@@ -38,12 +38,12 @@ export function claudeSession(home: string, { cwd = '/work', start = Date.UTC(20
     turn(
       prompt: string | object[],
       answer: string,
-      ...calls: { name: string; input: object; result: string; error?: boolean }[]
+      ...calls: { name: string; input: object; result: string; error?: boolean; preamble?: string }[]
     ) {
       write('user', prompt)
-      for (const { name, input, result, error } of calls) {
+      for (const { name, input, result, error, preamble } of calls) {
         const id = `toolu_${randomUUID()}`
-        write('assistant', [{ type: 'tool_use', id, name, input }])
+        write('assistant', [...(preamble ? [{ type: 'text', text: preamble }] : []), { type: 'tool_use', id, name, input }])
         write('user', [{ type: 'tool_result', tool_use_id: id, content: result, ...(error && { is_error: true }) }])
       }
       write('assistant', [{ type: 'text', text: answer }])

@@ -1,8 +1,7 @@
-import { Copy, Link2, MessageSquarePlus, SquareCheck, Star, Tag } from 'lucide-react'
+import { Copy, Link2, MessageSquarePlus, SquareCheck, Tag } from 'lucide-react'
 import { useIntl } from 'react-intl'
 import { useText } from '../../../app/language/language.tsx'
 import buttons from '../../../components/button.module.css'
-import { Button, IconButton } from '../../../components/button.tsx'
 import { Deferred } from '../../../components/deferred.tsx'
 import type { Unit } from '../../../queries/library/units.ts'
 import { useRowActions } from '../actions.ts'
@@ -16,12 +15,10 @@ export function MessageHead({
   name,
   index,
   before,
-  starred,
 }: {
   head: Unit
   name: string
   index: number
-  starred: boolean
   before: number | undefined
 }) {
   const text = useText()
@@ -67,17 +64,6 @@ export function MessageHead({
           />
         </Deferred>
       </span>
-      {head.role === 'assistant' && !head.folded && !hidden && (
-        <span className={css.actions}>
-          <IconButton label={text('reader.answer.star')} aria-pressed={starred} onClick={() => actions.starAnswer(index)}>
-            <Star size={16} strokeWidth={1.75} fill={starred ? 'currentColor' : 'none'} aria-hidden />
-          </IconButton>
-          <Button kind="quiet" aria-label={text('reader.answer.copy')} onClick={() => actions.copyAnswer(index)}>
-            <Copy size={16} strokeWidth={1.75} aria-hidden />
-            <span>{text('reader.chosen.copy')}</span>
-          </Button>
-        </span>
-      )}
     </div>
   )
 }

@@ -55,6 +55,27 @@ it('collapses consecutive tool calls into one transcript row, but leaves a lone 
   expect(kinds(units, [messageId(4)]).slice(0, 7)).toEqual(Array(7).fill('unit'))
 })
 
+describe('the end of an answer', () => {
+  const ends = (units: (Unit | undefined)[]) =>
+    units.flatMap((_, index) => {
+      const row = rowsFor(units).at(index)
+      return row.kind === 'unit' && row.ends === 'answer' ? index : []
+    })
+
+  it('is its last unit before the next prompt', () => {
+    expect(ends(talk({ role: 'user' }, { units: 3 }, { role: 'user' }, {}))).toEqual([3, 5])
+  })
+
+  it('is an agent’s last words, whatever steps surround them', () => {
+    const step = { role: 'user', folded: true } as const
+    expect(ends(talk({ role: 'user' }, {}, step, {}, step, { hidden: true }, { role: 'user' }))).toEqual([3])
+  })
+
+  it('is unknown until what follows has loaded', () => {
+    expect(ends([...talk({ role: 'user' }, {}), undefined])).toEqual([])
+  })
+})
+
 describe('the row layout of a conversation transcript', () => {
   const units = talk(
     { role: 'user', units: 2 },

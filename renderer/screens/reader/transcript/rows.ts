@@ -2,6 +2,7 @@
 import type { MessageId } from '../../../../node-core/contract/ids.ts'
 import { isTool, pairResults } from '../../../../node-core/text/tools/steps.ts'
 import type { Unit } from '../../../queries/library/units.ts'
+import { isAnswer, isSaid } from './answers.ts'
 
 export interface RowSource {
   readonly total: number | undefined
@@ -39,6 +40,8 @@ export type Row =
       readonly head: Unit
       /** Whether this is the message's last unit. */
       readonly last: boolean
+      /** Set on the last words of an answer, and of each earlier message in it. */
+      readonly ends: 'answer' | 'message' | undefined
       /** Whether to show speaker and time. False when the same speaker continues. */
       readonly named: boolean
       /** The previous message's time, used to show the date only when it changes. */
@@ -200,6 +203,17 @@ export function rowsOf(source: RowSource, { opened, showHidden, needsRow = () =>
     return over
   }
 
+  function endedBy(index: number, unit: Unit): 'answer' | 'message' | undefined {
+    for (let at = index + 1; at < total; at++) {
+      const next = source.at(at)
+      if (!next) return undefined
+      if (!isSaid(next, headAt(source, at) ?? next)) continue
+      if (!isAnswer(next)) break
+      return next.message === unit.message ? undefined : 'message'
+    }
+    return 'answer'
+  }
+
   function make(index: number): Row {
     const unit = source.at(index)
     if (!unit) return missing
@@ -222,6 +236,7 @@ export function rowsOf(source: RowSource, { opened, showHidden, needsRow = () =>
       unit,
       head,
       last: next ? next.first === true : index + 1 === total,
+      ends: isAnswer(unit) && isSaid(unit, head) ? endedBy(index, unit) : undefined,
       named: !fold?.run && (unit.siblings !== undefined || (opens && (!previousUnit || !sameSpeaker(previousUnit, head)))),
       before: previousUnit?.time,
       fold: fold?.start === index ? fold : undefined,

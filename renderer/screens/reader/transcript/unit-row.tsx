@@ -6,6 +6,7 @@ import { useFocusFallback } from '../../../components/hooks/use-focus-fallback.t
 import type { Note } from '../../../queries/library/notes.ts'
 import { type Editor, useRowActions } from '../actions.ts'
 import { Aside } from '../aside.tsx'
+import { AnswerActions } from './answer-actions.tsx'
 import { EditedUnit } from './edited-unit.tsx'
 import { MessageHead } from './message-head.tsx'
 import type { Row } from './rows.ts'
@@ -42,6 +43,8 @@ export const UnitRow = memo(function UnitRow(props: UnitRowProps) {
   const actions = useRowActions()
   const own = useRef<HTMLElement>(null)
   const kept = useFocusFallback(own)
+  // An agent may have continued after a message was starred. Its star must stay within reach.
+  const hasActions = row.ends === 'answer' || (row.ends === 'message' && props.messageStarred)
   return (
     <article
       ref={own}
@@ -98,7 +101,7 @@ export const UnitRow = memo(function UnitRow(props: UnitRowProps) {
         <span className={css.box}>{chosen && <Check size={12} strokeWidth={3} aria-hidden />}</span>
       </button>
       <div className={css.content}>
-        {named && <MessageHead head={head} name={name} index={index} before={row.before} starred={props.messageStarred} />}
+        {named && <MessageHead head={head} name={name} index={index} before={row.before} />}
         {props.starred && (
           <Star className={css.star} size={12} fill="currentColor" role="img" aria-label={text('library.is-starred')} />
         )}
@@ -110,6 +113,7 @@ export const UnitRow = memo(function UnitRow(props: UnitRowProps) {
             draw={(shown) => <UnitContent unit={shown} around={around} under={row.under} result={row.result} />}
           />
         </div>
+        {hasActions && <AnswerActions index={index} starred={props.messageStarred} />}
       </div>
       <Aside {...props} unit={unit} editor={editor?.kind === 'edit' ? undefined : editor} />
     </article>

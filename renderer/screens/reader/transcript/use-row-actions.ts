@@ -21,7 +21,7 @@ import {
 } from '../../../queries/library/units.ts'
 import type { Editor, RowActions } from '../actions.ts'
 import { useAnnounce } from '../announce.tsx'
-import { readSaid } from '../copy/said.ts'
+import { readAnswer } from '../copy/said.ts'
 import type { Copying } from '../copy/use-copy.tsx'
 import type { SelectedUnit } from '../markdown-text.ts'
 import type { SelectionState } from '../selection/use-selection.ts'
@@ -76,11 +76,6 @@ export function useRowActionsOf(parts: RowActionDeps) {
       if (end !== -1) break
     }
     return all
-  }
-  /** An answer that has only steps gives its first message. */
-  const answerAt = async (index: number): Promise<SelectedUnit[]> => {
-    const said = await readSaid(client.call, path, index, ({ unit }) => unit.role === 'user')
-    return said.length > 0 ? said : await messageAt(index)
   }
   const edit = (next: Editor, failed = refused) => {
     const { target } = next
@@ -153,12 +148,10 @@ export function useRowActionsOf(parts: RowActionDeps) {
       if (index !== undefined && returns) jump.focus(index)
     },
     copyMessage: (index) => copying.units(messageAt(index)),
-    copyAnswer: (index) => copying.units(answerAt(index)),
+    copyAnswer: (index) => copying.units(readAnswer(client.call, path, index)),
     starAnswer: (index) => {
-      const first = units.at(index)?.message
-      if (!first) return
-      if (stars.has(first)) return stars.toggle([first])
-      answerAt(index).then((all) => stars.toggle([first, ...all.map(({ unit }) => unit.message)]), refused)
+      const unit = units.at(index)
+      if (unit) stars.toggle([unit.message])
     },
     copyLink: (unit) => {
       const place = { ...(isUnit(unit) ? { unit } : {}), ...(path.leaf ? { leaf: path.leaf } : {}) }
