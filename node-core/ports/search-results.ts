@@ -41,6 +41,8 @@ export interface MatchSource {
   allowed(account: number, filter: MatchFilter): Promise<((conversation: number) => boolean) | undefined>
   /** Visible conversations with a tag that `matches`, and when they last changed, in seconds. */
   tagged(account: number, matches: (tag: string) => boolean): Promise<{ conversation: number; time: number }[]>
+  /** Visible conversations that show another title than the indexed one. `time` is in seconds. */
+  retitled(account: number): Promise<{ conversation: number; ordinal: number; time: number; title: string }[]>
   /** Loads documents together. An element is undefined if its document has been deleted. */
   documents(
     account: number,

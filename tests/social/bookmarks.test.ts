@@ -1,5 +1,5 @@
 /** Reading positions, visits, starred passages and the titles of sessions. */
-import { appendFileSync, mkdtempSync, rmSync } from 'node:fs'
+import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeEach, describe, expect, it } from 'vitest'
@@ -7,8 +7,9 @@ import { DAY } from '../../node-core/contract/durations.ts'
 import type { ConversationId, UnitId } from '../../node-core/contract/ids.ts'
 import { forTest } from '../kit/cleanup.ts'
 import { type FakeClock, fakeClock } from '../kit/clock.ts'
+import { backUp } from '../kit/nodes/restores.ts'
 import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
-import { claudeSession } from '../kit/social/sessions.ts'
+import { claudeSession, importFile } from '../kit/social/sessions.ts'
 
 let node: SocialNode
 let clock: FakeClock
@@ -88,6 +89,42 @@ it('lists neither the stars nor the position of a deleted conversation', async (
   expect(await listed()).toEqual([])
 })
 
+it('keeps a star in a backup', async () => {
+  await node.call('stars.add', { target: await unitAt(await sessionOf('Fix the cart').importInto(node), 1) })
+  await using backup = await backUp(node)
+  await backup.restore()
+  expect((await node.call('stars.list', {})).items).toMatchObject([{ text: 'Answer 0.' }])
+})
+
+it('lists a starred message by what follows its tool calls', async () => {
+  const content = [
+    { type: 'text', text: 'Let me look.' },
+    { type: 'tool_use', id: 'call', name: 'Bash', input: {} },
+    { type: 'text', text: 'The cookie had expired.' },
+  ]
+  const path = join(home, 'chat.json')
+  writeFileSync(
+    path,
+    JSON.stringify({
+      messages: [
+        { role: 'user', content: 'Why?' },
+        { role: 'assistant', content },
+      ],
+    }),
+  )
+  const { items } = await node.call('conversations.units', { conversation: await importFile(node, path), at: 1, limit: 1 })
+  for (const { message } of items) await node.call('stars.add', { target: message })
+  expect((await node.call('stars.list', {})).items).toMatchObject([{ text: 'The cookie had expired.' }])
+})
+
+it('names a saved page after its prompt when its title is the site’s name', async () => {
+  const path = join(home, 'saved.html')
+  const turns = '<user-query>Plan a day in Porto</user-query><message-content>Start at the river.</message-content>'
+  writeFileSync(path, `<!doctype html><html><head><title>\u200eGoogle Gemini</title></head><body>${turns}</body></html>`)
+  const conversation = await importFile(node, path)
+  expect(await node.call('conversations.get', { conversation })).toMatchObject({ title: 'Plan a day in Porto' })
+})
+
 describe('a session’s title', () => {
   it('is the plan’s heading, or the first prompt with substance', async () => {
     await sessionOf(plan).importInto(node)
@@ -101,14 +138,34 @@ describe('a session’s title', () => {
     ])
   })
 
-  it('replaces a stored title that says nothing, unless the user set it', async () => {
-    const session = sessionOf(plan)
-    const title = 'Implement the following plan:'
+  function storedAs(title: string, prompt: string) {
+    const session = sessionOf(prompt)
     appendFileSync(session.path, `${JSON.stringify({ type: 'custom-title', customTitle: title, sessionId: session.id })}\n`)
-    const conversation = await session.importInto(node)
-    // The index holds the stored title.
-    const { items } = await node.call('search.find', { q: 'following', kind: ['title'] })
-    expect(items).toMatchObject([{ conversation: { title: 'Cache the price list' } }])
+    return session.importInto(node)
+  }
+
+  it.each(['❯ ', '**Summary:** ', '**Summary:**\n'])('leaves out a leading %j', async (leadIn) => {
+    const prompt = `${leadIn}The cart is empty`
+    await sessionOf(prompt).importInto(node)
+    await storedAs(prompt.replace(/\n.*/, ''), prompt)
+    const { items } = await node.call('conversations.list', {})
+    expect(items.map(({ title }) => title)).toEqual(['The cart is empty', 'The cart is empty'])
+  })
+
+  it('is searched as it is shown', async () => {
+    const found = async (q: string, filters = {}) =>
+      (await node.call('search.find', { q, kind: ['title'], ...filters })).items.map(({ snippet }) => snippet.text)
+    const conversation = await storedAs('Implement the following plan:', plan)
+    expect(await found('following')).toEqual([])
+    expect(await found('cache pri')).toEqual(['Cache the price list'])
+    expect(await found('cache', { starred: true })).toEqual([])
+    await node.call('conversations.edit', { conversation, title: 'Faster shop' })
+    expect([await found('cache'), await found('shop')]).toEqual([[], ['Faster shop']])
+  })
+
+  it('replaces a stored title that says nothing, unless the user set it', async () => {
+    const title = 'Implement the following plan:'
+    const conversation = await storedAs(title, plan)
     expect((await node.call('conversations.list', {})).items).toMatchObject([{ title: 'Cache the price list' }])
     expect(await node.call('conversations.edit', { conversation, title })).toMatchObject({ title })
   })

@@ -30,6 +30,13 @@ const starred = defineCollection<z.output<typeof star>>({
 const excerpt = { characters: 400, parts: 8 }
 const steps: ReadonlySet<string> = new Set(['reasoning', 'tool-call', 'tool-result', 'unknown'])
 
+/** What a message says after its last tool call, or else before it. Earlier text only announces the steps. */
+function conclusionOf<Unit extends { kind: string; text: string }>(units: readonly Unit[]): Unit[] {
+  const last = units.findLastIndex(({ kind, text }) => !steps.has(kind) && text.trim() !== '')
+  const call = units.findLastIndex(({ kind }, at) => at < last && kind === 'tool-call')
+  return units.slice(call + 1).filter(({ kind }) => !steps.has(kind))
+}
+
 export function starHandlers(
   { accountOf, clock, records }: ContextWith<'accountOf' | 'clock' | 'records'>,
   library: Library,
@@ -38,7 +45,8 @@ export function starHandlers(
   async function textOf(shown: VisibleConversation, id: PartId): Promise<string> {
     const { message, index } = split(id)
     const found = await library.message(await library.indexed(shown), hexOf(splitMessageId(message).message))
-    const units = unitsOf(found.message).filter((unit) => (index === undefined ? !steps.has(unit.kind) : unit.index === index))
+    const all = unitsOf(found.message)
+    const units = index === undefined ? conclusionOf(all) : all.filter((unit) => unit.index === index)
     if (index !== undefined && units.length === 0) throw new VivimError('not-found')
     return units
       .slice(0, excerpt.parts)

@@ -7,9 +7,12 @@ import { activePath } from './rules.ts'
 
 const command = /^\s*\/[\w:-]+(?:\s+|$)/
 
+/** Whether a page's title names only its site. Gemini puts a direction mark before it. */
+export const isSiteName = (title: string): boolean => /^\p{Cf}?(?:(?:Google )?Gemini|ChatGPT|Claude|DeepSeek|Grok)$/u.test(title)
+
 /**
  * A title from the user's own words. A `stored` title wins, since it may come from an index file that this import lacks, unless it
- * is injected text, a later prompt or the summary of another Claude Code session.
+ * is a site's name, injected text, a later prompt or the summary of another Claude Code session.
  */
 export function fallbackTitle(conversation: Conversation, stored: string | undefined): string | undefined {
   const { messages, extra } = conversation
@@ -18,6 +21,7 @@ export function fallbackTitle(conversation: Conversation, stored: string | undef
   const title = titleFromPrompts(activePath(conversation).filter(({ hidden }) => !hidden)) ?? titleFromPrompts(shown)
   if (!stored || stored === title) return title
   return objects(extra?.['titles']).some((line) => line['summary'] === stored) ||
+    isSiteName(stored) ||
     isInjected(stored, shown) ||
     isPrompt(stored, shown) ||
     isFromPrompt(stored, shown)

@@ -10,7 +10,7 @@ import { type Asked, type List, type Listed, listConversations, listMessages } f
 import type { Hit, SearchIndex, SearchOptions } from './matching/search.ts'
 import type { ReadTexts } from './matching/secrets.ts'
 import { cachedRemoval } from './redacted.ts'
-import { conversationFilter, tagHits } from './tags.ts'
+import { conversationFilter, tagHits, withDerivedTitles } from './tags.ts'
 import { languageOf } from './text/languages.ts'
 import { parseQuery, type Query } from './text/query.ts'
 import { questionOf, withSequence } from './text/question.ts'
@@ -116,7 +116,7 @@ export function createFind({ indexOf, texts }: FindDeps): Find {
       ...(withoutSecrets && { read: readerFor(account, signal) }),
     }
     const query = await index.withStemForms(typed, language)
-    const asked: Asked = {
+    const stored: Asked = {
       index,
       options,
       nearest,
@@ -128,6 +128,9 @@ export function createFind({ indexOf, texts }: FindDeps): Find {
         return question && withSequence(await index.withStemForms(question, language), q, language)
       },
     }
+    // Other searches find a derived title's words in its prompt. Only the index can keep a credential from matching.
+    const isByTitle = wanted?.size === 1 && wanted.has(documentRoles.title) && !withoutSecrets
+    const asked = isByTitle ? await withDerivedTitles(texts, account, stored) : stored
     const list: List = perConversation
       ? await listConversations(asked)
       : await listMessages(asked, skipped === undefined ? position : undefined)

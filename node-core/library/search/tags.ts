@@ -1,6 +1,7 @@
-/** Searches tags. They change often and are few, so they are matched in memory instead of being indexed. */
+/** Searches tags and derived titles. They can change and are few, so they are matched in memory instead of being indexed. */
 import { documentRoles } from '../../ports/documents.ts'
 import type { MatchFilter, MatchSource } from '../../ports/search-results.ts'
+import type { Asked } from './lists.ts'
 import type { Hit } from './matching/score.ts'
 import type { SearchOptions } from './matching/search.ts'
 import { matchesText } from './text/occurrences.ts'
@@ -21,22 +22,45 @@ export async function conversationFilter(
 }
 
 /** One hit per conversation with a tag that has all the words or, without words, that passes the `tag:` conditions. */
-export async function tagHits(
-  texts: MatchSource,
-  account: number,
-  { required, excluded, tags }: Query,
-  { roles, conversation, from = 0, to = Number.POSITIVE_INFINITY }: SearchOptions,
-): Promise<Hit[]> {
-  if (roles?.has(documentRoles.title) === false || (required.length === 0 && !tags?.some((tag) => !tag.excluded))) return []
-  const tagged = await texts.tagged(
-    account,
-    (tag) => required.every((clause) => matchesText(tag, clause)) && !excluded.some((clause) => matchesText(tag, clause)),
+export async function tagHits(texts: MatchSource, account: number, query: Query, options: SearchOptions): Promise<Hit[]> {
+  const { required, tags } = query
+  if (options.roles?.has(documentRoles.title) === false || (required.length === 0 && !tags?.some((tag) => !tag.excluded)))
+    return []
+  const tagged = await texts.tagged(account, (tag) => matches(tag, query))
+  return hitsWithin(
+    tagged.map((one) => ({ ...one, ordinal: 0, role: documentRoles.tags })),
+    options,
   )
-  // As a score, the time puts these hits before all text matches, and in their place when sorting by date.
-  return tagged
-    .filter((one) => one.time >= from && one.time < to && (conversation?.(one.conversation) ?? true))
-    .map((one) => ({ ...one, ordinal: 0, role: documentRoles.tags, score: Math.max(one.time, UNDATED_SCORE) }))
 }
+
+/** For a search of titles alone: matches each derived title in place of the stored one, which the index holds. */
+export async function withDerivedTitles(texts: MatchSource, account: number, asked: Asked): Promise<Asked> {
+  const { query, options, tagged } = asked
+  const retitled = query.required.length > 0 ? await texts.retitled(account) : []
+  if (retitled.length === 0) return asked
+  const outdated = new Set(retitled.map(({ conversation }) => conversation))
+  const listed = new Set(tagged.map(({ conversation }) => conversation))
+  const found = retitled.flatMap(({ title, ...place }) =>
+    !listed.has(place.conversation) && matches(title, query) ? { ...place, role: documentRoles.title } : [],
+  )
+  return {
+    ...asked,
+    tagged: [...tagged, ...hitsWithin(found, options)],
+    options: { ...options, conversation: (id) => !outdated.has(id) && (options.conversation?.(id) ?? true) },
+  }
+}
+
+const matches = (text: string, { required, excluded }: Query): boolean =>
+  required.every((clause) => matchesText(text, clause)) && !excluded.some((clause) => matchesText(text, clause))
+
+/** As a score, the time puts these hits before all text matches, and in their place when sorting by date. */
+const hitsWithin = (
+  found: Omit<Hit, 'score'>[],
+  { conversation, from = 0, to = Number.POSITIVE_INFINITY }: SearchOptions,
+): Hit[] =>
+  found
+    .filter((one) => one.time >= from && one.time < to && (conversation?.(one.conversation) ?? true))
+    .map((one) => ({ ...one, score: Math.max(one.time, UNDATED_SCORE) }))
 
 /** Above any text score and below any real time. */
 const UNDATED_SCORE = 100_000

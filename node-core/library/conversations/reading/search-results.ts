@@ -14,6 +14,7 @@ import { searchTextOf, unitsOf } from '../text/units.ts'
 import { createCache } from './cache.ts'
 import { matchingIdsQuery } from './list.ts'
 import type { AccountRef, Library, VisibleConversation } from './read.ts'
+import { createRetitled } from './retitled.ts'
 import { idOfEntry } from './views.ts'
 
 type Tags = Awaited<ReturnType<FacetLookup['tags']>>
@@ -31,6 +32,7 @@ export function createHitResolver(
   const sets = createCache<{ generation: number; ids: ReadonlySet<number> }>(FILTERS_BYTES)
   const heads = createCache<{ generation: number; shown: VisibleConversation }>(HEADS_BYTES)
   const tagLists = createCache<{ generation: number; tags: Tags }>(FILTERS_BYTES)
+  const retitled = createRetitled(library, generation)
 
   /** Local ids matching a query, cached until the next commit because search-as-you-type repeats filters. */
   async function numbers(key: string, queryFor: () => Query | Promise<Query>): Promise<ReadonlySet<number>> {
@@ -147,6 +149,7 @@ export function createHitResolver(
       )
       return rows.map(({ id, updated }) => ({ conversation: id, time: Math.floor(updated / 1000) }))
     },
+    retitled: (account) => retitled(accountAt(account)),
     async documents(account, places) {
       const owner = accountAt(account)
       const visible = await conversations(owner, new Set(places.map(({ conversation }) => conversation)))

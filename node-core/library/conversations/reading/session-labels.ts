@@ -3,7 +3,7 @@
  * they are read, so the log stays as it was imported.
  */
 import { LRUCache } from 'lru-cache'
-import type { Message } from '../../../contract/content.ts'
+import type { Message, Source } from '../../../contract/content.ts'
 import { isVivimError } from '../../../contract/errors.ts'
 import { sourceFacts } from '../../../contract/library/sources.ts'
 import { isSmallTalk, isWeakTitle } from '../../../contract/library/title.ts'
@@ -28,7 +28,7 @@ interface Opening {
   isEmpty?: boolean
 }
 
-const agents: ReadonlySet<string> = new Set(sourceFacts.flatMap(({ source, folders }) => (folders ? source : [])))
+export const agentSources: readonly Source[] = sourceFacts.flatMap(({ source, folders }) => (folders ? source : []))
 /** These mark a subagent in their metadata, which is costly to read. */
 const markInMetadata: ReadonlySet<string> = new Set(['codex', 'gemini-cli', 'opencode'])
 /** A session with more messages did some work, whatever its prompts were. */
@@ -70,7 +70,7 @@ export function createSessionLabels({ extra, firstMessages }: SessionContent): S
     return subject ? { subject } : { isEmpty: shown.row.messages <= FEW_MESSAGES && asksNothing(start) }
   })
   const isUnnamedSession = ({ source, head, row }: VisibleConversation): boolean =>
-    agents.has(source) && !row.document && head.edits.title?.value == null
+    agentSources.includes(source) && !row.document && head.edits.title?.value == null
   const openingOf = async (shown: VisibleConversation): Promise<Opening | undefined> =>
     isUnnamedSession(shown) && isWeakTitle(shown.head.title ?? '') ? await openings.of(shown) : undefined
   return {

@@ -4,6 +4,7 @@ import { Parser } from 'htmlparser2'
 import type { Conversation, Message, Role } from '../../../../contract/content.ts'
 import { htmlToMarkdown } from '../../../../text/html-to-markdown.ts'
 import { labelIn } from '../../../../text/label-line.ts'
+import { isSiteName } from '../../titles.ts'
 import { str } from '../fields.ts'
 import type { FormatContext } from '../format.ts'
 import { buildMessage, linearConversation } from '../shared/linear.ts'
@@ -160,7 +161,7 @@ export const readPage: Reader = async ({ replies, url, title, shared }, context)
   const conversation = linearConversation('transcript', messages, {
     // A site's front page shows a different conversation each time.
     key: url && URL.parse(url)?.pathname !== '/' ? `page:${url}` : undefined,
-    title: (title ?? page.title) || undefined,
+    title: [title, page.title].find((one) => one && !isSiteName(one)),
     extra: url ? { url } : undefined,
   })
   if (!conversation) return undefined
