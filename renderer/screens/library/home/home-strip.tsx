@@ -12,7 +12,7 @@ export function HomeStrip() {
   return (
     <div className={css.strip}>
       <Link href="/overview">
-        <small data-new={hasNews || undefined}>{text(hasNews ? 'library.home.new' : 'library.home.parts')}</small>
+        <small data-new={hasNews || undefined}>{text(hasNews ? 'library.home.new.short' : 'library.home.parts')}</small>
         <span className={css.title}>{text('library.home')}</span>
       </Link>
       {last && (
