@@ -23,5 +23,5 @@ export function useDeferredRows(): DeferredRows {
 
 function RowPlaceholder({ height, fill }: { height: number | undefined; fill: () => void }) {
   useEffect(() => startTransition(fill), [fill])
-  return <div style={{ blockSize: height }} />
+  return <div data-deferred style={{ blockSize: height }} />
 }

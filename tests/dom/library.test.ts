@@ -31,6 +31,17 @@ it('says how to update a source that has brought nothing for weeks', async () =>
   await shows('Nothing from Claude Code for 4 weeks. If you still use it')
 })
 
+it('asks for the list before the home’s sections and the sources', async () => {
+  const asked: string[] = []
+  await openApp(await nodeWith('Fix the cart'), '/', {
+    intercept(route, send) {
+      asked.push(...(/\b(?:conversations|positions|sources)\b/.exec(route) ?? []))
+      return send()
+    },
+  })
+  await expect.poll(() => [...new Set(asked)]).toEqual(['conversations', 'positions', 'sources'])
+})
+
 it('shows the shortcuts when “?” is pressed', async () => {
   await openApp(await nodeWith('Fix the cart'))
   await user.keyboard('?')

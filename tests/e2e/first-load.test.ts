@@ -61,6 +61,20 @@ it('loads at most 250 KB of script before the library is shown', async () => {
   expect(sizes.reduce((sum, size) => sum + size, 0)).toBeLessThanOrEqual(most)
 })
 
+it('preloads no script before the list’s rows when rendering is slow', async () => {
+  const page = await (await browser.newContext({ locale: 'en' })).newPage()
+  await page.addInitScript(() => {
+    localStorage.setItem('preferences', JSON.stringify({ welcomed: true, language: 'en' }))
+    // React goes from one slice to the next by a message to itself.
+    const { postMessage } = MessagePort.prototype
+    MessagePort.prototype.postMessage = function (message: unknown) {
+      setTimeout(() => postMessage.call(this, message), 100)
+    }
+  })
+  await Promise.all([page.waitForRequest(/\/assets\/unread-badge-/), page.goto((await machine.done(['link'])).stdout.trim())])
+  expect(await page.locator('[data-conversation]').count()).toBe(1)
+})
+
 it('shows a conversation less than 200 ms after the reader’s code has loaded', async () => {
   const page = await (await browser.newContext({ locale: 'en' })).newPage()
   await page.addInitScript(() => localStorage.setItem('preferences', JSON.stringify({ welcomed: true, language: 'en' })))

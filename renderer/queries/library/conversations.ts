@@ -1,5 +1,5 @@
 import { keepPreviousData, type QueryClient, useIsFetching, useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
-import { useCallback, useRef, useState } from 'react'
+import { useCallback, useEffect, useRef, useState } from 'react'
 import { conversations } from '../../../node-core/contract/api/library/conversations.ts'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { useClient } from '../../app/client-context.tsx'
@@ -33,20 +33,36 @@ export interface ConversationList {
   again(): void
 }
 
+function listOptions(call: Call, queries: QueryClient, input: ListInput, order: Order, visible: () => number) {
+  const queryKey = [...listKey, order, input]
+  return {
+    queryKey,
+    queryFn: ({ signal }: { signal: AbortSignal }) =>
+      load(call, input, order, queries.getQueryData<Listing>(queryKey), visible(), signal),
+    structuralSharing: false,
+    // Keep loaded pages for an hour, for when the user returns.
+    gcTime: 3_600_000,
+  }
+}
+
+/** Starts a list's first load, so that the node answers while the list's pane renders. */
+export function usePrefetchConversations(input: ListInput, order: Order): void {
+  const { call } = useClient()
+  const queries = useQueryClient()
+  const [options] = useState(() => listOptions(call, queries, input, order, () => 0))
+  useEffect(() => {
+    if (!queries.getQueryState(options.queryKey)) void queries.prefetchQuery(options)
+  }, [queries, options])
+}
+
 /** Lists conversations. On invalidation, refetches only the first page and the page at the `visible` index. */
 export function useConversations(input: ListInput, order: Order, visible: () => number): ConversationList {
   const { call } = useClient()
   const queries = useQueryClient()
-  const key = [...listKey, order, input]
+  const options = listOptions(call, queries, input, order, visible)
+  const key = options.queryKey
   const name = JSON.stringify(key)
-  const query = useQuery({
-    queryKey: key,
-    queryFn: ({ signal }) => load(call, input, order, queries.getQueryData<Listing>(key), visible(), signal),
-    placeholderData: keepPreviousData,
-    structuralSharing: false,
-    // Keep loaded pages for an hour, for when the user returns.
-    gcTime: 3_600_000,
-  })
+  const query = useQuery({ ...options, placeholderData: keepPreviousData })
   const [more, setMore] = useState<{ name: string; error: Error | null; busy: boolean }>({ name, error: null, busy: false })
   const running = useRef<{ name: string; promise: Promise<boolean> }>(undefined)
 

@@ -3,4 +3,4 @@ import { useRead } from '../api.ts'
 import { useListPending } from './conversations.ts'
 
 /** Waits for the conversation list, which matters more. No event announces that a source has stopped. */
-export const useSources = () => useRead(capture['sources.list'], {}, { enabled: !useListPending(), fresh: true })
+export const useSources = ({ fresh = true } = {}) => useRead(capture['sources.list'], {}, { enabled: !useListPending(), fresh })

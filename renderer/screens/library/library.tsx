@@ -21,7 +21,7 @@ import { EmptyLibrary } from './empty-states.tsx'
 import { Home } from './home/home.tsx'
 import { HomeStrip } from './home/home-strip.tsx'
 import css from './library.module.css'
-import { ListPane } from './list-pane.tsx'
+import { ListPane, ListPrefetch } from './list-pane.tsx'
 
 /** Idle time before preloading, in milliseconds. */
 const preloadDelayMs = 150
@@ -72,11 +72,15 @@ export function Library({ conversation }: { conversation?: string | undefined })
   return (
     <div className={css.library} data-full-height data-open={beside || undefined}>
       <div className={css.side}>
-        <Deferred>
+        <Deferred meanwhile={<ListPrefetch />}>
           <ListPane open={open} beside={beside} held={!empty} top={isNarrow && !beside && !empty && <HomeStrip />} />
         </Deferred>
       </div>
       <div className={css.reading}>
+        {isOverview && back}
+        {isOverview && <h1 className="visually-hidden">{text('library.home')}</h1>}
+        {/* The home renders nothing until it has its data, so deferring it would only delay its requests. */}
+        {conversation === undefined && (isOverview || !isNarrow) && <Home />}
         <Deferred>
           {open ? (
             <div className={css.reader}>
@@ -84,32 +88,28 @@ export function Library({ conversation }: { conversation?: string | undefined })
                 <reader.Part key={open} conversation={open} leading={back} meanwhile={<Loading />} />
               </ScreenBoundary>
             </div>
-          ) : conversation === undefined ? (
-            <>
-              {isOverview && back}
-              {isOverview && <h1 className="visually-hidden">{text('library.home')}</h1>}
-              {(isOverview || !isNarrow) && <Home />}
-            </>
           ) : (
-            <>
-              {back}
-              <h1 className="visually-hidden">{text('reader')}</h1>
-              <Empty
-                title={text('reader.gone.title')}
-                actions={
-                  <>
-                    <Link href="/search" className={[buttons['button'], buttons['plain']].join(' ')}>
-                      {text('library.nothing.search')}
-                    </Link>
-                    <Link href="/import" className={[buttons['button'], buttons['plain']].join(' ')}>
-                      {text('reader.gone.imports')}
-                    </Link>
-                  </>
-                }
-              >
-                {text('reader.gone.text')}
-              </Empty>
-            </>
+            conversation !== undefined && (
+              <>
+                {back}
+                <h1 className="visually-hidden">{text('reader')}</h1>
+                <Empty
+                  title={text('reader.gone.title')}
+                  actions={
+                    <>
+                      <Link href="/search" className={[buttons['button'], buttons['plain']].join(' ')}>
+                        {text('library.nothing.search')}
+                      </Link>
+                      <Link href="/import" className={[buttons['button'], buttons['plain']].join(' ')}>
+                        {text('reader.gone.imports')}
+                      </Link>
+                    </>
+                  }
+                >
+                  {text('reader.gone.text')}
+                </Empty>
+              </>
+            )
           )}
         </Deferred>
       </div>

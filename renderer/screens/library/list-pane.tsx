@@ -15,7 +15,7 @@ import { useThrottled } from '../../components/hooks/use-throttled.ts'
 import { useWindowKey } from '../../components/hooks/use-window-key.ts'
 import { Loading } from '../../components/loading.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { useConversations } from '../../queries/library/conversations.ts'
+import { useConversations, usePrefetchConversations } from '../../queries/library/conversations.ts'
 import { maxQueryLength, useHits, useWarmUpSearch } from '../../queries/library/search.ts'
 import { type StatusMessage, useActions } from './actions.tsx'
 import { ConversationList, type ListHandle } from './conversation-list.tsx'
@@ -36,6 +36,13 @@ const throttleMs = 50
 /** Milliseconds to show a status message, without and with undo. */
 const statusTime = 5000
 const undoTime = 15_000
+
+/** Stands in for the pane until it has rendered. */
+export function ListPrefetch() {
+  const [{ filters, order }] = useLibraryState()
+  usePrefetchConversations(filterInput(filters, useNow(minute)), order)
+  return <div data-deferred />
+}
 
 /** The list and its filters. `beside` means another pane has the main content. */
 export function ListPane(props: { open: ConversationId | undefined; beside: boolean; held: boolean; top: ReactNode }) {

@@ -11,7 +11,8 @@ const STALE_WEEKS = 3
 /** Says how to update each source that has brought nothing for weeks. */
 export function StaleSources({ now }: { now: number }) {
   const text = useText()
-  const { data } = useSources()
+  // The list beside the home has just read them.
+  const { data } = useSources({ fresh: false })
   return (
     <Section title={text('library.home.stale')} first={2} layout="hints">
       {data?.items.flatMap(({ source, last }) => {
