@@ -74,6 +74,17 @@ export function useScrollPosition(options: {
 
   // Real heights differ from estimates, so the viewport may need another page.
   useEffect(look)
+  // Folded steps have no height, so measuring them brings later rows into view without a scroll or a render.
+  useEffect(() => {
+    const feed = ready && scroller.current?.querySelector('[role="feed"]')
+    if (!feed) return
+    const watch = new ResizeObserver(() => {
+      clearTimeout(timer.current)
+      timer.current = setTimeout(look, debounceMs)
+    })
+    watch.observe(feed)
+    return () => watch.disconnect()
+  }, [ready, scroller, look])
 
   const { conversation, leaf } = path
   const [search] = useSearchParams()
