@@ -48,7 +48,11 @@ export const sampleScenes: readonly Scene[] = [
       for (const title of ['Why does my loop skip items?', 'How long until savings double?', lisbon]) {
         await at(page, stage, `/c/${stage.talks.get(title)}`)
         const star = page.getByRole('button', { name: 'Star this answer' }).first()
-        await star.waitFor()
+        const messages = page.getByRole('group', { name: 'Messages' })
+        await messages.locator('[data-unit]').first().waitFor()
+        // The answer's end may be below the rows that are rendered.
+        for (let step = 0; step < 100 && (await star.count()) === 0; step++)
+          await messages.evaluate((box) => new Promise(requestAnimationFrame).then(() => box.scrollBy(0, 50)))
         if (!starred.has(title)) await star.click()
         starred.add(title)
         await star.and(page.getByRole('button', { pressed: true })).waitFor()
