@@ -122,6 +122,17 @@ it('offers Copy, Star, Note and Share for selected text', async () => {
   await page.getByRole('dialog').waitFor()
 })
 
+it('copies a selection that spans several units', async () => {
+  const page = await open('Trams')
+  const end = await page.locator('article[data-index="2"] table').elementHandle()
+  await page
+    .locator('article[data-index="1"] [data-unit]')
+    .evaluate((start, last) => last && getSelection()?.setBaseAndExtent(start, 0, last, last.childNodes.length), end)
+  await page.getByRole('toolbar', { name: 'Selected text' }).getByRole('button', { name: 'Copy' }).click()
+  await page.getByText('Copied', { exact: true }).waitFor()
+  expect(await pasted(page)).toBe(`Trams take **line 0** today.\n\n${table}\n`)
+})
+
 it('selects the whole message with the checkbox beside the speaker’s name', async () => {
   const page = await open('Trams')
   await page.getByRole('checkbox', { name: 'Select this message' }).nth(1).click()

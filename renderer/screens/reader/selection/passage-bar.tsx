@@ -41,7 +41,7 @@ export function PassageBar(props: {
 
   async function unitsOf({ first, last }: Passage): Promise<SelectedUnit[]> {
     const unit = units.at(first)
-    return unit && first === last ? [{ unit, index: first }] : await readSaid(call, path, first, ({ index }) => index > last)
+    return unit && first === last ? [{ unit, index: first }] : await readSaid(call, path, first, last + 1)
   }
   function copy(passage: Passage | 'all'): void {
     if (passage === 'all') return void copying.all()
