@@ -16,8 +16,8 @@ const THREAD_SEMI_SPACE_MIB = 16
 const OLD_GROWTH_PERCENT = 50
 /** One small buffer that survives keeps its whole pool alive until the next full collection. */
 const POOL_BYTES = 8192
-/** Starting grows the young generation past its limit. A node that stays busy shrinks it after this many collections. */
-const COLLECTIONS_BEFORE_SHRINKING = 10
+/** Starting grows the young generation past its limit. A node that stays busy shrinks it after allocating this much. */
+const BYTES_BEFORE_SHRINKING = 160 * 2 ** 20
 /** A node that uses mail is busy connecting at first, and finds its backlog only then. */
 const CONNECTING_MS = 10_000
 
@@ -40,20 +40,17 @@ export function limitHeap({ usesMail = false } = {}): void {
   setFlagsFromString('--no-maglev-destroy-on-background')
   Buffer.poolSize = POOL_BYTES
   let mayGrow: boolean | undefined
-  let collections = 0
+  let allocated = 0
   let isConnecting = usesMail
   setTimeout(() => {
     isConnecting = false
   }, CONNECTING_MS).unref()
   function adjust(): void {
     // Shrinking stalls the thread for 100 ms or more. A backlog ends soon, and the idle collection then does it.
-    if (
-      !isConnecting &&
-      !foreground.hasBacklog() &&
-      ++collections === COLLECTIONS_BEFORE_SHRINKING &&
-      semiSpaceBytes() > 1.5 * SEMI_SPACE_MIB * 2 ** 20
-    )
-      collect()
+    if (!isConnecting && !foreground.hasBacklog() && allocated < BYTES_BEFORE_SHRINKING) {
+      allocated += semiSpaceBytes()
+      if (allocated >= BYTES_BEFORE_SHRINKING && semiSpaceBytes() > 1.5 * SEMI_SPACE_MIB * 2 ** 20) collect()
+    }
     const isSmall = semiSpaceBytes() < 0.75 * SEMI_SPACE_MIB * 2 ** 20
     if (isSmall !== mayGrow) setFlagsFromString(`--semi-space-growth-factor=${isSmall ? 2 : 1}`)
     mayGrow = isSmall
