@@ -108,6 +108,8 @@ export interface LineLinks extends Links {
   role?: 'prompt' | 'answer' | undefined
   /** The line may change any earlier part of the session. */
   needsAll?: boolean
+  /** If this line needs an earlier turn, so does the rest of its own turn. */
+  affectsTurn?: boolean
 }
 
 /** Lets imports skip a format's unchanged files, and parse only the end of a file that has grown. */

@@ -51,12 +51,12 @@ export async function advance(
 
   function add(bytes: Uint8Array | undefined): void {
     const value = bytes && obj(jsonOf(bytes))
-    const { has, needs, isStart, role, needsAll } = value ? linksOf(value) : brokenLine
+    const { has, needs, isStart, role, needsAll, affectsTurn } = value ? linksOf(value) : brokenLine
     if (isStart) candidate = { start: offset, lines, keys: keys.length }
     if (role === 'prompt') prompted = candidate
     else if (role === 'answer') turn = prompted
     const isDependent = offset > from.start && earlier.length > 0 && needs.some(isEarlier)
-    if (offset >= from.size && (isDependent || needsAll)) isIndependent = false
+    if (offset >= from.size ? isDependent || needsAll : isDependent && affectsTurn) isIndependent = false
     for (const key of has) keys.push(crc32(key))
     if (isDependent) for (const key of has) dependent.add(crc32(key))
   }

@@ -229,3 +229,15 @@ it('parses only the end of a session with a finished subagent, until the session
   }
   expect(reads).toEqual([1, 0, 1])
 })
+
+it('counts no branch when a turn continues after a copy of an earlier prompt', async () => {
+  await using one = await library()
+  const { file, lines, turn, steps } = claudeWriter({ queues: true })
+  turn()
+  const [call, enqueue] = [steps[0], steps.at(-2)]
+  for (const step of [() => lines.push(lines[5]), enqueue, call]) {
+    step(0)
+    one.put(file, lines.join(''))
+    expect((await one.run({ isWatched: true })).report.messages.branches).toBe(0)
+  }
+})

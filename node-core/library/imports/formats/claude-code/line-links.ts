@@ -32,6 +32,8 @@ export function lineLinks(hasOtherFiles: boolean): (line: JsonObject) => LineLin
     return {
       has,
       needs: [...has, ...earlier.flatMap((id) => text(id) ?? []), ...queueKeys(prompt), ...queueKeys(typed)],
+      // Read without its original or its parent, a message would start a branch.
+      affectsTurn: message !== undefined,
       isStart: isPrompt && text(parentUuid) !== undefined && line['isSidechain'] !== true,
       role: isPrompt ? 'prompt' : type === 'assistant' ? 'answer' : undefined,
       // A subagent's first message records how its settings differ from the session's last.
