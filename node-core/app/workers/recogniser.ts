@@ -1,6 +1,6 @@
 /** Worker thread that detects export formats from the first bytes of files. For archives it reads only the entry names. */
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads'
-import { recogniseFile } from '../../library/imports/watching/recognise.ts'
+import { recogniseEach } from '../../library/imports/watching/recognise.ts'
 import type { Recognised } from '../../library/imports/watching/rules.ts'
 import { expose } from './rpc.ts'
 
@@ -16,10 +16,4 @@ export interface RecogniserThread {
 
 const { folder, paths } = workerData as RecogniserData
 
-expose(parentPort as MessagePort, {
-  async run() {
-    const answers: Recognised[] = []
-    for (const path of paths) answers.push(await recogniseFile(folder, path))
-    return answers
-  },
-} satisfies RecogniserThread)
+expose(parentPort as MessagePort, { run: () => recogniseEach(folder, paths) } satisfies RecogniserThread)

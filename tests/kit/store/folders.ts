@@ -5,7 +5,7 @@ import { VivimError } from '../../../node-core/contract/errors.ts'
 import type { StartImport } from '../../../node-core/library/imports/job.ts'
 import type { ImportJobs } from '../../../node-core/library/imports/jobs.ts'
 import { listImports } from '../../../node-core/library/imports/records.ts'
-import { recogniseFile } from '../../../node-core/library/imports/watching/recognise.ts'
+import { recogniseEach } from '../../../node-core/library/imports/watching/recognise.ts'
 import { createWatching } from '../../../node-core/library/imports/watching/watching.ts'
 import { createWorkPolicy } from '../../../node-core/operations/admin/work-policy.ts'
 import type { FakeClock } from '../clock.ts'
@@ -74,7 +74,7 @@ export function folderKit(store: TestStore, jobs: ImportJobs, clock: FakeClock, 
     },
     recognise(folder, paths) {
       recognising++
-      return Promise.all(paths.map((path) => recogniseFile(folder, path))).finally(() => recognising--)
+      return recogniseEach(folder, paths).finally(() => recognising--)
     },
     free: options.free ?? (async () => 2 ** 40),
     importing: () => {

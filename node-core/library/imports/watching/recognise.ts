@@ -17,7 +17,7 @@ const none: Spool = {
 }
 
 /** Returns null if the file is unrecognized, unreadable or missing. `path` is relative to `folder`. */
-export async function recogniseFile(folder: string, path: string): Promise<Recognised> {
+async function recogniseFile(folder: string, path: string): Promise<Recognised> {
   try {
     await using source = await openSource([{ kind: 'files', folder, paths: [path] }], none, limits)
     const { name, source: service } = await detectFormat(source)
@@ -35,3 +35,7 @@ export async function recogniseFile(folder: string, path: string): Promise<Recog
     return null
   }
 }
+
+/** Opens one file at a time, because a folder may have more than a process can keep open. */
+export const recogniseEach = (folder: string, paths: readonly string[]): Promise<Recognised[]> =>
+  Array.fromAsync(paths, (path) => recogniseFile(folder, path))
