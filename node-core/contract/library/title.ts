@@ -18,7 +18,7 @@ export function titleFromText(text: string): string | undefined {
 const planLeadIn = /^\s*(?:please )?implement (?:the following|this|the) plan[:.]?[ \t]*(?:\n|$)/i
 /** Headings that every plan has. */
 const planSection = /^(?:(?:implementation )?plan|context|summary|overview|goals?|background|problem):?$/i
-/** What pasted text begins with: a terminal's prompt sign, or a label such as `**Summary:**`. */
+/** A prefix of pasted text: a terminal's prompt sign, or a label such as `**Summary:**`. */
 const pastedLeadIn = /^(?:[❯›⏺●]\s*|\*\*(?:summary|context|overview|goal|task|background|problem)(?::\*\*|\*\*(?::|$))\s*)+/i
 const smallTalk =
   /^(?:(?:say |just say )?(?:hi|hello|hey|hallo|hola|yo)(?: (?:there|world|claude|codex|gemini))?|(?:(?:this is |just )a )?test(?:ing)?[ \d]*|ping|warmup|ok(?:ay)?|yes|no|y|thanks|thank you|continue|go(?: on| ahead)?|resume|exit|quit|clear|help|are you there|who are you|what model are you|こんにちは|テスト|你好|مرحبا)[\s.!?]*$/i

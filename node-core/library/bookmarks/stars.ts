@@ -30,7 +30,7 @@ const starred = defineCollection<z.output<typeof star>>({
 const excerpt = { characters: 400, parts: 8 }
 const steps: ReadonlySet<string> = new Set(['reasoning', 'tool-call', 'tool-result', 'unknown'])
 
-/** What a message says after its last tool call, or else before it. Earlier text only announces the steps. */
+/** The last run of text in a message. Text before an earlier tool call only announces that step. */
 function conclusionOf<Unit extends { kind: string; text: string }>(units: readonly Unit[]): Unit[] {
   const last = units.findLastIndex(({ kind, text }) => !steps.has(kind) && text.trim() !== '')
   const call = units.findLastIndex(({ kind }, at) => at < last && kind === 'tool-call')
