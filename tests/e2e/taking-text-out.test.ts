@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import type { BrowserContext, Page } from 'playwright-core'
 import { expect, it, onTestFinished } from 'vitest'
 import { signedInBrowser } from '../kit/browser/signed-in.ts'
-import { newMachine } from '../kit/nodes/machine.ts'
+import { warmMachine } from '../kit/nodes/machine.ts'
 import { setUpWith } from '../kit/requires.ts'
 import { claudeSession } from '../kit/social/sessions.ts'
 
@@ -12,7 +12,7 @@ const table = '| Stop | Minutes |\n| --- | --- |\n| Harbour | 12 |'
 let context: BrowserContext
 let origin: string
 setUpWith('chromium', async (cleanup) => {
-  const machine = cleanup.use(await newMachine())
+  const machine = cleanup.use(await warmMachine())
   const home = join(machine.folder, 'history')
   for (const name of ['Trams', 'Ferries', 'Buses']) {
     const session = claudeSession(home)
@@ -83,6 +83,23 @@ it('copies an agent’s whole answer from below its last words', async () => {
   await page.getByText('Copied', { exact: true }).waitFor()
   expect(await pasted(page)).toBe('Let me look.\n\nThe cookie had expired.\n')
   expect(await page.locator('article', { hasText: 'Let me look.' }).locator(copy).count()).toBe(0)
+})
+
+it('takes a click on Copy while the transcript is still scrolling', async () => {
+  const page = await open('Trams')
+  await page.getByRole('button', { name: 'Copy this answer' }).first().hover()
+  await page.mouse.down()
+  await page.getByRole('group', { name: 'Messages' }).evaluate(async (box) => {
+    let by = -1
+    setInterval(() => {
+      by = -by
+      box.scrollBy(0, by)
+    }, 30)
+    for (let n = 0; n < 5; n++) await new Promise((resolve) => box.addEventListener('scroll', resolve, { once: true }))
+  })
+  await page.mouse.up()
+  await page.getByText('Copied', { exact: true }).waitFor()
+  expect(await pasted(page)).toContain('**line 0**')
 })
 
 it.each(['key', 'menu'])('copies all 60 turns and none of the app’s text after “Select all” by %s', async (way) => {
