@@ -153,12 +153,13 @@ it('restores a draft post with its picture and recipient after the user closes t
   await expect.poll(async () => (await ada.call('drafts.get', { place: 'share' })).text).toBe('')
 })
 
-it('restores the feed’s scroll position when the user goes back from a post, even if that post was revoked meanwhile', async () => {
+it('restores the feed’s scroll position when the user goes back from a post, even if posts came and went meanwhile', async () => {
   const ids: string[] = []
   for (let n = 0; n < 30; n++)
     ids.push((await cy.call('shares.create', { comment: `Number ${n}.`, policy: { public: true } })).id)
   await expect.poll(async () => (await cy.call('feed.list', { limit: 50 })).items.length).toBe(30)
   await cy.go('Feed')
+  await cy.page.getByText('Number 29.').waitFor()
   const card = cy.page.getByRole('article').filter({ hasText: 'Number 3.' })
   await expect
     .poll(() =>
@@ -170,6 +171,8 @@ it('restores the feed’s scroll position when the user goes back from a post, e
     )
     .toBe(1)
   await card.scrollIntoViewIfNeeded()
+  await cy.call('shares.create', { comment: 'Written further down.', policy: { public: true } })
+  await cy.page.getByRole('button', { name: '1 new post' }).waitFor()
   const top = (await card.boundingBox())?.y
   await card.getByText('Number 3.').click()
   await cy.page.getByRole('textbox', { name: 'Your reply' }).waitFor()

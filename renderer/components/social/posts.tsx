@@ -26,6 +26,11 @@ const visits = recentMap<{ visit: Visit; top: number }>(20)
 let lastVisit = 0
 const newVisit = (tag?: string): Visit => ({ id: ++lastVisit, tag, pages: [{ cursor: undefined }] })
 const scroller = (): HTMLElement | null => document.getElementById('main')
+const visitKey = (name: string): string => `${entryKey()} ${name}`
+
+/** How far a list is scrolled, in pixels. During the first render after Back, the scroller still has the previous screen's position. */
+export const scrolledBy = (filter: FeedFilter): number =>
+  visits.get(visitKey(JSON.stringify(filter)))?.top ?? scroller()?.scrollTop ?? 0
 
 interface Props {
   filter: FeedFilter
@@ -37,7 +42,7 @@ interface Props {
 export function Posts({ filter: given, empty, news: allNews = [] }: Props) {
   const text = useText()
   const name = JSON.stringify(given)
-  const [before] = useState(() => visits.get(`${entryKey()} ${name}`))
+  const [before] = useState(() => visits.get(visitKey(name)))
   const [visit, setVisit] = useState(() => before?.visit ?? newVisit())
   const { tag, pages } = visit
   const filter = { ...given, tag }
@@ -67,7 +72,7 @@ export function Posts({ filter: given, empty, news: allNews = [] }: Props) {
   }, [before])
   useLayoutEffect(() => {
     const main = scroller()
-    const remember = () => visits.set(`${entryKey()} ${name}`, { visit, top: main?.scrollTop ?? 0 })
+    const remember = () => visits.set(visitKey(name), { visit, top: main?.scrollTop ?? 0 })
     main?.addEventListener('scroll', remember, { passive: true })
     remember()
     return () => main?.removeEventListener('scroll', remember)
@@ -77,8 +82,7 @@ export function Posts({ filter: given, empty, news: allNews = [] }: Props) {
   const fresh = head?.fresh.filter((post) => !isNews(post)).length ?? 0
   // There is no reading position to protect in an empty list, or when the user has just posted from the top.
   const showAtOnce =
-    fresh > 0 &&
-    (head?.items.length === 0 || (head?.fresh.some(({ own }) => own) && (scroller()?.scrollTop ?? 0) < window.innerHeight / 2))
+    fresh > 0 && (head?.items.length === 0 || (head?.fresh.some(({ own }) => own) && scrolledBy(given) < window.innerHeight / 2))
   useEffect(() => {
     if (showAtOnce) restart(tag)
   }, [showAtOnce, restart, tag])

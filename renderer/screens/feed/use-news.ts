@@ -2,6 +2,7 @@
 import { useEffect } from 'react'
 import { type FeedItem, feed } from '../../../node-core/contract/api/social/feed.ts'
 import { useEntryState } from '../../app/entry-state.ts'
+import { scrolledBy } from '../../components/social/posts.tsx'
 import { useRead, useWrite } from '../../queries/social.ts'
 
 const MAX_NEWS = 30
@@ -23,7 +24,7 @@ export function useNews(isChecking: boolean): FeedItem[] | undefined {
   const { data, error } = useRead(feed['feed.list'], { since: visit?.since, limit: MAX_NEWS }, { enabled })
 
   // Once the user reads, nothing may move. Later posts wait behind the list's button, unless they are the mail that was awaited.
-  const isAtTop = (document.getElementById('main')?.scrollTop ?? 0) === 0 && !document.querySelector('[role="dialog"]')
+  const isAtTop = scrolledBy({}) === 0 && !document.querySelector('[role="dialog"]')
   const mayJoin = ({ id, lastReply }: FeedItem): boolean =>
     !visit?.ids || (!visit.ids.includes(id) && isAtTop && (isChecking || lastReply !== undefined))
   const joining = data?.items.filter(mayJoin).map(({ id }) => id)
