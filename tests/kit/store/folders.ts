@@ -17,6 +17,8 @@ export interface FolderKitOptions {
   free?(): Promise<number>
   /** Called before an import of these paths. If it returns true, the import fails with an unsafe file name. */
   start?(paths: readonly string[]): boolean
+  /** Called before formats are detected. */
+  detect?(): void
   gate?(run: StartImport): Promise<void>
   /** True while `gate` holds an import back, so that time may pass although it has not finished. */
   held?(): boolean
@@ -73,6 +75,7 @@ export function folderKit(store: TestStore, jobs: ImportJobs, clock: FakeClock, 
       },
     },
     recognise(folder, paths) {
+      options.detect?.()
       recognising++
       return recogniseEach(folder, paths).finally(() => recognising--)
     },

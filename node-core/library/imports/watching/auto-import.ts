@@ -105,7 +105,7 @@ const remembering =
     const asked = paths.filter((path) => !known.has(path))
     const answers = new Map((asked.length > 0 ? await recognise(folder, asked) : []).map((answer, at) => [asked[at], answer]))
     for (const [path, answer] of answers) if (answer && path && isLooseAgent(path)) known.set(path, answer)
-    return paths.map((path) => answers.get(path) ?? known.get(path) ?? null)
+    return paths.map((path) => known.get(path) ?? answers.get(path))
   }
 
 /** `inside` has all files of the sessions, `paths` adds what they inherit, and `files` are those that changed. */
@@ -168,7 +168,7 @@ async function recordOutcome(
   return { rest: folder.kind === 'sessions' && groups < limit ? 'short' : 'none', limit: limit * 2 }
 }
 
-/** Returns the files whose format matches the folder kind. Others are skipped until they change. */
+/** Returns the files whose format matches the folder kind. Others are skipped until they change, and unreadable ones until the next scan. */
 async function filterByFormat(
   folder: WatchedFolder,
   ready: readonly PendingFile[],
@@ -189,13 +189,16 @@ async function filterByFormat(
           strange.map(({ path }) => path),
         )
   const none = new Set(stray)
+  const unreadable = new Set<string>()
   for (const [n, file] of strange.entries()) {
     const answer = answers[n]
-    if (!answer || (folder.kind === 'sessions' ? !isSession(answer) : sessionsOnly.test(answer.format))) none.add(file)
+    if (answer === undefined) unreadable.add(file.path)
+    else if (!answer || (folder.kind === 'sessions' ? !isSession(answer) : sessionsOnly.test(answer.format))) none.add(file)
     else if (answer.session !== undefined) sessionOf.set(file.path, answer.session)
   }
+  folder.postpone(unreadable)
   if (none.size > 0) await folder.remember([...none], 'passed')
-  return ready.filter((file) => !none.has(file))
+  return ready.filter((file) => !none.has(file) && !unreadable.has(file.path))
 }
 
 /** Resolves the sessions of subagent files in the same folders as `known`. */

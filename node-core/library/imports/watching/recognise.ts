@@ -1,5 +1,5 @@
 /** Detects the format of a file in a watched folder. */
-import { VivimError } from '../../../contract/errors.ts'
+import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import { threadIn } from '../formats/codex/codex.ts'
 import { dirName, headText } from '../formats/detect.ts'
 import { lineShapes } from '../formats/heads.ts'
@@ -16,7 +16,7 @@ const none: Spool = {
   create: () => Promise.reject(new VivimError('import-unknown-format')),
 }
 
-/** Returns null if the file is unrecognized, unreadable or missing. `path` is relative to `folder`. */
+/** `path` is relative to `folder`. */
 async function recogniseFile(folder: string, path: string): Promise<Recognised> {
   try {
     await using source = await openSource([{ kind: 'files', folder, paths: [path] }], none, limits)
@@ -31,8 +31,9 @@ async function recogniseFile(folder: string, path: string): Promise<Recognised> 
     }
     const session = lineShapes(await headText(file), 1)[0]?.get('sessionId')
     return { source: service, format: name, session: session && dirName(path) + session }
-  } catch {
-    return null
+  } catch (error) {
+    const isUnreadable = isVivimError(error, 'not-found', 'bad-request') || (error instanceof Error && 'syscall' in error)
+    return isUnreadable ? undefined : null
   }
 }
 

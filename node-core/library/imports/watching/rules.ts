@@ -6,8 +6,14 @@ import { baseName, databaseOwner } from '../reading/names.ts'
 
 export type FolderKind = 'sessions' | 'exports'
 
-/** A file's format and, for a subagent file, its session. `base` is the Codex file that it continues. Null if unrecognized. */
-export type Recognised = { source: string; format: string; session?: string | undefined; base?: string | undefined } | null
+/**
+ * A file's format and, for a subagent file, its session. `base` is the Codex file that it continues. Null if the format is
+ * unknown, and undefined if the file could not be read.
+ */
+export type Recognised =
+  | { source: string; format: string; session?: string | undefined; base?: string | undefined }
+  | null
+  | undefined
 
 /** Metadata of a file, or of an extracted export folder treated as one file. */
 export interface ScannedFile {

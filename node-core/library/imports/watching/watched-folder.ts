@@ -210,6 +210,10 @@ export function watchedFolder(parts: WatchedFolderDeps) {
     paths: () => files.map(({ path }) => path),
     recognised,
     remember,
+    /** Leaves files for the next scan. */
+    postpone(paths: ReadonlySet<string>): void {
+      ready = ready.filter(({ path }) => !paths.has(path))
+    },
     /** Marks a file that was not understood whole, so that another version of the node reads it again. */
     untilUpgrade: (file: PendingFile): PendingFile => ({ ...file, known: versionedHash(file.file, file) }),
     /** Marks files that predate the watch as skipped. */

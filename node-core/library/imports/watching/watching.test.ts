@@ -216,6 +216,21 @@ describe('folders watched for automatic import', () => {
     await watching.close()
   })
 
+  it('import an unchanged file later if it could not be read when it was first seen', async () => {
+    put('s1.jsonl', session('s1', 'Warp the loom'))
+    const away = join(folder, 'away')
+    let detections = 0
+    const { watching, idle } = kit({ detect: () => ++detections === 1 && renameSync(projects, away) })
+    await watching.add(store.account, { path: projects, kind: 'sessions' }, true)
+    watching.begin()
+    await idle()
+    expect(detections).toBe(1)
+    renameSync(away, projects)
+    await idle()
+    expect(await titles()).toEqual(['Warp the loom'])
+    await watching.close()
+  })
+
   it('import eight of nine files when the ninth makes the import fail, and list the ninth as failed', async () => {
     for (let n = 0; n < 9; n++) put(`s${n}.jsonl`, session(`s${n}`, `Pattern ${n}`))
     const { watching, idle, imports, jobs } = kit({
