@@ -51,6 +51,17 @@ export function foldUnknownSpeaker(message: Message, speaker: Json | undefined):
   unknownSpeakers.add(message)
   return message
 }
+
+/**
+ * For a format in which either side may go by any name. Once both sides are known, other speakers are collapsed.
+ * `named` selects the messages whose `author` is no known role.
+ */
+export function foldThirdSpeakers(messages: readonly Message[], named: (message: Message) => boolean): void {
+  const known = new Set(messages.filter((message) => !named(message)).map(({ role }) => role))
+  if (known.has('user') && known.has('assistant'))
+    for (const message of messages) if (named(message) && !message.folded) foldUnknownSpeaker(message, message.author)
+}
+
 const unknownSpeakers = new WeakSet<Message>()
 export const hasUnknownSpeaker = (message: Message): boolean => unknownSpeakers.has(message)
 

@@ -183,6 +183,12 @@ it.each([
     'conversations.json',
     [{ uuid: 'a', name: 'A', chat_messages: withHook.map(([sender, text]) => ({ uuid: sender, sender, text })) }],
   ],
+  ['list.json', { messages: withHook.map(([role, content]) => ({ role, content })) }],
+  ['loose.json', withHook.map(([role, content]) => ({ role, content }))],
+  [
+    'copilot.csv',
+    ['Conversation,Time,Author,Message', ...withHook.map((row, at) => `A,2025-06-15T10:00:0${at},${row}`)].join('\n'),
+  ],
   ['prompt.json', { chunkedPrompt: { chunks: withHook.map(([role, text]) => ({ role, text })) } }],
   [
     'prod-grok-backend.json',
@@ -266,4 +272,12 @@ it('reads the turns of a list whose first record is of another kind', async () =
 it('reports a file that gives no conversation as unreadable', async () => {
   const empty = jsonLines({ type: 'session.start', data: { sessionId: 'a' } })
   expect(await read('a.jsonl', empty)).toEqual({ said: [], findings: ['no-conversation'] })
+})
+
+it('shares a character’s answers when a plain list has no other assistant', async () => {
+  const messages = [
+    { role: 'user', content: 'Why?' },
+    { role: 'Socrates', content: 'Because.' },
+  ]
+  expect(await read('list.json', { messages })).toEqual({ said: exchange, findings: [] })
 })

@@ -13,7 +13,7 @@ import { headText } from '../detect.ts'
 import { damaged } from '../documents.ts'
 import type { ExportFile, ExportSource, Format, ImportItem } from '../format.ts'
 import { anyHead, candidates } from '../heads.ts'
-import { chain, emptyMessage, put, roleOf, uniqueIds } from '../message-builders.ts'
+import { chain, emptyMessage, foldThirdSpeakers, put, roleOf, uniqueIds } from '../message-builders.ts'
 import { timeOf, timeSurvey } from './times.ts'
 
 type Field = 'title' | 'time' | 'author' | 'text'
@@ -192,6 +192,7 @@ function conversationOf(title: string, rows: readonly Row[], order: DateOrder): 
     if (row.text) message.parts.push({ type: 'text', text: row.text })
     return message
   })
+  foldThirdSpeakers(messages, ({ author }) => author !== undefined && !/copilot/i.test(author))
   chain(messages)
   const conversation: Conversation = { source: 'copilot', key: `name:${title}`, messages }
   if (title) conversation.title = title

@@ -7,7 +7,7 @@ import { importReason } from '../../../../contract/library/import-reasons.ts'
 import { arr, ident, obj, objects, str, text, time, unmappedFields } from '../fields.ts'
 import type { Format, FormatContext } from '../format.ts'
 import { shapeOf } from '../heads.ts'
-import { put, roleOf } from '../message-builders.ts'
+import { foldThirdSpeakers, put, roleOf } from '../message-builders.ts'
 import { contentParts, toolParts } from '../shared/content-parts.ts'
 import { fileFormat, recordsOf } from '../shared/file-format.ts'
 import { buildMessage, digestOf, linearConversation } from '../shared/linear.ts'
@@ -75,7 +75,7 @@ export const plainMessages: Format = fileFormat({
       else yield { type: 'unreadable', ref, reason: importReason('no-messages', { field: 'messages' }) }
     }
     const conversation = linearConversation('transcript', loose)
-    if (conversation) separateSteps(conversation)
+    if (conversation) separateUnsaid(conversation)
     yield conversation
   },
 })
@@ -90,14 +90,23 @@ async function readConversation(record: JsonObject, list: string, context: Forma
     extra: unmappedFields(record, new Set([list, 'system', 'title', 'model'])),
   })
   if (!conversation) return undefined
-  // Browser exporters write the same Markdown into their JSON.
-  separateSteps(conversation)
+  separateUnsaid(conversation)
   // Not part of the key, because this may be the date of the export.
   put(conversation, 'created', conversation.created ?? time(record['date']))
   // Ids such as "1" recur in unrelated files, so an id only narrows the content-based key.
   const id = ident(record['id'])
   if (id) conversation.key += `/${digestOf(id)}`
   return conversation
+}
+
+/** Messages whose speaker is no known role. */
+const named = new WeakSet<Message>()
+
+/** Sets apart what neither the user nor the assistant said. */
+function separateUnsaid(conversation: Conversation): void {
+  foldThirdSpeakers(conversation.messages, (message) => named.has(message))
+  // Browser exporters write the same Markdown into their JSON.
+  separateSteps(conversation)
 }
 
 /** Records of one file are separate conversations even if they start alike. Later answers then tell them apart. */
@@ -113,7 +122,7 @@ function withDistinctKey(conversation: Conversation | undefined, keys: Set<strin
 const timeIn = (raw: JsonObject): number | undefined =>
   time(raw['timestamp'] ?? raw['created_at'] ?? raw['createdAt'] ?? raw['created'])
 
-/** Roles that programs invent for their own records. Any other unknown role is a character's name. */
+/** Roles that programs invent for their own records. Any other unknown role may be a character's name. */
 const notASpeaker = /^_|tool|function|think|reason|thought|system|summary/i
 
 export async function readMessage(raw: JsonObject, context: FormatContext): Promise<Message> {
@@ -130,6 +139,7 @@ export async function readMessage(raw: JsonObject, context: FormatContext): Prom
     { time: timeIn(raw), model: text(raw['model']), author: text(role ? raw['name'] : name) },
     raw,
   )
+  if (!role) named.add(message)
   if (!role && notASpeaker.test(str(name) ?? '')) message.folded = true
   return message
 }
