@@ -1,7 +1,7 @@
 /** Labels that have little room at a phone's width. */
 import { expect, it } from 'vitest'
 import { signedInBrowser } from '../kit/browser/signed-in.ts'
-import { newMachine } from '../kit/nodes/machine.ts'
+import { warmMachine } from '../kit/nodes/machine.ts'
 import { requires } from '../kit/requires.ts'
 import { claudeSession } from '../kit/social/sessions.ts'
 
@@ -9,7 +9,7 @@ const overflow = (element: Element): number => element.scrollWidth - element.cli
 
 it('clips neither the home’s card nor People’s tabs at 390 px', async (context) => {
   await requires(context, 'chromium')
-  await using machine = await newMachine()
+  await using machine = await warmMachine()
   async function add(prompt: string): Promise<void> {
     const session = claudeSession(machine.folder)
     session.turn(prompt, 'Done.')
