@@ -10,7 +10,7 @@ import { saveStore } from './scenario.ts'
 
 /** The sessions name their folders, so the recording uses a path that says nothing about the machine. */
 const CODE = '/tmp/vivim-compat-code'
-const clients = ['claude-code', 'codex', 'gemini-cli', 'opencode', 'cursor', 'claude-desktop']
+const clients = ['claude-code', 'codex', 'gemini-cli', 'opencode', 'cursor', 'claude-desktop', 'command']
 
 /** The titles of the conversations that a token can read over MCP. */
 export async function readableTitles(

@@ -1,4 +1,4 @@
-/** Records an account with a friend and an own phone on Delta Chat, the profiles of both phones, and an unused phone link. */
+/** Records an account with a friend and an own phone on Delta Chat, the profiles of both phones, and unused phone links. */
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
@@ -9,7 +9,7 @@ import type { Machine } from '../kit/nodes/machine.ts'
 import { userOn } from '../kit/nodes/process-node.ts'
 import { saveStore } from './scenario.ts'
 
-/** Bea has Ada's share on her phone. Her second reply to it waits at the relay. */
+/** Bea has two shares on her phone, and has confirmed only the first. Her second reply to it waits at the relay. */
 export async function recordDeltaChat(target: string, machine: Machine): Promise<void> {
   await mkdir(target)
   await using relay = await mailRelay()
@@ -27,6 +27,9 @@ export async function recordDeltaChat(target: string, machine: Machine): Promise
   await bea.reply(share, 'First reply')
   await until(async () => (await ada.call('feed.thread', { id: post })).replies.length === 1)
   const { phoneLink = '' } = await ada.call('invites.create', { circle, phone: true })
+  const { link: againLink } = await ada.call('delta-chat.reinvite', { id: friend })
+  const { id: unread } = await ada.call('shares.create', { comment: 'Not yet read', policy: { circles: [circle] } })
+  await bea.gets('Not yet read')
   const { address } = await ada.call('delta-chat.status', {})
   await exchanged(ada, [relay])
   await ada.stop()
@@ -36,7 +39,7 @@ export async function recordDeltaChat(target: string, machine: Machine): Promise
   saveStore(ada, join(target, 'ada.tar.gz'))
   await bea.save(join(target, 'friend.tar.gz'))
   await own.save(join(target, 'own-phone.tar.gz'))
-  const made = { time: Date.now(), address, circle, post, friend, chat, ownPhone: paired, relay: relay.snapshot() }
+  const made = { time: Date.now(), address, circle, post, unread, againLink, friend, chat, ownPhone: paired, relay: relay.snapshot() }
   await writeFile(join(target, 'made.json.gz'), gzipSync(JSON.stringify(made)))
   await writeFile(join(target, 'phone-link.txt'), `${phoneLink}\n`)
 }

@@ -48,6 +48,15 @@ it.for(globSync('*/delta-chat', { cwd: import.meta.dirname }))(
       'Bea',
       'Cy',
     ])
+    if (made.againLink) {
+      await ada.call('shares.revoke', { share: made.unread })
+      await bea.loses('Not yet read')
+      await using again = await deltaChatPhone('Bea’s new phone', relay)
+      await again.open(made.againLink)
+      await soon(async () => (await ada.call('requests.list', {})).items).toMatchObject([
+        { kind: 'phone-again', from: { id: made.friend } },
+      ])
+    }
     expect(ada.errors).toEqual([])
   },
 )

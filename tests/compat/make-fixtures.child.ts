@@ -18,6 +18,7 @@ import { recordComputers } from './computers-scenario.ts'
 import { recordDeltaChat } from './delta-chat-scenario.ts'
 import { recordMail } from './mail-scenario.ts'
 import { recordPhone } from './phone-scenario.ts'
+import { recordProjects } from './projects-scenario.ts'
 import { constructedSamples, delivered, fillStores, image, saveStore, sendOtherKinds } from './scenario.ts'
 import { snapshot, socialSnapshot } from './snapshot.ts'
 import { type WireSamples, wireKinds } from './wire-kinds.ts'
@@ -154,4 +155,5 @@ for (const [type, { schema, reply }] of await wireKinds(checkout)) {
 await saveCompressed('wire.json.gz', samples)
 
 await recordAgents(join(target, 'agents'), await recordingMachine(), checkout)
+await recordProjects(join(target, 'projects'), recordingMachine)
 await recordDeltaChat(join(target, 'delta-chat'), await recordingMachine())

@@ -131,6 +131,7 @@ export function constructedSamples(
     'circle.refresh': { body: { circle } },
     'delivery.answer': { body: { request: 'A'.repeat(43), reply: bytes(200) } },
     'delivery.ask': { body: { requests: [{ type: 'post.fetch', body: bytes(20) }] } },
+    'delta-chat.again': { body: { kind: 'reply', id: 'id', post: circlePost, isDeletion: true } },
     'delta-chat.own-phone': { body: { id: 'id', text: 'Saved', quote: { id: 'other', text: 'Link' }, deletes: ['third'] } },
     'invites.granted': { body: { profile: sent('invites.redeem')['profile'], circle, moreCircles: [circle] } },
     'meeting.offer': { body: { id: 'meeting', sdp: 'v=0' } },
