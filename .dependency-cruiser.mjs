@@ -19,7 +19,7 @@ const layers = {
 }
 
 /** The folders of features, lowest first. Each may import those before it. */
-const featureLayers = ['base', 'account', 'library', 'network', 'social', 'operations']
+const featureLayers = ['base', 'account', 'library', 'network', 'social', 'assistants', 'operations']
 const belowFeatures = ['log', 'ports', 'crypto', 'contract', 'text', 'util', 'render']
 // File helpers without a port, used for backups and account records.
 const fileHelpers = 'adapters/(durable-file|optional-file|rename|random-access-file|storage-sqlite/(free-disk|lock))'

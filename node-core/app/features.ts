@@ -45,13 +45,13 @@ export const features = socialFeatures
   .add('assistant', {
     hosted: ['assistant.activity'],
     async create(context, { tokens, library: { library }, projects }) {
-      const { createAssistant } = await import('../library/assistant/assistant.ts')
+      const { createAssistant } = await import('../assistants/tools/assistant.ts')
       return createAssistant(context, { tokens, library, apiOf: projects.apiWithoutPrivate })
     },
   })
   .add('sessions', {
     async create(context, { library: { library, projects }, imports: { jobs } }) {
-      const findSession = (await import('../library/agents/session-source.ts')).createSessionFinder(context, jobs)
+      const findSession = (await import('../library/sessions/session-source.ts')).createSessionFinder(context, jobs)
       return (await import('../library/sessions/sessions.ts')).createSessions(context, {
         library,
         findSession,
@@ -131,7 +131,7 @@ export const features = socialFeatures
   .add('agents', {
     hosted: ['continuations'],
     create: async (context, { projects }) =>
-      (await import('../library/agents/agents.ts')).createAgents(context, projects.apiWithoutPrivate),
+      (await import('../assistants/agents.ts')).createAgents(context, projects.apiWithoutPrivate),
   })
   .add('export', {
     hosted: ['export'],

@@ -1,8 +1,9 @@
 /** Lets a feature call API methods in process. The feature must do its own authorization. */
+
+import type { ApiCall } from '../assistants/tools/tool-definitions.ts'
 import type { Did } from '../contract/ids.ts'
 import { Encoded } from '../contract/method.ts'
 import type { Dispatch } from '../dispatch/dispatch.ts'
-import type { ApiCall } from '../library/assistant/tool-definitions.ts'
 
 export const internalApi =
   (dispatch: Dispatch, account: Did): ApiCall =>

@@ -120,7 +120,7 @@ export const socialFeatures = networkFeatures
         library: reads,
         onImportReport: onReport,
         projectLinks: createProjectLinks({ library: library.library, groups: library.projects.index.groups }),
-        findSession: (await import('../library/agents/session-source.ts')).createSessionFinder(context, jobs),
+        findSession: (await import('../library/sessions/session-source.ts')).createSessionFinder(context, jobs),
         invites,
         invite: invites.handlers['delivery.invite'],
       })

@@ -1,10 +1,10 @@
 /** `vivim share --last --preview` with many sessions on disk, beside ten. The folder's session is the oldest, and a fork: the worst case. */
 import { readFile, utimes, writeFile } from 'node:fs/promises'
 import { systemRandom } from '../../node-core/adapters/clock.ts'
+import { continuationOf } from '../../node-core/assistants/continuing/history.ts'
+import { writeSession } from '../../node-core/assistants/continuing/new-session.ts'
 import { readConfig } from '../../node-core/config/config.ts'
 import type { ConversationId } from '../../node-core/contract/ids.ts'
-import { continuationOf } from '../../node-core/library/agents/history.ts'
-import { writeSession } from '../../node-core/library/agents/new-session.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { median, printFigures, rounded, timed } from './kit/figures.ts'
 import { readOptions } from './kit/options.ts'

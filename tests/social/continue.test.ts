@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
 import { systemRandom } from '../../node-core/adapters/clock.ts'
+import { writeSession } from '../../node-core/assistants/continuing/new-session.ts'
 import { agentFolders } from '../../node-core/config/agent-folders.ts'
 import { continuingPrograms } from '../../node-core/contract/api/library/agents.ts'
 import type { PolicyInput } from '../../node-core/contract/api/social/shares.ts'
 import type { ConversationId } from '../../node-core/contract/ids.ts'
-import { writeSession } from '../../node-core/library/agents/new-session.ts'
 import { settled, socialNode } from '../kit/nodes/social-node.ts'
 
 const home = await mkdtemp(join(tmpdir(), 'vivim-continue-'))

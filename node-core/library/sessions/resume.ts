@@ -1,5 +1,5 @@
 /** The command that resumes a session in its own program. Pure. */
-import { shellWord } from '../agents/index.ts'
+import { shellWord } from '../../util/shell.ts'
 
 const commands: Readonly<Record<string, string>> = {
   'claude-code': 'claude --resume',

@@ -45,7 +45,7 @@ const continueCommand = command({
       { id, budget, showSecrets: values['show-secrets'] || undefined },
       signal,
     )
-    const { writeSession } = await import('../../../library/agents/new-session.ts')
+    const { writeSession } = await import('../../../assistants/continuing/new-session.ts')
     const session =
       program &&
       (await writeSession(program, history, { host: config(), folder: workingFolder(), now: Date.now(), random: systemRandom }))

@@ -2,10 +2,10 @@
 
 import { finished } from 'node:stream/promises'
 import { setTimeout as wait } from 'node:timers/promises'
+import { switchedCircles } from '../../../assistants/tools/circles.ts'
+import { type ToolName, type ToolResult, toolDefinitions } from '../../../assistants/tools/tool-definitions.ts'
 import { agentClients } from '../../../contract/api/library/agents.ts'
 import type { Access } from '../../../contract/api/tokens.ts'
-import { switchedCircles } from '../../../library/assistant/circles.ts'
-import { type ToolName, type ToolResult, toolDefinitions } from '../../../library/assistant/tool-definitions.ts'
 import { command } from '../../cli/arguments.ts'
 import { hasSessions, importLastSession } from '../../cli/imports/last-session.ts'
 import { oneOf } from '../../cli/social.ts'
@@ -37,7 +37,7 @@ export const mcpCommand = command({
   async run({ values, context }) {
     const { signal, config, terminal } = context
     const [{ createMcpServer, toolReply }, { StdioServerTransport }] = await Promise.all([
-      import('../../../library/assistant/mcp-server.ts'),
+      import('../../../assistants/tools/mcp-server.ts'),
       import('@modelcontextprotocol/sdk/server/stdio.js'),
     ])
     const scopes: Access['scopes'] = values.write ? ['read', 'write'] : ['read']

@@ -32,7 +32,7 @@ function hookOutput(client: AgentClient, text: string): string {
 async function runHook(context: Context, client: AgentClient): Promise<void> {
   const { terminal } = context
   const { input: stream } = terminal.streams
-  const { configuredServer, serverLists } = await import('../../../library/agents/server-entry.ts')
+  const { configuredServer, serverLists } = await import('../../../assistants/setup/server-entry.ts')
   const given = stream.isTTY ? '' : await readText(stream)
   const input: unknown = attempt(() => JSON.parse(given))
   const field = (name: string): string | undefined => [valueAt(input, name)].flat().find((one) => typeof one === 'string')

@@ -2,12 +2,12 @@
 import type { EventEmitter } from 'node:events'
 import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
+import type { SetupOptions } from '../../../assistants/setup/setup.ts'
 import { dataDirectoryOf } from '../../../config/config.ts'
 import { agentClients, agentNames, type Setup, type SetupPlan, setupTargets } from '../../../contract/api/library/agents.ts'
 import { programNames } from '../../../contract/api/library/watching.ts'
 import { START_AT_LOGIN } from '../../../contract/desktop/cli.ts'
 import { VivimError } from '../../../contract/errors.ts'
-import type { SetupOptions } from '../../../library/agents/setup.ts'
 import { command, type ExitCode } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
 import { bytes, oneLine, pluralize } from '../../cli/format.ts'
@@ -58,7 +58,7 @@ async function setUpOne(context: Context, name: string, { undo, preview, yes, gi
   const { terminal, config } = context
   const target = setupTargets.find((one) => one === name)
   if (!target) throw new VivimError('bad-request', `PROGRAM must be one of ${setupTargets.join(', ')}.`)
-  const { applySetup, describeSetup } = await import('../../../library/agents/setup.ts')
+  const { applySetup, describeSetup } = await import('../../../assistants/setup/setup.ts')
   const planned = await describeSetup(config(), target, given)
   if (planned.problem && !undo) throw new VivimError('bad-request', planned.problem)
   if (!terminal.json && undo) for (const path of pathsOf(planned)) terminal.print(`Remove VIVIM’s part of ${path}`)
@@ -76,7 +76,7 @@ async function setUpOne(context: Context, name: string, { undo, preview, yes, gi
 }
 
 async function undoAll({ terminal, config }: Context, { preview, given }: Choices): Promise<ExitCode> {
-  const { applySetup, describeSetup } = await import('../../../library/agents/setup.ts')
+  const { applySetup, describeSetup } = await import('../../../assistants/setup/setup.ts')
   const programs: Setup[] = []
   for (const client of agentClients) {
     const setup = await describeSetup(config(), client, given)
@@ -112,7 +112,7 @@ function planLines({ programs, folders }: SetupPlan, { given }: Choices, newStor
 async function setUpAll(context: Context, choices: Choices): Promise<ExitCode> {
   const { terminal, signal, dataDirectory } = context
   const config = context.config()
-  const { applyPlan, planSetup } = await import('../../../library/agents/setup-all.ts')
+  const { applyPlan, planSetup } = await import('../../../assistants/setup/setup-all.ts')
   const plan = await planSetup(config, choices.given)
   if (plan.programs.length === 0)
     throw new VivimError(

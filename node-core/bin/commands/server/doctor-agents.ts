@@ -1,8 +1,9 @@
 /** Starts VIVIM's MCP server the way each agent program does, and checks that it reaches the library. */
+
+import type { ConfiguredServer } from '../../../assistants/setup/server-entry.ts'
 import type { Config } from '../../../config/config.ts'
 import { type AgentClient, agentNames } from '../../../contract/api/library/agents.ts'
 import { catalogue } from '../../../contract/errors.ts'
-import type { ConfiguredServer } from '../../../library/agents/server-entry.ts'
 import { isObject } from '../../../util/is-object.ts'
 import { oneLine } from '../../cli/format.ts'
 import type { Finding } from './doctor-proxy.ts'
@@ -41,7 +42,7 @@ async function tryServer({ entry, line: [command = '', ...args] }: ConfiguredSer
 
 /** Checks the programs that are set up for this data directory. The caller must not have the store open. */
 export async function checkAgents(config: Config, clients: readonly AgentClient[]): Promise<Finding[]> {
-  const { configuredServer, serverLists, takeOption } = await import('../../../library/agents/server-entry.ts')
+  const { configuredServer, serverLists, takeOption } = await import('../../../assistants/setup/server-entry.ts')
   const findings: Finding[] = []
   for (const client of clients)
     for (const list of serverLists(config.agentFolders, client)) {

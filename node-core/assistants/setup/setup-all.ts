@@ -3,8 +3,8 @@ import { makeFolder } from '../../adapters/durable-file.ts'
 import type { FeatureContext } from '../../base/feature.ts'
 import { agentClients, type SetupPlan } from '../../contract/api/library/agents.ts'
 import { isVivimError, toProblem } from '../../contract/errors.ts'
-import { suggestFolders } from '../imports/index.ts'
-import type { AgentHost } from './host.ts'
+import { suggestFolders } from '../../library/imports/index.ts'
+import type { AgentHost } from '../host.ts'
 import { applySetup, describeSetup, type SetupOptions } from './setup.ts'
 
 type Host = AgentHost & Pick<FeatureContext['config'], 'places'>

@@ -1,8 +1,8 @@
 /** The script that puts `vivim` on the user's PATH. */
 import { join } from 'node:path'
-import type { AgentHost } from './host.ts'
+import { shellWord } from '../../util/shell.ts'
+import type { AgentHost } from '../host.ts'
 import { type Edit, fileEdit, OWN_FILE_MARK } from './settings-edits.ts'
-import { shellWord } from './shell.ts'
 
 /**
  * cmd.exe reads a batch file in the console's code page, which garbles UTF-8. The user's name is the usual source of accents,

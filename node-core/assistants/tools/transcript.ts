@@ -3,9 +3,9 @@ import { LRUCache } from 'lru-cache'
 import type { Part, Role } from '../../contract/content.ts'
 import { MINUTE } from '../../contract/durations.ts'
 import { type UnitId, unitIdOf } from '../../contract/ids.ts'
+import { type PathMessage, type Unit, unitsOf } from '../../library/conversations/index.ts'
+import type { AssistantFilter } from '../../library/redaction/index.ts'
 import { pairResults, stepOf, type ToolUnit } from '../../text/tools/steps.ts'
-import { type PathMessage, type Unit, unitsOf } from '../conversations/index.ts'
-import type { AssistantFilter } from '../redaction/index.ts'
 
 export interface TranscriptUnit {
   unit: UnitId

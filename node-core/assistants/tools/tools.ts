@@ -1,9 +1,9 @@
 /** The MCP tools for the user's own library. They show only what `limits.ts` allows, and only through the assistant's filter. */
 import { VivimError } from '../../contract/errors.ts'
 import type { ConversationId, MessageId, UnitId } from '../../contract/ids.ts'
+import type { OpenPath } from '../../library/conversations/index.ts'
+import { assistantFilter } from '../../library/redaction/index.ts'
 import { projectsMark, withoutRecalled } from '../../text/recalled.ts'
-import type { OpenPath } from '../conversations/index.ts'
-import { assistantFilter } from '../redaction/index.ts'
 import type { CircleAccess } from './circles.ts'
 import { dayOf, timeOf } from './days.ts'
 import { limitsOf } from './limits.ts'

@@ -8,9 +8,9 @@ import { sources } from '../../contract/content.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import { type ConversationId, type Did, toBase32 } from '../../contract/ids.ts'
 import type { Input } from '../../contract/method.ts'
+import { conversationIdFor } from '../../library/conversations/index.ts'
 import { briefMarks } from '../../text/recalled.ts'
-import { conversationIdFor } from '../conversations/index.ts'
-import type { ApiCall } from './host.ts'
+import type { ApiCall } from '../host.ts'
 
 type BriefRequest = Input<(typeof brief)['agents.brief']>
 

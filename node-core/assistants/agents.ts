@@ -1,21 +1,21 @@
 /** Continues conversations in other assistants, writes their brief, and sets up agent programs for the app's buttons. */
 import { join } from 'node:path'
-import { makeFolder } from '../../adapters/durable-file.ts'
-import type { ContextWith, Feature } from '../../base/feature.ts'
-import { api } from '../../contract/api/index.ts'
-import { type agents, type Continuation, type SetupPlan, setupTargets } from '../../contract/api/library/agents.ts'
-import type { brief } from '../../contract/api/library/brief.ts'
-import type { Part } from '../../contract/content.ts'
-import { isVivimError, VivimError } from '../../contract/errors.ts'
-import type { ConversationId, Cursor, Did } from '../../contract/ids.ts'
-import type { Call, Input } from '../../contract/method.ts'
-import { withoutRecalled } from '../../text/recalled.ts'
-import { createLock } from '../../util/lock.ts'
-import { assistantFilter } from '../redaction/index.ts'
-import { writeBrief } from './brief.ts'
-import { continuationOf, type HistoryMessage } from './history.ts'
+import { makeFolder } from '../adapters/durable-file.ts'
+import type { ContextWith, Feature } from '../base/feature.ts'
+import { api } from '../contract/api/index.ts'
+import { type agents, type Continuation, type SetupPlan, setupTargets } from '../contract/api/library/agents.ts'
+import type { brief } from '../contract/api/library/brief.ts'
+import type { Part } from '../contract/content.ts'
+import { isVivimError, VivimError } from '../contract/errors.ts'
+import type { ConversationId, Cursor, Did } from '../contract/ids.ts'
+import type { Call, Input } from '../contract/method.ts'
+import { assistantFilter } from '../library/redaction/index.ts'
+import { withoutRecalled } from '../text/recalled.ts'
+import { createLock } from '../util/lock.ts'
+import { writeBrief } from './brief/brief.ts'
+import { continuationOf, type HistoryMessage } from './continuing/history.ts'
+import { writeSession } from './continuing/new-session.ts'
 import type { ApiCall } from './host.ts'
-import { writeSession } from './new-session.ts'
 
 type Prepare = (typeof agents)['continuations.prepare']
 
@@ -26,7 +26,7 @@ export function createAgents(
   const { config, clock, random } = context
   const exclusive = createLock()
   /** The parsers are loaded only when needed. */
-  const setup = () => import('./setup.ts')
+  const setup = () => import('./setup/setup.ts')
   const named = (account: Did): Did | undefined => (context.accounts().length > 1 ? account : undefined)
 
   async function prepare(
@@ -65,7 +65,7 @@ export function createAgents(
     if (caller !== 'local' && named(account))
       throw new VivimError('forbidden', 'On a node with several accounts, run “vivim setup” on its computer.')
     const { items } = await apiOf(account)('watching.list', {})
-    const { planSetup } = await import('./setup-all.ts')
+    const { planSetup } = await import('./setup/setup-all.ts')
     return await planSetup(config, { account: named(account), recall }, new Set(items.map(({ path }) => path)))
   }
 
@@ -94,7 +94,7 @@ export function createAgents(
       'agents.plan': (_, call) => plan(call, true),
       async 'agents.set-up-all'({ recall }, call) {
         const { account } = call
-        const { applyPlan } = await import('./setup-all.ts')
+        const { applyPlan } = await import('./setup/setup-all.ts')
         return await exclusive(async () =>
           applyPlan(config, await plan(call, recall), { account: named(account), recall }, (folder) =>
             apiOf(account)('watching.set', folder),

@@ -1,7 +1,7 @@
 import type { z } from 'zod'
-import type { FeatureContext } from '../../base/feature.ts'
-import type { Api } from '../../contract/api/index.ts'
-import type { Output } from '../../contract/method.ts'
+import type { FeatureContext } from '../base/feature.ts'
+import type { Api } from '../contract/api/index.ts'
+import type { Output } from '../contract/method.ts'
 
 /** The computer and user whose agent programs are meant. */
 export type AgentHost = Pick<FeatureContext['config'], 'agentFolders' | 'cliCommand' | 'dataDirectory' | 'platform' | 'version'>

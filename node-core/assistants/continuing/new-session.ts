@@ -3,9 +3,9 @@ import { mkdir, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { Continuation, ContinuingProgram } from '../../contract/api/library/agents.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
-import type { AgentHost } from './host.ts'
+import { shellWord } from '../../util/shell.ts'
+import type { AgentHost } from '../host.ts'
 import { claudeProjectOf } from './last-session.ts'
-import { shellWord } from './shell.ts'
 
 export interface SessionDeps {
   host: AgentHost

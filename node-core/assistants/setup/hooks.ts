@@ -2,9 +2,9 @@
 import { join } from 'node:path'
 import type { AgentClient } from '../../contract/api/library/agents.ts'
 import { HOOK_DEADLINE_MS } from '../../contract/api/library/brief.ts'
-import type { AgentHost } from './host.ts'
+import { shellWord } from '../../util/shell.ts'
+import type { AgentHost } from '../host.ts'
 import { type Edit, fileEdit, hookEdit, OWN_FILE_MARK } from './settings-edits.ts'
-import { shellWord } from './shell.ts'
 
 /** The program's own limit, for a command that does not even start. */
 const TIMEOUT_MS = 2 * HOOK_DEADLINE_MS

@@ -5,7 +5,7 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { isMissing } from '../../adapters/optional-file.ts'
 import type { AgentClient } from '../../contract/api/library/agents.ts'
-import type { AgentHost } from './host.ts'
+import type { AgentHost } from '../host.ts'
 import { type Entry, entryIn, type ServerList } from './settings-edits.ts'
 
 type Folders = AgentHost['agentFolders']

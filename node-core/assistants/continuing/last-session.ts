@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { attempt } from '../../contract/attempt.ts'
 import { parseOrUndefined, textAt } from '../../contract/capture.ts'
 import { rolloutIds, withAncestors } from '../../text/rollout-names.ts'
-import type { AgentHost } from './host.ts'
+import type { AgentHost } from '../host.ts'
 
 export interface SessionFile {
   path: string

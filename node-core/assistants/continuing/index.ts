@@ -1,0 +1,2 @@
+/** The interface of continuations for other features. */
+export { withoutAuthority } from './history.ts'
