@@ -1,5 +1,5 @@
 /** Metrics for storage, sync, imports and backups. Values are totals over all accounts. */
-import { Gauge, type Registry } from 'prom-client'
+import { Gauge, type Registry } from '@prometheus-io/client'
 import { readPlan } from '../account/backup/plan.ts'
 import { isDiskFull } from '../adapters/storage-sqlite/reserve.ts'
 import { VivimError } from '../contract/errors.ts'

@@ -1,5 +1,5 @@
 /** Prometheus metrics. Labels never contain addresses, accounts or content. */
-import { Counter, collectDefaultMetrics, Histogram, Registry } from 'prom-client'
+import { Counter, collectDefaultMetrics, Histogram, Registry } from '@prometheus-io/client'
 
 export type Metrics = ReturnType<typeof createMetrics>
 /** Records a completed request and its duration. */

@@ -1,5 +1,5 @@
 /** Makes a node one process of a cluster. Loaded only if a database URL is set. */
-import type { Registry } from 'prom-client'
+import type { Registry } from '@prometheus-io/client'
 import { type Api, api } from '../../contract/api/index.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'

@@ -1,5 +1,5 @@
 /** Decides which accounts this process keeps open: those in use, and those with work that no process is doing. */
-import { Gauge, type Registry } from 'prom-client'
+import { Gauge, type Registry } from '@prometheus-io/client'
 import type { Did } from '../../contract/ids.ts'
 import { HeldElsewhere } from '../../ports/cluster.ts'
 import type { Accounts } from '../storage/accounts.ts'

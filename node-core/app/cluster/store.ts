@@ -2,7 +2,7 @@
 
 import { createSecretKey, hkdfSync } from 'node:crypto'
 import { mkdir, readFile } from 'node:fs/promises'
-import { Counter } from 'prom-client'
+import { Counter } from '@prometheus-io/client'
 import { type AccountDeps, type AccountRow, createAccount } from '../../account/identity/accounts.ts'
 import { openNodeKey } from '../../account/sessions/node-key.ts'
 import { openPostgresKeychain } from '../../adapters/keychain-postgres/keychain.ts'

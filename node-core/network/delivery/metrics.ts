@@ -1,5 +1,5 @@
 /** Prometheus metrics. Labels are transport names and error codes, never hosts or accounts. */
-import { Counter, Gauge } from 'prom-client'
+import { Counter, Gauge } from '@prometheus-io/client'
 import type { ContextWith } from '../../base/feature.ts'
 
 export interface DeliveryMetrics {

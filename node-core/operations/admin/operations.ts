@@ -1,6 +1,6 @@
 /** Counts finished operations and logs failed ones. Only the operation's kind and an error code are recorded. */
 
-import { Counter } from 'prom-client'
+import { Counter } from '@prometheus-io/client'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Clock } from '../../ports/clock.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'

@@ -1,5 +1,5 @@
 /** Counts the activities that got a 202 and changed nothing that the user can see. */
-import { Counter, type Registry } from 'prom-client'
+import { Counter, type Registry } from '@prometheus-io/client'
 import type { NotShownReason } from '../../../contract/api/social/delivery.ts'
 
 export interface NotShown {
