@@ -21,7 +21,7 @@ const maxListedFailures = 20
 
 /**
  * @param {string[]} args passed to vitest; a file filter among them overrides the suite
- * @param {{ suite?: 'quick' | 'full', projects?: string[], environment?: Record<string, string> }} [options]
+ * @param {{ suite?: 'quick' | 'full' | 'release', projects?: string[], environment?: Record<string, string> }} [options]
  * @returns {Promise<number>} the exit code
  */
 export async function test(args, { suite, projects = ['unit', 'ui', 'dom', 'programs', 'isolated', 'node'], environment } = {}) {

@@ -3,6 +3,7 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { groupsTouchedBy } from '../../tests/kit/suites.ts'
 import { ensureBuilt } from './build.mjs'
 import { check } from './check.mjs'
 import { root, say } from './runtime.mjs'
@@ -13,6 +14,7 @@ const git = (/** @type {string[]} */ ...args) => execFileSync('git', args, { cwd
 /**
  * Runs the quick suite's tests that import a changed file. Of the full suite it runs those that changed or lie beside a changed
  * file of the same name. Tests of the built program import nothing of it, so only `.ci/run` is sure to cover them.
+ * It names the release suite's groups that the changes touch, but does not run them.
  * @param {string[]} args
  * @returns {Promise<number>} the exit code
  */
@@ -28,5 +30,7 @@ export async function verify([base = 'main']) {
   if (ownTests.length > 0) codes.push(await test(['--passWithNoTests', ...ownTests], { environment: { VIVIM_SUITE: 'full' } }))
   const passed = codes.every((code) => code === 0)
   say(passed ? 'The checks and the affected tests passed.' : 'A check or a test failed: see above.')
+  const groups = groupsTouchedBy(changed)
+  if (groups.length > 0) say(`These changes touch the release suite. Run: npm run test:release -- ${groups.join(' ')}`)
   return passed ? 0 : 1
 }

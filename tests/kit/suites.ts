@@ -1,6 +1,7 @@
 /** Assigns each test file to one suite, and decides whether it needs its own process. */
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { type ReleaseGroup, releaseGroups } from './release-groups.ts'
 
 const root = join(import.meta.dirname, '../..')
 
@@ -44,7 +45,7 @@ export const slow: readonly string[] = [
   'tests/social/share-updates.test.ts',
 ]
 
-/** Slow variants that only the soak suite runs, each with the test of the same kind that the full suite keeps. */
+/** Slow variants that only the soak suite runs, each with the test of the same kind that the full or the release suite keeps. */
 export const variants: Readonly<Record<string, string>> = {
   'desktop/calls': 'network/calls',
   'desktop/first-phone': 'e2e/local-network',
@@ -80,10 +81,54 @@ export const variants: Readonly<Record<string, string>> = {
   'system/patroni': 'system/cluster-servers',
 }
 
-export function suiteOf(file: string): 'quick' | 'full' | 'soak' {
+/** Files that drive outside programs, and that the full suite keeps from the release suite. */
+export const kept: readonly string[] = [
+  // One exchange with each release as a peer.
+  'network/released-peer',
+  // One journey for each area.
+  'cluster/journeys',
+  'desktop/start',
+  'e2e/first-run',
+  'e2e/messages',
+  'e2e/notes',
+  'e2e/pairing',
+  'e2e/redaction',
+  'e2e/sharing',
+  'e2e/tokens-and-mcp',
+  'e2e/whole-path',
+  'network/calls',
+  'network/peer-sync',
+  'package/headless',
+  'system/recall',
+  'system/upgrade',
+  // The tests of promises and defences, which `tests/meta/promises.test.ts` names.
+  'e2e/cli',
+  'e2e/local-network',
+  'e2e/private-journey',
+  'e2e/share-commands',
+  'network/delta-chat-audience',
+  'network/delta-chat-own-phone',
+  'network/edge',
+  'network/http3',
+  'network/invite-browsers',
+  'network/mail',
+  'network/mail-pairing',
+  'network/readme-commands',
+  'network/revoked-computer',
+  'network/snac',
+  'network/two-computer-homes',
+  'network/two-computers',
+]
+
+const nameOf = (file: string): string => file.slice('tests/'.length, -'.test.ts'.length)
+const groups = Object.keys(releaseGroups) as ReleaseGroup[]
+const groupOf = (file: string): ReleaseGroup | undefined => groups.find((group) => releaseGroups[group].tests.test(nameOf(file)))
+
+export function suiteOf(file: string): 'quick' | 'full' | 'release' | 'soak' {
   if (slow.includes(file)) return 'full'
   if (light(file) || journeys.includes(file)) return 'quick'
-  return Object.hasOwn(variants, file.slice('tests/'.length, -'.test.ts'.length)) ? 'soak' : 'full'
+  if (Object.hasOwn(variants, nameOf(file))) return 'soak'
+  return groupOf(file) && !kept.includes(nameOf(file)) && projectOf(file) !== 'unit' ? 'release' : 'full'
 }
 
 /** Source text of a test that may change state for the whole process. */
@@ -108,10 +153,20 @@ function projectOf(file: string): 'unit' | 'ui' | 'dom' | 'programs' | 'isolated
   return /^(renderer|tests\/meta)\//.test(file) ? 'ui' : 'unit'
 }
 
-/** The files of a suite, or of all suites if none is given, by project. */
-export function testFiles(suite?: string): Record<ReturnType<typeof projectOf>, string[]> {
+/** The files of a suite, or of all suites if none is given, by project. `only` selects groups of the release suite. */
+export function testFiles(suite?: string, only?: readonly string[]): Record<ReturnType<typeof projectOf>, string[]> {
   const files = globSync('{node-core,main,preload,renderer,tests}/**/*.test.{ts,tsx}', { cwd: root })
     .map((file) => file.replaceAll('\\', '/'))
     .filter((file) => !suite || suiteOf(file) === suite)
+    .filter((file) => !only || only.includes(groupOf(file) ?? ''))
   return { unit: [], ui: [], dom: [], programs: [], isolated: [], node: [], ...Object.groupBy(files, projectOf) }
+}
+
+/** The release suite's groups that hold one of these paths as a test, or that test it. */
+export function groupsTouchedBy(paths: readonly string[]): ReleaseGroup[] {
+  const isTest = (path: string): boolean => /\.test\.tsx?$/.test(path)
+  return groups.filter((group) => {
+    const tests = Object.values(testFiles('release', [group])).flat()
+    return paths.some((path) => (isTest(path) ? tests.includes(path) : releaseGroups[group].sources.test(path)))
+  })
 }

@@ -137,7 +137,7 @@ function runsInCi(test: string): boolean {
     .split(/^\s*it[.(]/m)
     .slice(1)
     .find((text) => text.includes(title))
-  return suiteOf(file) !== 'soak' && body !== undefined && !body.includes('runs in the soak suite')
+  return ['quick', 'full'].includes(suiteOf(file)) && body !== undefined && !body.includes('runs in the soak suite')
 }
 
 it('lists every defence of SECURITY.md, and only statements that the documents make', () => {
@@ -151,7 +151,7 @@ it('lists every defence of SECURITY.md, and only statements that the documents m
   expect(Object.keys(statements).filter((words) => !text.includes(words))).toEqual([])
 })
 
-it('runs the tests of every listed promise outside the soak suite', () => {
+it('runs the tests of every listed promise in the suites of `.ci/run`', () => {
   expect(
     Object.values({ ...defences, ...statements })
       .flat()
