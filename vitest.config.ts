@@ -4,7 +4,10 @@ import { defineConfig } from 'vitest/config'
 import { sized } from './tests/kit/soak.ts'
 import { testFiles } from './tests/kit/suites.ts'
 
-const { unit, ui, dom, programs, isolated, node } = testFiles(process.env['VIVIM_SUITE'], process.env['VIVIM_GROUPS']?.match(/[^,]+/g) ?? undefined)
+const { unit, ui, dom, programs, isolated, node } = testFiles(
+  process.env['VIVIM_SUITE'],
+  process.env['VIVIM_GROUPS']?.match(/[^,]+/g) ?? undefined,
+)
 
 /** Node loads and runs the code faster than Vite does. */
 const withoutVite = { experimental: { viteModuleRunner: false, nodeLoader: false }, setupFiles: ['./tests/kit/quick-imports.ts'] }

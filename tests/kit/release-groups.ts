@@ -21,7 +21,8 @@ export const releaseGroups = {
   },
   'cluster': {
     tests: /^(cluster\/|system\/(cluster-|postgres|redis|s3))/,
-    sources: /(^node-core\/(\w+\/cluster|operations\/hosting|adapters\/(\w+-postgres|redis|blobs-s3))\/|\/(tables|migrations)\.ts$)/,
+    sources:
+      /(^node-core\/(\w+\/cluster|operations\/hosting|adapters\/(\w+-postgres|redis|blobs-s3))\/|\/(tables|migrations)\.ts$)/,
   },
   'agents': {
     tests: /^system\/(agent|recall|followed-session)/,
@@ -29,7 +30,8 @@ export const releaseGroups = {
   },
   'system': {
     tests: /^(system|package)\//,
-    sources: /^(package-lock\.json|resources\/(deploy|package|scripts)\/|node-core\/(bin|config|http|operations|app\/(restore|storage))\/)/,
+    sources:
+      /^(package-lock\.json|resources\/(deploy|package|scripts)\/|node-core\/(bin|config|http|operations|app\/(restore|storage))\/)/,
   },
   'desktop': {
     tests: /^(desktop|electron)\//,

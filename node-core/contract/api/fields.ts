@@ -50,7 +50,9 @@ export const title = z.string().trim().min(1).max(1000)
 /** How much of the library is open to an assistant or token. Private conversations never are. */
 export const assistantReads = z
   .enum(['sessions', 'all'])
-  .describe('sessions: coding sessions, and chats that were moved into a repository’s project. all: everything that is not private.')
+  .describe(
+    'sessions: coding sessions, and chats that were moved into a repository’s project. all: everything that is not private.',
+  )
 export type AssistantReads = z.output<typeof assistantReads>
 /** A page size with the given default. */
 export const limitOf = (usual: number) => z.int().min(1).max(200).default(usual).describe('Maximum items per page.')
