@@ -8,8 +8,8 @@ import type { TokenCheck, VerifiedSession } from '../http/callers.ts'
 export function bearerTokens(sessions: TokenCheck, tokens: Tokens): TokenCheck {
   async function verifyApiToken(secret: string): Promise<VerifiedSession> {
     const { account, token, revoked } = await tokens.verify(secret)
-    if (token.tags.length + token.projects.length + (token.circles?.length ?? 0) > 0)
-      throw new VivimError('forbidden', 'A token that is limited to tags, projects or circles works only with MCP.')
+    if (token.reads === 'sessions' || token.tags.length + token.projects.length + (token.circles?.length ?? 0) > 0)
+      throw new VivimError('forbidden', 'A token that is limited to sessions, tags, projects or circles works only with MCP.')
     const capabilities = token.scopes.filter((scope) => scope !== 'add')
     return { account, session: (API_TOKEN_SESSION + token.id) as SessionId, capabilities, ended: revoked }
   }

@@ -128,10 +128,23 @@ export const features = socialFeatures
       return createDeltaChat(context, { delivery, mail, people, notifications, invites, sharing, feed, messages, ...calls })
     },
   })
-  .add('agents', {
+  .add('continuing', {
     hosted: ['continuations'],
-    create: async (context, { projects }) =>
-      (await import('../assistants/agents.ts')).createAgents(context, projects.apiWithoutPrivate),
+    create: async (context, { projects }) => ({
+      handlers: (await import('../assistants/continuing/handlers.ts')).continuingHandlers(context, projects.apiWithoutPrivate),
+    }),
+  })
+  .add('brief', {
+    create: async (_, { projects }) => ({
+      handlers: (await import('../assistants/brief/brief.ts')).briefHandlers(projects.apiWithoutPrivate),
+    }),
+  })
+  .add('agents', {
+    async create(context, { dispatch }) {
+      const { setupHandlers } = await import('../assistants/setup/handlers.ts')
+      const { internalApi } = await import('./internal-api.ts')
+      return { handlers: setupHandlers(context, (account) => internalApi(dispatch(), account)) }
+    },
   })
   .add('export', {
     hosted: ['export'],

@@ -1,10 +1,15 @@
 import type { z } from 'zod'
 import type { FeatureContext } from '../base/feature.ts'
 import type { Api } from '../contract/api/index.ts'
+import { VivimError } from '../contract/errors.ts'
 import type { Output } from '../contract/method.ts'
 
 /** The computer and user whose agent programs are meant. */
 export type AgentHost = Pick<FeatureContext['config'], 'agentFolders' | 'cliCommand' | 'dataDirectory' | 'platform' | 'version'>
+
+export function assertOwnComputer({ databaseUrl }: Pick<FeatureContext['config'], 'databaseUrl'>): void {
+  if (databaseUrl !== undefined) throw new VivimError('forbidden', 'A cluster has no agent programs.')
+}
 
 /** Calls an API method for one account. */
 export type ApiCall = <Name extends keyof Api>(name: Name, input: z.input<Api[Name]['input']>) => Promise<Output<Api[Name]>>

@@ -140,7 +140,8 @@ export function createTokens(
       },
       async 'tokens.create'(input, { account: did, capabilities }) {
         const addOnly = input.scopes.includes('add')
-        if (addOnly && input.scopes.length + input.tags.length + input.projects.length + (input.circles?.length ?? 0) > 1)
+        const limits = input.tags.length + input.projects.length + (input.circles?.length ?? 0)
+        if (addOnly && (input.scopes.length + limits > 1 || input.reads === 'sessions'))
           throw new VivimError('bad-request', 'The “add” scope cannot be combined with other scopes or limits.')
         if (input.expires !== null && input.expires <= clock.now())
           throw new VivimError('bad-request', 'expires: must be in the future.')

@@ -7,7 +7,7 @@ import type { Project } from '../../contract/api/library/projects.ts'
 import { sources } from '../../contract/content.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import { type ConversationId, type Did, toBase32 } from '../../contract/ids.ts'
-import type { Input } from '../../contract/method.ts'
+import type { Handlers, Input } from '../../contract/method.ts'
 import { conversationIdFor } from '../../library/conversations/index.ts'
 import { briefMarks } from '../../text/recalled.ts'
 import type { ApiCall } from '../host.ts'
@@ -35,10 +35,10 @@ function quoted(text: string): string {
 }
 
 /** The project's newest conversations, and the newest of each source that is not among them. */
-async function newestOf(call: ApiCall, project: string, { tags, projects }: BriefRequest): Promise<Listed[]> {
+async function newestOf(call: ApiCall, project: string, { reads, tags, projects }: BriefRequest): Promise<Listed[]> {
   async function list(filter: object): Promise<{ items: Listed[]; next: unknown }> {
     const input = { project, titlesOnly: true, ...filter }
-    const asked = call('assistant.call', { name: 'vivim recall', tags, projects, tool: 'list_conversations', input })
+    const asked = call('assistant.call', { name: 'vivim recall', reads, tags, projects, tool: 'list_conversations', input })
     // The tool refuses a project that this assistant may not see.
     const page = await asked.catch(ignoreErrors('bad-request', 'not-found'))
     return { items: (page?.['items'] ?? []) as Listed[], next: page?.['next'] }
@@ -64,7 +64,7 @@ async function newPosts(call: ApiCall, project: Project, { tags, projects, circl
   return isNamed || isSwitchedOn ? (await call('feed.unread-of-project', { project: id })).posts : 0
 }
 
-export async function writeBrief(call: ApiCall, account: Did, request: BriefRequest): Promise<string> {
+async function writeBrief(call: ApiCall, account: Did, request: BriefRequest): Promise<string> {
   const { project } = await call('projects.resolve', { folder: request.folder })
   if (!project) return ''
   const { session } = request
@@ -105,3 +105,7 @@ export async function writeBrief(call: ApiCall, account: Did, request: BriefRequ
     )
   return compose()
 }
+
+export const briefHandlers = (apiOf: (account: Did) => ApiCall): Handlers<typeof brief> => ({
+  'agents.brief': async (request, { account }) => ({ text: await writeBrief(apiOf(account), account, request) }),
+})

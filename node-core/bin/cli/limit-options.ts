@@ -1,8 +1,19 @@
 /** The options that limit what an assistant may read. */
 import { parseArgs } from 'node:util'
+import { type AssistantReads, assistantReads } from '../../contract/api/fields.ts'
 import { validators } from './values/validators.ts'
 
+export const readsOption = {
+  reads: {
+    type: 'string',
+    value: 'sessions|all',
+    takes: { what: '“sessions” or “all”', accepts: (text: string) => assistantReads.safeParse(text).success },
+    summary: 'lets the assistant read only coding sessions, or all that is not private (default)',
+  },
+} as const
+
 export const limitOptions = {
+  ...readsOption,
   tag: {
     type: 'string',
     multiple: true,
@@ -29,10 +40,16 @@ export const limitOptions = {
   },
 } as const
 
+/** Only `all` opens everything, so a mistake in an edited settings file never widens the limit. */
+export const readsOf = (value: unknown): AssistantReads | undefined =>
+  value === undefined ? undefined : value === 'all' ? 'all' : 'sessions'
+
 /** The limits among the arguments of `vivim mcp`. An option without a value gives an empty one, which the node refuses. */
-export function limitsIn(args: readonly string[]): Record<'tags' | 'projects' | 'circles', string[]> {
+export function limitsIn(
+  args: readonly string[],
+): Record<'tags' | 'projects' | 'circles', string[]> & { reads: AssistantReads | undefined } {
   const { values } = parseArgs({ args: [...args], options: limitOptions, strict: false })
-  const listOf = (name: keyof typeof limitOptions): string[] =>
+  const listOf = (name: 'tag' | 'project' | 'circle'): string[] =>
     [values[name] ?? []].flat().map((value) => (typeof value === 'string' ? value : ''))
-  return { tags: listOf('tag'), projects: listOf('project'), circles: listOf('circle') }
+  return { reads: readsOf(values.reads), tags: listOf('tag'), projects: listOf('project'), circles: listOf('circle') }
 }

@@ -4,7 +4,7 @@ import { z } from 'zod'
 import { entityPattern } from '../ids.ts'
 import { defineMethods } from '../method.ts'
 import { circleId } from '../social/policy.ts'
-import { cursor, label, limitOf, nothing, pageOf, time } from './fields.ts'
+import { assistantReads, cursor, label, limitOf, nothing, pageOf, time } from './fields.ts'
 
 /** There is no admin scope: a token must not create credentials that outlive it. */
 export const tokenScopes = ['read', 'write', 'share'] as const
@@ -28,6 +28,7 @@ const access = z.object({
     .max(3)
     .default(['read'])
     .describe('`add` stands alone, and allows only saving captured conversations.'),
+  reads: assistantReads.optional().describe('Absent: all. `sessions` restricts the token to MCP.'),
   tags: z.array(label).max(20).default([]).describe('Only conversations with one of these tags. Restricts the token to MCP.'),
   projects: z
     .array(label)

@@ -17,3 +17,8 @@ export const programFolders = sourceFacts.flatMap(({ folders = [] }) => folders)
 /** Matches a path that ends in one of these files, of any source. */
 export const filePattern = (...kinds: ('sessions' | 'manifest' | 'companions')[]): RegExp =>
   new RegExp(`(?:^|/)(?:${sourceFacts.flatMap(({ files }) => kinds.flatMap((kind) => files?.[kind] ?? [])).join('|')})$`, 'i')
+
+/** The sources of coding sessions. Aider writes into each repository, so it has no folder of its own. */
+export const sessionSources: readonly Source[] = sourceFacts.flatMap(({ source, folders }) =>
+  folders || source === 'aider' ? source : [],
+)

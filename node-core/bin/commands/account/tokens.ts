@@ -4,7 +4,7 @@ import { tokenScopes } from '../../../contract/api/tokens.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import { type Command, command } from '../../cli/arguments.ts'
 import { formatDateTime, oneLine } from '../../cli/format.ts'
-import { limitOptions } from '../../cli/limit-options.ts'
+import { limitOptions, readsOf } from '../../cli/limit-options.ts'
 import { findCircle } from '../../cli/social.ts'
 import { duration, durationOf } from '../../cli/values/durations.ts'
 import type { Validator } from '../../cli/values/validators.ts'
@@ -67,6 +67,7 @@ const create = command({
         name,
         scopes,
         expires,
+        reads: readsOf(values.reads),
         tags: [...values.tag],
         projects: [...values.project],
         circles: await circlesOf(node, values.circle, signal),
@@ -90,10 +91,10 @@ const list = command({
     const page = await node.call('tokens.list', {}, signal)
     if (terminal.json) terminal.printJson(page)
     else
-      for (const { id, name, scopes, expires, lastUsed } of page.items) {
+      for (const { id, name, scopes, reads, expires, lastUsed } of page.items) {
         const used = lastUsed === null ? 'never used' : `used ${formatDateTime(lastUsed)}`
         terminal.print(
-          `${id}  ${scopes.join()}  ${used}  ${expires === null ? 'no expiry' : `until ${formatDateTime(expires)}`}  ${oneLine(name)}`,
+          `${id}  ${scopes.join()}${reads === 'sessions' ? ' (sessions)' : ''}  ${used}  ${expires === null ? 'no expiry' : `until ${formatDateTime(expires)}`}  ${oneLine(name)}`,
         )
       }
     return 0

@@ -8,6 +8,7 @@ import { agentClients } from '../../../contract/api/library/agents.ts'
 import type { Access } from '../../../contract/api/tokens.ts'
 import { command } from '../../cli/arguments.ts'
 import { hasSessions, importLastSession } from '../../cli/imports/last-session.ts'
+import { readsOf } from '../../cli/limit-options.ts'
 import { oneOf } from '../../cli/social.ts'
 import type { NodeClient } from '../../client/client.ts'
 import { runningNode } from '../../client/connect.ts'
@@ -49,6 +50,7 @@ export const mcpCommand = command({
         {
           name,
           scopes,
+          reads: readsOf(values.reads),
           tags: [...values.tag],
           projects: [...values.project],
           circles: await circlesOf(node, values.circle, signal),

@@ -6,7 +6,7 @@ import { attempt } from '../../../contract/attempt.ts'
 import { valueAt } from '../../../contract/capture.ts'
 import { command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
-import { limitOptions, limitsIn } from '../../cli/limit-options.ts'
+import { limitOptions, limitsIn, readsOf } from '../../cli/limit-options.ts'
 import { workingFolder } from '../../cli/working-folder.ts'
 import type { InputOf } from '../../client/client.ts'
 import { openLibrary } from '../../client/standby.ts'
@@ -73,7 +73,13 @@ export const recallCommand = command({
       await runHook(context, client).catch(() => {})
       return 0
     }
-    const request = { folder: workingFolder(), tags: [...values.tag], projects: [...values.project], circles: [...values.circle] }
+    const request = {
+      folder: workingFolder(),
+      reads: readsOf(values.reads),
+      tags: [...values.tag],
+      projects: [...values.project],
+      circles: [...values.circle],
+    }
     await recall(context, request, false, (text) => {
       if (terminal.json) terminal.printJson({ text })
       else if (text) terminal.print(text)

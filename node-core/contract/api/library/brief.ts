@@ -1,7 +1,7 @@
 /** The brief that an agent gets when a session starts. A hook loads this file alone, so it imports little. */
 import { z } from 'zod'
 import { defineMethods } from '../../method.ts'
-import { label } from '../fields.ts'
+import { assistantReads, label } from '../fields.ts'
 
 export const MAX_BRIEF_CHARACTERS = 2000
 /** A hook that has no brief by then prints nothing. */
@@ -15,6 +15,7 @@ export const brief = defineMethods({
     callers: 'local',
     input: z.strictObject({
       folder: z.string().min(1).max(4096).describe('An absolute path on the node’s machine.'),
+      reads: assistantReads.optional(),
       tags: z.array(label).max(20).default([]).describe('The assistant’s limits, as in a token.'),
       projects: z.array(label).max(20).default([]),
       circles: z.array(label).max(20).default([]).describe('Names or ids.'),

@@ -1,0 +1,61 @@
+/** Continues a conversation in another assistant. */
+import { join } from 'node:path'
+import { makeFolder } from '../../adapters/durable-file.ts'
+import type { ContextWith } from '../../base/feature.ts'
+import { api } from '../../contract/api/index.ts'
+import type { agents, Continuation } from '../../contract/api/library/agents.ts'
+import type { Part } from '../../contract/content.ts'
+import { isVivimError } from '../../contract/errors.ts'
+import type { ConversationId, Cursor, Did } from '../../contract/ids.ts'
+import type { Call, Handlers, Input } from '../../contract/method.ts'
+import { assistantFilter } from '../../library/redaction/index.ts'
+import { withoutRecalled } from '../../text/recalled.ts'
+import { type ApiCall, assertOwnComputer } from '../host.ts'
+import { continuationOf, type HistoryMessage } from './history.ts'
+import { writeSession } from './new-session.ts'
+
+type Prepare = (typeof agents)['continuations.prepare']
+
+export function continuingHandlers(
+  { config, clock, random }: ContextWith<'clock' | 'config' | 'random'>,
+  apiOf: (account: Did) => ApiCall,
+): Pick<Handlers<typeof agents>, 'continuations.prepare' | 'agents.continue'> {
+  async function prepare(
+    { id, leaf, budget, showSecrets }: Input<Prepare>,
+    { account, capabilities }: Call<Prepare>,
+  ): Promise<Continuation> {
+    const call = apiOf(account)
+    const get = (conversation: string) => call('conversations.get', { conversation: conversation as ConversationId })
+    const found = await get(id).catch(async (error: unknown) => {
+      if (!isVivimError(error, 'not-found') || !capabilities.includes(api['feed.save'].capability)) throw error
+      // Saving checks the post's `save` permission.
+      return await get((await call('feed.save', { id })).id)
+    })
+    const messages: HistoryMessage[] = []
+    let cursor: Cursor | undefined
+    do {
+      const page = await call('conversations.messages', { conversation: found.id, leaf, cursor, limit: 200 })
+      // A saved post starts with a message that names its author.
+      const own = page.items.filter(({ key }) => !(found.extra?.['savedFrom'] && key === 'source'))
+      for (const { role, parts, hidden = false, folded = false } of own)
+        messages.push({ role, hidden, folded, parts: [...withoutRecalled(parts as Part[])] })
+      cursor = page.next ?? undefined
+    } while (cursor)
+    const unnamed = found.extra?.['savedFrom'] && found.title?.startsWith('Post by ')
+    const filter = assistantFilter({ showSecrets })
+    const [title = ''] = await filter.excerpts([unnamed ? '' : (found.title ?? '')], async () => messages)
+    return continuationOf(found.id, title, await filter.messages(messages), budget)
+  }
+
+  return {
+    'continuations.prepare': prepare,
+    async 'agents.continue'({ program, ...source }, call) {
+      assertOwnComputer(config)
+      const history = await prepare(source, call)
+      // An empty folder keeps the agent away from the user's files until they choose otherwise.
+      const folder = join(config.agentFolders.home, 'VIVIM sessions')
+      await makeFolder(folder)
+      return await writeSession(program, history, { host: config, folder, now: clock.now(), random })
+    },
+  }
+}
