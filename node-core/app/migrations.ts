@@ -53,8 +53,11 @@ const networkTables = [
   federationMigration,
 ]
 
+/** Changes no table. Earlier releases cannot read the values of `util/stored-value.ts`, so they must refuse the store. */
+const storedValues = { tables: { 23: 'SELECT 1;' } }
+
 const declared = Map.groupBy(
-  features.declarations.flatMap(({ tables = {} }) => Object.entries(tables)),
+  [storedValues, ...features.declarations].flatMap(({ tables = {} }) => Object.entries(tables)),
   ([version]) => Number(version),
 )
 

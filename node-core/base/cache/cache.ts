@@ -1,6 +1,5 @@
 /** One collection of cached values. The oldest are evicted when it exceeds its limits, which are per account. */
 
-import { deserialize, serialize } from 'node:v8'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import { tagOf } from '../../crypto/seal.ts'
@@ -9,6 +8,7 @@ import type { Statement, Value } from '../../ports/storage.ts'
 import { hexOf } from '../../util/bytes.ts'
 import { createLocks } from '../../util/lock.ts'
 import { selectEach } from '../../util/select-each.ts'
+import { decodeStored, encodeStored } from '../../util/stored-value.ts'
 import type { ContextWith } from '../feature.ts'
 import { type ListedPage, openPage } from '../records/index.ts'
 
@@ -142,7 +142,7 @@ export function createCache<T>(
       const id = idOf(account)
       const name = nameOf(id, key)
       const sort = options.time(value)
-      const sealed = keysOf(id).sealer.seal(associatedData(account, name), serialize(value))
+      const sealed = keysOf(id).sealer.seal(associatedData(account, name), encodeStored(value))
       // The copies keep pooled buffers from being cloned whole into the writer thread.
       const statements = [
         removal(id, name),
@@ -203,10 +203,10 @@ export function createCache<T>(
   }
 }
 
-/** A damaged row is a cache miss, and gives no value. */
+/** A damaged row is a cache miss, and gives no value. An intact row of an unknown format throws: it may be the only copy. */
 export function openCached<T>({ sealer }: AccountKeys, account: Did, { name, sealed }: Omit<Row, 'sort'>): T[] {
   try {
-    return [deserialize(sealer.open(associatedData(account, name), sealed)) as T]
+    return [decodeStored<T>(sealer.open(associatedData(account, name), sealed))]
   } catch (error) {
     if (isVivimError(error, 'seal-broken')) return []
     throw error

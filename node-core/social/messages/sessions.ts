@@ -3,7 +3,6 @@
  * no backup. A node with a new device key therefore finds no session, and rejoins.
  */
 import { hkdfSync, type KeyObject } from 'node:crypto'
-import { deserialize, serialize } from 'node:v8'
 import type { ContextWith } from '../../base/feature.ts'
 import type { RecordBatch } from '../../base/records/index.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -11,6 +10,7 @@ import { NONCE_BYTES } from '../../contract/social/share-package.ts'
 import { decryptGcm, encryptGcm } from '../../crypto/gcm.ts'
 import type { X25519KeyPair } from '../../crypto/x25519.ts'
 import type { Query } from '../../ports/storage.ts'
+import { decodeStored, encodeStored } from '../../util/stored-value.ts'
 import type { Group, KeyPackageSecrets } from './mls.ts'
 import type { Position } from './wire.ts'
 
@@ -101,14 +101,14 @@ export function createSessions(
       parameters,
     )
     const plain = row && decryptGcm(key, row.sealed.subarray(0, NONCE_BYTES), purpose, row.sealed.subarray(NONCE_BYTES))
-    return plain && deserialize(plain)
+    return plain && decodeStored<T>(plain)
   }
   function upsert(account: Did, name: string, value: object): Query {
     const { key, purpose, parameters } = rowOf(account, name)
     const sql = `INSERT INTO mls_session (account, name, sealed) VALUES (?, ?, ?)
       ON CONFLICT (account, name) DO UPDATE SET sealed = excluded.sealed`
     const nonce = random(NONCE_BYTES)
-    const sealed = new Uint8Array(Buffer.concat([nonce, encryptGcm(key, nonce, purpose, serialize(value))]))
+    const sealed = new Uint8Array(Buffer.concat([nonce, encryptGcm(key, nonce, purpose, encodeStored(value))]))
     return { sql, parameters: [...parameters, sealed] }
   }
   return {
