@@ -38,4 +38,7 @@ jobs:
       - run: npm run check
       # Network namespaces need root, so these tests were skipped above.
       - if: runner.os == 'Linux'
-        run: sudo env CI=true "PATH=$PATH" node resources/scripts/run.mjs test tests/e2e/local-network tests/network
+        run: sudo env CI=true "PATH=$PATH" node resources/scripts/run.mjs test:full tests/e2e/local-network tests/network
+
+  release-suite:
+    uses: ./.github/workflows/release-suite.yml

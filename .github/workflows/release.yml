@@ -14,6 +14,9 @@ env:
   SITE_URL: ${{ vars.VIVIM_SITE_URL }}
 
 jobs:
+  release-suite:
+    uses: ./.github/workflows/release-suite.yml
+
   headless:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
@@ -139,7 +142,7 @@ jobs:
 
   draft:
     if: github.ref_type == 'tag'
-    needs: [self-test, image]
+    needs: [self-test, image, release-suite]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:

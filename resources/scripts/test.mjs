@@ -20,14 +20,18 @@ const maxRetriedFiles = 3
 const maxListedFailures = 20
 
 /**
- * @param {string[]} args passed to vitest; a file filter among them overrides the suite
+ * @param {string[]} args passed to vitest; a file filter among them selects from the suite, or from all if that is the quick one
  * @param {{ suite?: 'quick' | 'full' | 'release', projects?: string[], environment?: Record<string, string> }} [options]
  * @returns {Promise<number>} the exit code
  */
 export async function test(args, { suite, projects = ['unit', 'ui', 'dom', 'programs', 'isolated', 'node'], environment } = {}) {
   mkdirSync(cache, { recursive: true })
   const chosen = projects.flatMap((project) => ['--project', project])
-  const variables = { VIVIM_BUILT: '1', VIVIM_SUITE: suite && !hasFileFilter(args) ? suite : '', ...environment }
+  const variables = {
+    VIVIM_BUILT: '1',
+    VIVIM_SUITE: suite === 'quick' && hasFileFilter(args) ? '' : (suite ?? ''),
+    ...environment,
+  }
   const first = await run([...chosen, ...args], variables)
   const ci = process.env['CI'] === 'true'
   const again = ci ? filesToRetry(first.counts) : []

@@ -25,6 +25,7 @@ export const slow: readonly string[] = [
   'tests/compat/delta-chat.test.ts',
   'tests/compat/mail.test.ts',
   'tests/compat/phone.test.ts',
+  'tests/compat/projects.test.ts',
   'tests/compat/releases.test.ts',
   'tests/compat/social.test.ts',
   'tests/social/capture.test.ts',

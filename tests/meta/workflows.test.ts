@@ -4,16 +4,21 @@ import { globSync, readFileSync } from 'node:fs'
 import { join, matchesGlob } from 'node:path'
 import { expect, it } from 'vitest'
 import { downloads } from '../../resources/package/product.mjs'
+import { releaseGroups } from '../kit/release-groups.ts'
 import { requires } from '../kit/requires.ts'
 
 const root = join(import.meta.dirname, '../..')
 const read = (path: string): string => readFileSync(join(root, path), 'utf8')
 const jobs = globSync('.github/workflows/*.yml', { cwd: root }).flatMap((path) => read(path).split(/^ {4}steps:/m))
 
-it('every GitHub Actions job that runs the full or soak test suite installs micromamba', () => {
-  const installing = jobs.filter((job) => /npm run test:(full|soak)/.test(job))
+it('every GitHub Actions job that runs the full, release or soak test suite installs micromamba', () => {
+  const installing = jobs.filter((job) => /npm run test:(full|release|soak)/.test(job))
   expect(installing).not.toEqual([])
   for (const job of installing) expect(job).toMatch(/setup-micromamba.*ci-debian\.sh/s)
+})
+
+it('the release suite’s workflow has a job for every group', () => {
+  expect(read('.github/workflows/release-suite.yml')).toContain(`group: [${Object.keys(releaseGroups).join(', ')}]`)
 })
 
 it('the GitHub release workflow builds the npm package and installers for a version tag', () => {
@@ -24,7 +29,7 @@ it('the GitHub release workflow builds the npm package and installers for a vers
 
 it('the release workflow makes a draft only after the self-test of every package that the site offers', () => {
   const release = read('.github/workflows/release.yml')
-  expect(release).toMatch(/try-package\.sh.*needs: \[self-test, image\].*release-step\.sh draft/s)
+  expect(release).toMatch(/try-package\.sh.*needs: \[self-test, image, release-suite\].*release-step\.sh draft/s)
   const patterns = [...release.matchAll(/files: "(.+)"/g)].flatMap(([, list = '']) => list.split(' '))
   for (const { file } of Object.values(downloads('1.0.0')).flatMap(({ files }) => files))
     expect(

@@ -1,0 +1,36 @@
+# Runs each group of the release suite in a job of its own. The CI and Release workflows call this.
+name: Release suite
+on:
+  workflow_call:
+  workflow_dispatch:
+permissions:
+  contents: read
+
+jobs:
+  group:
+    name: ${{ matrix.group }} on ${{ matrix.os }}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-24.04, macos-15, windows-2025]
+        group: [releases, delta-chat, mail, network, cluster, agents, system, desktop, browser]
+    steps:
+      - run: git config --global core.autocrlf false
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The tests build earlier releases from history.
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      - if: runner.os == 'Linux'
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - if: runner.os == 'Linux'
+        run: sh resources/scripts/ci-debian.sh
+      - run: npm run test:release -- ${{ matrix.group }}
+      # Network namespaces need root, so these tests were skipped above.
+      - if: runner.os == 'Linux' && contains(fromJSON('["releases", "delta-chat", "mail", "network"]'), matrix.group)
+        run: sudo env CI=true "PATH=$PATH" node resources/scripts/run.mjs test:release ${{ matrix.group }}
