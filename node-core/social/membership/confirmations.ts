@@ -4,7 +4,11 @@ import type { Group, ListAnswer } from './types.ts'
 
 const ENOUGH_MEMBERS = 3
 
-/** `likely` is enough once nobody has contradicted it for two days. */
+/**
+ * An answer is `unsure` if its sender may have missed the same removal: during their own hold or, if their list stayed unconfirmed,
+ * for 30 days after their last gap or restore. It is `newer` if it reports a change that this node lacks.
+ * `likely` is enough once nobody has contradicted it for two days.
+ */
 export function judgeList(
   { owner, others, removers }: Pick<Group, 'owner' | 'others' | 'removers'>,
   answers: Readonly<Partial<Record<Did, ListAnswer>>>,
