@@ -53,7 +53,7 @@ export interface Growth {
   before: Conversation
   after: Conversation
   /** Set if the conversation's `extra` has changed. */
-  changeExtra?: ((stored: JsonObject) => JsonObject) | undefined
+  changeExtra?: ((stored: JsonObject, project: string | undefined) => JsonObject) | undefined
 }
 
 export interface Intake {

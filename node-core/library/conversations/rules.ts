@@ -3,7 +3,9 @@
  * Invariant: the state depends only on the set of contributions and edits, not on arrival order. Only `ordinal`,
  * `contribution` and array order are device-local.
  */
+
 import type { Source } from '../../contract/content.ts'
+import type { Origins } from '../../contract/library/origins.ts'
 import type { TreeEntry } from './store/tree-block.ts'
 
 /**
@@ -43,6 +45,8 @@ export interface Fields {
   inferred: boolean
   /** Document type, such as `project` or `memory`. Unset for conversations. */
   kind: string
+  /** From `extra`, so that it is known without reading that. Unset if it would be empty. */
+  origins: Origins
   /** Hash of the provider's other fields, which are stored in the contribution. */
   extra: string
 }

@@ -11,6 +11,7 @@ import { showReplies } from './formats/shared/replies.ts'
 import { removeStrayMarkers } from './formats/shared/stray-markers.ts'
 import { noteUnknown, unknownIn } from './formats/shared/unknown.ts'
 import { lossesIn } from './lost-text.ts'
+import { recordOrigins } from './origins.ts'
 import { matchPositionalIds } from './positional-ids.ts'
 import { activePath } from './rules.ts'
 import { fallbackTitle } from './titles.ts'
@@ -34,6 +35,7 @@ export async function finishConversation(
   const { findings, shapes }: Noticed = program ? unknownInSession(conversation, program, repaired) : { findings: [], shapes: [] }
   findings.push(...repaired)
   if (format?.source !== 'vivim') {
+    if (program || conversation.project?.id.match(/[\\/]/)) recordOrigins(conversation)
     linkContinuation(conversation)
     showCarried(conversation, endedCalls)
     removeStrayMarkers(conversation)

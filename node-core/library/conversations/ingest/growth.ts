@@ -35,7 +35,8 @@ export async function prepareGrowth(context: PrepareContext, growth: Growth): Pr
   if (growth.changeExtra) {
     const stored = await storedExtra(context, existing, state)
     if (!stored) return undefined
-    const changed = await encodeConversation({ source, key, messages: [], extra: growth.changeExtra(stored) }, spill)
+    const grown = growth.changeExtra(stored, state.registers.project?.[0]?.id)
+    const changed = await encodeConversation({ source, key, messages: [], extra: grown }, spill)
     extra = changed.extra
     Object.assign(fields, changed.fields)
   }

@@ -5,10 +5,12 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { JsonObject } from '../../../contract/content.ts'
 import { MINUTE } from '../../../contract/durations.ts'
+import { originsOf } from '../../../contract/library/origins.ts'
 import type { Growth, Intake } from '../../../ports/intake.ts'
 import { finishConversation } from '../finish.ts'
 import { arr, num, obj } from '../formats/fields.ts'
 import type { ExportFile, Format, FormatContext, ImportItem } from '../formats/format.ts'
+import { listFolders } from '../origins.ts'
 import { bytesBetween, exportFile, isSessionFile, memoryFile, type SessionFile } from '../reading/export-file.ts'
 import { jsonOf } from '../reading/json.ts'
 import { elementLimit } from '../reading/limits.ts'
@@ -76,15 +78,16 @@ export async function importAppended(
   return stored && { stored, hasOldFindings, counts: addCounts(addCounts(record.counts, after.counts), before.counts, -1) }
 }
 
-/** Title lines and counts of progress lines add up. Returns nothing if anything else has changed. */
+/** Title lines, folders and counts of progress lines add up. Returns nothing if anything else has changed. */
 function compareExtra(before: JsonObject = {}, after: JsonObject = {}): Pick<Growth, 'changeExtra'> | undefined {
   if (isDeepStrictEqual(before, after)) return {}
-  const others = ({ titles: _titles, progress: _progress, ...rest }: JsonObject): JsonObject => rest
+  const others = ({ titles: _titles, progress: _progress, workedIn: _folders, ...rest }: JsonObject): JsonObject => rest
   if (!isDeepStrictEqual(others(before), others(after))) return undefined
   const titlesOf = ({ titles }: JsonObject) => arr(titles) ?? []
   const countOf = ({ progress }: JsonObject, kind: string): number => num(obj(progress)?.[kind]) ?? 0
   return {
-    changeExtra(stored) {
+    changeExtra(stored, project) {
+      const workedIn = listFolders([...originsOf(stored).folders, ...originsOf(after).folders], project)
       const titles = [...titlesOf(stored), ...titlesOf(after).slice(titlesOf(before).length)]
       const counts = Object.keys({ ...obj(stored['progress']), ...obj(after['progress']) }).map((kind) => [
         kind,
@@ -92,6 +95,7 @@ function compareExtra(before: JsonObject = {}, after: JsonObject = {}): Pick<Gro
       ])
       return {
         ...stored,
+        ...(workedIn.length > 0 && { workedIn }),
         ...(titles.length > 0 && { titles }),
         ...(counts.length > 0 && { progress: Object.fromEntries(counts) }),
       }

@@ -1,0 +1,99 @@
+/**
+ * Records the folders that a session worked in, and the sessions that it copies. It reads only what the readers keep, so it also
+ * works on a stored conversation.
+ */
+import { posix, win32 } from 'node:path'
+import type { Conversation, Json, JsonObject } from '../../contract/content.ts'
+import { MAX_FOLDERS } from '../../contract/library/origins.ts'
+import { arr, obj, objects, text } from './formats/fields.ts'
+
+const MAX_PATH_LENGTH = 1000
+const MAX_ORIGINALS = 16
+/** Only the start of a command is searched: the rest of a long one is a script or a file's content. */
+const MAX_COMMAND_LENGTH = 2000
+
+const changeOfFolder =
+  /(?:^|[;&(\n]) *(?:cd|pushd|Set-Location) +(?:\/d +)?(?:"([^"$`\n]+)"|'([^'\n]+)'|([^\s;&|)"'$`*-][^\s;&|)"'$`*]*)(?![^\s;&|)]))/g
+const homeFolder = /^(?:[A-Za-z]:)?[\\/](?:(?:home|Users)[\\/][^\\/]+|root(?![^\\/]))/
+const isAbsolute = (path: string): boolean => /^(?:[A-Za-z]:)?[\\/]/.test(path)
+
+function resolved(path: string, from: string | undefined): string | undefined {
+  if (isAbsolute(path)) return path
+  if (from === undefined || !isAbsolute(from)) return undefined
+  const { join } = from.startsWith('/') ? posix : win32
+  if (!path.startsWith('~')) return join(from, path)
+  const home = homeFolder.exec(from)?.[0]
+  return home && join(home, path.slice(1))
+}
+
+/** Sorted, so that reading a session whole and reading it as it grows give the same list. */
+export const listFolders = (folders: Iterable<string>, project: string | undefined): string[] =>
+  [...new Set(folders)]
+    .filter((folder) => folder !== project)
+    .sort()
+    .slice(0, MAX_FOLDERS + 1)
+
+function foldersIn({ messages, project, extra }: Conversation): Set<string> {
+  const folders = new Set<string>()
+  let current = project?.id
+  function add(path: Json | undefined, from = current): string | undefined {
+    const folder = typeof path === 'string' && path !== '' ? resolved(path, from)?.slice(0, MAX_PATH_LENGTH) : undefined
+    if (folder) folders.add(folder)
+    return folder
+  }
+  function addRecord(record: JsonObject | undefined): void {
+    if (!record) return
+    current = add(record['relocatedCwd'] ?? record['cwd'] ?? obj(record['payload'])?.['cwd']) ?? current
+    add(obj(record['data'])?.['cwd'])
+  }
+  function addCall(input: JsonObject): void {
+    let folder = add(input['workdir'] ?? input['working_directory'] ?? input['dir_path'] ?? input['cwd']) ?? current
+    const command = input['command'] ?? input['cmd']
+    const script = text(arr(command)?.at(-1) ?? command)?.slice(0, MAX_COMMAND_LENGTH) ?? ''
+    for (const [, double, single, bare] of script.matchAll(changeOfFolder))
+      folder = add(double ?? single ?? bare, folder) ?? folder
+  }
+  for (const line of objects(extra?.['lines'])) addRecord(line)
+  for (const message of messages) {
+    addRecord(message.extra)
+    add(obj(message.extra?.['subagent'])?.['cwd'])
+    for (const part of message.parts) {
+      if (part.type === 'tool-call') addCall(obj(part.input) ?? {})
+      else if (part.type === 'tool-result') addRecord(obj(part.raw))
+    }
+    for (const line of objects(message.extra?.['lines'])) addRecord(line)
+  }
+  return folders
+}
+
+const uuidAtEnd = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}(?=\.jsonl$|$)/i
+
+/** The keys of the sessions of the same program that this one was forked from, or started by. */
+function forkedFrom({ source, key, extra = {}, messages }: Conversation): (Json | undefined)[] {
+  if (source === 'codex') return [extra['forked_from_id'], extra['parent_thread_id'], obj(extra['history_base'])?.['thread_id']]
+  if (source === 'claude-code')
+    return [
+      extra['sessionId'],
+      key.split('/')[0],
+      ...messages.flatMap(({ extra }) => obj(extra?.['forkedFrom'])?.['sessionId'] ?? []),
+    ]
+  const session = obj(extra['session']) ?? {}
+  const parent = text(session['parentSession'] ?? session['parent_session_id'] ?? session['forkedFrom'])
+  return [parent && (uuidAtEnd.exec(parent)?.[0] ?? parent)]
+}
+
+/** Codex names the turns that it copied from Claude Code. */
+export const isCopiedTurn = (line: JsonObject): boolean =>
+  text(obj(line['payload'])?.['turn_id'])?.startsWith('external-import-turn-') ?? false
+
+/** Changes the conversation in place. */
+export function recordOrigins(conversation: Conversation): void {
+  const { source, key, project, extra } = conversation
+  const workedIn = listFolders(foldersIn(conversation), project?.id)
+  const keys = new Set(forkedFrom(conversation).flatMap((one) => text(one) ?? []))
+  keys.delete(key)
+  const copyOf: JsonObject[] = [...keys].slice(0, MAX_ORIGINALS).map((one) => ({ source, key: one }))
+  if (source === 'codex' && objects(extra?.['lines']).some(isCopiedTurn)) copyOf.push({ source: 'claude-code' })
+  if (workedIn.length > 0) conversation.extra = { ...conversation.extra, workedIn }
+  if (copyOf.length > 0) conversation.extra = { ...conversation.extra, copyOf }
+}
