@@ -34,16 +34,18 @@ export function setupHandlers(
         next: null,
       }
     },
-    async 'agents.set-up'({ target, on, recall }, { account }) {
+    async 'agents.set-up'({ target, on, recall, reads }, { account }) {
       assertOwnComputer(config)
-      return await exclusive(async () => (await setup()).applySetup(config, target, on, { account: named(account), recall }))
+      return await exclusive(async () =>
+        (await setup()).applySetup(config, target, on, { account: named(account), recall, reads }),
+      )
     },
     'agents.plan': (_, call) => plan(call, true),
-    async 'agents.set-up-all'({ recall }, call) {
+    async 'agents.set-up-all'({ recall, reads, ...parts }, call) {
       const { account } = call
       const { applyPlan } = await import('./setup-all.ts')
       return await exclusive(async () =>
-        applyPlan(config, await plan(call, recall), { account: named(account), recall }, (folder) =>
+        applyPlan(config, await plan(call, recall), { account: named(account), recall, reads, ...parts }, (folder) =>
           apiOf(account)('watching.set', folder),
         ),
       )

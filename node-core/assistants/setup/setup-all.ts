@@ -26,20 +26,23 @@ export async function planSetup(host: Host, given: SetupOptions, watched: Readon
   return { programs, folders }
 }
 
-/** Carries out a plan. A program or folder that fails gets a `problem`, and does not hold up the others. */
+/**
+ * Carries out a plan, except for a part that is given as false. A program or folder that fails gets a `problem`, and does not
+ * hold up the others.
+ */
 export async function applyPlan(
   host: Host,
   plan: SetupPlan,
-  given: SetupOptions,
+  { programs = true, folders = true, ...given }: SetupOptions & { programs?: boolean; folders?: boolean },
   watch: (folder: Pick<Folder, 'path' | 'kind'> & { given: true }) => Promise<unknown>,
 ): Promise<SetupPlan> {
   const reasonOf = (error: unknown): string => (isVivimError(error) ? (error.detail ?? toProblem(error).title) : String(error))
-  const done: SetupPlan = { programs: [], folders: [] }
-  for (const setup of plan.programs)
+  const done: SetupPlan = { programs: programs ? [] : plan.programs, folders: folders ? [] : plan.folders }
+  for (const setup of programs ? plan.programs : [])
     done.programs.push(
       await applySetup(host, setup.target, true, given).catch((error) => ({ ...setup, problem: reasonOf(error) })),
     )
-  for (const folder of plan.folders) {
+  for (const folder of folders ? plan.folders : []) {
     const { path, kind } = folder
     const problem = await makeFolder(path)
       .then(() => watch({ path, kind, given: true }))

@@ -112,6 +112,32 @@ describe('the hook that prints the brief', () => {
   })
 })
 
+describe('what an agent may read', () => {
+  const accessOf = async (client: AgentClient) => {
+    const { reads, readsChosen } = await describeSetup(host, client)
+    return [reads, readsChosen]
+  }
+
+  it.each(agentClients)('stays as chosen for %s until it is chosen again', async (client) => {
+    expect(await accessOf(client)).toEqual([undefined, undefined])
+    expect(await applySetup(host, client, true, { reads: 'sessions' })).toMatchObject({ reads: 'sessions', readsChosen: true })
+    await applySetup(host, client, true, { readsIfNew: 'all' })
+    expect(await accessOf(client)).toEqual(['sessions', true])
+    await applySetup(host, client, true, { reads: 'all' })
+    expect((await serverOf(client))?.options.join(' ')).toBe(`--write --client ${client} --data /data --reads all`)
+    expect(await applySetup(host, client, false)).not.toHaveProperty('reads')
+  })
+
+  it('is everything for an entry without the choice, whatever new entries get', async () => {
+    await applySetup(host, 'codex', true)
+    for (const client of ['codex', 'cursor'] as const) await applySetup(host, client, true, { readsIfNew: 'sessions' })
+    expect([await accessOf('codex'), await accessOf('cursor')]).toEqual([
+      ['all', false],
+      ['sessions', true],
+    ])
+  })
+})
+
 describe('the files that the setup of 0.4.0 wrote', () => {
   const made = gunzipSync(readFileSync(join(import.meta.dirname, '../../../tests/compat/0.4.0/agents/made.json.gz')))
   const written: Record<string, string> = JSON.parse(made.toString()).setup
@@ -128,7 +154,8 @@ describe('the files that the setup of 0.4.0 wrote', () => {
 
   it.each(agentClients)('keep the user’s limits when %s is set up again', async (client) => {
     restore((text) => text.replace('"--write",', '"--tag", "work",').replace('"{data}"', '"{data}", "--project=my orchard"'))
-    const { recall } = await applySetup(host, client, true)
+    const { recall, limited } = await applySetup(host, client, true)
+    expect(limited).toBe(true)
     const line = ['/opt/my app/vivim', 'mcp', '--client', client, '--data', '/data', '--tag', 'work', '--project=my orchard']
     expect([(await serverOf(client))?.line, recall]).toEqual([line, client === 'claude-desktop' ? undefined : true])
   })

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs'
 import { chmod, lstat, realpath, rm, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { makeFolder, replaceFile } from '../../adapters/durable-file.ts'
+import type { AssistantReads } from '../../contract/api/fields.ts'
 import type { AgentClient, Setup, SetupTarget } from '../../contract/api/library/agents.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -18,7 +19,13 @@ export interface SetupOptions {
   passphraseFile?: string | undefined
   /** False leaves out the brief at the start of a session, or removes it. */
   recall?: boolean
+  /** Absent: an existing entry keeps its access. */
+  reads?: AssistantReads | undefined
+  /** The access of an entry that does not exist yet, unless `reads` is given. */
+  readsIfNew?: AssistantReads | undefined
 }
+
+type Access = Pick<Setup, 'reads' | 'readsChosen' | 'limited'>
 
 const DESCRIPTION = 'Draft a VIVIM share of this conversation'
 const CONFIRMATION = 'Then tell me to review and confirm the draft under My shares in VIVIM. Do not send it yourself.'
@@ -29,8 +36,8 @@ const SNIPPET_PROMPT = `Save this conversation with the save_snippet tool of the
 const CODEX_VARIABLES = ['CODEX_HOME', 'DBUS_SESSION_BUS_ADDRESS', 'XDG_CONFIG_HOME', 'XDG_RUNTIME_DIR']
 
 /** The options of `vivim mcp`. What the user changed in an earlier entry stays, such as a `--tag` or a removed `--write`. */
-function serverOptions(host: AgentHost, client: AgentClient, given: SetupOptions, earlier: readonly string[] = ['--write']) {
-  const data = takeOption(takeOption(earlier, '--client').rest, '--data')
+function serverOptions(host: AgentHost, client: AgentClient, given: SetupOptions, earlier: readonly string[] | undefined) {
+  const data = takeOption(takeOption(earlier ?? ['--write'], '--client').rest, '--data')
   const store = ['--data', host.dataDirectory]
   let { rest } = data
   for (const [name, chosen] of [
@@ -42,8 +49,21 @@ function serverOptions(host: AgentHost, client: AgentClient, given: SetupOptions
     if (value !== undefined) store.push(name, value)
     rest = taken.rest
   }
+  const reads = given.reads ?? (earlier ? undefined : given.readsIfNew)
+  if (reads) rest = [...takeOption(rest, '--reads').rest, '--reads', reads]
   const write = rest.includes('--write') ? ['--write'] : []
   return { store, all: [...write, '--client', client, ...store, ...rest.filter((word) => word !== '--write')] }
+}
+
+/** Of several entries, the one that reads most decides. */
+function accessOf(entries: readonly (readonly string[])[]): Access {
+  if (entries.length === 0) return {}
+  const values = entries.map((options) => takeOption(options, '--reads').value)
+  return {
+    reads: values.every((one) => one === 'sessions') ? 'sessions' : 'all',
+    readsChosen: !values.includes(undefined),
+    limited: entries.every((options) => options.some((word) => /^--(?:tag|project)(?:=|$)/.test(word))),
+  }
 }
 
 function serverEntry(client: AgentClient, line: readonly string[], earlier: Entry = {}): Entry {
@@ -79,17 +99,25 @@ async function editsOf(
   target: SetupTarget,
   given: SetupOptions,
   report: (path: string, error: unknown) => void,
-): Promise<{ edits: Edit[]; hook?: Edit | undefined }> {
+): Promise<{ edits: Edit[]; hook?: Edit | undefined; before?: Access; after?: Access }> {
   if (target === 'command') return { edits: [commandEdit(host)] }
   const edits: Edit[] = []
   let hook: Edit | undefined
+  const [before, after]: [string[][], string[][]] = [[], []]
   for (const list of serverLists(host.agentFolders, target)) {
     const earlier: ConfiguredServer | undefined = await configuredServer(list).catch((error) => void report(list.path, error))
     const { all, store } = serverOptions(host, target, given, earlier?.options)
     edits.push(serverEdit(list, serverEntry(target, [...host.cliCommand, 'mcp', ...all], earlier?.entry)))
     hook = recallEdit(host, target, store)
+    if (earlier) before.push(earlier.options)
+    after.push(all)
   }
-  return { edits: [...edits, shareEdit(host.agentFolders, target), hook].filter((edit) => edit !== undefined), hook }
+  return {
+    edits: [...edits, shareEdit(host.agentFolders, target), hook].filter((edit) => edit !== undefined),
+    hook,
+    before: accessOf(before),
+    after: accessOf(after),
+  }
 }
 
 /** Whether the program has been used on this computer. */
@@ -121,7 +149,8 @@ async function plan(host: AgentHost, target: SetupTarget, given: SetupOptions, o
   const report = (path: string, error: unknown): void => {
     setup.problem = `${path} ${error instanceof Error ? error.message : 'cannot be edited'}. Nothing was changed.`
   }
-  const { edits, hook } = await editsOf(host, target, given, report)
+  const { edits, hook, ...access } = await editsOf(host, target, given, report)
+  Object.assign(setup, access.before)
   /** Gemini CLI has its servers and its hooks in one file. */
   const changes = new Map<string, [Edit, string | undefined]>()
   for (const edit of edits) {
@@ -137,7 +166,7 @@ async function plan(host: AgentHost, target: SetupTarget, given: SetupOptions, o
       report(edit.path, error)
     }
   }
-  return { setup, changes }
+  return { setup, changes, access: access.after }
 }
 
 export const describeSetup = async (host: AgentHost, target: SetupTarget, given: SetupOptions = {}): Promise<Setup> =>
@@ -145,8 +174,15 @@ export const describeSetup = async (host: AgentHost, target: SetupTarget, given:
 
 /** Error: `bad-request`, which names the file that cannot be edited. */
 export async function applySetup(host: AgentHost, target: SetupTarget, on: boolean, given: SetupOptions = {}): Promise<Setup> {
-  const { setup, changes } = await plan(host, target, given, on)
+  const { setup, changes, access } = await plan(host, target, given, on)
   if (setup.problem) throw new VivimError('bad-request', setup.problem)
   for (const [edit, text] of changes.values()) await write(edit, text)
-  return { ...setup, installed: on, ...(setup.recall !== undefined && { recall: on && given.recall !== false }) }
+  return {
+    target,
+    found: setup.found,
+    files: setup.files,
+    ...(on && access),
+    installed: on,
+    ...(setup.recall !== undefined && { recall: on && given.recall !== false }),
+  }
 }

@@ -4,6 +4,7 @@ import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import type { SetupOptions } from '../../../assistants/setup/setup.ts'
 import { dataDirectoryOf } from '../../../config/config.ts'
+import { assistantReads } from '../../../contract/api/fields.ts'
 import { agentClients, agentNames, type Setup, type SetupPlan, setupTargets } from '../../../contract/api/library/agents.ts'
 import { programNames } from '../../../contract/api/library/watching.ts'
 import { START_AT_LOGIN } from '../../../contract/desktop/cli.ts'
@@ -12,6 +13,7 @@ import { command, type ExitCode } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
 import { bytes, oneLine, pluralize } from '../../cli/format.ts'
 import { firstSearch, waitForHistory } from '../../cli/imports/history.ts'
+import { readsOf, readsOption } from '../../cli/limit-options.ts'
 import { openLibrary } from '../../client/standby.ts'
 import { storeState } from '../../secrets/lost-store.ts'
 import { checkAgents } from '../server/doctor-agents.ts'
@@ -23,7 +25,8 @@ interface Choices {
   given: SetupOptions
 }
 
-const WARNING = 'can then read your library, and send what it reads to its provider.'
+const WARNING = 'sends what it reads to its provider.'
+const READS = { sessions: 'your coding sessions', all: 'everything that is not private, including web chats' }
 const CODEX_TRUST = 'Codex skips a new hook until you trust it. Start Codex, and choose VIVIM’s hook in /hooks.'
 
 const nameOf = ({ target }: Setup): string => (target === 'command' ? 'The vivim command' : agentNames[target])
@@ -35,9 +38,35 @@ async function confirm({ terminal, signal }: Context, warning: string): Promise<
   if (!/^y(es)?$/i.test(answer.trim())) throw new VivimError('cancelled', 'Nothing was changed.')
 }
 
+/** Asks what the new entries may read, unless an option has settled it. */
+async function withReads(
+  { terminal, signal }: Context,
+  { given, yes }: Choices,
+  programs: readonly Setup[],
+): Promise<SetupOptions> {
+  const added = programs.filter(({ target, reads }) => target !== 'command' && !reads)
+  if (yes || given.reads || !terminal.interactive || added.length === 0) return given
+  terminal.say(`What may ${added.map(nameOf).join(', ')} read?\n  1  ${READS.sessions}\n  2  ${READS.all}`)
+  for (;;) {
+    const answer = (await terminal.ask('Choose 1 or 2. [1] ', signal)).trim()
+    if (['', '1', '2'].includes(answer)) return { ...given, readsIfNew: answer === '2' ? 'all' : 'sessions' }
+  }
+}
+
+function sayAccess({ terminal }: Context, added: readonly Setup[]): void {
+  for (const reads of assistantReads.options) {
+    const names = added.filter((one) => one.reads === reads).map(nameOf)
+    if (names.length > 0) terminal.say(`${names.join(', ')} can read ${READS[reads]}.`)
+  }
+  if (added.some(({ readsChosen }) => readsChosen === false))
+    terminal.say('“vivim setup --reads sessions” limits that to your coding sessions.')
+}
+
 /** The steps that are left to the user. */
-async function sayNextSteps({ terminal }: Context, added: readonly Setup[]): Promise<void> {
+async function sayNextSteps(context: Context, added: readonly Setup[]): Promise<void> {
+  const { terminal } = context
   if (terminal.json) return
+  sayAccess(context, added)
   if (added.some(({ target, recall }) => target === 'codex' && recall)) terminal.say(CODEX_TRUST)
   if (process.versions['electron'] && added.some(({ target }) => target !== 'command'))
     terminal.say(
@@ -54,12 +83,13 @@ function startAtLogin({ terminal, dataDirectory }: Context): ExitCode {
   return 0
 }
 
-async function setUpOne(context: Context, name: string, { undo, preview, yes, given }: Choices): Promise<ExitCode> {
+async function setUpOne(context: Context, name: string, choices: Choices): Promise<ExitCode> {
+  const { undo, preview, yes } = choices
   const { terminal, config } = context
   const target = setupTargets.find((one) => one === name)
   if (!target) throw new VivimError('bad-request', `PROGRAM must be one of ${setupTargets.join(', ')}.`)
   const { applySetup, describeSetup } = await import('../../../assistants/setup/setup.ts')
-  const planned = await describeSetup(config(), target, given)
+  const planned = await describeSetup(config(), target, choices.given)
   if (planned.problem && !undo) throw new VivimError('bad-request', planned.problem)
   if (!terminal.json && undo) for (const path of pathsOf(planned)) terminal.print(`Remove VIVIM’s part of ${path}`)
   else if (!terminal.json)
@@ -68,6 +98,7 @@ async function setUpOne(context: Context, name: string, { undo, preview, yes, gi
     if (terminal.json) terminal.printJson(planned)
     return 0
   }
+  const given = undo ? choices.given : await withReads(context, choices, [planned])
   if (!yes && !undo) await confirm(context, target === 'command' ? '' : `The program ${WARNING} `)
   const done = await applySetup(config(), target, !undo, given)
   terminal.report(done, undo ? 'Removed.' : `Added. Restart the program. “vivim setup ${target} --undo” removes it.`)
@@ -125,13 +156,14 @@ async function setUpAll(context: Context, choices: Choices): Promise<ExitCode> {
     if (terminal.json) terminal.printJson(plan)
     return 0
   }
+  const given = await withReads(context, choices, plan.programs)
   if (!choices.yes) await confirm(context, '')
 
   // A passphrase that the user would have to type keeps the agents out while VIVIM is closed, so none is asked for.
   await using library = openLibrary(context, { serves: true, generate: true, unattended: isNew })
   // If the store does not open, nothing is changed.
   await library.use((node) => node.call('watching.list', {}, signal), true)
-  const done = await applyPlan(config, plan, choices.given, (folder) =>
+  const done = await applyPlan(config, plan, given, (folder) =>
     library.use((node) => node.call('watching.set', folder, signal), true),
   )
   const failures = await waitForHistory(context, library)
@@ -168,12 +200,14 @@ export const setupCommand = command({
     'undo': { type: 'boolean', summary: 'removes what setup added' },
     'preview': { type: 'boolean', summary: 'shows the changes, and makes none' },
     'yes': { type: 'boolean', summary: 'skips the confirmation prompt' },
+    'reads': { ...readsOption.reads, summary: 'lets them read only coding sessions, or all that is not private' },
     'no-recall': { type: 'boolean', summary: 'leaves out the brief at the start of each session' },
     'at-login': { type: 'boolean', summary: 'only makes the desktop app start when you sign in' },
   },
   examples: [
     ['setup', 'finds your agents, imports their history and adds VIVIM to each'],
     ['setup codex', 'only adds VIVIM to Codex'],
+    ['setup codex --reads sessions', 'keeps your web chats from it'],
     ['setup claude-desktop --undo', 'removes it'],
   ],
   more: `PROGRAM is one of ${setupTargets.join(', ')}. “command” installs the vivim command itself. Exit code 3: something was left out.`,
@@ -182,7 +216,8 @@ export const setupCommand = command({
     const { account, passphraseFile: file } = context
     // A pipe can be read only once.
     const passphraseFile = file && statSync(file, { throwIfNoEntry: false })?.isFile() ? resolve(file) : undefined
-    const choices = { ...values, given: { account, passphraseFile, recall: !values['no-recall'] } }
+    const reads = readsOf(values.reads)
+    const choices = { ...values, given: { account, passphraseFile, reads, recall: !values['no-recall'] } }
     if (name !== undefined) return await setUpOne(context, name, choices)
     return await (values.undo ? undoAll : setUpAll)(context, choices)
   },

@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { entityPattern } from '../../ids.ts'
 import { continuationBudgets } from '../../library/continuation.ts'
 import { defineMethods } from '../../method.ts'
-import { conversationId, count, messageId, pageOf } from '../fields.ts'
+import { assistantReads, conversationId, count, messageId, pageOf } from '../fields.ts'
 import { suggestion } from './watching.ts'
 
 export const continuingPrograms = ['codex', 'opencode', 'claude-code'] as const
@@ -51,6 +51,9 @@ const setup = z.object({
   found: z.boolean().describe('Whether the program has been used on this computer.'),
   installed: z.boolean(),
   recall: z.boolean().optional().describe('Whether its sessions start with a brief. Absent if they cannot.'),
+  reads: assistantReads.optional().describe('What its entry lets it read. Absent if it has none.'),
+  readsChosen: z.boolean().optional().describe('False for an entry that reads everything because nobody has chosen.'),
+  limited: z.boolean().optional().describe('Whether its entry also limits it to tags or projects.'),
   files: z
     .array(z.object({ path: z.string(), content: z.string().describe('What VIVIM adds to the file.') }))
     .describe('The brief’s hook is last.'),
@@ -65,6 +68,7 @@ const setupPlan = z.object({
 export type SetupPlan = z.output<typeof setupPlan>
 
 const recall = z.boolean().default(true).describe('Adds the brief at the start of each session.')
+const reads = assistantReads.optional().describe('Absent: an existing entry keeps its access, and a new one gets “all”.')
 
 export const agents = defineMethods({
   'continuations.prepare': {
@@ -103,7 +107,7 @@ export const agents = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'admin',
-    input: z.strictObject({ target: z.enum(setupTargets), on: z.boolean(), recall }),
+    input: z.strictObject({ target: z.enum(setupTargets), on: z.boolean(), recall, reads }),
     output: setup,
     errors: [],
   },
@@ -123,7 +127,12 @@ export const agents = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'admin',
-    input: z.strictObject({ recall }),
+    input: z.strictObject({
+      recall,
+      reads,
+      programs: z.boolean().default(true).describe('False changes no program’s settings.'),
+      folders: z.boolean().default(true).describe('False imports and watches nothing.'),
+    }),
     output: setupPlan,
     errors: [],
   },
