@@ -1,5 +1,5 @@
 /** Lets search filter and load its matches. Implemented by the library. */
-import type { Role, Source } from '../contract/content.ts'
+import type { Message, Role, Source } from '../contract/content.ts'
 import type { ConversationId, ImportId, MessageId, NoteId, UnitId } from '../contract/ids.ts'
 
 /** Filters evaluated by the library. An absent filter matches everything. */
@@ -17,8 +17,8 @@ export interface MatchFilter {
   import?: ImportId | undefined
   conversation?: ConversationId | undefined
 }
-/** Returns the texts without their credentials. They are read together. */
-export type RemoveCredentials = (texts: readonly string[]) => Promise<string[]>
+/** Returns the texts without their credentials. They are read together. `bare` are secrets that only their conversation shows. */
+export type RemoveCredentials = (texts: readonly string[], bare?: readonly string[]) => Promise<string[]>
 /** A matched document's current content. */
 export interface MatchedDocument {
   conversation: { id: ConversationId; title: string | null; source: Source } | null
@@ -30,6 +30,8 @@ export interface MatchedDocument {
   text: string
   /** For a message, the whole texts that `text` shortens, and how to make `text` from changed ones. */
   whole?(): { texts: string[]; textFrom(changed: readonly string[]): string }
+  /** For a message, itself and the few before it on its path, which hold the command or the question that it answers. */
+  exchange?: { message: Message; earlier(): Promise<Message[]> }
   /** The unit that contains `excerpt`. */
   unitWith(excerpt: string): UnitId | undefined
 }

@@ -31,6 +31,7 @@ const defences = {
     'tests/social/brief: obeys the assistant’s limits and Private',
     'tests/social/assistant-tools: is not shared, even with everything included',
     'node-core/library/search/secrets: gives an assistant the same answer for a right and a wrong guess at a credential',
+    'node-core/library/redaction/bare-secrets: is removed where the conversation repeats it',
     'tests/social/search: gives an assistant the same answer for a right and a wrong guess at a credential in a post',
   ],
   'An assistant or token, and Private': [

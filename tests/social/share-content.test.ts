@@ -211,3 +211,30 @@ it('lists the active shares of a conversation, also after the conversation is de
   await ada.call('conversations.delete', { conversation: items[0] as ConversationId })
   expect((await ada.call('shares.of-conversations', { conversations: items })).items.map(({ id }) => id)).toEqual([live])
 })
+
+it('removes a command’s random output and the reply to a question for a password, but not a commit', async () => {
+  const [key, commit] = ['5d1f0c9a7be34c2e8a6b90f4d37e21ac', '9fceb02d0ae598e95dc970b74767f19372d61af8']
+  const ran = (id: string, command: string, text: string) => [
+    { type: 'tool-call', name: 'Bash', id, input: { command } },
+    { type: 'tool-result', id, text },
+  ]
+  const said = [
+    makeMessage('user', 'Deploy it'),
+    { role: 'assistant', parts: [...ran('a', 'op read op://shop/x', key), ...ran('b', 'git rev-parse HEAD', commit)] },
+    makeMessage('assistant', 'What is the database password?'),
+    makeMessage('user', 'marmalade'),
+  ].map((message, index) => ({ ...message, id: `m${index}`, parent: index === 0 ? null : `m${index - 1}` }))
+  await using node = await socialNode()
+  const counts = { conversations: 1, documents: 0, messages: said.length, notes: 0, blobs: 0 }
+  const archive = await zipOf({
+    'vivim-export.json': { format: 'vivim-export', version: 1, exported: 0, counts, incomplete: [] },
+    'conversations/a.json': { source: 'codex', key: 'bare', title: 'Deploy', messages: said },
+  })
+  await node.client().upload('imports.upload', { name: 'export.zip' }, Readable.from([archive]))
+  await node.node.idle()
+  const conversation = (await node.call('conversations.list', {})).items[0]?.id as ConversationId
+  const units = (await node.call('conversations.units', { conversation })).items.map(({ id }) => id)
+  const { content, redactions } = await node.call('shares.preview', { items: units })
+  expect(redactions.map(({ text }) => text)).toEqual([key, 'marmalade'])
+  expect(textOf(content)).toContain(commit)
+})

@@ -6,7 +6,7 @@ import type { FeedItem, Reply } from '../../contract/api/social/feed.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Person } from '../../contract/social/person.ts'
 import type { PostUnit } from '../../contract/social/post.ts'
-import { type AssistantFilter, assistantFilter } from '../../library/redaction/index.ts'
+import { type AssistantFilter, assistantFilter, bareSecrets } from '../../library/redaction/index.ts'
 import { withoutAuthority } from '../continuing/index.ts'
 import type { CircleAccess } from './circles.ts'
 import { pageOfTexts } from './paging.ts'
@@ -82,11 +82,10 @@ export function createSharedTools(call: ApiCall, access: CircleAccess): Pick<Too
       const { post } = await call('feed.thread', { id })
       if (!isReadable(post)) throw new VivimError('not-found')
       const { units, title, comment } = post.truncated ? await call('posts.open', { post: post.id }) : post.content
-      const [shownTitle, shownComment, ...texts] = await filter.texts([
-        title ?? '',
-        comment ?? '',
-        ...units.map(({ text }) => text),
-      ])
+      const [shownTitle, shownComment, ...texts] = await filter.texts(
+        [title ?? '', comment ?? '', ...units.map(({ text }) => text)],
+        bareSecrets(units),
+      )
       const [first = 0, offset = 0] = cursor?.split('.').map(Number) ?? []
       const filtered = units.map((unit, at) => ({ ...unit, text: texts[at] ?? '' }))
       const { items, next } = pageOfTexts(filtered, textOf, [first, offset], 200)

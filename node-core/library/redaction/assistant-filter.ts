@@ -1,14 +1,12 @@
 /** The one way by which text from the library reaches an assistant: over MCP, in the brief and in a continued session. */
-import type { Part } from '../../contract/content.ts'
+import { bareSecretsIn, type Messages } from './bare-secrets.ts'
 import { removeCredentials } from './credentials.ts'
 import { messagesWithoutCredentials, textsOfPart } from './messages-without-credentials.ts'
 
-type Messages = readonly { parts: readonly Part[] }[]
-
 /** Each method fails if the text cannot be checked. */
 export interface AssistantFilter {
-  /** Takes whole texts. Cut them afterwards. */
-  texts(texts: readonly string[]): Promise<string[]>
+  /** Takes whole texts. Cut them afterwards. `bare` are the finds of `bareSecrets`. */
+  texts(texts: readonly string[], bare?: readonly string[]): Promise<string[]>
   messages<Message extends Messages[number]>(messages: readonly Message[]): Promise<Message[]>
   /**
    * For a title or a snippet, which may hold half a token, or a password without its label. Words that could be one are looked
@@ -85,11 +83,12 @@ const removing: AssistantFilter = {
     const checked = await removeCredentials(texts)
     const words = [...new Set(checked.flatMap(candidatesIn))]
     if (words.length === 0 && !checked.some((text) => longWord.test(text))) return checked
-    const whole = (await source()).flatMap(({ parts }) => parts.flatMap(textsOfPart))
+    const messages = await source()
+    const whole = messages.flatMap(({ parts }) => parts.flatMap(textsOfPart))
     const places = [...words.flatMap((word) => placesOf(word, whole)), ...checked.flatMap((text) => labelledPlaces(text, whole))]
     if (places.length === 0) return checked
     // Read together with the places, the excerpts lose every credential that they hold whole. The words cover those that are cut.
-    const redacted = await removeCredentials([...texts, ...places.map(({ text }) => text)])
+    const redacted = await removeCredentials([...texts, ...places.map(({ text }) => text)], bareSecretsIn(messages))
     const secrets = places
       .flatMap(({ word, text }, at) => (word && count(redacted[texts.length + at] ?? '', word) < count(text, word) ? word : []))
       .sort((a, b) => b.length - a.length)

@@ -1,5 +1,6 @@
 /** Removes credentials from whole messages. Their parts keep their number and order. */
 import type { Json, Part } from '../../contract/content.ts'
+import { bareSecretsIn, type Messages } from './bare-secrets.ts'
 import { removeCredentials } from './credentials.ts'
 
 /** A tool's input is read as JSON, because a field's name often tells that its value is secret. */
@@ -33,11 +34,11 @@ function withTexts(part: Part, [first = '', second = '']: readonly string[]): Pa
 }
 
 /** The messages are read together, so a password also goes where it recurs without its label. */
-export async function messagesWithoutCredentials<Message extends { parts: readonly Part[] }>(
+export async function messagesWithoutCredentials<Message extends Messages[number]>(
   messages: readonly Message[],
 ): Promise<Message[]> {
   const before = messages.map(({ parts }) => parts.map(textsOfPart))
-  const after = await removeCredentials(before.flat(2))
+  const after = await removeCredentials(before.flat(2), bareSecretsIn(messages))
   let next = 0
   return messages.map((message, at) => ({
     ...message,

@@ -6,7 +6,13 @@ import { disjoint } from './detect/spans.ts'
 import { isJson } from './is-json.ts'
 import { replaceInFields } from './replace.ts'
 
-export async function withoutCredentials(texts: readonly string[]): Promise<string[]> {
+export interface Texts {
+  texts: readonly string[]
+  /** The finds of `bareSecrets`. */
+  bare: readonly string[]
+}
+
+export async function withoutCredentials({ texts, bare }: Texts): Promise<string[]> {
   let source = ''
   const placed = texts.map((text) => {
     source += `\0${text}`
@@ -17,7 +23,7 @@ export async function withoutCredentials(texts: readonly string[]): Promise<stri
     placed.filter(({ json }) => json),
   )
   const read = decodeEscapes(written.text)
-  const found = (await findSecrets(withAsciiDigits(read.text))).map(read.source)
+  const found = (await findSecrets(withAsciiDigits(read.text), bare)).map(read.source)
   const spans = [...found, ...(read.text === written.text ? [] : findInUrls(written.text))].map(written.source)
   return replaceInFields(
     source,

@@ -9,7 +9,7 @@ import { cursorOf, invalidCursor, parseCursor } from './cursor.ts'
 import { type Asked, type List, type Listed, listConversations, listMessages } from './lists.ts'
 import type { Hit, SearchIndex, SearchOptions } from './matching/search.ts'
 import type { ReadTexts } from './matching/secrets.ts'
-import { cachedRemoval } from './redacted.ts'
+import { bareSecretsOf, cachedRemoval } from './redacted.ts'
 import { conversationFilter, tagHits, withDerivedTitles } from './tags.ts'
 import { languageOf } from './text/languages.ts'
 import { parseQuery, type Query } from './text/query.ts'
@@ -34,9 +34,10 @@ const HITS_PER_BATCH = 25
 /** Passages shown beside a conversation's best one, with its title. */
 const MAX_ALSO = 3
 
-async function redactedText({ whole, text }: MatchedDocument, remove: RemoveCredentials): Promise<string> {
-  const parts = whole?.()
-  return parts ? parts.textFrom(await remove(parts.texts)) : ((await remove([text]))[0] ?? '')
+async function redactedText(document: MatchedDocument, remove: RemoveCredentials): Promise<string> {
+  const parts = document.whole?.()
+  const redacted = await remove(parts?.texts ?? [document.text], await bareSecretsOf(document))
+  return parts ? parts.textFrom(redacted) : (redacted[0] ?? '')
 }
 
 export function createFind({ indexOf, texts }: FindDeps): Find {
@@ -53,13 +54,15 @@ export function createFind({ indexOf, texts }: FindDeps): Find {
     async (hits, context = []) => {
       await setImmediate(undefined, { signal })
       const others: string[] = []
-      for (const document of context.length > 0 ? await texts.documents(account, context) : [])
+      const known: string[] = []
+      for (const document of context.length > 0 ? await texts.documents(account, context) : []) {
         others.push(...(document?.whole?.().texts ?? [document?.text ?? '']))
+        if (document) known.push(...(await bareSecretsOf(document)))
+      }
+      const withContext: RemoveCredentials = (own, bare = []) => remove([...own, ...others], [...bare, ...known])
       const read = []
       for (const document of await texts.documents(account, hits))
-        read.push(
-          document && { text: document.text, redacted: await redactedText(document, (own) => remove([...own, ...others])) },
-        )
+        read.push(document && { text: document.text, redacted: await redactedText(document, withContext) })
       return read
     }
 

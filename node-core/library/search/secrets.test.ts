@@ -191,3 +191,33 @@ it('does not let the words of conversations outside the filter decide whether a 
   const [page] = await pagesOf(store, { q: 'bread', conversation: store.idOf(allowed) })
   expect(page?.items[0]?.corrected).toEqual([{ typed: 'bread', found: 'break' }])
 })
+
+it.each<[string, (secret: string) => Part[]]>([
+  [
+    'a command’s whole output',
+    (secret) => [
+      { type: 'tool-call', name: 'Bash', id: 'a', input: { command: 'op read op://shop/x' } },
+      { type: 'tool-result', id: 'a', text: secret },
+    ],
+  ],
+  ['the reply to a question', (secret) => [text('What is the database password?'), text(secret)]],
+  ['a value in numbered lines', (secret) => [{ type: 'tool-result', text: `  1\t- name: DB_PASSWORD\n  2\t  value: ${secret}` }]],
+])('confirms no guess at %s, or where it recurs', async (_, partsOf) => {
+  await using store = await testStore()
+  const secret = right.token
+  await store.import([chat('bare', 'Bare', text('deploy it'), ...partsOf(secret), text(`I tried ${secret} twice`))])
+  expect((await store.call('search.find', { q: secret })).total).toBe(2)
+  for (const guess of guesses)
+    for (const around of frames)
+      expect(await pagesOf(store, { q: around(guess(secret, 6), 'tried', 'twice') })).toEqual(
+        await pagesOf(store, { q: around(guess(wrong.token, 6), 'tried', 'twice') }),
+      )
+})
+
+it('finds a commit for an assistant whose command is in the message before', async () => {
+  await using store = await testStore()
+  const commit = '9fceb02d0ae598e95dc970b74767f19372d61af8'
+  const call: Part = { type: 'tool-call', name: 'Bash', id: 'a', input: { command: 'git rev-parse HEAD' } }
+  await store.import([chat('commit', 'Commit', text('which one?'), call, { type: 'tool-result', id: 'a', text: commit })])
+  expect((await pagesOf(store, { q: commit }))[0]?.items.map(({ snippet }) => snippet.text)).toEqual([commit])
+})

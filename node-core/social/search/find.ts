@@ -3,6 +3,7 @@ import { setImmediate } from 'node:timers/promises'
 import { NEAREST_AFTER_EXACT, type search } from '../../contract/api/library/search.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Input, Output } from '../../contract/method.ts'
+import { bareSecrets } from '../../library/redaction/index.ts'
 import { type Clause, matchesText, parseQuery, type Query, snippet } from '../../library/search/index.ts'
 import type { RemoveCredentials } from '../../ports/search-results.ts'
 import { findWork, splitWorkQuery, wordsOf } from '../../text/tools/work.ts'
@@ -56,6 +57,9 @@ async function candidatesOf(account: Did, groups: Map<string, Indexed>[], input:
 /** A document's terms outside credentials. */
 const visibleTerms = new WeakMap<Indexed, string>()
 
+const bareIn = async (account: Did, { part, id }: Indexed): Promise<string[]> =>
+  bareSecrets((await part.source.units?.(account, id)) ?? [])
+
 /** Takes the words inside credentials from each candidate that the query reaches. */
 async function hideSecrets(account: Did, candidates: Candidate[], typed: Query, remove: RemoveCredentials): Promise<void> {
   const rankings = await rankingsFor(
@@ -69,7 +73,7 @@ async function hideSecrets(account: Did, candidates: Candidate[], typed: Query, 
     if (!visibleTerms.has(document)) {
       await setImmediate()
       const text = (await document.part.text(account, document)) ?? ''
-      const [redacted = ''] = await remove([text])
+      const [redacted = ''] = await remove([text], await bareIn(account, document))
       visibleTerms.set(document, text && redacted === text ? terms : termsLeftOf(text, redacted))
     }
     candidate.terms = visibleTerms.get(document) ?? ''
@@ -93,14 +97,14 @@ export async function findSocial(
     typed,
     candidates.map(({ terms }) => terms),
   )
-  const visible = async (text: string | undefined): Promise<string | undefined> =>
-    text && input.withoutSecrets ? (await remove([text]))[0] : text
+  const visible = async (document: Indexed, text: string | undefined): Promise<string | undefined> =>
+    text && input.withoutSecrets ? (await remove([text], await bareIn(account, document)))[0] : text
 
   /** The text for the snippet, if the document satisfies the conditions. */
-  async function workIn({ part, id }: Indexed): Promise<string | undefined> {
-    const units = (await part.source.units?.(account, id)) ?? []
+  async function workIn(document: Indexed): Promise<string | undefined> {
+    const units = (await document.part.source.units?.(account, document.id)) ?? []
     const found = conditions.map((condition) => findWork(units, condition))
-    return found.includes(undefined) ? undefined : await visible(found[0]?.text)
+    return found.includes(undefined) ? undefined : await visible(document, found[0]?.text)
   }
 
   const scoredBy = (scoreOf: Ranking['scoreOf']): Scored[] =>
@@ -123,7 +127,7 @@ export async function findSocial(
       if ((hits.length + rejected) % HITS_PER_STEP === 0) await setImmediate()
       last = place
       const { part, id, time } = document
-      const text = await visible(await part.text(account, document))
+      const text = await visible(document, await part.text(account, document))
       if (text === undefined && group.get(id) === document) group.delete(id)
       const has = (clause: Clause): boolean => matchesText(text ?? '', clause)
       const matches = (nearest ? query.required.some(has) : query.required.every(has)) && !query.excluded.some(has)
@@ -134,7 +138,7 @@ export async function findSocial(
         continue
       }
       const { text: excerpt, marks } = snippet(shown, query)
-      const title = (await visible(social.title ?? undefined)) ?? null
+      const title = (await visible(document, social.title ?? undefined)) ?? null
       const hit = {
         conversation: null,
         kind: part.source.kind,

@@ -21,6 +21,7 @@ type Tags = Awaited<ReturnType<FacetLookup['tags']>>
 
 const FILTERS_BYTES = 8 * 1024 * 1024
 const HEADS_BYTES = 8 * 1024 * 1024
+const EARLIER_MESSAGES = 8
 
 export function createHitResolver(
   library: Library,
@@ -166,7 +167,7 @@ export function createHitResolver(
       }
       for (const [n, { shown, at }] of wanted.entries()) {
         const found = messages[n]
-        if (found) documents[at] = messageDocument(shown, found.entry, found.message)
+        if (found) documents[at] = messageDocument(library, shown, found.entry, found.message)
       }
       return documents
     },
@@ -206,7 +207,19 @@ function wholeTextsOf(message: Message) {
   }
 }
 
-function messageDocument(shown: VisibleConversation, entry: TreeEntry, message: Message): MatchedDocument {
+/** The messages above `entry`, oldest first. Results of parallel calls may be messages of their own, so one is not enough. */
+async function messagesBefore(library: Library, shown: VisibleConversation, entry: TreeEntry): Promise<Message[]> {
+  const indexed = await library.indexed(shown)
+  const entries: TreeEntry[] = []
+  for (let { parent } = entry; parent && entries.length < EARLIER_MESSAGES; parent = entries[0]?.parent ?? null) {
+    const above = indexed.index.entry(indexed.index.find(parent))
+    if (!above) break
+    entries.unshift(above)
+  }
+  return await library.messages(indexed, entries)
+}
+
+function messageDocument(library: Library, shown: VisibleConversation, entry: TreeEntry, message: Message): MatchedDocument {
   const id = idOfEntry(shown.id, entry.id)
   return {
     conversation: aboutOf(shown),
@@ -216,6 +229,7 @@ function messageDocument(shown: VisibleConversation, entry: TreeEntry, message: 
     time: entry.time ?? null,
     text: searchTextOf(message),
     whole: () => wholeTextsOf(message),
+    exchange: { message, earlier: () => messagesBefore(library, shown, entry) },
     unitWith(excerpt): UnitId {
       if (entry.units === 1) return unitIdOf(id, 0)
       const units = unitsOf(message)

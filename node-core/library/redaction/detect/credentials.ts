@@ -35,7 +35,7 @@ const leads = new RegExp(
     String.raw`\bmysqladmin [^\n]{0,100}?password `,
     String.raw`\bConvertTo-SecureString (?:-String )?(?=["'])`,
     String.raw`\becho (?:-n )?(?=\S{1,200} ?\| ?(?:sudo -S|[^\n]{0,100}--(?:password-stdin|with-token|stdin)))`,
-    String.raw`\b(?:IDENTIFIED|identified) (?:(?:WITH|with) \w{1,40} )?(?:BY|by) (?=["'A-Z]|\S*\d|\w{1,40};)(?:PASSWORD )?`,
+    String.raw`\b(?:IDENTIFIED|identified) (?:(?:WITH|with) \w{1,40} )?(?:BY|by) (?=["']|(?<=BY )[A-Z]|PASSWORD|\S*\d|\w{1,40};)(?:PASSWORD )?`,
     String.raw`\bSET PASSWORD FOR \S{1,100} ?= ?(?:PASSWORD\()?`,
     String.raw`\bnmcli [^\n]{0,100}? password `,
     String.raw`(?:auth ?= ?|(?<!use)Auth|basic_auth|Credentials?|\.login|(?<!passport)\.authenticate|\.basic|_pw_set)\((?:["'][^"'\n]{1,100}["']|\w{1,30}), ?(?=["'])`,
@@ -58,7 +58,7 @@ const places = [
   /(?:[A-Z]_(?:AUTH|CREDS|CREDENTIALS|LOGIN)["']?(?:=|: )["']?|USERPWD, ?["']|\b(?:auth|credentials)["']? ?[:=] ?["']|\b(?:btoa|b64encode|base64_encode|Buffer\.from)\(b?["'])[\w.@-]{1,60}:(?!\/\/)([^\s\0"'`]{6,200})/dg,
   // .pgpass, Oracle and Go connection strings, cookie jars and password hashes.
   /:(?:5432|6432|\*):[\w*-]{1,60}:[\w*.-]{1,60}:([^\s\0"]{3,200})/dg,
-  /\bsqlplus \w{1,40}\/([^\s@]{3,100})/dg,
+  /\b(?:sqlplus |jdbc:oracle:\w{1,8}:)\w{1,40}\/([^\s@]{3,100})/dg,
   /\w:([^\s:"']{3,100})@tcp\(/dg,
   /\t(?:TRUE|FALSE)\t\d{1,12}\t\S{1,100}\t([^\s\0"]{12,4000})/dg,
   /\$(?:2[aby]\$\d\d|[156y]|apr1|argon2id?)\$([\w./$=,+]{20,200})/dg,
@@ -128,6 +128,8 @@ export function findCredentials(text: string): Span[] {
     ...matchSpans(text, privateKey, 'secret', (found) => /[\w+/]{16}/.test(found)),
     ...findInUrls(text),
     ...within(text, cookieHeader, cookieValue, (found) => (isPasswordLike(found) || isRandom(found)) && !isPlaceholder(found)),
-    ...within(text, secretData, /: ["']?([^\s"']{4,})/dg, (found) => !isPlaceholder(found) && !found.startsWith('{{')),
   ]
 }
+
+export const findSecretData = (text: string): Span[] =>
+  within(text, secretData, /: ["']?([^\s"']{4,})/dg, (found) => !isPlaceholder(found) && !found.startsWith('{{'))

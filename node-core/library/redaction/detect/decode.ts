@@ -98,6 +98,11 @@ function unescapeAny(found: string): string {
 export const decodePaths = (text: string): Decoded =>
   decode(text, [{ start: 0, end: text.length }], pathEscapes, (found) => (/^[\\`^] $/.test(found) ? ' ' : unescapeAny(found)))
 
+/** What `cat -n`, `grep -n`, a diff and the agents' own tools put before a line of a file. */
+const lineNumber = /(?<=[\n\0])(?: {0,6}L?\d{1,6}(?:[\t→]|[:|-])|[\w./-]{0,200}[./]\w{1,40}[:-]\d{1,6}[:-]|\+(?= ))/g
+
+export const withoutLineNumbers = (text: string): Decoded => decode(text, [{ start: 0, end: text.length }], lineNumber, () => '')
+
 /** A letter with separate accents, or a Korean syllable in parts, as in file names from macOS. */
 const decomposed = /\p{L}\p{M}{1,3}|[\u1100-\u1112][\u1161-\u11c2]{1,2}/gu
 

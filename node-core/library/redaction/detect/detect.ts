@@ -21,6 +21,8 @@ export interface DetectOptions extends PeopleOptions {
   redact?: readonly string[] | undefined
   /** Like `redact`, but a short one only as a whole word. */
   words?: readonly string[] | undefined
+  /** The finds of `bareSecrets`. */
+  bare?: readonly string[] | undefined
   /** The result of checking an earlier version of the text. */
   scans?: Scans | undefined
 }
@@ -68,7 +70,7 @@ export async function detect(
   ]
 
   const spans = [
-    ...(await findSecrets(text, scanText, scanAsync)),
+    ...(await findSecrets(text, options.bare ?? [], scanText, scanAsync)),
     ...scanText('numbers', findNumbers),
     ...findDetails(reading, scan),
     ...addresses,

@@ -9,7 +9,7 @@ export const passwordWords = anyOf(`
   pass(?:word|wd|phrase|code|wort) kennwort mot.de.passe mdp contrase[ñn]a clave senha palavra.passe parola(?:.d.ordine)?
   wachtwoord has[łl]o heslo l[öo]senord(?:et)? adgangskoden? passord(?:et)? salasana(?:ni)? jelsz[óo] [şs]ifre(?:m|si)? lozinka geslo kata.sandi mật.khẩu
   парол[ья] κωδικός(?:.πρόσβασης)? パスワード 暗証番号 密码 密碼 口令 비밀번호 암호 كلمة.(?:المرور|السر) رمز.عبور סיסמה पासवर्ड รหัสผ่าน`)
-const keyWords = anyOf('key schl[üu]ssel cl[ée]f? chave chiave ключ токен 密钥 令牌 キー トークン')
+const keyWords = anyOf('key schl[üu]ssel (?<![a-z])cl[ée]f? chave chiave ключ токен 密钥 令牌 キー トークン')
 const keyword = new RegExp(
   `${passwordWords}|${keyWords}|pass|pwd?|psk|secret|token|credential|auth|salt|pepper|cookie|sess|sid|pin|pat|cv[vc]|seed|signature|app_?id`,
   'gi',
@@ -134,7 +134,7 @@ function isSecret(label: Label, { text, quoted }: Value, isLiteral: boolean): bo
     /^(?:pk_(?:test|live)|ses|toolu)_/.test(text) ||
     isPlaceholder(text) ||
     isLocation(text) ||
-    (!quoted && isCode(text))
+    ((!quoted || /\w\(.*\)$/.test(text)) && isCode(text))
   )
     return false
   // Generated salts contain any printable character, including a few spaces.
@@ -190,7 +190,7 @@ function valueAfter(text: string, start: number, end: number, label: Label): Val
           (!value.quoted && (isSetting || isFlag || joint.endsWith('>') || /value/i.test(joint)))
     // Prose about keys and tokens is full of versions and counts.
     const isProse = form === 'loose' && !isLiteral && (label === 'token' || label === 'key')
-    if (isProse && (/^ (?:id|name|fingerprint)\b/i.test(joint) || /^session$/i.test(name))) continue
+    if (isProse && (/^ (?:id|name|fingerprint)\b/i.test(joint) || /^[Ss]ession$|[a-z]Session$|^SESSION$/.test(name))) continue
     if (isProse && !(isRandom(value.text) || (label === 'token' && /secret/i.test(name) && /\D\d/.test(value.text)))) continue
     if (isSecret(label, value, isLiteral)) {
       const rest = !value.quoted && value.text.length > 195 ? matchAt(valueRest, text, value.start + value.text.length)?.[0] : ''
@@ -255,6 +255,23 @@ function inInsertions(text: string): Span[] {
   return spans
 }
 
+/** What follows `PASS` in a test's report. A password is all that follows its label, and is no test's name. */
+const testReport =
+  /^\|FAIL|^ \(|^[:\]]?[ \t]+(?:(?:[Tt]est|Benchmark|Example|Fuzz)(?:[A-Z_]|s?\/)|\S+ (?:\(\d|[a-z]+ )|\S+\.[a-z]{1,4}\b)/
+
+/** Whether a word that can label a secret means something else at `start`. */
+export function isOtherWord(text: string, start: number, word: string): boolean {
+  if (word === 'PASS') return before(text, start, 4) === '--- ' || testReport.test(text.slice(start + 4, start + 200))
+  // One of a pattern's alternatives.
+  if (
+    /^\|[a-z]+[|)]/.test(text.slice(start + word.length, start + word.length + 20)) &&
+    /\([^\s()]*$/.test(before(text, start, 60))
+  )
+    return true
+  if (word === 'key') return /\bcache\b.{0,50} (?:from|with|for) $/i.test(before(text, start, 70))
+  return word === 'passwd' && text[start - 1] === '/'
+}
+
 export function findLabelled(text: string): Span[] {
   const spans: Span[] = []
   const known = new Map<string, Label | undefined>()
@@ -272,7 +289,7 @@ export function findLabelled(text: string): Span[] {
     // The words before a bare "key" say which kind of key it is.
     const label =
       named === 'key' && /^key$/i.test(text.slice(start, end)) && keyPurpose.test(before(text, start, 60)) ? 'token' : named
-    const value = label && !(text[start - 1] === '/' && name === 'passwd') ? valueAfter(text, start, end, label) : undefined
+    const value = label && !isOtherWord(text, start, text.slice(start, end)) ? valueAfter(text, start, end, label) : undefined
     if (value) spans.push(spanOf(value))
     done = value ? value.start + value.text.length : end
   }

@@ -8,7 +8,7 @@ const candidate =
   /(?<![^\s\0"'`「“«,:>\u3040-\u9fff])(?=[\w!@#$%^&*+-]{0,40}\d)(?=\d{0,8}[A-Za-z])[\w!@#$%^&*+-]{7,40}(?=[.,]?(?:[\s\0"'`」”»)\\\u3000-\u9fff\uff0c]|<\/|$))/g
 /** Versions, cells of a spreadsheet, issues, arithmetic, variables, formats, and a user at a host. */
 const somethingElse =
-  /@v?\d\d?$|![$A-Z]+\d+$|#\d{1,5}$|^\w+[*^+&]\w{1,2}$|\$[A-Z_]{3}|%\d*[a-z]\b|^[\w-]{3,}@[A-Za-z][\w-]*$|\*\*|^(?:iso|utf|cp|windows)-/
+  /@v?\d\d?$|![$A-Z]+\d+$|#\d{1,5}$|^\w+(?:[*^+&]\w{1,2}){1,2}$|\$[A-Z_]{3}|%\d*[a-z]\b|^[\w-]{3,}@[A-Za-z][\w-]*$|\*\*|^(?:iso|utf|cp|windows)-/
 
 const topic = new RegExp(
   String.raw`${passwordWords}|\buser \S+ pass\b|credential|\bcreds\b|zugangsdaten|\/user:|(?:log|sign)[ _-]?in\b|\baccount:|sudo -S|secrets? (?:create|put|set|add)`,
@@ -40,9 +40,12 @@ function isPassword(text: string, found: string, start: number): boolean {
   const earlier = before(text, start, 80)
   const lead = earlier.slice(Math.max(earlier.lastIndexOf('\n'), earlier.lastIndexOf('\0')) + 1)
   const rest = /^[^\n\0]*/.exec(text.slice(end, end + 60))?.[0] ?? ''
+  if (/I[dD]\(["'`]$/.test(lead)) return false
   if (isString && /\(|\b(?:echo|printf)\b|<<< /.test(lead) && !/\w ?[:=] ?["'`]$/.test(lead) && lastString.test(rest))
     return (topic.test(lead + rest) || takesPassword.test(lead)) && isPasswordLike(found)
   if (/^ ?[=({|]/.test(rest)) return false
+  // A commit or a ticket, and then its subject.
+  if (!topic.test(lead) && /^ +"?[A-Z][a-z]+ /.test(rest) && /^(?:[\da-f]+|[A-Za-z]+-\d+)$/.test(found)) return false
   const sentence = `${lead.split(/[.!?;] /).at(-1)} ${rest.split(/[.!?;] /)[0]}`
   // A colon after a whole phrase, unlike one after a name, introduces what the sentence is about.
   const isIntroduced = (/^(?:\S+ ){3,}\S*: $/.test(lead) && rest === '') || /creds[ =]\w+:$/.test(lead)

@@ -1,9 +1,10 @@
 /** Runs the rules for secrets, for a share and for an assistant alike. */
-import { findCredentials } from './credentials.ts'
+import { findCredentials, findSecretData } from './credentials.ts'
+import { decodeEscapes, withAsciiDigits, withoutLineNumbers } from './decode.ts'
 import { findDoubtfulSecrets } from './doubtful.ts'
 import { findInTables, findLabelled } from './labelled.ts'
 import { findPasswords } from './passwords.ts'
-import { occurrences, type Span, withRecurrences } from './spans.ts'
+import { before, occurrences, type Span, withRecurrences } from './spans.ts'
 import { findSpokenSecrets } from './spoken-secrets.ts'
 import { findPhrases, findRandomStrings, findVendorTokens, lintSecrets, unwrapped } from './tokens.ts'
 
@@ -20,15 +21,32 @@ function recurrences(text: string, spans: readonly Span[]): Span[] {
   return occurrences(text, new Set(secrets), 'secret')
 }
 
-/** `text` is decoded. The spans have the kind `secret` or `uncertain`, and may overlap. */
+/** A password that is a short word counts only where it is all that its line says. */
+function placesOfKnown(text: string, known: readonly string[]): Span[] {
+  const secrets = new Set(known.map((secret) => withAsciiDigits(decodeEscapes(secret).text)))
+  return occurrences(text, secrets, 'secret', 3, ({ start, end }) => {
+    if (!/^(?:[a-z]{1,10}|\d{1,5})$/i.test(text.slice(start, end))) return true
+    return aloneAfter.test(before(text, start, 30)) && /^[\s"'`*.]{0,3}?(?:[\n\0]|$)|^"/.test(text.slice(end, end + 5))
+  })
+}
+const aloneAfter = /(?:^|[\n\0]|"=|\b(?:it['’]?s|it is|that['’]s|use|try|here|go)[:,]? )[ "'`*]{0,3}$/i
+
+/** A file that a tool printed has a number before each line, which parts a name from the value on the next. */
+function acrossLines(text: string): Span[] {
+  const plain = withoutLineNumbers(text)
+  return [...findLabelled(plain.text), ...findSecretData(plain.text)].map(plain.source)
+}
+
+/** `text` is decoded. `known` are the finds of `bareSecrets`. The spans have the kind `secret` or `uncertain`, and may overlap. */
 export async function findSecrets(
   text: string,
+  known: readonly string[],
   scanText: RunRule<Span[]> = (_, rule) => rule(text),
   scanAsync: RunRule<Promise<Span[]>> = (_, rule) => rule(text),
 ): Promise<Span[]> {
   const spoken = scanText('spoken secrets', findSpokenSecrets)
   const labelled = [
-    ...scanText('labelled', findLabelled),
+    ...scanText('labelled', acrossLines),
     ...findInTables(text),
     ...scanText('credentials', findCredentials),
     ...scanText('passwords', findPasswords),
@@ -48,6 +66,7 @@ export async function findSecrets(
   const sureStarts = new Set(whole.map(({ start }) => start))
   return [
     ...whole,
+    ...placesOfKnown(text, known),
     ...recurrences(text, secrets),
     ...withRecurrences(text, spoken, (found) => [found.replace(/^[#*]|[#*!]$/g, '')]),
     ...scanText('doubtful secrets', findDoubtfulSecrets).filter(({ start }) => !sureStarts.has(start)),

@@ -37,10 +37,12 @@ const description = new RegExp(
   'i',
 )
 
+export const isDescription = (word: string): boolean => description.test(word)
+
 export const findSpokenSecrets = (text: string): Span[] => [
   ...matchSpans(text, doorCode, 'secret'),
   ...matchSpans(text, codeOfLock, 'secret'),
   ...(/pass(?:word|code|phrase)/i.test(text)
-    ? matchSpans(text, statedPassword, 'secret', (found) => !description.test(found) && !isPlaceholder(found))
+    ? matchSpans(text, statedPassword, 'secret', (found) => !isDescription(found) && !isPlaceholder(found))
     : []),
 ]

@@ -75,10 +75,10 @@ const longRun = /(?<![\w+/-])[\w+/-]{16,}={0,2}/g
 const keyNearby =
   /(?:\b|_)(?:keys?|tokens?|secrets?|credentials?|passwords?|login(?=[ =]$))\b|apikey|schlüssel|clé|clave|chave|ключ|токен|密钥|キー|トークン/gi
 const publicNearby =
-  /\b(?:commit|sha\d*|md5|hash|digest|checksum|fingerprint|etag|integrity|nonce|revision|public|publishable|primary|cache|foreign|idempotency|ssh-\w+|ecdsa-[\w-]+|address|contract|request|trace|gpg|recv-keys)\b|(?:\b|_)(?:uu)?id\b|[a-z]Id\b|page_?token|base64,|did:key|h1:/i
+  /\b(?:commit|cat-file|sha\d*|md5|hash|digest|checksum|fingerprint|etag|integrity|nonce|revision|public|publishable|primary|cache|foreign|idempotency|ssh-\w+|ecdsa-[\w-]+|address|contract|request|trace|gpg|recv-keys)\b|(?:\b|_)(?:uu)?id\b|[a-z]Id\b|page_?token|base64,|did:key|h1:/i
 /** Identifiers and public keys that have the shape of a vendor's token. */
 const publicPrefix =
-  /^(?:sha\d+|pk|phc|ses|prt|session|agent|task|shell|snapshot|tmp|bash|msg|req|resp|rs|fc|call|(?:srv)?toolu|chatcmpl|run|thread|asst|file|org|proj|user|sess|cus|price|pmc?|bpc|prod|pi|sub|evt|acct|cs|dpl|prj|index|chunk|main|sb_publishable)[_-]|^AAAA[BCE]|^0x[\da-fA-F]{40}$/
+  /^(?:sha\d+|pk|phc|ses|prt|session|agent|task|shell|snapshot|tmp|bash|msg|req|resp|rs|fc|call|(?:srv)?toolu|chatcmpl|run|thread|asst|file|org|proj|user|sess|cus|price|pmc?|bpc|prod|pi|sub|evt|acct|cs|dpl|prj|env|index|chunk|main|sb_publishable)[_-]|^AAAA[BCE]|^0x[\da-fA-F]{40}$/
 
 /** A call or setting whose first long argument is a key. */
 const cipherLead =
@@ -100,7 +100,7 @@ const announcement =
 
 /** What names the token outright as something that grants nothing: a key's id, a cache key, a branch or a conversation. */
 const identifierLead =
-  /(?:\b(?:key[ _-]?id|kid|(?:cache|idempotency|dedupe?|partition|object|lock)[ _-]?key|branch|checkout(?: -b)?|worktree|(?:agent|shell|task|message|thread|conversation|tool_use)[ _]?id|slug|uuid)|--resume|(?<=(?:resume|continue|claude|codex|agent|chat) (?:\w{1,5} )?)session(?: id)?)(?: is)?["'`*]{0,2}(?: ?[:=])? ?["'`]?$/i
+  /(?:\b(?:key[ _-]?id|kid|(?:cache|idempotency|dedupe?|partition|object|lock)[ _-]?key|cache .{0,50}(?:from|with|for) key.{0,40}|branch|checkout(?: -b)?|worktree|(?:agent|shell|task|message|thread|conversation|tool_use)[ _]?id|slug|uuid)|--resume|(?<=(?:resume|continue|claude|codex|agent|chat) (?:\w{1,5} )?)session(?: id)?)(?: is)?["'`*]{0,2}(?: ?[:=])? ?["'`]?$/i
 /** Folders that programs make for their temporary files. */
 const temporaryFolder = /(?:\/(?:tmp|var\/folders|private\/var|\.cache)\/|\\Temp\\)[^\s"']{0,160}$/
 
@@ -144,16 +144,17 @@ function classify(text: string, start: number, end: number): Span['kind'] | unde
   const found = text.slice(start, end)
   if (found.length > 20_000 || publicPrefix.test(found) || !isRandom(found) || isPlaceholder(found)) return undefined
   const inside = base64Text(found)
+  // A user and a password, unless it is one of GitHub's ids, such as `04:User1`.
   if (inside)
-    return /PRIVATE KEY-|^[\w.@-]+:(?!\/\/)\S+$/.test(inside) ||
+    return /PRIVATE KEY-|^(?!0\d+:[A-Z])[\w.@-]+:(?!\/\/)\S+$/.test(inside) ||
       [findLabelled, findInTables, findVendorTokens].some((find) => find(inside).length > 0)
       ? 'secret'
       : undefined
   // Part of a URL, a path or a file name.
   if (/[.:@]/.test(text[start - 1] ?? '') && found.includes('/')) return undefined
   if (/^\.[a-z]{2}/.test(text.slice(end, end + 3)) || /^\/[a-z]+\/|[a-z]{3}\/[a-z]{3,}\//.test(found)) return undefined
-  // A Go module's pseudo-version, and a path of UUIDs.
-  if (/^\d+-\d{14}-[\da-f]{12}\b/.test(found) || (found[36] === '/' && isUuid(found.slice(0, 36)))) return undefined
+  // A path of UUIDs.
+  if (found[36] === '/' && isUuid(found.slice(0, 36))) return undefined
   // A package and its version.
   if (/^@\d+\.\d/.test(text.slice(end, end + 8))) return undefined
   if (temporaryFolder.test(before(text, start, 170) + found.slice(0, 14))) return undefined
@@ -168,8 +169,12 @@ function classify(text: string, start: number, end: number): Span['kind'] | unde
     (body.length >= 32 && /[A-Z]/.test(body))
   )
     return 'secret'
-  // Hexadecimal strings and UUIDs are nearly always hashes and identifiers.
-  return found.length >= 24 && found.length <= 200 && !isHex(body || found) && !isUuid(found.slice(-36)) ? 'uncertain' : undefined
+  // Hexadecimal strings and UUIDs are nearly always hashes and identifiers, also after a name or a diff's sign.
+  const isHash =
+    isHex(body || found) ||
+    /(?:^|[+-])[\da-f]{40}(?:[\da-f]{24})?(?:[+-]|$)/.test(found) ||
+    /[\da-f]{8}(?:-[\da-f]{4}){3}-/i.test(found)
+  return found.length >= 24 && found.length <= 200 && !isHash ? 'uncertain' : undefined
 }
 
 export function findRandomStrings(text: string): Span[] {

@@ -32,6 +32,19 @@ function entropy(value: string): number {
   return bits
 }
 
+const isPronounceable = (word: string): boolean =>
+  /[aeiouy]/i.test(word) && !/[^aeiouy_/.-]{5}|[qjz][^aeiou_/.-]|^[^aeiouy]{4}/i.test(word)
+
+/** Whether a value is words in any case convention, as names in code are. */
+function isIdentifier(value: string): boolean {
+  if (!/^[\w/-]+$/.test(value) || value.replaceAll(/\D/g, '').length > (value.length < 20 ? 0 : 2)) return false
+  const pieces = value.match(/[A-Z]?[a-z]+|[A-Z]+(?![a-z])/g) ?? []
+  const words = pieces.filter((piece) =>
+    piece.length > 2 ? isPronounceable(piece) : /^(?:I[nsDd]|By|To|O[fnr]|No|A[st])$/.test(piece),
+  )
+  return words.length >= 3 && words.join('').length >= pieces.join('').length * 0.8
+}
+
 /** Whether a value looks generated: varied, and not mostly made of pronounceable words as identifiers and paths are. */
 export function isRandom(whole: string): boolean {
   const value = whole.slice(0, 200)
@@ -39,11 +52,13 @@ export function isRandom(whole: string): boolean {
   if (isHex(value) || isUuid(value)) return /\d/.test(value) && entropy(value) > 2.2
   if (/^[a-z]{2,}(?:[A-Z][a-z]+){2,}$/.test(value) && !/[^aeiouy]{5}/i.test(value)) return false
   if (/^[A-Z][a-z]*\d+(?:[A-Z][a-z]{2,}){2,}$/.test(value)) return false
-  // Dated names, such as those of models.
+  if (isIdentifier(value) || /^[A-Z]+(?:_[A-Z]+)+=$/.test(value)) return false
+  // Dated names, such as those of models, sessions and Go modules' versions.
+  if (/(?:^|\/)20\d\d-\d\d-\d\d\b|-20\d{6}-v\d$|^(?:\d+[.-])?20\d{12}-[\da-f]{12}\b/.test(value)) return false
   if (/^(?:(?:[a-z]+|\d+|\w{1,3})[_.-]){2,}(?:[a-z]+|\d+)$/.test(value)) return false
   let inWords = 0
   for (const [word] of value.matchAll(/[A-Z]?[a-z]{3,}[_/.-]?|(?<![A-Za-z\d])[A-Z]{3,}(?:[_-]|$)/g))
-    if (/[aeiouy]/i.test(word) && !/[^aeiouy_/.-]{5}|[qjz][^aeiou_/.-]|^[^aeiouy]{4}/i.test(word)) inWords += word.length
+    if (isPronounceable(word)) inWords += word.length
   const separators = value.length - value.replaceAll(/[_/.-]/g, '').length
   return inWords < value.length * 0.6 && separators < value.length * 0.2 && entropy(value) > 2.8
 }

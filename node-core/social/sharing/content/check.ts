@@ -41,6 +41,7 @@ export async function checkFields(
   fields: readonly Field[],
   { account, words, known, textsOnly, wait, readNames }: Checks,
   source: ShareSource,
+  bare: readonly string[],
 ): Promise<Finds & { texts: string[]; marks: Mark[][] }> {
   const { progress, scored } = source.items?.length ? await readNames(fields) : {}
   const { keep, accept = [], redact, region, hidePersonal, hideSecrets, anonymous } = source
@@ -53,6 +54,7 @@ export async function checkFields(
     hideSecrets,
     anonymous,
     words,
+    bare,
     known,
     textsOnly,
     scored,

@@ -6,7 +6,7 @@ import { VivimError } from '../../../contract/errors.ts'
 import type { BlobId } from '../../../contract/ids.ts'
 import { withoutCitationMarkers } from '../../../contract/library/inline-markers.ts'
 import { type PostAttachment, type PostContent, type PostUnit, postContent, postLimits } from '../../../contract/social/post.ts'
-import { type Field, isJson, prepareFile, stripEmbeddedImages } from '../../../library/redaction/index.ts'
+import { bareSecrets, type Field, isJson, prepareFile, stripEmbeddedImages } from '../../../library/redaction/index.ts'
 import { compiled } from '../../../util/compiled.ts'
 import { type Checks, checkFields, type Finds } from './check.ts'
 import type { Unit } from './select.ts'
@@ -177,6 +177,7 @@ async function assemble(
     fields.map(({ field }) => field),
     material,
     source,
+    bareSecrets(units),
   )
   for (const [index, { write }] of fields.entries()) write(texts[index] ?? '')
   draft.model = units.findLast(({ model }) => model)?.model
