@@ -5,7 +5,9 @@ import { app, dialog, Menu, protocol } from 'electron'
 import { createApp } from './app.ts'
 import { announceCli, cliArguments, runCli } from './cli.ts'
 import { createLaunchQueue } from './lifetime/launch-queue.ts'
-import { launchAfterExit, withoutForeignAppImage } from './lifetime/linux.ts'
+import { launchAfterExit } from './lifetime/linux.ts'
+import { dropForeignLaunchers, placeOf } from './lifetime/location.ts'
+import { offerMove } from './lifetime/move.ts'
 import { wordsFor } from './messages/index.ts'
 import {
   initialLaunchRequest,
@@ -47,7 +49,15 @@ const own = process.argv.slice(program)
 /** Sent to an existing instance explicitly, because Chromium reorders the arguments it forwards. */
 const started: SecondInstanceData = { args: own, folder: process.cwd() }
 
-announceCli(process.env)
+dropForeignLaunchers(process.env, process.execPath)
+const place = placeOf({
+  platform: process.platform,
+  packaged: app.isPackaged,
+  program: process.execPath,
+  variables: process.env,
+  isInApplicationsFolder: () => app.isInApplicationsFolder(),
+})
+announceCli(process.env, place)
 const system = { now: () => Date.now(), random: (length: number) => randomBytes(length) }
 if (command) void runCli(command, process.env)
 else if (selfTestFolder) void runSelfTest(selfTestFolder, own, process.env, system)
@@ -76,8 +86,12 @@ async function run(): Promise<void> {
   if (!options) return
   await app.whenReady()
   const atLogin = platform === 'darwin' && app.getLoginItemSettings().wasOpenedAtLogin
-  const environment = withoutForeignAppImage(process.env, process.execPath)
-  createApp(options, initialLaunchRequest(args, process.cwd(), atLogin), handover, {
+  const first = initialLaunchRequest(args, process.cwd(), atLogin)
+  // A move starts the app again without the files and links that it was given, so it is offered only at a plain start.
+  const isPlain = first.show === 'library' && first.files.length + first.links.length === 0 && handover.isEmpty()
+  if (place === 'temporary' && isPlain && (await offerMove(wordsFor(app.getPreferredSystemLanguages())))) return
+  const environment = process.env
+  createApp(options, first, handover, {
     ...system,
     environment,
     restart(late) {

@@ -6,6 +6,7 @@ import type { KeysState } from '../../node-core/contract/desktop/shell-keys.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
 import type { RandomBytes } from '../../node-core/ports/clock.ts'
 import type { NodeProcess } from '../node/node-process.ts'
+import { writeSmallFile } from '../small-file.ts'
 import { type KeysHandlerDeps, type KeysHandlers, keysHandlers } from './handlers.ts'
 import { type ScreenWatch, watchScreen } from './idle.ts'
 import { createKeychainProxy } from './keychain-proxy.ts'
@@ -25,7 +26,7 @@ const keychainTimeoutMs = 120_000
 export interface KeyringDeps {
   /** The app's user data folder. */
   readonly folder: string
-  /** Identifies the store. */
+  /** The data directory, or empty for the default one. */
   readonly store: string
   /** Returns the name of Electron's `safeStorage` backend. */
   readonly sealedBy: () => string
@@ -70,6 +71,7 @@ export function createKeyring(parts: KeyringDeps): Keyring {
   const settings = openLockSettings(join(folder, 'locks.json'))
   let node: NodeProcess | undefined
   let restore: Restore | undefined
+  let dataDirectory = store
   const keys = createKeys({
     proxy,
     say: (message) => node?.post(message),
@@ -83,7 +85,11 @@ export function createKeyring(parts: KeyringDeps): Keyring {
       if (type === 'unlock' && node?.state.state === 'given-up') node.start()
     },
     mayStop: () => restore?.mayStop(),
-    stopNode: async () => await node?.stop(),
+    async stopNode() {
+      // Otherwise an agent's command, or the service, would open the store as soon as the node has closed it.
+      if (dataDirectory) writeSmallFile(join(dataDirectory, 'locked'), '')
+      await node?.stop()
+    },
     startNode: () => node?.start(),
     forgetKeys: () => keys.forget(),
     clearWindows,
@@ -102,6 +108,9 @@ export function createKeyring(parts: KeyringDeps): Keyring {
   watchScreen(locks, screen, () => settings.current, repeat)
   const started = start(keys)
   node = started
+  started.onMessage((message) => {
+    if (message.type === 'folder') dataDirectory = message.path
+  })
   started.on((now) => {
     if (now.state !== 'ready') keys.ended()
     tell(state())

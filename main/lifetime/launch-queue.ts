@@ -16,6 +16,7 @@ export interface LaunchQueue {
   give(handed: LaunchRequest): void
   /** Replaces the handler and delivers the queued requests to it. */
   take(taker: (handed: LaunchRequest) => void): void
+  isEmpty(): boolean
 }
 
 /** Maximum number of requests queued before the app is ready. */
@@ -29,6 +30,7 @@ export function createLaunchQueue(): LaunchQueue {
       if (taker) taker(handed)
       else if (waiting.length < maxQueued) waiting.push(handed)
     },
+    isEmpty: () => waiting.length === 0,
     take(next) {
       taker = next
       const before = waiting

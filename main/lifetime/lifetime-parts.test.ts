@@ -7,7 +7,6 @@ import { fileFolder } from '../../tests/kit/cleanup.ts'
 import { requires } from '../../tests/kit/requires.ts'
 import { afterLastWindow, askBeforeQuit } from './closing.ts'
 import { desktopEntry, startsAtLogin } from './desktop-entry.ts'
-import { withoutForeignAppImage } from './linux.ts'
 import { entryLogin, systemLogin } from './login.ts'
 import { createComputerSettings } from './settings.ts'
 
@@ -162,14 +161,6 @@ describe('the Linux autostart .desktop file', () => {
     expect(existsSync(path)).toBe(false)
     login.set(false)
   })
-})
-
-it('drops an inherited APPIMAGE environment variable when the app’s executable is outside the AppImage named there', () => {
-  const own = { APPIMAGE: '/home/a/VIVIM.AppImage', APPDIR: '/tmp/.mount_VIVIMx1', HOME: '/home/a' }
-  expect(withoutForeignAppImage(own, '/private/tmp/.mount_VIVIMx1/vivim-desktop')).toEqual(own)
-  // From the terminal of an editor that is an AppImage.
-  expect(withoutForeignAppImage(own, '/opt/VIVIM/vivim-desktop')).not.toHaveProperty('APPIMAGE')
-  expect(withoutForeignAppImage({ APPIMAGE: '/a' }, '/opt/VIVIM/vivim-desktop')).toEqual({})
 })
 
 it('launches an AppImage with the given arguments only after the process that requested the relaunch has exited', async (test) => {

@@ -1,6 +1,5 @@
 /** Linux specifics: AppImage handling and D-Bus queries. */
 import { spawn } from 'node:child_process'
-import { basename, dirname } from 'node:path'
 import { busDaemon, busSocket, callBus } from './dbus.ts'
 
 /** D-Bus timeout in milliseconds. These calls never prompt the user. */
@@ -44,16 +43,6 @@ async function propertyOf(service: string, name: string, address: string): Promi
     arguments: [`org.freedesktop.${service}`, name],
   }
   return await callBus(socket, call, busTimeoutMs)
-}
-
-/**
- * Drops an APPIMAGE variable inherited from another AppImage, such as a terminal. Otherwise that program would be
- * autostarted or overwritten by an update.
- * @param program this app's executable, which is at the root of its AppImage
- */
-export function withoutForeignAppImage(variables: NodeJS.ProcessEnv, program: string): NodeJS.ProcessEnv {
-  const { APPIMAGE: _, ...others } = variables
-  return basename(variables['APPDIR'] ?? '') === basename(dirname(program)) ? variables : others
 }
 
 /**

@@ -8,6 +8,7 @@ import { builtSiteUrl } from '../../node-core/contract/site.ts'
 import type { ScheduleTimeout } from '../node/node-process.ts'
 import { argumentsOf, relaunchArguments } from '../options.ts'
 import { newerVersionIn } from './announced.ts'
+import { countCommands, endCommands } from './commands.ts'
 import { type IdleDeps, isIdle } from './idle.ts'
 import { parseUpdateFeed, type UpdateFeed, updatedByOf } from './installation.ts'
 import { releaseKey, releaseText, updateSystems } from './release.ts'
@@ -68,6 +69,7 @@ export function createAppUpdates(needs: AppUpdateDeps): Updates {
     now,
     unattended,
     idle: () => isIdle({ node, windowOpen, untouched: () => powerMonitor.getSystemIdleTime() }),
+    commands: { count: () => countCommands(app.getPath('userData')), end: () => endCommands(app.getPath('userData')) },
     quit: () => app.quit(),
     restarting: (handed) => saveRestartArguments(restart, relaunchArguments(argumentsOf(options), handed), now()),
     tell,

@@ -21,7 +21,7 @@ function stage(change: Partial<Engine> = {}, { on = true, engine = true, version
   const done: string[] = []
   const reported: UpdatesState[] = []
   const timers: { at: number; work: () => void }[] = []
-  const world = { now: 1000 * day, idle: false, unattended: true }
+  const world = { now: 1000 * day, idle: false, unattended: true, commands: 0 }
   const updates = createUpdates({
     by: 'app',
     version,
@@ -52,6 +52,12 @@ function stage(change: Partial<Engine> = {}, { on = true, engine = true, version
     now: () => world.now,
     unattended: () => world.unattended,
     idle: async () => world.idle,
+    commands: {
+      count: () => world.commands,
+      end() {
+        world.commands = 0
+      },
+    },
     quit: () => void done.push('quit'),
     restarting: (handed) => void done.push(`next: ${handed.map(({ files, show }) => [show, ...files].join(' ')).join(', ')}`),
     tell: (state) => void reported.push(state),
@@ -157,6 +163,25 @@ it('does not call the operating system updater’s restart function when the use
   await pass(day / 4)
   updates.end()
   expect(done.slice(-2)).toEqual(['load', 'quit'])
+})
+
+it('does not restart automatically for an update while an agent runs one of the app’s commands', async () => {
+  const { done, pass, world } = stage()
+  Object.assign(world, { idle: true, commands: 1 })
+  await pass(day / 2)
+  expect(done).not.toContain('quit')
+  world.commands = 0
+  await pass(day / 2)
+  expect(done).toContain('quit')
+})
+
+it('ends the app’s commands before the macOS updater waits for them, when the user asks for the restart', async () => {
+  const { updates, done, pass, world } = stage({ restart: () => void done.push(`restart with ${world.commands} commands`) })
+  world.commands = 2
+  await pass(day / 2)
+  updates.handlers['updates.restart'](undefined, from)
+  updates.end()
+  expect(done.at(-1)).toBe('restart with 0 commands')
 })
 
 it('does not restart automatically for an update when the user would have to type a passphrase afterwards', async () => {

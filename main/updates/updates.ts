@@ -35,6 +35,8 @@ export interface UpdateDeps {
   unattended(): boolean
   /** Whether the user is away, with no open window or running import. */
   idle(): Promise<boolean>
+  /** The commands that run from this app's executable: see `commands.ts`. */
+  readonly commands: { count(): number; end(): void }
   quit(): void
   /** Called before an update restart, with the launch requests to pass on. */
   restarting(handed: readonly LaunchRequest[]): void
@@ -70,7 +72,7 @@ const idleCheckIntervalMs = 10 * 60_000
 const updaterTimeoutMs = 30_000
 
 export function createUpdates(parts: UpdateDeps): Updates {
-  const { by, version, engine, announcements, choices, later, now, unattended, idle, quit, restarting, tell } = parts
+  const { by, version, engine, announcements, choices, later, now, unattended, idle, commands, quit, restarting, tell } = parts
   // The installer runs after exit, so a failure shows only as an unchanged version at the next start.
   const tried = choices.kept().installed?.version
   const refused = engine && tried !== undefined && compareVersions(tried, version) > 0 ? tried : undefined
@@ -118,7 +120,8 @@ export function createUpdates(parts: UpdateDeps): Updates {
   function restartUnnoticed(signal: AbortSignal): void {
     later(idleCheckIntervalMs, async () => {
       if (signal.aborted) return
-      if (!unattended() || !(await idle())) return restartUnnoticed(signal)
+      // An agent would lose its tools in the middle of a session.
+      if (!unattended() || !(await idle()) || commands.count() > 0) return restartUnnoticed(signal)
       if (!signal.aborted) restart('nothing')
     })
   }
@@ -169,6 +172,7 @@ export function createUpdates(parts: UpdateDeps): Updates {
     end() {
       if (!start || !engine?.restart) return quit()
       later(updaterTimeoutMs, quit)
+      commands.end()
       engine.restart()
     },
     ending: () => {

@@ -32,9 +32,28 @@ export function createWindow(session: Session, { mode, path, ...place }: WindowS
       spellcheck: true,
     },
   })
-  if (!unseen) window.once('ready-to-show', () => present(window, mode))
+  if (!unseen) whenReady(window, () => present(window, mode))
   void window.loadURL(pageOrigin + path)
   return window
+}
+
+/** How long a new window stays hidden at most, in milliseconds. */
+const readyTimeoutMs = 2000
+
+/**
+ * Calls `listener` once, when a new window can be shown, unless it was closed. That is its first paint, but on Wayland a hidden
+ * window is never painted (electron/electron#48859). The timer covers a page that does not load.
+ */
+export function whenReady(window: BrowserWindow, listener: () => void): void {
+  let isCalled = false
+  const ready = () => {
+    if (isCalled || window.isDestroyed()) return
+    isCalled = true
+    listener()
+  }
+  window.once('ready-to-show', ready)
+  if (process.platform === 'linux') window.webContents.once('did-finish-load', ready)
+  setTimeout(ready, readyTimeoutMs)
 }
 
 /** Shows a window for the first time. */

@@ -2,7 +2,7 @@
 import { app, type BrowserWindow, screen } from 'electron'
 import type { ShellEvent } from '../../node-core/contract/desktop/shell.ts'
 import { shellChannels } from '../../node-core/contract/desktop/shell-names.ts'
-import { present } from './window.ts'
+import { present, whenReady } from './window.ts'
 import {
   cascadeFrom,
   defaultWindowState,
@@ -85,7 +85,11 @@ export function createWindows({ file, create, later }: WindowDeps): Windows {
     if (unseen) spare = { window, mode: state.mode }
     else open.push(window)
     waiting.set(window, [])
-    window.once('ready-to-show', () => drawn.add(window))
+    whenReady(window, () => {
+      drawn.add(window)
+      // It was the preloaded window, and was asked for before it was ready.
+      if (unseen && spare?.window !== window) present(window, state.mode)
+    })
     window.on('focus', () => {
       open = [...open.filter((one) => one !== window), window]
     })
@@ -120,7 +124,6 @@ export function createWindows({ file, create, later }: WindowDeps): Windows {
     spare = undefined
     open.push(window)
     if (drawn.has(window)) present(window, mode)
-    else window.once('ready-to-show', () => present(window, mode))
     return window
   }
   const tell: Windows['tell'] = (window, event) => {

@@ -1,6 +1,7 @@
 /** Where agent programs keep their files, and how they can start the `vivim` command. */
 import { homedir } from 'node:os'
 import { isAbsolute, join } from 'node:path'
+import { APP_PLACE } from '../contract/desktop/cli.ts'
 
 export type AgentFolders = ReturnType<typeof agentFolders>
 
@@ -35,3 +36,10 @@ export const cliCommand = (env: Readonly<Record<string, string | undefined>>): s
     process.execPath,
     join(import.meta.dirname, import.meta.filename.endsWith('.ts') ? '../bin/vivim.ts' : 'vivim.js'),
   ]
+
+/** Why an agent program, or a terminal, could not start the CLI later. Empty if both can. */
+export function cliProblem(env: Readonly<Record<string, string | undefined>>): { agents?: string; terminal?: string } {
+  const move = 'VIVIM runs from a temporary place. Move it to Applications, and open it there.'
+  if (env[APP_PLACE] === 'temporary') return { agents: move, terminal: move }
+  return env[APP_PLACE] === 'portable' ? { agents: 'The portable app cannot answer agents. Use VIVIM’s installer.' } : {}
+}

@@ -12,7 +12,7 @@ import { announceAddress, listenAddress, peerAddress, peerId } from '../contract
 import { builtSiteUrl, parseSiteUrl } from '../contract/site.ts'
 import { tunnelSettings } from '../contract/tunnel.ts'
 import { isAddressRange } from '../http/proxies.ts'
-import { type AgentFolders, agentFolders, cliCommand } from './agent-folders.ts'
+import { type AgentFolders, agentFolders, cliCommand, cliProblem } from './agent-folders.ts'
 import { type ImportLocations, importLocations } from './import-locations.ts'
 
 /** An integer, or its decimal string from the command line. */
@@ -287,6 +287,7 @@ export interface Config extends Settings {
   readonly agentFolders: AgentFolders
   /** The words that start the `vivim` command, with absolute paths. */
   readonly cliCommand: readonly string[]
+  readonly cliProblem?: ReturnType<typeof cliProblem>
   /** Local folders with importable files. */
   readonly places: ImportLocations
   /** HTTPS_PROXY and NO_PROXY. A function, so that a printed configuration never shows the proxy's password. */
@@ -372,6 +373,7 @@ export function readConfig(
     version: version ?? '0.6.0',
     agentFolders: agentFolders(env, platform),
     cliCommand: cliCommand(env),
+    cliProblem: cliProblem(env),
     places: importLocations(env),
     forwardProxy: () => ({ httpsProxy: (env.https_proxy || env.HTTPS_PROXY)?.trim(), noProxy: env.no_proxy || env.NO_PROXY }),
   }

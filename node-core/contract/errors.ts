@@ -35,6 +35,7 @@ export const catalogue = {
     409,
     'The system did not change whether VIVIM starts at login. Change it in the system’s settings.',
   ),
+  'app-not-installed': entry(409, 'VIVIM runs from a temporary place. Move it to Applications, and open it there.'),
   // the name model
   'model-damaged': entry(422, 'A file of the name model failed its check, and was not used.'),
   'model-unreachable': entry(502, 'The name model could not be downloaded. Another attempt resumes the download.', true),

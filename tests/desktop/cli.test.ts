@@ -35,7 +35,7 @@ it('runs a CLI command against the desktop app’s running node, and exits with 
     expect(await readFile(join(machine.folder, 'home/.config/autostart/vivim.desktop'), 'utf8')).toContain(machine.data)
   expect((await machine.vivim(['setup', '--at-login'])).code).toBe(2)
 
-  const portable = { PORTABLE_EXECUTABLE_FILE: 'VIVIM.exe' }
+  const portable = { PORTABLE_EXECUTABLE_FILE: 'VIVIM.exe', PORTABLE_EXECUTABLE_APP_FILENAME: 'vivim-node' }
   await expect(runWith(portable, 'share', '--last', '--link', '--yes')).rejects.toThrow('cannot tell which folder')
   const named = { ...portable, VIVIM_WORKING_FOLDER: machine.folder }
   await expect(runWith(named, 'share', '--last', '--link', '--yes')).rejects.toThrow(basename(machine.folder))

@@ -149,6 +149,7 @@ describe('the desktop app without a system keychain', () => {
     await heading(page, 'Everything is locked').waitFor()
     await expect.poll(() => app.nodePid()).toBeUndefined()
     expect(await readdir(app.data)).not.toContain('running')
+    expect(await readdir(app.data)).toContain('locked')
     await page.getByRole('button', { name: 'Restart VIVIM' }).click()
     await heading(page, 'Your passphrase').waitFor()
     await type(page, 'Passphrase', 'not the one', 'Open your library')

@@ -21,6 +21,7 @@ export interface Start {
   readonly storage?: Setup['storage']
   readonly languages?: readonly string[]
   readonly script?: string
+  readonly packaged?: Setup['packaged']
   readonly browserArgs?: readonly string[]
   readonly headless?: boolean
   readonly place?: (line: readonly string[]) => string[]
@@ -33,10 +34,11 @@ export async function standIn({
   script = '',
   browserArgs = [],
   headless = !soak,
+  packaged,
 }: Partial<Start> = {}) {
   const browser = await chromiumProgram(headless)
   const program = { ...browser, args: [...browser.args, ...browserArgs] }
-  const setup: Setup = { program, storage, languages: [...languages], script }
+  const setup: Setup = { program, storage, languages: [...languages], script, packaged }
   return {
     args: ['--disable-warning=ExperimentalWarning', '--import', register],
     environment: { ...compileCache, VIVIM_STAND_IN: JSON.stringify(setup) },

@@ -17,6 +17,8 @@ export interface LaunchOptions {
   readonly languages?: readonly string[]
   /** Runs first in every page, for what is measured there. */
   readonly script?: string
+  /** Stand-in only. The system and the path that the app believes it runs from. */
+  readonly packaged?: Setup['packaged']
   /** Stand-in only. More flags for its Chromium. */
   readonly browserArgs?: readonly string[]
   /** Stand-in only. True by default except in soak runs: Chromium's own window frame costs more than the app. */

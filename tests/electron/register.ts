@@ -1,6 +1,7 @@
 /** `node --import register.ts main.js`: makes `electron` mean the stand-in, for the app's own bundle and what it loads. */
 import { registerHooks } from 'node:module'
 import { Readable } from 'node:stream'
+import './v8-format.mjs'
 
 const standIn = new URL('./index.ts', import.meta.url).href
 

@@ -12,6 +12,8 @@ const setup = z.object({
   languages: z.array(z.string()).min(1),
   /** Runs first in every page, for what is measured there. */
   script: z.string().default(''),
+  /** Makes it a packaged app at this path, on this system. Only the main process is told so. */
+  packaged: z.object({ platform: z.enum(['darwin', 'win32', 'linux']), executable: z.string() }).optional(),
 })
 export type Setup = z.input<typeof setup>
 
@@ -20,6 +22,13 @@ const text = process.env[variable]
 if (text === undefined) throw new Error('The stand-in for Electron is started by launchApp(): tests/electron/launch.ts')
 delete process.env[variable]
 export const given = setup.parse(JSON.parse(text))
+
+/** The program that really runs. */
+export const nodeProgram = process.execPath
+if (given.packaged) {
+  Object.defineProperty(process, 'platform', { value: given.packaged.platform })
+  process.execPath = given.packaged.executable
+}
 
 /** When the app's first line is run: these modules are loaded before it. Milliseconds since 1970. */
 export const startedAt = performance.timeOrigin + performance.now()

@@ -145,7 +145,9 @@ it('lets Claude Code and Codex recall through the desktop app while it runs', { 
   // Like an AppImage, this script is the app's executable.
   const executable = join(app.folder, 'VIVIM.AppImage')
   const { args, environment } = await standIn()
-  const variables = Object.entries({ ...environment, APPIMAGE: executable }).map((pair) => pair.join('='))
+  const variables = Object.entries({ ...environment, APPIMAGE: executable, APPDIR: join(process.execPath, '..') }).map((pair) =>
+    pair.join('='),
+  )
   const line = ['env', ...variables, process.execPath, ...args, join(import.meta.dirname, '../../out/main/main.js')]
   writeFileSync(executable, `#!/bin/sh\nexec ${line.map((word) => shellWord(word, 'linux')).join(' ')} "$@"\n`, { mode: 0o755 })
   const vivim = (...words: string[]) =>

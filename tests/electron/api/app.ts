@@ -85,6 +85,9 @@ const sorted = ([program = '', ...args]: readonly string[]): string[] => {
 /** Which events the app is told of by the system; the driver's. */
 export const appEvents: EventEmitter = emitter
 
+// A packaged app has no argument that names its code.
+if (given.packaged) process.argv.splice(1, 1)
+
 const languages = given.languages
 export const app = whole<App>(
   'app',
@@ -121,7 +124,7 @@ export const app = whole<App>(
     name: manifest().productName ?? manifest().name,
     setName: (name: string) => record('app.setName', name),
     getVersion: () => manifest().version,
-    isPackaged: false,
+    isPackaged: given.packaged !== undefined,
     getLocale: () => languages[0] ?? 'en-US',
     getSystemLocale: () => languages[0] ?? 'en-US',
     getLocaleCountryCode: () => languages[0]?.split('-')[1] ?? 'US',
@@ -139,6 +142,7 @@ export const app = whole<App>(
     removeAsDefaultProtocolClient: (name: string) => protocols.delete(name),
     isDefaultProtocolClient: (name: string) => protocols.has(name),
     setAppUserModelId: (id: string) => record('app.setAppUserModelId', id),
+    setToastActivatorCLSID: (id: string) => record('app.setToastActivatorCLSID', id),
     setBadgeCount(count = 0) {
       badge = count
       record('app.setBadgeCount', count)
@@ -154,7 +158,12 @@ export const app = whole<App>(
     setSecureKeyboardEntryEnabled: () => undefined,
     isEmojiPanelSupported: () => false,
     isAccessibilitySupportEnabled: () => false,
-    isInApplicationsFolder: () => true,
+    isInApplicationsFolder: () => process.execPath.split('/').includes('Applications'),
+    moveToApplicationsFolder() {
+      record('app.moveToApplicationsFolder')
+      void quit()
+      return true
+    },
     getAppMetrics: () => utilities().map(({ name, pid }) => ({ type: 'Utility', name, pid }) as Electron.ProcessMetric),
     setProxy: async () => undefined,
     // Chromium's switch takes the place of the system's settings.

@@ -41,7 +41,11 @@ export class StandInWindow extends EventEmitter {
     this.contents.on('page-title-updated', (_, text: string) => {
       if (allowed(this, 'page-title-updated', {}, text, true)) this.#title = text
     })
-    this.contents.once('stand-in-painted', () => this.emit('ready-to-show'))
+    this.contents.once('stand-in-painted', () => {
+      // On Wayland, a window is painted only after it is shown.
+      if (process.env['WAYLAND_DISPLAY'] && !this.#visible) this.once('show', () => this.emit('ready-to-show'))
+      else this.emit('ready-to-show')
+    })
     this.contents.on('stand-in-closed', () => this.close())
     this.shown = whole<Electrons>('BrowserWindow', this)
     all.push({ own: this, shown: this.shown })

@@ -3,6 +3,7 @@
 // JavaScript, because what strips types would take 21 MiB of a process whose memory is measured.
 import { EventEmitter } from 'node:events'
 import { performance } from 'node:perf_hooks'
+import '../v8-format.mjs'
 
 /** @type {unknown[]} */
 const early = []

@@ -3,7 +3,7 @@ import { type ChildProcess, fork } from 'node:child_process'
 import { EventEmitter } from 'node:events'
 import { constants } from 'node:os'
 import type { ForkOptions, UtilityProcess } from 'electron'
-import { children } from '../state.ts'
+import { children, nodeProgram } from '../state.ts'
 import { appEvents } from './app.ts'
 import { eventWith } from './events.ts'
 import { type Part, whole } from './partial-api.ts'
@@ -26,6 +26,7 @@ class Utility extends EventEmitter {
     this.#child = fork(path, args, {
       env: env as NodeJS.ProcessEnv,
       ...(cwd !== undefined && { cwd }),
+      execPath: nodeProgram,
       execArgv: ['--unhandled-rejections=warn', ...execArgv, '--import', port],
       serialization: 'advanced',
       stdio: ['ignore', one[1] ?? 'inherit', one[2] ?? 'inherit', 'ipc'] as never,
