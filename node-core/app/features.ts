@@ -1,7 +1,7 @@
 /** Every feature of the node, each after the ones it uses. The social ones and those before them have their own files. */
 
-import type { Did } from '../contract/ids.ts'
 import { decoded } from '../contract/method.ts'
+import { internalApi } from './internal-api.ts'
 import { socialFeatures } from './social-features.ts'
 
 export const features = socialFeatures
@@ -21,13 +21,9 @@ export const features = socialFeatures
     hosted: ['list', 'get', 'create', 'update', 'merge', 'move', 'set-private', 'activity', 'work'].map(
       (verb) => `projects.${verb}`,
     ),
-    async create(context, { library: { library, projects }, tokens, sharing, circles, hidden: { hiddenOf }, dispatch }) {
+    async create(context, { library: { library, projects }, tokens, sharing, circles }) {
       const { projectHandlers } = await import('../library/projects/handlers.ts')
-      const { withoutPrivate } = await import('./private-guard.ts')
-      const { internalApi } = await import('./internal-api.ts')
       return {
-        /** The API as an assistant may see it. */
-        apiWithoutPrivate: (account: Did) => internalApi(withoutPrivate(dispatch(), hiddenOf), account),
         handlers: projectHandlers(context, {
           ...projects,
           library,
@@ -44,9 +40,16 @@ export const features = socialFeatures
   })
   .add('assistant', {
     hosted: ['assistant.activity'],
-    async create(context, { tokens, library: { library }, projects }) {
+    async create(context, { tokens, library: { library, projects, handlers }, scopeOf, dispatch }) {
       const { createAssistant } = await import('../assistants/tools/assistant.ts')
-      return createAssistant(context, { tokens, library, apiOf: projects.apiWithoutPrivate })
+      return createAssistant(context, {
+        tokens,
+        library,
+        scopeOf,
+        groupsOf: projects.index.groups,
+        detailOf: handlers['conversations.get'],
+        apiOf: (account, limits) => internalApi(dispatch(), account, limits),
+      })
     },
   })
   .add('sessions', {
@@ -109,7 +112,6 @@ export const features = socialFeatures
     hosted: ['captures', 'extension', 'sources'],
     async create(context, { imports: { jobs, stoppedFolders }, outbound, dispatch }) {
       const { createCapture } = await import('../library/capture/capture.ts')
-      const { internalApi } = await import('./internal-api.ts')
       return createCapture(context, {
         jobs,
         stoppedFolders,
@@ -130,19 +132,20 @@ export const features = socialFeatures
   })
   .add('continuing', {
     hosted: ['continuations'],
-    create: async (context, { projects }) => ({
-      handlers: (await import('../assistants/continuing/handlers.ts')).continuingHandlers(context, projects.apiWithoutPrivate),
+    create: async (context, { dispatch }) => ({
+      handlers: (await import('../assistants/continuing/handlers.ts')).continuingHandlers(context, (account, limits) =>
+        internalApi(dispatch(), account, limits),
+      ),
     }),
   })
   .add('brief', {
-    create: async (_, { projects }) => ({
-      handlers: (await import('../assistants/brief/brief.ts')).briefHandlers(projects.apiWithoutPrivate),
+    create: async (_, { assistant }) => ({
+      handlers: (await import('../assistants/brief/brief.ts')).briefHandlers(assistant),
     }),
   })
   .add('agents', {
     async create(context, { dispatch }) {
       const { setupHandlers } = await import('../assistants/setup/handlers.ts')
-      const { internalApi } = await import('./internal-api.ts')
       return { handlers: setupHandlers(context, (account) => internalApi(dispatch(), account)) }
     },
   })

@@ -1,13 +1,13 @@
-/** Lets a feature call API methods in process. The feature must do its own authorization. */
+/** Lets a feature call API methods in process: as the owner, or within `limits`. The feature must do its own authorization. */
 
-import type { ApiCall } from '../assistants/tools/tool-definitions.ts'
+import type { ApiCall } from '../assistants/host.ts'
 import type { Did } from '../contract/ids.ts'
-import { Encoded } from '../contract/method.ts'
+import { decoded } from '../contract/method.ts'
+import type { Limits } from '../contract/scope.ts'
 import type { Dispatch } from '../dispatch/dispatch.ts'
 
-export const internalApi =
-  (dispatch: Dispatch, account: Did): ApiCall =>
-  async (name, input) => {
-    const answer = await dispatch.call(name, input, { kind: 'local', account }, { signal: new AbortController().signal })
-    return answer instanceof Encoded ? JSON.parse(Buffer.from(answer.json).toString()) : answer
-  }
+export const internalApi = (dispatch: Dispatch, account: Did, limits?: Limits): ApiCall =>
+  (async (name, input) => {
+    const caller = { kind: 'local' as const, account, ...(limits && { limits }) }
+    return decoded(await dispatch.call(name, input, caller, { signal: new AbortController().signal }))
+  }) as ApiCall

@@ -3,13 +3,14 @@
 import { rotateKeys } from '../account/identity/rotate.ts'
 import type { AccountHost, OpenAccount } from '../base/accounts.ts'
 import type { search } from '../contract/api/library/search.ts'
-import type { Did } from '../contract/ids.ts'
+import type { ConversationId, Did } from '../contract/ids.ts'
 import type { Handlers } from '../contract/method.ts'
 import { changeStream } from '../library/conversations/changes.ts'
 import { facetLookup } from '../library/conversations/facets/facet-index.ts'
 import { blobHandlers } from '../library/conversations/files/handlers.ts'
 import { libraryHandlers } from '../library/conversations/handlers.ts'
 import { createLibrary, type Library } from '../library/conversations/reading/read.ts'
+import { type ScopedCall, scoped } from '../library/conversations/reading/scoped.ts'
 import { snippetHandlers } from '../library/conversations/snippets.ts'
 import type { RelatedInput } from '../library/search/index.ts'
 import { doctorHandlers } from '../operations/admin/doctor.ts'
@@ -66,8 +67,15 @@ export async function createLibraryFeature(
     after: store.after,
     onCrash: store.failed('searching'),
   })
+  /** The scope, as data for the search thread. Error: `not-found` if the search is about a closed conversation. */
+  async function openFor(call: ScopedCall, { conversation }: { conversation?: ConversationId | undefined }) {
+    const { open } = await call.scope()
+    if (open && conversation) await library.find(scoped(accountOf, call), conversation)
+    return open
+  }
   const searchHandlers: Handlers<typeof search> = {
-    'search.find': async (input, { account, signal }) => searcher.find(accountOf(account), input, signal),
+    'search.find': async (input, call) =>
+      searcher.find(accountOf(call.account), { ...input, open: await openFor(call, input) }, call.signal),
   }
 
   const countSeals = async (): Promise<void> => {
@@ -105,7 +113,10 @@ export async function createLibraryFeature(
     tasks: [projects],
     remake,
     countSeals,
-    related: (account: Did, input: RelatedInput, signal: AbortSignal) => searcher.related(accountOf(account), input, signal),
+    async related(call: ScopedCall, input: Omit<RelatedInput, 'open'>, signal: AbortSignal) {
+      const open = await openFor(call, 'conversation' in input.subject ? input.subject : {})
+      return await searcher.related(accountOf(call.account), { ...input, open }, signal)
+    },
     handlers: {
       ...libraryHandlers({ library, accountOf, append, generation, pageBytes: CACHE_BYTES.pages }),
       ...snippetHandlers({ library, accountOf, append, clock, random }),

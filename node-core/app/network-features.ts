@@ -4,6 +4,7 @@ import type { NodeKey } from '../account/sessions/tokens.ts'
 import type { Proxies } from '../adapters/web/proxies.ts'
 import type { FeatureHooks } from '../base/feature.ts'
 import { smallBlobsMigration } from '../base/files/tables.ts'
+import type { ScopeOf } from '../contract/scope.ts'
 import type { Dispatch } from '../dispatch/dispatch.ts'
 import { reindexMigration, replayMigration } from '../library/conversations/projection/upgrade.ts'
 import { importedSessionsMigration } from '../library/imports/tables.ts'
@@ -31,6 +32,8 @@ export interface Core {
   readonly hooks: FeatureHooks[]
   /** Usable once all features are created. */
   dispatch(): Dispatch
+  /** Like `dispatch`. */
+  readonly scopeOf: ScopeOf
 }
 
 export const networkFeatures = featureList<Core>()
@@ -61,8 +64,8 @@ export const networkFeatures = featureList<Core>()
   })
   .add('notes', {
     hosted: ['notes'],
-    create: async (_, { store, library, sync, devices }) =>
-      (await import('./notes.ts')).createNotes(store, { library, sync, devices }),
+    create: async (_, { store, library, sync, devices, scopeOf }) =>
+      (await import('./notes.ts')).createNotes(store, { library, sync, devices, scopeOf }),
   })
   .add('cluster', {
     async create({ metrics }, { store, imports, sync, devices, accounts, closing }) {
@@ -116,9 +119,9 @@ export const networkFeatures = featureList<Core>()
   })
   .add('computers', {
     hosted: ['computers'],
-    async create(context, { delivery, mail, sync: { partialLog: log, scopes, connectionTo } }) {
+    async create(context, { delivery, mail, library: { library }, sync: { partialLog: log, scopes, connectionTo } }) {
       const { createComputers } = await import('../network/computers/computers.ts')
-      return createComputers(context, { delivery, mail: mail.computers, log, scopes, connectionTo })
+      return createComputers(context, { delivery, mail: mail.computers, library, log, scopes, connectionTo })
     },
   })
   // Before invites, which reject every introduction that is not theirs.

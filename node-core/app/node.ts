@@ -11,6 +11,7 @@ import type { Config } from '../config/config.ts'
 import { api } from '../contract/api/index.ts'
 import type { Did } from '../contract/ids.ts'
 import { capabilities } from '../contract/method.ts'
+import type { ScopeOf } from '../contract/scope.ts'
 import { signFor } from '../crypto/signing.ts'
 import { createDispatch, type Dispatch } from '../dispatch/dispatch.ts'
 import { publishLocalAddress, withdrawLocalAddress } from '../http/listeners/local.ts'
@@ -32,7 +33,6 @@ import { createOutbound, type OutboundAdapters } from './network/outbound.ts'
 import { watchProxy } from './network/proxy.ts'
 import type { NodeUrls } from './network/reachable-addresses.ts'
 import type { Core } from './network-features.ts'
-import { channelWithoutPrivate, type HiddenOf, withoutPrivateForTokens } from './private-guard.ts'
 import { openSharedState } from './shared-state.ts'
 import { openAccountFiles } from './storage/account-files.ts'
 import { type Accounts, createAccounts } from './storage/accounts.ts'
@@ -139,6 +139,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
       closing,
       hooks,
       dispatch: () => dispatch,
+      scopeOf: (account, limits) => scopeOf(account, limits),
     }
     const { services, ...created } = await features.create(context, core)
     const handlers = withProtectiveMethods(api, created.handlers)
@@ -147,11 +148,8 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
     const tls = devices.lan.tls()
     const cluster = services.cluster.member
 
-    const hiddenOf: HiddenOf = async (account) => {
-      if (cluster) await host.open(account)
-      return await services.hidden.hiddenOf(account)
-    }
-    const guarded = withoutPrivateForTokens(cluster?.dispatch(handlers) ?? createDispatch(api, handlers), hiddenOf)
+    const scopeOf: ScopeOf = services.scopes.scopeOf
+    const guarded = cluster?.dispatch(handlers, scopeOf) ?? createDispatch(api, handlers, { scopeOf })
     const dispatch: Dispatch = trackCalls(restrictHostedUsers(guarded, hosting, store, hostedAccess), store.operations)
     const accounts = (): Did[] => keyring.accounts.map((account) => account.did)
     const openHttp = () =>
@@ -176,7 +174,7 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
         proxyLooksLocal: watchProxy(config, clock),
         defaultAccount: () => defaultAccountOf(reader),
         assertUnlocked: store.assertUnlocked,
-        live: hooks.flatMap(({ channels }) => channels ?? []).map((channel) => channelWithoutPrivate(channel, hiddenOf)),
+        live: hooks.flatMap(({ channels }) => channels ?? []),
         routes: hooks.flatMap(({ routes }) => routes ?? []),
         metrics,
       })

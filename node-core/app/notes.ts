@@ -1,4 +1,5 @@
 /** Wires up notes and their live editing. */
+import type { ScopeOf } from '../contract/scope.ts'
 import { noteHandlers } from '../library/notes/handlers.ts'
 import { noteChannel } from '../library/notes/live-channel.ts'
 import { createLiveNotes } from '../library/notes/live-notes.ts'
@@ -9,6 +10,7 @@ import type { StoreWith } from './storage/store.ts'
 import type { Sync } from './sync.ts'
 
 interface NotesDeps {
+  scopeOf: ScopeOf
   library: Pick<LibraryFeature, 'library'>
   sync: Pick<Sync, 'addChannel'>
   devices: Pick<Devices, 'sessions'>
@@ -16,7 +18,7 @@ interface NotesDeps {
 
 export function createNotes(
   store: StoreWith<'accountOf' | 'after' | 'append' | 'failed' | 'generation' | 'keysOf' | 'onCommit' | 'random' | 'reader'>,
-  { library: { library }, sync, devices: { sessions } }: NotesDeps,
+  { library: { library }, sync, devices: { sessions }, scopeOf }: NotesDeps,
 ) {
   const { reader, keysOf, accountOf, append, random, after, generation } = store
   const live = createLiveNotes({
@@ -33,7 +35,7 @@ export function createNotes(
   sync.addChannel(replicatedNotes(live, after))
   return {
     handlers: { ...noteHandlers({ library, accountOf, append, random, generation }), ...live.handlers },
-    channels: [noteChannel(live)],
+    channels: [noteChannel(live, scopeOf)],
     flush: () => live.settle(),
     stop: () => live.close(),
   }

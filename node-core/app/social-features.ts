@@ -126,12 +126,20 @@ export const socialFeatures = networkFeatures
       })
     },
   })
-  .add('hidden', {
-    async create({ accountOf, records }, { library: { library, projects } }) {
-      const { createHidden } = await import('../library/projects/hidden.ts')
+  .add('scopes', {
+    async create({ accountOf, records }, { store, library: { library, projects } }) {
+      const { createScopes } = await import('../library/projects/scopes.ts')
       const { shareSources } = await import('../social/sharing/by-conversation.ts')
-      const hidden = createHidden(library, projects.index.groups, (account) => shareSources(records(account)))
-      return { hiddenOf: (account: Did) => hidden(accountOf(account)) }
+      const { savedCopies } = await import('../social/feed/save.ts')
+      const scopeOf = createScopes({
+        library,
+        accountOf,
+        groupsOf: projects.index.groups,
+        generation: store.generation,
+        sharesOf: async (account) => [...(await shareSources(records(account))).values()],
+        savedCopiesOf: (account) => savedCopies(records(account)),
+      })
+      return { scopeOf }
     },
   })
   .add('messages', {
@@ -178,12 +186,11 @@ export const socialFeatures = networkFeatures
   .add('socialSearch', {
     hosted: ['related'],
     tables: { 18: socialSearchMigration },
-    async create(context, { library, people, messages, feed, hidden }) {
+    async create(context, { library, people, messages, feed }) {
       const { createSocialSearch } = await import('../social/search/social-search.ts')
       const { contactSearchSource } = await import('../social/people/search.ts')
       const sources = [contactSearchSource(people), messages.searchSource, ...feed.searchSources]
-      const privatePosts = async (account: Did) => (await hidden.hiddenOf(account))?.posts
-      return createSocialSearch(context, { sources, library: library.handlers, relatedInLibrary: library.related, privatePosts })
+      return createSocialSearch(context, { sources, library: library.handlers, relatedInLibrary: library.related })
     },
   })
   .add('presence', {

@@ -19,6 +19,7 @@ import type { Proxies } from '../adapters/web/proxies.ts'
 import type { OpenAccount } from '../base/accounts.ts'
 import type { Listeners } from '../base/feature.ts'
 import type { Did } from '../contract/ids.ts'
+import { everything } from '../contract/scope.ts'
 import { awaitedFiles } from '../library/conversations/files/awaited-files.ts'
 import { createScopes } from '../library/conversations/scopes.ts'
 import { readAuthorityEvents } from '../log/stored-authority.ts'
@@ -150,7 +151,8 @@ export function createSync(
     channels: [
       syncChannel({
         ...news,
-        exchange: (request, { caller, signal }) => syncing['sync.exchange'](request, { caller: 'session', ...caller, signal }),
+        exchange: (request, { caller, signal }) =>
+          syncing['sync.exchange'](request, { caller: 'session', ...caller, scope: everything, signal }),
         onError: store.failed('live sync'),
       }),
     ],

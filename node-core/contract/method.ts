@@ -5,6 +5,7 @@
 import type { z } from 'zod'
 import type { ErrorCode } from './errors.ts'
 import type { Did } from './ids.ts'
+import type { Scope } from './scope.ts'
 
 export const apiRoot = '/api/v1'
 
@@ -33,6 +34,14 @@ export type Callers = 'open' | 'session' | 'local'
  */
 export type Kind = 'json' | 'upload' | 'files' | 'download' | 'events'
 
+/**
+ * What a method reads of the library: conversations, with their notes, files, projects, imports and posts.
+ * - `nothing`: its handler gets no scope, so it cannot read the library.
+ * - `library`: it reads within the caller's scope.
+ * - `everything`: no scope can limit it, so tokens and assistants cannot call it.
+ */
+export type Reads = 'nothing' | 'library' | 'everything'
+
 export interface Method {
   /** HTTP verb and path. `{field}` is filled from the input. */
   readonly http: `${Verb} ${typeof apiRoot}/${string}`
@@ -42,6 +51,8 @@ export interface Method {
   readonly callers: Callers
   /** The capability that a session needs. If absent, any session may call the method on itself. */
   readonly capability?: Capability
+  /** Required if a token has the rights to call it. Without it, tokens and assistants are refused. */
+  readonly reads?: Reads
   /** Whether an add-only token may call it. Such a token can call nothing else. */
   readonly addOnly?: true
   /** It takes something back, keeps someone out or replaces privacy settings, so it may write although the quota or disk is full. */
@@ -61,8 +72,10 @@ export interface Method {
   readonly errors: readonly ErrorCode[]
 }
 
+type Declared = { callers: 'open' | 'local' } | { capability: 'admin' } | { reads: Reads }
+
 /** Type-checks a method table without widening it. */
-export const defineMethods = <const M extends Record<string, Method>>(methods: M): M => methods
+export const defineMethods = <const M extends Record<string, Method & Declared>>(methods: M): M => methods
 
 /** A pre-serialized JSON response for hot paths. `etag` (unquoted) enables conditional requests. */
 export class Encoded {
@@ -126,6 +139,7 @@ interface CallBase {
 /** The caller context passed to a handler. */
 export type Call<M extends Method> = CallBase &
   (M extends { scope: 'node' } | { callers: 'open' } ? unknown : { readonly account: Did }) &
+  (M extends { reads: 'nothing' } ? unknown : { readonly scope: Scope }) &
   (M['kind'] extends 'upload' ? { readonly body: UploadBody } : unknown) &
   (M['kind'] extends 'files' ? { readonly body: FilesBody } : unknown)
 

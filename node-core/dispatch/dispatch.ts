@@ -18,6 +18,7 @@ import {
   type SessionId,
   type UploadBody,
 } from '../contract/method.ts'
+import { everything, type Limits, readWithin, type Scope, type ScopeOf } from '../contract/scope.ts'
 
 /** The caller, as authenticated by the transport. */
 export type Caller =
@@ -32,8 +33,8 @@ export type Caller =
       readonly direct?: boolean
       readonly capabilities: readonly Capability[]
     }
-  /** `account` is absent only on a node that hosts none. */
-  | { readonly kind: 'local'; readonly account?: Did }
+  /** `account` is absent only on a node that hosts none. `limits` are set for work on an assistant's behalf. */
+  | { readonly kind: 'local'; readonly account?: Did; readonly limits?: Limits }
 
 /** Per-request data besides the input. The signal is created lazily. */
 export interface RequestContext {
@@ -50,10 +51,22 @@ export interface Dispatch {
   call(name: string, input: unknown, caller: Caller, requestContext: RequestContext): Promise<Answer>
 }
 
+/** Undefined for the owner. A token with narrower limits works only with MCP, whose calls carry them. */
+function limitsOf(caller: Caller): Limits | undefined {
+  if (caller.kind === 'local') return caller.limits
+  return caller.kind === 'session' && !caller.session.startsWith(API_TOKEN_SESSION) ? undefined : {}
+}
+
 /** Throws `unauthenticated` or `forbidden` unless `caller` may call `method`. */
 export function authorize(method: Method, caller: Caller): void {
-  if (method.callers === 'open' || caller.kind === 'local') return
+  if (method.callers === 'open') return
   if (caller.kind === 'open') throw new VivimError('unauthenticated')
+  if (caller.kind === 'session') authorizeSession(method, caller)
+  if (limitsOf(caller) && method.reads !== 'nothing' && method.reads !== 'library')
+    throw new VivimError('forbidden', 'Tokens and assistants cannot call this method.')
+}
+
+function authorizeSession(method: Method, caller: Extract<Caller, { kind: 'session' }>): void {
   if (method.callers !== 'session') throw new VivimError('forbidden')
   // An API token without capabilities has only the “add” scope.
   if (caller.session.startsWith(API_TOKEN_SESSION) && caller.capabilities.length === 0) {
@@ -62,9 +75,6 @@ export function authorize(method: Method, caller: Caller): void {
   }
   if (method.capability && !caller.capabilities.includes(method.capability))
     throw new VivimError('forbidden', `This needs the “${method.capability}” scope.`)
-  // The raw log holds encryption keys, which would outlive the token.
-  if (caller.session.startsWith(API_TOKEN_SESSION) && method.http.includes(' /api/v1/sync'))
-    throw new VivimError('forbidden', 'API tokens cannot use device sync.')
 }
 
 /** Validates input. Errors name the fields but never echo their values. */
@@ -88,6 +98,8 @@ function faultOf(issue: z.core.$ZodIssue): string {
 }
 const unitOf = (origin: string): string => (origin === 'string' ? 'characters' : origin === 'array' ? 'entries' : '')
 
+const noScope: Scope = () => Promise.reject(new VivimError('forbidden', 'This call cannot read the library.'))
+
 type AnyHandler = (input: unknown, call: object) => Answer | Promise<Answer>
 
 /**
@@ -97,7 +109,7 @@ type AnyHandler = (input: unknown, call: object) => Answer | Promise<Answer>
 export function createDispatch<Methods extends Record<string, Method>>(
   methods: Methods,
   handlers: Handlers<Methods>,
-  options: { checkOutputs?: boolean } = {},
+  { checkOutputs, scopeOf = () => noScope }: { checkOutputs?: boolean; scopeOf?: ScopeOf } = {},
 ): Dispatch {
   const byName = new Map<string, { method: Method; handler: AnyHandler }>()
   for (const [name, method] of Object.entries(methods)) {
@@ -111,19 +123,26 @@ export function createDispatch<Methods extends Record<string, Method>>(
       if (!entry) throw new VivimError('not-found')
       const { method, handler } = entry
       authorize(method, caller)
-      const call = callOf(method, caller, requestContext)
-      const answer = await handler(parseInput(method.input, input), call)
-      return options.checkOutputs ? checked(name, method, answer) : answer
+      const account = accountOf(method, caller)
+      const parsed = parseInput(method.input, input)
+      const isRead = method.reads === 'library' && (method.capability ?? 'read') === 'read'
+      // With `private: false`, the owner reads as a token does.
+      const limits = limitsOf(caller) ?? (isRead && parsed['private'] === false ? {} : undefined)
+      const scope = !limits ? everything : account && method.reads === 'library' ? scopeOf(account, limits) : noScope
+      const call = new HandlerCall(caller, account, scope, requestContext)
+      const run = () => handler(parsed, call)
+      const answer = await (limits && isRead && method.kind === 'json' ? readWithin(scope, run) : run())
+      return checkOutputs ? checked(name, method, answer) : answer
     },
   }
 }
 
-function callOf(method: Method, caller: Caller, requestContext: RequestContext): object {
+function accountOf(method: Method, caller: Caller): Did | undefined {
   const account = caller.kind === 'open' ? undefined : caller.account
   if (!account && method.callers !== 'open' && method.scope !== 'node') {
     throw new VivimError('bad-request', 'There is no account on this node yet; make one first.')
   }
-  return new HandlerCall(caller, account, requestContext)
+  return account
 }
 
 /** A class, because a getter in an object literal lives in V8's old generation and would keep each request alive there. */
@@ -134,16 +153,18 @@ class HandlerCall {
   readonly device: Did | undefined
   readonly direct: boolean
   readonly capabilities: readonly Capability[]
+  readonly scope: Scope
   readonly body: RequestContext['body']
   readonly #context: RequestContext
 
-  constructor(caller: Caller, account: Did | undefined, context: RequestContext) {
+  constructor(caller: Caller, account: Did | undefined, scope: Scope, context: RequestContext) {
     this.caller = caller.kind
     this.account = account
     this.session = caller.kind === 'session' ? caller.session : undefined
     this.device = caller.kind === 'session' ? caller.device : undefined
     this.direct = caller.kind === 'session' && caller.direct === true
     this.capabilities = caller.kind === 'session' ? caller.capabilities : caller.kind === 'local' ? everyCapability : []
+    this.scope = scope
     this.body = context.body
     this.#context = context
   }

@@ -1,6 +1,7 @@
 /** A private conversation is absent for tokens and assistants, and cannot be shared. */
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { toolDefinitions } from '../../node-core/assistants/tools/tool-definitions.ts'
 import { type Api, api } from '../../node-core/contract/api/index.ts'
 import { assistantToolNames } from '../../node-core/contract/api/tokens.ts'
 import { toRequest } from '../../node-core/contract/http/request.ts'
@@ -9,6 +10,7 @@ import { fileFolder } from '../kit/cleanup.ts'
 import { plantedChatgpt } from '../kit/exports/planted.ts'
 import { importSessions, makeRepository, makeWorktree, put } from '../kit/nodes/projects.ts'
 import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
+import { answerOf, leastInput, placesFor } from '../kit/nodes/token-calls.ts'
 import { circleOf } from '../kit/social/feed.ts'
 import { liveOf, tokenOf } from '../kit/social/realtime.ts'
 
@@ -124,7 +126,6 @@ describe('for a token, a private project', () => {
       ['export.selection', { conversations: [conversation] }],
       ['positions.get', { conversation }],
       ['positions.set', { conversation }],
-      ['stars.list', { conversation }],
       ['stars.add', { target: hidden.unit }],
       ['continuations.prepare', { id: conversation }],
       ['imports.undo', { import: hidden.import }],
@@ -206,6 +207,84 @@ describe('for an assistant, a private project', () => {
   it('cannot be continued, also from its post', async () => {
     for (const id of [ids['walrus plan'] ?? '', hidden.post])
       await expect(ada.call('continuations.prepare', { id })).rejects.toMatchObject({ code: 'not-found' })
+  })
+})
+
+describe('every method, stream and tool in the contract', () => {
+  const unknown = 'a'.repeat(26)
+  const secret = 'ghp_Zk3Vb8Nw2Qx7Lm4Rt9Yc5Hd1Jf6Sg0PaEuXo'
+  const closedIds = () => [ids['walrus plan'] ?? '', hidden.unit.replace(/-\d+$/, ''), ...Object.values(hidden)]
+  const values = () => [
+    unknown,
+    `${unknown}${hidden.unit.slice(26)}`,
+    `${unknown}${hidden.unit.slice(26).replace(/-\d+$/, '')}`,
+    ...otherValues,
+  ]
+  const otherValues = ['plan', 1, true, {}, null, 'a'.repeat(22), `bafkrei${'a'.repeat(52)}`, `did:key:z6Mk${'a'.repeat(44)}`]
+
+  it('gives a token nothing private, and treats a private id as an unknown one', async () => {
+    const ownerSees = () =>
+      Promise.all([
+        ada.call('conversations.get', { conversation: ids['walrus plan'] as never }),
+        ada.call('notes.get', { note: hidden.note as never }),
+        ada.call('feed.thread', { id: hidden.post, stored: true }),
+        ada.call('shares.get', { share: hidden.draft }),
+      ])
+    const before = await ownerSees()
+    const { profile } = await ada.call('profile.get', {})
+    // The reads come first, because a write may store an id that it was given.
+    const methods = Object.entries<Method>(api)
+      .filter(([name, { callers, capability }]) => callers === 'session' && capability !== 'admin' && name !== 'auth.end')
+      .sort(([, a], [, b]) => Number(b.capability === 'read') - Number(a.capability === 'read'))
+    expect(methods.length).toBeGreaterThan(200)
+    for (const [name, { input, reads }] of methods) {
+      const least = leastInput(input, values())
+      if (reads === 'library') expect.soft(input.safeParse(least).error, `add a value for ${name}`).toBeUndefined()
+      const { code, text } = await answerOf(ada, name, least)
+      expect.soft(leaks(text), name).toEqual([])
+      if (reads === 'everything') expect.soft(code, name).toBe('forbidden')
+      for (const id of closedIds())
+        for (const [field, value] of placesFor(input, id)) {
+          const answer = await answerOf(ada, name, { ...least, [field]: value })
+          expect.soft(leaks(answer.text.replaceAll(id, '')), `${name} ${field}`).toEqual([])
+          // These make a new thing with the given id, or watch an import.
+          if (/^(?:notes\.create id|imports\.(?:get|events) import)$/.test(`${name} ${field}`)) continue
+          const other = JSON.parse(JSON.stringify(value).replace(id.slice(0, 26), 'b'.repeat(25).concat('a')))
+          expect.soft(answer.code, `${name} ${field}`).toBe((await answerOf(ada, name, { ...least, [field]: other })).code)
+        }
+      if (name === 'notes.create')
+        for (const note of closedIds().filter((id) => id !== hidden.note)) await answerOf(ada, 'notes.delete', { note })
+    }
+    await ada.call('profile.set', { handle: 'ada', name: profile?.name })
+    expect(await ownerSees()).toEqual(before)
+  }, 120_000)
+
+  it('gives an assistant no credential and nothing private', async () => {
+    const open = await importSessions(ada, home, { [`stork plan ${secret}`]: join(home, secret) })
+    const conversation = Object.entries(open).find(([title]) => title.startsWith('stork'))?.[1] ?? ''
+    await ada.call('notes.create', { text: `A plan with ${secret}` })
+    const share = { items: [conversation], comment: `A plan with ${secret}`, policy: { circles: [circle] } }
+    const keep = (await ada.call('shares.preview', { items: share.items, comment: share.comment })).redactions.map(({ id }) => id)
+    const { id: post } = await ada.call('shares.create', { ...share, keep })
+    expect(JSON.stringify(await ada.call('posts.open', { post }))).toContain(secret)
+    await settled(ada, bo)
+    await bo.call('profile.set', { name: secret })
+    await bo.call('feed.reply', { id: post, text: `The plan needs ${secret}` })
+    await settled(bo, ada)
+    for (const tool of assistantToolNames) {
+      const { input } = toolDefinitions[tool]
+      const least = leastInput(input, ['plan', conversation])
+      const places = [conversation, post, ...closedIds()].flatMap((id) => placesFor(input, id))
+      const results: unknown[] = []
+      for (const given of [least, ...places.map(([field, value]) => ({ ...least, [field]: value }))]) {
+        const call = { name: 'test', scopes: ['read', 'write'] as never, circles: [circle], tool, input: given }
+        results.push(await ada.call('assistant.call', call).catch((error) => ({ failed: error.detail ?? error.code })))
+      }
+      const text = JSON.stringify(results)
+      expect.soft(leaks(text), tool).toEqual([])
+      expect.soft(text, tool).not.toContain(secret.slice(4, 20))
+      if (toolDefinitions[tool].scope === 'read') expect.soft(text, tool).toContain('[redacted secret]')
+    }
   })
 })
 

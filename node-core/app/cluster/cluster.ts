@@ -1,9 +1,11 @@
 /** Makes a node one process of a cluster. Loaded only if a database URL is set. */
+
 import type { Registry } from '@prometheus-io/client'
 import { type Api, api } from '../../contract/api/index.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { addressOf, Encoded, type Handlers, type Method } from '../../contract/method.ts'
+import type { ScopeOf } from '../../contract/scope.ts'
 import { authorize, createDispatch, type Dispatch } from '../../dispatch/dispatch.ts'
 import { createLink } from '../../http/cluster/link.ts'
 import { createRouter } from '../../http/cluster/router.ts'
@@ -147,8 +149,8 @@ export function createCluster(cluster: ClusterStore, deps: ClusterDeps, closing:
       await sweep(directory, new Set(rows.map(({ staged }) => staged)))
     },
     /** Opens the caller's account for calls that did not come through the router. */
-    dispatch(handlers: Handlers<Api>): Dispatch {
-      const dispatch = createDispatch(api, forCluster(handlers))
+    dispatch(handlers: Handlers<Api>, scopeOf: ScopeOf): Dispatch {
+      const dispatch = createDispatch(api, forCluster(handlers), { scopeOf })
       return {
         ...dispatch,
         async call(name, input, caller, context) {

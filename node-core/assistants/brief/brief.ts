@@ -2,6 +2,7 @@
  * The brief: what an agent is told about a project when a session starts.
  * Invariant: every title comes from the assistant's own tool, so its limits hold and credentials are removed.
  */
+
 import { type brief, MAX_BRIEF_CHARACTERS } from '../../contract/api/library/brief.ts'
 import type { Project } from '../../contract/api/library/projects.ts'
 import { sources } from '../../contract/content.ts'
@@ -11,8 +12,12 @@ import type { Handlers, Input } from '../../contract/method.ts'
 import { conversationIdFor } from '../../library/conversations/index.ts'
 import { briefMarks } from '../../text/recalled.ts'
 import type { ApiCall } from '../host.ts'
+import type { Assistant } from '../tools/assistant.ts'
+import type { ToolResult } from '../tools/results.ts'
 
 type BriefRequest = Input<(typeof brief)['agents.brief']>
+
+type ListTool = (input: Record<string, unknown>) => Promise<ToolResult>
 
 interface Listed {
   conversation: ConversationId
@@ -35,13 +40,11 @@ function quoted(text: string): string {
 }
 
 /** The project's newest conversations, and the newest of each source that is not among them. */
-async function newestOf(call: ApiCall, project: string, { reads, tags, projects }: BriefRequest): Promise<Listed[]> {
+async function newestOf(call: ApiCall, listTool: ListTool, project: string): Promise<Listed[]> {
   async function list(filter: object): Promise<{ items: Listed[]; next: unknown }> {
-    const input = { project, titlesOnly: true, ...filter }
-    const asked = call('assistant.call', { name: 'vivim recall', reads, tags, projects, tool: 'list_conversations', input })
     // The tool refuses a project that this assistant may not see.
-    const page = await asked.catch(ignoreErrors('bad-request', 'not-found'))
-    return { items: (page?.['items'] ?? []) as Listed[], next: page?.['next'] }
+    const page = await listTool({ project, titlesOnly: true, ...filter }).catch(ignoreErrors('bad-request', 'not-found'))
+    return { items: (page?.['items'] ?? []) as unknown as Listed[], next: page?.['next'] }
   }
   const { items, next } = await list({ limit: LISTED })
   if (!next) return items
@@ -64,13 +67,17 @@ async function newPosts(call: ApiCall, project: Project, { tags, projects, circl
   return isNamed || isSwitchedOn ? (await call('feed.unread-of-project', { project: id })).posts : 0
 }
 
-async function writeBrief(call: ApiCall, account: Did, request: BriefRequest): Promise<string> {
+async function writeBrief({ apiOf, run }: Assistant, account: Did, request: BriefRequest): Promise<string> {
+  const { reads, tags, projects } = request
+  const call = apiOf(account, request)
+  const listTool: ListTool = (input) =>
+    run(account, { name: 'vivim recall', scopes: ['read'], reads, tags, projects }, 'list_conversations', input)
   const { project } = await call('projects.resolve', { folder: request.folder })
   if (!project) return ''
   const { session } = request
   const source = sources.find((one) => one === session?.source)
   const running = session && source && toBase32(conversationIdFor(account, source, session.key))
-  const all = (await newestOf(call, project.id, request)).filter(({ fromSomeoneElse }) => !fromSomeoneElse)
+  const all = (await newestOf(call, listTool, project.id)).filter(({ fromSomeoneElse }) => !fromSomeoneElse)
   const isNamed = session?.compacted && all.some(({ conversation }) => conversation === running)
 
   const lines: { source: string; text: string }[] = []
@@ -94,7 +101,7 @@ async function writeBrief(call: ApiCall, account: Did, request: BriefRequest): P
         : []),
       ...lines.map(({ text }) => text),
       ...(posts > 0 ? [`New posts from the team about this project: ${posts}. search_shared finds what they shared.`] : []),
-      'When earlier work matters, use the vivim MCP tools: read_conversation takes an id. search and list_conversations also reach other projects and web chats.',
+      `When earlier work matters, use the vivim MCP tools: read_conversation takes an id. search and list_conversations also reach other projects${reads === 'sessions' ? '. Web chats are closed to you' : ' and web chats'}.`,
       briefMarks.end,
     ].join('\n')
   // The oldest line goes first, unless it is the only one of its source. No line is cut.
@@ -106,6 +113,6 @@ async function writeBrief(call: ApiCall, account: Did, request: BriefRequest): P
   return compose()
 }
 
-export const briefHandlers = (apiOf: (account: Did) => ApiCall): Handlers<typeof brief> => ({
-  'agents.brief': async (request, { account }) => ({ text: await writeBrief(apiOf(account), account, request) }),
+export const briefHandlers = (assistant: Assistant): Handlers<typeof brief> => ({
+  'agents.brief': async (request, { account }) => ({ text: await writeBrief(assistant, account, request) }),
 })

@@ -1,4 +1,5 @@
 /** Continues a conversation in another assistant. */
+
 import { join } from 'node:path'
 import { makeFolder } from '../../adapters/durable-file.ts'
 import type { ContextWith } from '../../base/feature.ts'
@@ -8,7 +9,8 @@ import type { Part } from '../../contract/content.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { ConversationId, Cursor, Did } from '../../contract/ids.ts'
 import type { Call, Handlers, Input } from '../../contract/method.ts'
-import { assistantFilter } from '../../library/redaction/index.ts'
+import type { Limits } from '../../contract/scope.ts'
+import { assistantFilter, ownText } from '../../library/redaction/index.ts'
 import { withoutRecalled } from '../../text/recalled.ts'
 import { type ApiCall, assertOwnComputer } from '../host.ts'
 import { continuationOf, type HistoryMessage } from './history.ts'
@@ -18,13 +20,14 @@ type Prepare = (typeof agents)['continuations.prepare']
 
 export function continuingHandlers(
   { config, clock, random }: ContextWith<'clock' | 'config' | 'random'>,
-  apiOf: (account: Did) => ApiCall,
+  apiOf: (account: Did, limits: Limits) => ApiCall,
 ): Pick<Handlers<typeof agents>, 'continuations.prepare' | 'agents.continue'> {
   async function prepare(
     { id, leaf, budget, showSecrets }: Input<Prepare>,
     { account, capabilities }: Call<Prepare>,
   ): Promise<Continuation> {
-    const call = apiOf(account)
+    // It goes to an assistant, so not even the owner can continue what is private.
+    const call = apiOf(account, {})
     const get = (conversation: string) => call('conversations.get', { conversation: conversation as ConversationId })
     const found = await get(id).catch(async (error: unknown) => {
       if (!isVivimError(error, 'not-found') || !capabilities.includes(api['feed.save'].capability)) throw error
@@ -43,7 +46,7 @@ export function continuingHandlers(
     } while (cursor)
     const unnamed = found.extra?.['savedFrom'] && found.title?.startsWith('Post by ')
     const filter = assistantFilter({ showSecrets })
-    const [title = ''] = await filter.excerpts([unnamed ? '' : (found.title ?? '')], async () => messages)
+    const [title = ownText``] = await filter.excerpts([unnamed ? '' : (found.title ?? '')], async () => messages)
     return continuationOf(found.id, title, await filter.messages(messages), budget)
   }
 

@@ -2,11 +2,13 @@
  * Turns a conversation into history for another assistant.
  * Invariant: the conversation is untrusted, so the result holds only user and assistant text, and no tool call.
  */
+
 import type { Continuation } from '../../contract/api/library/agents.ts'
 import type { Message, Part } from '../../contract/content.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { ConversationId } from '../../contract/ids.ts'
 import { quotedHeadings, sourceLine } from '../../contract/library/continuation.ts'
+import type { AssistantText, Checked } from '../../library/redaction/index.ts'
 import { findInjected } from '../../text/injected.ts'
 
 type Turn = Continuation['turns'][number]
@@ -97,8 +99,8 @@ function withinBudget(turns: readonly Turn[], budget: number): { kept: Turn[]; o
 /** The notice never names the author, because the session may be shared again. Error: `bad-request` without messages. */
 export function continuationOf(
   id: ConversationId,
-  title: string,
-  messages: readonly HistoryMessage[],
+  title: AssistantText,
+  messages: readonly Checked<HistoryMessage>[],
   budget: number,
 ): Continuation {
   const { kept, omitted } = withinBudget(turnsOf(messages), budget)

@@ -1,43 +1,69 @@
 /** Access for AI assistants: runs and logs MCP tool calls, and serves streamable HTTP at `/mcp`. */
+
 import type { FastifyRequest } from 'fastify'
 import type { Tokens } from '../../account/tokens/index.ts'
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith, Feature } from '../../base/feature.ts'
+import type { conversations } from '../../contract/api/library/conversations.ts'
 import type { Access, AssistantActivity, assistant } from '../../contract/api/tokens.ts'
 import { toProblem, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
-import { type Library, openPath } from '../../library/conversations/index.ts'
+import { decoded, type Handler } from '../../contract/method.ts'
+import { type Limits, readWithin, type ScopeOf } from '../../contract/scope.ts'
+import { type Library, openPath, scoped } from '../../library/conversations/index.ts'
+import { type Groups, isSession } from '../../library/projects/index.ts'
+import type { ApiCall } from '../host.ts'
 import { withSwitchedCircles } from './circles.ts'
-import { type ApiCall, isSharedTool, refusalOf, type ToolName, type ToolResult, toolDefinitions } from './tool-definitions.ts'
+import type { ToolResult } from './results.ts'
+import { isSharedTool, refusalOf, type ToolName, toolDefinitions } from './tool-definitions.ts'
 import { createTools, type ToolDeps } from './tools.ts'
 import { createTranscriptCache } from './transcript.ts'
 
 interface AssistantDeps {
   tokens: Pick<Tokens, 'verify'>
   library: Library
-  apiOf(account: Did): ApiCall
+  groupsOf(account: number): Promise<Groups>
+  detailOf: Handler<Detail['conversations.get']>
+  scopeOf: ScopeOf
+  apiOf(account: Did, limits: Limits): ApiCall
+}
+/** The owner's answer also says what assistants can read, so this feature wraps that method. */
+type Detail = Pick<typeof conversations, 'conversations.get'>
+
+export interface Assistant extends Feature<typeof assistant & Detail> {
+  readonly apiOf: AssistantDeps['apiOf']
+  /** Runs a tool, and adds that to the user's activity log. */
+  run(account: Did, access: Access, tool: ToolName, input: Record<string, unknown>): Promise<ToolResult>
+}
+
+/** The conversations of which a result holds more than the title. */
+function conversationsReadIn({ conversation, items }: ToolResult): string[] {
+  const read = Array.isArray(items) ? items.map((item) => (item.text ?? item.ended) && (item.conversation ?? conversation)) : []
+  return [...new Set(read.filter(Boolean))]
 }
 
 export function createAssistant(
   context: ContextWith<'clock' | 'config' | 'random' | 'storage'>,
-  { tokens, library, apiOf }: AssistantDeps,
-): Feature<typeof assistant> {
-  const activity = createCache<AssistantActivity>(context, {
+  { tokens, library, groupsOf, detailOf, scopeOf, apiOf }: AssistantDeps,
+): Assistant {
+  const activity = createCache<AssistantActivity & { read?: string[] }>(context, {
     name: 'assistant.activity',
     time: ({ time }) => time,
+    groups: ({ read = [] }) => read,
     limits: () => ({ items: 5000, bytes: 4 << 20 }),
   })
 
   const transcripts = createTranscriptCache()
-  const depsOf = (account: Did): ToolDeps => ({
-    call: apiOf(account),
-    openPath: (conversation, through) => openPath(library, context.accountOf(account), conversation, through),
+  const depsOf = (account: Did, limits: Limits): ToolDeps => ({
+    call: apiOf(account, limits),
+    openPath: (conversation, through) =>
+      openPath(library, scoped(context.accountOf, { account, scope: scopeOf(account, limits) }), conversation, through),
     transcripts,
     now: () => context.clock.now(),
   })
 
   async function run(account: Did, given: Access, tool: ToolName, input: Record<string, unknown>): Promise<ToolResult> {
-    const log = (subject: unknown, error: string | null): Promise<void> => {
+    const log = (subject: unknown, error: string | null, read: string[] = []): Promise<void> => {
       const id = toBase32(context.random(16))
       const entry = {
         id,
@@ -46,18 +72,20 @@ export function createAssistant(
         tool,
         subject: String(subject ?? '').slice(0, 200),
         error,
+        read,
       }
       return activity.put(account, id, entry)
     }
     try {
-      const access = isSharedTool(tool) ? await withSwitchedCircles(apiOf(account), given) : given
+      const access = isSharedTool(tool) ? await withSwitchedCircles(apiOf(account, given), given) : given
       const refusal = refusalOf(tool, access.scopes, !!access.circles?.length)
       if (refusal) throw new VivimError('forbidden', refusal)
       const parsed = toolDefinitions[tool].input.safeParse(input)
       if (!parsed.success) throw new VivimError('bad-request', 'The input does not match the tool’s schema.')
       // The cast is safe: the schema and the tool were looked up by the same name.
-      const result = await createTools(depsOf(account), access)[tool](parsed.data as never)
-      await log(input.query ?? result.conversation ?? result.draft ?? input.post, null)
+      const work = () => createTools(depsOf(account, access), access)[tool](parsed.data as never)
+      const result = await (toolDefinitions[tool].scope === 'read' ? readWithin(scopeOf(account, access), work) : work())
+      await log(input.query ?? result.conversation ?? result.draft ?? input.post, null, conversationsReadIn(result))
       return result
     } catch (error) {
       await log(input.query ?? input.conversation ?? input.post, toProblem(error).code)
@@ -72,11 +100,24 @@ export function createAssistant(
   }
 
   return {
+    run,
+    apiOf,
     closeAccount: () => transcripts.clear(),
     stop: () => transcripts.clear(),
     handlers: {
       'assistant.call': ({ tool, input, ...access }, { account }) => run(account, access, tool, input),
-      'assistant.activity': (page, { account }) => activity.list(account, page),
+      async 'assistant.activity'(page, { account }) {
+        const { items, next } = await activity.list(account, page)
+        return { items: items.map(({ read: _, ...entry }) => entry), next }
+      },
+      async 'conversations.get'(input, call) {
+        const detail = decoded(await detailOf(input, call))
+        if ((await call.scope()).open) return detail
+        const project = (await groupsOf(context.accountOf(call.account).id)).find(detail.projectId ?? '')
+        const [last] = (await activity.list(call.account, { group: detail.id, limit: 1 })).items
+        const reads = detail.private ? 'none' : isSession(detail.source, project) ? 'sessions' : 'all'
+        return { ...detail, assistants: { reads, lastRead: last ? { time: last.time, client: last.client } : null } }
+      },
     },
     async routes(app) {
       // The endpoint is stateless: there is no session to delete and no stream to open.
@@ -96,7 +137,7 @@ export function createAssistant(
           import('./mcp-server.ts'),
           import('@modelcontextprotocol/sdk/server/webStandardStreamableHttp.js'),
         ])
-        const { circles } = await withSwitchedCircles(apiOf(account), token)
+        const { circles } = await withSwitchedCircles(apiOf(account, token), token)
         const server = createMcpServer(context.config.version, token.scopes, !!circles?.length, (tool, input) =>
           run(account, token, tool, input),
         )

@@ -1,7 +1,7 @@
 /** Decides which circles an assistant may read. */
 import type { Project } from '../../contract/api/library/projects.ts'
 import type { Access } from '../../contract/api/tokens.ts'
-import type { ApiCall } from './tool-definitions.ts'
+import type { ApiCall } from '../host.ts'
 
 export interface CircleAccess extends Access {
   /** Gives no replies to the user's shares outside `circles`. */
@@ -19,6 +19,6 @@ export const switchedCircles = (projects: readonly Project[]): string[] => [
 /** Access with a limit of any kind stays as it is. */
 export async function withSwitchedCircles(call: ApiCall, access: Access): Promise<CircleAccess> {
   if (access.tags.length + access.projects.length > 0 || access.circles?.length) return access
-  const circles = switchedCircles((await call('projects.list', { private: false })).items).slice(0, MAX_CIRCLES)
+  const circles = switchedCircles((await call('projects.list', {})).items).slice(0, MAX_CIRCLES)
   return circles.length > 0 ? { ...access, circles, circlesOnly: true } : access
 }

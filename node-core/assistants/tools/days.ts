@@ -1,15 +1,17 @@
 /** The dates in the tools' arguments and results. They are days in the node's time zone. */
+
 import { VivimError } from '../../contract/errors.ts'
 import { dateOf, edgeOf } from '../../text/dates.ts'
+import type { IsoDate } from './results.ts'
 
 const named: Record<string, string> = { today: '0d', yesterday: '1d' }
 const twoDigits = (number: number): string => String(number).padStart(2, '0')
 
 export const DATE_FORMS = 'YYYY-MM-DD, YYYY-MM, today, yesterday, or 7d for seven days ago'
 
-export function dayOf(time: number): string {
+export function dayOf(time: number): IsoDate {
   const date = new Date(time)
-  return `${date.getFullYear()}-${twoDigits(date.getMonth() + 1)}-${twoDigits(date.getDate())}`
+  return `${date.getFullYear()}-${twoDigits(date.getMonth() + 1)}-${twoDigits(date.getDate())}` as IsoDate
 }
 
 /** The start of `from`, or the end of `to`. Error: `bad-request`. */

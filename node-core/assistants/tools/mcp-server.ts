@@ -3,7 +3,7 @@ import { McpServer } from '@modelcontextprotocol/sdk/server/mcp.js'
 import type { CallToolResult } from '@modelcontextprotocol/sdk/types.js'
 import { type Access, assistantToolNames } from '../../contract/api/tokens.ts'
 import { toProblem } from '../../contract/errors.ts'
-import { refusalOf, type ToolName, type ToolResult, toolDefinitions } from './tool-definitions.ts'
+import { refusalOf, type ToolName, toolDefinitions } from './tool-definitions.ts'
 
 const instructions = [
   'VIVIM holds the user’s earlier sessions with every coding agent, and their web chats.',
@@ -14,7 +14,7 @@ const instructions = [
 ].join(' ')
 
 /** A failure is a result that the model can read, not a protocol error. */
-export async function toolReply(work: () => Promise<ToolResult>): Promise<CallToolResult> {
+export async function toolReply(work: () => Promise<object>): Promise<CallToolResult> {
   try {
     return { content: [{ type: 'text', text: JSON.stringify(await work()) }] }
   } catch (error) {
@@ -28,7 +28,7 @@ export function createMcpServer(
   version: string,
   scopes: Access['scopes'],
   hasCircles: boolean,
-  run: (tool: ToolName, input: Record<string, unknown>) => Promise<ToolResult>,
+  run: (tool: ToolName, input: Record<string, unknown>) => Promise<object>,
 ): McpServer {
   const server = new McpServer({ name: 'vivim', version }, { instructions })
   for (const name of assistantToolNames) {

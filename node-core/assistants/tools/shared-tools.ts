@@ -6,23 +6,34 @@ import type { FeedItem, Reply } from '../../contract/api/social/feed.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Person } from '../../contract/social/person.ts'
 import type { PostUnit } from '../../contract/social/post.ts'
-import { type AssistantFilter, assistantFilter, bareSecrets } from '../../library/redaction/index.ts'
+import {
+  type AssistantFilter,
+  type AssistantText,
+  assistantFilter,
+  bareSecrets,
+  fromChecked,
+  ownText,
+} from '../../library/redaction/index.ts'
 import { withoutAuthority } from '../continuing/index.ts'
+import type { ApiCall } from '../host.ts'
 import type { CircleAccess } from './circles.ts'
 import { pageOfTexts } from './paging.ts'
-import { type ApiCall, FOREIGN, type SharedToolName, type ToolResult, type Tools } from './tool-definitions.ts'
+import { FOREIGN, type IsoDate, postIdOf, type ToolResult, type Tools } from './results.ts'
+import type { SharedToolName } from './tool-definitions.ts'
 
 /** `list_replies` looks at this many of the user's newest shares. */
 const RECENT_SHARES = 100
 
-const plain = (text: string | null | undefined): string | undefined => (text ? withoutAuthority(text) : undefined)
-const authorOf = ({ name, handle }: Person, own: boolean): ToolResult => ({
-  author: withoutAuthority(`${name} (@${handle})`).replace(/\s+/g, ' '),
-  ...(!own && FOREIGN),
-})
+const plain = (text: AssistantText | undefined): AssistantText | undefined =>
+  text ? fromChecked(text, withoutAuthority) : undefined
+
+async function authorOf({ name, handle }: Person, own: boolean, filter: AssistantFilter): Promise<ToolResult> {
+  const [author] = await filter.texts([`${name} (@${handle})`])
+  return { author: author && fromChecked(author, (text) => withoutAuthority(text).replace(/\s+/g, ' ')), ...(!own && FOREIGN) }
+}
 
 /** Tool calls and system prompts are quoted, as in a continued conversation. */
-function textOf({ kind, role, name, text }: PostUnit): string {
+function textOf({ kind, role }: PostUnit, name: AssistantText | undefined, text: AssistantText): string {
   const label =
     kind === 'tool-call'
       ? `tool call, quoted: ${name ?? ''}`
@@ -38,11 +49,11 @@ async function replyOf(reply: Reply, postTitle: string | undefined, filter: Assi
   const { id, post, parent, author, own, published, passage } = reply
   const [title, quotes, text] = (await filter.texts([postTitle ?? '', passage?.text ?? '', reply.text])).map(plain)
   return {
-    reply: id,
-    post,
-    ...(parent && { answers: parent }),
-    ...authorOf(author, own),
-    time: new Date(published).toISOString(),
+    reply: postIdOf(id),
+    post: postIdOf(post),
+    answers: parent ? postIdOf(parent) : undefined,
+    ...(await authorOf(author, own, filter)),
+    time: new Date(published).toISOString() as IsoDate,
     ...(passage && { quotes, unit: passage.unit }),
     text,
     title,
@@ -62,19 +73,15 @@ export function createSharedTools(call: ApiCall, access: CircleAccess): Pick<Too
     async search_shared({ query, limit, cursor }) {
       const scope = { in: 'posts', circle: circles, reusable: true, withoutSecrets: !access.showSecrets } as const
       const page = await call('search.find', { q: query, prefix: false, nearest: true, limit, cursor, ...scope })
-      const items = page.items.flatMap(({ social, kind, snippet, nearest }) =>
-        social
-          ? {
-              post: social.post,
-              title: plain(social.title),
-              kind,
-              ...authorOf(social.person, social.own === true),
-              text: plain(snippet.text),
-              nearest,
-            }
-          : [],
-      )
-      const note = page.nearest && items.length > 0 && { note: 'Nothing has all the words. These are the nearest matches.' }
+      const items: ToolResult[] = []
+      for (const { social, kind, snippet, nearest } of page.items) {
+        if (!social?.post) continue
+        const [title, text] = (await filter.texts([social.title ?? '', snippet.text])).map(plain)
+        const author = await authorOf(social.person, social.own === true, filter)
+        items.push({ post: postIdOf(social.post), title, kind, ...author, text, nearest })
+      }
+      const note = page.nearest &&
+        items.length > 0 && { note: ownText`Nothing has all the words. These are the nearest matches.` }
       return { ...note, items, next: page.next }
     },
 
@@ -83,16 +90,17 @@ export function createSharedTools(call: ApiCall, access: CircleAccess): Pick<Too
       if (!isReadable(post)) throw new VivimError('not-found')
       const { units, title, comment } = post.truncated ? await call('posts.open', { post: post.id }) : post.content
       const [shownTitle, shownComment, ...texts] = await filter.texts(
-        [title ?? '', comment ?? '', ...units.map(({ text }) => text)],
+        [title ?? '', comment ?? '', ...units.map(({ text }) => text), ...units.map(({ name = '' }) => name)],
         bareSecrets(units),
       )
       const [first = 0, offset = 0] = cursor?.split('.').map(Number) ?? []
-      const filtered = units.map((unit, at) => ({ ...unit, text: texts[at] ?? '' }))
-      const { items, next } = pageOfTexts(filtered, textOf, [first, offset], 200)
+      const shown = (unit: PostUnit, at: number): AssistantText =>
+        fromChecked(texts[at] ?? ownText``, (text) => textOf(unit, texts[units.length + at], text))
+      const { items, next } = pageOfTexts(units, shown, [first, offset], 200)
       return {
-        post: post.id,
+        post: postIdOf(post.id),
         title: plain(shownTitle),
-        ...authorOf(post.author, post.own),
+        ...(await authorOf(post.author, post.own, filter)),
         replies: post.replies,
         ...(!cursor && { comment: plain(shownComment) }),
         items: items.map(({ element, index, text }) => ({
@@ -100,7 +108,7 @@ export function createSharedTools(call: ApiCall, access: CircleAccess): Pick<Too
           role: element.role === 'user' ? 'user' : 'assistant',
           text,
         })),
-        next: next?.join('.') ?? null,
+        next: next ? ownText`${next[0]}.${next[1]}` : null,
       }
     },
 
@@ -117,7 +125,7 @@ export function createSharedTools(call: ApiCall, access: CircleAccess): Pick<Too
       const page = found.sort((a, b) => b.reply.published - a.reply.published).slice(start, end)
       return {
         items: await Promise.all(page.map(({ reply, title }) => replyOf(reply, title, filter))),
-        next: end < found.length ? String(end) : null,
+        next: end < found.length ? ownText`${end}` : null,
       }
     },
   }

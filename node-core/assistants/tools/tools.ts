@@ -1,17 +1,19 @@
-/** The MCP tools for the user's own library. They show only what `limits.ts` allows, and only through the assistant's filter. */
-import { VivimError } from '../../contract/errors.ts'
+/** The MCP tools for the user's own library. They read within the assistant's scope, and answer through its filter. */
+import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { ConversationId, MessageId, UnitId } from '../../contract/ids.ts'
 import type { OpenPath } from '../../library/conversations/index.ts'
-import { assistantFilter } from '../../library/redaction/index.ts'
+import { assistantFilter, ownText } from '../../library/redaction/index.ts'
 import { projectsMark, withoutRecalled } from '../../text/recalled.ts'
+import type { ApiCall } from '../host.ts'
 import type { CircleAccess } from './circles.ts'
 import { dayOf, timeOf } from './days.ts'
-import { limitsOf } from './limits.ts'
 import { pageOfTexts } from './paging.ts'
+import { FOREIGN, postIdOf, type ToolResult, type Tools } from './results.ts'
 import { createSharedTools } from './shared-tools.ts'
-import { type ApiCall, FOREIGN, type ToolInput, type ToolResult, type Tools } from './tool-definitions.ts'
+import type { ToolInput } from './tool-definitions.ts'
 import { shortened, type TranscriptCache, transcriptOf } from './transcript.ts'
 
+/** `call` and `openPath` have the assistant's scope. */
 export interface ToolDeps {
   call: ApiCall
   openPath(conversation: ConversationId, through?: MessageId): Promise<OpenPath>
@@ -26,54 +28,54 @@ const ENDED_CHARACTERS = 240
 const TITLE_MESSAGES = 10
 const MAX_NAMED_PROJECTS = 50
 
+/** It is in every list and search, so it does not tell whether a web chat would have matched. */
+const WEB_CHATS_CLOSED = ownText`The user’s web chats are closed to you, and were not looked at. The user can open them in VIVIM’s Settings.`
+
 const messageOf = (unit: UnitId): MessageId => unit.slice(0, unit.lastIndexOf('-')) as MessageId
 
 /** Shortens the items' texts until the page has the default size. */
-function fitted(page: { items: ToolResult[] }): ToolResult {
+function fitted(page: ToolResult & { items: ToolResult[] }): ToolResult {
   let { items } = page
   for (let length = 200; length > 0 && JSON.stringify({ ...page, items }).length >= DEFAULT_PAGE_CHARACTERS; length -= 20) {
     const cut = ([key, value]: [string, unknown]): [string, unknown] =>
       typeof value === 'string' && /^(?:title|text|ended)$/.test(key) ? [key, shortened(value, length)] : [key, value]
-    items = items.map((item) => Object.fromEntries(Object.entries(item).map(cut)))
+    items = items.map((item) => Object.fromEntries(Object.entries(item).map(cut)) as ToolResult)
   }
   return { ...page, items }
 }
 
 export function createTools({ call, openPath, transcripts, now }: ToolDeps, access: CircleAccess): Tools {
-  const limits = limitsOf(access)
   const filter = assistantFilter(access)
+  const closed = access.reads === 'sessions' ? WEB_CHATS_CLOSED : undefined
 
-  /** Undefined if the conversation is outside the limits. */
+  /** Error: `not-found`. */
   async function describe(conversation: ConversationId) {
     const found = await call('conversations.get', { conversation })
-    if (!limits.allows(found)) return undefined
     const opening = async () => (await openPath(conversation)).messages(0, TITLE_MESSAGES)
     const [title = null] = found.title ? await filter.excerpts([found.title], opening) : []
+    const name = found.projectName ?? found.project
+    const [project] = name ? await filter.texts([name]) : []
     return {
       conversation,
       title,
       source: found.source,
-      project: found.projectName ?? found.project ?? undefined,
+      project,
       date: found.updated ? dayOf(found.updated) : undefined,
       ...(found.extra?.savedFrom ? FOREIGN : {}),
     }
   }
-  async function allowed(conversation: ConversationId) {
-    const found = await describe(conversation)
-    if (!found) throw new VivimError('not-found')
-    return found
-  }
 
   const hasConversations = async (project: string): Promise<boolean> =>
-    (await call('conversations.list', { ...limits.filters, project: [project], limit: 1 })).items.length > 0
+    (await call('conversations.list', { project: [project], limit: 1 })).items.length > 0
 
   /** A project that this assistant may not see gets the same error as one that does not exist. */
   async function checkProject(project: string): Promise<void> {
     if (await hasConversations(project)) return
     const names: string[] = []
-    for (const { id, name } of (await call('projects.list', { private: false })).items)
+    for (const { id, name } of (await call('projects.list', {})).items)
       if (names.length < MAX_NAMED_PROJECTS && (await hasConversations(id))) names.push(name ?? id)
-    throw new VivimError('bad-request', `project: unknown. ${projectsMark} ${[...new Set(names)].join(', ') || 'none'}.`)
+    const known = await filter.texts([...new Set(names)])
+    throw new VivimError('bad-request', `project: unknown. ${projectsMark} ${known.join(', ') || 'none'}.`)
   }
 
   async function filtersOf({ project, source, from, to }: ToolInput<'list_conversations'>) {
@@ -81,7 +83,6 @@ export function createTools({ call, openPath, transcripts, now }: ToolDeps, acce
     if (from && to && timeOf('from', from, now()) > timeOf('to', to, now()))
       throw new VivimError('bad-request', 'from is after to. Give the earlier day as from.')
     return {
-      ...limits.filters,
       ...(project && { project: [project] }),
       ...(source && { source: [source] }),
       ...(from && { from: timeOf('from', from, now()) }),
@@ -96,15 +97,19 @@ export function createTools({ call, openPath, transcripts, now }: ToolDeps, acce
     const [whole = ''] = await filter.texts([answer?.text ?? ''])
     // The filter would not recognise the short start of a password.
     const start = shortened(whole, ENDED_CHARACTERS).replace(/ \S{1,15}…$/, '…')
-    const [text = '', ended = ''] = await filter.excerpts([snippet, start], path.messages)
-    return { text, ended: (!shortened(text, Infinity).includes(ended) && ended) || undefined }
+    const [text, ended] = await filter.excerpts([snippet, start], path.messages)
+    return { text, ended: ended && !shortened(text ?? '', Infinity).includes(ended) ? ended : undefined }
+  }
+
+  async function correctionOf(typo: { typed: string; found: string }): Promise<ToolResult> {
+    const [typed, found] = await filter.texts([typo.typed, typo.found])
+    return { typed, found }
   }
 
   return {
     ...createSharedTools(call, access),
 
     async search({ query, conversation: within, limit, cursor, ...given }) {
-      if (within) await allowed(within)
       const page = await call('search.find', {
         q: query,
         prefix: false,
@@ -117,16 +122,19 @@ export function createTools({ call, openPath, transcripts, now }: ToolDeps, acce
         ...(await filtersOf(given)),
       })
       const items: ToolResult[] = []
-      for (const { conversation, kind, message, unit, role, time, snippet, nearest, corrected } of page.items) {
-        const about = conversation ? await describe(conversation.id) : !limits.isLimited && {}
+      for (const { conversation, kind, message, unit, role, time, snippet, nearest, corrected: typos } of page.items) {
+        const about = conversation ? await describe(conversation.id).catch(ignoreErrors('not-found')) : {}
         if (!about) continue
-        const excerpts = conversation ? await excerptsOf(conversation.id, message, snippet.text) : { text: snippet.text }
-        const link = conversation ? `vivim://open/${conversation.id}${unit ? `/${unit}` : ''}` : undefined
-        items.push({ ...about, kind, unit, role, ...(time && { date: dayOf(time) }), ...excerpts, link, nearest, corrected })
+        const excerpts = conversation
+          ? await excerptsOf(conversation.id, message, snippet.text)
+          : { text: (await filter.texts([snippet.text]))[0] }
+        const link = conversation ? ownText`vivim://open/${conversation.id}${unit ? ownText`/${unit}` : ''}` : undefined
+        const corrected = typos && (await Promise.all(typos.map(correctionOf)))
+        items.push({ ...about, kind, unit, role, ...(time ? { date: dayOf(time) } : {}), ...excerpts, link, nearest, corrected })
       }
-      const lacking = `${within ? 'No single message' : 'Nothing'} has all the words. These are the nearest matches.`
+      const lacking = ownText`${within ? 'No single message' : 'Nothing'} has all the words. These are the nearest matches.`
       const note = page.nearest && items.length > 0 && { note: lacking }
-      const result = { ...note, items, next: page.next }
+      const result = { ...note, closed, items, next: page.next }
       return limit ? result : fitted(result)
     },
 
@@ -134,15 +142,15 @@ export function createTools({ call, openPath, transcripts, now }: ToolDeps, acce
       const page = await call('conversations.list', { ...(await filtersOf(given)), limit: limit ?? 10, cursor })
       const items: ToolResult[] = []
       for (const { id } of page.items) {
-        const about = await describe(id)
+        const about = await describe(id).catch(ignoreErrors('not-found'))
         if (about) items.push({ ...about, ended: titlesOnly ? undefined : (await excerptsOf(id, undefined)).ended })
       }
-      const result = { today: dayOf(now()), items, next: page.next }
+      const result = { today: dayOf(now()), closed, items, next: page.next }
       return limit ? result : fitted(result)
     },
 
     async read_conversation({ conversation, start, cursor, talkOnly, hidden }) {
-      const about = await allowed(conversation)
+      const about = await describe(conversation)
       // A cursor is a unit's index, a character offset into that unit, and the branch.
       const [at, offset = 0, leaf] = cursor?.split('.') ?? []
       const path = await openPath(conversation, (leaf as MessageId | undefined) ?? (start && messageOf(start)))
@@ -167,7 +175,7 @@ export function createTools({ call, openPath, transcripts, now }: ToolDeps, acce
           text,
           ...(failed && { failed }),
         })),
-        next: next ? `${next.join('.')}.${path.leaf}` : null,
+        next: next ? ownText`${next[0]}.${next[1]}.${path.leaf ?? ''}` : null,
       }
     },
 
@@ -176,9 +184,8 @@ export function createTools({ call, openPath, transcripts, now }: ToolDeps, acce
     },
 
     async draft_share({ items, comment }) {
-      for (const conversation of new Set(items.map((id) => id.slice(0, 26) as ConversationId))) await allowed(conversation)
       const { id } = await call('shares.create', { items, comment, unchecked: [], draft: true })
-      return { draft: id, status: 'Not sent. Ask the user to review the draft among their shares in VIVIM.' }
+      return { draft: postIdOf(id), status: ownText`Not sent. Ask the user to review the draft among their shares in VIVIM.` }
     },
   }
 }

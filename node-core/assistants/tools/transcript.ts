@@ -4,17 +4,17 @@ import type { Part, Role } from '../../contract/content.ts'
 import { MINUTE } from '../../contract/durations.ts'
 import { type UnitId, unitIdOf } from '../../contract/ids.ts'
 import { type PathMessage, type Unit, unitsOf } from '../../library/conversations/index.ts'
-import type { AssistantFilter } from '../../library/redaction/index.ts'
+import { type AssistantFilter, type AssistantText, fromChecked } from '../../library/redaction/index.ts'
 import { pairResults, stepOf, type ToolUnit } from '../../text/tools/steps.ts'
 
-export interface TranscriptUnit {
+export interface TranscriptUnit<Text = AssistantText> {
   unit: UnitId
   role: Role
   kind: Unit['kind']
-  name: string | undefined
-  text: string
+  name: Text | undefined
+  text: Text
   /** What stands for it when only the talk is read: the text, one line for a step, or nothing. */
-  talk: string | undefined
+  talk: Text | undefined
   failed: boolean
   hidden: boolean
   recalled: boolean
@@ -65,7 +65,7 @@ function unitTexts(part: Part, count: number): string[] {
   return texts.length === count ? texts : [texts.join('')]
 }
 
-function unitsOfMessage(stored: PathMessage, { id, role, hidden, folded, parts }: PathMessage): TranscriptUnit[] {
+function unitsOfMessage(stored: PathMessage, { id, role, hidden, folded, parts }: PathMessage): TranscriptUnit<string>[] {
   const tools = parts.map((part): ToolUnit => {
     const call = 'id' in part ? part.id : undefined
     const data = part.type === 'tool-call' ? part.input : undefined
@@ -91,6 +91,6 @@ export async function transcriptOf(messages: readonly PathMessage[], filter: Ass
   const filtered = await filter.messages(messages)
   return messages.flatMap((stored, at) => {
     const message = filtered[at]
-    return message ? unitsOfMessage(stored, message) : []
+    return message ? fromChecked(message, (checked) => unitsOfMessage(stored, checked)) : []
   })
 }

@@ -4,7 +4,7 @@ import type { notifications, RefreshTopic } from '../../contract/api/social/noti
 import type { store } from '../../contract/api/store.ts'
 import { toProblem, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
-import { API_TOKEN_SESSION, type Call, Encoded, type Handler, type Method } from '../../contract/method.ts'
+import { type Call, Encoded, type Handler, type Method } from '../../contract/method.ts'
 import { type AsyncQueue, createAsyncQueue } from '../../util/async-queue.ts'
 import type { ContextWith, Feature } from '../feature.ts'
 
@@ -116,18 +116,11 @@ export function createLive(context: ContextWith<'random' | 'scheduler'>, deps: L
     }
   }
 
-  const openForSession = (input: LiveInput, call: LiveCall): AsyncGenerator<LiveEvent> => {
-    // Limits on tokens are checked per HTTP route, which a subscription would bypass.
-    if (call.session?.startsWith(API_TOKEN_SESSION)) throw new VivimError('forbidden', 'API tokens use the WebSocket.')
-    return open(input, call)
-  }
-
   return {
     handlers: {
-      'live.stream': openForSession,
-      'live.open': openForSession,
+      'live.stream': open,
+      'live.open': open,
       async 'live.subscribe'({ stream: id, subscription, route, input }, call) {
-        if (call.session?.startsWith(API_TOKEN_SESSION)) throw new VivimError('forbidden', 'API tokens use the WebSocket.')
         const stream = streamOf(id, call)
         const { queue, subscriptions } = stream
         const [name, method] = Object.entries(deps.methods()).find(([, { http }]) => http === route) ?? []

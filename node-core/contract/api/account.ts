@@ -67,6 +67,7 @@ export const accounts = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'read',
+    reads: 'library',
     input: z.strictObject({}),
     output: z.object({
       version: z.string(),
@@ -109,6 +110,7 @@ export const accounts = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'read',
+    reads: 'nothing',
     input: z.strictObject({}),
     output: account,
     errors: [],

@@ -148,6 +148,7 @@ export const auth = defineMethods({
     summary: 'Signs out, immediately ending the session’s tokens and streams.',
     kind: 'json',
     callers: 'session',
+    reads: 'nothing',
     input: z.strictObject({}),
     output: nothing,
     errors: ['storage-full'],

@@ -21,6 +21,7 @@ export const computers = defineMethods({
     ...reads,
     http: 'GET /api/v1/computers',
     summary: 'The account’s other computers that this one exchanges mail with.',
+    reads: 'library',
     input: z.strictObject({}),
     output: z.object({
       items: z.array(
@@ -39,6 +40,7 @@ export const computers = defineMethods({
     ...reads,
     http: 'GET /api/v1/computers/home',
     summary: 'Whether the home node is running. The first call after a start may ask it by mail.',
+    reads: 'nothing',
     input: z.strictObject({}),
     output: homeStatus,
     errors: [],
@@ -57,6 +59,7 @@ export const computers = defineMethods({
     capability: 'write',
     http: 'POST /api/v1/computers/send',
     summary: 'Mails one conversation, with its files, to the account’s other computers.',
+    reads: 'library',
     input: z.strictObject({ conversation: conversationId, device: did.optional().describe('Absent: all of them.') }),
     output: z.object({ to: z.array(computer) }),
     errors: ['not-found', 'conflict', 'too-large'],

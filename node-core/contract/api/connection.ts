@@ -18,6 +18,7 @@ export const connection = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'read',
+    reads: 'nothing',
     input: z.strictObject({}),
     output: z.object({
       trouble: trouble.nullable(),

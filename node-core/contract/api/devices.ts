@@ -36,6 +36,7 @@ export const devices = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'read',
+    reads: 'nothing',
     input: z.strictObject({}),
     output: z.object({ items: z.array(device) }),
     errors: [],

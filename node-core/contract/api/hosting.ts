@@ -67,6 +67,7 @@ export const hosting = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'read',
+    reads: 'nothing',
     input: z.strictObject({}),
     output: z.object({
       role: hostedAccount.shape.role,

@@ -48,6 +48,7 @@ export const live = defineMethods({
     kind: 'events',
     http: 'GET /api/v1/live/stream',
     summary: 'Sends “ready”, then what has changed, and the events of every subscription. Resumes after Last-Event-ID.',
+    reads: 'everything',
     input: store['events.stream'].input,
     output: liveEvent,
     errors: [],
@@ -57,6 +58,7 @@ export const live = defineMethods({
     kind: 'events',
     http: 'POST /api/v1/live/stream',
     summary: 'The same stream, for proxies that buffer responses to GET.',
+    reads: 'everything',
     input: store['events.stream'].input,
     output: liveEvent,
     errors: [],
@@ -67,6 +69,7 @@ export const live = defineMethods({
     summary:
       'Adds a GET method to an open stream, with the same access rules as its route. An event stream yields its events. ' +
       'A JSON method yields its result, and again whenever that differs.',
+    reads: 'everything',
     input: z.strictObject({
       stream,
       subscription,
@@ -80,6 +83,7 @@ export const live = defineMethods({
     ...read,
     http: 'DELETE /api/v1/live/stream/{stream}/subscriptions/{subscription}',
     summary: 'Ends a subscription, or all in a group.',
+    reads: 'everything',
     input: z.strictObject({ stream, subscription }),
     output: nothing,
     errors: ['conflict'],

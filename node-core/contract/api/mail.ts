@@ -67,6 +67,7 @@ export const mail = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'read',
+    reads: 'nothing',
     input: z.strictObject({}),
     output: mailStatus,
     errors: [],

@@ -59,6 +59,7 @@ export const models = defineMethods({
     capability: 'read',
     http: 'GET /api/v1/models',
     summary: 'Lists the local models, installed or not, with the progress of an installation.',
+    reads: 'nothing',
     input: z.strictObject({}),
     output: pageOf(model.extend({ mayInstall: z.boolean(), offered: z.boolean().describe('Whether previews offer it.') })),
   },

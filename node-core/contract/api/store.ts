@@ -49,6 +49,7 @@ export const store = defineMethods({
     kind: 'download',
     callers: 'session',
     capability: 'read',
+    reads: 'library',
     input: z.strictObject({
       blob: blobId,
       type: z.enum(inertTypes).optional().describe('The media type to answer with; absent: application/octet-stream.'),
@@ -63,6 +64,7 @@ export const store = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'read',
+    reads: 'nothing',
     input: z.strictObject({}),
     output: z.object({
       log: bytes,
@@ -82,6 +84,7 @@ export const store = defineMethods({
     kind: 'download',
     callers: 'session',
     capability: 'read',
+    reads: 'library',
     input: z.strictObject({ ...conversationFilters, conversation: z.array(conversationId).max(100).optional() }),
     output: z.unknown(),
     errors: ['not-found'],
@@ -92,6 +95,7 @@ export const store = defineMethods({
     kind: 'events',
     callers: 'session',
     capability: 'read',
+    reads: 'nothing',
     input: z.strictObject({
       lastEventId: z
         .string()

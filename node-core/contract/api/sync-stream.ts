@@ -15,6 +15,7 @@ export const syncStream = defineMethods({
     kind: 'events',
     callers: 'session',
     capability: 'read',
+    reads: 'everything',
     input: z.strictObject({ lastEventId: place.optional(), ...syncScope.shape }),
     output: z.object({
       id: place,

@@ -35,6 +35,7 @@ export const tunnel = defineMethods({
     http: 'GET /api/v1/tunnel',
     summary: 'Returns the tunnel’s state, its public address and who can read its traffic.',
     capability: 'read',
+    reads: 'nothing',
   },
   'tunnel.up': {
     ...common,

@@ -10,6 +10,7 @@ export const upgradeCopies = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'read',
+    reads: 'nothing',
     input: z.strictObject({}),
     output: z.object({
       items: z.array(

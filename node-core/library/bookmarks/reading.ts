@@ -1,4 +1,5 @@
 /** Reading positions and visits. They change all the time, so they are kept in the cache and not in the log. */
+
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { positions, visits } from '../../contract/api/library/bookmarks.ts'
@@ -6,7 +7,7 @@ import { MINUTE } from '../../contract/durations.ts'
 import type { ConversationId, Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import { createLocks } from '../../util/lock.ts'
-import { type Library, matchingIdsQuery, nearestPlace, type Place, placeAt } from '../conversations/index.ts'
+import { type Library, matchingIdsQuery, nearestPlace, type Place, placeAt, scoped } from '../conversations/index.ts'
 import { aboutOf, pageOfExisting } from './listing.ts'
 
 interface Reading {
@@ -43,28 +44,28 @@ export function readingHandlers(
   }
 
   return {
-    'positions.list': (paging, { account }) =>
+    'positions.list': (paging, call) =>
       pageOfExisting(
         paging,
-        (page) => readings.list(account, page),
+        (page) => readings.list(call.account, page),
         async ({ conversation, time, place }) => ({
-          ...aboutOf(await library.find(accountOf(account), conversation)),
+          ...aboutOf(await library.find(scoped(accountOf, call), conversation)),
           time,
           progress: place ? (place.index + 1) / place.total : 0,
         }),
       ),
-    async 'positions.get'({ conversation }, { account }) {
-      const shown = await library.find(accountOf(account), conversation)
-      const { place, above = 0 } = (await readings.get(account, conversation)) ?? {}
+    async 'positions.get'({ conversation }, call) {
+      const shown = await library.find(scoped(accountOf, call), conversation)
+      const { place, above = 0 } = (await readings.get(call.account, conversation)) ?? {}
       const nearest = place && nearestPlace(await library.indexed(shown), place)
       return { position: nearest ? { ...nearest, above: nearest.unit === place.unit ? above : 0 } : null }
     },
-    'positions.set': ({ conversation, leaf, index, above }, { account }) =>
-      inTurn(account, async () => {
-        const shown = await library.find(accountOf(account), conversation)
+    'positions.set': ({ conversation, leaf, index, above }, call) =>
+      inTurn(call.account, async () => {
+        const shown = await library.find(scoped(accountOf, call), conversation)
         const place = typeof index === 'number' ? placeAt(await library.indexed(shown), leaf, index) : undefined
-        const unchanged = index === undefined ? await readings.get(account, conversation) : undefined
-        await readings.put(account, conversation, { conversation, place, above, ...unchanged, time: clock.now() })
+        const unchanged = index === undefined ? await readings.get(call.account, conversation) : undefined
+        await readings.put(call.account, conversation, { conversation, place, above, ...unchanged, time: clock.now() })
         return {}
       }),
     async 'visits.record'(_, { account }) {
@@ -74,11 +75,11 @@ export function readingHandlers(
       await seen.put(account, 'library', { latest, before: (await lastVisit(account)) ?? latest })
       return {}
     },
-    async 'visits.news'(filters, { account: did }) {
-      const account = accountOf(did)
-      const since = await lastVisit(did)
+    async 'visits.news'(_, call) {
+      const account = scoped(accountOf, call)
+      const since = await lastVisit(account.did)
       if (!since) return { items: [], next: null }
-      const { sql, parameters } = await matchingIdsQuery(library.facets, account.id, { ...filters, archived: false })
+      const { sql, parameters } = await matchingIdsQuery(library.facets, account, { archived: false })
       const rows = await reader.all<{ id: number }>(
         `${sql} AND (c.id > ? OR c.updated BETWEEN ? AND ?) ORDER BY c.updated DESC, c.id DESC LIMIT ?`,
         [...parameters, since.lastId, since.time + 1, clock.now(), MAX_NEWS + MAX_SKIPPED],
@@ -87,7 +88,7 @@ export function readingHandlers(
       for (const { id } of rows) {
         const shown = await library.at(account, id)
         if (!shown || (await library.labels.isMinor(shown))) continue
-        const read = await readings.get(did, shown.id)
+        const read = await readings.get(account.did, shown.id)
         if (!read || read.time < shown.row.updated) items.push({ ...aboutOf(shown), time: shown.row.updated || null })
         if (items.length === MAX_NEWS) break
       }

@@ -1,4 +1,5 @@
 /** Starred answers and passages. A star holds only ids, so deleting a conversation leaves none of its text behind. */
+
 import { z } from 'zod'
 import type { ContextWith } from '../../base/feature.ts'
 import { defineCollection } from '../../base/records/index.ts'
@@ -9,7 +10,7 @@ import { type ConversationId, type MessageId, splitMessageId, splitUnitId, type 
 import { withoutMarkers } from '../../contract/library/inline-markers.ts'
 import type { Handlers } from '../../contract/method.ts'
 import { hexOf } from '../../util/bytes.ts'
-import { type Library, unitsOf, type VisibleConversation } from '../conversations/index.ts'
+import { type Library, scoped, unitsOf, type VisibleConversation } from '../conversations/index.ts'
 import { aboutOf, pageOfExisting } from './listing.ts'
 
 type PartId = MessageId | UnitId
@@ -55,12 +56,12 @@ export function starHandlers(
   }
 
   return {
-    'stars.list': ({ conversation, ...paging }, { account }) =>
+    'stars.list': ({ conversation, ...paging }, call) =>
       pageOfExisting(
         paging,
-        (page) => records(account).list(starred, { ...page, group: conversation }),
+        (page) => records(call.account).list(starred, { ...page, group: conversation }),
         async ({ value }) => {
-          const shown = await library.find(accountOf(account), conversationOf(value.target))
+          const shown = await library.find(scoped(accountOf, call), conversationOf(value.target))
           let text = await textOf(shown, value.target)
           for (const id of value.rest.slice(0, excerpt.parts))
             if (text.length < excerpt.characters)
@@ -68,18 +69,18 @@ export function starHandlers(
           return { ...aboutOf(shown), ...value, text: text.trim().slice(0, excerpt.characters).toWellFormed() }
         },
       ),
-    async 'stars.add'({ target, rest }, { account }) {
-      const shown = await library.find(accountOf(account), conversationOf(target))
+    async 'stars.add'({ target, rest }, call) {
+      const shown = await library.find(scoped(accountOf, call), conversationOf(target))
       if (rest.some((id) => conversationOf(id) !== shown.id))
         throw new VivimError('bad-request', 'rest: must be in the target’s conversation.')
       // Fails for a message or unit that does not exist.
       await textOf(shown, target)
-      await records(account).update((batch) => batch.put(starred, target, { target, rest, time: clock.now() }))
+      await records(call.account).update((batch) => batch.put(starred, target, { target, rest, time: clock.now() }))
       return {}
     },
-    async 'stars.remove'({ target }, { account }) {
-      await library.find(accountOf(account), conversationOf(target))
-      await records(account).update((batch) => batch.delete(starred, target))
+    async 'stars.remove'({ target }, call) {
+      await library.find(scoped(accountOf, call), conversationOf(target))
+      await records(call.account).update((batch) => batch.delete(starred, target))
       return {}
     },
   }

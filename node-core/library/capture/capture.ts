@@ -91,7 +91,7 @@ export function createCapture(
         await sources.report(account, site, stopped)
         return {}
       },
-      'sources.list': async (_, { account }) => ({ ...(await sources.list(account)), stoppedFolders: stoppedFolders(account) }),
+      'sources.list': async (_, call) => ({ ...(await sources.list(call)), stoppedFolders: stoppedFolders(call.account) }),
       async 'captures.paste'(input, { account, body, signal }) {
         const answer = answerIn(input)
         const text = await readText(limited(body.bytes))

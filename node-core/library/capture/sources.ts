@@ -7,21 +7,21 @@ import { type ChatSite, chatSites, type StopReason } from '../../contract/captur
 import { sources } from '../../contract/content.ts'
 import { DAY } from '../../contract/durations.ts'
 import type { Did } from '../../contract/ids.ts'
-import { states } from '../conversations/index.ts'
+import { type ScopedCall, states, whereOpen } from '../conversations/index.ts'
 
 /** The extension repeats its report whenever a chat is opened, so only the report of a removed or unused one expires. */
 const REPORT_MS = 14 * DAY
 
 /** Outcomes 0 and 1 are `imported` and `updated`. */
-const selectLatest = `SELECT c.source, max(p.milliseconds) AS latest FROM contribution p
+const selectLatest = (open: string): string => `SELECT c.source, max(p.milliseconds) AS latest FROM contribution p
   JOIN conversation c ON c.account = p.account AND c.id = p.conversation
   JOIN import_item i ON i.account = p.account AND i.import = p.import AND i.conversation = p.conversation
-  WHERE p.account = ? AND c.state = ? AND i.outcome < 2
+  WHERE p.account = ? AND c.state = ? AND i.outcome < 2 AND ${open}
     AND p.import NOT IN (SELECT u.import FROM undone_import u WHERE u.account = ?)
   GROUP BY c.source ORDER BY latest DESC`
 
 export interface Sources {
-  list(account: Did): Promise<Omit<SourceList, 'stoppedFolders'>>
+  list(call: ScopedCall): Promise<Omit<SourceList, 'stoppedFolders'>>
   /** Null says that the site works again, or was turned off. */
   report(account: Did, site: ChatSite, reason: StopReason | null): Promise<void>
 }
@@ -33,9 +33,16 @@ export function createSources(context: ContextWith<'clock' | 'storage'>): Source
     limits: () => ({ items: 100, bytes: 1024 * 1024 }),
   })
   return {
-    async list(account) {
+    async list(call) {
+      const { account } = call
+      const open = await whereOpen(call, 'c.id')
       const { id } = context.accountOf(account)
-      const rows = await context.reader.all<{ source: number; latest: number }>(selectLatest, [id, states.shown, id])
+      const rows = await context.reader.all<{ source: number; latest: number }>(selectLatest(open.sql), [
+        id,
+        states.shown,
+        ...open.parameters,
+        id,
+      ])
       const reports = await stopped.getMany(account, chatSites)
       return {
         items: rows.map(({ source, latest }) => ({ source: sources[source] ?? 'transcript', last: Number(latest) })),

@@ -1,4 +1,5 @@
 /** Handlers for `contract/api/library/conversations.ts`. */
+
 import type { conversations } from '../../contract/api/library/conversations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type ConversationId, type Did, fromBase32, type MessageId, splitMessageId, splitUnitId } from '../../contract/ids.ts'
@@ -14,6 +15,7 @@ import { atMessage, leafOf } from './reading/pages.ts'
 import { pathHandlers } from './reading/path-handlers.ts'
 import { cursorAt, pathOf, positionOfCursor } from './reading/paths.ts'
 import type { AccountRef, IndexedConversation, Library } from './reading/read.ts'
+import { type ScopedAccount, scoped } from './reading/scoped.ts'
 import { idOfEntry, messageView, type Summary, siblingsOf, summaryOf, unitView } from './reading/views.ts'
 import type { StoredRow } from './store/load.ts'
 import { unitsOf } from './text/units.ts'
@@ -36,22 +38,22 @@ export function libraryHandlers({
   pageBytes,
 }: LibraryHandlerDeps): Handlers<typeof conversations> {
   const { reader } = library
-  const treeOf = async (account: AccountRef, id: ConversationId): Promise<IndexedConversation> =>
+  const treeOf = async (account: ScopedAccount, id: ConversationId): Promise<IndexedConversation> =>
     library.indexed(await library.find(account, id))
 
-  const detail = (account: AccountRef, id: ConversationId) => detailOf(library, account, id)
-  const one = async (account: AccountRef, id: MessageId) => {
+  const detail = (account: ScopedAccount, id: ConversationId) => detailOf(library, account, id)
+  const one = async (account: ScopedAccount, id: MessageId) => {
     const { conversation, message } = splitMessageId(id)
     const tree = await treeOf(account, conversation)
     return { tree, ...(await library.message(tree, hexOf(message))) }
   }
 
   return {
-    async 'conversations.list'({ cursor, limit, order, import: importId, ...filters }, { account: did }) {
-      const account = accountOf(did)
+    async 'conversations.list'({ cursor, limit, order, import: importId, ...filters }, call) {
+      const account = scoped(accountOf, call)
       const query = await listQuery(
         library.facets,
-        account.id,
+        account,
         { ...filters, import: importId && fromBase32(importId) },
         order,
         cursor,
@@ -70,16 +72,15 @@ export function libraryHandlers({
       for (const row of page) {
         const shown = library.shownOf(account, row)
         const membership = grouping.of(row.id)
-        // A conversation that arrived while the query was built has not passed the filter.
-        if (!shown || (membership.private && filters.private === false)) continue
+        if (!shown) continue
         const summary = summaryOf(await library.labels.titled(shown), tags.get(row.id) ?? [])
         items.push({ ...summary, ...membership, ...((await library.labels.isMinor(shown)) && { minor: true }) })
       }
       return { items, next: rows.length > limit && last ? cursorOf(last, order) : null }
     },
-    'conversations.get': ({ conversation }, { account }) => detail(accountOf(account), conversation),
-    async 'conversations.tree'({ conversation, cursor, limit }, { account }) {
-      const tree = await treeOf(accountOf(account), conversation)
+    'conversations.get': ({ conversation }, call) => detail(scoped(accountOf, call), conversation),
+    async 'conversations.tree'({ conversation, cursor, limit }, call) {
+      const tree = await treeOf(scoped(accountOf, call), conversation)
       const nodes = tree.index.preorder()
       const start = cursor ? positionOfCursor(nodes, cursor).at : 0
       return {
@@ -96,8 +97,8 @@ export function libraryHandlers({
         current: leafOf(conversation, tree.index.path()),
       }
     },
-    async 'conversations.messages'({ conversation, leaf, cursor, limit, start }, { account }) {
-      const tree = await treeOf(accountOf(account), conversation)
+    async 'conversations.messages'({ conversation, leaf, cursor, limit, start }, call) {
+      const tree = await treeOf(scoped(accountOf, call), conversation)
       const path = pathOf(tree, leaf && hexOf(splitMessageId(leaf).message))
       const from = cursor ? positionOfCursor(path, cursor).at : start ? atMessage(path, start).at : 0
       const entries = path.slice(from, from + limit)
@@ -113,8 +114,8 @@ export function libraryHandlers({
       }
     },
     ...pathHandlers({ library, accountOf, generation, pageBytes }),
-    async 'conversations.edit'({ conversation, title, archived, starred }, { account: did }) {
-      const account = accountOf(did)
+    async 'conversations.edit'({ conversation, title, archived, starred }, call) {
+      const account = scoped(accountOf, call)
       const { head, row } = await library.find(account, conversation)
       await append(account.id, [
         {
@@ -132,19 +133,19 @@ export function libraryHandlers({
       ])
       return detail(account, conversation)
     },
-    'conversations.delete': ({ conversation }, { account }) =>
-      deleteConversation({ library, append }, accountOf(account), conversation),
-    async 'messages.get'({ message: id }, { account }) {
-      const { tree, entry, message } = await one(accountOf(account), id)
+    'conversations.delete': ({ conversation }, call) =>
+      deleteConversation({ library, append }, scoped(accountOf, call), conversation),
+    async 'messages.get'({ message: id }, call) {
+      const { tree, entry, message } = await one(scoped(accountOf, call), id)
       return messageView(tree.id, entry, message)
     },
-    async 'units.get'({ unit: id }, { account }) {
+    async 'units.get'({ unit: id }, call) {
       const { message: messageId, index } = splitUnitId(id)
-      const { tree, entry, message } = await one(accountOf(account), messageId)
+      const { tree, entry, message } = await one(scoped(accountOf, call), messageId)
       const found = unitsOf(message)[index]
       if (!found) throw new VivimError('not-found')
       return unitView(tree.id, entry, message, found, siblingsOf(tree, entry))
     },
-    'facets.get': (input, { account }) => facetCounts(library, accountOf(account), input.private ?? true),
+    'facets.get': (_, call) => facetCounts(library, scoped(accountOf, call)),
   }
 }

@@ -4,6 +4,7 @@ import { opened } from '../../../tests/kit/store/exported.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { MAX_SNIPPET_LENGTH } from '../../contract/api/library/snippets.ts'
 import { toBase32 } from '../../contract/ids.ts'
+import { everything } from '../../contract/scope.ts'
 import { exportHandlers } from '../export/export.ts'
 
 let store: TestStore
@@ -63,7 +64,13 @@ describe('a text snippet that the user saves to the library', () => {
     const kept = await store.call('library.capture', { text: 'a *snippet*', title: 'Errands', tags: ['loom'] })
     await store.call('library.capture', { text: 'without a title' })
     const { library, accountOf, blobs, clock, account } = store
-    const call = { caller: 'local' as const, account: account.did, capabilities: [], signal: new AbortController().signal }
+    const call = {
+      caller: 'local' as const,
+      account: account.did,
+      capabilities: [],
+      scope: everything,
+      signal: new AbortController().signal,
+    }
     const download = await exportHandlers({ library, accountOf, blobs, clock })['export.get']({}, call)
     const pieces = await Array.fromAsync(download.open(undefined, call.signal))
     const other = await testStore({ seed: 2 })

@@ -1,6 +1,7 @@
 /** Snippets: single-message conversations that the user writes directly. */
+
 import type { snippets } from '../../contract/api/library/snippets.ts'
-import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts'
+import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { type ConversationId, type Did, entityPattern, toBase32 } from '../../contract/ids.ts'
 import { snippet, snippetPart } from '../../contract/library/snippet.ts'
 import type { Handlers } from '../../contract/method.ts'
@@ -9,6 +10,7 @@ import type { Clock, RandomBytes } from '../../ports/clock.ts'
 import { tagsOf } from './facets/tag-reads.ts'
 import { conversationIdFor } from './ids.ts'
 import type { AccountRef, Library } from './reading/read.ts'
+import { asOwner, type ScopedAccount, scoped } from './reading/scoped.ts'
 import { summaryOf } from './reading/views.ts'
 
 export interface SnippetHandlerDeps {
@@ -27,27 +29,27 @@ export function ownImport(source: string, key: string): string | undefined {
 
 export function snippetHandlers(parts: SnippetHandlerDeps): Handlers<typeof snippets> {
   const { library, accountOf, append, clock, random } = parts
-  const summary = async (account: AccountRef, id: ConversationId) => {
+  const summary = async (account: ScopedAccount, id: ConversationId) => {
     const shown = await library.find(account, id)
     const grouping = await library.grouping(account.id)
     return { ...summaryOf(shown, await tagsOf(library, account, shown.row.id)), ...grouping.of(shown.row.id) }
   }
   return {
-    async 'library.capture'({ text, title, tags, key: given }, { account: did }) {
-      const account = accountOf(did)
+    async 'library.capture'({ text, title, tags, key: given }, call) {
+      const account = scoped(accountOf, call)
       const own = given ?? toBase32(random(16))
       const name = conversationIdFor(account.did, snippet.source, `${snippet.beginning}${own}`)
       const id = toBase32(name) as ConversationId
       // Idempotent: a retry returns the existing snippet.
-      const existing = await summary(account, id).catch(ignoreErrors('not-found'))
-      if (existing) return existing
+      if ((await library.existing(asOwner(account), [id])).size > 0) return await summary(account, id)
       const target = { conversation: name }
       await append(account.id, [
         { type: 'library.conversations-imported', parts: [snippetPart(name, own, { text, title }, clock.now())] },
         ...tags.map((tag) => ({ type: 'library.tagged' as const, parts: [{ target, tag: tag.toWellFormed(), on: true }] })),
       ])
       try {
-        return await summary(account, id)
+        // The answer holds what the caller gave, even if the snippet is outside its scope.
+        return await summary(asOwner(account), id)
       } catch (error) {
         // The snippet with this key was deleted.
         if (isVivimError(error, 'not-found')) throw new VivimError('conflict', 'That snippet was deleted.')

@@ -5,11 +5,23 @@ import type { chosenExports } from '../../contract/api/library/exports.ts'
 import type { store } from '../../contract/api/store.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers, Input } from '../../contract/method.ts'
+import { isOpen } from '../../contract/scope.ts'
 import { awaitedCount } from '../../log/refill.ts'
 import type { Blobs } from '../../ports/blobs.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { AccountRef, Library, VisibleConversation } from '../conversations/index.ts'
-import { foldedTag, matchingIdsQuery, rowColumns, type StoredRow, states, summaryOf, tagsOf } from '../conversations/index.ts'
+import {
+  foldedTag,
+  matchingIdsQuery,
+  rowColumns,
+  type ScopedAccount,
+  type StoredRow,
+  scoped,
+  states,
+  summaryOf,
+  tagsOf,
+  whereOpen,
+} from '../conversations/index.ts'
 import { archiveOf } from './archive.ts'
 import { exportFiles, readableText } from './files.ts'
 import { markdownOf } from './markdown.ts'
@@ -32,8 +44,8 @@ type Filters = Omit<Choice, 'conversation'>
 export function exportHandlers({ library, accountOf, blobs, clock, exporters = () => [] }: ExportHandlerDeps): ExportHandlers {
   const handlers: ExportHandlers = {
     'export.selection': ({ conversations }, call) => handlers['export.get']({ conversation: conversations }, call),
-    async 'export.markdown'({ conversation }, { account }) {
-      const tree = await library.tree(await library.find(accountOf(account), conversation))
+    async 'export.markdown'({ conversation }, call) {
+      const tree = await library.tree(await library.find(scoped(accountOf, call), conversation))
       const messages = messageReader(library, tree)
       const personal = await ignoreCorrupt(personalOf(library, tree, messages))
       return {
@@ -42,8 +54,8 @@ export function exportHandlers({ library, accountOf, blobs, clock, exporters = (
         open: () => readableText(markdownOf({ tree, messages, personal, fileOf: () => undefined })),
       }
     },
-    async 'export.get'({ conversation, ...filters }, { account: did }) {
-      const account = accountOf(did)
+    async 'export.get'({ conversation, ...filters }, call) {
+      const account = scoped(accountOf, call)
       const now = clock.now()
       const filtered = Object.values(filters).some((value) => value !== undefined)
       const isPartial = (await awaitedCount(library.reader, account.id)) > 0
@@ -52,12 +64,14 @@ export function exportHandlers({ library, accountOf, blobs, clock, exporters = (
         : await all(library, account, filtered ? filters : undefined)
       const isWhole = !conversation && !filtered
       const withNotes =
-        !conversation && Object.entries(filters).every(([name, value]) => value === undefined || (name === 'private' && !value))
+        !conversation &&
+        isOpen(await account.scope(), 0) &&
+        Object.entries(filters).every(([name, value]) => value === undefined || (name === 'private' && !value))
       return {
         mediaType: 'application/zip',
         filename: `vivim-export-${dateOf(now) ?? now}.zip`,
         open(_, signal) {
-          const others = isWhole ? exporters().map((exporter) => exporter(did, now, signal)) : []
+          const others = isWhole ? exporters().map((exporter) => whileWhole(account, exporter(account.did, now, signal))) : []
           return archiveOf(exportFiles({ library, blobs, account, chosen, withNotes, isPartial, now, others }), signal)
         },
       }
@@ -66,10 +80,18 @@ export function exportHandlers({ library, accountOf, blobs, clock, exporters = (
   return handlers
 }
 
+/** Other features export without a scope, so their files are only for a caller to whom nothing is closed. */
+async function* whileWhole<Entry>({ scope }: ScopedAccount, entries: AsyncIterable<Entry>): AsyncGenerator<Entry> {
+  for await (const entry of entries) {
+    if (!(await scope()).isWhole) return
+    yield entry
+  }
+}
+
 /** Local ids of the requested conversations that match the filters. Error: `not-found`. */
 async function named(
   library: Library,
-  account: AccountRef,
+  account: ScopedAccount,
   ids: NonNullable<Choice['conversation']>,
   filters: Filters | undefined,
 ): Promise<number[]> {
@@ -81,8 +103,8 @@ async function named(
 }
 
 /** Matching local ids: conversations, then documents, each oldest first. */
-async function all(library: Library, account: AccountRef, filters: Filters | undefined): Promise<number[]> {
-  const query = await matchingIdsQuery(library.facets, account.id, filters ?? {})
+async function all(library: Library, account: ScopedAccount, filters: Filters | undefined): Promise<number[]> {
+  const query = await matchingIdsQuery(library.facets, account, filters ?? {})
   const rows = await library.reader.all<{ id: number }>(
     `SELECT id FROM conversation WHERE account = ? AND id IN (${query.sql}) ORDER BY created, id`,
     [account.id, ...query.parameters],
@@ -91,10 +113,11 @@ async function all(library: Library, account: AccountRef, filters: Filters | und
 }
 
 /** Documents are few, so they are filtered in memory. */
-async function documents(library: Library, account: AccountRef, filters: Filters | undefined): Promise<number[]> {
+async function documents(library: Library, account: ScopedAccount, filters: Filters | undefined): Promise<number[]> {
+  const open = await whereOpen(account, 'id')
   const rows = await library.reader.all<StoredRow>(
-    `SELECT ${rowColumns} FROM conversation WHERE account = ? AND state = ${states.shown} AND document = 1 ORDER BY created, id`,
-    [account.id],
+    `SELECT ${rowColumns} FROM conversation WHERE account = ? AND state = ${states.shown} AND document = 1 AND ${open.sql} ORDER BY created, id`,
+    [account.id, ...open.parameters],
   )
   const passing: number[] = []
   for (const row of rows) {
@@ -118,7 +141,7 @@ async function passes(
     (!model || model.some((one) => summary.models.includes(one))) &&
     (!filters.project || (await has('project', filters.project))) &&
     (!filters.projectLimit || (await has('projectLimit', filters.projectLimit))) &&
-    (filters.private === undefined || filters.private === (await has('private'))) &&
+    (!filters.private || (await has('private'))) &&
     (!tag || tag.some((one) => summary.tags.some((own) => foldedTag(own) === foldedTag(one)))) &&
     (from === undefined || shown.row.updated >= from) &&
     (to === undefined || shown.row.created < to)

@@ -12,7 +12,7 @@ import {
   notesName,
 } from '../../contract/library/export.ts'
 import type { Blobs } from '../../ports/blobs.ts'
-import type { AccountRef, ConversationTree, Library } from '../conversations/index.ts'
+import type { ConversationTree, Library, ScopedAccount } from '../conversations/index.ts'
 import { markdownOf } from './markdown.ts'
 import { blobPathOf, fileNameOf, isCompressed } from './names.ts'
 import { fieldsOf, ignoreCorrupt, type MessageReader, messageReader, personalOf, standaloneNotes } from './read.ts'
@@ -20,7 +20,7 @@ import { fieldsOf, ignoreCorrupt, type MessageReader, messageReader, personalOf,
 export interface ExportDeps {
   library: Library
   blobs: Blobs
-  account: AccountRef
+  account: ScopedAccount
   /** Local ids of conversations and documents, in export order. */
   chosen: readonly number[]
   /** Whether to include standalone notes. */

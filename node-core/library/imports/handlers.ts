@@ -1,13 +1,16 @@
 /** Handlers for `contract/api/library/imports.ts`. */
+
 import { basename, isAbsolute } from 'node:path'
 import type { FindOutdatedShares, imports } from '../../contract/api/library/imports.ts'
 import { VivimError } from '../../contract/errors.ts'
-import { type Cursor, type Did, fromBase32, type ImportId, toBase32 } from '../../contract/ids.ts'
+import { type Did, fromBase32, type ImportId, toBase32 } from '../../contract/ids.ts'
 import { answerIn } from '../../contract/library/speakers.ts'
 import type { Handlers } from '../../contract/method.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
+import { filteredPage } from '../../util/filtered-page.ts'
+import { type ScopedCall, whereOpen } from '../conversations/index.ts'
 import { folderEntries, type Pack } from './folder-upload.ts'
 import type { LiveProgress } from './job.ts'
 import type { ImportJobs } from './jobs.ts'
@@ -23,6 +26,14 @@ export interface ImportHandlerDeps {
   pack: Pack
   shareFinders?: readonly FindOutdatedShares[]
 }
+
+type Counts = Pick<ImportRecord, 'conversations' | 'messages'>
+
+const without = <T extends Counts>(all: T, closed: Counts): T => ({
+  ...all,
+  conversations: Math.max(0, all.conversations - closed.conversations),
+  messages: Math.max(0, all.messages - closed.messages),
+})
 
 /** Minimum elapsed seconds for a meaningful rate estimate. */
 const MIN_RATE_SECONDS = 0.3
@@ -48,6 +59,31 @@ export function importHandlers({
       secondsLeft: done > 0.01 && seconds >= MIN_RATE_SECONDS ? Math.max(0, (seconds / done) * (1 - done)) : null,
     }
   }
+
+  /** What an import brought of conversations that are outside the scope, if anything. */
+  async function closedIn(call: ScopedCall, id: Uint8Array): Promise<Counts | undefined> {
+    const { open } = await call.scope()
+    if (!open) return undefined
+    // Conversations that are arriving are not known to be closed yet.
+    const { sql, parameters } = await whereOpen(call, 'conversation')
+    const closed = await reader.get<Counts>(
+      `SELECT count(*) AS conversations, coalesce(sum(added), 0) AS messages FROM import_item
+        WHERE account = ? AND import = ? AND conversation < ? AND NOT (${sql})`,
+      [accountOf(call.account).id, id, open.length, ...parameters],
+    )
+    return closed?.conversations ? closed : undefined
+  }
+  async function openImport(call: ScopedCall, id: ImportId): Promise<Uint8Array> {
+    if (await closedIn(call, fromBase32(id))) throw new VivimError('not-found')
+    return fromBase32(id)
+  }
+  /** A token can watch an import that it started, whatever that brings. The counts were stored for the owner. */
+  async function watch(call: ScopedCall, id: ImportId): ReturnType<ImportJobs['get']> {
+    const { record, progress } = await jobs.get(accountOf(call.account), fromBase32(id))
+    const closed = await closedIn(call, record.id)
+    return closed ? { record: without(record, closed), progress: progress && without(progress, closed) } : { record, progress }
+  }
+
   return {
     'imports.upload': async ({ name, ...answer }, { account, body }) =>
       runView(await jobs.receive(accountOf(account), name, body.bytes, { answer: answerIn(answer) })),
@@ -58,36 +94,40 @@ export function importHandlers({
       const name = paths.length === 1 ? basename(paths[0] ?? '') : `${basename(paths[0] ?? '')} and ${paths.length - 1} more`
       return runView(await jobs.openPaths(accountOf(account), name, paths, { answer: answerIn(answer) }))
     },
-    async 'imports.list'({ cursor, limit }, { account: did }) {
-      const account = accountOf(did)
-      const offset = cursor ? Number(Buffer.from(cursor, 'base64url').toString()) : 0
-      if (!Number.isSafeInteger(offset) || offset < 0) throw new VivimError('bad-request', 'cursor: not valid for this list.')
-      const rows = await listImports(reader, account.id, keysOf(account.id), limit + 1, offset)
-      const now = await Promise.all(rows.slice(0, limit).map((row) => jobs.get(account, row.id)))
-      return {
-        items: now.map(({ record }) => runView(record)),
-        next: rows.length > limit ? (Buffer.from(String(offset + limit)).toString('base64url') as Cursor) : null,
-      }
-    },
-    async 'imports.get'({ import: id }, { account }) {
-      const { record, progress } = await jobs.get(accountOf(account), fromBase32(id))
+    'imports.list': (paging, call) =>
+      filteredPage(
+        paging,
+        async ({ cursor, limit }) => {
+          const { id } = accountOf(call.account)
+          const offset = cursor ? Number(Buffer.from(cursor, 'base64url').toString()) : 0
+          if (!Number.isSafeInteger(offset) || offset < 0) throw new VivimError('bad-request', 'cursor: not valid for this list.')
+          const rows = await listImports(reader, id, keysOf(id), limit + 1, offset)
+          const next = rows.length > limit ? Buffer.from(String(offset + limit)).toString('base64url') : null
+          return { items: rows.slice(0, limit), next }
+        },
+        async ({ id }) =>
+          (await closedIn(call, id)) ? undefined : runView((await jobs.get(accountOf(call.account), id)).record),
+      ),
+    async 'imports.get'({ import: id }, call) {
+      const { record, progress } = await watch(call, id)
       return { ...runView(record), progress: progress && progressView(progress) }
     },
     async 'imports.report'({ import: id }, call) {
-      const { record } = await jobs.get(accountOf(call.account), fromBase32(id))
+      const { record } = await jobs.get(accountOf(call.account), await openImport(call, id))
       if (!record.report) throw new VivimError('not-found', 'The import has not finished yet.')
       const finders = record.report.conversations.updated > 0 ? shareFinders : []
       const outdatedShares = (await Promise.all(finders.map((find) => find(id, call)))).flat()
       return { ...record.report, state: record.state, ...(outdatedShares.length > 0 && { outdatedShares }) }
     },
-    'imports.cancel': async ({ import: id }, { account }) => runView(await jobs.cancel(accountOf(account), fromBase32(id))),
-    'imports.resume': async ({ import: id, ...answer }, { account }) =>
-      runView(await jobs.resume(accountOf(account), fromBase32(id), answerIn(answer))),
-    'imports.undo': async ({ import: id }, { account }) => runView(await jobs.undo(accountOf(account), fromBase32(id))),
-    async *'imports.events'({ import: id }, { account: did, signal }) {
-      const account = accountOf(did)
+    'imports.cancel': async ({ import: id }, call) =>
+      runView(await jobs.cancel(accountOf(call.account), await openImport(call, id))),
+    'imports.resume': async ({ import: id, ...answer }, call) =>
+      runView(await jobs.resume(accountOf(call.account), await openImport(call, id), answerIn(answer))),
+    'imports.undo': async ({ import: id }, call) => runView(await jobs.undo(accountOf(call.account), await openImport(call, id))),
+    async *'imports.events'({ import: id }, call) {
+      const { signal } = call
       for (;;) {
-        const { record, progress } = await jobs.get(account, fromBase32(id))
+        const { record, progress } = await watch(call, id)
         if (!progress) {
           yield { event: 'done' as const, data: runView(record) }
           return

@@ -1,4 +1,5 @@
 /** Handlers for `contract/api/library/notes.ts`. */
+
 import { hash } from 'node:crypto'
 import type { notes } from '../../contract/api/library/notes.ts'
 import { MAX_TAG_LENGTH } from '../../contract/content.ts'
@@ -6,6 +7,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { EventTarget } from '../../contract/events.ts'
 import { type Cursor, type Did, fromBase32, type NoteId, splitMessageId, toBase32 } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
+import { isOpen } from '../../contract/scope.ts'
 import type { Change } from '../../log/append.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 import { initialNoteUpdates } from '../../text/initial-update.ts'
@@ -16,11 +18,14 @@ import {
   noteName,
   openNote,
   rewrite,
+  type ScopedAccount,
+  scoped,
   type TagRow,
   taggingOf,
   taggingsIn,
   taggingsNamed,
   textAt,
+  whereOpen,
 } from '../conversations/index.ts'
 import { groupNoteWrites } from './group-writes.ts'
 import { idOf, partsOf, type TargetId } from './targets.ts'
@@ -42,7 +47,7 @@ export function noteHandlers({ library, accountOf, append, random, generation }:
   const write = groupNoteWrites(append)
 
   /** Parses a target and checks that it exists. Error: `not-found`. */
-  const targetOf = async (account: AccountRef, id: TargetId): Promise<{ target: EventTarget; local: number }> => {
+  const targetOf = async (account: ScopedAccount, id: TargetId): Promise<{ target: EventTarget; local: number }> => {
     const { conversation, message, index } = partsOf(id)
     const shown = await library.find(account, conversation)
     const { id: local, incarnation } = shown.row
@@ -54,22 +59,22 @@ export function noteHandlers({ library, accountOf, append, random, generation }:
     if (!entry || (index !== undefined && index >= entry.units)) throw new VivimError('not-found')
     return { target: { ...whole, message: key, ...(index !== undefined ? { unit: index } : {}) }, local }
   }
-  const view = (account: AccountRef, row: NoteRow) => noteView(account.id, keysOf(account.id), row)
-  const find = (account: AccountRef, note: NoteId): Promise<NoteRow> =>
+  const view = (account: ScopedAccount, row: NoteRow) => noteView(account.id, keysOf(account.id), row)
+  const find = (account: ScopedAccount, note: NoteId): Promise<NoteRow> =>
     named(account, noteName(keysOf(account.id), fromBase32(note)))
-  const named = async (account: AccountRef, name: Uint8Array): Promise<NoteRow> => {
-    const row = await reader.get<NoteRow>(
-      'SELECT name, created, updated, sealed FROM note WHERE account = ? AND name = ? AND deleted = 0',
+  const named = async (account: ScopedAccount, name: Uint8Array): Promise<NoteRow> => {
+    const row = await reader.get<NoteRow & { conversation: number }>(
+      'SELECT name, conversation, created, updated, sealed FROM note WHERE account = ? AND name = ? AND deleted = 0',
       [account.id, name],
     )
-    if (!row) throw new VivimError('not-found')
+    if (!row || !isOpen(await account.scope(), row.conversation)) throw new VivimError('not-found')
     return row
   }
   const client = (): number => Buffer.from(random(4)).readUInt32LE()
 
   return {
-    async 'tags.list'({ target, within, tag, cursor, limit }, { account: did }) {
-      const account = accountOf(did)
+    async 'tags.list'({ target, within, tag, cursor, limit }, call) {
+      const account = scoped(accountOf, call)
       const offset = offsetIn(cursor)
       if (target) {
         const { target: wanted, local } = await targetOf(account, target)
@@ -83,9 +88,9 @@ export function noteHandlers({ library, accountOf, append, random, generation }:
       const rows = await taggingsNamed(library, account, tag, limit + 1, offset)
       return { items: rows.slice(0, limit).map(tagView), next: rows.length > limit ? cursorFor(offset + limit) : null }
     },
-    async 'tags.add'({ target, tag }, { account: did }) {
+    async 'tags.add'({ target, tag }, call) {
       if (tag.length > MAX_TAG_LENGTH) throw new VivimError('bad-request', `A tag has at most ${MAX_TAG_LENGTH} characters.`)
-      const account = accountOf(did)
+      const account = scoped(accountOf, call)
       const { target: on, local } = await targetOf(account, target)
       await append(account.id, [{ type: 'library.tagged', parts: [{ target: on, tag, on: true }] }])
       const stored = await taggingOf(library, account, local, on, tag)
@@ -93,25 +98,29 @@ export function noteHandlers({ library, accountOf, append, random, generation }:
       if (!stored) throw new VivimError('conflict')
       return tagView(stored)
     },
-    async 'tags.remove'({ target, tag }, { account: did }) {
-      const account = accountOf(did)
+    async 'tags.remove'({ target, tag }, call) {
+      const account = scoped(accountOf, call)
       await append(account.id, [
         { type: 'library.tagged', parts: [{ target: (await targetOf(account, target)).target, tag, on: false }] },
       ])
       return {}
     },
-    async 'notes.list'({ target, alone, cursor, limit }, { account: did }) {
-      const account = accountOf(did)
+    async 'notes.list'({ target, alone, cursor, limit }, call) {
+      const account = scoped(accountOf, call)
       const offset = offsetIn(cursor)
-      if (!target)
-        return lists.page(account.id, `${alone}/${offset}/${limit}`, async () => {
+      if (!target) {
+        // Only the owner's pages are cached.
+        const name = (await account.scope()).open ? undefined : `${alone}/${offset}/${limit}`
+        return lists.page(account.id, name, async () => {
+          const open = await whereOpen(account, 'conversation')
           const rows = await reader.all<NoteRow>(
-            `SELECT name, created, updated, sealed FROM note WHERE account = ? AND deleted = 0${alone ? ' AND conversation = 0' : ''}
+            `SELECT name, created, updated, sealed FROM note WHERE account = ? AND ${open.sql} AND deleted = 0${alone ? ' AND conversation = 0' : ''}
               ORDER BY updated DESC, name LIMIT ? OFFSET ?`,
-            [account.id, limit + 1, offset],
+            [account.id, ...open.parameters, limit + 1, offset],
           )
           return { rows: rows.slice(0, limit), next: rows.length > limit ? cursorFor(offset + limit) : null }
         })
+      }
       const { local } = await targetOf(account, target)
       const rows = await reader.all<NoteRow>(
         'SELECT name, created, updated, sealed FROM note WHERE account = ? AND conversation = ? AND deleted = 0 ORDER BY updated DESC, name',
@@ -123,18 +132,18 @@ export function noteHandlers({ library, accountOf, append, random, generation }:
         .filter((note) => note.target === target || note.target?.startsWith(`${target}-`) === true)
       return page(all, offset, limit)
     },
-    async 'notes.create'({ id: given, target, text }, { account: did }) {
-      const account = accountOf(did)
+    async 'notes.create'({ id: given, target, text }, call) {
+      const account = scoped(accountOf, call)
       const id = given ?? (toBase32(random(16)) as NoteId)
       const note = fromBase32(id)
       if (given !== undefined) {
         // Idempotent: a retry returns the existing note.
-        const known = await reader.get<NoteRow & { deleted: number }>(
-          'SELECT name, created, updated, sealed, deleted FROM note WHERE account = ? AND name = ?',
-          [account.id, noteName(keysOf(account.id), note)],
-        )
+        const known = await reader.get<{ deleted: number }>('SELECT deleted FROM note WHERE account = ? AND name = ?', [
+          account.id,
+          noteName(keysOf(account.id), note),
+        ])
         if (known?.deleted) throw new VivimError('conflict', 'That note was deleted.')
-        if (known) return view(account, known)
+        if (known) return view(account, await find(account, id))
       }
       const on = target ? (await targetOf(account, target)).target : null
       await write(
@@ -143,17 +152,17 @@ export function noteHandlers({ library, accountOf, append, random, generation }:
       )
       return view(account, await find(account, id))
     },
-    async 'units.edit'({ unit, text }, { account: did }) {
-      const account = accountOf(did)
+    async 'units.edit'({ unit, text }, call) {
+      const account = scoped(accountOf, call)
       const name = await editUnit({ library, append, client }, account, unit, text)
       return view(account, await named(account, name))
     },
-    async 'notes.get'({ note }, { account: did }) {
-      const account = accountOf(did)
+    async 'notes.get'({ note }, call) {
+      const account = scoped(accountOf, call)
       return view(account, await find(account, note))
     },
-    async 'notes.update'({ note, text, revision }, { account: did }) {
-      const account = accountOf(did)
+    async 'notes.update'({ note, text, revision }, call) {
+      const account = scoped(accountOf, call)
       const row = await find(account, note)
       const { id, target, update, edits } = openNote(account.id, keysOf(account.id), row.name, row.sealed)
       const seen = revision === undefined ? undefined : textAt(update, Buffer.from(revision, 'base64url'))
@@ -172,8 +181,8 @@ export function noteHandlers({ library, accountOf, append, random, generation }:
       ])
       return view(account, await find(account, note))
     },
-    async 'notes.delete'({ note }, { account: did }) {
-      const account = accountOf(did)
+    async 'notes.delete'({ note }, call) {
+      const account = scoped(accountOf, call)
       const row = await find(account, note)
       const chunks = await reader.all<{ digest: Uint8Array }>(
         'SELECT k.digest FROM said_chunk s JOIN chunk k ON k.id = s.chunk WHERE s.account = ? AND s.name = ?',

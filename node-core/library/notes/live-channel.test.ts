@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest'
 import * as Y from 'yjs'
 import { testStore } from '../../../tests/kit/store/store.ts'
 import type { Capability } from '../../contract/method.ts'
+import { everything } from '../../contract/scope.ts'
 import { noteChannel } from './live-channel.ts'
 import { createLiveNotes } from './live-notes.ts'
 
@@ -20,7 +21,7 @@ async function opened() {
       throw error
     },
   })
-  const channel = noteChannel(live)
+  const channel = noteChannel(live, () => everything)
   const connect = (capabilities: Capability[] = ['read', 'write']) => {
     const gone = new AbortController()
     const sent: { payload: object; id: number | undefined }[] = []

@@ -1,8 +1,12 @@
 /** WebSocket channel for live note editing. One connection can have several notes open. */
+
 import { noteMessage } from '../../contract/api/library/live-notes.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { NoteId } from '../../contract/ids.ts'
+import { API_TOKEN_SESSION } from '../../contract/method.ts'
+import type { ScopeOf } from '../../contract/scope.ts'
 import type { ChannelHandler, LiveChannel, LiveLink } from '../../ports/live.ts'
+import type { ScopedCall } from '../conversations/index.ts'
 import { applyChange, type LiveNotes } from './live-notes.ts'
 import type { Room } from './live-room.ts'
 import type { RoomMessage } from './live-updates.ts'
@@ -11,10 +15,13 @@ import { parseStateVector } from './live-updates.ts'
 /** Maximum open notes per connection. */
 const MAX_OPEN_NOTES = 32
 
-export const noteChannel = (notes: LiveNotes): LiveChannel => ({
+export const noteChannel = (notes: LiveNotes, scopeOf: ScopeOf): LiveChannel => ({
   type: 'note',
   capability: 'read',
-  open: (link) => openEndpoint(notes, link),
+  open(link) {
+    const { account, session } = link.caller
+    return openEndpoint(notes, link, session.startsWith(API_TOKEN_SESSION) ? { account, scope: scopeOf(account, {}) } : undefined)
+  },
 })
 
 interface Subscription {
@@ -23,9 +30,21 @@ interface Subscription {
   stop(): void
 }
 
-function openEndpoint(notes: LiveNotes, link: LiveLink): ChannelHandler {
+/** `limited` is set for a token. */
+function openEndpoint(notes: LiveNotes, link: LiveLink, limited: ScopedCall | undefined): ChannelHandler {
   const { caller, signal } = link
   const followed = new Map<NoteId, Subscription>()
+  let sent = Promise.resolve()
+
+  /** A token's messages keep their order while its scope is checked. It leaves a note that was closed. */
+  function send(note: NoteId, payload: object, id?: number): void {
+    if (limited)
+      sent = sent
+        .then(() => notes.requireOpen(limited, note))
+        .then(() => link.send(payload, id))
+        .catch(() => followed.get(note)?.stop())
+    else link.send(payload, id)
+  }
 
   async function follow(note: NoteId, vector: string | undefined): Promise<void> {
     if (followed.has(note)) throw new VivimError('conflict', 'The note is open on this connection already.')
@@ -37,7 +56,7 @@ function openEndpoint(notes: LiveNotes, link: LiveLink): ChannelHandler {
     )
     followed.set(note, { peer, room, stop: letters.end })
     letters.deliver(
-      (letter) => link.send(withNoteId(note, letter)),
+      (letter) => send(note, withNoteId(note, letter)),
       () => {
         if (followed.get(note)?.peer === peer) followed.delete(note)
         signal.removeEventListener('abort', letters.end)
@@ -54,6 +73,7 @@ function openEndpoint(notes: LiveNotes, link: LiveLink): ChannelHandler {
       if (!parsed.success) throw new VivimError('bad-request')
       const { data } = parsed
       const { note } = data
+      if (limited) await notes.requireOpen(limited, note)
       if (data.do === 'follow') return follow(note, data.vector)
       const open = followed.get(note)
       if (!open) throw new VivimError('conflict', 'The note is not open. Subscribe to it first.')
@@ -64,7 +84,7 @@ function openEndpoint(notes: LiveNotes, link: LiveLink): ChannelHandler {
       else if (data.do === 'see') room.see(peer, data.seen)
       else if (data.do === 'lose') room.lose(peer, data.peer)
       else await applyChange(room, { ...data, peer })
-      if (id !== undefined) link.send({}, id)
+      if (id !== undefined) send(note, {}, id)
     },
   }
 }

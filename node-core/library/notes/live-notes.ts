@@ -10,7 +10,7 @@ import type { RandomBytes } from '../../ports/clock.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 import type { AsyncQueue } from '../../util/async-queue.ts'
-import type { AccountRef } from '../conversations/index.ts'
+import type { AccountRef, ScopedCall } from '../conversations/index.ts'
 import { noteName } from '../conversations/index.ts'
 import { openRoom, type Room, type RoomDeps } from './live-room.ts'
 import type { RoomMessage } from './live-updates.ts'
@@ -28,6 +28,8 @@ export interface LiveNoteDeps extends Pick<RoomDeps, 'after' | 'onError'> {
 type Caller = Pick<Call<(typeof liveNotes)['notes.follow']>, 'account' | 'session'>
 export interface LiveNotes {
   readonly handlers: Handlers<typeof liveNotes>
+  /** Error: `not-found` if the note is outside the scope. Ask before each message, in either direction. */
+  requireOpen(call: ScopedCall, note: NoteId): Promise<void>
   /**
    * Joins a note's room. Replica nodes pass their state `vector`.
    * Errors: `not-found`; `unavailable` during a library rebuild.
@@ -66,7 +68,7 @@ interface OpenNote {
 }
 
 export function createLiveNotes({ reader, keysOf, accountOf, append, random, nameOf, after, onError }: LiveNoteDeps): LiveNotes {
-  const { read, find } = noteReads({ reader, keysOf })
+  const { read, find, ...notes } = noteReads({ reader, keysOf })
   const rooms = new Map<string, Promise<OpenNote>>()
   const leaving = new Set<Promise<void>>()
   const watchers = new Map<Watcher, number>()
@@ -168,8 +170,14 @@ export function createLiveNotes({ reader, keysOf, accountOf, append, random, nam
     }
   }
 
+  const requireOpen: LiveNotes['requireOpen'] = ({ account, scope }, note) => {
+    const { id } = accountOf(account)
+    return notes.requireOpen(id, noteName(keysOf(id), fromBase32(note)), scope)
+  }
+
   return {
     join,
+    requireOpen,
     watch(account, watcher) {
       watchers.set(watcher, account)
       for (const opening of rooms.values())
@@ -184,19 +192,25 @@ export function createLiveNotes({ reader, keysOf, accountOf, append, random, nam
     },
     handlers: {
       async *'notes.follow'({ note }, call) {
+        await requireOpen(call, note)
         const { letters, leave: left } = await join(call, note)
         try {
-          yield* letters.read(call.signal)
+          for await (const letter of letters.read(call.signal)) {
+            await requireOpen(call, note)
+            yield letter
+          }
         } finally {
           left()
         }
       },
-      async 'notes.change'(input, { account }) {
-        await applyChange(await roomOf(accountOf(account), input.note), input)
+      async 'notes.change'(input, call) {
+        await requireOpen(call, input.note)
+        await applyChange(await roomOf(accountOf(call.account), input.note), input)
         return {}
       },
-      async 'notes.point'({ note, peer, caret }, { account }) {
-        const room = await roomOf(accountOf(account), note)
+      async 'notes.point'({ note, peer, caret }, call) {
+        await requireOpen(call, note)
+        const room = await roomOf(accountOf(call.account), note)
         room.point(peer, caret)
         return {}
       },

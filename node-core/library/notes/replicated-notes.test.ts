@@ -1,4 +1,5 @@
 /** A note that is open at several nodes of one person, over real sockets. Time stands still but where it is moved. */
+
 import { afterEach, describe, expect, it } from 'vitest'
 import { timers } from '../../../tests/kit/clock.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
@@ -8,6 +9,7 @@ import { backfillerOf, clocksOf } from '../../../tests/kit/sync/synced-stores.ts
 import { createReplication } from '../../account/sync/replication.ts'
 import { httpPeerTransport } from '../../adapters/peer-http/transport.ts'
 import type { NoteId } from '../../contract/ids.ts'
+import { everything } from '../../contract/scope.ts'
 import { createWakeups } from '../../log/tail.ts'
 import { createWorkPolicy } from '../../operations/admin/work-policy.ts'
 import { noteChannel } from './live-channel.ts'
@@ -38,7 +40,7 @@ async function openNode(store: TestStore, name: string) {
     append: (...call) => writer.append(...call),
     nameOf: () => name,
   })
-  const transport = await liveServer(store, undefined, [noteChannel(live)])
+  const transport = await liveServer(store, undefined, [noteChannel(live, () => everything)])
   store.onCommit(() => {
     wakeups.wake(account.id)
     transport.tell()

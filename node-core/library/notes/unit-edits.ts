@@ -4,7 +4,7 @@ import { MAX_EDITABLE_LENGTH } from '../../contract/events.ts'
 import { fromBase32, splitMessageId, splitUnitId, type UnitId } from '../../contract/ids.ts'
 import type { Change } from '../../log/append.ts'
 import { rebaseEdits } from '../../text/rebase.ts'
-import type { AccountRef, Library } from '../conversations/index.ts'
+import type { Library, ScopedAccount } from '../conversations/index.ts'
 import { editBase, editId, type NoteState, noteName, openNote, rewrite, textIn, unitsOf } from '../conversations/index.ts'
 import { idOf } from './targets.ts'
 
@@ -22,7 +22,7 @@ export interface UnitEditDeps {
  */
 export async function editUnit(
   { library, append, client }: UnitEditDeps,
-  account: AccountRef,
+  account: ScopedAccount,
   unit: UnitId,
   text: string | undefined,
 ): Promise<Uint8Array> {

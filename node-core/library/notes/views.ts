@@ -50,8 +50,12 @@ export function createNoteLists(keysOf: KeysOf, generation: () => number) {
   }
 
   return {
-    /** `name` identifies the query that `load` runs. */
-    async page(account: number, name: string, load: () => Promise<{ rows: NoteRow[]; next: Cursor | null }>): Promise<Encoded> {
+    /** `name` identifies the query that `load` runs. Without it, the page is not cached. */
+    async page(
+      account: number,
+      name: string | undefined,
+      load: () => Promise<{ rows: NoteRow[]; next: Cursor | null }>,
+    ): Promise<Encoded> {
       const [key, now] = [`${account}/${name}`, generation()]
       const known = pages.get(key)
       if (known?.generation === now) return known.body
@@ -59,7 +63,7 @@ export function createNoteLists(keysOf: KeysOf, generation: () => number) {
       const items = rows.flatMap((row) => [comma, jsonOf(account, row)]).slice(1)
       const json = Buffer.concat([Buffer.from('{"items":['), ...items, Buffer.from(`],"next":${JSON.stringify(next)}}`)])
       const body = new Encoded(json)
-      pages.set(key, { generation: now, body }, { size: json.length + OVERHEAD })
+      if (name) pages.set(key, { generation: now, body }, { size: json.length + OVERHEAD })
       return body
     },
   }

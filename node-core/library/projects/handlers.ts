@@ -1,4 +1,5 @@
 /** Handlers for `contract/api/library/projects.ts`. */
+
 import type { ContextWith } from '../../base/feature.ts'
 import type { Project, ProjectChange, projects } from '../../contract/api/library/projects.ts'
 import type { ApiToken } from '../../contract/api/tokens.ts'
@@ -6,12 +7,13 @@ import { VivimError } from '../../contract/errors.ts'
 import { type ConversationId, type Did, toBase32 } from '../../contract/ids.ts'
 import { API_TOKEN_SESSION, type Call, type Handlers, type Method } from '../../contract/method.ts'
 import { createLocks } from '../../util/lock.ts'
-import { foldedTag, type Library, rowsAt } from '../conversations/index.ts'
+import { foldedTag, type Library, rowsAt, type ScopedCall, scoped } from '../conversations/index.ts'
 import { normalFolder, withParents } from './folders.ts'
 import type { FindRepository } from './git-files.ts'
 import { type Group, type Groups, group } from './group.ts'
 import type { ProjectIndex } from './project-index.ts'
 import { type Choice, conversationChoices, projectSettings, type Settings } from './records.ts'
+import { findProject } from './scopes.ts'
 import { projectViews, shownAmong } from './views.ts'
 
 export interface ProjectDeps {
@@ -39,12 +41,6 @@ interface Confirmation {
 
 const isToken = ({ session }: AccountCall): boolean => session?.startsWith(API_TOKEN_SESSION) ?? false
 
-function found(groups: Groups, id: string): Group {
-  const project = groups.find(id)
-  if (!project) throw new VivimError('not-found', 'There is no such project.')
-  return project
-}
-
 const settingsOf = (groups: Groups, { id, name }: Group): Settings =>
   groups.input.settings.get(id) ?? { rule: 'usual', ...(name && { foundName: name }) }
 
@@ -61,13 +57,10 @@ export function projectHandlers(
   const { reader, accountOf } = context
   const inTurn = createLocks()
   const groupsOf = (account: Did): Promise<Groups> => index.groups(accountOf(account).id)
-  const viewOf = async (
-    account: Did,
-    groups: Groups,
-    project: Group | undefined,
-    withPrivate: boolean,
-  ): Promise<Project | null> =>
-    (project && (await projectViews(reader, accountOf(account).id, groups, [project], withPrivate))[0]) ?? null
+  const viewsOf = async ({ account, scope }: ScopedCall, groups: Groups, wanted: readonly Group[]): Promise<Project[]> =>
+    await projectViews(reader, accountOf(account).id, groups, wanted, await scope())
+  const viewOf = async (call: ScopedCall, groups: Groups, project: Group | undefined): Promise<Project | null> =>
+    (project && (await viewsOf(call, groups, [project]))[0]) ?? null
 
   async function widenedTokens(call: AccountCall, before: Groups, after: Groups): Promise<ProjectChange['widened']> {
     const { id: account } = accountOf(call.account)
@@ -106,7 +99,7 @@ export function projectHandlers(
       const hidden = [...after.private].filter((local) => !before.private.has(local))
       const madePrivate = (await rowsAt(reader, account.id, hidden)).flatMap((row) => library.shownOf(account, row)?.id ?? [])
       const effects = {
-        project: await viewOf(call.account, after, project ? after.find(project) : undefined, !isToken(call)),
+        project: await viewOf(call, after, project ? after.find(project) : undefined),
         madePrivate: (await shownAmong(reader, account.id, hidden)).size,
         lifted: (await shownAmong(reader, account.id, lifted)).size,
         liftsPrivate,
@@ -131,35 +124,36 @@ export function projectHandlers(
   }
 
   async function choose(
-    account: Did,
+    call: ScopedCall,
     groups: Groups,
     ids: readonly ConversationId[],
     given: Choice,
   ): Promise<Plan['choices'] & {}> {
     const choices = []
     for (const id of new Set(ids)) {
-      const local = (await library.find(accountOf(account), id)).row.id
+      const local = (await library.find(scoped(accountOf, call), id)).row.id
       choices.push({ local, id, choice: { ...groups.input.choices.get(local), ...given } })
     }
     return choices
   }
 
   return {
-    async 'projects.list'(input, { account }) {
-      const groups = await groupsOf(account)
-      const all = await projectViews(reader, accountOf(account).id, groups, [...groups.projects.values()], input.private ?? true)
+    async 'projects.list'(_, call) {
+      const groups = await groupsOf(call.account)
+      const all = await viewsOf(call, groups, [...groups.projects.values()])
       const items = all
         .filter(({ id, conversations, rule }) => conversations > 0 || rule !== 'usual' || groups.input.settings.get(id)?.created)
         .sort((a, b) => (b.updated ?? 0) - (a.updated ?? 0) || (a.id < b.id ? -1 : 1))
       return { items, next: null }
     },
-    async 'projects.get'(input, { account }) {
-      const groups = await groupsOf(account)
-      const project = await viewOf(account, groups, groups.find(input.project), input.private ?? true)
+    async 'projects.get'(input, call) {
+      const groups = await groupsOf(call.account)
+      const project = await viewOf(call, groups, groups.find(input.project))
       if (!project) throw new VivimError('not-found')
       return project
     },
-    async 'projects.resolve'(input, { account }) {
+    async 'projects.resolve'(input, call) {
+      const { account } = call
       const folder = normalFolder(input.folder)
       if (!folder) throw new VivimError('bad-request', 'folder: must be an absolute path.')
       const groups = await groupsOf(account)
@@ -168,7 +162,7 @@ export function projectHandlers(
       const parents = repository?.folder ? [] : withParents(folder).filter((parent) => !homeAndAbove.includes(parent))
       const project =
         groups.ofFolder(folder, repository) ?? parents.map((parent) => groups.ofFolder(parent, undefined)).find(Boolean)
-      return { project: await viewOf(account, groups, project, input.private ?? true) }
+      return { project: await viewOf(call, groups, project) }
     },
     async 'projects.create'({ name }, { account }) {
       const id = toBase32(context.random(16))
@@ -177,7 +171,7 @@ export function projectHandlers(
     },
     'projects.update': ({ project: id, name, rule, circle, assistantsSearchCircle, ...confirmation }, call) =>
       change(call, confirmation, async (groups) => {
-        const project = found(groups, id)
+        const project = await findProject(groups, call.scope, id)
         if (isToken(call) && (circle !== undefined || assistantsSearchCircle !== undefined || (rule && rule !== 'private')))
           throw new VivimError('forbidden', 'A token can only rename a project or make it private.')
         if (circle && !(await isMember(call.account, circle))) throw new VivimError('not-found', 'There is no such circle.')
@@ -196,8 +190,8 @@ export function projectHandlers(
         return { project: project.id, settings: [[project.id, settings], ...inherited] }
       }),
     'projects.merge': ({ project: id, into, ...confirmation }, call) =>
-      change(call, confirmation, (groups) => {
-        const [project, target] = [found(groups, id), found(groups, into)]
+      change(call, confirmation, async (groups) => {
+        const [project, target] = [await findProject(groups, call.scope, id), await findProject(groups, call.scope, into)]
         if (project === target) throw new VivimError('bad-request', 'into: must be another project.')
         const kept = settingsOf(groups, target)
         return {
@@ -211,19 +205,19 @@ export function projectHandlers(
       }),
     'projects.move': ({ conversations, project: id, ...confirmation }, call) =>
       change(call, confirmation, async (groups) => {
-        const target = id === null ? undefined : found(groups, id)
+        const target = id === null ? undefined : await findProject(groups, call.scope, id)
         const choice = { project: target?.id, intoPrivate: target?.rule === 'private' }
         return {
           project: target?.id,
           // The record keeps the project's id and name, whatever happens to the conversations that it came from.
           settings: target && !groups.input.settings.has(target.id) ? [[target.id, settingsOf(groups, target)]] : [],
-          choices: await choose(call.account, groups, conversations, choice),
+          choices: await choose(call, groups, conversations, choice),
         }
       }),
     'projects.set-private': ({ conversations, private: isPrivate, ...confirmation }, call) =>
       change(call, confirmation, async (groups) => ({
         project: undefined,
-        choices: await choose(call.account, groups, conversations, { private: isPrivate }),
+        choices: await choose(call, groups, conversations, { private: isPrivate }),
       })),
   }
 }

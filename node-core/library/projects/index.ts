@@ -1,2 +1,3 @@
 /** The interface of projects for other features. */
 export type { Groups } from './group.ts'
+export { findProject, isSession } from './scopes.ts'

@@ -1,7 +1,9 @@
 /** Finds out which repository the folders of conversations belong to. The answers are recorded, because worktrees get deleted. */
+
 import { toBase32 } from '../../contract/ids.ts'
 import { isObject } from '../../util/is-object.ts'
 import type { AccountRef, Library } from '../conversations/index.ts'
+import { asOwner } from '../conversations/index.ts'
 import { findImport } from '../imports/index.ts'
 import type { FindRepository } from './git-files.ts'
 import { matchFolders, type Origin } from './group.ts'
@@ -35,7 +37,7 @@ async function importedFromDisk({ reader, keysOf }: Library, account: number, lo
 /** Codex records the remote. */
 async function recordedRemote(library: Library, account: AccountRef, arrivals: readonly Arrival[]): Promise<string | undefined> {
   for (const { local } of arrivals.filter(({ source }) => source === 'codex').slice(0, MAX_TRANSCRIPTS)) {
-    const shown = await library.at(account, local)
+    const shown = await library.at(asOwner(account), local)
     const git = shown && (await library.extra(shown))?.git
     const remote = isObject(git) && typeof git.repository_url === 'string' && normalRemote(git.repository_url)
     if (remote) return remote

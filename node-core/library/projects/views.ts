@@ -1,5 +1,7 @@
 /** Builds the API's view of projects. */
+
 import type { Project } from '../../contract/api/library/projects.ts'
+import { isOpen, type Visible } from '../../contract/scope.ts'
 import type { Reader } from '../../ports/storage.ts'
 import { states } from '../conversations/index.ts'
 import type { Group, Groups } from './group.ts'
@@ -14,7 +16,7 @@ export async function shownAmong(reader: Reader, account: number, locals: readon
 }
 
 /**
- * Without `withPrivate`, a private project is left out. So is one that only private conversations gave rise to, because its name
+ * Unless the scope is the owner's, a private project is left out. So is one that only closed conversations gave rise to, because its name
  * and folder come from them.
  */
 export async function projectViews(
@@ -22,9 +24,12 @@ export async function projectViews(
   account: number,
   groups: Groups,
   wanted: readonly Group[],
-  withPrivate: boolean,
+  visible: Visible,
 ): Promise<Project[]> {
-  const counted = wanted.flatMap(({ members }) => members).filter((local) => withPrivate || !groups.private.has(local))
+  const withPrivate = visible.open === undefined
+  const counted = wanted
+    .flatMap(({ members }) => members)
+    .filter((local) => withPrivate || (isOpen(visible, local) && !groups.private.has(local)))
   const shown = await shownAmong(reader, account, counted)
   return wanted.flatMap(({ members, ...project }) => {
     const times = members.flatMap((local) => shown.get(local) ?? [])

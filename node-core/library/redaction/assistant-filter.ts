@@ -1,19 +1,21 @@
 /** The one way by which text from the library reaches an assistant: over MCP, in the brief and in a continued session. */
 import { bareSecretsIn, type Messages } from './bare-secrets.ts'
+import type { AssistantText, Checked } from './checked.ts'
 import { removeCredentials } from './credentials.ts'
 import { messagesWithoutCredentials, textsOfPart } from './messages-without-credentials.ts'
 
 /** Each method fails if the text cannot be checked. */
-export interface AssistantFilter {
+interface Filter<Text, Mark> {
   /** Takes whole texts. Cut them afterwards. `bare` are the finds of `bareSecrets`. */
-  texts(texts: readonly string[], bare?: readonly string[]): Promise<string[]>
-  messages<Message extends Messages[number]>(messages: readonly Message[]): Promise<Message[]>
+  texts(texts: readonly string[], bare?: readonly string[]): Promise<Text[]>
+  messages<Message extends Messages[number]>(messages: readonly Message[]): Promise<(Message & Mark)[]>
   /**
    * For a title or a snippet, which may hold half a token, or a password without its label. Words that could be one are looked
    * up in the messages that `source` loads, and go if they are part of a credential there.
    */
-  excerpts(texts: readonly string[], source: () => Promise<Messages>): Promise<string[]>
+  excerpts(texts: readonly string[], source: () => Promise<Messages>): Promise<Text[]>
 }
+export type AssistantFilter = Filter<AssistantText, Checked<unknown>>
 
 const separator = /[\s"'`“”‘’(),;=:/\\<>[\]{}|]+/
 const mayBeSecret = /^(?=.*\d)(?=.*\p{L}).{6}|^(?=.*\w[!@#$%^&*]+\w).{6}|^.{15}/u
@@ -76,7 +78,7 @@ function labelledPlaces(excerpt: string, texts: readonly string[]): Place[] {
     .toArray()
 }
 
-const removing: AssistantFilter = {
+const removing: Filter<string, unknown> = {
   texts: removeCredentials,
   messages: messagesWithoutCredentials,
   async excerpts(texts, source) {
@@ -96,11 +98,11 @@ const removing: AssistantFilter = {
     return redacted.slice(0, texts.length).map(without)
   },
 }
-const showing: AssistantFilter = {
+const showing: Filter<string, unknown> = {
   texts: async (texts) => [...texts],
   messages: async (messages) => [...messages],
   excerpts: async (texts) => [...texts],
 }
 
 export const assistantFilter = ({ showSecrets }: { showSecrets?: boolean | undefined }): AssistantFilter =>
-  showSecrets ? showing : removing
+  (showSecrets ? showing : removing) as AssistantFilter

@@ -3,6 +3,7 @@
 export { type AssistantFilter, assistantFilter } from './assistant-filter.ts'
 export { checkAttachment, prepareAttachment, prepareFile, stripEmbeddedImages } from './attachments.ts'
 export { bareSecrets, bareSecretsIn, dependsOnEarlier } from './bare-secrets.ts'
+export { type AssistantText, type Checked, fromChecked, ownText } from './checked.ts'
 export { removeCredentials } from './credentials.ts'
 export type { Field } from './field.ts'
 export { isJson } from './is-json.ts'

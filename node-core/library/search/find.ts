@@ -1,8 +1,10 @@
 /** Answers `search.find` for the library. */
+
 import { setImmediate } from 'node:timers/promises'
 import type { search } from '../../contract/api/library/search.ts'
 import { roles } from '../../contract/content.ts'
 import type { Input, Output } from '../../contract/method.ts'
+import type { Visible } from '../../contract/scope.ts'
 import { documentRoles } from '../../ports/documents.ts'
 import type { MatchedDocument, MatchSource, RemoveCredentials } from '../../ports/search-results.ts'
 import { cursorOf, invalidCursor, parseCursor } from './cursor.ts'
@@ -22,7 +24,7 @@ export interface FindDeps {
   texts: MatchSource
 }
 
-export type FindInput = Input<(typeof search)['search.find']>
+export type FindInput = Input<(typeof search)['search.find']> & Pick<Visible, 'open'>
 export type FindOutput = Output<(typeof search)['search.find']>
 /** `account` is the local id. */
 export type Find = (account: number, input: FindInput, signal: AbortSignal) => Promise<FindOutput>
@@ -97,7 +99,7 @@ export function createFind({ indexOf, texts }: FindDeps): Find {
   }
 
   return async (account, input, signal) => {
-    const { q, prefix, nearest = false, perConversation, withoutSecrets = false, cursor, limit, ...filters } = input
+    const { q, prefix, nearest = false, perConversation, withoutSecrets = false, cursor, limit, open, ...filters } = input
     const { kind, role, model, from, to, order, ...others } = filters
     const wanted = wantedRoles(kind, role)
     const index = indexOf(account)
@@ -111,7 +113,7 @@ export function createFind({ indexOf, texts }: FindDeps): Find {
     const options: SearchOptions = {
       limit: (skipped ?? 0) + limit,
       order: order === 'newest' ? 'newest' : 'best',
-      conversation: await conversationFilter(texts, account, { ...others, model }, typed),
+      conversation: await conversationFilter(texts, account, { ...others, model }, typed, open),
       ...(wanted ? { roles: wanted } : {}),
       ...(model ? { models: new Set(model) } : {}),
       ...(from !== undefined ? { from: Math.ceil(from / 1000) } : {}),

@@ -1,4 +1,5 @@
 /** Searches tags and derived titles. They can change and are few, so they are matched in memory instead of being indexed. */
+import { isOpen, type Visible } from '../../contract/scope.ts'
 import { documentRoles } from '../../ports/documents.ts'
 import type { MatchFilter, MatchSource } from '../../ports/search-results.ts'
 import type { Asked } from './lists.ts'
@@ -7,18 +8,21 @@ import type { SearchOptions } from './matching/search.ts'
 import { matchesText } from './text/occurrences.ts'
 import type { Query } from './text/query.ts'
 
-/** Combines the request's filters with the query's `tag:` conditions. Undefined if every conversation passes. */
+/** Combines the scope, the request's filters and the query's `tag:` conditions. Undefined if every conversation passes. */
 export async function conversationFilter(
   texts: MatchSource,
   account: number,
   filter: MatchFilter,
-  { tags }: Query,
+  { tags = [] }: Query,
+  open: Visible['open'],
 ): Promise<SearchOptions['conversation']> {
   const allowed = await texts.allowed(account, filter)
-  if (!tags) return allowed
+  if (tags.length === 0 && !open) return allowed
   const tests = await Promise.all(tags.map(({ names }) => texts.allowed(account, { tag: names })))
   return (conversation) =>
-    (allowed?.(conversation) ?? true) && tags.every(({ excluded }, at) => tests[at]?.(conversation) !== excluded)
+    isOpen({ open }, conversation) &&
+    (allowed?.(conversation) ?? true) &&
+    tags.every(({ excluded }, at) => tests[at]?.(conversation) !== excluded)
 }
 
 /** One hit per conversation with a tag that has all the words or, without words, that passes the `tag:` conditions. */

@@ -1,8 +1,16 @@
 /** Keeps each conversation's facts until it changes, because reading them decodes all its messages. */
+
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { Did } from '../../contract/ids.ts'
-import { type AccountRef, type Library, type StoredRow, states, type VisibleConversation } from '../conversations/index.ts'
+import {
+  type AccountRef,
+  asOwner,
+  type Library,
+  type StoredRow,
+  states,
+  type VisibleConversation,
+} from '../conversations/index.ts'
 import { readFacts, type SessionFacts } from './facts.ts'
 
 export type Versioned = Pick<StoredRow, 'id' | 'version'>
@@ -61,7 +69,7 @@ export function createFactsCache(context: ContextWith<'clock' | 'scheduler' | 's
       const facts = await readFacts(library, shown)
       await cache.put(account.did, String(row.id), { id: row.id, version: row.version, facts })
       // It may have been deleted while it was read.
-      if ((await library.at(account, row.id))?.row.version !== row.version) sweep(account)
+      if ((await library.at(asOwner(account), row.id))?.row.version !== row.version) sweep(account)
       return facts
     },
   }

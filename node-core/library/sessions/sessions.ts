@@ -1,13 +1,21 @@
 /** What agents did: the facts of a session, and their sums for a project. */
+
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import { RUNNING_MS, type sessions } from '../../contract/api/library/sessions.ts'
 import { sources } from '../../contract/content.ts'
 import { DAY, MINUTE } from '../../contract/durations.ts'
-import { ignoreErrors, VivimError } from '../../contract/errors.ts'
-import type { ConversationId, Did } from '../../contract/ids.ts'
+import { ignoreErrors } from '../../contract/errors.ts'
+import type { ConversationId } from '../../contract/ids.ts'
 import { mapInSteps } from '../../util/in-steps.ts'
-import { type AccountRef, type Library, matchingIdsQuery, type StoredRow } from '../conversations/index.ts'
-import type { Groups } from '../projects/index.ts'
+import {
+  type Library,
+  matchingIdsQuery,
+  type ScopedAccount,
+  type ScopedCall,
+  type StoredRow,
+  scoped,
+} from '../conversations/index.ts'
+import { findProject, type Groups } from '../projects/index.ts'
 import type { SessionFacts } from './facts.ts'
 import { createFactsCache } from './facts-cache.ts'
 import { latestCommits, mostChangedFiles } from './project-work.ts'
@@ -22,7 +30,7 @@ interface SessionsDeps {
 }
 export interface Sessions extends Feature<typeof sessions> {
   /** Error: `not-found`. */
-  factsOf(account: Did, conversation: ConversationId): Promise<SessionFacts>
+  factsOf(call: ScopedCall, conversation: ConversationId): Promise<SessionFacts>
 }
 
 type Row = Pick<StoredRow, 'id' | 'version' | 'updated' | 'source'>
@@ -41,20 +49,19 @@ export function createSessions(
 ): Sessions {
   const { clock, accountOf } = context
   const cache = createFactsCache(context, library)
-  const factsOf: Sessions['factsOf'] = async (account, id) => cache.of(await library.find(accountOf(account), id))
+  const factsOf: Sessions['factsOf'] = async (call, id) => cache.of(await library.find(scoped(accountOf, call), id))
 
   /** A project with its conversations, newest first. */
-  async function open(did: Did, given: { project: string; private?: false | undefined }) {
-    const account = accountOf(did)
-    const project = (await groups(account.id)).find(given.project)
-    if (!project || (given.private === false && project.rule === 'private')) throw new VivimError('not-found')
-    const ids = await matchingIdsQuery(library.facets, account.id, { project: [project.id], private: given.private })
+  async function open(call: ScopedCall, id: string) {
+    const account = scoped(accountOf, call)
+    const project = await findProject(await groups(account.id), call.scope, id)
+    const ids = await matchingIdsQuery(library.facets, account, { project: [project.id] })
     const sql = `SELECT id, version, updated, source FROM conversation WHERE account = ? AND id IN (${ids.sql}) ORDER BY updated DESC`
     return { account, project, rows: await context.reader.all<Row>(sql, [account.id, ...ids.parameters]) }
   }
 
   /** The facts that are stored, and as many more as can be read in a short time. */
-  async function factsSoFar(account: AccountRef, rows: readonly Row[], signal: AbortSignal) {
+  async function factsSoFar(account: ScopedAccount, rows: readonly Row[], signal: AbortSignal) {
     const all = await mapInSteps(rows, ROWS_PER_STEP, (some) => cache.known(account.did, some))
     const until = clock.monotonic() + READING_MS
     let pending = 0
@@ -78,27 +85,27 @@ export function createSessions(
     factsOf,
     openAccount: cache.sweep,
     handlers: {
-      async 'conversations.work'({ conversation }, { account }) {
-        const { duration, branch, files, usage } = await factsOf(account, conversation)
+      async 'conversations.work'({ conversation }, call) {
+        const { duration, branch, files, usage } = await factsOf(call, conversation)
         return { duration, branch, files: files.map(({ unit: _unit, time: _time, ...file }) => file), tokens: tokensOf([usage]) }
       },
-      async 'conversations.original'({ conversation }, { account }) {
-        const { source, head, row } = await library.find(accountOf(account), conversation)
+      async 'conversations.original'({ conversation }, call) {
+        const { source, head, row } = await library.find(scoped(accountOf, call), conversation)
         const command = resumeCommand(source, head.key, head.registers.project?.[0]?.id, context.config.platform)
-        const state = command ? await (await findSession(account, { source, key: head.key }))?.state() : undefined
+        const state = command ? await (await findSession(call.account, { source, key: head.key }))?.state() : undefined
         if (!state) return { command: null, running: false }
         return { command, running: clock.now() - state.changed < RUNNING_MS && clock.now() - row.updated < RECENT_MS }
       },
-      async 'projects.activity'({ until, ...given }, { account }) {
+      async 'projects.activity'({ until, project }, call) {
         const weeks = new Array<number>(WEEKS).fill(0)
-        for (const { updated } of (await open(account, given)).rows) {
+        for (const { updated } of (await open(call, project)).rows) {
           const week = WEEKS - 1 - Math.floor((until - 1 - updated) / WEEK)
           if (week >= 0 && week < WEEKS) weeks[week] = (weeks[week] ?? 0) + 1
         }
         return { weeks }
       },
       async 'projects.work'(given, call) {
-        const { account, project, rows } = await open(call.account, given)
+        const { account, project, rows } = await open(call, given.project)
         // A saved post is someone else's work.
         const own = rows.filter(({ source }) => sources[source] !== 'vivim')
         const { known, pending } = await factsSoFar(account, own, call.signal)

@@ -1,6 +1,7 @@
 import type { Connection, PartialLog } from '../../account/sync/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { Did } from '../../contract/ids.ts'
+import type { Library } from '../../library/conversations/index.ts'
 import type { Scopes } from '../../ports/scopes.ts'
 import type { TransportHost } from '../delivery/index.ts'
 import type { ComputerMail } from '../mail/index.ts'
@@ -35,6 +36,7 @@ export interface ComputersDeps {
     | 'takeRevocationNotice'
   >
   mail: ComputerMail
+  library: Pick<Library, 'existing'>
   log: PartialLog
   scopes: Pick<Scopes, 'contentOf'>
   connectionTo(account: Did, device: Did): Connection

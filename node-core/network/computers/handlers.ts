@@ -1,8 +1,10 @@
 /** Handlers for `contract/api/computers.ts`. */
+
 import { type computers, MAX_SENT_CONVERSATION_BYTES } from '../../contract/api/computers.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { BlobId, Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
+import { scoped } from '../../library/conversations/index.ts'
 import { sentConversations } from './content.ts'
 import type { ComputersContext, ExchangeDeps } from './deps.ts'
 import type { Home } from './home.ts'
@@ -19,19 +21,21 @@ interface HandlerDeps extends ExchangeDeps {
 
 export function computerHandlers(
   { records, blobs, accountOf }: ComputersContext,
-  { delivery, scopes, pairs, home, sending, sendNow }: HandlerDeps,
+  { delivery, library, scopes, pairs, home, sending, sendNow }: HandlerDeps,
 ): Handlers<typeof computers> {
   return {
-    async 'computers.list'(_, { account }) {
+    async 'computers.list'(_, call) {
+      const { account } = call
       const items = (await delivery.otherComputers(account)).map(async (computer) => {
         const pair = await pairs.get(account, computer)
+        const sent = (await records(account).all(sentConversations, computer.device)).map(({ value }) => value.conversation)
         return {
           id: computer.device,
           name: computer.name,
           instance: computer.instance ?? null,
           lastHeard: pair.state.heard?.time ?? null,
           upToDate: await sending.isUpToDate(pair),
-          sending: (await records(account).all(sentConversations, computer.device)).map(({ value }) => value.conversation),
+          sending: [...(await library.existing(scoped(accountOf, call), sent)).keys()],
         }
       })
       return { items: await Promise.all(items), next: null }
@@ -45,8 +49,10 @@ export function computerHandlers(
       sendNow(account)
       return await home.status(account)
     },
-    async 'computers.send'({ conversation, device: computer }, { account }) {
-      const found = await scopes.contentOf(accountOf(account).id, conversation)
+    async 'computers.send'({ conversation, device: computer }, call) {
+      const { account } = call
+      const isOpen = (await library.existing(scoped(accountOf, call), [conversation])).has(conversation)
+      const found = isOpen && (await scopes.contentOf(accountOf(account).id, conversation))
       if (!found) throw new VivimError('not-found', 'There is no such conversation.')
       const to = (await delivery.otherComputers(account)).filter(({ device }) => device === (computer ?? device))
       if (to.length === 0 && computer) throw new VivimError('not-found', 'There is no such computer.')

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { testStore } from '../../../tests/kit/store/store.ts'
 import { accounts } from '../../contract/api/account.ts'
+import { everything } from '../../contract/scope.ts'
 import { statusHandlers } from './status.ts'
 
 it('returns an uptime of 5 seconds in the status after 5 seconds of running, even if the clock is set back an hour', async () => {
@@ -32,6 +33,12 @@ it('returns an uptime of 5 seconds in the status after 5 seconds of running, eve
   })
   clock.advance(5000)
   clock.advance(-3_600_000)
-  const call = { caller: 'local', capabilities: [], account: account.did, signal: new AbortController().signal } as const
+  const call = {
+    caller: 'local',
+    capabilities: [],
+    account: account.did,
+    scope: everything,
+    signal: new AbortController().signal,
+  } as const
   expect(accounts['status.get'].output.parse(await handlers['status.get']({}, call))).toMatchObject({ uptime: 5 })
 })

@@ -11,6 +11,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers, Output } from '../../contract/method.ts'
 import { passphraseBytes } from '../../crypto/passphrase.ts'
+import { whereOpen } from '../../library/conversations/index.ts'
 import type { ImportJobs } from '../../library/imports/index.ts'
 import { isForked } from '../../log/forks.ts'
 import { awaitedCount } from '../../log/refill.ts'
@@ -83,12 +84,14 @@ export function statusHandlers(parts: StatusDeps): Handlers<typeof accounts> & P
   const nameIn = (account: number, name: Uint8Array | null): string | null =>
     name && Buffer.from(parts.keysOf(account).sealer.open(place(account), name)).toString()
   return {
-    async 'status.get'(_, { account: did, capabilities }) {
+    async 'status.get'(_, { account: did, capabilities, scope }) {
       const commandOptions = capabilities.includes('admin') ? parts.commandOptions(did) : ''
       const account = find(did)
+      const open = await whereOpen({ scope }, 'id')
       const [counts] = await reader.all<{ conversations: number; messages: number | null }>(
-        'SELECT count(*) AS conversations, sum(messages) AS messages FROM conversation WHERE account = ? AND state = 0 AND document = 0',
-        [account.id],
+        `SELECT count(*) AS conversations, sum(messages) AS messages FROM conversation
+          WHERE account = ? AND state = 0 AND document = 0 AND ${open.sql}`,
+        [account.id, ...open.parameters],
       )
       const { used, phrase_confirmed } = await rowOf(account)
       const warnings: Output<(typeof accounts)['status.get']>['warnings'] = []

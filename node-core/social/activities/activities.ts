@@ -8,6 +8,8 @@ import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { ActivityEvent, activities } from '../../contract/api/social/activities.ts'
 import type { FeedItem } from '../../contract/api/social/feed.ts'
 import type { Did } from '../../contract/ids.ts'
+import { closedPosts } from '../../contract/scope.ts'
+import type { ScopedCall } from '../../library/conversations/index.ts'
 import type { Feed } from '../feed/index.ts'
 import type { People } from '../people/index.ts'
 
@@ -144,17 +146,22 @@ export function createActivities(
 
   /** Fixes the starting position before it resolves, so that no later post is missed. */
   async function stream(
-    account: Did,
+    { account, scope }: ScopedCall,
     resumeAfter: number | undefined,
     signal: AbortSignal,
   ): Promise<AsyncIterable<ActivityEvent>> {
     const end = (await newest(account)) || (await append(account, 0, {}))
     const start = Math.min(resumeAfter ?? end, end)
     const evicted = start < end && (await journal.count(account, { after: start })) === (await journal.count(account))
-    return events(account, start, evicted || (resumeAfter ?? 0) > end, signal)
+    return events({ account, scope }, start, evicted || (resumeAfter ?? 0) > end, signal)
   }
 
-  async function* events(account: Did, start: number, gap: boolean, signal: AbortSignal): AsyncGenerator<ActivityEvent> {
+  async function* events(
+    { account, scope }: ScopedCall,
+    start: number,
+    gap: boolean,
+    signal: AbortSignal,
+  ): AsyncGenerator<ActivityEvent> {
     yield { id: String(start), event: 'ready', data: { gap } }
     let changed = Promise.withResolvers<void>()
     const resume = (): void => changed.resolve()
@@ -166,7 +173,8 @@ export function createActivities(
       for (let position = start; !signal.aborted; ) {
         changed = Promise.withResolvers()
         const page = await read(account, shared, position)
-        yield* page.events
+        for (const event of page.events)
+          if (event.event !== 'Create' || !(await closedPosts(scope)).has(event.data.object.id)) yield event
         if (page.position === position) await changed.promise
         position = page.position
       }
@@ -179,8 +187,8 @@ export function createActivities(
   return {
     closeAccount: ({ did }) => void unwatched.delete(did),
     handlers: {
-      'activities.stream': ({ lastEventId }, { account, signal }) =>
-        stream(account, lastEventId === undefined ? undefined : Number(lastEventId), signal),
+      'activities.stream': ({ lastEventId }, call) =>
+        stream(call, lastEventId === undefined ? undefined : Number(lastEventId), call.signal),
     },
   }
 }

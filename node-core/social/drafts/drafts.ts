@@ -1,6 +1,7 @@
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { drafts } from '../../contract/api/social/drafts.ts'
+import { requireOpenPosts } from '../../contract/scope.ts'
 
 /** Drafts change with every keystroke, so they are kept in the cache and not in the log. */
 export function createDrafts(context: ContextWith<'clock' | 'storage'>): Feature<typeof drafts> {
@@ -11,8 +12,13 @@ export function createDrafts(context: ContextWith<'clock' | 'storage'>): Feature
   })
   return {
     handlers: {
-      'drafts.get': async ({ place }, { account }) => ({ text: (await stored.get(account, place))?.text ?? '' }),
-      async 'drafts.set'({ place, text }, { account }) {
+      async 'drafts.get'({ place }, { account, scope }) {
+        // A reply's place holds the id of its post.
+        await requireOpenPosts(scope, ...place.split(/[^a-z\d]+/))
+        return { text: (await stored.get(account, place))?.text ?? '' }
+      },
+      async 'drafts.set'({ place, text }, { account, scope }) {
+        await requireOpenPosts(scope, ...place.split(/[^a-z\d]+/))
         if (text) await stored.put(account, place, { text, time: context.clock.now() })
         else await stored.delete(account, place)
         return {}

@@ -1,4 +1,5 @@
 /** The `social/` folder of an export. It is built from API responses, so it holds no keys. */
+
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import type { ArchiveEntry } from '../../base/exporter.ts'
@@ -7,6 +8,7 @@ import type { people } from '../../contract/api/social/people.ts'
 import type { shares } from '../../contract/api/social/shares.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import { decoded, type Encoded, type Handlers } from '../../contract/method.ts'
+import { everything } from '../../contract/scope.ts'
 import { ignoreCorrupt } from '../../library/export/index.ts'
 import type { Feed } from '../feed/index.ts'
 
@@ -27,7 +29,7 @@ async function all<T>(
 
 export const socialExport = (api: SocialHandlers, feed: Feed) =>
   async function* (account: Did, time: number, signal: AbortSignal): AsyncGenerator<ArchiveEntry> {
-    const call = { account, signal, caller: 'session', capabilities: ['read'] } as const
+    const call = { account, signal, caller: 'session', capabilities: ['read'], scope: everything } as const
     const file = (path: string, content: string | Uint8Array): ArchiveEntry => ({
       path: `social/${path}`,
       time,

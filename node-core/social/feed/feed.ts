@@ -3,8 +3,11 @@
 import type { Feature } from '../../base/feature.ts'
 import type { feed } from '../../contract/api/social/feed.ts'
 import { HOUR } from '../../contract/durations.ts'
+import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
+import { closedPosts } from '../../contract/scope.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
+import type { ScopedCall } from '../../library/conversations/index.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import { unreachable } from '../people/index.ts'
@@ -18,7 +21,7 @@ import { createReactions } from './reactions.ts'
 import { reconcileReplies } from './reconcile-replies.ts'
 import { createReplies } from './replies.ts'
 import { createResponses, isReply, mutedThreads, type ReactionKind } from './responses.ts'
-import { groupOf, refOf } from './rules.ts'
+import { groupOf, isClosed, refOf } from './rules.ts'
 import { savePost } from './save.ts'
 import { feedSearchSources } from './search.ts'
 import { createThreads } from './threads.ts'
@@ -108,6 +111,18 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
     await threads.forgetEarly(account, withdrawal.id)
   })
 
+  /** For a method that takes the id of a post or of a reply. Error: `not-found` if that post is outside the scope. */
+  const ifOpen =
+    <Input extends { id: string }, Output>(handler: (input: Input, call: ScopedCall) => Promise<Output>) =>
+    async (input: Input, call: ScopedCall): Promise<Output> => {
+      const closed = await closedPosts(call.scope)
+      if (closed.size > 0) {
+        const id = (await responses.get(call.account, input.id))?.post.id ?? input.id
+        const entry = await timeline.get(call.account, id)
+        if (entry ? isClosed(entry.post, closed) : closed.has(id)) throw new VivimError('not-found')
+      }
+      return await handler(input, call)
+    }
   const itemOf = async (account: Did, id: string) => await views.item(account, await posts.require(account, id, 'view'))
   const toggle =
     (kind: ReactionKind, active: boolean) =>
@@ -138,7 +153,8 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
       const reply = await responses.get(account, id)
       return isReply(reply) && (await posts.find(account, reply.post.id)) ? { ...reply.body, author: reply.author } : undefined
     },
-    ofProject: (account, project, page) => views.list(account, { ...page, project, circle: project.circle }),
+    ofProject: async ({ account, scope }, project, page) =>
+      await views.list(account, { ...page, project, circle: project.circle, closed: await closedPosts(scope) }),
     countUnread,
     exportFiles: (account) => exportPosts(deps, views, account),
     async forget(account, actor) {
@@ -209,45 +225,52 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
     },
     handlers: {
       ...unreadHandlers,
-      async 'feed.list'({ count, since, ...query }, { account }) {
+      async 'feed.list'({ count, since, ...given }, call) {
+        const { account } = call
+        const query = { ...given, closed: await closedPosts(call.scope) }
         if (since !== undefined) {
-          const { replied, arrived } = await newsSince(deps, account, since)
+          const { replied, arrived } = await newsSince(deps, call, since)
           return { items: await views.listed(account, [...new Set([...replied, ...arrived])].slice(0, query.limit)), next: null }
         }
         if (!count || !query.person) return await pageOf(account, query)
-        return { ...(await views.list(account, query)), total: await timeline.count(account, lists.person(query.person)) }
+        const closed = (await timeline.getMany(account, [...query.closed])).filter((entry) => entry?.post.author === query.person)
+        const total = (await timeline.count(account, lists.person(query.person))) - closed.length
+        return { ...(await views.list(account, query)), total }
       },
-      async 'feed.thread'({ id, stored }, { account }) {
+      'feed.thread': ifOpen(async ({ id, stored }, { account }) => {
         const { post } = await posts.require(account, (await responses.get(account, id))?.post.id ?? id, 'view')
         if (!stored) await refreshThread(account, post)
         const muted = await context.records(account).get(mutedThreads, post.id)
         return { post: await itemOf(account, post.id), replies: await views.replies(account, post.id), muted }
-      },
-      'feed.reply': async ({ id, text, quote, unit, key, written }, { account }) =>
-        await views.reply(
-          account,
-          await replies.write(account, id, text, quote === undefined ? undefined : { quote, unit }, key, written),
-        ),
-      async 'feed.delete-reply'({ id }, { account }) {
+      }),
+      'feed.reply': ifOpen(
+        async ({ id, text, quote, unit, key, written }, { account }) =>
+          await views.reply(
+            account,
+            await replies.write(account, id, text, quote === undefined ? undefined : { quote, unit }, key, written),
+          ),
+      ),
+      'feed.delete-reply': ifOpen(async ({ id }, { account }) => {
         await replies.remove(account, id)
         return {}
-      },
-      async 'feed.mark-read'({ id, extent }, { account }) {
+      }),
+      'feed.mark-read': ifOpen(async ({ id, extent }, { account }) => {
         await posts.markRead(account, id, extent)
         return {}
-      },
-      'feed.mute': mute(true),
-      'feed.unmute': mute(false),
-      'feed.like': toggle('like', true),
-      'feed.unlike': toggle('like', false),
-      'feed.reshare': toggle('reshare', true),
-      'feed.unreshare': toggle('reshare', false),
-      'feed.save': ({ id }, { account }) =>
+      }),
+      'feed.mute': ifOpen(mute(true)),
+      'feed.unmute': ifOpen(mute(false)),
+      'feed.like': ifOpen(toggle('like', true)),
+      'feed.unlike': ifOpen(toggle('like', false)),
+      'feed.reshare': ifOpen(toggle('reshare', true)),
+      'feed.unreshare': ifOpen(toggle('reshare', false)),
+      'feed.save': ifOpen(({ id }, { account }) =>
         exclusive(`save ${account} ${id}`, async () => {
           const { post, via } = await posts.require(account, id, 'save')
           if (via?.length) await refreshThread(account, post)
           return { id: await savePost(deps, account, (await posts.require(account, id, 'save')).post) }
         }),
+      ),
       'retention.get': (_, { account }) => timeline.retention(account),
       async 'retention.set'(change, { account }) {
         await people.requireProfile(account)

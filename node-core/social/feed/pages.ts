@@ -30,6 +30,7 @@ export function createPages(
   }
 
   return async (account, query) => {
+    if (query.closed.size > 0) return (await build(account, query)).body
     const { id } = context.accountOf(account)
     // The node's address is part of the account's own handle.
     const key = JSON.stringify([query.limit, query.cursor, query.person, query.circle, query.tag, delivery.publicUrl()])

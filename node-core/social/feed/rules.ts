@@ -20,3 +20,7 @@ export const mentionsHandle = (text: string, handle: string, isPublic: boolean):
 /** The group that must get the replies and likes of a public Fediverse post, because it alone passes them on to its members. */
 export const groupOf = (post: StoredPost | undefined): string | undefined =>
   post?.audience === 'public' && !didPattern.test(post.author) ? post.group : undefined
+
+/** A quote repeats the text of its post, so it is closed with it. */
+export const isClosed = ({ id, content }: StoredPost, closed: ReadonlySet<string>): boolean =>
+  closed.has(id) || closed.has(content.quote?.id ?? '')

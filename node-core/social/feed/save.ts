@@ -1,22 +1,27 @@
 /** "Save to library": copies a post into a conversation that names its author. */
 import { Readable } from 'node:stream'
-import { defineCollection } from '../../base/records/index.ts'
+import { defineCollection, type Records } from '../../base/records/index.ts'
 import { conversationId } from '../../contract/api/fields.ts'
 import type { Part } from '../../contract/content.ts'
 import type { ConversationId, Did } from '../../contract/ids.ts'
 import type { Person } from '../../contract/social/person.ts'
 import type { PostContent, StoredPost } from '../../contract/social/post.ts'
 import { escapeMarkdown, messagesOf } from '../../contract/social/post-messages.ts'
-import { conversationEvent } from '../../library/conversations/index.ts'
+import { asOwner, conversationEvent } from '../../library/conversations/index.ts'
 import { unreachable } from '../people/index.ts'
 import type { FeedDeps } from './deps.ts'
 
 export const savedPosts = defineCollection({ name: 'feed.saved', schema: conversationId })
 
+export const savedCopies = (records: Records): Promise<{ post: string; conversation: ConversationId }[]> =>
+  records.cached([savedPosts], 'all', async () =>
+    (await records.all(savedPosts)).map(({ key, value }) => ({ post: key, conversation: value })),
+  )
+
 /** The library's copy of a post, unless the user has deleted it. */
 async function savedCopy({ context, library }: FeedDeps, account: Did, post: string): Promise<ConversationId | undefined> {
   const id = await context.records(account).get(savedPosts, post)
-  return id && (await library.existing(context.accountOf(account), [id])).has(id) ? id : undefined
+  return id && (await library.existing(asOwner(context.accountOf(account)), [id])).has(id) ? id : undefined
 }
 
 export async function savePost(deps: FeedDeps, account: Did, post: StoredPost): Promise<ConversationId> {

@@ -1,7 +1,9 @@
 /** The feed's interface for federation. */
+
 import type { FeedItem, Reply } from '../../contract/api/social/feed.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import type { ProjectLink } from '../../contract/social/post.ts'
+import type { ScopedCall } from '../../library/conversations/index.ts'
 import type { SearchSource } from '../search/index.ts'
 import type { PostRef, ReplyBody } from './messages.ts'
 
@@ -68,12 +70,12 @@ export interface Feed {
   item(account: Did, id: string): Promise<FeedItem | undefined>
   /** The posts in a project's circle that name one of its repositories, newest first. */
   ofProject(
-    account: Did,
+    call: ScopedCall,
     project: ProjectLink,
     page: { cursor?: string | undefined; limit: number },
   ): Promise<{ items: FeedItem[]; next: Cursor | null }>
   /** How many of those arrived after both `since` and the user's last look at the feed. */
-  countUnread(account: Did, project: ProjectLink, since: number): Promise<number>
+  countUnread(call: ScopedCall, project: ProjectLink, since: number): Promise<number>
   /** Calls `listener` after a new post is stored, at least once. */
   onPost(listener: PostListener): void
   /** Removes the posts and responses of a Fediverse account that was deleted. */

@@ -6,12 +6,13 @@ import type { Cursor, Did } from '../../contract/ids.ts'
 import type { Person } from '../../contract/social/person.ts'
 import { type PostContent, type ProjectLink, type StoredPost, textOf } from '../../contract/social/post.ts'
 import { foldTag } from '../../contract/social/post-text.ts'
+import { asOwner } from '../../library/conversations/index.ts'
 import { deliveryStateOf, type Relation } from '../people/index.ts'
 import { quotedText } from '../sharing/index.ts'
 import type { FeedDeps } from './deps.ts'
 import { passagesOf } from './passages.ts'
 import type { StoredReply } from './responses.ts'
-import { isExpired, isOfProject, tagsOf } from './rules.ts'
+import { isClosed, isExpired, isOfProject, tagsOf } from './rules.ts'
 import { createStats } from './stats.ts'
 import { belongsInLog, lists, listsOf, type TimelineEntry } from './timeline.ts'
 
@@ -25,6 +26,8 @@ export interface FeedQuery {
   circle?: string | undefined
   tag?: string | undefined
   project?: ProjectLink
+  /** The posts that are outside the caller's scope. */
+  closed: ReadonlySet<string>
   cursor?: string | undefined
   limit: number
 }
@@ -87,7 +90,10 @@ export function createViews(deps: FeedDeps) {
       [entry.post.author, resharer ?? [], quote?.author ?? [], last?.author ?? []].flat(),
     )
     const copies = stats.flatMap(({ saved }) => saved ?? [])
-    const [personOf, kept] = await Promise.all([people.persons(account, named), library.existing(accountOf(account), copies)])
+    const [personOf, kept] = await Promise.all([
+      people.persons(account, named),
+      library.existing(asOwner(accountOf(account)), copies),
+    ])
     return shown.map(({ entry, resharer, quote, verified, last }, n) => {
       const {
         key: _key,
@@ -121,7 +127,7 @@ export function createViews(deps: FeedDeps) {
 
   async function list(
     account: Did,
-    { person, circle, tag, project, cursor, limit }: FeedQuery,
+    { person, circle, tag, project, closed, cursor, limit }: FeedQuery,
   ): Promise<{ items: FeedItem[]; next: Cursor | null }> {
     const [source, ...filters] = [
       circle && lists.circle(circle),
@@ -130,6 +136,7 @@ export function createViews(deps: FeedDeps) {
     ].flatMap((name) => name || [])
     const matches = ({ post }: TimelineEntry): boolean =>
       !isExpired(post, clock.now()) &&
+      !isClosed(post, closed) &&
       (!project || isOfProject(post, project)) &&
       (!source || [source, ...filters].every((name) => listsOf(post).includes(name)))
     const listed: TimelineEntry[] = []

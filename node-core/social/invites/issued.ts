@@ -11,6 +11,7 @@ import { DAY, LATEST_ANSWER_MS, MINUTE } from '../../contract/durations.ts'
 import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
+import { closedPosts } from '../../contract/scope.ts'
 import { siteInviteLink } from '../../contract/site.ts'
 import { isPhoneFriend } from '../../contract/social/phone-friend.ts'
 import { SECRET_BYTES, type ShortInvite, shortLink } from '../../network/delivery/index.ts'
@@ -239,8 +240,11 @@ export function issueInvites(
       return { link, shortLink, ...rest }
     },
     'invites.create': (options, { account }) => create(account, options),
-    async 'invites.list'(_, { account }) {
-      const all = (await records(account).all(issued)).sort((a, b) => b.value.created - a.value.created)
+    async 'invites.list'(_, { account, scope }) {
+      const closed = await closedPosts(scope)
+      const all = (await records(account).all(issued))
+        .filter(({ value }) => !closed.has(value.share ?? ''))
+        .sort((a, b) => b.value.created - a.value.created)
       return { items: await Promise.all(all.map(({ key, value }) => view(account, key, value))), next: null }
     },
     'invites.revoke': ({ id }, { account }) => revoke(account, id),

@@ -5,6 +5,9 @@ import { createSharedCache } from '../../base/cache/index.ts'
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import { type notifications, type RefreshTopic, refreshTopic } from '../../contract/api/social/notifications.ts'
 import type { Did } from '../../contract/ids.ts'
+import { closedPosts } from '../../contract/scope.ts'
+import type { ScopedCall } from '../../library/conversations/index.ts'
+import { filteredPage } from '../../util/filtered-page.ts'
 import { foreground } from '../../util/foreground.ts'
 import { createLocks } from '../../util/lock.ts'
 import { publishRefresh } from './refresh.ts'
@@ -42,7 +45,14 @@ export function createNotifications(
   const listeners: Parameters<Notifications['onNotice']>[0][] = []
 
   const readUntil = async (account: Did): Promise<number> => (await markers.get(account, '')) ?? 0
-  const unread = async (account: Did): Promise<number> => await stored.count(account, { after: await readUntil(account) })
+  /** A notice follows the post that it is about. */
+  async function unread({ account, scope }: ScopedCall): Promise<number> {
+    const [after, closed] = await Promise.all([readUntil(account), closedPosts(scope)])
+    const count = await stored.count(account, { after })
+    if (count === 0 || closed.size === 0) return count
+    const { items } = await stored.list(account, { limit: count })
+    return items.filter(({ subject = '' }) => !closed.has(subject)).length
+  }
   const newest = async (account: Did): Promise<number> => (await stored.list(account, { limit: 1 })).items[0]?.time ?? 0
   const changedAt = new Map<Did, number>()
   function refresh(account: Did, topic: RefreshTopic): void {
@@ -56,7 +66,8 @@ export function createNotifications(
     pubsub.publish(`refresh/${account.did}`, null)
   })
 
-  async function* stream(account: Did, signal: AbortSignal) {
+  async function* stream(call: ScopedCall, signal: AbortSignal) {
+    const { account } = call
     const { id } = context.accountOf(account)
     const logEnd = async (): Promise<number> =>
       (await reader.get<{ last: number | null }>('SELECT max(position) AS last FROM event WHERE account = ?', [id]))?.last ?? 0
@@ -69,7 +80,7 @@ export function createNotifications(
     }
     await pubsub.subscribe(`refresh/${account}`, onHint, signal)
     let position = await logEnd()
-    yield { event: 'changed' as const, data: { unread: await unread(account), topics: [] } }
+    yield { event: 'changed' as const, data: { unread: await unread(call), topics: [] } }
     while (!signal.aborted) {
       await changed.promise
       if (signal.aborted) return
@@ -79,7 +90,7 @@ export function createNotifications(
       const topics = (await reader.get(sql, [id, position])) ? refreshTopic.options : [...pending]
       position = end
       pending.clear()
-      if (topics.length > 0) yield { event: 'changed' as const, data: { unread: await unread(account), topics } }
+      if (topics.length > 0) yield { event: 'changed' as const, data: { unread: await unread(call), topics } }
       await new Promise<void>((resolve) => context.after(foreground.hasBacklog() ? BACKLOG_COALESCE_MS : COALESCE_MS, resolve))
     }
   }
@@ -116,8 +127,14 @@ export function createNotifications(
       refresh(account, 'notifications')
     },
     handlers: {
-      async 'notifications.list'(page, { account }) {
-        const { items, next } = await stored.list(account, page)
+      async 'notifications.list'(paging, call) {
+        const { account } = call
+        const closed = await closedPosts(call.scope)
+        const { items, next } = await filteredPage(
+          paging,
+          (page) => stored.list(account, page),
+          (notice) => (closed.has(notice.subject ?? '') ? undefined : notice),
+        )
         const until = await readUntil(account)
         const views = items.map(async (notice) => {
           const { kind, from, subject = null, text = '', time, written } = notice
@@ -134,18 +151,19 @@ export function createNotifications(
             read: time <= until,
           }
         })
-        return { items: await Promise.all(views), next, unread: await unread(account) }
+        return { items: await Promise.all(views), next, unread: await unread(call) }
       },
-      'notifications.read': ({ until = Infinity }, { account }) =>
-        exclusive(account, async () => {
+      'notifications.read': ({ until = Infinity }, call) =>
+        exclusive(call.account, async () => {
+          const { account } = call
           const time = Math.min(until, await newest(account))
           if (time > (await readUntil(account))) {
             await markers.put(account, '', time)
             refresh(account, 'notifications')
           }
-          return { unread: await unread(account) }
+          return { unread: await unread(call) }
         }),
-      'notifications.stream': (_, { account, signal }) => stream(account, signal),
+      'notifications.stream': (_, call) => stream(call, call.signal),
     },
   }
 }

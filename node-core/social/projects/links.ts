@@ -6,7 +6,7 @@ import { ignoreErrors } from '../../contract/errors.ts'
 import type { ConversationId } from '../../contract/ids.ts'
 import { MAX_POST_PROJECTS, type ProjectLink } from '../../contract/social/post.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
-import type { AccountRef, Library } from '../../library/conversations/index.ts'
+import { type AccountRef, asOwner, type Library } from '../../library/conversations/index.ts'
 import type { Groups } from '../../library/projects/index.ts'
 
 export interface ProjectReads {
@@ -41,7 +41,7 @@ export const createProjectLinks = ({ library, groups }: ProjectReads): ProjectLi
     const all = await groups(account.id)
     const ids = new Set<string | null | undefined>()
     for (const id of conversations) {
-      const shown = await library.find(account, id).catch(ignoreErrors('not-found'))
+      const shown = await library.find(asOwner(account), id).catch(ignoreErrors('not-found'))
       ids.add(shown && all.of(shown.row.id).projectId)
     }
     const [only] = ids

@@ -1,9 +1,10 @@
 /** A project's posts. A post's claim to a project counts only in the circle that this user linked to it. */
+
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { team } from '../../contract/api/social/team.ts'
-import { VivimError } from '../../contract/errors.ts'
-import type { Did } from '../../contract/ids.ts'
+import type { ScopedCall } from '../../library/conversations/index.ts'
+import { findProject } from '../../library/projects/index.ts'
 import type { Feed } from '../feed/index.ts'
 import { linkOf } from './links.ts'
 import { type OfferDeps, offerHandlers } from './offers.ts'
@@ -18,9 +19,8 @@ export function createTeam(
     limits: () => ({ items: 1000, bytes: Infinity }),
   })
 
-  async function find(project: string, { account }: { account: Did }) {
-    const found = (await deps.groups(context.accountOf(account).id)).find(project)
-    if (!found) throw new VivimError('not-found')
+  async function find(project: string, { account, scope }: ScopedCall) {
+    const found = await findProject(await deps.groups(context.accountOf(account).id), scope, project)
     return { id: found.id, link: linkOf(found) }
   }
 
@@ -29,11 +29,11 @@ export function createTeam(
       ...offerHandlers(context, deps),
       async 'feed.of-project'({ project, ...page }, call) {
         const { link } = await find(project, call)
-        return link?.hashes.length ? await feed.ofProject(call.account, link, page) : { items: [], next: null }
+        return link?.hashes.length ? await feed.ofProject(call, link, page) : { items: [], next: null }
       },
       async 'feed.unread-of-project'({ project }, call) {
         const { id, link } = await find(project, call)
-        return { posts: link ? await feed.countUnread(call.account, link, (await seen.get(call.account, id)) ?? 0) : 0 }
+        return { posts: link ? await feed.countUnread(call, link, (await seen.get(call.account, id)) ?? 0) : 0 }
       },
       async 'feed.mark-project-seen'({ project }, call) {
         await seen.put(call.account, (await find(project, call)).id, context.clock.now())

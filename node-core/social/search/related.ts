@@ -1,13 +1,17 @@
 /** Answers `related.list` from the library's index and that of the posts. */
+
 import { MAX_RELATED, type Related, type related } from '../../contract/api/social/related.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handler } from '../../contract/method.ts'
+import type { Scope } from '../../contract/scope.ts'
+import type { ScopedCall } from '../../library/conversations/index.ts'
 import { endsOf, type RelatedInput, type RelatedOutput } from '../../library/search/index.ts'
 import type { Indexer } from './indexer.ts'
 import type { Indexed } from './store.ts'
 
-export type RelatedInLibrary = (account: Did, input: RelatedInput, signal: AbortSignal) => Promise<RelatedOutput>
+type Asked = Omit<RelatedInput, 'open'>
+export type RelatedInLibrary = (call: ScopedCall, input: Asked, signal: AbortSignal) => Promise<RelatedOutput>
 type Scored = Related & { score: number }
 
 /** The posts with most of the subject's telling words are looked at, and a few of them are read. */
@@ -16,9 +20,12 @@ const POSTS_READ = 6
 const WORDS_ASKED = 12
 const MIN_WORDS = 3
 
-export function relatedHandler(indexer: Indexer, inLibrary: RelatedInLibrary): Handler<(typeof related)['related.list']> {
-  const postsOf = async (account: Did): Promise<Indexed[]> =>
-    (await indexer.documents(account, ['post'])).groups.flatMap((group) => [...group.values()])
+export function relatedHandler(
+  indexerFor: (scope: Scope) => Promise<Indexer>,
+  inLibrary: RelatedInLibrary,
+): Handler<(typeof related)['related.list']> {
+  const postsOf = async ({ account, scope }: ScopedCall): Promise<Indexed[]> =>
+    (await (await indexerFor(scope)).documents(account, ['post'])).groups.flatMap((group) => [...group.values()])
 
   /** A post that may be suggested or have suggestions now. */
   async function read(account: Did, document: Indexed) {
@@ -28,9 +35,9 @@ export function relatedHandler(indexer: Indexer, inLibrary: RelatedInLibrary): H
     return view && text ? { view, text: endsOf(text), time: document.time || null } : undefined
   }
 
-  async function postsLike(account: Did, input: RelatedInput, { words }: RelatedOutput, signal: AbortSignal): Promise<Scored[]> {
+  async function postsLike(call: ScopedCall, input: Asked, { words }: RelatedOutput, signal: AbortSignal): Promise<Scored[]> {
     const asked = words.slice(0, WORDS_ASKED).map(({ word, weight }) => ({ term: ` ${word} `, weight }))
-    const considered = (await postsOf(account))
+    const considered = (await postsOf(call))
       .flatMap((document) => {
         const shared = asked.filter(({ term }) => document.terms.includes(term))
         // A long post has many words by chance.
@@ -40,37 +47,38 @@ export function relatedHandler(indexer: Indexer, inLibrary: RelatedInLibrary): H
       .sort((a, b) => b.weight - a.weight)
     const posts = []
     for (const { document } of considered.slice(0, POSTS_CONSIDERED)) {
-      const post = await read(account, document)
+      const post = await read(call.account, document)
       if (post && posts.push(post) === POSTS_READ) break
     }
     if (posts.length === 0) return []
-    const { texts } = await inLibrary(account, { ...input, texts: posts.map(({ text }) => text) }, signal)
+    const { texts } = await inLibrary(call, { ...input, texts: posts.map(({ text }) => text) }, signal)
     return posts.flatMap(({ view: { id, title, person }, time }, at) => {
       const similarity = texts[at]
       return similarity ? { ...similarity, post: { id, author: person }, title, time } : []
     })
   }
 
-  async function subjectOf(account: Did, post: string | undefined) {
-    for (const document of await postsOf(account)) {
-      const found = document.id === post && (await read(account, document))
+  async function subjectOf(call: ScopedCall, post: string | undefined) {
+    for (const document of await postsOf(call)) {
+      const found = document.id === post && (await read(call.account, document))
       if (found) return { text: found.text }
     }
     return undefined
   }
 
-  return async ({ conversation, post, private: isPrivate }, { account, signal }) => {
+  return async ({ conversation, post }, call) => {
+    const { signal } = call
     if (!conversation === !post) throw new VivimError('bad-request', 'Give either a conversation or a post.')
-    const subject = conversation ? { conversation } : await subjectOf(account, post)
+    const subject = conversation ? { conversation } : await subjectOf(call, post)
     if (!subject) return { items: [], next: null }
-    const input = { subject, private: isPrivate }
-    const library = await inLibrary(account, input, signal)
+    const input = { subject }
+    const library = await inLibrary(call, input, signal)
     const own = library.conversations.map(
       ({ conversation: { id, source, title }, ...rest }): Scored => ({ ...rest, conversation: { id, source }, title }),
     )
     const byScore = (a: Scored, b: Scored): number => b.score - a.score
     // Your own conversations on a subject would otherwise crowd out a friend's, which you are less likely to know.
-    const [best, ...others] = conversation ? (await postsLike(account, input, library, signal)).sort(byScore) : []
+    const [best, ...others] = conversation ? (await postsLike(call, input, library, signal)).sort(byScore) : []
     const items = [...(best ? [best] : []), ...[...own, ...others].sort(byScore)].slice(0, MAX_RELATED)
     return { items: items.map(({ score: _, ...item }) => item), next: null }
   }

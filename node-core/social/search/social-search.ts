@@ -5,11 +5,12 @@ import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { SearchScope, search } from '../../contract/api/library/search.ts'
 import type { related } from '../../contract/api/social/related.ts'
 import { VivimError } from '../../contract/errors.ts'
-import type { Cursor, Did } from '../../contract/ids.ts'
+import type { Cursor } from '../../contract/ids.ts'
 import { Encoded, type Handler, type Input } from '../../contract/method.ts'
+import { closedPosts, type Scope } from '../../contract/scope.ts'
 import { cachedRemoval } from '../../library/search/index.ts'
 import { findSocial, type Hit } from './find.ts'
-import { createIndexer } from './indexer.ts'
+import { createIndexer, type Indexer } from './indexer.ts'
 import { type LibraryReads, withWorkConditions } from './library-work.ts'
 import { type RelatedInLibrary, relatedHandler } from './related.ts'
 import type { SearchSource } from './source.ts'
@@ -82,17 +83,17 @@ export function createSocialSearch(
     sources,
     library: reads,
     relatedInLibrary,
-    privatePosts,
   }: {
     sources: readonly SearchSource[]
     library: LibraryReads
     relatedInLibrary: RelatedInLibrary
-    privatePosts(account: Did): Promise<ReadonlySet<string> | undefined>
   },
 ): Feature<typeof search & typeof related> {
   const indexer = createIndexer(context, sources)
   const remove = cachedRemoval()
   const searchLibrary = withWorkConditions(reads, remove)
+
+  const visibleTo = async (scope: Scope): Promise<Indexer> => withoutPosts(indexer, sources, await closedPosts(scope))
 
   const find: Handler<Find> = async (given, call) => {
     const { in: scope = given.circle ? 'posts' : 'library', ...input } = given
@@ -103,7 +104,7 @@ export function createSocialSearch(
     const start = parseCursor(input.cursor)
     // Beside the library, posts with only some of the words would crowd out its exact hits.
     const nearest = input.nearest && scope !== 'all'
-    const visible = input.private === false ? withoutPosts(indexer, sources, await privatePosts(call.account)) : indexer
+    const visible = await visibleTo(call.scope)
     const social = await findSocial(
       { indexer: visible, remove },
       call.account,
@@ -149,5 +150,8 @@ export function createSocialSearch(
     }
   }
 
-  return { handlers: { 'search.find': find, 'related.list': relatedHandler(indexer, relatedInLibrary) }, tasks: [indexer.hooks] }
+  return {
+    handlers: { 'search.find': find, 'related.list': relatedHandler(visibleTo, relatedInLibrary) },
+    tasks: [indexer.hooks],
+  }
 }

@@ -2,12 +2,8 @@
 import type { Indexer } from './indexer.ts'
 import type { SearchSource } from './source.ts'
 
-export function withoutPosts(
-  indexer: Indexer,
-  sources: readonly SearchSource[],
-  posts: ReadonlySet<string> | undefined,
-): Indexer {
-  if (!posts?.size) return indexer
+export function withoutPosts(indexer: Indexer, sources: readonly SearchSource[], posts: ReadonlySet<string>): Indexer {
+  if (posts.size === 0) return indexer
   return {
     ...indexer,
     async documents(account, kinds) {

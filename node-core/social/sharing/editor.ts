@@ -6,6 +6,7 @@ import { requireNamesRead } from '../../contract/api/models.ts'
 import type { PolicyInput, Redaction, SharePreview, ShareSource } from '../../contract/api/social/shares.ts'
 import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
+import { closedPosts } from '../../contract/scope.ts'
 import type { ConsentRule, Policy } from '../../contract/social/policy.ts'
 import type { PostContent } from '../../contract/social/post.ts'
 import { extentOf } from '../../contract/social/turns.ts'
@@ -53,9 +54,9 @@ const hashOf = (units: readonly Unit[]): string =>
 export const fingerprintOf = ({ id, text, forms = [] }: Redaction): string =>
   scopedId('find', id, ...[text, ...forms].sort()).slice(0, 12)
 
-async function quoteOf(deps: SharingDeps, account: Did, id: string): Promise<PostContent['quote']> {
+async function quoteOf(deps: SharingDeps, { account, scope }: AccountCall, id: string): Promise<PostContent['quote']> {
   const post = await deps.posts.find(account, id)
-  if (!post) throw new VivimError('not-found', 'The quoted post is gone.')
+  if (!post || (await closedPosts(scope)).has(id)) throw new VivimError('not-found', 'The quoted post is gone.')
   if (post.author !== account && !post.permissions.quote) throw new VivimError('forbidden', 'The author does not allow quoting.')
   return {
     id,
@@ -102,8 +103,7 @@ export async function prepare(
   const hash = hashOf(units)
   if (pinned && pinned.hash !== hash) throw new VivimError('conflict', 'The conversation has changed. Select the content again.')
   const { title } = (keepsTitle ? old?.selection : pinned) ?? selected
-  const quote =
-    source.quote === old?.source.quote || !source.quote ? old?.content.quote : await quoteOf(deps, call.account, source.quote)
+  const quote = source.quote === old?.source.quote || !source.quote ? old?.content.quote : await quoteOf(deps, call, source.quote)
   const shared = selected.shared.slice(0, units.length).flat()
   // An edit must not add sub-agents' steps that the share did not have.
   const steps = hashOf(selected.steps.slice(0, units.length).flat())

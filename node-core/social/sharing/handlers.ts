@@ -6,10 +6,12 @@ import { readImage } from '../../base/files/index.ts'
 import type { shares as methods, Share } from '../../contract/api/social/shares.ts'
 import { MAX_PICTURE_BYTES } from '../../contract/api/social/shares.ts'
 import { VivimError } from '../../contract/errors.ts'
-import type { Cursor, Did } from '../../contract/ids.ts'
+import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
+import { closedPosts, requireOpenPosts } from '../../contract/scope.ts'
 import { type PostContent, textOf } from '../../contract/social/post.ts'
 import { isDid } from '../../network/delivery/index.ts'
+import { filteredPage } from '../../util/filtered-page.ts'
 import { type Access, loadAccess, stateOf, viewerOf } from './access.ts'
 import { findStakeholders } from './audience.ts'
 import { sharesOf } from './by-conversation.ts'
@@ -115,18 +117,20 @@ export function shareHandlers(
       await warmUp(deps, call, conversation)
       return {}
     },
-    async 'shares.of-conversations'({ conversations }, { account }) {
+    async 'shares.of-conversations'({ conversations }, { account, scope }) {
       const items: Share[] = []
+      const closed = await closedPosts(scope)
       for (const id of await sharesOf(deps.context.records(account), conversations)) {
-        const access = await loadAccess(deps, account, id)
+        const access = !closed.has(id) && (await loadAccess(deps, account, id))
         if (access) items.push(await viewOf(access))
       }
       return { items: items.filter(({ state }) => ['active', 'pending', 'scheduled'].includes(state)), next: null }
     },
-    async 'shares.of-circle'({ circle }, { account }) {
+    async 'shares.of-circle'({ circle }, { account, scope }) {
       if (!(await deps.circles.roster(account, circle))) throw new VivimError('not-found')
       const live = await deps.context.records(account).all(progresses, 'circle')
-      return { count: live.filter(({ value }) => value.circles.includes(circle)).length }
+      const closed = await closedPosts(scope)
+      return { count: live.filter(({ key, value }) => !closed.has(key) && value.circles.includes(circle)).length }
     },
     async 'shares.web-address'(_, { account }) {
       const { state, origin } = await webAddressOf(deps, account)
@@ -158,15 +162,20 @@ export function shareHandlers(
       await deps.invites.revokeFor(account, share)
       return {}
     },
-    async 'shares.list'({ drafts, cursor, limit }, { account }) {
-      const { items, next } = await deps.context
-        .records(account)
-        .list(shares, { group: drafts ? 'draft' : undefined, cursor, limit })
-      const found = await Promise.all(items.map(({ key }) => loadAccess(deps, account, key)))
-      return { items: await Promise.all(found.flatMap((access) => (access ? viewOf(access) : []))), next: next as Cursor | null }
+    async 'shares.list'({ drafts, ...paging }, { account, scope }) {
+      const closed = await closedPosts(scope)
+      return await filteredPage(
+        paging,
+        (page) => deps.context.records(account).list(shares, { group: drafts ? 'draft' : undefined, ...page }),
+        async ({ key }) => {
+          const access = closed.has(key) ? undefined : await loadAccess(deps, account, key)
+          return access && (await viewOf(access))
+        },
+      )
     },
-    async 'shares.get'({ share }, { account }) {
+    async 'shares.get'({ share }, { account, scope }) {
       const access = await find(account, share)
+      await requireOpenPosts(scope, access.share.snapshot?.content.quote?.id)
       const { source = {}, digest = '' } = access.share.snapshot ?? {}
       const histories = await Promise.all(
         (await deps.context.records(account).all(consentHistories, share)).map(async ({ value: { from, answers } }) => {
@@ -182,8 +191,9 @@ export function shareHandlers(
       const history = histories.flat().sort((a, b) => a.time - b.time)
       return { ...(await viewOf(access)), source, digest, content: await contentOf(access), history }
     },
-    async 'shares.view-as'({ share, who, link }, { account }) {
+    async 'shares.view-as'({ share, who, link }, { account, scope }) {
       const access = await find(account, share)
+      await requireOpenPosts(scope, access.share.snapshot?.content.quote?.id)
       const id = who === undefined || isDid(who) ? who : await people.resolve(account, who)
       const viewer = { ...(await viewerOf(deps, access, id)), hasLink: link }
       const decisions = mapActions((action) => decide(access.facts, viewer, action))

@@ -6,6 +6,7 @@ import { MINUTE } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
+import { requireOpenPosts } from '../../contract/scope.ts'
 import type { PackageRef, StoredPost } from '../../contract/social/post.ts'
 import { requestOrAsk } from '../../network/delivery/index.ts'
 import type { Offers } from '../circles/index.ts'
@@ -55,8 +56,9 @@ export function createPostReader(deps: SharingDeps, openPackage: OpenPackage, re
   return {
     open,
     handlers: {
-      async 'posts.open'({ post: id, review }, { account }) {
+      async 'posts.open'({ post: id, review }, { account, scope }) {
         const post = await find(account, id, review)
+        await requireOpenPosts(scope, post.content.quote?.id)
         if (post.truncated) await awaitPackage(account, post)
         return (post.truncated || post.limited ? await open(account, post) : post).content
       },

@@ -39,6 +39,7 @@ import type { Sharing } from './types.ts'
 import { createAdditions } from './updates/additions.ts'
 import { createUpdates } from './updates/handlers.ts'
 import { visiblePost } from './visible.ts'
+import { withinScope } from './within-scope.ts'
 
 export function createSharing(
   context: SharingDeps['context'],
@@ -95,7 +96,13 @@ export function createSharing(
     ...reader,
     keepPackage: downloads.keepPackage,
     releasePackage: downloads.releasePackage,
-    handlers: { ...own.handlers, ...invited, ...updates.handlers, ...consentHandlers(deps, requests), ...reader.handlers },
+    handlers: withinScope({
+      ...own.handlers,
+      ...invited,
+      ...updates.handlers,
+      ...consentHandlers(deps, requests),
+      ...reader.handlers,
+    }),
     routes: linkRoutes(deps),
     hasViewLimit: async (account, id) => Boolean((await context.records(account).get(shares, id))?.policy.maxViews),
     phoneShare: async (account, id) => (await import('./file/phone-page.ts')).phoneShareOf(deps, openPackage, account, id),

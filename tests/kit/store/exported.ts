@@ -1,8 +1,10 @@
 /** Exports a test store, and reads or imports the result. */
+
 import { createHash } from 'node:crypto'
 import type { store } from '../../../node-core/contract/api/store.ts'
 import type { Attachment, Conversation, Message } from '../../../node-core/contract/content.ts'
 import type { Call } from '../../../node-core/contract/method.ts'
+import { everything } from '../../../node-core/contract/scope.ts'
 import { exportHandlers } from '../../../node-core/library/export/export.ts'
 import type { ExportFile } from '../../../node-core/library/imports/formats/format.ts'
 import { memoryAccess } from '../../../node-core/library/imports/reading/access.ts'
@@ -14,6 +16,7 @@ export const call = (node: TestStore): Call<(typeof store)['export.get']> => ({
   caller: 'local',
   account: node.account.did,
   capabilities: [],
+  scope: everything,
   signal: new AbortController().signal,
 })
 export const handlersOf = (node: TestStore) =>

@@ -1,4 +1,5 @@
 /** A node's storage without threads or servers: store, account, blobs, library, search and imports. */
+
 import { Readable } from 'node:stream'
 import { type AccountDeps, createAccount, openAccounts } from '../../../node-core/account/identity/accounts.ts'
 import { createKeyring } from '../../../node-core/account/identity/keyring.ts'
@@ -19,6 +20,7 @@ import type { Conversation } from '../../../node-core/contract/content.ts'
 import type { ConversationId, Did } from '../../../node-core/contract/ids.ts'
 import { toBase32 } from '../../../node-core/contract/ids.ts'
 import type { Input, Output } from '../../../node-core/contract/method.ts'
+import { everything } from '../../../node-core/contract/scope.ts'
 import { createDispatch } from '../../../node-core/dispatch/dispatch.ts'
 import { facetLookup } from '../../../node-core/library/conversations/facets/facet-index.ts'
 import { libraryHandlers } from '../../../node-core/library/conversations/handlers.ts'
@@ -85,6 +87,8 @@ export async function testStore({ replicaOf, ...given }: TestStoreOptions = {}) 
   for (const one of opened) keyring.open(one)
   const [account] = opened
   if (!account) throw new Error('no account')
+  // Tests read the library as its owner. The property is hidden, because an account is sent to threads.
+  Object.defineProperty(account, 'scope', { value: everything, configurable: true })
 
   const append: Writer['append'] = (id, changes) => writer.append(id, changes)
   const projects = createProjectIndex(

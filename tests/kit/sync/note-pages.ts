@@ -1,7 +1,9 @@
 /** Simulated pages with an open note, without a browser. Each holds the document and sends its edits. */
+
 import * as Y from 'yjs'
 import type { NoteId } from '../../../node-core/contract/ids.ts'
 import { capabilities } from '../../../node-core/contract/method.ts'
+import { everything } from '../../../node-core/contract/scope.ts'
 import type { LiveNotes } from '../../../node-core/library/notes/live-notes.ts'
 import type { RoomMessage } from '../../../node-core/library/notes/live-updates.ts'
 import type { TestStore } from '../store/store.ts'
@@ -14,6 +16,7 @@ export const callOf = (store: TestStore, signal: AbortSignal) => ({
   caller: 'session' as const,
   capabilities: [...capabilities],
   account: store.account.did,
+  scope: everything,
   signal,
 })
 /** Lets pending work finish. Every step of it is a promise in this process. */

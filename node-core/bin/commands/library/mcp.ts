@@ -3,7 +3,7 @@
 import { finished } from 'node:stream/promises'
 import { setTimeout as wait } from 'node:timers/promises'
 import { switchedCircles } from '../../../assistants/tools/circles.ts'
-import { type ToolName, type ToolResult, toolDefinitions } from '../../../assistants/tools/tool-definitions.ts'
+import { type ToolName, toolDefinitions } from '../../../assistants/tools/tool-definitions.ts'
 import { agentClients } from '../../../contract/api/library/agents.ts'
 import type { Access } from '../../../contract/api/tokens.ts'
 import { command } from '../../cli/arguments.ts'
@@ -43,7 +43,7 @@ export const mcpCommand = command({
     ])
     const scopes: Access['scopes'] = values.write ? ['read', 'write'] : ['read']
     await using library = openLibrary(context, { serves: true, unattended: true })
-    async function run(node: NodeClient, tool: ToolName, input: Record<string, unknown>): Promise<ToolResult> {
+    async function run(node: NodeClient, tool: ToolName, input: Record<string, unknown>): Promise<object> {
       const name = server.server.getClientVersion()?.name.trim().slice(0, 200) || 'vivim mcp'
       return node.call(
         'assistant.call',

@@ -77,6 +77,7 @@ export const agents = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'read',
+    reads: 'library',
     input: z.strictObject(source(continuationBudgets.prompt)),
     output: continuation,
     errors: ['not-found'],

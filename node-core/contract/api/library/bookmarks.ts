@@ -17,6 +17,7 @@ export const positions = defineMethods({
     ...read,
     http: 'GET /api/v1/positions',
     summary: 'Lists the conversations that were read on this node, the latest first. The last 1,000 are kept.',
+    reads: 'library',
     input: z.strictObject(paging),
     output: pageOf(about.extend({ time, progress: z.number().describe('From 0 to 1.') })),
   },
@@ -24,6 +25,7 @@ export const positions = defineMethods({
     ...read,
     http: 'GET /api/v1/positions/{conversation}',
     summary: 'Returns where reading stopped, or the nearest place if that has changed or gone. Null means the start.',
+    reads: 'library',
     input: z.strictObject({ conversation: conversationId }),
     output: z.object({
       position: z.object({ unit: unitId, leaf: messageId.optional(), index: count, total: count, above }).nullable(),
@@ -34,6 +36,7 @@ export const positions = defineMethods({
     ...write,
     http: 'POST /api/v1/positions/{conversation}',
     summary: 'Notes that a conversation is being read. The position stays on this node, encrypted and outside the log.',
+    reads: 'library',
     input: z.strictObject({
       conversation: conversationId,
       leaf: messageId.optional(),
@@ -49,6 +52,7 @@ export const visits = defineMethods({
     ...read,
     http: 'GET /api/v1/visits/news',
     summary: 'Lists up to 50 unread conversations that were added or continued since the last visit, newest first.',
+    reads: 'library',
     input: z.strictObject({ private: z.literal(false).optional() }),
     output: pageOf(about.extend({ time: time.nullable() })),
   },
@@ -56,6 +60,7 @@ export const visits = defineMethods({
     ...write,
     http: 'POST /api/v1/visits',
     summary: 'Notes that the user is looking at the library. A pause of 30 minutes ends a visit.',
+    reads: 'nothing',
     input: z.strictObject({}),
     output: nothing,
   },
@@ -66,6 +71,7 @@ export const stars = defineMethods({
     ...read,
     http: 'GET /api/v1/stars',
     summary: 'Lists starred answers and passages, the latest first.',
+    reads: 'library',
     input: z.strictObject({ conversation: conversationId.optional(), ...paging }),
     output: pageOf(
       about.extend({ target: part, rest: z.array(part), time, text: z.string().describe('Its start, as Markdown.') }),
@@ -75,6 +81,7 @@ export const stars = defineMethods({
     ...write,
     http: 'POST /api/v1/stars',
     summary: 'Stars a message or unit, or a passage that begins with it.',
+    reads: 'library',
     input: z.strictObject({
       target: part,
       rest: z.array(part).max(MAX_STARRED_PARTS).default([]).describe('The passage’s other messages or units.'),
@@ -85,6 +92,7 @@ export const stars = defineMethods({
     ...write,
     http: 'DELETE /api/v1/stars/{target}',
     summary: 'Removes the star of the passage that begins with this message or unit.',
+    reads: 'library',
     input: z.strictObject({ target: part }),
     output: nothing,
   },

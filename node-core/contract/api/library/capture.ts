@@ -43,6 +43,7 @@ export const capture = defineMethods({
     kind: 'upload',
     callers: 'session',
     capability: 'write',
+    reads: 'nothing',
     input: speakerAnswer,
     output: captured,
     errors: [...importErrors, 'site-challenge', 'not-found', 'peer-unreachable'],
@@ -64,6 +65,7 @@ export const capture = defineMethods({
     callers: 'session',
     capability: 'write',
     addOnly: true,
+    reads: 'nothing',
     input: z.strictObject({}),
     output: nothing,
     errors: [],
@@ -75,6 +77,7 @@ export const capture = defineMethods({
     callers: 'session',
     capability: 'write',
     addOnly: true,
+    reads: 'nothing',
     input: z.strictObject({
       automatic: z
         .enum(chatSites)
@@ -91,6 +94,7 @@ export const capture = defineMethods({
     callers: 'session',
     capability: 'write',
     addOnly: true,
+    reads: 'nothing',
     input: z.strictObject({ site: z.enum(chatSites), stopped: z.enum(stopReasons).nullable() }),
     output: nothing,
     errors: [],
@@ -101,6 +105,7 @@ export const capture = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'read',
+    reads: 'library',
     input: z.strictObject({}),
     output: sourceList,
     errors: [],

@@ -60,6 +60,16 @@ const conversation = conversationSummary
       .array(z.object({ message: messageId, time: time.nullable(), messages: count }))
       .max(200)
       .describe('The last message of each branch, active path first; at most 200.'),
+    assistants: z
+      .object({
+        reads: z.enum(['sessions', 'all', 'none']).describe('The narrowest `reads` that includes it. `none`: it is private.'),
+        lastRead: z
+          .object({ time, client: z.string() })
+          .nullable()
+          .describe('When an MCP tool last gave more than its title, among this node’s latest 5,000 calls.'),
+      })
+      .optional()
+      .describe('Only in the owner’s answer of `conversations.get`.'),
     leavesTotal: count,
     edited: z
       .object({ title: z.boolean(), archived: z.boolean(), starred: z.boolean() })
@@ -208,6 +218,7 @@ export const conversations = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'read',
+    reads: 'library',
     input: z.strictObject({
       ...conversationFilters,
       archived: z.boolean().optional(),
@@ -228,6 +239,7 @@ export const conversations = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'read',
+    reads: 'library',
     input: z.strictObject({ conversation: conversationId }),
     output: conversation,
     errors: ['not-found'],
@@ -238,6 +250,7 @@ export const conversations = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'read',
+    reads: 'library',
     input: z.strictObject({
       conversation: conversationId,
       cursor: cursor.optional(),
@@ -252,6 +265,7 @@ export const conversations = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'read',
+    reads: 'library',
     input: pathInput.extend({ start: messageId.optional().describe('The first page begins at this message.') }),
     output: pathPage(message),
     errors: ['not-found'],
@@ -262,6 +276,7 @@ export const conversations = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'read',
+    reads: 'library',
     input: pathInput.extend({
       start: z.union([unitId, messageId]).optional().describe('The first page begins at this unit or message.'),
       at: count.optional().describe('The first page begins at the unit of this index in the path; from 0.'),
@@ -278,6 +293,7 @@ export const conversations = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'read',
+    reads: 'library',
     input: z.strictObject({
       conversation: conversationId,
       leaf: messageId.optional().describe('Any message of the path; absent: the active path.'),
@@ -293,6 +309,7 @@ export const conversations = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'write',
+    reads: 'library',
     input: z.strictObject({
       conversation: conversationId,
       title: title.nullable().optional(),
@@ -308,6 +325,7 @@ export const conversations = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'write',
+    reads: 'library',
     input: z.strictObject({ conversation: conversationId }),
     output: nothing,
     errors: ['not-found', 'storage-full'],
@@ -318,6 +336,7 @@ export const conversations = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'read',
+    reads: 'library',
     input: z.strictObject({ message: messageId }),
     output: message,
     errors: ['not-found'],
@@ -328,6 +347,7 @@ export const conversations = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'read',
+    reads: 'library',
     input: z.strictObject({ unit: unitId }),
     output: unit,
     errors: ['not-found'],
@@ -338,6 +358,7 @@ export const conversations = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'read',
+    reads: 'library',
     input: z.strictObject({ private: z.literal(false).optional().describe('Leaves private conversations out.') }),
     output: z.object({
       sources: z.array(z.object({ value: source, count })),

@@ -46,6 +46,7 @@ export const liveNotes = defineMethods({
     kind: 'events',
     callers: 'session',
     capability: 'read',
+    reads: 'library',
     input: z.strictObject({ note: noteId }),
     output: z.discriminatedUnion('event', [
       event('changed', z.object({ update })),
@@ -71,6 +72,7 @@ export const liveNotes = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'write',
+    reads: 'library',
     input: z.strictObject({ note: noteId, peer, update: update.optional(), save: z.boolean().optional() }),
     output: nothing,
     errors: ['not-found', 'conflict', 'storage-full', 'quota-exceeded'],
@@ -81,6 +83,7 @@ export const liveNotes = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'write',
+    reads: 'library',
     input: z.strictObject({ note: noteId, peer, caret }),
     output: nothing,
     errors: ['not-found'],

@@ -58,6 +58,7 @@ export const projects = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'read',
+    reads: 'library',
     input: z.strictObject({
       private: z.literal(false).optional().describe('Leaves out private projects, and private conversations from the counts.'),
     }),
@@ -70,6 +71,7 @@ export const projects = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'read',
+    reads: 'library',
     input: z.strictObject({
       project: projectId,
       private: z.literal(false).optional().describe('As for `projects.list`.'),
@@ -82,6 +84,7 @@ export const projects = defineMethods({
     summary: 'Finds the project of a folder on this computer.',
     kind: 'json',
     callers: 'local',
+    reads: 'library',
     input: z.strictObject({
       folder: z.string().min(1).max(4096).describe('An absolute path.'),
       private: z.literal(false).optional().describe('As for `projects.list`.'),
@@ -95,6 +98,7 @@ export const projects = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'write',
+    reads: 'nothing',
     input: z.strictObject({ name: label }),
     output: project,
     errors: ['storage-full'],
@@ -106,6 +110,7 @@ export const projects = defineMethods({
     callers: 'session',
     capability: 'write',
     protective: true,
+    reads: 'library',
     input: z.strictObject({
       project: projectId,
       name: label.optional(),
@@ -123,6 +128,7 @@ export const projects = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'write',
+    reads: 'library',
     input: z.strictObject({ project: projectId, into: projectId, ...confirmation }),
     output: effects,
     errors: ['not-found', 'lifts-private', 'storage-full'],
@@ -133,6 +139,7 @@ export const projects = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'write',
+    reads: 'library',
     input: z.strictObject({ conversations, project: projectId.nullable(), ...confirmation }),
     output: effects,
     errors: ['not-found', 'lifts-private', 'storage-full'],
@@ -144,6 +151,7 @@ export const projects = defineMethods({
     callers: 'session',
     capability: 'write',
     protective: true,
+    reads: 'library',
     input: z.strictObject({ conversations, private: z.boolean(), ...confirmation }),
     output: effects,
     errors: ['not-found', 'lifts-private', 'storage-full'],

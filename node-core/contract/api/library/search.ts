@@ -103,6 +103,7 @@ export const search = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'read',
+    reads: 'library',
     input: z.strictObject({
       q: z
         .string()

@@ -35,6 +35,7 @@ export const sessions = defineMethods({
     ...read,
     http: 'GET /api/v1/conversations/{conversation}/work',
     summary: 'Returns an agent session’s duration, git branch, changed files and tokens. Subagents and all branches count.',
+    reads: 'library',
     input: z.strictObject({ conversation: conversationId }),
     output: z.object({
       duration: count.describe('Milliseconds, without pauses of more than 30 minutes.'),
@@ -47,6 +48,7 @@ export const sessions = defineMethods({
     ...read,
     http: 'GET /api/v1/conversations/{conversation}/original',
     summary: 'Tells whether the agent program on this computer still has the session, and how to resume it there.',
+    reads: 'library',
     input: z.strictObject({ conversation: conversationId }),
     output: z.object({
       command: z.string().nullable().describe('Null if the session is not on this computer.'),
@@ -57,6 +59,7 @@ export const sessions = defineMethods({
     ...read,
     http: 'GET /api/v1/projects/{project}/activity',
     summary: 'Counts a project’s conversations by the week of their last message.',
+    reads: 'library',
     input: ofProject.extend({ until: time.describe('The end of the last week.') }),
     output: z.object({ weeks: z.array(count).describe('52 weeks, oldest first.') }),
   },
@@ -64,6 +67,7 @@ export const sessions = defineMethods({
     ...read,
     http: 'GET /api/v1/projects/{project}/work',
     summary: 'Returns the most changed files, the latest commits and the tokens of a project’s sessions.',
+    reads: 'library',
     input: ofProject,
     output: z.object({
       pending: count.describe('Sessions that are not counted yet. Each call reads more of them, newest first.'),

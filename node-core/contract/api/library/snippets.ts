@@ -17,6 +17,7 @@ export const snippets = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'write',
+    reads: 'library',
     input: z.strictObject({
       text: z
         .string()

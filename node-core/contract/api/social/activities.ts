@@ -40,6 +40,7 @@ export const activities = defineMethods({
     kind: 'events',
     callers: 'session',
     capability: 'read',
+    reads: 'library',
     input: z.strictObject({ lastEventId: eventId.optional() }),
     output: activityEvent,
     errors: [],

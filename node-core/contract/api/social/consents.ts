@@ -30,6 +30,7 @@ export const consents = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'read',
+    reads: 'nothing',
     input: z.strictObject({ cursor: cursor.optional(), limit: limitOf(50) }),
     output: pageOf(consentRequest),
     errors: [],
@@ -41,6 +42,7 @@ export const consents = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'share',
+    reads: 'library',
     input: z.strictObject({
       share: postId,
       answer: consentAnswer,

@@ -50,6 +50,7 @@ export const inviteLinks = defineMethods({
     ...reads,
     http: 'GET /api/v1/invite',
     summary: 'Invite links by which anyone can find the account. They grant no access.',
+    reads: 'nothing',
     input: z.strictObject({}),
     output: z.object({
       link: z.string().describe('Holds the whole contact card. Every version of VIVIM reads it.'),
@@ -66,6 +67,7 @@ export const delivery = defineMethods({
     ...reads,
     http: 'GET /api/v1/delivery',
     summary: 'The home node, and the number of pending and failed deliveries with the latest 100 of each.',
+    reads: 'nothing',
     input: z.strictObject({}),
     output: z.object({
       enabled: z.boolean().describe('Whether this node exchanges messages with other nodes.'),
@@ -101,6 +103,7 @@ export const delivery = defineMethods({
     capability: 'share',
     http: 'POST /api/v1/delivery/retry',
     summary: 'Retries pending and overdue deliveries now. Failed deliveries are final.',
+    reads: 'nothing',
     input: z.strictObject({}),
     output: nothing,
     errors: [],

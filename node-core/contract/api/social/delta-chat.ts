@@ -76,6 +76,7 @@ export const deltaChat = defineMethods({
     capability: 'read',
     http: 'GET /api/v1/delta-chat',
     summary: 'Lists your friends and your own phones on Delta Chat, and the mail that was refused.',
+    reads: 'nothing',
     input: z.strictObject({}),
     output: status,
     errors: [],
@@ -84,6 +85,7 @@ export const deltaChat = defineMethods({
     ...shares,
     http: 'POST /api/v1/delta-chat/friends/rename',
     summary: 'Changes the name under which you see a friend on Delta Chat.',
+    reads: 'nothing',
     input: one.extend({ name: z.string().trim().min(1).max(MAX_NAME_LENGTH) }),
     output: person,
     errors: ['not-found'],
@@ -94,6 +96,7 @@ export const deltaChat = defineMethods({
     protective: true,
     summary:
       'Removes a friend on Delta Chat, or cancels an unfinished join. They get nothing more but deletions, and their mail is refused.',
+    reads: 'nothing',
     input: one,
     output: nothing,
     errors: ['not-found'],
@@ -104,6 +107,7 @@ export const deltaChat = defineMethods({
     summary:
       'Makes a link for a friend who has lost their chat. A new profile becomes a request. Once that is accepted, it keeps the ' +
       'friend’s name, circles and shares.',
+    reads: 'nothing',
     input: one.extend({ language: phoneLanguage }),
     output: z.object({ link: z.string(), expires: time }),
     errors: ['not-found', 'network-off', 'peer-unreachable', 'too-large'],

@@ -50,6 +50,7 @@ export const invites = defineMethods({
     ...shares,
     http: 'POST /api/v1/invites',
     summary: 'Makes an invite for one person. Using it makes both people follow each other. The link is returned only once.',
+    reads: 'nothing',
     input: z.strictObject({
       circle: z.string().max(64).optional().describe('A circle that you own, which the person joins.'),
       earlierPosts,
@@ -64,6 +65,7 @@ export const invites = defineMethods({
     ...reads,
     http: 'GET /api/v1/invites',
     summary: 'Lists your one-time invites, newest first. They are forgotten 30 days after they expire.',
+    reads: 'library',
     input: z.strictObject({}),
     output: z.object({ items: z.array(invite), next: z.null() }),
     errors: [],
@@ -73,6 +75,7 @@ export const invites = defineMethods({
     http: 'POST /api/v1/invites/revoke',
     protective: true,
     summary: 'Cancels an invite that has not been used.',
+    reads: 'nothing',
     input: z.strictObject({ id }),
     output: invite,
     errors: ['not-found', 'invite-used'],
@@ -82,6 +85,7 @@ export const invites = defineMethods({
     http: 'POST /api/v1/invites/accept',
     summary:
       'Connects with the person whose invite link is in the text. Waits up to 20 seconds, then keeps trying in the background.',
+    reads: 'nothing',
     input: z.strictObject({
       text: z.string().max(MAX_PASTED_LENGTH),
       ask: z
@@ -105,6 +109,7 @@ export const invites = defineMethods({
     ...reads,
     http: 'GET /api/v1/invites/connections',
     summary: 'Lists the invites that you accepted in the last 30 days, with their progress.',
+    reads: 'nothing',
     input: z.strictObject({}),
     output: z.object({ items: z.array(connection), next: z.null() }),
     errors: [],
@@ -113,6 +118,7 @@ export const invites = defineMethods({
     ...shares,
     http: 'POST /api/v1/invites/dismiss',
     summary: 'Removes an accepted invite from the list, and stops trying to reach the inviter.',
+    reads: 'nothing',
     input: z.strictObject({ id: did }),
     output: nothing,
     errors: [],
@@ -125,6 +131,7 @@ export const helpOffers = defineMethods({
     http: 'GET /api/v1/network/offers',
     summary:
       'Lists the unanswered offers of people you follow to relay and hold your messages. Empty except for the node’s owner.',
+    reads: 'nothing',
     input: z.strictObject({}),
     output: z.object({ items: z.array(z.object({ id: did, person })), next: z.null() }),
     errors: [],

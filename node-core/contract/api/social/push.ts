@@ -23,6 +23,7 @@ export const push = defineMethods({
     ...method,
     http: 'GET /api/v1/push',
     summary: 'Returns the key to subscribe with, and the calling browser’s subscription.',
+    reads: 'nothing',
     input: z.strictObject({}),
     output: z.object({
       publicKey: z.string().describe('The VAPID key, in base64url.'),
@@ -40,6 +41,7 @@ export const push = defineMethods({
     ...method,
     http: 'POST /api/v1/push',
     summary: 'Sends pushes about messages, calls and replies to the calling browser, for as long as it is signed in.',
+    reads: 'nothing',
     input: z.strictObject({
       endpoint: z.url().max(2048),
       p256dh: z.string().regex(/^[\w-]{87}$/),
@@ -58,6 +60,7 @@ export const push = defineMethods({
     ...method,
     http: 'DELETE /api/v1/push',
     summary: 'Stops pushes to the calling browser.',
+    reads: 'nothing',
     input: z.strictObject({}),
     output: nothing,
     errors: [],

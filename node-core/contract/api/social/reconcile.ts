@@ -12,6 +12,7 @@ export const reconcile = defineMethods({
     capability: 'read',
     http: 'GET /api/v1/reconcile',
     summary: 'The circles and groups that this node does not send to yet, and contacts who sent something invalid.',
+    reads: 'nothing',
     input: z.strictObject({}),
     output: z.object({
       restored: z
@@ -35,6 +36,7 @@ export const reconcile = defineMethods({
     ...shares,
     http: 'POST /api/v1/reconcile',
     summary: 'Fetches what is missing from the contacts who are online, and asks the others through their mailboxes.',
+    reads: 'nothing',
     input: z.strictObject({}),
     output: z.object({ asked: count, answered: count }),
     errors: ['not-home'],
@@ -43,6 +45,7 @@ export const reconcile = defineMethods({
     ...shares,
     http: 'POST /api/v1/reconcile/resume',
     summary: 'Sends to a held circle or group, or to all of them, using the member list that this node has.',
+    reads: 'nothing',
     input: z.strictObject({ group: z.string().max(64).optional() }),
     output: nothing,
     errors: ['not-found'],

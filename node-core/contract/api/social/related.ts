@@ -25,6 +25,7 @@ export const related = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'read',
+    reads: 'library',
     input: z.strictObject({
       conversation: conversationId.optional(),
       post: postId.optional(),

@@ -14,6 +14,7 @@ export const shareInvites = defineMethods({
     http: 'POST /api/v1/shares/invite',
     summary: 'Shares content, and makes a one-time invite that leads to it. The policy need not name anyone else.',
     kind: 'json',
+    reads: 'library',
     input: z.strictObject({ ...shareInput, ...create.input.shape }),
     output: share.extend({ invite: create.output }),
     errors: ['profile-needed', 'not-found', 'conflict', 'too-large'],
@@ -23,6 +24,7 @@ export const shareInvites = defineMethods({
     http: 'POST /api/v1/shares/invite-file',
     summary: 'Returns the share that an unused invite leads to as one signed HTML file, with the invite inside.',
     kind: 'json',
+    reads: 'nothing',
     input: shares['shares.file'].input
       .pick({ passphrase: true, language: true })
       .extend({ link: z.string().max(MAX_PASTED_LENGTH).describe('From `shares.invite`.') }),
@@ -34,6 +36,7 @@ export const shareInvites = defineMethods({
     http: 'POST /api/v1/shares/accept-file',
     summary: 'Accepts the invite in a shared HTML file, and puts the file’s post in the feed.',
     kind: 'upload',
+    reads: 'nothing',
     input: accept.input.pick({ ask: true }),
     output: accept.output,
     errors: [...accept.errors, 'file-altered', 'file-encrypted', 'file-without-invite'],

@@ -1,10 +1,12 @@
 /** Permanent deletion: appends a tombstone that lists every chunk to erase. */
+
 import { isVivimError } from '../../../contract/errors.ts'
 import type { ConversationId } from '../../../contract/ids.ts'
 import type { Change } from '../../../log/append.ts'
 import { REQUIRE_ALL_CHUNKS } from '../projection/apply-edits.ts'
 import { digestsOf } from '../projection/clear.ts'
-import type { AccountRef, Library } from '../reading/read.ts'
+import type { Library } from '../reading/read.ts'
+import type { ScopedAccount } from '../reading/scoped.ts'
 
 export interface DeletionDeps {
   library: Library
@@ -19,7 +21,7 @@ const MAX_ATTEMPTS = 20
 /** Deletes a conversation with its edits, tags and notes. Errors: `not-found`, `conflict`, storage errors. */
 export async function deleteConversation(
   { library, append }: DeletionDeps,
-  account: AccountRef,
+  account: ScopedAccount,
   id: ConversationId,
 ): Promise<Record<string, never>> {
   for (let tries = 1; ; tries++) {

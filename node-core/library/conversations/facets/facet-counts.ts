@@ -1,8 +1,11 @@
 /** Counts the conversations matching each filter value. */
+
 import type { conversations } from '../../../contract/api/library/conversations.ts'
 import { sources } from '../../../contract/content.ts'
 import type { Output } from '../../../contract/method.ts'
-import type { AccountRef, Library } from '../reading/read.ts'
+import { isOpen } from '../../../contract/scope.ts'
+import type { Library } from '../reading/read.ts'
+import type { ScopedAccount } from '../reading/scoped.ts'
 import { states } from '../store/tables.ts'
 import { NumberSet } from './number-set.ts'
 import { foldedTag } from './taggings.ts'
@@ -12,16 +15,16 @@ const selectShown = 'SELECT id, source FROM conversation WHERE account = ? AND s
 /** Values are sorted by descending count, then by name. */
 export async function facetCounts(
   { reader, facets, grouping }: Pick<Library, 'reader' | 'facets' | 'grouping'>,
-  account: AccountRef,
-  withPrivate: boolean,
+  account: ScopedAccount,
 ): Promise<Output<(typeof conversations)['facets.get']>> {
   // The first call reads in steps, so the requests that a page makes with this one are answered before the long query below.
   const names = await facets.all(account.id)
-  const { projects, private: hidden } = await grouping(account.id)
+  const { projects } = await grouping(account.id)
+  const visible = await account.scope()
   const shown = new NumberSet()
   const bySource = new Map<number, number>()
   for (const { id, source } of await reader.all<{ id: number; source: number }>(selectShown, [account.id, states.shown])) {
-    if (!withPrivate && hidden.has(id)) continue
+    if (!isOpen(visible, id)) continue
     shown.add(id)
     bySource.set(source, (bySource.get(source) ?? 0) + 1)
   }

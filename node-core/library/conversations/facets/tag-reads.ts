@@ -1,6 +1,8 @@
 /** Queries for the user's tags. */
+
 import type { EventTarget } from '../../../contract/events.ts'
 import type { AccountRef, Library } from '../reading/read.ts'
+import { type ScopedAccount, whereOpen } from '../reading/scoped.ts'
 import { foldedTag, openTagging, type SealedTagging, type Tagging, taggingName } from './taggings.ts'
 
 interface Row extends SealedTagging {
@@ -69,19 +71,20 @@ export async function tagsOfMany(
 /** A page of taggings, newest first. With `tag`, the few candidate rows are decrypted and filtered in memory. */
 export async function taggingsNamed(
   library: Library,
-  account: AccountRef,
+  account: ScopedAccount,
   tag: string | undefined,
   limit: number,
   offset: number,
 ): Promise<TagRow[]> {
   const within = tag === undefined ? undefined : JSON.stringify([...(await library.facets.having(account.id, 'tag', [tag]))])
+  const visible = await whereOpen(account, 't.conversation')
   const rows = await library.reader.all<Row>(
     // Payloads are loaded only for rows on this page.
     `WITH page AS (SELECT t.conversation, t.name, t.milliseconds, t.chunk FROM tagging t JOIN conversation c ON c.account = t.account AND c.id = t.conversation AND c.state = 0
-       WHERE t.account = ? AND t.is_on = 1 ${within === undefined ? '' : 'AND t.conversation IN (SELECT value FROM json_each(?))'}
+       WHERE t.account = ? AND t.is_on = 1 AND ${visible.sql} ${within === undefined ? '' : 'AND t.conversation IN (SELECT value FROM json_each(?))'}
        ORDER BY t.milliseconds DESC, t.name ${within === undefined ? 'LIMIT ? OFFSET ?' : ''})
      SELECT t.conversation, t.milliseconds, k.digest, k.sealed FROM page t JOIN chunk k ON k.id = t.chunk AND k.sealed IS NOT NULL ORDER BY t.milliseconds DESC, t.name`,
-    within === undefined ? [account.id, limit, offset] : [account.id, within],
+    [account.id, ...visible.parameters, ...(within === undefined ? [limit, offset] : [within])],
   )
   const opened = rows.map((row) => open(library, account, row))
   return tag === undefined ? opened : opened.filter((row) => foldedTag(row.tag) === foldedTag(tag)).slice(offset, offset + limit)

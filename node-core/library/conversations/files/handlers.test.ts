@@ -1,4 +1,5 @@
 /** Whether a referenced file that is missing is reported as pending. */
+
 import { beforeEach, expect, it } from 'vitest'
 import { forTest } from '../../../../tests/kit/cleanup.ts'
 import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
@@ -6,6 +7,7 @@ import { fillOf, outboundOf, transportOf } from '../../../../tests/kit/sync/sync
 import { backfillOnce } from '../../../account/sync/fill-peer.ts'
 import { syncOnce, unknownPeer } from '../../../account/sync/outbound.ts'
 import type { BlobId } from '../../../contract/ids.ts'
+import { everything } from '../../../contract/scope.ts'
 import { blobHandlers } from './handlers.ts'
 
 const signal = new AbortController().signal
@@ -19,7 +21,9 @@ beforeEach(async () => {
 const ask = async (store: TestStore, blob: BlobId) => {
   const { blobs, reader, keys, account } = store
   const handlers = blobHandlers({ blobs, reader, keysOf: () => keys, accountOf: () => account })
-  return await handlers['blobs.get']({ blob }, { account: account.did, signal } as Parameters<(typeof handlers)['blobs.get']>[1])
+  return await handlers['blobs.get']({ blob }, { account: account.did, scope: everything, signal } as Parameters<
+    (typeof handlers)['blobs.get']
+  >[1])
 }
 
 it('fails a request with “blob-awaited” for an attachment that has not synced yet, and “blob-not-found” for an unknown id', async () => {

@@ -1,11 +1,13 @@
 /** Builds the `conversations.get` response. */
+
 import type { conversations } from '../../../contract/api/library/conversations.ts'
 import { type ConversationId, type ImportId, toBase32 } from '../../../contract/ids.ts'
 import type { Output } from '../../../contract/method.ts'
 import { tagsOf } from '../facets/tag-reads.ts'
+import type { ScopedAccount } from '../reading/scoped.ts'
 import { ownImport } from '../snippets.ts'
 import { contributingImports } from '../store/visibility.ts'
-import type { AccountRef, Library } from './read.ts'
+import type { Library } from './read.ts'
 import { NONE } from './tree-index.ts'
 import { idOfEntry, summaryOf } from './views.ts'
 
@@ -15,7 +17,7 @@ const LEAVES = 200
 /** Error: `not-found`. */
 export async function detailOf(
   library: Library,
-  account: AccountRef,
+  account: ScopedAccount,
   id: ConversationId,
 ): Promise<Output<(typeof conversations)['conversations.get']>> {
   const tree = await library.indexed(await library.find(account, id))

@@ -1,10 +1,12 @@
 /** Filtered, paginated conversation queries. */
+
 import { type Source, sources } from '../../../contract/content.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Cursor } from '../../../contract/ids.ts'
 import type { Query, Value } from '../../../ports/storage.ts'
 import type { FacetLookup } from '../facets/facet-index.ts'
 import { facetKinds } from '../facets/facets.ts'
+import { type ScopedAccount, whereOpen } from '../reading/scoped.ts'
 import type { StoredRow } from '../store/load.ts'
 import { states } from '../store/tables.ts'
 
@@ -14,6 +16,7 @@ export interface Filters {
   model?: readonly string[] | undefined
   project?: readonly string[] | undefined
   projectLimit?: readonly string[] | undefined
+  /** True selects private conversations. False is the scope's job. */
   private?: boolean | undefined
   tag?: readonly string[] | undefined
   from?: number | undefined
@@ -25,16 +28,10 @@ export interface Filters {
   unchanged?: boolean | undefined
 }
 
-/** JSON arrays of local ids. A match must be in all of `chosen`, and not in `excluded`. */
-interface FacetMatches {
-  chosen: string[]
-  excluded?: string
-}
-
 /** Builds the FROM and WHERE clauses. */
-function filtered(account: number, filters: Filters, { chosen, excluded }: FacetMatches): Query {
+async function filtered(facets: Pick<FacetLookup, 'having'>, account: ScopedAccount, filters: Filters): Promise<Query> {
   const conditions = ['c.account = ?', 'c.state = ?', 'c.document = 0']
-  const parameters: Value[] = [account, states.shown]
+  const parameters: Value[] = [account.id, states.shown]
   /** `condition` must be trusted SQL. Pass user input in `values`. */
   const and = (condition: string, ...values: readonly Value[]): void => {
     conditions.push(condition)
@@ -48,12 +45,18 @@ function filtered(account: number, filters: Filters, { chosen, excluded }: Facet
     const wanted = filters[name]
     if (wanted !== undefined) and(`c.${name} = ?`, Number(wanted))
   }
-  for (const locals of chosen) and('c.id IN (SELECT value FROM json_each(?))', locals)
-  if (excluded) and('c.id NOT IN (SELECT value FROM json_each(?))', excluded)
+  // These values are encrypted, so they are resolved in memory.
+  for (const kind of [...facetKinds, 'projectLimit', 'private'] as const) {
+    const names = kind === 'private' ? filters.private && [] : filters[kind]
+    if (names)
+      and('c.id IN (SELECT value FROM json_each(?))', JSON.stringify([...(await facets.having(account.id, kind, names))]))
+  }
+  const open = await whereOpen(account, 'c.id')
+  and(open.sql, ...open.parameters)
   if (importId)
     and(
       'c.id IN (SELECT conversation FROM import_item WHERE account = ? AND import = ? AND outcome < ?)',
-      account,
+      account.id,
       importId,
       filters.unchanged ? 3 : 2,
     )
@@ -63,13 +66,13 @@ function filtered(account: number, filters: Filters, { chosen, excluded }: Facet
 /** Query for one page, newest first. Fetches one extra row to detect a next page. */
 export async function listQuery(
   facets: Pick<FacetLookup, 'having'>,
-  account: number,
+  account: ScopedAccount,
   filters: Filters,
   order: 'updated' | 'created',
   cursor: Cursor | undefined,
   limit: number,
 ): Promise<Query> {
-  const { sql, parameters } = filtered(account, filters, await facetMatches(facets, account, filters))
+  const { sql, parameters } = await filtered(facets, account, filters)
   const [behind, place] = cursor ? [` AND (c.${order}, c.id) < (?, ?)`, parseCursor(cursor)] : ['', []]
   return {
     sql: `SELECT c.* ${sql}${behind} ORDER BY c.${order} DESC, c.id DESC LIMIT ?`,
@@ -78,21 +81,13 @@ export async function listQuery(
 }
 
 /** Query for the local ids of all matching conversations. */
-export async function matchingIdsQuery(facets: Pick<FacetLookup, 'having'>, account: number, filters: Filters): Promise<Query> {
-  const { sql, parameters } = filtered(account, filters, await facetMatches(facets, account, filters))
+export async function matchingIdsQuery(
+  facets: Pick<FacetLookup, 'having'>,
+  account: ScopedAccount,
+  filters: Filters,
+): Promise<Query> {
+  const { sql, parameters } = await filtered(facets, account, filters)
   return { sql: `SELECT c.id ${sql}`, parameters }
-}
-
-/** Resolves model, project and tag filters in memory, because those values are encrypted. */
-async function facetMatches(facets: Pick<FacetLookup, 'having'>, account: number, filters: Filters): Promise<FacetMatches> {
-  const chosen: string[] = []
-  for (const kind of [...facetKinds, 'projectLimit'] as const) {
-    const names = filters[kind]
-    if (names) chosen.push(JSON.stringify([...(await facets.having(account, kind, names))]))
-  }
-  if (filters.private === undefined) return { chosen }
-  const hidden = JSON.stringify([...(await facets.having(account, 'private', []))])
-  return filters.private ? { chosen: [...chosen, hidden] } : { chosen, excluded: hidden }
 }
 
 export const cursorOf = (row: StoredRow, order: 'updated' | 'created'): Cursor =>

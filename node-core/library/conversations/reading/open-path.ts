@@ -1,11 +1,13 @@
 /** Reads the messages on one path of a conversation, for features that need more than a page of the API. */
+
 import { setImmediate } from 'node:timers/promises'
 import type { Message } from '../../../contract/content.ts'
 import { type ConversationId, type MessageId, splitMessageId } from '../../../contract/ids.ts'
 import { hexOf } from '../../../util/bytes.ts'
+import type { ScopedAccount } from '../reading/scoped.ts'
 import { atMessage, leafOf } from './pages.ts'
 import { pathOf } from './paths.ts'
-import type { AccountRef, Library } from './read.ts'
+import type { Library } from './read.ts'
 import { idOfEntry } from './views.ts'
 
 export interface PathMessage extends Pick<Message, 'role' | 'parts'> {
@@ -33,7 +35,7 @@ const ANSWER_WITHIN = 12
 /** The path through `through`, or the active one. Error: `not-found`. */
 export async function openPath(
   library: Library,
-  account: AccountRef,
+  account: ScopedAccount,
   conversation: ConversationId,
   through?: MessageId,
 ): Promise<OpenPath> {

@@ -1,9 +1,11 @@
 /** Cached handlers for the units and outline along one conversation path. */
+
 import type { conversations } from '../../../contract/api/library/conversations.ts'
 import type { ConversationId, Did } from '../../../contract/ids.ts'
 import { splitMessageId } from '../../../contract/ids.ts'
 import type { Encoded, Handlers } from '../../../contract/method.ts'
 import { hexOf } from '../../../util/bytes.ts'
+import { type ScopedAccount, scoped } from '../reading/scoped.ts'
 import { outlineOf } from './outline.ts'
 import { createPageCache } from './page-cache.ts'
 import { atUnit, leafOf, unitsBetween } from './pages.ts'
@@ -31,7 +33,7 @@ export function pathHandlers({
 
   /** Returns the cached page if the conversation is unchanged, or builds it with `make`. */
   async function kept(
-    account: AccountRef,
+    account: ScopedAccount,
     conversation: ConversationId,
     name: string,
     make: (tree: IndexedConversation) => Promise<object>,
@@ -39,7 +41,7 @@ export function pathHandlers({
     const key = `${account.id}/${conversation}/${name}`
     const now = generation()
     const known = pages.get(key)
-    if (known?.about.generation === now) return known.body
+    if (known?.about.generation === now && (await account.scope()).isWhole) return known.body
     const shown = await library.find(account, conversation)
     const { version } = shown.row
     // Commits to other conversations do not invalidate the page.
@@ -52,9 +54,9 @@ export function pathHandlers({
   }
 
   return {
-    'conversations.units': ({ conversation, leaf, cursor, limit, start, at }, { account }) =>
+    'conversations.units': ({ conversation, leaf, cursor, limit, start, at }, call) =>
       kept(
-        accountOf(account),
+        scoped(accountOf, call),
         conversation,
         `${leaf ?? ''}/${cursor ?? ''}/${at ?? ''}/${start ?? ''}/${limit}`,
         async (tree) => {
@@ -78,8 +80,8 @@ export function pathHandlers({
           }
         },
       ),
-    'conversations.outline': ({ conversation, leaf, cursor, limit }, { account }) =>
-      kept(accountOf(account), conversation, `outline/${leaf ?? ''}/${cursor ?? ''}/${limit}`, async (tree) => {
+    'conversations.outline': ({ conversation, leaf, cursor, limit }, call) =>
+      kept(scoped(accountOf, call), conversation, `outline/${leaf ?? ''}/${cursor ?? ''}/${limit}`, async (tree) => {
         const path = pathOf(tree, leaf && hexOf(splitMessageId(leaf).message))
         return outlineOf(library, tree, path, cursor ? positionOfCursor(path, cursor) : beginning, limit)
       }),

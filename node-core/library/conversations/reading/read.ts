@@ -1,8 +1,10 @@
 /** Loads conversations, trees and messages. All content reads go through this module. */
+
 import { LRUCache } from 'lru-cache'
 import type { Message } from '../../../contract/content.ts'
 import { ignoreErrors, VivimError } from '../../../contract/errors.ts'
 import { type ConversationId, type Did, fromBase32, toBase32 } from '../../../contract/ids.ts'
+import { isOpen } from '../../../contract/scope.ts'
 import { decodeChunk, openChunk } from '../../../log/encoding/chunk.ts'
 import { decode } from '../../../log/encoding/dag-cbor-read.ts'
 import type { KeysOf } from '../../../ports/sealer.ts'
@@ -11,6 +13,7 @@ import { selectEach } from '../../../util/select-each.ts'
 import { createFacetIndex, type FacetIndex } from '../facets/facet-index.ts'
 import type { GroupingOf } from '../facets/grouping.ts'
 import type { Spilled } from '../ingest/encode.ts'
+import type { ScopedAccount } from '../reading/scoped.ts'
 import { storedContributionOf } from '../store/content.ts'
 import { findRow, headOf, rowAt, type StoredRow, sourceOf } from '../store/load.ts'
 import { conversationHash, openTree, openTreeRecords } from '../store/rows.ts'
@@ -53,12 +56,12 @@ export interface Library {
   readonly facets: FacetIndex
   readonly labels: SessionLabels
   readonly grouping: GroupingOf
-  /** Looks up a conversation. Throws `not-found` if it is missing or not visible. */
-  find(account: AccountRef, id: ConversationId): Promise<VisibleConversation>
-  /** Those of `ids` that `find` would find, in one query. */
-  existing(account: AccountRef, ids: readonly ConversationId[]): Promise<Set<ConversationId>>
+  /** Looks up a conversation. Throws `not-found` if it is missing, not visible or outside the scope. */
+  find(account: ScopedAccount, id: ConversationId): Promise<VisibleConversation>
+  /** Those of `ids` that `find` would find, with their local ids, in one query. */
+  existing(account: ScopedAccount, ids: readonly ConversationId[]): Promise<Map<ConversationId, number>>
   /** Looks up by local id. Undefined if the conversation is not visible. */
-  at(account: AccountRef, local: number): Promise<VisibleConversation | undefined>
+  at(account: ScopedAccount, local: number): Promise<VisibleConversation | undefined>
   /** Unlike `find` and `at`, it gives the stored title: see `labels.titled`. */
   shownOf(account: AccountRef, row: StoredRow): VisibleConversation | undefined
   /** Decodes every entry. Use `indexed` to read only some. */
@@ -80,7 +83,7 @@ export interface Library {
   release(): void
 }
 
-const stateColumn = '(SELECT c.state FROM conversation c WHERE c.account = v.account AND c.name = v.name) AS state'
+const shownColumn = `(SELECT c.id FROM conversation c WHERE c.account = v.account AND c.name = v.name AND c.state = ${states.shown}) AS id`
 const selectTree = 'SELECT tree FROM conversation_tree WHERE account = ? AND conversation = ?'
 
 const selectChunk = `SELECT k.digest, k.sealed FROM contribution c JOIN chunk k ON k.id = c.chunk
@@ -230,17 +233,18 @@ export function createLibrary({ reader, keysOf, readBlob, cacheBytes, grouping }
     }),
     async find(account, id) {
       const shown = shownOf(account, await findRow(reader, account.id, conversationHash(keysOf(account.id), fromBase32(id))))
-      if (!shown) throw new VivimError('not-found')
+      if (!shown || !isOpen(await account.scope(), shown.row.id)) throw new VivimError('not-found')
       return await library.labels.titled(shown)
     },
     async existing(account, ids) {
       const names = ids.map((id) => conversationHash(keysOf(account.id), fromBase32(id)))
-      const found = await selectEach<{ state: number | null }>(reader, account.id, names, stateColumn)
-      return new Set(ids.filter((_, n) => found[n]?.state === states.shown))
+      const found = await selectEach<{ id: number | null }>(reader, account.id, names, shownColumn)
+      const visible = await account.scope()
+      return new Map(ids.flatMap((id, n) => (found[n]?.id && isOpen(visible, found[n].id) ? [[id, found[n].id] as const] : [])))
     },
     async at(account, local) {
       const shown = shownOf(account, await rowAt(reader, account.id, local))
-      return shown && (await library.labels.titled(shown))
+      return shown && isOpen(await account.scope(), local) ? await library.labels.titled(shown) : undefined
     },
     shownOf,
     async tree(shown) {

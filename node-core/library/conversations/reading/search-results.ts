@@ -6,6 +6,7 @@ import { documentRoles, isMessageRole } from '../../../ports/documents.ts'
 import type { MatchedDocument, MatchSource } from '../../../ports/search-results.ts'
 import type { Query } from '../../../ports/storage.ts'
 import type { FacetLookup } from '../facets/facet-index.ts'
+import { asOwner } from '../reading/scoped.ts'
 import { rowsAt } from '../store/load.ts'
 import { openNote, textIn } from '../store/notes.ts'
 import { states } from '../store/tables.ts'
@@ -113,14 +114,14 @@ export function createHitResolver(
 
   const matching: MatchSource['allowed'] = async (account, filter) => {
     if (filter.conversation) {
-      const { row } = await library.find(accountAt(account), filter.conversation)
+      const { row } = await library.find(asOwner(accountAt(account)), filter.conversation)
       return (conversation) => conversation === row.id
     }
     const { import: importId, conversation: _, ...others } = filter
     const given = Object.entries(filter).filter(([, value]) => value !== undefined)
     if (given.length > 0) {
       const ids = await numbers(`${account}/${JSON.stringify(given)}`, () =>
-        matchingIdsQuery(facets, account, { ...others, import: importId && fromBase32(importId) }),
+        matchingIdsQuery(facets, asOwner(accountAt(account)), { ...others, import: importId && fromBase32(importId) }),
       )
       return (conversation) => ids.has(conversation)
     }
@@ -132,14 +133,12 @@ export function createHitResolver(
   }
 
   return {
-    async allowed(account, { private: wanted, ...filter }) {
-      if (wanted === undefined) return await matching(account, filter)
-      // Unlike the other filters, this one keeps documents and standalone notes. It drops what arrives during the search.
-      const last = await reader.get<{ id: number | null }>('SELECT max(id) AS id FROM conversation WHERE account = ?', [account])
-      const hidden = new Set(await facets.having(account, 'private', []))
+    async allowed(account, { private: isPrivate, ...filter }) {
       const others = await matching(account, filter)
-      return (conversation) =>
-        conversation <= (last?.id ?? 0) && hidden.has(conversation) === wanted && (others?.(conversation) ?? true)
+      if (!isPrivate) return others
+      // Unlike the other filters, this one keeps documents.
+      const hidden = new Set(await facets.having(account, 'private', []))
+      return (conversation) => hidden.has(conversation) && (others?.(conversation) ?? true)
     },
     async tagged(account, matches) {
       const ids = [...(await tagsOf(account))].flatMap(([tag, having]) => (matches(tag) ? having : []))

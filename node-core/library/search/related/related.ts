@@ -1,18 +1,18 @@
 /** Finds the conversations on the same subject as a conversation or a text. The index names candidates, and their texts decide. */
+
 import { setImmediate } from 'node:timers/promises'
 import { MAX_RELATED } from '../../../contract/api/social/related.ts'
 import { roles } from '../../../contract/content.ts'
 import type { ConversationId } from '../../../contract/ids.ts'
+import { isOpen, type Visible } from '../../../contract/scope.ts'
 import { documentRoles } from '../../../ports/documents.ts'
 import type { MatchedDocument } from '../../../ports/search-results.ts'
 import type { FindDeps } from '../find.ts'
 import type { Clause } from '../text/query.ts'
 import { isCopy, type Profile, profileOf, type Similarity, similarityOf } from './similarity.ts'
 
-export interface RelatedInput {
+export interface RelatedInput extends Pick<Visible, 'open'> {
   subject: { conversation: ConversationId } | { text: string }
-  /** False leaves out private conversations. */
-  private?: false | undefined
   /** Texts to compare with the subject, instead of the library. */
   texts?: readonly string[]
 }
@@ -38,7 +38,7 @@ export const endsOf = (text: string): string =>
   text.length <= CHARACTERS_READ ? text : `${text.slice(0, CHARACTERS_READ / 2)}\n${text.slice(-CHARACTERS_READ / 2)}`
 
 export function createFindRelated({ indexOf, texts }: FindDeps): FindRelated {
-  return async (account, { subject, private: isPrivate, texts: others }, signal) => {
+  return async (account, { subject, open, texts: others }, signal) => {
     const index = indexOf(account)
     const language = await index.language()
     async function profile(text: string): Promise<Profile> {
@@ -60,11 +60,11 @@ export function createFindRelated({ indexOf, texts }: FindDeps): FindRelated {
       return found
     }
 
-    const allowed = await texts.allowed(account, { private: isPrivate })
+    const allowed = await texts.allowed(account, {})
     const required = found.words
       .slice(0, WORDS_ASKED)
       .map(({ word }): Clause => ({ kind: 'word', term: word, prefix: false, typos: 0 }))
-    const conversation = (id: number): boolean => id > 0 && !isSubject(id) && (allowed?.(id) ?? true)
+    const conversation = (id: number): boolean => id > 0 && isOpen({ open }, id) && !isSubject(id) && (allowed?.(id) ?? true)
     const options = { limit: CANDIDATES, partial: CANDIDATES, orNearest: true, roles: talk, conversation }
     const chosen: Profile[] = []
     for (const hit of (await index.conversations({ required, excluded: [] }, options, signal)).hits) {

@@ -11,6 +11,7 @@ import { DAY } from '../../../contract/durations.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { ConversationId, Did } from '../../../contract/ids.ts'
 import { decoded, Encoded } from '../../../contract/method.ts'
+import { everything } from '../../../contract/scope.ts'
 import type { SessionSource, SessionState } from '../../../library/sessions/index.ts'
 import { createLocks } from '../../../util/lock.ts'
 import { loadAccess, stateOf } from '../access.ts'
@@ -73,6 +74,7 @@ export function createFollower(
   const callFor = (account: Did): AccountCall => ({
     account,
     caller: 'local',
+    scope: everything,
     capabilities: ['read', 'write'],
     signal: tasks.signal,
   })

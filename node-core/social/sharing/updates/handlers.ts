@@ -6,6 +6,7 @@ import type { Share } from '../../../contract/api/social/shares.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { Handlers } from '../../../contract/method.ts'
+import { closedPosts } from '../../../contract/scope.ts'
 import type { AccountCall } from '../content/select.ts'
 import type { SharingDeps } from '../deps.ts'
 import type { OpenPackage } from '../packages.ts'
@@ -71,7 +72,10 @@ export function createUpdates(
         await follower.stop(account, (await find(account, share)).id)
         return {}
       },
-      'shares.following': async (_, { account }) => ({ items: await follower.list(account), next: null }),
+      async 'shares.following'(_, { account, scope }) {
+        const closed = await closedPosts(scope)
+        return { items: (await follower.list(account)).filter(({ id }) => !closed.has(id)), next: null }
+      },
     },
   }
 }

@@ -1,0 +1,61 @@
+/**
+ * What a caller may read. `dispatch` gives each call its scope, and every read of the library takes one, so a handler never holds
+ * what its caller may not see. Whatever is closed is absent: it is not found, listed or counted.
+ */
+import type { AssistantReads } from './api/fields.ts'
+import { VivimError } from './errors.ts'
+import type { Did } from './ids.ts'
+
+/** What the user opened to a token or an assistant. Private conversations are closed under any limits. */
+export interface Limits {
+  readonly reads?: AssistantReads | undefined
+  readonly tags?: readonly string[]
+  readonly projects?: readonly string[]
+}
+
+/** A scope at one moment. */
+export interface Visible {
+  /**
+   * One byte for each local conversation id, which is 1 if it is open. Id 0 stands for notes without a conversation. A conversation
+   * that arrives later has no byte, so it is closed. Undefined for the owner.
+   */
+  readonly open: Uint8Array | undefined
+  /** Whether nothing is closed. */
+  readonly isWhole: boolean
+  /** The user's posts of closed conversations, and the posts whose saved copy is private. */
+  closedPosts(): Promise<ReadonlySet<string>>
+}
+
+/** Gives what is visible now, or fails if that is unknown. Ask again before each item of a stream. */
+export type Scope = () => Promise<Visible>
+export type ScopeOf = (account: Did, limits: Limits) => Scope
+
+const noPosts: ReadonlySet<string> = new Set()
+const whole: Visible = { open: undefined, isWhole: true, closedPosts: async () => noPosts }
+
+/** The owner's scope, also for the node's own work. */
+export const everything: Scope = async () => whole
+
+export const isOpen = ({ open }: Pick<Visible, 'open'>, local: number): boolean => open === undefined || open[local] === 1
+
+export const closedPosts = async (scope: Scope): Promise<ReadonlySet<string>> => await (await scope()).closedPosts()
+
+/** Error: `not-found` if one of these posts is closed. */
+export async function requireOpenPosts(scope: Scope, ...ids: (string | undefined)[]): Promise<void> {
+  const given = ids.filter((id) => id !== undefined)
+  const closed = given.length > 0 ? await closedPosts(scope) : noPosts
+  if (given.some((id) => closed.has(id))) throw new VivimError('not-found')
+}
+
+const MAX_READS = 3
+
+/** Reads again if a conversation was closed meanwhile. */
+export async function readWithin<T>(scope: Scope, read: () => T | Promise<T>): Promise<T> {
+  for (let left = MAX_READS; left > 0; left--) {
+    const { open: before } = await scope()
+    const result = await read()
+    const after = await scope()
+    if (after.open === before || !before?.some((byte, local) => byte === 1 && !isOpen(after, local))) return result
+  }
+  throw new VivimError('unavailable', 'What may be read keeps changing. Try again.')
+}

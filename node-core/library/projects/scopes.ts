@@ -1,0 +1,121 @@
+/** Works out what the limits of a token or an assistant leave open. This is the only place that decides it. */
+import { type Source, sources } from '../../contract/content.ts'
+import { VivimError } from '../../contract/errors.ts'
+import type { ConversationId, Did } from '../../contract/ids.ts'
+import { sessionSources } from '../../contract/library/sources.ts'
+import type { Limits, Scope, ScopeOf, Visible } from '../../contract/scope.ts'
+import { mapInSteps } from '../../util/in-steps.ts'
+import { type AccountRef, asOwner, foldedTag, type Library, rowsAt, summaryOf, tagsOfMany } from '../conversations/index.ts'
+import type { Group, Groups } from './group.ts'
+
+interface ScopeDeps {
+  library: Library
+  accountOf(did: Did): AccountRef
+  groupsOf(account: number): Promise<Groups>
+  /** Increases with every commit. */
+  generation(): number
+  /** The user's shares with their conversations, where those are known. */
+  sharesOf(account: Did): Promise<{ id: string; conversations: readonly string[] | undefined }[]>
+  savedCopiesOf(account: Did): Promise<{ post: string; conversation: ConversationId }[]>
+}
+
+const ROWS_PER_STEP = 200
+
+/** Whether `reads: 'sessions'` includes a conversation. */
+export const isSession = (source: Source | undefined, project: Group | undefined): boolean =>
+  sessionSources.some((one) => one === source) || Boolean(project?.repositories.length)
+
+/** Error: `not-found`, also for a private project unless the scope is the owner's. */
+export async function findProject(groups: Groups, scope: Scope, id: string): Promise<Group> {
+  const project = groups.find(id)
+  const { open } = await scope()
+  if (!project || (open && project.rule === 'private')) throw new VivimError('not-found', 'There is no such project.')
+  return project
+}
+
+/** Closes everything but these conversations. */
+function keepOnly(open: Uint8Array, locals: Iterable<number>): Uint8Array {
+  const kept = new Uint8Array(open.length)
+  for (const local of locals) kept[local] = open[local] ?? 0
+  return kept
+}
+
+export function createScopes({ library, accountOf, groupsOf, generation, sharesOf, savedCopiesOf }: ScopeDeps): ScopeOf {
+  const { reader, facets } = library
+  const known = new WeakMap<Groups, { generation: number; byLimits: Map<string, Visible> }>()
+
+  async function sessionsOf(account: number, groups: Groups): Promise<number[]> {
+    const rows = await reader.all<{ id: number }>(
+      'SELECT id FROM conversation WHERE account = ? AND source IN (SELECT value FROM json_each(?))',
+      [account, JSON.stringify(sessionSources.map((source) => sources.indexOf(source)))],
+    )
+    const moved = [...groups.projects.values()].flatMap((project) => (isSession(undefined, project) ? project.members : []))
+    return [...rows.map(({ id }) => id), ...moved]
+  }
+
+  /** The index also finds a tag on a single message, which does not open its conversation. */
+  async function taggedWith(account: AccountRef, tags: readonly string[]): Promise<number[]> {
+    const wanted = new Set(tags.map(foldedTag))
+    return await mapInSteps([...(await facets.having(account.id, 'tag', tags))], ROWS_PER_STEP, async (locals) => {
+      const own = await tagsOfMany(library, account, locals)
+      return (await rowsAt(reader, account.id, locals)).flatMap((row) => {
+        const shown = library.shownOf(account, row)
+        return shown && summaryOf(shown, own.get(row.id) ?? []).tags.some((tag) => wanted.has(foldedTag(tag))) ? row.id : []
+      })
+    })
+  }
+
+  async function closedPostsOf(account: AccountRef, groups: Groups, open: Uint8Array): Promise<Set<string>> {
+    const [shares, copies] = await Promise.all([sharesOf(account.did), savedCopiesOf(account.did)])
+    const named = [
+      ...shares.flatMap(({ conversations = [] }) => conversations),
+      ...copies.map(({ conversation }) => conversation),
+    ]
+    const locals: Map<string, number> = await library.existing(asOwner(account), [...new Set(named)] as ConversationId[])
+    // A conversation that was deleted, or is on another computer, may be a closed one.
+    const isOpen = (id: string): boolean => open[locals.get(id) ?? -1] === 1
+    return new Set([
+      ...shares.flatMap(({ id, conversations }) => (conversations?.every(isOpen) ? [] : id)),
+      ...copies.flatMap(({ post, conversation }) => (groups.private.has(locals.get(conversation) ?? -1) ? post : [])),
+    ])
+  }
+
+  async function visibleWith(account: AccountRef, { reads, tags = [], projects = [] }: Limits): Promise<Visible> {
+    // The order matters: the groups must know of every conversation that gets a byte.
+    const last = await reader.get<{ id: number | null }>('SELECT max(id) AS id FROM conversation WHERE account = ?', [account.id])
+    const groups = await groupsOf(account.id)
+    let open: Uint8Array = new Uint8Array((last?.id ?? 0) + 1).fill(1)
+    for (const local of groups.private) open[local] = 0
+    if (reads === 'sessions') open = keepOnly(open, await sessionsOf(account.id, groups))
+    // Tags and projects do not limit posts. An assistant with such limits gets those only of the circles that it was given.
+    const forPosts = open
+    const closesPosts =
+      reads === 'sessions' || groups.private.size > 0 || [...groups.projects.values()].some(({ rule }) => rule === 'private')
+    if (tags.length > 0) open = keepOnly(open, await taggedWith(account, tags))
+    // A project's id opens the whole project. A name opens only what was imported under it, so renaming never widens a limit.
+    if (projects.length > 0) open = keepOnly(open, await facets.having(account.id, 'projectLimit', projects))
+    let posts: ReadonlySet<string> | undefined = closesPosts ? undefined : new Set()
+    return {
+      open,
+      isWhole: !closesPosts && open === forPosts,
+      async closedPosts() {
+        posts ??= await closedPostsOf(account, groups, forPosts)
+        return posts
+      },
+    }
+  }
+
+  return (did, limits) => {
+    const key = JSON.stringify([limits.reads, limits.tags, limits.projects])
+    return async () => {
+      const [account, now] = [accountOf(did), generation()]
+      const groups = await groupsOf(account.id)
+      const before = known.get(groups)
+      const kept = before?.generation === now ? before : { generation: now, byLimits: new Map<string, Visible>() }
+      known.set(groups, kept)
+      const visible = kept.byLimits.get(key) ?? (await visibleWith(account, limits))
+      kept.byLimits.set(key, visible)
+      return visible
+    }
+  }
+}

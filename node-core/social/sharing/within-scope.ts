@@ -1,0 +1,17 @@
+/** Keeps the methods of sharing within the caller's scope. They name a post in `share` or `post`. */
+import { requireOpenPosts, type Scope } from '../../contract/scope.ts'
+
+type Named = Partial<Record<'share' | 'post', string>>
+type Handler = (input: Named, call: { scope: Scope }) => unknown
+
+/** Each method fails with `not-found` if it names a closed post. */
+export const withinScope = <Handlers extends object>(handlers: Handlers): Handlers =>
+  Object.fromEntries(
+    Object.entries(handlers as Record<string, Handler>).map(([name, handler]): [string, Handler] => [
+      name,
+      async (input, call) => {
+        await requireOpenPosts(call.scope, input.share, input.post)
+        return await handler(input, call)
+      },
+    ]),
+  ) as Handlers
