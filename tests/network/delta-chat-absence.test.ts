@@ -76,6 +76,27 @@ it('sends the current state of what expired again when the friend returns', asyn
   expect(mailsTo(phone)).toHaveLength(sent + 1)
 })
 
+it('sends a removed friend’s expired deletion again when they write, and ends the warning once they have been online', async () => {
+  const { ada } = world
+  const { phone, friend, chat } = await newFriend('Removed')
+  const share = await publish(ada, 'For a former friend', { people: [friend] })
+  await phone.gets('For a former friend')
+  await phone.stop()
+  await ada.call('shares.revoke', { share })
+  await ada.call('delta-chat.remove', { id: friend })
+  await stayAway(22)
+
+  await phone.start()
+  await phone.send(chat, { text: 'Anyone there?' })
+  await phone.loses('For a former friend')
+  await quiet()
+  expect((await shareOf(share)).notTold?.total).toBe(1)
+  world.passDays(1)
+  await phone.send(chat, { text: 'Hello?' })
+  await soon(async () => (await shareOf(share)).notTold).toBeUndefined()
+  expect(await chatTexts()).not.toContain('Anyone there?')
+})
+
 it('also repeats what release 0.4.0 left unconfirmed', async () => {
   const { ada } = world
   const { phone, friend } = await newFriend('Al')

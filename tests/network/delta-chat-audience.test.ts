@@ -185,6 +185,10 @@ it('continues from a second computer, and needs a new invite once that is revoke
   await laptop.call('shares.revoke', { share: id })
   await phone.loses('From the desktop')
 
+  const inOldChat = await share(laptop, 'With the old key', { friends: true })
+  await phone.gets('With the old key')
+  await soon(async () => (await ada.call('shares.get', { share: inOldChat })).delivery?.state).toBe('on-its-way')
+
   const before = await ada.call('delta-chat.status', {})
   const { device } = laptop.context.accountOf(ada.did)
   await laptop.node.idle()
@@ -199,4 +203,11 @@ it('continues from a second computer, and needs a new invite once that is revoke
   expect((await ada.call('delta-chat.status', {})).address).not.toBe(before.address)
   await share(ada, 'With the new key', { friends: true })
   await phone.gets('With the new key')
+
+  // Nothing can be deleted in the chat with the old key, so the warning stays.
+  await ada.call('shares.revoke', { share: inOldChat })
+  const last = await share(ada, 'After the revocation', { friends: true })
+  await phone.reply(await phone.gets('After the revocation'), 'Read')
+  await soon(() => replyTexts(ada, last)).toEqual(['Read'])
+  expect((await ada.call('shares.get', { share: inOldChat })).notTold?.total).toBe(1)
 })

@@ -44,12 +44,10 @@ async function loseThirdStep(phone: Phone, comment: string) {
   return { ...join, share }
 }
 
-it('lets a phone join that has tapped a used link before', async () => {
-  const { phoneLink = '' } = await world.ada.call('invites.create', { phone: true })
-  const [al, bea] = [await newPhone('Al'), await newPhone('Bea')]
-  await al.open(phoneLink)
-  await soon(friendNames).toContain('Al')
-  await quiet()
+it('lets a phone join that has tapped an unanswered link before', async () => {
+  const { id: cancelled, phoneLink = '' } = await world.ada.call('invites.create', { phone: true })
+  await world.ada.call('invites.revoke', { id: cancelled })
+  const bea = await newPhone('Bea')
   await bea.open(phoneLink)
   const { id, invite } = await world.ada.call('shares.invite', { comment: 'Second try', phone: true })
   await bea.open(invite.phoneLink ?? '')
@@ -132,8 +130,74 @@ it('gives a friend’s name, circles and shares to their new profile once the au
   expect(await phone.find('Taken back')).toBeUndefined()
   expect((await status()).friends.find(({ person }) => person.id === friend)?.circles).toEqual([circle])
   await old.send(chat, { text: 'From the old phone' })
-  await soon(async () => (await status()).refused.map(({ reason }) => reason)).toContain('unknown-sender')
+  await soon(async () => (await status()).refused.map(({ reason }) => reason)).toContain('not-accepted')
 })
+
+it('deletes shares on a friend’s old phone too, and warns until that phone has been online', async () => {
+  const { ada } = world
+  const { phone: old, friend, chat } = await newFriend('Ida')
+  const people = [friend]
+  const [earlier, later] = [await publish(ada, 'Revoked before', { people }), await publish(ada, 'Revoked after', { people })]
+  const notTold = () =>
+    Promise.all([earlier, later].map(async (share) => (await ada.call('shares.get', { share })).notTold?.total))
+  for (const text of ['Revoked before', 'Revoked after']) await old.gets(text)
+  await old.stop()
+  await ada.call('shares.revoke', { share: earlier })
+  await quiet()
+  await world.expireMail()
+  world.passDays(22)
+
+  const phone = await newPhone('Ida')
+  await phone.open((await ada.call('delta-chat.reinvite', { id: friend })).link)
+  await acceptRequest({ kind: 'phone-again' })
+  await phone.gets('Revoked after')
+  await ada.call('shares.revoke', { share: later })
+  await phone.loses('Revoked after')
+  const next = await publish(ada, 'Only for the new phone', { people })
+  await phone.reply(await phone.gets('Only for the new phone'), 'Got it')
+  await soon(() => replyTexts(ada, next)).toEqual(['Got it'])
+  expect(await notTold()).toEqual([1, 1])
+
+  await old.start()
+  await old.loses('Revoked after')
+  await old.send(chat, { text: 'Back on the old phone' })
+  await old.loses('Revoked before')
+  await quiet()
+  world.passDays(1)
+  await old.send(chat, { text: 'Still here' })
+  await soon(notTold).toEqual([undefined, undefined])
+  expect(await old.find('Only for the new phone')).toBeUndefined()
+})
+
+it.for(['before', 'after'])(
+  'asks about a second phone that taps a link %s the first has joined, and keeps its messages',
+  async (when) => {
+    const { ada } = world
+    const [first, second] = [await newPhone(`First ${when}`), await newPhone(`Second ${when}`)]
+    const { link } = await beginJoin(first, `One link ${when}`)
+    const finishFirst = async () => {
+      await first.start()
+      await soon(friendNames).toContain(`First ${when}`)
+      await quiet()
+    }
+    if (when === 'after') await finishFirst()
+    const chat = await second.open(link)
+    await soon(requests).toHaveLength(1)
+    if (when === 'before') await finishFirst()
+    await second.send(chat, { text: `Me too, ${when}` })
+    await quiet()
+    const chatTexts = async () => (await ada.call('chats.messages', {})).items.map(({ text }) => text)
+    expect([await second.find('One link'), await chatTexts()]).toEqual([
+      undefined,
+      expect.not.arrayContaining([`Me too, ${when}`]),
+    ])
+
+    await acceptRequest({ kind: 'phone', from: { name: `Second ${when}` } })
+    await soon(chatTexts).toContain(`Me too, ${when}`)
+    await second.gets(`One link ${when}`)
+    expect(await friendNames()).toEqual(expect.arrayContaining([`First ${when}`, `Second ${when}`]))
+  },
+)
 
 it('lets a friend who has the key use a second link without asking for the key', async () => {
   const { phone, friend } = await newFriend('Hal')

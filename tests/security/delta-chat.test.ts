@@ -130,8 +130,8 @@ it('names why it refuses a stranger’s mail, without growing the log or answeri
   expect([await logLength(ada), relay.submitted.length, ada.errors]).toEqual([events, sent, []])
 })
 
-it('gives a share only to the address that asked first, and erases the token after the join', async () => {
-  const [{ token, link, id }, bea, eve] = [await invite(), await sender(), await sender()]
+it('gives a share only to the address that asked first, and refuses its request after the join', async () => {
+  const [{ token, link }, bea, eve] = [await invite(), await sender(), await sender()]
   expect(await deliver(await bea.request(token))).toEqual([])
   await deliver(await eve.request(token), await eve.join(token), await eve.say('Let me in'))
   // Eve gets the key alone, and the author is asked about her.
@@ -141,8 +141,18 @@ it('gives a share only to the address that asked first, and erases the token aft
   await using bo = await socialNode({ handle: 'bo' })
   await expect(bo.call('invites.accept', { text: link })).rejects.toMatchObject({ code: 'invite-used' })
   expect(await deliver(await bea.join(token))).toEqual([])
-  expect(await ada.context.records(ada.did).get(tokens, id)).toBeUndefined()
   expect(await deliver(await bea.request(token))).toEqual(['invite-invalid'])
+})
+
+it('admits nobody with a link after its join, not even a key that lists the first phone’s address', async () => {
+  const [{ token }, bea, eve] = [await invite(), await sender(), await sender()]
+  await deliver(await bea.request(token), await bea.join(token))
+  const joined = await peerOf(bea)
+  expect(await deliver(await bea.join(token))).toEqual(['invite-invalid'])
+  await deliver(await eve.join(token, await keyListing(eve.own, [bea.from], Date.now())))
+  expect([await peerOf(eve), await peerOf(bea), mailsTo(eve.from)]).toEqual([undefined, joined, 0])
+  expect(await requests()).toMatchObject([{ kind: 'phone' }])
+  await ada.call('requests.decline', { id: (await requests())[0]?.id ?? '' })
 })
 
 it('admits no phone with the link of an invite that was used, cancelled or has expired', async () => {

@@ -6,9 +6,10 @@ import type { Did } from '../../contract/ids.ts'
 import { PHONE_FRIEND_PREFIX } from '../../contract/social/phone-friend.ts'
 import { addPhoneMember } from '../circles/index.ts'
 import type { DeltaChatDeps } from './deps.ts'
+import { retireChat } from './former.ts'
 import type { Identities } from './identity.ts'
-import { ownMailsTo, type Pending, pendingFor } from './pending.ts'
-import { type Applicant, earlyShares, mailKey, mails, type Peer, peers, peerWithKey, pendingItems, tokens } from './records.ts'
+import { type Pending, pendingFor } from './pending.ts'
+import { type Applicant, earlyShares, mailKey, mails, markUsed, type Peer, peers, peerWithKey, pendingItems } from './records.ts'
 import type { Decisions } from './requests.ts'
 
 /** Someone who has just joined is looking at the chat, so their read receipt comes within this time. */
@@ -36,15 +37,10 @@ export function createAdmission(deps: DeltaChatDeps, identities: Identities, pen
   const { delivery, invites, people, notifications } = deps
 
   /** With another key on either side the phone has a new chat, from which the former messages cannot be quoted or changed. */
-  async function forgetFormerChat(account: Did, peer: Peer, before: Peer | undefined): Promise<void> {
+  async function retireFormerChat(account: Did, peer: Peer, before: Peer | undefined): Promise<void> {
     if (!before || isSameChat(peer, before)) return
-    await records(account).update(async (batch) => {
-      // A new profile has none of the shares.
-      for (const copy of peer.fingerprint === before.fingerprint ? [] : await ownMailsTo(batch, peer.id))
-        if (copy.kind !== 'chat' && copy.edition !== '')
-          batch.put(pendingItems, mailKey(peer.id, copy.id), { ...pendingFor(copy), isDoubtful: true })
-      for (const { key, value } of await batch.all(mails)) if (value.peer === peer.id) batch.delete(mails, key)
-    })
+    const id = idFor(`${before.id} ${before.fingerprint} ${before.identity}`)
+    await records(account).update((batch) => retireChat(batch, before, peer, id))
   }
 
   async function welcome(account: Did, peer: Peer, applicant: Applicant, options: { keepsName: boolean; arrived: number }) {
@@ -79,13 +75,13 @@ export function createAdmission(deps: DeltaChatDeps, identities: Identities, pen
     const before = isReplacement ? await records(account).get(peers, from) : known
     // The stored key and addresses may be newer than the request's.
     const peer = before && isSameChat(applicant, before) ? before : peerOf(before?.id ?? from, applicant, before)
-    await forgetFormerChat(account, peer, before)
+    await retireFormerChat(account, peer, before)
     await welcome(account, peer, applicant, { keepsName: isReplacement, arrived: clock.now() })
     if (isReplacement) await pending.retry(account, { ...peer, isFriend: true })
     if (!applicant.isFirst) return
     await invites.spendByPhone(account, applicant.token, { who: idFor(applicant.token), at: clock.now(), joinsAs: peer.id })
-    await records(account).update((batch) => batch.delete(tokens, applicant.token))
+    await records(account).update((batch) => markUsed(batch, applicant.token, peer.fingerprint))
   }
 
-  return { forgetFormerChat, welcome, accept }
+  return { retireFormerChat, welcome, accept }
 }

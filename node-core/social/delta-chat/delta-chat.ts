@@ -7,7 +7,7 @@ import type { deltaChat } from '../../contract/api/social/delta-chat.ts'
 import type { Did } from '../../contract/ids.ts'
 import { isPhoneFriend } from '../../contract/social/phone-friend.ts'
 import type { DeltaChatDeps } from './deps.ts'
-import { mailKey, storedIdentity, unconfirmed } from './records.ts'
+import { allPeers, mailKey, storedIdentity, unconfirmed } from './records.ts'
 import { defineJoinRequests } from './requests.ts'
 import type { Running } from './running.ts'
 import { subjectOf } from './subjects.ts'
@@ -47,9 +47,11 @@ export function createDeltaChat(
       deliver: async (message, to) => (await load()).deliver(message, to as Did),
       retry: async (account) => (await ifUsed(account))?.retry(account),
       async isConfirmed(account, to, id) {
-        const { cached, all } = context.records(account)
+        const records = context.records(account)
+        const { cached, all } = records
         const keys = await cached([unconfirmed], 'keys', async () => new Set((await all(unconfirmed)).map(({ key }) => key)))
-        return !keys.has(mailKey(to, id))
+        const former = (await allPeers(records)).flatMap((peer) => (peer.successor === to ? peer.id : []))
+        return ![to, ...former].some((who) => keys.has(mailKey(who, id)))
       },
     },
   })

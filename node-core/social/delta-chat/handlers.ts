@@ -51,7 +51,10 @@ export function deltaChatHandlers(
     },
     'delta-chat.remove': ({ id }, { account }) =>
       records(account).update(async (batch) => {
-        const links = (await batch.all(tokens)).filter(({ key, value }) => idFor(key) === id || value.replaces === id)
+        // A link with which another phone has asked is still needed to keep that phone's mail.
+        const links = (await batch.all(tokens)).filter(
+          ({ key, value }) => (idFor(key) === id && !(value.used && value.asked)) || value.replaces === id,
+        )
         for (const { key } of links) batch.delete(tokens, key)
         if (links.length > 0 && !(await batch.get(peers, id))) return {}
         batch.put(peers, id, { ...(await requireFriend(account, id)), isFriend: false })

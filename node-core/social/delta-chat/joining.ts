@@ -3,7 +3,7 @@
  * 1. The phone asks for the account's key, encrypted with the link's token. That binds the token to its address.
  * 2. The share goes out under the same token, and then the key.
  * 3. The phone sends its own key and the token, signed. It starts here if it has a key that lists the link's addresses.
- * 4. The account confirms, and erases the token.
+ * 4. The account confirms, and marks the token as used.
  * Any other phone that has the token gets only the key, and the user is asked about it.
  */
 import { hash } from 'node:crypto'
@@ -14,7 +14,7 @@ import { type Admission, idFor, peerOf } from './admission.ts'
 import type { DeltaChatDeps } from './deps.ts'
 import type { Arrival } from './mailbox.ts'
 import { askForApproval } from './own-phone.ts'
-import { type Applicant, peerWithKey, type Token, tokens } from './records.ts'
+import { type Applicant, markUsed, peerWithKey, type Token, tokens } from './records.ts'
 import type { JoinRequests } from './requests.ts'
 import { isAddressedTo, mailIdOf, type Session, sendMail } from './session.ts'
 import { shareMails } from './shares.ts'
@@ -42,8 +42,8 @@ interface Signed extends Arrival {
 }
 
 /** A phone with several relays may send each step from another. */
-const isFirst = ({ address }: Token, from: string, key?: PublicKey): boolean =>
-  !address || address === from || !!key?.addresses.includes(address)
+const isFirst = ({ address, used }: Token, from: string, key?: PublicKey): boolean =>
+  !used && (!address || address === from || !!key?.addresses.includes(address))
 
 function applicantOf({ id, token }: Link, { mail, key, from, arrived }: Signed, terms?: InviteTerms): Applicant {
   const listed = addressesIn(key)
@@ -104,8 +104,9 @@ export function createJoining(deps: DeltaChatDeps, admission: Admission, request
     const { id } = link
     const claimed = await claim(account, link, arrival)
     if (!claimed) {
-      const { lateAnswers = 0 } = link.token
-      if (lateAnswers >= MAX_ANSWERS || !(await invites.termsOf(account, id))) throw new Refusal('invite-invalid')
+      const { lateAnswers = 0, used } = link.token
+      if (lateAnswers >= MAX_ANSWERS || used?.address === arrival.from || !(await invites.termsOf(account, id)))
+        throw new Refusal('invite-invalid')
       await sendKey(session, link, arrival.from, `late ${lateAnswers}`)
       return await save(account, { id, token: { ...link.token, lateAnswers: lateAnswers + 1 } })
     }
@@ -137,7 +138,7 @@ export function createJoining(deps: DeltaChatDeps, admission: Admission, request
     // One profile cannot be two people.
     if (token.replaces && known && known.id !== from && (known.isFriend || known.own)) return false
     const value = applicantOf(link, signed, terms)
-    if (from === idFor(fingerprint) && !known)
+    if (!token.replaces && (!known || known.successor))
       await people.remember(account, from, { handle: '', name: value.name, bio: '', updated: 1 })
     const text = token.replaces ? value.name : (terms?.names ?? '')
     await queue.hold(account, { from, key: id + fingerprint, text, value })
@@ -162,7 +163,8 @@ export function createJoining(deps: DeltaChatDeps, admission: Admission, request
     const known = await peerWithKey(records(account), fingerprint)
     if (known && (await people.isBlocked(account, known.id))) throw new Refusal('not-accepted')
     const link = await linkWith(session, given.token, arrival)
-    const { replaces, isForOwnPhone } = link.token
+    const { replaces, isForOwnPhone, used } = link.token
+    if (used?.fingerprint === fingerprint) throw new Refusal('invite-invalid')
     const who = known?.id ?? idFor(link.id)
     const claimed = await claim(account, link, signed, who)
     if (!claimed || (replaces && replaces !== who)) {
@@ -174,12 +176,12 @@ export function createJoining(deps: DeltaChatDeps, admission: Admission, request
     const peer = peerOf(who, applicant, known)
     const confirmation = { step: 'vc-contact-confirm', theirKey: peer.key } as const
     await sendMail(deps, session, peer, { id: mailIdOf(link.id, 'confirm'), text: 'Secure-Join', join: confirmation })
-    await admission.forgetFormerChat(account, peer, known)
+    await admission.retireFormerChat(account, peer, known)
     if (isForOwnPhone) await askForApproval(deps, account, peer, applicant.name)
     else await admission.welcome(account, peer, applicant, { keepsName: !!replaces, arrived: arrival.arrived })
     // A message that overtook this step has asked the user already.
     await requests.join.withdraw(account, known?.id ?? idFor(fingerprint), link.id + fingerprint)
-    await records(account).update((batch) => batch.delete(tokens, link.id))
+    await records(account).update((batch) => markUsed(batch, link.id, fingerprint))
   }
 
   /**

@@ -47,11 +47,12 @@ export function createLinks(
       const old = all.filter(
         ({ value }) =>
           value.identity !== identity.fingerprint ||
-          value.expires + TOKEN_KEPT_MS < clock.now() ||
+          (value.used ?? value).expires + TOKEN_KEPT_MS < clock.now() ||
           (terms.isForOwnPhone && value.isForOwnPhone && !value.address) ||
           (terms.replaces && value.replaces === terms.replaces && !value.address),
       )
-      if (all.length - old.length >= MAX_TOKENS) throw new VivimError('too-large', `An account keeps ${MAX_TOKENS} unused links.`)
+      const unused = all.filter((one) => !one.value.used && !old.includes(one))
+      if (unused.length >= MAX_TOKENS) throw new VivimError('too-large', `An account keeps ${MAX_TOKENS} unused links.`)
       for (const { key } of old) batch.delete(tokens, key)
       batch.put(tokens, id, { ...terms, token, identity: identity.fingerprint, answers: 0 })
     })
@@ -65,7 +66,9 @@ export function createLinks(
     },
     async find(account, invite) {
       const [identity, found] = [await identities.current(account), await records(account).get(tokens, invite)]
-      return identity && found?.identity === identity.fingerprint ? await linkOf(account, identity, found.token) : undefined
+      return identity && found?.identity === identity.fingerprint && !found.used
+        ? await linkOf(account, identity, found.token)
+        : undefined
     },
   }
 

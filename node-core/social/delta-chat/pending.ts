@@ -50,7 +50,7 @@ export async function awaitProof(batch: RecordBatch, { peer, cause }: Sending, i
     batch.put(unconfirmed, mailKey(peer.id, cause), { peer: peer.id, time: pending.time, items: [...items, id] })
 }
 
-async function confirm(batch: RecordBatch, peer: Did, ids: readonly string[]): Promise<void> {
+export async function confirm(batch: RecordBatch, peer: Did, ids: readonly string[]): Promise<void> {
   for (const id of ids) batch.delete(pendingItems, mailKey(peer, id))
   for (const { key, value } of ids.length > 0 ? await batch.all(unconfirmed, peer) : []) {
     const items = value.items?.filter((id) => !ids.includes(id))
@@ -183,15 +183,18 @@ export function createPending({ context, delivery, feed, sharing }: DeltaChatDep
       const proven: string[] = []
       const unproven: PendingItem[] = []
       for (const { key, value } of await batch.all(pendingItems, peer.id)) {
-        const isPassed = read.some(({ mail, time }) => mail === value.last || time > value.time)
+        const wasOnline = written > value.time + CROSSING_MS
+        // Whoever gets nothing but deletions has no later message to read. That their phone was online is all that can be known.
+        const isPassed =
+          read.some(({ mail, time }) => mail === value.last || time > value.time) ||
+          (wasOnline && !!value.hasChange && !peer.isFriend && !peer.own?.approved)
         const isKept = arrived < value.expires
         const isDoubtful = value.isDoubtful || hasMoved
         if ((isPassed && isKept && !isDoubtful) || (await hasOwnReceipts(batch, value))) proven.push(value.id)
         else if (isDoubtful || (!isKept && (isPassed || !value.wasOnline))) {
           unproven.push(value)
           if (!value.isDoubtful) batch.put(pendingItems, key, { ...value, isDoubtful: true })
-        } else if (!value.wasOnline && written > value.time + CROSSING_MS)
-          batch.put(pendingItems, key, { ...value, wasOnline: true })
+        } else if (!value.wasOnline && wasOnline) batch.put(pendingItems, key, { ...value, wasOnline: true })
       }
       await confirm(batch, peer.id, proven)
       return unproven
@@ -206,5 +209,9 @@ export function createPending({ context, delivery, feed, sharing }: DeltaChatDep
     await sendAgain(account, peer, all)
   }
 
-  return { heard, retry }
+  /** Whether an edit or a deletion is not known to have reached the phone. */
+  const awaitsChange = async (account: Did, { id }: Peer): Promise<boolean> =>
+    (await records(account).all(pendingItems, id)).some(({ value }) => value.hasChange)
+
+  return { heard, retry, sendAgain, awaitsChange }
 }

@@ -89,12 +89,18 @@ export function createReceiver(deps: DeltaChatDeps, { joining, pending, held, si
     const { account } = session
     const { content } = mail
     await mail.verify(peer.key)
-    if (!(peer.isFriend || peer.own?.approved) || (await deps.people.isBlocked(account, peer.id)))
-      throw new Refusal('not-accepted')
     // Someone else could pass on a mail that the friend wrote to them.
     const isForUs = isAddressedTo(session, mail.to)
-    if (!isForUs && content.kind !== 'nothing') throw new Refusal('wrong-recipient')
     const incoming = { account, peer, mail: mail.id, time: Math.min(mail.time ?? arrived, arrived) }
+    if (!(peer.isFriend || peer.own?.approved) || (await deps.people.isBlocked(account, peer.id))) {
+      // The content is refused, but the mail shows whether a deletion has reached this phone or must be sent again.
+      if (isForUs && (await pending.awaitsChange(account, peer)) && mayReceive(account, peer.id)) {
+        const hasMoved = await learnKey(account, peer, mail, incoming.time)
+        await pending.heard(account, { ...peer, isFriend: false }, { seen: [], written: incoming.time, arrived, hasMoved })
+      }
+      throw new Refusal('not-accepted')
+    }
+    if (!isForUs && content.kind !== 'nothing') throw new Refusal('wrong-recipient')
     const known = await records(account).get(mails, mailKey(peer.id, mail.id))
     // The mail with a large file bears the id under which its caption was stored.
     if (known && !known.awaitsFile) throw new Refusal('replayed')

@@ -1,6 +1,6 @@
 /** The records of Delta Chat. They are in the log, so a backup and a second computer have them. */
 import { z } from 'zod'
-import { defineCollection, type RecordReader, type Records } from '../../base/records/index.ts'
+import { defineCollection, type RecordBatch, type RecordReader, type Records } from '../../base/records/index.ts'
 import { count, did, time } from '../../contract/api/fields.ts'
 import { phoneNotices } from '../../contract/api/social/delta-chat.ts'
 import { fileLanguages } from '../../contract/social/share-file.ts'
@@ -41,7 +41,7 @@ export const keptEpochs = defineCollection({ name: 'delta-chat.kept-epoch', sche
 
 const earlyShare = z.object({ share: z.string(), mail: z.string(), edition: z.string(), time })
 
-/** The secret of one link, by the id of its invite. It is erased when the phone has joined. */
+/** The secret of one link, by the id of its invite. */
 const token = z.object({
   token: z.string(),
   /** The fingerprint of the identity that the link names. */
@@ -63,13 +63,25 @@ const token = z.object({
   lateAnswers: count.optional(),
   /** The fingerprint in each request that was put before the user. */
   asked: z.array(z.string()).optional(),
+  /** The phone that has joined with it. The link then counts as expired, so the user is asked about any other phone. */
+  used: z.object({ fingerprint: z.string(), address: z.string().optional(), expires: time }).optional(),
 })
 export type Token = z.output<typeof token>
 export const tokens = defineCollection<Token>({
   name: 'delta-chat.token',
   schema: token,
-  merge: (older, newer) => (older.address && older.address !== newer.address ? older : newer),
+  merge: (older, newer) => (!newer.used && (older.used || (older.address && older.address !== newer.address)) ? older : newer),
 })
+
+/** For the link with which a phone has joined. One that belongs to no invite is erased. */
+export async function markUsed(batch: RecordBatch, id: string, fingerprint: string): Promise<void> {
+  const found = await batch.get(tokens, id)
+  if (!found || found.used) return
+  if (found.isForOwnPhone || found.replaces) return batch.delete(tokens, id)
+  const used = { fingerprint, address: found.address, expires: found.expires }
+  // Computers on 0.5.0 do not know `used`. They admit nobody with a link that is bound to no address and has expired.
+  batch.put(tokens, id, { ...found, used, address: undefined, early: undefined, expires: 0 })
+}
 
 /** A phone that is about to join. If the user must agree first, this waits among their requests. */
 export const applicant = z.object({
@@ -107,6 +119,8 @@ const peer = z.object({
   identity: z.string(),
   language,
   isFriend: z.boolean(),
+  /** Set if this is a former chat of that friend: see `former.ts`. */
+  successor: did.optional(),
   own: z.object({ name: z.string(), approved: z.boolean(), notices: phoneNotices, created: time }).optional(),
 })
 export type Peer = z.output<typeof peer>

@@ -12,6 +12,7 @@ import { createLocks } from '../../util/lock.ts'
 import { phoneCirclesOf } from '../circles/index.ts'
 import { createAdmission, idFor } from './admission.ts'
 import type { DeltaChatDeps } from './deps.ts'
+import { createFormerChats } from './former.ts'
 import { deltaChatHandlers } from './handlers.ts'
 import { createHeldMails } from './held.ts'
 import { activeIn, createIdentities } from './identity.ts'
@@ -47,8 +48,9 @@ export function createRunning(deps: DeltaChatDeps, tasks: Scheduler, requests: J
   const pending = createPending(deps)
   const admission = createAdmission(deps, identities, pending)
   const held = createHeldMails(deps)
-  const shares = createShares(deps)
-  const send = createSender(deps, shares)
+  const withdraw = createFormerChats(deps, pending)
+  const shares = createShares(deps, withdraw)
+  const send = createSender(deps, shares, withdraw)
   const receive = createReceiver(deps, { joining: createJoining(deps, admission, requests), pending, held, signal: tasks.signal })
   const announcer = createAnnouncer(deps)
   const refusals = createCache<DeltaChatStatus['refused'][number]>(context, {

@@ -9,6 +9,7 @@ import { phoneBodyOf, phoneChatMessage, phoneMessageId } from '../messages/index
 import { blockMessage, followMessage } from '../people/index.ts'
 import { postDelete, postDirect, postIdOf, postPublish, postUpdate } from '../sharing/index.ts'
 import type { DeltaChatDeps } from './deps.ts'
+import type { FormerChats } from './former.ts'
 import { againMessage, noticeMessage } from './messages.ts'
 import { awaitProof, type Sending, sendAbout } from './pending.ts'
 import { type Item, type MailRecord, mailKey, mails, mailsOf, type Peer, peers, pendingItems } from './records.ts'
@@ -19,7 +20,7 @@ import type { Draft } from './wire/compose.ts'
 type Translation = (sending: Sending, body: unknown) => Promise<unknown>
 type ChatBody = z.output<typeof phoneChatMessage.schema>
 
-export function createSender(deps: DeltaChatDeps, shares: ReturnType<typeof createShares>) {
+export function createSender(deps: DeltaChatDeps, shares: ReturnType<typeof createShares>, withdraw: FormerChats) {
   const { records, blobs, clock } = deps.context
   const { delivery, feed, messages, people } = deps
 
@@ -41,6 +42,7 @@ export function createSender(deps: DeltaChatDeps, shares: ReturnType<typeof crea
     await sendAbout(deps, sending, item, { ...draft, id: mail })
   }
   async function erase(sending: Sending, item: Item): Promise<void> {
+    await withdraw(sending, item)
     const copies = (await copiesOf(sending, item.id)).filter((copy) => sending.again || !isDeleted(copy))
     if (copies.length > 0) await remove(deps, sending, item, copies, true)
     else await records(sending.session.account).update((batch) => awaitProof(batch, sending, item.id))
@@ -51,6 +53,7 @@ export function createSender(deps: DeltaChatDeps, shares: ReturnType<typeof crea
     if (reactsTo) await sendMail(deps, session, peer, { id: mailIdOf(cause, peer.id), text, reactsTo })
   }
   async function edit(sending: Sending, id: string, text: string): Promise<void> {
+    await withdraw(sending, { kind: 'chat', id }, {})
     const edits = await mailIdFor(sending, id)
     if (edits) await sendAbout(deps, sending, { kind: 'chat', id }, { id: mailIdOf(sending.cause, sending.peer.id), text, edits })
   }

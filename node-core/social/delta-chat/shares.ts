@@ -5,6 +5,7 @@ import type { PostContent } from '../../contract/social/post.ts'
 import { afterTitle } from '../../text/after-title.ts'
 import type { PhoneShare } from '../sharing/index.ts'
 import type { DeltaChatDeps } from './deps.ts'
+import type { FormerChats } from './former.ts'
 import { adoptOlder, awaitProof, type Sending, sendAbout } from './pending.ts'
 import { earlyShares, type Item, type MailRecord, mailKey, mails, mailsOf, peers, pendingItems } from './records.ts'
 import { LARGE_FILE_BYTES, mailIdOf, type Session } from './session.ts'
@@ -52,7 +53,7 @@ export async function remove(deps: DeltaChatDeps, sending: Sending, item: Item, 
   })
 }
 
-export function createShares(deps: DeltaChatDeps) {
+export function createShares(deps: DeltaChatDeps, withdraw: FormerChats) {
   const { records, clock } = deps.context
   const { sharing } = deps
 
@@ -117,6 +118,7 @@ export function createShares(deps: DeltaChatDeps) {
     const { get, update: write } = records(session.account)
     const all = await mailsOf(records(session.account), peer.id, id)
     const share = await allowedShare(sending, id)
+    await withdraw(sending, { kind: 'post', id }, share)
     const sent = all.findLast(({ edition, file }) => edition && !file)
     const live = all.filter((copy) => again || !isDeleted(copy))
     if (!share && live.length > 0) return await remove(deps, sending, { kind: 'post', id }, live, true)
