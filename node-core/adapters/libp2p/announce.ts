@@ -5,6 +5,10 @@ import { isPublic } from './address-policy.ts'
 const MAX_BYTES = 3000
 const FIELD_OVERHEAD_BYTES = 4
 const TRANSPORTS = [/\/tcp\/\d+\/p2p\//, /\/quic-v1\/p2p\//, /\/wss?\/p2p\//]
+/** What a paired phone can dial. Its browser may allow only one of the two. */
+const BROWSER_TRANSPORTS = [/^\/ip[46]\/.*\/webrtc-direct\/certhash\//, /^\/ip[46]\/.*\/webtransport\/certhash\//]
+/** Their certificate hashes make these addresses long, and a phone keeps four of each kind. */
+const MAX_BROWSER_RELAYS = 4
 
 /** The peer id of the relay that an address leads through. */
 export const relayOf = (address: string): string | undefined => /\/p2p\/(\w+)\/p2p-circuit/.exec(address)?.[1]
@@ -22,12 +26,18 @@ function twoOf([best = '', ...others]: string[]): string[] {
   return second ? [best, second] : [best]
 }
 
+/** A relay's best address for each transport of browsers. */
+const forBrowsers = (group: string[]): string[] =>
+  BROWSER_TRANSPORTS.flatMap((pattern) => group.find((one) => pattern.test(one) && !one.includes('/p2p-circuit/webrtc')) ?? [])
+
 /** Keeps the given order. If they do not all fit, relayed addresses are kept first and private ones last. */
 export function chooseAnnounced(addresses: readonly Multiaddr[]): Multiaddr[] {
   const byText = new Map(addresses.map((one) => [`${one}`, one]))
   const ranked = [...byText.keys()].sort((a, b) => rankOf(a) - rankOf(b))
   const groups = Map.groupBy(ranked, relayOf)
-  const relayed = [...groups].flatMap(([relay, group]) => (relay ? twoOf(group) : []))
+  const relays = [...groups].flatMap(([relay, group]) => (relay ? [group] : []))
+  const dialable = relays.map(forBrowsers).filter((group) => group.length > 0)
+  const relayed = new Set([...relays.flatMap(twoOf), ...dialable.slice(0, MAX_BROWSER_RELAYS).flat()])
   let bytes = 0
   const chosen = new Set(
     [...relayed, ...(groups.get(undefined) ?? [])].filter((text) => {

@@ -173,7 +173,7 @@ describe('announced addresses', () => {
   const hash = '/certhash/uEiDDq4_xNyDorZBH3TlGazyJdOWSwvo4PUo5YHFMrvDE8g'
   const sockets = [`udp/4001/webrtc-direct${hash}`, `udp/4001/quic-v1/webtransport${hash}${hash}`, 'udp/4001/quic-v1', 'tcp/4001']
 
-  it('are two for each relay, one per IP version, and fit DCUtR’s limit however many interfaces there are', async () => {
+  it('are one per IP version and browser transport for each relay, and fit DCUtR’s limit however many interfaces there are', async () => {
     const own = await newId()
     const relays = [await newId(), await newId(), await newId()]
     const relayed = relays.flatMap((relay) =>
@@ -188,7 +188,9 @@ describe('announced addresses', () => {
     expect(chosen.map(String)).toContain(`/ip4/11.0.0.9/udp/1/quic-v1/p2p/${own}`)
     expect(chosen.map(String).filter(relayOf)).toEqual(
       relays.flatMap((relay) =>
-        ['/ip6/3000::1', '/ip4/11.0.0.1'].map((host) => `${host}/tcp/4001/p2p/${relay}/p2p-circuit/p2p/${own}`),
+        ['/ip6/3000::1/tcp/4001', ...[sockets[0], sockets[1], 'tcp/4001'].map((socket) => `/ip4/11.0.0.1/${socket}`)].map(
+          (socket) => `${socket}/p2p/${relay}/p2p-circuit/p2p/${own}`,
+        ),
       ),
     )
   })
