@@ -79,6 +79,7 @@ const connectedPeer = z
 
 /** The settings behind “Connect over the internet”. */
 export const overInternet = { mode: 'internet', ipfs: true, publicStun: true, portMapping: true } as const
+export const TOR_ONLY_REFUSAL = 'Tor-only mode is on. Turn it off and restart the node first.'
 
 export const network = defineMethods({
   'network.status': {

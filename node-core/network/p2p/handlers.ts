@@ -1,5 +1,5 @@
 /** Handlers for `contract/api/network.ts`. */
-import type { NetworkStatus, network, RelayStatus } from '../../contract/api/network.ts'
+import { type NetworkStatus, type network, type RelayStatus, TOR_ONLY_REFUSAL } from '../../contract/api/network.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
@@ -94,8 +94,7 @@ export function networkHandlers({
     async 'network.configure'({ mode, relays, torOnly, ...switches }, { account, caller }) {
       if (caller !== 'local' && account !== owner)
         throw new VivimError('forbidden', 'Only the node’s owner can change its network.')
-      if (host.settings().torOnly && mode && mode !== 'off')
-        throw new VivimError('bad-request', 'Tor-only mode is on. Turn it off and restart the node first.')
+      if (host.settings().torOnly && mode && mode !== 'off') throw new VivimError('bad-request', TOR_ONLY_REFUSAL)
       if (torOnly !== undefined) {
         // Connections that are already open would stay outside Tor, so the change waits for a restart.
         await saveSettings({ torOnly })

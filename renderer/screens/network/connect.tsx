@@ -22,7 +22,9 @@ export const hasOwnChoices = (status: NetworkStatus): boolean =>
 
 /** Call it only where {@link ConnectConsent} is shown. */
 export async function connectOverInternet(call: Client['call']): Promise<void> {
-  if (!(await call(mail['mail.status'], {})).chosen) await call(mail['mail.configure'], { enabled: true })
+  // Tor-only mode refuses the last call, so nothing may change before it.
+  const { torOnly } = await call(network['network.status'], {})
+  if (!torOnly && !(await call(mail['mail.status'], {})).chosen) await call(mail['mail.configure'], { enabled: true })
   await call(network['network.configure'], overInternet)
 }
 

@@ -116,7 +116,10 @@ export async function startFollowing(
   share: string,
   automatic: boolean,
 ): Promise<Following> {
-  const following = await node.call('shares.follow', { share, automatic }, signal)
+  const following = await node.call('shares.follow', { share, automatic }, signal).catch((error: unknown) => {
+    terminal.say(`The share ${share} stays as it is. Only following it has failed.`)
+    throw error
+  })
   if (terminal.json) return following
   if (!following.onDisk) terminal.say('New turns are noticed when the conversation is captured or imported again.')
   if (!node.remote) terminal.say('Following works while VIVIM runs: start the app, or “vivim serve”.')

@@ -1,7 +1,7 @@
 /** `vivim connect`: the app's “Connect over the internet”. */
 import { setTimeout } from 'node:timers/promises'
 import type { MailStatus } from '../../../contract/api/mail.ts'
-import { type NetworkStatus, overInternet } from '../../../contract/api/network.ts'
+import { type NetworkStatus, overInternet, TOR_ONLY_REFUSAL } from '../../../contract/api/network.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import { isIpv4, MAX_NAMED_RELAYS, mailRelay } from '../../../contract/mail.ts'
 import { command } from '../../cli/arguments.ts'
@@ -80,12 +80,14 @@ export const connectCommand = command({
       context,
       async (node, signal) => {
         const parts = { ipfs: !values['no-ipfs'], publicStun: !values['no-stun'], portMapping: !values['no-port-mapping'] }
-        // First, so that a change of mode cannot start a route that is being refused.
+        // The node would refuse only the last call, after it has signed up for mail.
+        if ((await node.call('network.status', {}, signal)).torOnly) throw new VivimError('bad-request', TOR_ONLY_REFUSAL)
+        // Mail comes first, so that a change of mode cannot start a route that is being refused.
         if (values['no-mail']) await node.call('mail.configure', { enabled: false }, signal)
-        if (relays.length > 0) await node.call('mail.configure', { enabled: true, relays }, signal)
-        await node.call('network.configure', { ...overInternet, ...parts }, signal)
+        else if (relays.length > 0) await node.call('mail.configure', { enabled: true, relays }, signal)
         // Scripts that keep off the public network with --no-ipfs must stay off it.
-        if (parts.ipfs && !values['no-mail'] && relays.length === 0) await node.call('mail.configure', { enabled: true }, signal)
+        else if (parts.ipfs) await node.call('mail.configure', { enabled: true }, signal)
+        await node.call('network.configure', { ...overInternet, ...parts }, signal)
         const mail = await afterSignUp(node, signal)
         return { ...(await node.call('network.status', {}, signal)), mail }
       },

@@ -34,9 +34,13 @@ const help = command({
     printResult(
       context,
       async (node, signal) => {
-        if (friends) await node.call('network.configure', { helpFriends: friends === 'on' }, signal)
+        const offers = (await node.call('help-offers.list', {}, signal)).items
+        if (decline && (decline === accept || !offers.some(({ id }) => id === decline)))
+          throw new VivimError('not-found', 'There is no such offer.')
+        // Only this call can still be refused, so it comes first.
         if (accept) await node.call('help-offers.answer', { id: did.parse(accept), accept: true }, signal)
         if (decline) await node.call('help-offers.answer', { id: did.parse(decline), accept: false }, signal)
+        if (friends) await node.call('network.configure', { helpFriends: friends === 'on' }, signal)
         const { helpFriends, reachability } = await node.call('network.status', {}, signal)
         return { helpFriends, reachability, ...(await node.call('help-offers.list', {}, signal)) }
       },

@@ -2,6 +2,7 @@
 import { readFile } from 'node:fs/promises'
 import { Readable } from 'node:stream'
 import {
+  MAX_AVATAR_BYTES,
   MAX_BIO_LENGTH,
   MAX_NAME_LENGTH,
   type PersonDetails,
@@ -79,6 +80,11 @@ const set = command({
       (await readFile(avatar).catch((cause: unknown) => {
         throw new VivimError('not-found', `Cannot read ${avatar}.`, { cause })
       }))
+    if (picture) {
+      // The node would refuse the picture only after the rest of the profile has changed.
+      const { readImage } = await import('../../../base/files/index.ts')
+      await readImage(Readable.from([picture]), MAX_AVATAR_BYTES, 'A profile picture can be at most 512 KiB.')
+    }
     const choices = { approveFollowers: isOn(approve), discoverable: isOn(discoverable), indexable: isOn(indexable) }
     return await printResult(
       context,
