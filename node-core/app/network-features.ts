@@ -6,6 +6,7 @@ import type { FeatureHooks } from '../base/feature.ts'
 import { smallBlobsMigration } from '../base/files/tables.ts'
 import type { ScopeOf } from '../contract/scope.ts'
 import type { Dispatch } from '../dispatch/dispatch.ts'
+import { outdatedMigration } from '../library/conversations/projection/outdated.ts'
 import { reindexMigration, replayMigration } from '../library/conversations/projection/upgrade.ts'
 import { importedSessionsMigration } from '../library/imports/tables.ts'
 import { lastingMigration, streamsMigration } from '../network/delivery/tables.ts'
@@ -38,7 +39,7 @@ export interface Core {
 
 export const networkFeatures = featureList<Core>()
   .add('library', {
-    tables: { 19: smallBlobsMigration, 22: reindexMigration + replayMigration },
+    tables: { 19: smallBlobsMigration, 22: reindexMigration + replayMigration, 23: outdatedMigration },
     hosted: ['conversations', 'messages', 'units', 'facets', 'library', 'tags', 'search', 'blobs', 'events'],
     create: async (context, { store, blobs }) => (await import('./library.ts')).createLibraryFeature(store, blobs, context),
   })
@@ -48,6 +49,12 @@ export const networkFeatures = featureList<Core>()
     ),
     tables: { 22: importedSessionsMigration },
     create: async (_, { store, blobs, library }) => (await import('./imports.ts')).createImports(store, { blobs, library }),
+  })
+  .add('repair', {
+    async create(context, { library: { library } }) {
+      const { hooks, now } = (await import('../library/imports/repair.ts')).createRepair(context, library)
+      return { ...hooks, now }
+    },
   })
   .add('peer', {
     create: async (context) => ({ host: (await import('./network/relay.ts')).createHost(context) }),

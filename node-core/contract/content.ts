@@ -16,12 +16,21 @@ export type { Source }
 export const roles = ['user', 'assistant', 'system', 'tool'] as const
 export type Role = (typeof roles)[number]
 
+/** Who wrote a part. `program` is the app or agent program itself: its instructions, reminders and notices. */
+export const authors = ['person', 'model', 'tool', 'program'] as const
+export type Author = (typeof authors)[number]
+
 /** JSON as a provider wrote it. */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json }
 export type JsonObject = { readonly [key: string]: Json }
 
 /** One piece of a message, in the order in which the provider shows them. */
-export type Part =
+export type Part = Content & {
+  /** Stored where the message's role and the part's type do not tell. `authorsOf` gives every part's. */
+  author?: Author
+}
+
+type Content =
   /** Markdown. Units split it further. `citations` are the provider's, raw. */
   | { type: 'text'; text: string; citations?: readonly Json[] }
   /** The model's reasoning. */

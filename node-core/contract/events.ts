@@ -119,6 +119,8 @@ export const contributionSchema = z.tuple([
      * the message count.
      */
     updated: millis,
+    /** The revision of the readers that produced it. Absent up to 0.5.0. */
+    revision: z.int().min(1).optional(),
   }),
   z.object({
     /** Conversation fields, if this part sets any. `fields.extra` is the hash of `extra`. */

@@ -72,6 +72,8 @@ export interface Intake {
   thread(source: Source, key: string): Promise<ExistingThread | undefined>
   /** Finds a visible conversation and returns the title it was imported with. */
   find(source: Source, key: string): Promise<{ title: string | undefined } | undefined>
+  /** The key of a visible session in `folder` that has a prompt from the second at `time`. */
+  findPrompted(source: Source, time: number, folder: string | undefined): Promise<string | undefined>
   /** Keeps this import from restoring the conversation, even if it is deleted meanwhile. Returns whether it is deleted now. */
   keepDeleted(source: Source, key: string): Promise<boolean>
   /** Resolves when everything queued is durable. */

@@ -16,11 +16,12 @@ const tagsByKind: Record<InjectedKind, string> = {
     environment_context user_instructions recommended_plugins turn_aborted skill skills_instructions plugins_instructions
     apps_instructions collaboration_mode personality_spec model_switch goal_context codex_internal_context user_action
     in-app-browser-context session_context loaded_context state_snapshot hook_context hook_prompt environment_details
-    workspace_info environment_info editorContext reminderInstructions current_datetime heartbeat mode_notice`,
+    workspace_info environment_info editorContext reminderInstructions current_datetime heartbeat mode_notice
+    system_instruction`,
   output: `
     bash-input bash-stdout bash-stderr bash-exit-code bash-notification local-command-stdout local-command-stderr
     task-notification agent-notification teammate-message persisted-output user_shell_command subagent_notification
-    cross-session-message agent-message`,
+    cross-session-message agent-message scheduled-task ci-monitor-event`,
   markup: 'user_query USER_REQUEST userRequest command-name command-args pasted_content',
 }
 const kinds = new Map(
@@ -60,6 +61,9 @@ const spaces = /\s*/y
 /** Each missing closing tag costs one search through the whole text. */
 const MAX_UNCLOSED = 200
 
+/** Enough of a block to recognize it. */
+export const startOf = (text: string, at: number): string => text.slice(at, at + 300)
+
 function endOfMatch(pattern: RegExp, text: string, at: number): number {
   pattern.lastIndex = at
   return pattern.test(text) ? pattern.lastIndex : at
@@ -67,9 +71,10 @@ function endOfMatch(pattern: RegExp, text: string, at: number): number {
 
 /**
  * The injected ranges of a person's text, in order, each with the white space after it. A block counts only at the start of a
- * line or right after another block, and never inside a code fence, so a question about such a tag stays whole.
+ * line or right after another block, and never inside a code fence, so a question about such a tag stays whole. With `only`, a block
+ * counts only if its start matches.
  */
-export function findInjected(text: string): Injected[] {
+export function findInjected(text: string, only?: RegExp): Injected[] {
   if (mediaLabel.test(text)) return [{ kind: 'context', start: 0, end: text.length }]
   const request = text.includes('## My request') ? requestHeading.exec(text) : null
   const found: Injected[] = []
@@ -117,7 +122,7 @@ export function findInjected(text: string): Injected[] {
 
   for (let at = 0; at < text.length; ) {
     at = endOfMatch(spaces, text, at)
-    const block = fenced ? undefined : blockAt(at)
+    const block = fenced || (only && !only.test(startOf(text, at))) ? undefined : blockAt(at)
     if (block) {
       at = endOfMatch(spaces, text, block.end)
       found.push({ ...block, end: at })

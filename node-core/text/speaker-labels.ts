@@ -214,7 +214,12 @@ export class Labels {
     const [a, b] = [user.label, assistant.label]
     const changes = changesOf(user, assistant)
     const takesTurns = changes >= 3 && changes + 1 >= 1.6 * Math.min(user.lines.length, assistant.lines.length)
-    if (!areAlike(a, b)) return (takesTurns && !b.isGeneric) || (a.isSpoken && b.isPlain && !b.isGeneric && b.shape === ':')
+    // A list item inside a prompt may happen to name an assistant.
+    if (!areAlike(a, b))
+      return (
+        (takesTurns && !b.isGeneric && (b.isPlain || b.shape !== '-')) ||
+        (a.isSpoken && b.isPlain && !b.isGeneric && b.shape === ':')
+      )
     if (!a.isPlain || !b.isPlain) return takesTurns || (a.isSpoken && !b.isGeneric && assistant.lines.length >= user.lines.length)
     // “Model: name” is a header's field, and “Agent” or “Model” further down is a document's section.
     const isField = b.key.endsWith('model') && b.rest.trim() !== ''

@@ -1,8 +1,13 @@
 /** Data and programs from every release keep working. Each folder here was written by the release it is named after. */
+import { testFolder } from '../kit/cleanup.ts'
+import { replayMigration } from '../../node-core/library/conversations/projection/upgrade.ts'
+import { migrations } from '../../node-core/app/migrations.ts'
+import { sources as allSources } from '../../node-core/contract/content.ts'
 import { execFileSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
+import Database from 'better-sqlite3'
 import { describe, expect, it } from 'vitest'
 import { api } from '../../node-core/contract/api/index.ts'
 import { openApi } from '../../node-core/contract/http/openapi.ts'
@@ -35,6 +40,16 @@ describe.each(readdirSync(import.meta.dirname).filter((name) => /^\d/.test(name)
   it('has no breaking change in the current OpenAPI document compared with that release’s', () => {
     const before = JSON.parse(released)
     expect(breakingChanges(before, JSON.parse(JSON.stringify(openApi(api, before.info.version))))).toEqual([])
+  })
+  it('is followed by a migration that replays the log, if a source has been added since', () => {
+    const folder = testFolder()
+    execFileSync('tar', ['-xzf', fixture('store.tar.gz'), '-C', folder])
+    const database = new Database(join(folder, 'store.db'))
+    const schema = Number(database.pragma('user_version', { simple: true }))
+    database.close()
+    const replays = migrations.some(({ version, sql }) => version > schema && sql.includes(replayMigration))
+    expect(schema).toBeGreaterThan(0)
+    expect(replays ? [] : allSources.filter((source) => !released.includes(`"${source}"`))).toEqual([])
   })
   it.each([
     ['a moved route', '"/api/v1/snippets"', '"/api/v1/clips"'],

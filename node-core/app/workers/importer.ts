@@ -92,6 +92,7 @@ async function run(data: ImporterData, writerPort: MessagePort): Promise<RunRepo
       source,
       answer: data.answer,
       isWatched: 'within' in data.input && data.input.within !== undefined,
+      isRepair: 'repair' in data.input,
       isAutomatic: 'automatic' in data.input,
       intake,
       records: sessionRecords({ account: account.id, reader, keys, write, version }),

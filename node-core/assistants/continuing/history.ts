@@ -67,7 +67,13 @@ function turnsOf(messages: readonly HistoryMessage[]): Turn[] {
   const turns: Turn[] = []
   for (const { role, parts, hidden, folded } of messages) {
     if (hidden || (folded && (role === 'user' || role === 'system'))) continue
-    const own = withoutAuthority(parts.map(textOf).filter(Boolean).join('\n\n')).trim()
+    const own = withoutAuthority(
+      parts
+        .filter(({ author }) => author !== 'program')
+        .map(textOf)
+        .filter(Boolean)
+        .join('\n\n'),
+    ).trim()
     if (own === '') continue
     const text =
       role === 'system' ? quote(`${quotedHeadings.system}\n${own}`) : role === 'tool' || folded ? asToolContent(own) : own

@@ -1,8 +1,10 @@
 /** A path of a conversation as an assistant reads it: without credentials, and without what VIVIM itself told an agent. */
+
 import { LRUCache } from 'lru-cache'
 import type { Part, Role } from '../../contract/content.ts'
 import { MINUTE } from '../../contract/durations.ts'
 import { type UnitId, unitIdOf } from '../../contract/ids.ts'
+import { authorsOf, categoryOf } from '../../contract/library/authors.ts'
 import { type PathMessage, type Unit, unitsOf } from '../../library/conversations/index.ts'
 import { type AssistantFilter, type AssistantText, fromChecked } from '../../library/redaction/index.ts'
 import { pairResults, stepOf, type ToolUnit } from '../../text/tools/steps.ts'
@@ -72,11 +74,12 @@ function unitsOfMessage(stored: PathMessage, { id, role, hidden, folded, parts }
     return { kind: part.type, text: '', name: nameOf(part), data, call, error: part.type === 'tool-result' && part.error }
   })
   const results = pairResults(tools)
+  const authors = authorsOf(stored)
   return [...Map.groupBy(unitsOf(stored), ({ part }) => part)].flatMap(([at, units]) => {
     const [part, tool] = [parts[at], tools[at]]
     if (!part || !tool) return []
     const texts = part === stored.parts[at] ? units.map(({ text }) => text) : unitTexts(part, units.length)
-    const isTalk = !folded && (role === 'user' || role === 'assistant') && !/^(?:tool-result|reasoning|unknown)$/.test(part.type)
+    const isTalk = categoryOf(authors[at] ?? 'program', part.type, folded) === 'said'
     return units.map(({ index, kind, recalled = false }, n) => {
       const text = kind === 'tool-call' ? callText(tool) : (texts[n] ?? '')
       const talk = kind === 'tool-call' ? stepLine(tool, text) : isTalk ? (kind === 'attachment' ? '' : text) : undefined

@@ -6,7 +6,7 @@
  * - `blobs/<id>.<extension>`: files.
  */
 import { z } from 'zod'
-import { type Json, type JsonObject, roles, sources } from '../content.ts'
+import { authors, type Json, type JsonObject, roles, sources } from '../content.ts'
 import { MAX_EDITABLE_LENGTH } from '../events.ts'
 import { blobPattern } from '../ids.ts'
 
@@ -37,7 +37,9 @@ export const exportManifest = z.object({
 })
 export type ExportManifest = z.output<typeof exportManifest>
 
-const attachment = z.object({
+const written = z.object({ author: z.enum(authors).exactOptional() })
+
+const attachment = written.extend({
   type: z.literal('attachment'),
   kind: z.enum(['image', 'audio', 'video', 'file']),
   name: text,
@@ -51,11 +53,11 @@ const attachment = z.object({
 })
 
 const part = z.discriminatedUnion('type', [
-  z.object({ type: z.literal('text'), text, citations: z.array(json).exactOptional() }),
-  z.object({ type: z.literal('reasoning'), text, summary: text.exactOptional() }),
-  z.object({ type: z.literal('code'), text, language: text }),
-  z.object({ type: z.literal('tool-call'), name: text, id: text.exactOptional(), input: json }),
-  z.object({
+  written.extend({ type: z.literal('text'), text, citations: z.array(json).exactOptional() }),
+  written.extend({ type: z.literal('reasoning'), text, summary: text.exactOptional() }),
+  written.extend({ type: z.literal('code'), text, language: text }),
+  written.extend({ type: z.literal('tool-call'), name: text, id: text.exactOptional(), input: json }),
+  written.extend({
     type: z.literal('tool-result'),
     name: text.exactOptional(),
     id: text.exactOptional(),
@@ -63,7 +65,7 @@ const part = z.discriminatedUnion('type', [
     error: z.boolean().exactOptional(),
     raw: json.exactOptional(),
   }),
-  z.object({
+  written.extend({
     type: z.literal('artifact'),
     id: text,
     kind: text,
@@ -72,9 +74,9 @@ const part = z.discriminatedUnion('type', [
     text,
     raw: json.exactOptional(),
   }),
-  z.object({ type: z.literal('quote'), text, title: text.exactOptional(), url: text.exactOptional() }),
+  written.extend({ type: z.literal('quote'), text, title: text.exactOptional(), url: text.exactOptional() }),
   attachment,
-  z.object({ type: z.literal('unknown'), kind: text, raw: json }),
+  written.extend({ type: z.literal('unknown'), kind: text, raw: json }),
 ])
 
 const message = z.object({

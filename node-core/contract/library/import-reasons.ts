@@ -117,6 +117,9 @@ export const importReasons = {
   'fence-unclosed': 'code blocks that are still open at a speaker’s label, so turns may be split wrongly: {count, number}',
   'layout-guessed':
     'messages from a page of unknown layout, which may hold its labels or times, so check them before sharing: {count, number}',
+  'author-guessed':
+    'prompts with text that looks like a program’s and is not shared, although the file does not say who wrote it: {count, number}',
+  'copy-skipped': 'skipped: it is Codex’s copy of a Claude Code session that is already in the library',
   'reasoning-unclear': 'messages that may be mixed with reasoning or tool output, so check them before sharing: {count, number}',
   'labels-unknown': 'saved as one message; to split it at “{first}” and “{second}”, paste it again and say which of them is you',
   'kept-whole': 'kept as one document, without speakers',

@@ -13,6 +13,7 @@ export const notUnderstood = z.object({
   unclosedFences: count.optional().describe('Code blocks that are still open at a speaker’s label.'),
   unclearReasoning: count.optional().describe('Messages whose text may be mixed with reasoning or tool output.'),
   guessedLayout: count.optional().describe('Messages from a page of unknown layout, which may hold the page’s own labels.'),
+  guessedAuthor: count.optional().describe('Prompts with text that was left out because it looks like a program’s.'),
 })
 
 /** The signs that a conversation of any format was misread, each with the code of its warning. */
@@ -22,6 +23,7 @@ const doubtCodes = [
   ['unclosedFences', 'fence-unclosed'],
   ['unclearReasoning', 'reasoning-unclear'],
   ['guessedLayout', 'layout-guessed'],
+  ['guessedAuthor', 'author-guessed'],
 ] as const
 type Doubts = Pick<z.output<typeof notUnderstood>, (typeof doubtCodes)[number][0]>
 

@@ -7,7 +7,7 @@ export { type TagRow, taggingOf, taggingsIn, taggingsNamed, tagsOf, tagsOfMany }
 export { foldedTag, taggingName } from './facets/taggings.ts'
 export { conversationsUsingBlob } from './files/blob-uses.ts'
 export { conversationIdFor, messageKeyFor } from './ids.ts'
-export { conversationEvent } from './ingest/direct.ts'
+export { conversationEvent, correctionEvent } from './ingest/direct.ts'
 export { prepareGrowth } from './ingest/growth.ts'
 export {
   contentTag,
@@ -18,6 +18,7 @@ export {
   prepareConversation,
 } from './ingest/prepare.ts'
 export type { PreparedImport } from './ingest/prepared.ts'
+export { READERS_REVISION } from './projection/outdated.ts'
 export { matchingIdsQuery } from './reading/list.ts'
 export { type OpenPath, openPath, type PathMessage } from './reading/open-path.ts'
 export { nearestPlace, type Place, placeAt } from './reading/places.ts'
@@ -42,6 +43,6 @@ export {
 export { conversationHash } from './store/rows.ts'
 export { states } from './store/tables.ts'
 export type { TreeEntry } from './store/tree-block.ts'
-export { contributionAt, unvouchedParts, visibleContributions } from './store/visibility.ts'
+export { contributingImports, contributionAt, unvouchedParts, visibleContributions } from './store/visibility.ts'
 export { isFromPrompt, subjectIn, TITLE_WITHIN, titleFromPrompts } from './text/prompt-titles.ts'
 export { type Unit, unitsOf } from './text/units.ts'

@@ -1,7 +1,9 @@
 /** The steps between every format's reader and the store. */
+
 import { type Conversation, documentKindOf, type Json } from '../../contract/content.ts'
 import { type ImportReason, importReason } from '../../contract/library/import-reasons.ts'
 import { agentNameOf, doubtsIn, type UnknownShape } from '../../contract/library/not-understood.ts'
+import { restateAuthors, stateAuthors } from './authors.ts'
 import { linkContinuation } from './continuation.ts'
 import { noteDoubts } from './doubts.ts'
 import type { Format, FormatContext, ImportItem } from './formats/format.ts'
@@ -31,6 +33,11 @@ export async function finishConversation(
 ): Promise<Noticed> {
   if (thread && format?.source !== 'vivim' && !isDocument(conversation)) await matchPositionalIds(conversation, thread)
   const program = agentNameOf(format?.source ?? '')
+  // An export may have been made by an earlier release.
+  const isExported = format?.source === 'vivim' && agentNameOf(conversation.source) !== undefined
+  if (isExported) restateAuthors(conversation)
+  else if (format?.source !== 'vivim') stateAuthors(conversation)
+  if (isExported) recordOrigins(conversation)
   const endedCalls = program ? showReplies(conversation) : undefined
   const { findings, shapes }: Noticed = program ? unknownInSession(conversation, program, repaired) : { findings: [], shapes: [] }
   findings.push(...repaired)

@@ -115,8 +115,7 @@ export function importHandlers({
     async 'imports.report'({ import: id }, call) {
       const { record } = await jobs.get(accountOf(call.account), await openImport(call, id))
       if (!record.report) throw new VivimError('not-found', 'The import has not finished yet.')
-      const finders = record.report.conversations.updated > 0 ? shareFinders : []
-      const outdatedShares = (await Promise.all(finders.map((find) => find(id, call)))).flat()
+      const outdatedShares = (await Promise.all(shareFinders.map((find) => find(id, call)))).flat()
       return { ...record.report, state: record.state, ...(outdatedShares.length > 0 && { outdatedShares }) }
     },
     'imports.cancel': async ({ import: id }, call) =>

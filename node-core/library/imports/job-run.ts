@@ -9,8 +9,10 @@ import type { RunReport } from './run.ts'
 /** `over`: finished. `loose`: finished, but the outcome could not be saved. `gave-way`: preempted, to be resumed. */
 export type JobOutcome = 'over' | 'loose' | 'gave-way'
 
-const inputOf = ({ staged, name, paths, within, watched }: ImportRecord): StartImport['input'] =>
-  staged ? { staged, name } : { paths, ...(within !== undefined && { within }), ...(watched && { automatic: true }) }
+const inputOf = ({ staged, name, paths, within, watched, repair }: ImportRecord): StartImport['input'] =>
+  staged
+    ? { staged, name }
+    : { paths, ...(within !== undefined && { within }), ...(watched && { automatic: true }), ...(repair && { repair }) }
 
 /** `isClosing` returns true while the node or the job's account is closing. */
 export function createJobRun(parts: ImportJobsDeps, isClosing: (job: Job) => boolean) {

@@ -25,7 +25,7 @@ export interface ImportJobs {
     name: string,
     paths: string[],
     /** `watched` is set for auto-imports, which manual imports preempt. */
-    options?: Pick<ImportRecord, 'within' | 'watched' | 'session' | 'answer'>,
+    options?: Pick<ImportRecord, 'within' | 'watched' | 'repair' | 'session' | 'answer'>,
   ): Promise<ImportRecord>
   /** Reads a growing session again as part of its finished import. Resolves to nothing if that did not succeed. */
   extend(account: ImportOwner, id: Uint8Array, paths: string[]): Promise<ImportRecord | undefined>

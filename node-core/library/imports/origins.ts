@@ -2,9 +2,11 @@
  * Records the folders that a session worked in, and the sessions that it copies. It reads only what the readers keep, so it also
  * works on a stored conversation.
  */
+
 import { posix, win32 } from 'node:path'
 import type { Conversation, Json, JsonObject } from '../../contract/content.ts'
 import { MAX_FOLDERS } from '../../contract/library/origins.ts'
+import { isCopy } from './formats/codex/copies.ts'
 import { arr, obj, objects, text } from './formats/fields.ts'
 
 const MAX_PATH_LENGTH = 1000
@@ -82,10 +84,6 @@ function forkedFrom({ source, key, extra = {}, messages }: Conversation): (Json 
   return [parent && (uuidAtEnd.exec(parent)?.[0] ?? parent)]
 }
 
-/** Codex names the turns that it copied from Claude Code. */
-export const isCopiedTurn = (line: JsonObject): boolean =>
-  text(obj(line['payload'])?.['turn_id'])?.startsWith('external-import-turn-') ?? false
-
 /** Changes the conversation in place. */
 export function recordOrigins(conversation: Conversation): void {
   const { source, key, project, extra } = conversation
@@ -93,7 +91,8 @@ export function recordOrigins(conversation: Conversation): void {
   const keys = new Set(forkedFrom(conversation).flatMap((one) => text(one) ?? []))
   keys.delete(key)
   const copyOf: JsonObject[] = [...keys].slice(0, MAX_ORIGINALS).map((one) => ({ source, key: one }))
-  if (source === 'codex' && objects(extra?.['lines']).some(isCopiedTurn)) copyOf.push({ source: 'claude-code' })
+  if (isCopy(conversation))
+    copyOf.push(objects(extra?.['copyOf']).find((one) => one['source'] !== source) ?? { source: 'claude-code' })
   if (workedIn.length > 0) conversation.extra = { ...conversation.extra, workedIn }
   if (copyOf.length > 0) conversation.extra = { ...conversation.extra, copyOf }
 }

@@ -23,6 +23,8 @@ export interface ImportRecord {
   within?: string
   /** Set for auto-imports from a watched folder, and for the extension's automatic saves. */
   watched?: true
+  /** Set if unchanged files are read again after an upgrade. */
+  repair?: true
   /** Names what is read repeatedly: a shared agent session, or a site's open chats. Only its latest such record is kept. */
   session?: string
   /** Who speaks in a text, as the person answered. */
@@ -54,7 +56,7 @@ const associatedData = (account: number, name: Uint8Array): string =>
 /** The statement that stores a run. */
 export function putQuery(account: number, keys: AccountKeys, record: ImportRecord): Query {
   const name = hashOf(keys, record.id)
-  const { name: title, paths, within, watched, session, answer, format, report, error } = record
+  const { name: title, paths, within, watched, repair, session, answer, format, report, error } = record
   const sealed = keys.sealer.seal(
     associatedData(account, name),
     Buffer.from(
@@ -64,6 +66,7 @@ export function putQuery(account: number, keys: AccountKeys, record: ImportRecor
         paths,
         within,
         watched,
+        repair,
         session,
         answer,
         format,
@@ -96,7 +99,10 @@ export const deleteQuery = (account: number, keys: AccountKeys, { id }: ImportRe
 
 function open(account: number, keys: AccountKeys, row: Row): ImportRecord {
   // Authenticated data that this node wrote, so it needs no validation.
-  const inside: Pick<ImportRecord, 'name' | 'paths' | 'within' | 'watched' | 'session' | 'answer' | 'format' | 'error'> & {
+  const inside: Pick<
+    ImportRecord,
+    'name' | 'paths' | 'within' | 'watched' | 'repair' | 'session' | 'answer' | 'format' | 'error'
+  > & {
     id: string
     report: StoredImportReport | null
   } = JSON.parse(Buffer.from(keys.sealer.open(associatedData(account, row.name), row.sealed)).toString())

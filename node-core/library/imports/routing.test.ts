@@ -96,7 +96,7 @@ const samples: [source: string, name: string, content: unknown][] = [
     {
       conversationId: 'c',
       title: 'Why',
-      messages: [{ messageId: '1', isCreatedByUser: true, text: 'Why', children: [{ messageId: '2', text: 'Because' }] }],
+      messages: [{ messageId: '1', isCreatedByUser: true, text: 'Why', children: [{ messageId: '2', isCreatedByUser: false, text: 'Because' }] }],
     },
   ],
   [
@@ -169,7 +169,7 @@ const samples: [source: string, name: string, content: unknown][] = [
     {
       messages: [
         { info: { role: 'user' }, parts: [{ type: 'text', text: 'Why' }] },
-        { parts: [{ type: 'step-start' }, { type: 'text', text: 'Because' }] },
+        { info: { role: 'assistant' }, parts: [{ type: 'step-start' }, { type: 'text', text: 'Because' }] },
       ],
     },
   ],

@@ -8,6 +8,7 @@ import type { SpeakerAnswer } from '../../contract/library/speakers.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { Intake, StoredVersion } from '../../ports/intake.ts'
 import { readAccountHolder } from './account-holder.ts'
+import { linkCopy } from './authors.ts'
 import { finishConversation, isDocument } from './finish.ts'
 import type { ExportFile, ExportSource, Format, FormatContext, ImportItem } from './formats/format.ts'
 import { withoutOpenLine } from './incremental/appended.ts'
@@ -39,6 +40,8 @@ export interface RunDeps {
   isWatched?: boolean
   /** The user did not start the import, so it restores no session that they deleted. */
   isAutomatic?: boolean
+  /** The files have not changed, so it only updates what the library still has of them. */
+  isRepair?: boolean
   intake: Intake
   /** Without it, every file is read whole. */
   records?: SessionRecords
@@ -66,7 +69,19 @@ export async function runImport(deps: RunDeps, signal: AbortSignal): Promise<Run
 }
 
 async function importSource(
-  { source: saved, answer, isWatched = false, isAutomatic, intake, records, store, clock, onFormat, onProgress }: RunDeps,
+  {
+    source: saved,
+    answer,
+    isWatched = false,
+    isAutomatic,
+    isRepair,
+    intake,
+    records,
+    store,
+    clock,
+    onFormat,
+    onProgress,
+  }: RunDeps,
   signal: AbortSignal,
 ): Promise<RunReport> {
   const tally = createTally()
@@ -116,7 +131,11 @@ async function importSource(
     const { ref, conversation } = item
     if (isAutomatic && agentNameOf(format?.source ?? '') && (await intake.keepDeleted(conversation.source, conversation.key)))
       return tally.note({ type: 'warning', ref, reason: importReason('capture-deleted') })
+    const isStored = async (): Promise<boolean> => (await intake.find(conversation.source, conversation.key)) !== undefined
+    if (isRepair && !(await isStored())) return
     const { findings, shapes } = await finishConversation(item, format, intake)
+    if (format?.source === 'codex' && (await linkCopy(conversation, intake.findPrompted)) && !(await isStored()))
+      return tally.note({ type: 'warning', ref, reason: importReason('copy-skipped') })
     tally.addShapes(conversation.source, shapes)
     let stored: StoredVersion | undefined
     try {

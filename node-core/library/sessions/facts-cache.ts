@@ -7,6 +7,7 @@ import {
   type AccountRef,
   asOwner,
   type Library,
+  READERS_REVISION,
   type StoredRow,
   states,
   type VisibleConversation,
@@ -30,7 +31,7 @@ const stampOf = ({ id, version }: Versioned): number => (version % 2 ** 21) * 2 
 
 export function createFactsCache(context: ContextWith<'clock' | 'scheduler' | 'storage'>, library: Library): FactsCache {
   const tasks = context.scheduler.scope('erasing the facts of deleted sessions')
-  const cache = createCache<Versioned & { facts: SessionFacts }>(context, {
+  const cache = createCache<Versioned & { facts: SessionFacts; revision?: number }>(context, {
     name: 'sessions.facts',
     time: stampOf,
     limits: () => ({ items: 200_000, bytes: 512 * 1024 * 1024 }),
@@ -41,7 +42,9 @@ export function createFactsCache(context: ContextWith<'clock' | 'scheduler' | 's
       account,
       rows.map(({ id }) => String(id)),
     )
-    return stored.map((one, at) => (one?.version === rows[at]?.version ? one?.facts : undefined))
+    return stored.map((one, at) =>
+      one?.revision === READERS_REVISION && one.version === rows[at]?.version ? one.facts : undefined,
+    )
   }
 
   async function eraseStale({ id, did }: AccountRef): Promise<void> {
@@ -67,7 +70,7 @@ export function createFactsCache(context: ContextWith<'clock' | 'scheduler' | 's
       const [stored] = await known(account.did, [row])
       if (stored) return stored
       const facts = await readFacts(library, shown)
-      await cache.put(account.did, String(row.id), { id: row.id, version: row.version, facts })
+      await cache.put(account.did, String(row.id), { id: row.id, version: row.version, facts, revision: READERS_REVISION })
       // It may have been deleted while it was read.
       if ((await library.at(asOwner(account), row.id))?.row.version !== row.version) sweep(account)
       return facts

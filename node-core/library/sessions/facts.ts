@@ -7,7 +7,7 @@ import { pairResults, stepOf, type ToolUnit } from '../../text/tools/steps.ts'
 import { commitsIn } from '../../text/tools/work.ts'
 import { mapInSteps } from '../../util/in-steps.ts'
 import { idOfEntry, isSubagent, type Library, unitsOf, type VisibleConversation } from '../conversations/index.ts'
-import { createUsageReader, type Usage, valueAt } from './usage.ts'
+import { createUsageReader, rootThreadOf, type Usage, valueAt } from './usage.ts'
 
 /** The tool call that did something. */
 interface Origin {
@@ -80,7 +80,7 @@ function durationOf(times: number[]): number {
 
 export async function readFacts(library: Library, shown: VisibleConversation): Promise<SessionFacts> {
   const [tree, extra] = await Promise.all([library.tree(shown), library.extra(shown)])
-  const reader = createUsageReader(shown.source)
+  const reader = createUsageReader(shown.source, rootThreadOf(shown.head.key, extra))
   let branch = valueAt(extra, 'gitBranch') ?? valueAt(extra, 'git', 'branch')
   let [prompts, answers] = [0, 0]
   const tools = await mapInSteps(tree.entries, MESSAGES_PER_STEP, async (entries) => {

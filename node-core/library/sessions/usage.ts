@@ -25,7 +25,28 @@ const countsIn =
     }, 0)
 
 /** OpenAI and Google include cached tokens in the input. */
-const withoutCached = (input: number, output: number, cached: number): Counts => [Math.max(0, input - cached), output, cached, 0]
+const withoutCached = (input: number, output: number, cached: number, written = 0): Counts => [
+  Math.max(0, input - cached - written),
+  output,
+  cached,
+  written,
+]
+
+function anthropicCounts(usage: unknown): Counts {
+  const of = countsIn(usage)
+  return [of('input_tokens'), of('output_tokens'), of('cache_read_input_tokens'), of('cache_creation_input_tokens')]
+}
+
+const listAt = (value: unknown, ...path: string[]): readonly unknown[] => {
+  const found = valueAt(value, ...path)
+  return Array.isArray(found) ? found : []
+}
+
+function codexCounts(usage: unknown, most?: number): number[] {
+  const of = countsIn(usage, most)
+  const written = of('cache_write_input_tokens') || of('cache_creation_input_tokens')
+  return [of('input_tokens'), of('output_tokens'), of('cached_input_tokens'), written]
+}
 
 function countsOf(source: Source, { extra }: Message): Counts {
   const raw = (path: string) => countsIn(valueAt(extra, 'raw', path))
@@ -46,15 +67,23 @@ function countsOf(source: Source, { extra }: Message): Counts {
     const of = countsIn(extra['usageMetadata'])
     return withoutCached(of('promptTokenCount'), of('candidatesTokenCount', 'thoughtsTokenCount'), of('cachedContentTokenCount'))
   }
-  const of = countsIn(extra?.['usage'])
-  return [of('input_tokens'), of('output_tokens'), of('cache_read_input_tokens'), of('cache_creation_input_tokens')]
+  return anthropicCounts(extra?.['usage'])
 }
 
-/** Give `add` a session's messages in order. */
-export function createUsageReader(source: Source): { usage: Usage; add(message: Message): void } {
+/** The thread at the start of a Codex session's forks. An older fork copies the header of each, the oldest last. */
+export function rootThreadOf(key: string, extra: unknown): unknown {
+  const copied = listAt(extra, 'lines').findLast((line) => valueAt(line, 'type') === 'session_meta')
+  return valueAt(extra, 'rootThread') ?? valueAt(copied, 'payload', 'id') ?? valueAt(extra, 'forked_from_id') ?? key
+}
+
+/** Give `add` a session's messages in order. `root` is from {@link rootThreadOf}. */
+export function createUsageReader(source: Source, root?: unknown): { usage: Usage; add(message: Message): void } {
   const usage: Usage = new Map()
   /** Codex's running totals and model, for the main thread and each subagent. */
   const threads = new Map<string, { totals: number[]; model: string | undefined }>()
+
+  /** The first request of each response. A side question repeats responses under a request of its own. */
+  const requests = new Map<unknown, unknown>()
 
   function note(model: string | undefined, identity: unknown[], counts: Counts): void {
     if (counts.every((count) => count === 0)) return
@@ -67,23 +96,23 @@ export function createUsageReader(source: Source): { usage: Usage; add(message: 
   /** Codex reports running totals, and repeats its last report whenever the rate limits change. */
   function addCodex({ id, model, extra }: Message): void {
     const name = id.slice(0, id.lastIndexOf('/') + 1)
-    const thread = threads.get(name) ?? { totals: [0, 0, 0], model }
+    const thread = threads.get(name) ?? { totals: [0, 0, 0, 0], model }
     threads.set(name, thread)
     thread.model = model ?? thread.model
-    const fields = ['input_tokens', 'output_tokens', 'cached_input_tokens']
-    for (const line of Array.isArray(extra?.['lines']) ? extra['lines'] : []) {
+    for (const line of listAt(extra, 'lines')) {
       if (valueAt(line, 'payload', 'type') !== 'token_count') continue
       const [total, last] = ['total_token_usage', 'last_token_usage'].map((field) => valueAt(line, 'payload', 'info', field))
-      const totals = fields.map((field) => countsIn(total, Number.MAX_SAFE_INTEGER)(field))
+      const totals = codexCounts(total, Number.MAX_SAFE_INTEGER)
       if (total && totals.join() === thread.totals.join()) continue
-      const added = fields.map((field, at) =>
-        last ? countsIn(last)(field) : Math.min(MAX_COUNT, Math.max(0, (totals[at] ?? 0) - (thread.totals[at] ?? 0))),
-      )
+      const added = last
+        ? codexCounts(last)
+        : totals.map((sum, at) => Math.min(MAX_COUNT, Math.max(0, sum - (thread.totals[at] ?? 0))))
       if (total) thread.totals = totals
       // A fork copies reports under new timestamps. Only a first response can have the totals of an unrelated one.
-      const isFirst = !total || totals.join() === added.join()
-      const [input = 0, output = 0, cached = 0] = added
-      note(thread.model, [totals, added, isFirst && valueAt(line, 'timestamp')], withoutCached(input, output, cached))
+      const isFirst = totals.join() === added.join()
+      const origin = total ? isFirst && (name.slice(0, -1) || root) : valueAt(line, 'timestamp')
+      const [input = 0, output = 0, cached = 0, written = 0] = added
+      note(thread.model, [totals, added, origin], withoutCached(input, output, cached, written))
     }
   }
 
@@ -93,7 +122,15 @@ export function createUsageReader(source: Source): { usage: Usage; add(message: 
       if (source === 'codex') return addCodex(message)
       const { id, time, model, extra } = message
       const response = extra?.['messageId']
-      note(model, response ? [response, extra?.['requestId']] : [id, time], countsOf(source, message))
+      if (!message.folded || !requests.has(response)) requests.set(response, extra?.['requestId'])
+      const identity = response ? [response, requests.get(response)] : [id, time]
+      note(model, identity, countsOf(source, message))
+      // The response's own counts leave out an advisor's.
+      for (const [at, step] of listAt(extra, 'usage', 'iterations').entries()) {
+        const advisor = valueAt(step, 'model')
+        if (valueAt(step, 'type') === 'advisor_message')
+          note(typeof advisor === 'string' ? advisor : undefined, [...identity, at], anthropicCounts(step))
+      }
     },
   }
 }

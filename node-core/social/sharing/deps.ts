@@ -58,6 +58,8 @@ export interface SharingServices {
   tunnel: Pick<Tunnel, 'links'>
   library: LibraryReads & Pick<Handlers<Api>, 'conversations.list'>
   onImportReport(find: FindOutdatedShares): void
+  /** Repairs the conversations of these items now, if an earlier release stored them and their turn has not come. */
+  repairSessions(account: Did, items?: readonly string[]): Promise<void>
   findSession: FindSession
   projectLinks: ProjectLinks
   posts: StoredPosts

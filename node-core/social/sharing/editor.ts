@@ -97,6 +97,7 @@ export async function prepare(
   const selectsAgain = given.items || given.omit || given.leaf || given.include || given.toolOutput !== undefined
   const pinned = selectsAgain ? undefined : old?.selection
   const after = old?.selection.pastEnd ? old.selection.end : undefined
+  await deps.repairSessions(call.account, source.items)
   const selected = await selectUnits(deps.library, call, source, after)
   const notUnderstood = await notUnderstoodIn(deps.library, call, source)
   const units = selected.units.slice(0, pinned?.count)

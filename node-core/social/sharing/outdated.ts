@@ -1,5 +1,5 @@
 /**
- * Importing a file again can show that a part of it was not said by the person or the model. A share keeps the text that it was
+ * Importing a file again, or a new release, can show that a part of it was not said by the person or the model. A share keeps the text that it was
  * made with, so the import's report names those that hold such a part.
  */
 import { conversations as conversationMethods } from '../../contract/api/library/conversations.ts'
@@ -8,7 +8,7 @@ import { isVivimError } from '../../contract/errors.ts'
 import type { ImportId } from '../../contract/ids.ts'
 import { withoutCitationMarkers } from '../../contract/library/inline-markers.ts'
 import { stripEmbeddedImages } from '../../library/redaction/index.ts'
-import { sharesOf } from './by-conversation.ts'
+import { shareSources, sharesOf } from './by-conversation.ts'
 import { type AccountCall, pages, selectUnits } from './content/select.ts'
 import type { SharingDeps } from './deps.ts'
 import type { OpenPackage } from './packages.ts'
@@ -18,7 +18,7 @@ import { STAND_IN } from './updates/compare.ts'
 const listInput = conversationMethods['conversations.list'].input
 const linesOf = (text: string): string[] => text.split('\n').map((line) => line.trim())
 
-/** Whether the share has a line of a prompt or an answer that the same choices no longer select. Redacted lines cannot be compared. */
+/** Whether the share has a file, or a line of a prompt or an answer, that the same choices no longer select. Redacted lines cannot be compared. */
 async function holdsMore(
   deps: SharingDeps,
   call: AccountCall,
@@ -26,7 +26,10 @@ async function holdsMore(
   { units }: Snapshot['content'],
 ): Promise<boolean> {
   const { source, selection } = snapshot
+  await deps.repairSessions(call.account, source.items)
   const { shared, steps } = await selectUnits(deps.library, call, source, selection.pastEnd ? selection.end : undefined)
+  const files = units.filter(({ attachment }) => attachment !== undefined)
+  if (files.length > shared.flat().filter(({ file }) => file).length) return true
   const selected = new Set(
     [...shared, ...steps].flat().flatMap(({ text }) => linesOf(stripEmbeddedImages(withoutCitationMarkers(text)))),
   )
@@ -44,9 +47,10 @@ export async function outdatedShares(
 ): ReturnType<FindOutdatedShares> {
   const { account } = call
   const records = deps.context.records(account)
+  if ((await shareSources(records)).size === 0) return []
   const conversations: string[] = []
   for await (const { id } of pages((cursor) =>
-    deps.library['conversations.list'](listInput.parse({ import: run, limit: 200, cursor }), call),
+    deps.library['conversations.list'](listInput.parse({ import: run, unchanged: true, limit: 200, cursor }), call),
   ))
     conversations.push(id)
   const found: Awaited<ReturnType<FindOutdatedShares>> = []
@@ -57,7 +61,7 @@ export async function outdatedShares(
       const { content } = snapshot.truncated ? await open(account, { id, author: account }, snapshot.package) : snapshot
       if (await holdsMore(deps, call, snapshot, content)) found.push({ id, title: content.title })
     } catch (error) {
-      if (!isVivimError(error, 'not-found', 'too-large')) throw error
+      if (!isVivimError(error, 'not-found', 'too-large', 'private-conversation')) throw error
       // A picked unit is gone if its message was repaired.
       if (error.code === 'not-found') found.push({ id, title: snapshot.content.title })
     }

@@ -2,7 +2,9 @@
  * Conversations, messages and units. A conversation is a tree of messages, read one path at a time. `leaf` selects the path
  * through that message to its newest leaf; the default is the active path.
  */
+
 import { z } from 'zod'
+import { authors } from '../../content.ts'
 import { defineMethods } from '../../method.ts'
 import {
   blobId,
@@ -137,6 +139,8 @@ export const unit = z
     code: z.string().optional().describe('For code blocks: the text between the fences.'),
     language: z.string().optional(),
     part: count.describe('The index of the message part that contains the unit.'),
+    writtenBy: z.enum(authors).optional().describe('Who wrote it. A default share holds what the person and the model said.'),
+    typed: z.boolean().optional().describe('True if the person typed it, although it looks like a program’s text.'),
     name: z.string().optional().describe('The name of the tool, artifact or attachment.'),
     title: z.string().optional(),
     url: z.string().optional(),

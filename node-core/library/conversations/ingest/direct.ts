@@ -1,8 +1,11 @@
-/** Adds one conversation to the library without an import job. */
+/** Adds or corrects one conversation without an import job. */
+import { READERS_REVISION } from '../projection/outdated.ts'
 import type { Conversation } from '../../../contract/content.ts'
 import { type ConversationId, type Did, toBase32 } from '../../../contract/ids.ts'
 import { snippet } from '../../../contract/library/snippet.ts'
 import { conversationIdFor } from '../ids.ts'
+import type { ConversationTree } from '../reading/read.ts'
+import { same } from './compare.ts'
 import { encodeConversation, type Spill } from './encode.ts'
 import { encodeParts } from './pack.ts'
 
@@ -21,4 +24,29 @@ export async function conversationEvent(
     id: toBase32(conversation) as ConversationId,
     change: { type: 'library.conversations-imported' as const, encoded: parts.map(({ value }) => value) },
   }
+}
+
+/**
+ * Builds the event that replaces some messages and fields of a stored conversation, as a part of the import `from`. `corrected`
+ * holds only those messages, and its `asOf` must be no earlier than what is stored. Undefined if nothing differs.
+ */
+export async function correctionEvent(
+  { row, head, entries }: ConversationTree,
+  corrected: Conversation,
+  from: Uint8Array,
+  spill: Spill,
+) {
+  const encoded = await encodeConversation(corrected, spill)
+  const stored = new Map(entries.map((entry) => [entry.id, entry]))
+  const messages = encoded.messages.filter(({ entry }) => stored.get(entry.id)?.hash !== entry.hash)
+  const children = new Map(messages.map(({ entry }) => [entry.parent, entry.id]))
+  // A new message takes the place of the one that it precedes.
+  for (const { entry } of messages) entry.order = (stored.get(entry.id) ?? stored.get(children.get(entry.id) ?? ''))?.order ?? 0
+  const registers: Record<string, [unknown, number] | undefined> = head.registers
+  const fields = Object.fromEntries(Object.entries(encoded.fields).filter(([name, value]) => !same(registers[name]?.[0], value)))
+  if (messages.length + Object.keys(fields).length === 0) return undefined
+  const { source, key } = corrected
+  const meta = { source, key, conversation: head.id, incarnation: row.incarnation, import: from, updated: encoded.updated }
+  const parts = encodeParts({ ...meta, revision: READERS_REVISION }, { fields, messages, extra: encoded.extra, blobs: {} })
+  return { type: 'library.conversations-imported' as const, encoded: parts.map(({ value }) => value) }
 }

@@ -1,4 +1,5 @@
 /** Packs a conversation's new data into event parts. */
+
 import type { Message } from '../../../contract/content.ts'
 import { importReason } from '../../../contract/library/import-reasons.ts'
 import { encode } from '../../../log/encoding/dag-cbor.ts'
@@ -16,6 +17,7 @@ export interface PartMeta {
   source: string
   key: string
   updated: number
+  revision?: number
 }
 /** A part's encoded value, and the entries of its messages with their index in it. */
 export interface EncodedPart<Value = Uint8Array> {

@@ -3,6 +3,7 @@
  * Invariant: `prepared` rows equal the rows {@link libraryProjection} would derive from the same event and state. They
  * record their base version and are rejected with `conflict` if it has changed.
  */
+import { READERS_REVISION } from '../projection/outdated.ts'
 import type { Conversation } from '../../../contract/content.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { chunkOf, type SealedChunk, sealChunk } from '../../../log/encoding/chunk.ts'
@@ -207,6 +208,7 @@ export function buildPrepared(
     source: state.source,
     key: state.key,
     updated,
+    revision: READERS_REVISION,
   }
   const blobs = [...blobsIn({ blobs: delta.blobs, extra: delta.extra, messages: delta.messages })]
   context.collect?.()

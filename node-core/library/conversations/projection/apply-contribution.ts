@@ -21,6 +21,7 @@ import { viewOf } from '../store/view.ts'
 import { type ApplyContext, isErased, isUndone, nextLocalId } from './apply-context.ts'
 import { markLeftover, removeIncarnation } from './clear.ts'
 import { documentsOf, ordinalsOf, retitle } from './documents.ts'
+import { isOutdated, markOutdated } from './outdated.ts'
 import { insertContribution, recordImportOutcome, writeRow } from './write.ts'
 
 /** A decoded part and the event containing it. */
@@ -89,6 +90,7 @@ export async function applyContributions(context: ApplyContext, run: readonly De
     return
   }
   const { added, changes } = await merge(context, run, contribution, place)
+  if (isOutdated(contribution)) await markOutdated(tx, account, local)
   const outcome = continued?.state !== states.shown ? outcomes.imported : changes ? outcomes.updated : outcomes.unchanged
   await recordImportOutcome(tx, account, contribution.import, local, outcome, added)
 }

@@ -2,6 +2,7 @@
  * Applies import undo. Content that belongs only to undone imports is hidden immediately and erased later. Content that
  * another import vouches for (also contained) stays visible.
  */
+
 import { type Message, sources } from '../../../contract/content.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { PartOf } from '../../../contract/events.ts'
@@ -20,6 +21,7 @@ import { type StoredContribution, visibleContributions } from '../store/visibili
 import { type ApplyContext, isErased } from './apply-context.ts'
 import { readMessages } from './apply-contribution.ts'
 import { documentsOf, ordinalsOf, retitle } from './documents.ts'
+import { isOutdated, markOutdated } from './outdated.ts'
 import { recordImportOutcome, writeRow } from './write.ts'
 
 export async function applyVouched(context: ApplyContext, { import: importId, parts }: PartOf<'imports.vouched'>): Promise<void> {
@@ -135,6 +137,8 @@ async function recomputeFrom(context: ApplyContext, row: StoredRow, shown: reado
     const payload = value()
     return payload ? [{ payload, contribution: contributionFrom(payload, n, stamp) }] : []
   })
+  // The import that is gone may have held a repair.
+  if (values.some(({ payload }) => isOutdated(payload))) await markOutdated(tx, account, row.id)
   mergeAll(
     state,
     values.map(({ contribution }) => contribution),

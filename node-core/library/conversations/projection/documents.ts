@@ -1,5 +1,7 @@
 /** Builds a conversation's search documents: one per message with text, and one for the title. */
+
 import { type Message, roles } from '../../../contract/content.ts'
+import { authorsOf, categoryOf } from '../../../contract/library/authors.ts'
 import { type Documents, documentRoles, type SearchDocument } from '../../../ports/documents.ts'
 import type { ConversationState } from '../rules.ts'
 import type { TreeEntry } from '../store/tree-block.ts'
@@ -25,10 +27,15 @@ export function documentsOf<Entry extends Pick<TreeEntry, 'id' | 'ordinal' | 'ti
 }
 
 /** Coding agents put tool output inside their answers. Such messages get roles of their own, which rank lower. */
-function documentRole({ role, parts }: Message, text: string): number {
-  const isTool = ({ type }: Message['parts'][number]): boolean => type === 'tool-call' || type === 'tool-result'
-  if (role !== 'assistant' || !parts.some(isTool)) return roles.indexOf(role)
-  const prose = parts.reduce((sum, part) => sum + (part.type === 'text' || part.type === 'artifact' ? part.text.length : 0), 0)
+function documentRole(message: Message, text: string): number {
+  const { role, parts } = message
+  if (role !== 'assistant') return roles.indexOf(role)
+  const categories = authorsOf(message).map((author, at) => categoryOf(author, parts[at]?.type ?? 'unknown'))
+  if (categories.every((category) => category === 'said' || category === 'reasoning')) return roles.indexOf(role)
+  const prose = parts.reduce(
+    (sum, part, at) => sum + (categories[at] === 'said' && 'text' in part ? (part.text?.length ?? 0) : 0),
+    0,
+  )
   return prose === 0 ? documentRoles.toolUse : prose * 2 < text.length ? documentRoles.mostlyToolUse : roles.indexOf(role)
 }
 

@@ -41,6 +41,7 @@ const tables = [
   'chunk_left',
   'vouch_awaited',
   'search_outdated',
+  'conversation_outdated',
 ] as const
 
 /** Event types that can be batched together, in any interleaving. */

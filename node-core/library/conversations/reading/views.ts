@@ -2,8 +2,9 @@
 
 import type { z } from 'zod'
 import type { conversationSummary, conversations, unit } from '../../../contract/api/library/conversations.ts'
-import type { Json, Message, Part } from '../../../contract/content.ts'
+import type { Author, Json, Message, Part } from '../../../contract/content.ts'
 import { type ConversationId, type MessageId, messageIdOf, unitIdOf } from '../../../contract/ids.ts'
+import { authorsOf } from '../../../contract/library/authors.ts'
 import { textsSetAside } from '../../../contract/library/set-aside.ts'
 import type { Output } from '../../../contract/method.ts'
 import type { Membership } from '../facets/grouping.ts'
@@ -63,6 +64,15 @@ export function messageView(conversation: ConversationId, entry: TreeEntry, mess
   }
 }
 
+/** A message's units are built one by one, and each asks for its author. */
+const knownAuthors = new WeakMap<Message, Author[]>()
+
+function authorFields(message: Message, part: number): Pick<UnitView, 'writtenBy' | 'typed'> {
+  const authors = knownAuthors.get(message) ?? authorsOf(message)
+  if (authors.length > 1) knownAuthors.set(message, authors)
+  return { writtenBy: authors[part], ...(message.parts[part]?.author === 'person' && { typed: true }) }
+}
+
 /** Message-level fields appear only on a message's first unit. */
 export function unitView(
   conversation: ConversationId,
@@ -81,6 +91,7 @@ export function unitView(
     ...(one.code !== undefined ? { code: one.code } : {}),
     ...(one.language !== undefined ? { language: one.language } : {}),
     part: one.part,
+    ...authorFields(message, one.part),
     ...(one.recalled && { recalled: true }),
     ...partFields(message.parts[one.part]),
     ...citationsIn(message.parts[one.part], one),

@@ -13,6 +13,7 @@ export interface ContributionValue {
   source: Source
   key: string
   updated: number
+  revision?: number | undefined
   fields: Partial<Fields>
   extra: JsonObject | undefined
   blobs: Record<string, string>

@@ -23,7 +23,7 @@ export function* promptsIn(messages: readonly Said[]): Generator<Prompt> {
     if (role !== 'user' || folded || hidden) continue
     for (const part of parts) {
       if (part.type !== 'text' || part.text === 'Warmup') continue
-      const typed = withoutInjected(part.text)
+      const typed = part.author === 'person' ? part.text : withoutInjected(part.text)
       // A prompt may be written wholly in tags.
       const own = typed.replace(leadingBlock, '').trim() || typed.replace(/<\/?[\w-]+[^<>]{0,200}>/g, '')
       const command = leadingCommand.exec(own)?.[0].trim()

@@ -38,15 +38,18 @@ const roleNames: ReadonlyMap<string, Role> = new Map([
 /** Maps a provider's role name to a role, ignoring case. Returns undefined for unknown names. */
 export const roleOf = (value: Json | undefined): Role | undefined => roleNames.get(str(value)?.toLowerCase() ?? '')
 
-/** For a format with a fixed set of speakers. A message of any other is collapsed, so that no default share holds it. */
-export function messageBy(id: string, parent: string | null, speaker: Json | undefined, unnamed: Role = 'assistant'): Message {
-  const message = emptyMessage(id, parent, roleOf(speaker) ?? unnamed)
-  return foldUnknownSpeaker(message, speaker)
+/**
+ * For a format with a fixed set of speakers. A message of any other, or of none, is collapsed, so that no default share holds it.
+ * `shown` is the role that other fields of the message prove.
+ */
+export function messageBy(id: string, parent: string | null, speaker: Json | undefined, shown?: Role): Message {
+  const message = emptyMessage(id, parent, roleOf(speaker) ?? shown ?? 'assistant')
+  return foldUnknownSpeaker(message, speaker || shown)
 }
 
-/** The role stays, because some formats make ids from it. */
+/** The role stays, because some formats make ids from it. `finishConversation` attributes the parts to the program. */
 export function foldUnknownSpeaker(message: Message, speaker: Json | undefined): Message {
-  if (!speaker || roleOf(speaker)) return message
+  if (roleOf(speaker)) return message
   message.folded = true
   unknownSpeakers.add(message)
   return message
@@ -60,6 +63,14 @@ export function foldThirdSpeakers(messages: readonly Message[], named: (message:
   const known = new Set(messages.filter((message) => !named(message)).map(({ role }) => role))
   if (known.has('user') && known.has('assistant'))
     for (const message of messages) if (named(message) && !message.folded) foldUnknownSpeaker(message, message.author)
+}
+
+/** States who wrote all of a message that its role would attribute to another. It is collapsed, which earlier releases respect too. */
+export function attributeTo(author: 'tool' | 'program', message: Message): void {
+  message.parts = message.parts.map((part) =>
+    part.author || /^(?:tool-|reasoning)/.test(part.type) ? part : { ...part, author },
+  )
+  message.folded = true
 }
 
 const unknownSpeakers = new WeakSet<Message>()

@@ -18,7 +18,7 @@ const unitParts = (message: Message): Part[] =>
       const marker = str(obj(one)?.['matched_text'])?.trim()
       return marker && whole.text.includes(marker) ? text.includes(marker) : end === whole.text.length
     })
-    return { type: 'text', text, ...(citations?.length && { citations }) }
+    return { type: 'text', text, ...(whole.author && { author: whole.author }), ...(citations?.length && { citations }) }
   })
 
 /** The position of the part that shares the most words with `wanted`, or -1. Of equals, the one nearest to `near` wins. */

@@ -20,11 +20,13 @@ import {
 import { alignUnits } from './align-units.ts'
 import type { AnnotationDeps } from './annotations.ts'
 
+export type PromptKeeperDeps = Pick<AnnotationDeps, 'account' | 'reader' | 'keys'>
+
 const selectAnnotated = `SELECT conversation FROM note WHERE account = ? AND deleted = 0 AND conversation > 0
   UNION SELECT conversation FROM tagging WHERE account = ? AND is_on = 1`
 
 /** The indexes of the units that have a note or tag, by the key of their message. */
-async function annotatedMessages({ account, reader, keys }: AnnotationDeps, local: number): Promise<Map<string, number[]>> {
+async function annotatedMessages({ account, reader, keys }: PromptKeeperDeps, local: number): Promise<Map<string, number[]>> {
   const notes = await reader.all<{ name: Uint8Array; sealed: Uint8Array }>(
     'SELECT name, sealed FROM note WHERE account = ? AND conversation = ? AND deleted = 0 AND sealed IS NOT NULL',
     [account.id, local],
@@ -47,7 +49,7 @@ const wasSeparated = (stored: Message, fresh: Message): boolean =>
   stored.parts.some((part) => part.type === 'unknown' || (part.type === 'text' && findInjected(part.text).length > 0))
 
 /** Returns a function that restores the stored parts of a conversation's annotated prompts, in place. */
-export function createPromptKeeper(deps: AnnotationDeps): (conversation: Conversation) => Promise<void> {
+export function createPromptKeeper(deps: PromptKeeperDeps): (conversation: Conversation) => Promise<void> {
   const { account, reader, keys } = deps
   let annotated: Set<number> | undefined
   return async ({ source, key, messages }) => {

@@ -34,7 +34,7 @@ import {
   vouchesOf,
 } from './batch.ts'
 import { countItems, findExisting, findImported } from './reads.ts'
-import { createThreadLookup, findThread } from './thread-lookup.ts'
+import { createThreadLookup, findPrompted, findThread } from './thread-lookup.ts'
 
 export interface IntakeDeps {
   account: { id: number; did: Did }
@@ -191,6 +191,10 @@ export function createIntake(parts: IntakeDeps): Intake {
     },
     holding: createThreadLookup(parts),
     find: (source, key) => findImported(reader, account, keys, source, key),
+    async findPrompted(source, time, folder) {
+      if (pending.values().some((key) => key.startsWith(`${source}\0`))) await settle()
+      return await findPrompted(parts, source, time, folder)
+    },
     thread: (source, key) => findThread(parts, source, key),
     keepDeleted(source, key) {
       neverRestored.add(keyOf({ source, key }))

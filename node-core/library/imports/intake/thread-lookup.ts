@@ -53,6 +53,30 @@ export async function findThread(parts: ThreadLookupDeps, source: Source, key: s
   return row && (await loadStoredThread(parts, row.id, new Map()))
 }
 
+const selectRunning = `${selectThreads} AND created < ? AND updated >= ? ORDER BY created DESC LIMIT 20`
+
+export async function findPrompted(
+  { account, reader, keys }: ThreadLookupDeps,
+  source: Source,
+  from: number,
+  folder: string | undefined,
+): Promise<string | undefined> {
+  const until = from + 1000
+  for (const row of await reader.all<StoredRow>(selectRunning, [
+    account.id,
+    sources.indexOf(source),
+    states.shown,
+    until,
+    from,
+  ])) {
+    const state = await loadState(reader, account.id, keys, row)
+    const folders = [state?.registers.project?.[0].id, ...(state?.registers.origins?.[0].folders ?? [])]
+    const isPrompted = state?.entries.some(({ role, time = 0 }) => role !== 'assistant' && time >= from && time < until)
+    if (isPrompted && folders.includes(folder)) return state?.key
+  }
+  return undefined
+}
+
 /** Maps message keys to the row ids of the threads containing them. */
 async function indexOf({ account, reader, keys }: ThreadLookupDeps, source: Source): Promise<ReadonlyMap<string, number[]>> {
   const index = new Map<string, number[]>()

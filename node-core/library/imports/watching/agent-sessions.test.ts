@@ -1,5 +1,8 @@
+import { filePathHash, fileStateHash, putFile } from './store.ts'
+import { scanFolder } from './scan.ts'
 import { appendFileSync, copyFileSync, mkdirSync, realpathSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { zstdCompressSync } from 'node:zlib'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { testFolder } from '../../../../tests/kit/cleanup.ts'
 import { sized } from '../../../../tests/kit/soak.ts'
@@ -37,6 +40,39 @@ it('reads a watched session with unknown records once more after an upgrade, and
     await watching.close()
   }
   expect(runs).toEqual(['sessions', 'sessions', 's2.jsonl,sessions', 's2.jsonl,sessions'])
+})
+
+it('reads the sessions of earlier readers again once, and restores none that was removed', async () => {
+  const names = ['kept', 'deleted', 'undone']
+  for (const name of names) {
+    writeFileSync(join(path, `${name}.jsonl`), session(name, name))
+    await (await watch()).watching.close()
+  }
+  const { watching, imports } = await watch()
+  await store.undo((await imports())[0].id)
+  await watching.close()
+  await store.call('conversations.delete', { conversation: store.idOf({ source: 'claude-code', key: 'deleted' }) })
+  // Earlier releases stored a file's state alone.
+  const owner = { id: store.account.id, keys: store.keyring.keysOf(store.account.id) }
+  for (const one of (await scanFolder(path, 'sessions', new AbortController().signal)).files) {
+    const file = filePathHash(owner, path, one.path)
+    await store.writer.write([putFile(owner, path, { file, state: fileStateHash(owner, file, one.state), outcome: 'taken' })])
+  }
+  await (await watch()).watching.close()
+  const last = await watch()
+  expect((await last.imports()).map(({ repair }) => repair)).toEqual([true, undefined, undefined, undefined])
+  expect((await store.call('conversations.list', {})).items).toMatchObject([{ title: 'kept' }])
+  await last.watching.close()
+})
+
+it('imports a session that Codex has compressed', async () => {
+  const id = '11111111-0000-4000-8000-000000000000'
+  const lines = jsonLines({ type: 'session_meta', payload: { id } }, { type: 'response_item', payload: { role: 'user', content: 'Old' } })
+  writeFileSync(join(path, `rollout-2026-11-04T09-00-00-${id}.jsonl.zst`), zstdCompressSync(lines))
+  const { watching } = await watch()
+  expect((await store.call('conversations.list', {})).items).toMatchObject([{ title: 'Old' }])
+  expect(watching.list(store.account)).toMatchObject([{ sessions: 1 }])
+  await watching.close()
 })
 
 it('gives a Codex fork that appears in a watched folder the turns of its parent', async () => {

@@ -58,7 +58,9 @@ export async function importNext(state: AutoImportState, deps: AutoImportDeps, s
   const all = folder.paths()
   const recognise = remembering(folder.recognised, deps.recognise)
   const sessionOf = new Map<string, string>()
-  const ready = folder.kind === 'sessions' ? newestOf(folder.ready(), deps.clock.now()) : folder.ready()
+  // Unchanged files come last, and in imports of their own.
+  const due = folder.ready().filter(({ isOutdated }) => !isOutdated)
+  const ready = due.length === 0 ? folder.ready() : folder.kind === 'sessions' ? newestOf(due, deps.clock.now()) : due
   const known = await filterByFormat(folder, ready, all, recognise, sessionOf)
   let result: AutoImportResult = { rest: 'none', limit }
   if (known.length === 0) return result
@@ -69,7 +71,7 @@ export async function importNext(state: AutoImportState, deps: AutoImportDeps, s
     folder.kind === 'exports'
       ? [changed.slice(0, 1)]
       : groupBySession(changed, all, (path) => sessionOf.get(path)).slice(0, limit)
-  const grown = new Set(known.filter(({ again }) => again).map(({ path }) => path))
+  const grown = new Set(known.filter(({ again, isOutdated }) => again && !isOutdated).map(({ path }) => path))
   for (const [path, { until }] of followed) if (until <= deps.clock.now()) followed.delete(path)
   const isFollowed = (group: string[]): boolean => group.some((path) => followed.has(path))
   const starting = groups
@@ -118,12 +120,14 @@ async function importBatch(
     folder.trouble('storage-full')
     return { rest: 'long', limit }
   }
-  const own = folder.kind === 'sessions' && sessions === 1 ? [...inside].filter(growsByLines) : []
+  const isRepair = files.length > 0 && files.every(({ isOutdated }) => isOutdated)
+  const options = { within: folder.path, watched: true, ...(isRepair && { repair: true as const }) } as const
+  const own = folder.kind === 'sessions' && sessions === 1 && !isRepair ? [...inside].filter(growsByLines) : []
   const open = own.map((path) => followed.get(path)).find(Boolean)
   const name = basename(sessions === 1 ? (files[0]?.path ?? folder.path) : folder.path)
   const record = open
     ? await jobs.extend(account, open.id, paths)
-    : await waitForImport(jobs, account, (await jobs.openPaths(account, name, paths, { within: folder.path, watched: true })).id)
+    : await waitForImport(jobs, account, (await jobs.openPaths(account, name, paths, options)).id)
   for (const path of own)
     if (record?.state === 'done') followed.set(path, { id: record.id, until: record.started + FOLLOWED_MS })
     else followed.delete(path)

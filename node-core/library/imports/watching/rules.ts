@@ -35,7 +35,7 @@ export function isCandidate(kind: FolderKind, path: string): boolean {
   // Also skip paths that could escape the folder on Windows.
   if (name.startsWith('.') || unfinished.test(name) || /\\|^[a-z]:/i.test(path)) return false
   if (kind === 'exports') return !path.includes('/') && /\.(?:zip|json|jsonl|ndjson|html?)$/i.test(name)
-  return /\.jsonl$/i.test(name) || sessionJson.test(name) || isToolResult(path) || databaseOwner(name) !== undefined
+  return /\.jsonl(?:\.zst)?$/i.test(name) || sessionJson.test(name) || isToolResult(path) || databaseOwner(name) !== undefined
 }
 
 const sessionJson = filePattern('sessions', 'manifest')

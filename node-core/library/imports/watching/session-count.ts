@@ -27,7 +27,7 @@ async function sessionsIn(path: string, sessionIds: Readonly<Record<string, stri
 
 const companion = filePattern('companions', 'manifest')
 const isSessionFile = (path: string): boolean =>
-  /\.jsonl?$/i.test(path) && !companion.test(path) && !/(?:^|\/)(?:agent-[^/]*$|subagents\/|tool-results\/)/i.test(path)
+  /\.jsonl?(?:\.zst)?$/i.test(path) && !companion.test(path) && !/(?:^|\/)(?:agent-[^/]*$|subagents\/|tool-results\/)/i.test(path)
 
 export async function countSessions(folder: string, files: readonly ScannedFile[]): Promise<number> {
   const names = new Set<string>()

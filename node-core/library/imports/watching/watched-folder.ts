@@ -10,6 +10,7 @@ import { type ErrorCode, isVivimError } from '../../../contract/errors.ts'
 import type { Clock } from '../../../ports/clock.ts'
 import type { Query, Reader } from '../../../ports/storage.ts'
 import { createLocks } from '../../../util/lock.ts'
+import { READERS_REVISION } from '../../conversations/index.ts'
 import type { ChangeWatcher, ChangeWatcherFactory } from './changes.ts'
 import { growsByLines, isSettled, isToolResult, LONGEST_WAIT_MS, type Recognised, type ScannedFile, SETTLE_MS } from './rules.ts'
 import { scanFolder, statFile } from './scan.ts'
@@ -46,6 +47,8 @@ export interface PendingFile extends ScannedFile {
   readonly known: string
   /** Whether an earlier version was imported. */
   readonly again: boolean
+  /** Set if it has not changed, but earlier readers imported it. */
+  readonly isOutdated?: true
 }
 
 /** Polling intervals in milliseconds, with and without complete change notifications. */
@@ -65,7 +68,7 @@ export function watchedFolder(parts: WatchedFolderDeps) {
   const { owner, folder, reader, clock } = parts
   const tasks = parts.scheduler.scope('scanning a watched folder')
   /** Each file's latest state and when it was first observed. */
-  const seen = new Map<string, { file: string; state: string; known: string; since: number }>()
+  const seen = new Map<string, { file: string; state: string; known: string; revised?: string; since: number }>()
   /** Known sessions that have changed since they were last looked at. */
   const touched = new Set<string>()
   /** The formats of Codex and subagent files, which every import of their neighbours asks for. */
@@ -91,6 +94,10 @@ export function watchedFolder(parts: WatchedFolderDeps) {
   })
 
   const versionedHash = (file: string, { state }: ScannedFile): string => fileStateHash(owner, file, `${state}/${parts.version}`)
+
+  /** What is stored for an imported session, so that new readers read it again. */
+  const revisedHash = (file: string, { state }: ScannedFile): string =>
+    fileStateHash(owner, file, `${state}/readers ${READERS_REVISION}`)
 
   /** Schedules a scan unless an earlier one is pending. */
   function plan(milliseconds: number): void {
@@ -164,7 +171,12 @@ export function watchedFolder(parts: WatchedFolderDeps) {
       const waitingSince = unsettled.get(one.path) ?? now
       unsettled.delete(one.path)
       const row = kept?.get(before.file)
-      if (row?.state === before.known || (row && row.state === versionedHash(before.file, one))) continue
+      if (row?.state === before.known && row.outcome === 'taken' && folder.kind === 'sessions') {
+        waiting.push({ ...one, file: before.file, known: before.known, again: true, isOutdated: true })
+        continue
+      }
+      before.revised ??= revisedHash(before.file, one)
+      if (row && (row.state === before.known || row.state === before.revised || row.state === versionedHash(before.file, one))) continue
       const isFollowed = growsByLines(one.path) && (row?.outcome ?? 'taken') === 'taken'
       const isOverdue = row?.outcome !== 'failed' && (now - waitingSince >= LONGEST_WAIT_MS || wasReady.has(one.path))
       if (
@@ -183,7 +195,10 @@ export function watchedFolder(parts: WatchedFolderDeps) {
 
   async function remember(some: readonly PendingFile[], outcome: Outcome, code?: ErrorCode): Promise<void> {
     for (let at = 0; at < some.length; at += ROWS) {
-      const rows = some.slice(at, at + ROWS).map(({ path, file, known }) => {
+      const rows = some.slice(at, at + ROWS).map((one) => {
+        const { path, file } = one
+        const isRevised = outcome === 'taken' && folder.kind === 'sessions' && one.known === fileStateHash(owner, file, one.state)
+        const known = isRevised ? revisedHash(file, one) : one.known
         const fault: FileFailure | undefined = code && { path, code }
         kept?.set(file, { state: known, outcome, ...(fault && { fault }) })
         return putFile(owner, folder.path, { file, state: known, outcome, fault })

@@ -18,16 +18,22 @@ function included(unit: Unit, { kind }: Injected, text: string, include: Include
   return output ? [{ ...plain, role: 'tool', kind: 'tool-result', text: output }] : []
 }
 
+/** A chat site stores a prompt as it was typed, apart from its own reminders. */
+const reminder = /^<system[-_]reminder/
+
 /** Removes or labels a program's injected text in each unit of a message part. Such text can span several units. */
-export function separate(units: readonly Unit[], include: Include): Unit[][] {
+export function separate(units: readonly Unit[], include: Include, isFromSite = false): Unit[][] {
   const [head] = units
+  if (head?.typed) return units.map((unit) => [unit])
   const isResult = head?.kind === 'tool-result'
   const whole = units.map(({ text }) => text).join('')
   const [opening] = isResult || head?.role === 'tool' ? findInjected(whole) : []
   if (opening?.kind === 'output' && opening.start === 0) return units.map((unit) => included(unit, opening, unit.text, ['tools']))
   if (isResult ? include.includes('system') : head?.role !== 'user' || head.file) return units.map((unit) => [unit])
   // A tool's result is output already, but programs append reminders to it.
-  const blocks = findInjected(whole).filter(({ kind, start }) => !isResult || (kind === 'context' && whole[start] === '<'))
+  const blocks = findInjected(whole, isFromSite ? reminder : undefined).filter(
+    ({ kind, start }) => !isResult || (kind === 'context' && whole[start] === '<'),
+  )
   let end = 0
   let next = 0
   return units.map((unit) => {

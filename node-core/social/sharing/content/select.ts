@@ -4,7 +4,7 @@ import type { z } from 'zod'
 import type { Api } from '../../../contract/api/index.ts'
 import type { unit } from '../../../contract/api/library/conversations.ts'
 import type { ShareSource } from '../../../contract/api/social/shares.ts'
-import type { Message } from '../../../contract/content.ts'
+import type { Message, Source } from '../../../contract/content.ts'
 import { ignoreErrors, VivimError } from '../../../contract/errors.ts'
 import type { ConversationId, Cursor, MessageId, UnitId } from '../../../contract/ids.ts'
 import { agentSources } from '../../../contract/library/agent-sources.ts'
@@ -85,11 +85,37 @@ async function setAsideFrom(library: LibraryReads, call: AccountCall, { id, mess
   return textsSetAside(stored?.extra).map((text) => ({ id, message, part, role: 'system', kind: 'prose', text: `${text}\n\n` }))
 }
 
+/** The sources that store a prompt as it was typed. */
+const chatSites: ReadonlySet<string | undefined> = new Set<Source>([
+  'chatgpt',
+  'claude',
+  'gemini',
+  'deepseek',
+  'grok',
+  'copilot',
+  'lechat',
+  'perplexity',
+  'qwen',
+  'ai-studio',
+  'google-ai-mode',
+  'openwebui',
+  'librechat',
+  'lmstudio',
+  'jan',
+  'sillytavern',
+])
+
 /** The text to share in place of each unit, once the text that programs added is separated. */
-function separated(units: readonly Unit[], include: NonNullable<ShareSource['include']>): Map<Unit, Unit[]> {
+function separated(
+  units: readonly Unit[],
+  include: NonNullable<ShareSource['include']>,
+  sources?: ReadonlyMap<ConversationId, string>,
+): Map<Unit, Unit[]> {
   const replaced = new Map<Unit, Unit[]>()
-  for (const part of Map.groupBy(units, (one) => `${one.message} ${one.part}`).values())
-    for (const [index, own] of separate(part, include).entries()) if (part[index]) replaced.set(part[index], own)
+  for (const [key, part] of Map.groupBy(units, (one) => `${one.message} ${one.part}`)) {
+    const isFromSite = chatSites.has(sources?.get(conversationOf(key)))
+    for (const [index, own] of separate(part, include, isFromSite).entries()) if (part[index]) replaced.set(part[index], own)
+  }
   return replaced
 }
 
@@ -209,7 +235,7 @@ export async function selectUnits(
   // Injected text can span units, so it is found before any is removed.
   // What a program added to a prompt as tool content is output too.
   const injected = include.filter((kind) => kind !== 'tools' || toolOutput !== false)
-  const replaced = separated(all, injected)
+  const replaced = separated(all, injected, sources)
   const shared = units.map((one) => {
     const own = takenBack.has(one.message) ? [] : (replaced.get(one) ?? [])
     // A unit that the user picked individually is shared, whoever wrote it.

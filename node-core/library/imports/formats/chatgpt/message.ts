@@ -1,5 +1,7 @@
 /** Parses a ChatGPT message from its tree node. */
+
 import type { Attachment, Json, JsonObject, Message, Part, Role } from '../../../../contract/content.ts'
+import { makesPictures } from '../../../../contract/library/authors.ts'
 import {
   bool,
   copyUnmapped,
@@ -10,6 +12,7 @@ import {
   nonEmptyObject,
   num,
   obj,
+  objects,
   text,
   time,
   unmappedFields,
@@ -89,6 +92,9 @@ export function readMessage(
   const model = text(metadata['model_slug']) ?? (role === 'assistant' ? defaultModel : undefined)
   put(message, 'model', model)
   if (bool(metadata['is_visually_hidden_from_conversation'])) message.hidden = true
+  // The tool that makes pictures changes its name.
+  if (role === 'tool' && !makesPictures(name) && isGenerated(content, metadata))
+    for (const part of parts) if (part.type === 'attachment') part.author = 'model'
   // Tool output is collapsed unless it has attachments, such as generated images.
   const traffic = role === 'tool' && attachments.length === 0
   const isCall = recipient !== 'all' && !parts.some(({ type }) => type === 'artifact')
@@ -127,6 +133,10 @@ function showReport(message: Message, report: readonly Part[]): void {
   delete message.folded
   delete message.hidden
 }
+
+const isGenerated = (content: JsonObject | undefined, metadata: JsonObject): boolean =>
+  Boolean(metadata['image_gen_title']) ||
+  objects(content?.['parts']).some((part) => obj(part['metadata'])?.['dalle'] || obj(part['metadata'])?.['generation'])
 
 const unknownContent = (value: Json | undefined): Part[] =>
   value === undefined || isBlank(value) ? [] : [{ type: 'unknown', kind: 'content', raw: value }]

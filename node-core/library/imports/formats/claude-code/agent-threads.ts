@@ -4,7 +4,7 @@ import { text, time } from '../fields.ts'
 import { emptyMessage, put, uniqueIds } from '../message-builders.ts'
 import { markInjected } from '../shared/injected.ts'
 import { orderTree } from '../tree.ts'
-import { isFromProgram } from './lines.ts'
+import { isFromProgram } from './authors.ts'
 
 /** The main thread or a subagent's thread. */
 export interface AgentThread {

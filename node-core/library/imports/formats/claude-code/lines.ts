@@ -13,10 +13,14 @@ const otherLines = kindsIn(`
 /** The attachments with text of their own in `prompt`, `text` or `message`. */
 const attachmentsWithText = kindsIn('queued_command model hook_stopped_continuation')
 
+/** Claude Code adds kinds of reminders often, and names them alike. */
+export const isReminder = (kind: string): boolean => /(?:^|_)(?:reminder|tokens?|budget|nudge|hook)(?:_|$)/.test(kind)
+
 /** Attachments are context for the model, of many kinds. Only one that looks like a message can be unknown. */
 export function isKnownLine({ type, attachment, rendered }: JsonObject): boolean {
   if (type !== 'attachment') return otherLines.has(type)
   const { type: kind, prompt = null, text: words = null, message = null } = obj(attachment) ?? {}
+  if (isReminder(text(kind) ?? '')) return true
   return rendered !== undefined || attachmentsWithText.has(kind) || !holdsText({ prompt, text: words, message })
 }
 
@@ -35,10 +39,6 @@ export function unqueued(line: JsonObject): JsonObject {
   if (attachment['type'] !== 'queued_command' || !prompt || (attachment['commandMode'] ?? 'prompt') !== 'prompt') return line
   return { ...line, type: 'user', attachment, message: { role: 'user', content: prompt } }
 }
-
-/** Whether the line's origin is a background task or another agent. A channel relays a person's message. */
-export const isFromProgram = (line: JsonObject): boolean =>
-  !/^(?:human|channel)$/.test(text(obj(line['origin'])?.['kind']) ?? 'human')
 
 /** Bounds the comparisons per line. */
 const MAX_SIMULTANEOUS = 32

@@ -52,7 +52,13 @@ export function promptQueue(): PromptQueue {
       const isDelivered = ({ text, after }: Queued): boolean => {
         const from = prompts.findIndex((message) => !after || (places.get(message) ?? 0) > (places.get(after) ?? 0))
         const later = from < 0 ? [] : prompts.slice(from, from + LOOK_AHEAD)
-        return later.some(({ parts }) => parts.some((part) => part.type === 'text' && holdsLines(part.text, text)))
+        return later.some(({ parts }) =>
+          parts.some(
+            (part) =>
+              part.type === 'text' &&
+              [part.text, ...(part.author ? [withoutInjected(part.text)] : [])].some((one) => holdsLines(one, text)),
+          ),
+        )
       }
       const isStored = await context.storedIds?.(conversation.source, conversation.key)
       const following = new Map<string | null, Message[]>()

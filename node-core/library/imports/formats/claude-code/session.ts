@@ -9,10 +9,11 @@ import { attachment } from '../embedded.ts'
 import { type Fields, nonEmptyObject, obj, str, text, time, unmappedFields } from '../fields.ts'
 import type { ExportFile, FormatContext } from '../format.ts'
 import { keepLeftovers } from '../leftover.ts'
-import { projectAt, put } from '../message-builders.ts'
+import { attributeTo, projectAt, put } from '../message-builders.ts'
 import { separateInjected } from '../shared/injected.ts'
 import { addUnknown, noteUnknown } from '../shared/unknown.ts'
 import { type AgentThread, createAgentThreads } from './agent-threads.ts'
+import { claudeCodePrompts } from './authors.ts'
 import { blocksOf, readBlock, readResult } from './blocks.ts'
 import { isKnownLine, mentionedPicture, replayOf, type SeenLine, unqueued } from './lines.ts'
 import { sessionTitles, trackSessionMetadata } from './metadata.ts'
@@ -71,6 +72,8 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
     const model = text(raw['model'])
     if (model !== '<synthetic>') put(message, 'model', model)
     const left = await addBlocks(message, raw)
+    // Errors, limits and “No response requested.”
+    if (model === '<synthetic>' || line['isApiErrorMessage'] === true) attributeTo('program', message)
     const uuid = text(line['uuid'])
     if (open && uuid) note({ uuid, ...(line['timestamp'] === undefined ? {} : { timestamp: line['timestamp'] }) }, message)
     // Every line of a response has `usage`. The last value is the total.
@@ -229,7 +232,7 @@ export function claudeCodeSession(context: FormatContext, stem: string): ClaudeC
       put(conversation, 'extra', nonEmptyObject(extra))
       noteUnknown(conversation, unknown)
       addUnknown(conversation, { missingHistory })
-      separateInjected(conversation, { typed: ({ extra }) => obj(extra?.['origin'])?.['kind'] === 'human' })
+      separateInjected(conversation, claudeCodePrompts(conversation))
       await queue.addMissing(conversation, context)
       return conversation
     },

@@ -1,14 +1,16 @@
 /** Imports the text that Claude Code's `/export` writes: its screen, where a sign in the first column starts each entry. */
+
 import { stripVTControlCharacters } from 'node:util'
 import type { Message, Part, Role } from '../../../../contract/content.ts'
 import { importReason } from '../../../../contract/library/import-reasons.ts'
 import type { Format } from '../format.ts'
-import { chain, put } from '../message-builders.ts'
+import { attributeTo, chain, put } from '../message-builders.ts'
 import { fileFormat } from '../shared/file-format.ts'
 import { separateInjected } from '../shared/injected.ts'
 import { buildMessage, digestOf, linearConversation } from '../shared/linear.ts'
 import { markdownText, plainLine } from '../shared/markdown-lines.ts'
 import { addUnknown } from '../shared/unknown.ts'
+import { isNotice } from './authors.ts'
 
 interface Entry {
   kind: 'prompt' | 'answer' | 'reasoning' | 'screen'
@@ -60,6 +62,18 @@ const joined = (lines: readonly string[]): string =>
     .join('\n')
     .trim()
 
+/** The first result can stand on the line of its call. This runs after the ids are made, so they stay. */
+function withJoinedResult(message: Message): Message {
+  const [first, ...rest] = message.parts
+  const written = first?.type === 'tool-call' ? first.input : first?.type === 'text' ? first.text : undefined
+  if (message.role !== 'assistant' || typeof written !== 'string') return message
+  const [name, at] = [call.exec(written)?.[0], written.search(/(?<=\))\s+⎿/)]
+  if (!name || at < 0) return message
+  const output = joined(written.slice(at).replace('⎿', '').split('\n'))
+  const parts: Part[] = [{ type: 'tool-call', name, input: written.slice(0, at) }, { type: 'tool-result', text: output }, ...rest]
+  return { ...message, parts }
+}
+
 function partsOf({ kind, lines }: Entry): Part[] {
   if (kind === 'screen' || kind === 'reasoning') return [{ type: kind === 'screen' ? 'tool-result' : kind, text: joined(lines) }]
   const at = lines.findIndex((line) => result.test(line))
@@ -90,6 +104,7 @@ const compaction = /^[✻═─ ]+(?:Previous )?[Cc]onversation compacted/m
 function withOwnSpeakers(message: Message): Message[] {
   const [first, output] = message.parts
   if (message.role !== 'assistant' || first?.type !== 'text') return [message]
+  if (isNotice(first.text)) attributeTo('program', message)
   if (toolNotice.test(plainLine(first.text))) message.parts[0] = { type: 'tool-result', text: first.text }
   if (!answersHeading.test(plainLine(first.text)) || output?.type !== 'tool-result') return [message]
   const replies = output.text.split(/^\s*·\s/m).flatMap((entry, at) => {
@@ -115,7 +130,7 @@ export const claudeCodeText: Format = fileFormat({
     const answer = messages.find(({ role, parts }) => role === 'assistant' && parts[0]?.type === 'text')
     if (!conversation) return
     if (answer) conversation.key = digestOf(answer.id)
-    conversation.messages = messages.flatMap(withOwnSpeakers)
+    conversation.messages = messages.map(withJoinedResult).flatMap(withOwnSpeakers)
     chain(conversation.messages)
     put(conversation, 'current', conversation.messages.at(-1)?.id)
     // A later compaction leaves the turns before it on the screen.

@@ -1,7 +1,9 @@
 /** Names every way in which `session.ts` and `thread.ts` let a line depend on earlier ones. A new way must be added here. */
+
 import type { JsonObject } from '../../../../contract/content.ts'
 import { obj, objects, text } from '../fields.ts'
 import type { LineLinks } from '../format.ts'
+import { isCopiedTurn } from './copies.ts'
 import { goalContext } from './goals.ts'
 
 export function lineLinks(line: JsonObject): LineLinks {
@@ -25,6 +27,7 @@ export function lineLinks(line: JsonObject): LineLinks {
       !line['payload'] ||
       line['type'] === 'session_meta' ||
       type === 'thread_rolled_back' ||
+      isCopiedTurn(line) ||
       texts.some((one) => goalContext.test(one)),
   }
 }

@@ -11,7 +11,7 @@ const noFiles = new Map<string, never>()
 /** Appends the item's parts. An unknown item is preserved unchanged. */
 export async function codexParts(item: JsonObject, parts: Part[], context: FormatContext): Promise<void> {
   const kind = str(item['type']) ?? 'message'
-  if (kind === 'message' && item['role'] && !roleOf(item['role'])) return void parts.push(...unknownMessage(item))
+  if (kind === 'message' && !roleOf(item['role'])) return void parts.push(...unknownMessage(item))
   if (kind === 'message') return await contentParts(item['content'], parts, context)
   if (kind === 'reasoning') return void reasoning(item, parts)
   const id = ident(item['call_id']) ?? ident(item['id'])

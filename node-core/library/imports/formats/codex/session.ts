@@ -3,6 +3,7 @@
  * message. Line numbers serve as message ids within one file, which is stable because files are append-only.
  * Keep `line-links.ts` in step with this file.
  */
+
 import type { Conversation, Json, JsonObject, Message, Role } from '../../../../contract/content.ts'
 import { withoutInjected } from '../../../../text/injected.ts'
 import { nonEmptyObject, num, obj, objects, str, text, time, unmappedFields } from '../fields.ts'
@@ -11,6 +12,8 @@ import { keepLeftovers } from '../leftover.ts'
 import { emptyMessage, projectAt, put, roleOf, uniqueIds } from '../message-builders.ts'
 import { markInjected, separateInjected } from '../shared/injected.ts'
 import { noteUnknown } from '../shared/unknown.ts'
+import { codexAdds } from './authors.ts'
+import { copiedMessages, isCopiedTurn, startsTurn } from './copies.ts'
 import { isKnownRecord } from './kinds.ts'
 import { removeMarkup } from './markup.ts'
 import { codexParts } from './parts.ts'
@@ -53,6 +56,8 @@ export function codexSession(context: FormatContext, stem: string, until = Numbe
   const prompts = new Set<string>()
   let ordinal = 0
   let inherits = false
+  /** In a turn that was copied from another program, Codex records that program's own text as input too. */
+  let isCopying = false
   let title: string | undefined
   let meta: JsonObject | undefined
   let turn = ''
@@ -129,6 +134,7 @@ export function codexSession(context: FormatContext, stem: string, until = Numbe
   }
 
   const addTurn = (payload: JsonObject): void => {
+    isCopying = false
     model = text(payload['model']) ?? model
     cwd ??= text(payload['cwd'])
     const written = JSON.stringify(payload)
@@ -139,9 +145,10 @@ export function codexSession(context: FormatContext, stem: string, until = Numbe
   const addEvent = (line: JsonObject, payload: JsonObject): void => {
     const type = str(payload['type'])
     const echo = text(payload['message']) ?? text(payload['text'])
-    if (type === 'user_message' && echo) prompts.add(echo.trim())
+    if (startsTurn(line)) isCopying = isCopiedTurn(line)
+    if (type === 'user_message' && echo && !isCopying && (payload['kind'] ?? 'plain') === 'plain') prompts.add(echo.trim())
     const item = obj(payload['item'])
-    if (item?.['type'] === 'UserMessage')
+    if (item?.['type'] === 'UserMessage' && !isCopying)
       for (const input of objects(item['content'])) prompts.add(str(input['text'])?.trim() ?? '')
     if (type === 'thread_name_updated' && (payload['thread_id'] ?? meta?.['id']) === meta?.['id'])
       title = text(payload['thread_name']) ?? title
@@ -200,7 +207,6 @@ export function codexSession(context: FormatContext, stem: string, until = Numbe
       const typed = (message: Message): boolean => recorded.has(message)
       for (const message of messages) removeMarkup(message)
       for (const [message, items] of raws) keepLeftovers(message, items, handledFields)
-      markUntyped(messages, typed)
       const key = text(meta?.['id']) ?? /[\da-f]{8}-[\da-f-]{27}$/i.exec(stem)?.[0] ?? stem
       const conversation: Conversation = { source: 'codex', key, messages }
       put(conversation, 'title', title)
@@ -212,7 +218,15 @@ export function codexSession(context: FormatContext, stem: string, until = Numbe
       if (kept.length > 0) extra['lines'] = kept
       put(conversation, 'extra', nonEmptyObject(extra))
       noteUnknown(conversation, unknown)
-      separateInjected(conversation, { typed })
+      const copied = copiedMessages(conversation)
+      markUntyped(
+        messages.filter((message) => !copied.has(message)),
+        typed,
+      )
+      separateInjected(conversation, {
+        typed: (message, written) => typed(message) && (prompts.has(written.trim()) || withoutInjected(written) !== ''),
+        adds: codexAdds,
+      })
       return { conversation, meta: meta ?? {}, ordinals, rollbacks, inherits, end: ordinal + 1 }
     },
   }

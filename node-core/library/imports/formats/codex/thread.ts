@@ -1,4 +1,5 @@
 /** Joins a Codex thread's files into one message tree. Turns that were taken back become branches. */
+
 import type { Conversation, Message } from '../../../../contract/content.ts'
 import type { ExistingMessage } from '../../../../ports/intake.ts'
 import { num, obj } from '../fields.ts'
@@ -6,6 +7,7 @@ import type { FormatContext } from '../format.ts'
 import { put } from '../message-builders.ts'
 import { digestOf, endAt } from '../shared/linear.ts'
 import { addUnknown, unknownIn } from '../shared/unknown.ts'
+import { isCopy } from './copies.ts'
 import type { Rollout } from './session.ts'
 
 const contentOf = ({ role, parts }: Message): string => digestOf([role, parts])
@@ -30,7 +32,7 @@ export async function joinRollouts(
   if (!first) return undefined
   const stored = (await context.thread?.('codex', first.key))?.messages ?? []
   const inherited = new Set(main && rollouts.some(({ inherits }) => inherits) ? main.messages.map(contentOf) : [])
-  const assignId = idAssigner(stored)
+  const assignId = idAssigner(stored, isCopy(first))
   const joined: Conversation = { ...first, messages: [] }
   /** The position up to which the history has been read. */
   let reached = 0
@@ -78,6 +80,9 @@ export async function joinRollouts(
     if ((conversation.updated ?? 0) > (joined.updated ?? 0)) put(joined, 'updated', conversation.updated)
     if (index > 0 && conversation.extra) joined.extra = { ...joined.extra, [`file ${file}`]: conversation.extra }
   }
+  // Token counts need it, to tell an inherited response from an equal one of another thread.
+  const root = ancestors[0] && (ancestors[0].meta['forked_from_id'] ?? ancestors[0].conversation.key)
+  if (root && root !== (first.extra?.['forked_from_id'] ?? first.key)) joined.extra = { ...joined.extra, rootThread: root }
   if (outside !== null && rollouts[0] && continues(rollouts[0])) delete joined.created
   endAt(joined, path.at(-1)?.message.id)
   return joined
@@ -90,8 +95,9 @@ function continues({ meta }: Rollout): boolean {
 }
 
 function lastBefore(stored: readonly ExistingMessage[], { id, time = 0 }: Message): string | null {
-  // A goal's prompt is put before the message again later.
-  const known = stored.find((other) => other.id === `${id}-goal`) ?? stored.find((other) => other.id === id)
+  // The prompt for a goal or a command is put before the message again later.
+  const known =
+    stored.find((other) => other.id === `${id}-goal` || other.id === `${id}-command`) ?? stored.find((other) => other.id === id)
   if (known) return known.parent
   // A subagent's ids have a slash.
   const before = stored.filter((other) => (other.time ?? time) < time && !other.id.includes('/'))
@@ -100,14 +106,19 @@ function lastBefore(stored: readonly ExistingMessage[], { id, time = 0 }: Messag
 
 /**
  * Line numbers repeat across a thread's files, so all but the first file prefix theirs. A stored bare number stays with the
- * message that it holds, which its time identifies, so that notes keep their place and nothing is stored twice.
+ * message that it holds, which its time identifies, so that notes keep their place and nothing is stored twice. `isRedated`: the first
+ * file's messages are stored with other times than it has.
  */
-function idAssigner(stored: readonly ExistingMessage[]): (message: Message, file: string, isFirst: boolean) => string {
+function idAssigner(
+  stored: readonly ExistingMessage[],
+  isRedated: boolean,
+): (message: Message, file: string, isFirst: boolean) => string {
   const times = new Map(stored.map(({ id, time }) => [id, time]))
   const taken = new Set<string>()
   return ({ id, time }, file, isFirst) => {
     const prefixed = `${file}:${id}`
-    if (times.has(prefixed) || taken.has(id) || !(times.has(id) ? times.get(id) === time : isFirst)) return prefixed
+    if (times.has(prefixed) || taken.has(id) || !(times.has(id) && !(isRedated && isFirst) ? times.get(id) === time : isFirst))
+      return prefixed
     taken.add(id)
     return id
   }

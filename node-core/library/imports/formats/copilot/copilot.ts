@@ -13,7 +13,7 @@ import { headText } from '../detect.ts'
 import { damaged } from '../documents.ts'
 import type { ExportFile, ExportSource, Format, ImportItem } from '../format.ts'
 import { anyHead, candidates } from '../heads.ts'
-import { chain, emptyMessage, foldThirdSpeakers, put, roleOf, uniqueIds } from '../message-builders.ts'
+import { chain, emptyMessage, foldThirdSpeakers, foldUnknownSpeaker, put, roleOf, uniqueIds } from '../message-builders.ts'
 import { timeOf, timeSurvey } from './times.ts'
 
 type Field = 'title' | 'time' | 'author' | 'text'
@@ -190,7 +190,7 @@ function conversationOf(title: string, rows: readonly Row[], order: DateOrder): 
     if (roleOf(row.author) === undefined && row.author) message.author = row.author
     if (Object.keys(row.others).length > 0) message.extra = row.others
     if (row.text) message.parts.push({ type: 'text', text: row.text })
-    return message
+    return row.author ? message : foldUnknownSpeaker(message, undefined)
   })
   foldThirdSpeakers(messages, ({ author }) => author !== undefined && !/copilot/i.test(author))
   chain(messages)

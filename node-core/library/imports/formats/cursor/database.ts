@@ -76,7 +76,7 @@ function readBubble(bubble: JsonObject): Message {
   }
   const tool = obj(bubble['toolFormerData'])
   if (tool?.['name']) parts.push(...toolParts(tool['name'], tool['rawArgs'] || tool['params'], tool['result'] ?? tool['error']))
-  const { type = 2 } = bubble
+  const { type = null } = bubble
   const shown = type === 1 || type === 2 || !content ? parts : unknownMessage({ type, text: content })
   return buildMessage(type === 1 ? 'user' : 'assistant', shown, {
     id: text(bubble['bubbleId']),

@@ -129,7 +129,12 @@ const handledFields = new Set(['message_id', 'id', 'parent_id', 'inserted_at', '
 function readMessage(id: string, raw: JsonObject): Message {
   const fragments = objects(raw['fragments'])
   const kinds = fragments.map((fragment) => text(fragment['type']))
-  const message = messageBy(id, null, raw['role'], kinds.includes('REQUEST') ? 'user' : 'assistant')
+  const message = messageBy(
+    id,
+    null,
+    raw['role'],
+    kinds.includes('REQUEST') ? 'user' : kinds.length > 0 ? 'assistant' : undefined,
+  )
   put(message, 'time', time(raw['inserted_at']))
   if (message.role === 'assistant') put(message, 'model', text(raw['model']))
 

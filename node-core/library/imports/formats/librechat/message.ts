@@ -4,7 +4,7 @@ import { attachmentAt, type FilesByName } from '../embedded.ts'
 import { arr, ident, num, obj, objects, str, text, time, unmappedFields } from '../fields.ts'
 import type { FormatContext } from '../format.ts'
 import { keepLeftover } from '../leftover.ts'
-import { answerParts, emptyMessage, parsedJson, put, putMicros } from '../message-builders.ts'
+import { answerParts, attributeTo, messageBy, parsedJson, put, putMicros } from '../message-builders.ts'
 
 const messageFields = new Set([
   'messageId',
@@ -39,7 +39,9 @@ export async function readMessage(
 ): Promise<Message> {
   const sender = text(raw['sender'])
   const person = raw['isCreatedByUser'] === true || (raw['isCreatedByUser'] === undefined && sender?.toLowerCase() === 'user')
-  const message = emptyMessage(id, parent, person ? 'user' : sender?.toLowerCase() === 'system' ? 'system' : 'assistant')
+  // The sender of an answer is the model's or the agent's name.
+  const isAnswer = raw['isCreatedByUser'] === false || sender !== undefined
+  const message = messageBy(id, parent, person ? 'user' : sender?.toLowerCase() === 'system' ? 'system' : isAnswer && 'assistant')
   put(message, 'time', time(raw['createdAt']))
   const updated = time(raw['updatedAt'])
   if (updated !== message.time) put(message, 'updated', updated)
@@ -53,6 +55,7 @@ export async function readMessage(
   const hasText = message.parts.some((part) => part.type === 'text' || part.type === 'reasoning')
   if (!hasText && written) message.parts.push(...(person ? [{ type: 'text' as const, text: written }] : answerParts(written)))
   for (const file of objects(raw['files'])) await readFile(file, message, files, context)
+  if (raw['error'] === true && !person && !hasText) attributeTo('program', message)
   put(message, 'extra', unmappedFields(raw, messageFields))
   keepLeftover(message, hasText ? raw : { ...raw, text: null }, handledFields)
   putMicros(message, { time: raw['createdAt'], ...(message.updated === undefined ? {} : { updated: raw['updatedAt'] }) })

@@ -116,7 +116,7 @@ async function readMessage(raw: JsonObject, context: FormatContext): Promise<Mes
   }
   return buildMessage(
     (isUser && !typed) || info['summary'] === true ? 'system' : (roleOf(info['role']) ?? 'assistant'),
-    info['role'] && !roleOf(info['role']) ? unknownMessage(raw) : parts,
+    roleOf(info['role']) ? parts : unknownMessage(raw),
     { id: text(info['id']), time: time(obj(info['time'])?.['created']), model: text(info['modelID']) },
     raw,
   )

@@ -1,15 +1,17 @@
 /** Separates the text that a program added to user messages from the person's own words. Message ids do not change. */
-import type { Conversation, Json, Message, Part } from '../../../../contract/content.ts'
-import { findInjected, withoutInjected } from '../../../../text/injected.ts'
+import type { Conversation, Message, Part } from '../../../../contract/content.ts'
+import { findInjected, type Injected, startOf, withoutInjected } from '../../../../text/injected.ts'
 import { arr } from '../fields.ts'
 import { emptyMessage, put } from '../message-builders.ts'
 import { type TaggedBlock, taggedBlocks, textBeside } from './tagged-blocks.ts'
-import { noteUnknown } from './unknown.ts'
+import { addUnknown } from './unknown.ts'
 
 /** What a format knows about the person's own words. */
-interface Prompts {
-  /** Whether it records that the person typed the message. */
-  typed?(message: Message): boolean
+export interface Prompts {
+  /** Whether it records that the person typed this text of the message. */
+  typed?(message: Message, text: string): boolean
+  /** Matches the start of each block that this program puts before or after typed text. */
+  adds?(message: Message, text: string): RegExp
   /** The tag in which it wraps what they typed. */
   wrapper?: string
 }
@@ -67,12 +69,38 @@ function unwrap(message: Message, wrapper: string): boolean {
   return hasWrapper
 }
 
-/** The person's words, with a slash command as it was typed. */
-function typedText(text: string): string {
+/** The person's words without the `found` blocks, with a slash command or a skill as it was typed. */
+function typedText(text: string, found: readonly Injected[]): string {
   if (/^\[Request interrupted by user[^\]\n]*\]\s*$/.test(text)) return ''
+  if (found.length === 0) return text
   const command = /^\s*<command-/.test(text) ? /<command-name>\/?([^<]{1,200})</.exec(text)?.[1] : undefined
-  if (!command) return withoutInjected(text)
-  return `/${command} ${text.split('<command-args>', 2)[1]?.split('</command-args>')[0] ?? ''}`.trim()
+  if (command) return `/${command} ${text.split('<command-args>', 2)[1]?.split('</command-args>')[0] ?? ''}`.trim()
+  const own = [...found, { start: text.length }].map(({ start }, at) => text.slice(found[at - 1]?.end ?? 0, start)).join('')
+  // pi replaces the command with the skill's text.
+  const skill = /^<skill name="([^"]{1,200})" location=/.exec(text)?.[1]
+  return (skill ? `/skill:${skill} ${own.trim()}` : own).trim()
+}
+
+/** The blocks that have the person's words on both sides. Programs add theirs before or after. */
+function innerBlocks(text: string, found: readonly Injected[]): Injected[] {
+  const hasWordsBefore = (at: number): boolean => text.slice(found[at - 1]?.end ?? 0, found[at]?.start).trim() !== ''
+  const gaps = [...found.keys(), found.length].filter(hasWordsBefore)
+  return found.slice(gaps[0] ?? 0, gaps.at(-1) ?? 0).filter(({ kind }) => kind !== 'markup')
+}
+
+/** For a program that does not say what it adds: reminders, and tags that are named like variables. */
+const usualBlocks = /^<(?:[a-zA-Z]+[-_]|[a-z]+[A-Z]|skill name=)/
+/** A tag that people write too. */
+const plainTag = /^<[a-z]+>/
+
+/** The blocks to set apart. In typed text, only the program's own count. Elsewhere, those that a person may have typed are a guess. */
+function blocksIn(text: string, isTyped: boolean, adds: RegExp): { found: Injected[]; isGuess: boolean } {
+  const found = findInjected(text, isTyped ? adds : undefined)
+  if (found.length === 0) return { found, isGuess: false }
+  const inner = new Set(innerBlocks(text, found))
+  if (isTyped) return { found: found.filter((block) => !inner.has(block)), isGuess: false }
+  const isUnclear = ({ start }: Injected): boolean => plainTag.test(startOf(text, start)) && !adds.test(startOf(text, start))
+  return { found, isGuess: inner.size > 0 || found.some(isUnclear) }
 }
 
 /** Attributes a message to the program. It stays searchable, but is collapsed and left out of titles. */
@@ -82,10 +110,10 @@ export function markInjected(message: Message, role: 'system' | 'tool' = 'system
 }
 
 /**
- * Changes the message in place, and adds unlisted wrappers to `unknown`. Returns a message to put before it, if it also held
- * output or such a wrapper.
+ * Changes the message in place, and adds it to `guessed` if the file does not say who wrote what was set apart. Returns a message
+ * to put before it, if it also held output or an unlisted wrapper.
  */
-function separate(message: Message, typed: boolean, unknown: Json[]): Message | undefined {
+function separate(message: Message, { typed, adds }: Prompts, guessed: Set<Message>): Message | undefined {
   const own: Part[] = []
   const context: string[] = []
   const beside: string[] = []
@@ -95,17 +123,20 @@ function separate(message: Message, typed: boolean, unknown: Json[]): Message | 
       own.push(part)
       continue
     }
-    const found = findInjected(part.text)
+    const isTyped = typed?.(message, part.text) ?? false
+    const { found, isGuess } = blocksIn(part.text, isTyped, adds?.(message, part.text) ?? usualBlocks)
+    if (isGuess) guessed.add(message)
     for (const { kind, start, end } of found) {
       if (kind !== 'markup') (kind === 'output' ? beside : context).push(part.text.slice(start, end).trim())
       output ||= kind === 'output'
     }
-    const text = found.length > 0 || part.text.startsWith('[') ? typedText(part.text) : part.text
+    const text = typedText(part.text, found)
     if (text === '' && found.length === 0) context.push(part.text)
-    else if (text.trim() !== '' && !typed && !found.some(({ kind }) => kind === 'markup') && isWrapped(text)) {
+    else if (!isTyped && !found.some(({ kind }) => kind === 'markup') && isWrapped(text)) {
       beside.push(text)
-      unknown.push({ tag: /[\w-]+/.exec(text)?.[0] ?? null, text })
-    } else if (text !== '') own.push(text === part.text ? part : { ...part, text })
+      guessed.add(message)
+    } else if (isTyped && findInjected(text).length > 0) own.push({ ...part, text, author: 'person' })
+    else if (text !== '') own.push(text === part.text ? part : { ...part, text })
   }
   const role = output ? 'tool' : 'system'
   if (own.length === 0) return message.parts.length > 0 ? void markInjected(message, role) : undefined
@@ -124,18 +155,19 @@ function separate(message: Message, typed: boolean, unknown: Json[]): Message | 
  * `extra.injected`. A tagged block that fills a whole text part counts as injected, unless the format shows that the person
  * typed it.
  */
-export function separateInjected<T extends Conversation | undefined>(conversation: T, { typed, wrapper }: Prompts = {}): T {
+export function separateInjected<T extends Conversation | undefined>(conversation: T, prompts: Prompts = {}): T {
   if (!conversation) return conversation
+  const { wrapper } = prompts
   const messages: Message[] = []
-  const unknown: Json[] = []
+  const guessed = new Set<Message>()
   for (const message of conversation.messages) {
     const isPrompt = (): boolean => message.role === 'user' && !message.hidden
     const wasWrapped = wrapper !== undefined && isPrompt() && unwrap(message, wrapper)
-    const added = isPrompt() ? separate(message, wasWrapped || (typed?.(message) ?? false), unknown) : undefined
+    const added = isPrompt() ? separate(message, wasWrapped ? { typed: () => true } : prompts, guessed) : undefined
     if (added) messages.push(added)
     messages.push(message)
   }
   conversation.messages = messages
-  noteUnknown(conversation, unknown)
+  addUnknown(conversation, { guessedAuthor: guessed.size })
   return conversation
 }

@@ -24,6 +24,7 @@ import { adoptStoredIds, nameService, wholeText } from './stored-ids.ts'
 import { type Cut, transcriptOf, turnAt } from './turns.ts'
 
 const HEADER_LENGTH = 2000
+const exportHeading = /^\P{L}{0,4}(?:(?:GitHub )?Copilot|Claude Code|Gemini|Codex)(?: CLI)? (?:session|conversation|chat)$/iu
 
 const services: readonly (readonly [Source, name: RegExp, address: RegExp])[] = [
   ['chatgpt', /chatgpt/, /\/\/(?:chatgpt\.com|chat\.openai\.com)\//],
@@ -129,8 +130,9 @@ export async function readTranscript(text: string, context: FormatContext): Prom
   separateSurroundings(conversation, preamble, isCopied || speakers.user.shape === '')
   separateSummaries(conversation, speakers.assistant)
   separateExported(conversation, text, /^#+$/.exec(speakers.assistant.shape)?.[0])
-  // Every export of Codex has the same heading.
-  if (agentIn(text) === 'codex') put(conversation, 'title', fallbackTitle(conversation, undefined))
+  // Some programs give every export the same heading.
+  if (agentIn(text) === 'codex' || exportHeading.test(conversation.title ?? ''))
+    put(conversation, 'title', fallbackTitle(conversation, undefined))
   if (speakers.assistant.isSpoken) addUnlabelledPrompt(conversation, preamble)
   // The same text may be stored as one message. That becomes a branch, and keeps its notes.
   const whole = wholeText(text)

@@ -47,9 +47,12 @@ export const messageOf = ({ role, lines, time }: Turn): Message =>
     { time },
   )
 
-/** The creation date, unless it could be read in two ways. */
-function dateIn(preamble: string): number | undefined {
-  const date = parseWrittenTime(/^\*{0,2}(?:created|date)[:*" ]+([^"\n]+)/im.exec(preamble)?.[1] ?? '')
+const created = /^\*{0,2}(?:created|date)[:*" ]+([^"\n]+)/im
+const started = /^[>*\- ]{0,6}(?:started|start (?:time|date)|created|date)[:*" ]+([^"\n]+)/im
+
+/** The date in a header's field, unless it could be read in two ways. */
+function dateIn(preamble: string, field = created): number | undefined {
+  const date = parseWrittenTime(field.exec(preamble)?.[1]?.trim() ?? '')
   return date?.order === 'ambiguous' ? undefined : date?.time
 }
 
@@ -62,6 +65,7 @@ export function transcriptOf({ before, turns }: { before: readonly string[]; tur
     created: dateIn(preamble),
     extra: preamble ? { preamble } : undefined,
   })
-  if (conversation) put(conversation, 'created', conversation.created ?? utcTimeIn(heading))
+  // The key is made from `created`, so these dates come after it.
+  if (conversation) put(conversation, 'created', conversation.created ?? utcTimeIn(heading) ?? dateIn(preamble, started))
   return conversation
 }

@@ -1,0 +1,29 @@
+/** Lists the conversations that an earlier release's readers produced. `imports/repair.ts` works through them. */
+import { snippet } from '../../../contract/library/snippet.ts'
+import type { ContributionValue } from '../store/content.ts'
+import type { Transaction } from '../../../ports/storage.ts'
+
+/**
+ * Raise it when the readers state authors or origins differently. Watched sessions are then read again, and
+ * tokens are counted again. The release's migration must list the stored conversations.
+ */
+export const READERS_REVISION = 1
+
+export const outdatedMigration: string = `
+CREATE TABLE conversation_outdated (
+  account INTEGER NOT NULL,
+  conversation INTEGER NOT NULL,
+  PRIMARY KEY (account, conversation)
+) STRICT, WITHOUT ROWID;
+INSERT INTO conversation_outdated SELECT account, id FROM conversation;
+`
+
+/** No reader makes a snippet. */
+export const isOutdated = ({ source, revision = 0 }: ContributionValue): boolean => revision < READERS_REVISION && source !== snippet.source
+
+export async function markOutdated(tx: Transaction, account: number, conversation: number): Promise<void> {
+  await tx.run('INSERT INTO conversation_outdated (account, conversation) VALUES (?, ?) ON CONFLICT DO NOTHING', [
+    account,
+    conversation,
+  ])
+}
