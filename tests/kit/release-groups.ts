@@ -25,7 +25,7 @@ export const releaseGroups = {
       /(^node-core\/(\w+\/cluster|operations\/hosting|adapters\/(\w+-postgres|redis|blobs-s3))\/|\/(tables|migrations)\.ts$)/,
   },
   'agents': {
-    tests: /^system\/(agent|recall|followed-session)/,
+    tests: /^system\/(agent|authors|recall|followed-session)/,
     sources: /^node-core\/(assistants|library\/(sessions|projects|imports\/watching)|bin\/(client|commands\/library))\//,
   },
   'system': {

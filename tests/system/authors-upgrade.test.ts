@@ -3,9 +3,9 @@ import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, vi } from 'vitest'
 import { newMachine } from '../kit/nodes/machine.ts'
+import { userOn } from '../kit/nodes/process-node.ts'
 import { releasedMachine, releases } from '../kit/nodes/released-node.ts'
 import { requires } from '../kit/requires.ts'
-import { userOn } from '../kit/nodes/process-node.ts'
 
 vi.setConfig({ testTimeout: 300_000 })
 
@@ -29,7 +29,8 @@ it('repairs the sessions that 0.5.0 stored, and names the shares that hold too m
   const noted = units.find(({ text }) => text.includes('deckhand'))
   await before.call('notes.create', { target: noted.id, text: 'Kept' })
   const { id: circle } = await before.call('circles.create', { name: 'Crew' })
-  for (const { id, title } of items) await before.call('shares.create', { items: [id], title: title ?? 'Tags', policy: { circles: [circle] } })
+  for (const { id, title } of items)
+    await before.call('shares.create', { items: [id], title: title ?? 'Tags', policy: { circles: [circle] } })
   await before.stop()
   rmSync(machine.data, { recursive: true })
   cpSync(old.data, machine.data, { recursive: true })
@@ -41,7 +42,9 @@ it('repairs the sessions that 0.5.0 stored, and names the shares that hold too m
 
   const after = await userOn(machine, 'ada')
   const moved = idOf('Look around')
-  await expect.poll(async () => (await after.call('conversations.get', { conversation: moved })).extra?.workedIn).toEqual(['/home/pat/code/payroll'])
+  await expect
+    .poll(async () => (await after.call('conversations.get', { conversation: moved })).extra?.workedIn)
+    .toEqual(['/home/pat/code/payroll'])
   const all = []
   for (const { id } of items) all.push(await after.call('shares.preview', { items: [id] }))
   const text = JSON.stringify(all.map(({ content }) => content.units))
@@ -49,11 +52,18 @@ it('repairs the sessions that 0.5.0 stored, and names the shares that hold too m
   expect(text).toContain('/review current changes')
   expect(all.flatMap(({ content }) => content.attachments)).toHaveLength(1)
   expect(all.flatMap(({ notUnderstood = [] }) => notUnderstood)).toEqual([])
-  expect(await after.call('units.get', { unit: noted.id })).toMatchObject({ writtenBy: 'tool', text: expect.stringContaining('deckhand') })
+  expect(await after.call('units.get', { unit: noted.id })).toMatchObject({
+    writtenBy: 'tool',
+    text: expect.stringContaining('deckhand'),
+  })
 
   const [run] = (await after.call('imports.list', {})).items
   const { outdatedShares } = await after.call('imports.report', { import: run.id })
-  expect(outdatedShares.map(({ title }) => title).sort()).toEqual(['Does the live page look like my sketch?', 'Rename the route.', 'Why does the timetable job finish so late?'])
+  expect(outdatedShares.map(({ title }) => title).sort()).toEqual([
+    'Does the live page look like my sketch?',
+    'Rename the route.',
+    'Why does the timetable job finish so late?',
+  ])
   await after.call('imports.undo', { import: run.id })
   expect((await after.call('conversations.list', {})).items).toEqual([])
   await machine.done(['doctor', '--verify'])

@@ -73,8 +73,16 @@ describe('a picture', () => {
     ['in an answer without tools', { role: 'assistant', parts: [picture] }, 'model'],
     ['from a tool that makes pictures', { role: 'assistant', parts: [...run('imagegen'), picture] }, 'model'],
     ['from the tool of ChatGPT', { role: 'tool', author: 'dalle.text2im', parts: [picture] }, 'model'],
-    ['that a tool opened after another made one', { role: 'assistant', parts: [...run('imagegen'), ...run('Read'), picture] }, 'tool'],
-    ['at the end of an answer that used tools', { role: 'assistant', parts: [...run('browser'), { type: 'text' }, picture] }, 'tool'],
+    [
+      'that a tool opened after another made one',
+      { role: 'assistant', parts: [...run('imagegen'), ...run('Read'), picture] },
+      'tool',
+    ],
+    [
+      'at the end of an answer that used tools',
+      { role: 'assistant', parts: [...run('browser'), { type: 'text' }, picture] },
+      'tool',
+    ],
     ['in a tool’s message', { role: 'tool', author: 'file_search', parts: [picture] }, 'tool'],
     ['in a result that was sent as a prompt', { role: 'user', parts: [{ type: 'tool-result' }, picture, picture] }, 'tool'],
   ])('%s has its author', (_, message, author) => expect(authorsOf(message).at(-1)).toBe(author))
@@ -141,7 +149,10 @@ it('shares the tags in a prompt of a chat site', async () => {
 it('takes an advisor’s result for tool output, without a warning', async () => {
   const advice = { type: 'advisor_tool_result', tool_use_id: 'a', content: { type: 'advisor_result', text: 'Pay the dues.' } }
   const content = [{ type: 'server_tool_use', id: 'a', name: 'advisor', input: {} }, advice, ...blocks('Because.')]
-  expect(await read(claude('user', 'Why?'), claude('assistant', content))).toEqual({ said: ['user: Why?', 'assistant: Because.'], warnings: [] })
+  expect(await read(claude('user', 'Why?'), claude('assistant', content))).toEqual({
+    said: ['user: Why?', 'assistant: Because.'],
+    warnings: [],
+  })
 })
 
 it('shares a skill of pi by its name', async () => {
@@ -164,27 +175,45 @@ const exchange = ['user: Why?', 'assistant: Because.']
 describe('Codex', () => {
   it.each([
     ['a skill', [message('user', '<skill>\n<name>tides</name>\n<path>/s.md</path>\ndues</skill>')], ['user: $tides']],
-    ['a skill that the prompt names', [...typed('$tides'), message('user', '<skill>\n<name>tides</name>\n<path>/</path></skill>')], ['user: $tides']],
+    [
+      'a skill that the prompt names',
+      [...typed('$tides'), message('user', '<skill>\n<name>tides</name>\n<path>/</path></skill>')],
+      ['user: $tides'],
+    ],
     ['a review', [event({ type: 'entered_review_mode', user_facing_hint: 'changes' })], ['user: /review changes']],
     ['a typed tag', typed('<heartbeat>60</heartbeat>'), ['user: <heartbeat>60</heartbeat>']],
     ['an automation', typed('<heartbeat>\n<automation_id>dues</automation_id>\n</heartbeat>'), []],
   ])('shares the prompt for %s', async (_, lines, prompts) => {
-    expect(await read(meta(), context, ...lines, message('assistant', 'So.'))).toEqual({ said: [...prompts, 'assistant: So.'], warnings: [] })
+    expect(await read(meta(), context, ...lines, message('assistant', 'So.'))).toEqual({
+      said: [...prompts, 'assistant: So.'],
+      warnings: [],
+    })
   })
 
   const view = item({ type: 'function_call', name: 'view_image', call_id: 'v', arguments: '{}' })
-  const sent = item({ type: 'message', role: 'user', content: [{ type: 'input_image', image_url: 'data:image/png;base64,AAAA' }] })
+  const sent = item({
+    type: 'message',
+    role: 'user',
+    content: [{ type: 'input_image', image_url: 'data:image/png;base64,AAAA' }],
+  })
   it.each([
     ['no picture that the agent opened', [view, sent], []],
     ['a picture that the person sent alone', [sent], ['user: image']],
-    ['a picture that the model made', [view, item({ type: 'image_generation_call', id: 'ig_1', result: 'AAAA' })], ['assistant: image']],
+    [
+      'a picture that the model made',
+      [view, item({ type: 'image_generation_call', id: 'ig_1', result: 'AAAA' })],
+      ['assistant: image'],
+    ],
   ])('shares %s', async (_, lines, pictures) => {
     expect((await read(meta(), context, ...typed('Why?'), ...lines)).said).toEqual(['user: Why?', ...pictures])
   })
 
   it('counts the first response of a fork once, and that of an equal session too', async () => {
     const usage = { input_tokens: 10, output_tokens: 1 }
-    const turn = (at: string) => [message('assistant', 'Hi'), event({ type: 'token_count', info: { total_token_usage: usage, last_token_usage: usage } }, at)]
+    const turn = (at: string) => [
+      message('assistant', 'Hi'),
+      event({ type: 'token_count', info: { total_token_usage: usage, last_token_usage: usage } }, at),
+    ]
     const files = {
       'a.jsonl': jsonLines(meta('a'), ...turn(timestamp)),
       'b.jsonl': jsonLines(meta('b', { forked_from_id: 'a' }), meta('a'), ...turn('2026-12-02T00:00:00Z')),
@@ -197,7 +226,10 @@ describe('Codex', () => {
 it('counts a response that a side question repeats once', async () => {
   const response = { id: 'msg', usage: { input_tokens: 10 } }
   const aside = { isSidechain: true, agentId: 'aside', uuid: 'again', requestId: 'second', timestamp }
-  const lines = jsonLines(claude('user', 'Why?'), ...[{ requestId: 'first' }, aside].map((more) => claude('assistant', 'So.', more, response)))
+  const lines = jsonLines(
+    claude('user', 'Why?'),
+    ...[{ requestId: 'first' }, aside].map((more) => claude('assistant', 'So.', more, response)),
+  )
   expect(tokensIn((await importInto(store, sourceOf({ 'a.jsonl': lines }))).conversations)).toEqual([10, 0, 0, 0])
 })
 
@@ -208,7 +240,12 @@ describe('Codex’s copy of a Claude Code session', () => {
     ...typed('<system-reminder>dues</system-reminder>\nWhy?'),
     ...answers.map((text) => message('assistant', text)),
   ]
-  const ownTurn = (text: string) => [event({ type: 'task_started', turn_id: 'own' }), context, ...typed('More?'), message('assistant', text)]
+  const ownTurn = (text: string) => [
+    event({ type: 'task_started', turn_id: 'own' }),
+    context,
+    ...typed('More?'),
+    message('assistant', text),
+  ]
 
   it.each([
     [['Because.\n\n[external_agent_tool_call: Bash]\ncommand: dues\n[/external_agent_tool_call]']],

@@ -96,7 +96,14 @@ const samples: [source: string, name: string, content: unknown][] = [
     {
       conversationId: 'c',
       title: 'Why',
-      messages: [{ messageId: '1', isCreatedByUser: true, text: 'Why', children: [{ messageId: '2', isCreatedByUser: false, text: 'Because' }] }],
+      messages: [
+        {
+          messageId: '1',
+          isCreatedByUser: true,
+          text: 'Why',
+          children: [{ messageId: '2', isCreatedByUser: false, text: 'Because' }],
+        },
+      ],
     },
   ],
   [

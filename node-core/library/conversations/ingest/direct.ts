@@ -1,9 +1,10 @@
 /** Adds or corrects one conversation without an import job. */
-import { READERS_REVISION } from '../projection/outdated.ts'
+
 import type { Conversation } from '../../../contract/content.ts'
 import { type ConversationId, type Did, toBase32 } from '../../../contract/ids.ts'
 import { snippet } from '../../../contract/library/snippet.ts'
 import { conversationIdFor } from '../ids.ts'
+import { READERS_REVISION } from '../projection/outdated.ts'
 import type { ConversationTree } from '../reading/read.ts'
 import { same } from './compare.ts'
 import { encodeConversation, type Spill } from './encode.ts'

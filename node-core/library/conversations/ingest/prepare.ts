@@ -3,7 +3,7 @@
  * Invariant: `prepared` rows equal the rows {@link libraryProjection} would derive from the same event and state. They
  * record their base version and are rejected with `conflict` if it has changed.
  */
-import { READERS_REVISION } from '../projection/outdated.ts'
+
 import type { Conversation } from '../../../contract/content.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { chunkOf, type SealedChunk, sealChunk } from '../../../log/encoding/chunk.ts'
@@ -16,6 +16,7 @@ import { importedFacets } from '../facets/facets.ts'
 import { blobsIn } from '../files/blob-uses.ts'
 import { conversationIdFor } from '../ids.ts'
 import { documentsOf, ordinalsOf, retitle } from '../projection/documents.ts'
+import { READERS_REVISION } from '../projection/outdated.ts'
 import { type Contribution, type ConversationState, carryOverEdits, emptyState, mergeAll, type Stamp } from '../rules.ts'
 import { contributionFrom } from '../store/content.ts'
 import { conversationHash, rowOf } from '../store/rows.ts'

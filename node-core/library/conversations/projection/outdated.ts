@@ -1,7 +1,7 @@
 /** Lists the conversations that an earlier release's readers produced. `imports/repair.ts` works through them. */
 import { snippet } from '../../../contract/library/snippet.ts'
-import type { ContributionValue } from '../store/content.ts'
 import type { Transaction } from '../../../ports/storage.ts'
+import type { ContributionValue } from '../store/content.ts'
 
 /**
  * Raise it when the readers state authors or origins differently. Watched sessions are then read again, and
@@ -19,7 +19,8 @@ INSERT INTO conversation_outdated SELECT account, id FROM conversation;
 `
 
 /** No reader makes a snippet. */
-export const isOutdated = ({ source, revision = 0 }: ContributionValue): boolean => revision < READERS_REVISION && source !== snippet.source
+export const isOutdated = ({ source, revision = 0 }: ContributionValue): boolean =>
+  revision < READERS_REVISION && source !== snippet.source
 
 export async function markOutdated(tx: Transaction, account: number, conversation: number): Promise<void> {
   await tx.run('INSERT INTO conversation_outdated (account, conversation) VALUES (?, ?) ON CONFLICT DO NOTHING', [

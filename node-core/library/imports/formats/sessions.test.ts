@@ -299,7 +299,10 @@ describe('records that an importer does not know', () => {
     ['a Codex speaker', [meta('a'), ...turn('one'), message('novel', 'private words')]],
     ['a Cursor line', [{ role: 'user', message: { content: 'one' } }, novel]],
     ['an Antigravity step', [{ step_index: 0, source: 'PEER', type: 'novel', content: 'private words' }]],
-    ['a Codex message without a speaker', [meta('a'), ...turn('one'), item({ type: 'message', novel: 1, content: 'private words' })]],
+    [
+      'a Codex message without a speaker',
+      [meta('a'), ...turn('one'), item({ type: 'message', novel: 1, content: 'private words' })],
+    ],
     ['a Claude Code line', [claude, novel]],
     ['a Claude Code attachment', [claude, { type: 'attachment', attachment: { type: 'novel', prompt: 'private words' } }]],
     ['a Gemini CLI record', [{ sessionId: 's', projectHash: 'p' }, { id: '1', type: 'user', content: 'one' }, { $novel: novel }]],

@@ -1,5 +1,3 @@
-import { filePathHash, fileStateHash, putFile } from './store.ts'
-import { scanFolder } from './scan.ts'
 import { appendFileSync, copyFileSync, mkdirSync, realpathSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { zstdCompressSync } from 'node:zlib'
@@ -10,6 +8,8 @@ import { folderKit, session, turn } from '../../../../tests/kit/store/folders.ts
 import { jsonLines } from '../../../../tests/kit/store/importing.ts'
 import { testJobs } from '../../../../tests/kit/store/jobs.ts'
 import { type TestStore, testStore } from '../../../../tests/kit/store/store.ts'
+import { scanFolder } from './scan.ts'
+import { filePathHash, fileStateHash, putFile } from './store.ts'
 
 let [directory, path] = ['', '']
 let store: TestStore
@@ -67,7 +67,10 @@ it('reads the sessions of earlier readers again once, and restores none that was
 
 it('imports a session that Codex has compressed', async () => {
   const id = '11111111-0000-4000-8000-000000000000'
-  const lines = jsonLines({ type: 'session_meta', payload: { id } }, { type: 'response_item', payload: { role: 'user', content: 'Old' } })
+  const lines = jsonLines(
+    { type: 'session_meta', payload: { id } },
+    { type: 'response_item', payload: { role: 'user', content: 'Old' } },
+  )
   writeFileSync(join(path, `rollout-2026-11-04T09-00-00-${id}.jsonl.zst`), zstdCompressSync(lines))
   const { watching } = await watch()
   expect((await store.call('conversations.list', {})).items).toMatchObject([{ title: 'Old' }])

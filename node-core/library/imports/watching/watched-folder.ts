@@ -176,7 +176,8 @@ export function watchedFolder(parts: WatchedFolderDeps) {
         continue
       }
       before.revised ??= revisedHash(before.file, one)
-      if (row && (row.state === before.known || row.state === before.revised || row.state === versionedHash(before.file, one))) continue
+      if (row && (row.state === before.known || row.state === before.revised || row.state === versionedHash(before.file, one)))
+        continue
       const isFollowed = growsByLines(one.path) && (row?.outcome ?? 'taken') === 'taken'
       const isOverdue = row?.outcome !== 'failed' && (now - waitingSince >= LONGEST_WAIT_MS || wasReady.has(one.path))
       if (
