@@ -41,7 +41,7 @@ export function createImports(
     | 'write'
     | 'writer'
   >,
-  { blobs, library }: { blobs: Blobs; library: Pick<LibraryFeature, 'countSeals'> },
+  { blobs, library }: { blobs: Blobs; library: Pick<LibraryFeature, 'countSeals' | 'projects'> },
 ) {
   const { config, reader, writer, write, keyring, keysOf, accountOf, accountAt, append, random, clock, workPolicy, scheduler } =
     store
@@ -66,6 +66,7 @@ export function createImports(
     },
     counts: (account, importId) => countItems(reader, account, importId),
     isUndone: (account, importId) => isImportUndone(reader, account, importId),
+    privateImports: library.projects.privateImports,
     onError: store.failed('importing'),
     onEnd: (account) => {
       maintenance.touched(account, false)

@@ -1,10 +1,12 @@
 /** Wires up the grouping of conversations into projects, and records the repositories that it finds. */
+
 import type { OpenAccount } from '../base/accounts.ts'
 import type { ContextWith } from '../base/feature.ts'
 import { ignoreErrors } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Library } from '../library/conversations/index.ts'
 import { createRepositoryFinder, diskFiles } from '../library/projects/git-files.ts'
+import { privateImports } from '../library/projects/private-imports.ts'
 import { createProjectIndex } from '../library/projects/project-index.ts'
 import type { StoreWith } from './storage/store.ts'
 
@@ -39,6 +41,7 @@ export function createProjectGrouping(context: ProjectsContext, store: StoreWith
     index,
     home,
     finderFor,
+    privateImports: privateImports(context),
     openAccount: ({ id }: OpenAccount) => index.open(id),
     closeAccount({ id }: OpenAccount): void {
       waiting.delete(id)

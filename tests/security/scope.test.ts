@@ -5,7 +5,7 @@ import { everything } from '../../node-core/contract/scope.ts'
 import { createDispatch } from '../../node-core/dispatch/dispatch.ts'
 import { fileFolder } from '../kit/cleanup.ts'
 import { plantedChatgpt } from '../kit/exports/planted.ts'
-import { importSessions, makeRepository, put } from '../kit/nodes/projects.ts'
+import { importSessions, makeRepository, put, sessionText } from '../kit/nodes/projects.ts'
 import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
 import { tokenCaller } from '../kit/nodes/token-calls.ts'
 import { circleOf } from '../kit/social/feed.ts'
@@ -137,6 +137,43 @@ describe('on a node', () => {
     expect(await assistantsOf(conversation)).toEqual({ reads: 'none', lastRead: { time: expect.any(Number), client: 'test' } })
   })
 
+  describe('an import that is started as private', () => {
+    const file = (prompt: string) => put(join(home, 'later', `${prompt}.jsonl`), sessionText(join(home, 'later'), prompt))
+    const tokenTitles = async () => (await asToken('conversations.list', {})).items.map(({ title }) => title)
+    const found = async (title) => (await ada.call('conversations.list', {})).items.find((one) => one.title === title)
+
+    it('is closed at every commit', async () => {
+      const seen: Promise<string[]>[] = []
+      let isWatching = true
+      ada.node.context.onCommit(() => void (isWatching && seen.push(tokenTitles())))
+      const run = await ada.call('imports.open', { paths: [file('ibis plan')], private: true })
+      expect((await asToken('imports.list', {})).items).not.toContainEqual(expect.objectContaining({ id: run.id }))
+      await ada.node.idle()
+      isWatching = false
+      expect(seen.length).toBeGreaterThan(3)
+      expect((await Promise.all(seen)).flat()).not.toContain('ibis plan')
+      expect(await found('ibis plan')).toMatchObject({ private: true })
+    })
+
+    it('can be lifted afterwards', async () => {
+      await ada.call('projects.set-private', { conversations: [(await found('ibis plan')).id], private: false, lift: true })
+      expect(await tokenTitles()).toContain('ibis plan')
+    })
+
+    it('also closes what was in the library already', async () => {
+      await ada.call('imports.open', { paths: [join(home, 'chatgpt.zip')], private: true })
+      await ada.node.idle()
+      expect((await asToken('conversations.list', { source: ['chatgpt'] })).items).toEqual([])
+    })
+
+    it('can be a pasted text', async () => {
+      const body = { bytes: [Buffer.from('User: Hello\n\nAssistant: Hello, puffin')] }
+      const owner = { kind: 'local', account: ada.did }
+      const { id } = await ada.node.dispatch.call('captures.paste', { private: true }, owner, { signal, body })
+      expect((await assistantsOf(id)).reads).toBe('none')
+    })
+  })
+
   describe('a conversation that becomes private', () => {
     it('is left out of an export that has begun', async () => {
       const conversation = await snippet('A narwhal')
@@ -170,12 +207,20 @@ describe('on a node', () => {
         while (notes.at(-1) !== marker) notes.push((await live.next()).payload.note)
         return notes
       }
-      live.send('note', { do: 'follow', note })
-      await notesSent()
-      await ada.call('notes.update', { note, text: 'Still open' })
+      using owner = await liveOf(ada, [])
+      /** Resolves once the note's followers were sent the edit. */
+      async function edit(text: string): Promise<void> {
+        await ada.call('notes.update', { note, text })
+        while ((await owner.next()).payload.event !== 'changed');
+      }
+      for (const one of [live, owner]) {
+        one.send('note', { do: 'follow', note })
+        while ((await one.next()).payload.event !== 'opened');
+      }
+      await edit('Still open')
       expect(await notesSent()).toContain(note)
       await close(target)
-      await ada.call('notes.update', { note, text: 'After' })
+      await edit('After')
       expect(await notesSent()).not.toContain(note)
     })
 

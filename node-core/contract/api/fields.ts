@@ -54,6 +54,10 @@ export const assistantReads = z
     'sessions: coding sessions, and chats that were moved into a repository’s project. all: everything that is not private.',
   )
 export type AssistantReads = z.output<typeof assistantReads>
+export const importAsPrivate = z
+  .boolean()
+  .optional()
+  .describe('Makes all its conversations private before any can be read, also those that were in the library already.')
 /** A page size with the given default. */
 export const limitOf = (usual: number) => z.int().min(1).max(200).default(usual).describe('Maximum items per page.')
 

@@ -18,6 +18,10 @@ interface CaptureDeps {
   web: Pick<HttpClient, 'request'> & { close(): void }
   importedBy(account: Did, run: ImportId): Promise<ConversationId | undefined>
 }
+interface SaveOptions {
+  automatic?: ChatSite | undefined
+  isPrivate?: boolean | undefined
+}
 type Bytes = AsyncIterable<Uint8Array> | Iterable<Uint8Array>
 
 /** Browsers stop an extension's worker whose request takes 30 seconds. */
@@ -47,11 +51,20 @@ export function createCapture(
   const sources = createSources(context)
 
   /** Of the `automatic` saves from one site, only the latest stays in the list of imports. */
-  async function save(account: Did, name: string, bytes: Bytes, signal: AbortSignal, automatic?: ChatSite): Promise<Captured> {
+  async function save(
+    account: Did,
+    name: string,
+    bytes: Bytes,
+    signal: AbortSignal,
+    { automatic, isPrivate }: SaveOptions,
+  ): Promise<Captured> {
     const owner = context.accountOf(account)
     if (jobs.counts(owner).waiting >= MAX_WAITING) throw new VivimError('too-many-requests', 'Too many imports are waiting.')
     const repeated = automatic && ({ watched: true, session: `extension ${automatic}` } as const)
-    const { id } = await jobs.receive(owner, name, wrapped(bytes, context.clock.now(), automatic !== undefined), repeated)
+    const { id } = await jobs.receive(owner, name, wrapped(bytes, context.clock.now(), automatic !== undefined), {
+      ...repeated,
+      private: isPrivate,
+    })
     const late = new AbortController()
     const cancelTimer = context.after(WAIT_MS, () => late.abort())
     const until = AbortSignal.any([signal, late.signal])
@@ -86,7 +99,7 @@ export function createCapture(
       'extension.info': async () => ({ desktop: context.config.deviceKind === 'desktop' }),
       'extension.check': async () => ({}),
       'extension.capture': ({ automatic }, { account, body, signal }) =>
-        save(account, automatic ? `Browser extension (${automatic})` : 'Browser extension', body.bytes, signal, automatic),
+        save(account, automatic ? `Browser extension (${automatic})` : 'Browser extension', body.bytes, signal, { automatic }),
       async 'extension.report'({ site, stopped }, { account }) {
         await sources.report(account, site, stopped)
         return {}
@@ -98,7 +111,9 @@ export function createCapture(
         if (text.trim() === '') throw new VivimError('import-empty')
         const link = linkIn(text)
         const captured = link ? await fetchShare(web, link, signal) : { site: 'text', replies: [text], ...answer }
-        return await save(account, link ? 'Share link' : 'Pasted text', [Buffer.from(JSON.stringify(captured))], signal)
+        return await save(account, link ? 'Share link' : 'Pasted text', [Buffer.from(JSON.stringify(captured))], signal, {
+          isPrivate: input.private,
+        })
       },
     },
   }

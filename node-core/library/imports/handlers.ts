@@ -85,14 +85,14 @@ export function importHandlers({
   }
 
   return {
-    'imports.upload': async ({ name, ...answer }, { account, body }) =>
-      runView(await jobs.receive(accountOf(account), name, body.bytes, { answer: answerIn(answer) })),
-    'imports.upload-files': async ({ name }, { account, body }) =>
-      runView(await jobs.receive(accountOf(account), name, pack(folderEntries(name, body.files)))),
-    async 'imports.open'({ paths, ...answer }, { account }) {
+    'imports.upload': async ({ name, private: isPrivate, ...answer }, { account, body }) =>
+      runView(await jobs.receive(accountOf(account), name, body.bytes, { answer: answerIn(answer), private: isPrivate })),
+    'imports.upload-files': async ({ name, private: isPrivate }, { account, body }) =>
+      runView(await jobs.receive(accountOf(account), name, pack(folderEntries(name, body.files)), { private: isPrivate })),
+    async 'imports.open'({ paths, private: isPrivate, ...answer }, { account }) {
       if (!paths.every((path) => isAbsolute(path))) throw new VivimError('bad-request', 'paths: must be absolute.')
       const name = paths.length === 1 ? basename(paths[0] ?? '') : `${basename(paths[0] ?? '')} and ${paths.length - 1} more`
-      return runView(await jobs.openPaths(accountOf(account), name, paths, { answer: answerIn(answer) }))
+      return runView(await jobs.openPaths(accountOf(account), name, paths, { answer: answerIn(answer), private: isPrivate }))
     },
     'imports.list': (paging, call) =>
       filteredPage(
@@ -105,8 +105,10 @@ export function importHandlers({
           const next = rows.length > limit ? Buffer.from(String(offset + limit)).toString('base64url') : null
           return { items: rows.slice(0, limit), next }
         },
-        async ({ id }) =>
-          (await closedIn(call, id)) ? undefined : runView((await jobs.get(accountOf(call.account), id)).record),
+        async ({ id, private: isPrivate }) => {
+          const isClosed = (isPrivate && (await call.scope()).open) || (await closedIn(call, id))
+          return isClosed ? undefined : runView((await jobs.get(accountOf(call.account), id)).record)
+        },
       ),
     async 'imports.get'({ import: id }, call) {
       const { record, progress } = await watch(call, id)
@@ -150,5 +152,6 @@ const runView = (record: ImportRecord) => ({
   messages: record.messages,
   ...(record.report?.conversations.unreadableTotal ? { unreadable: record.report.conversations.unreadableTotal } : {}),
   ...(record.watched ? { watched: record.watched } : {}),
+  ...(record.private ? { private: true as const } : {}),
   ...(record.error ? { error: record.error } : {}),
 })

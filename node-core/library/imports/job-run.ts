@@ -90,6 +90,7 @@ export function createJobRun(parts: ImportJobsDeps, isClosing: (job: Job) => boo
     job.progress = { ...job.progress, phase: 'checking', bytes: 0, since: clock.monotonic() }
     await saveJob(parts, job)
     const { id, name, format, answer } = job.record
+    if (job.record.private) await parts.privateImports.begin(account, id)
     await append(account.id, [{ type: 'imports.started', parts: [{ import: id, name, format }] }])
     job.running = parts.start({
       account,
@@ -116,6 +117,7 @@ export function createJobRun(parts: ImportJobsDeps, isClosing: (job: Job) => boo
   async function settle(job: Job): Promise<void> {
     const { account } = job
     const { id, state, staged, report } = job.record
+    if (job.record.private) await parts.privateImports.end(account, id)
     const changes: Change[] = []
     if (state === 'failed') changes.push({ type: 'imports.undone', parts: [{ import: id }] })
     if (state !== 'interrupted' && report)

@@ -29,6 +29,8 @@ export interface ImportRecord {
   session?: string
   /** Who speaks in a text, as the person answered. */
   answer?: SpeakerAnswer | undefined
+  /** Its conversations are private from the start. */
+  private?: boolean | undefined
   format: string | null
   report: ImportReport | null
   error: NonNullable<ImportReport['error']> | null
@@ -69,6 +71,7 @@ export function putQuery(account: number, keys: AccountKeys, record: ImportRecor
         repair,
         session,
         answer,
+        private: record.private,
         format,
         report,
         error,
@@ -101,7 +104,7 @@ function open(account: number, keys: AccountKeys, row: Row): ImportRecord {
   // Authenticated data that this node wrote, so it needs no validation.
   const inside: Pick<
     ImportRecord,
-    'name' | 'paths' | 'within' | 'watched' | 'repair' | 'session' | 'answer' | 'format' | 'error'
+    'name' | 'paths' | 'within' | 'watched' | 'repair' | 'session' | 'answer' | 'private' | 'format' | 'error'
   > & {
     id: string
     report: StoredImportReport | null

@@ -2,6 +2,7 @@
  * Keeps each account's projects in memory, and groups again after a conversation or a record changed. A reader waits until new
  * folders are looked up, so a session in a new worktree of a private repository is never seen as anything but private.
  */
+
 import type { ContextWith } from '../../base/feature.ts'
 import type { Collection, Records } from '../../base/records/index.ts'
 import { type Did, fromBase32, toBase32 } from '../../contract/ids.ts'
@@ -13,6 +14,7 @@ import { normalFolder } from './folders.ts'
 import type { FindRepository } from './git-files.ts'
 import { type Groups, group, type Origin } from './group.ts'
 import { type Arrival, locate } from './locate.ts'
+import { withPrivateImports } from './private-imports.ts'
 import { type Choice, conversationChoices, foundRepositories, projectSettings, type Repository } from './records.ts'
 
 export interface ProjectIndex {
@@ -95,7 +97,7 @@ export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'r
     const read = await Promise.all([
       entriesOf(records, foundRepositories),
       entriesOf(records, projectSettings),
-      entriesOf(records, conversationChoices),
+      withPrivateImports(context, account, () => entriesOf(records, conversationChoices)),
     ])
     if (state.groups && rows.length === 0 && read.every((entries, at) => entries === state.read[at])) return state.groups
     const [saved, settings, choices] = read

@@ -5,7 +5,7 @@ import { chatSites, extensionKeyPattern, extensionRoot, stopReasons } from '../.
 import { sources } from '../../content.ts'
 import { speakerAnswer } from '../../library/speakers.ts'
 import { defineMethods } from '../../method.ts'
-import { conversationId, count, importId, label, nothing, time } from '../fields.ts'
+import { conversationId, count, importAsPrivate, importId, label, nothing, time } from '../fields.ts'
 import { finding } from './imports.ts'
 
 const captured = z
@@ -44,7 +44,7 @@ export const capture = defineMethods({
     callers: 'session',
     capability: 'write',
     reads: 'nothing',
-    input: speakerAnswer,
+    input: speakerAnswer.extend({ private: importAsPrivate }),
     output: captured,
     errors: [...importErrors, 'site-challenge', 'not-found', 'peer-unreachable'],
   },

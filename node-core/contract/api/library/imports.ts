@@ -5,7 +5,7 @@ import { unknownShape } from '../../library/not-understood.ts'
 import { speakerAnswer, speakerChoices } from '../../library/speakers.ts'
 import { type Call, defineMethods } from '../../method.ts'
 import { postId } from '../../social/ids.ts'
-import { bytes, count, cursor, importId, label, limitOf, pageOf, time } from '../fields.ts'
+import { bytes, count, cursor, importAsPrivate, importId, label, limitOf, pageOf, time } from '../fields.ts'
 
 /**
  * - receiving: the upload is in progress.
@@ -62,6 +62,7 @@ const run = z
     conversations: count.describe('Conversations added or updated.'),
     messages: count,
     unreadable: count.optional().describe('Files and records that could not be read. Present only for a partial import.'),
+    private: z.literal(true).optional().describe('True if it was started as private.'),
     watched: z.literal(true).optional().describe('True for an auto-import from a watched folder or the browser extension.'),
     error: failure.optional(),
   })
@@ -140,7 +141,7 @@ export const imports = defineMethods({
     callers: 'session',
     capability: 'write',
     reads: 'nothing',
-    input: speakerAnswer.extend({ name: label.describe('The file’s name.') }),
+    input: speakerAnswer.extend({ name: label.describe('The file’s name.'), private: importAsPrivate }),
     output: run,
     errors: ['import-empty', 'too-large', 'storage-full', 'quota-exceeded'],
   },
@@ -153,7 +154,7 @@ export const imports = defineMethods({
     callers: 'session',
     capability: 'write',
     reads: 'nothing',
-    input: z.strictObject({ name: label.describe('The folder’s name.') }),
+    input: z.strictObject({ name: label.describe('The folder’s name.'), private: importAsPrivate }),
     output: run,
     errors: ['import-empty', 'import-unsafe-name', 'import-bomb', 'too-large', 'storage-full', 'quota-exceeded'],
   },
@@ -162,7 +163,10 @@ export const imports = defineMethods({
     summary: 'Imports local files or folders. Several paths form one multi-part export.',
     kind: 'json',
     callers: 'local',
-    input: speakerAnswer.extend({ paths: z.array(z.string().min(1).max(4096)).min(1).max(1000).describe('Absolute paths.') }),
+    input: speakerAnswer.extend({
+      paths: z.array(z.string().min(1).max(4096)).min(1).max(1000).describe('Absolute paths.'),
+      private: importAsPrivate,
+    }),
     output: run,
     errors: ['not-found', 'import-empty', 'storage-full', 'quota-exceeded'],
   },
