@@ -5,7 +5,8 @@
 
 import type { KeyObject } from 'node:crypto'
 import type { UpdateChannel } from '../../node-core/contract/desktop/updates.ts'
-import { compareVersions, type Installation, type Offer, offerOf, releaseName, UpdateRefused } from './release.ts'
+import { compareVersions } from '../../node-core/contract/versions.ts'
+import { type Installation, type Offer, offerOf, releaseName, UpdateRefused } from './release.ts'
 
 const isGitHub = (base: URL): boolean => base.pathname.endsWith('/releases/latest/download/')
 const releaseFolder = (base: URL, tag: string): URL => new URL(`../../download/${tag}/`, base)

@@ -1,8 +1,8 @@
 /** Persists update settings, the time of the last check and the last installed update. */
 import { z } from 'zod'
 import { updateChannels } from '../../node-core/contract/desktop/updates.ts'
+import { versionPattern } from '../../node-core/contract/versions.ts'
 import { readJsonFile, writeSmallFile } from '../small-file.ts'
-import { versionPattern } from './release.ts'
 
 const shape = z.object({
   on: z.boolean(),

@@ -15,6 +15,7 @@ export function agentFolders(env: Readonly<Record<string, string | undefined>>, 
   const apps = platform === 'darwin' ? join(home, 'Library', 'Application Support') : platform === 'win32' ? roaming : config
   return {
     home,
+    config,
     codex: given('CODEX_HOME') ?? join(home, '.codex'),
     claudeCode: given('CLAUDE_CONFIG_DIR') ?? join(home, '.claude'),
     claudeCodeSettings: join(given('CLAUDE_CONFIG_DIR') ?? home, '.claude.json'),
@@ -25,6 +26,10 @@ export function agentFolders(env: Readonly<Record<string, string | undefined>>, 
     claudeDesktop: join(apps, 'Claude'),
     /** Where Windows keeps the private files of MSIX packages. */
     windowsPackages: platform === 'win32' ? join(local, 'Packages') : undefined,
+    /** Holds the copy that setup makes. No XDG variable moves it, because agents and services may not see those. */
+    installation: platform === 'win32' ? join(local, 'Programs', 'vivim-command') : join(home, '.local', 'lib', 'vivim'),
+    /** Windows runs what is in it when the user signs in. */
+    startup: join(roaming, 'Microsoft', 'Windows', 'Start Menu', 'Programs', 'Startup'),
     /** A folder of the user's that is usually on the PATH. */
     commands: platform === 'win32' ? join(local, 'Microsoft', 'WindowsApps') : join(home, '.local', 'bin'),
   }

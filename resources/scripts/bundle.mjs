@@ -5,7 +5,7 @@ import { copyFileSync, globSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { build as buildApp } from 'electron-vite'
 import { build, normalizePath } from 'vite'
-import { overviewText } from '../../node-core/bin/commands/overview.ts'
+import { allCommandsText, overviewText } from '../../node-core/bin/commands/overview.ts'
 import { styles } from '../../node-core/render/styles.ts'
 import { natives } from '../package/product.mjs'
 import { siteUrlOf } from '../site/addresses.mjs'
@@ -40,7 +40,10 @@ const chunkOf = startupChunks({
 /** From source, these modules compute their text. The bundle holds the result. */
 const computedModules = new Map([
   [source('render/styles.ts'), `export const styles = ${JSON.stringify(styles)}`],
-  [source('bin/commands/overview.ts'), `export const overviewText = ${JSON.stringify(overviewText)}`],
+  [
+    source('bin/commands/overview.ts'),
+    `export const overviewText = ${JSON.stringify(overviewText)}, allCommandsText = ${JSON.stringify(allCommandsText)}`,
+  ],
 ])
 /** @type {import('vite').Plugin} */
 const inlineText = { name: 'inline-text', load: (id) => computedModules.get(id) }

@@ -24,6 +24,8 @@ packages="$packages tinyproxy-bin"
 # Mail relays, and what installs Delta Chat's core.
 packages="$packages postfix dovecot-imapd dovecot-lmtpd"
 python3 -m pip --version >/dev/null 2>&1 || packages="$packages python3-pip"
+# The shells in which printed commands are run, and the manager of the user's service.
+packages="$packages zsh fish systemd"
 # The cluster.
 packages="$packages postgresql redis-server haproxy patroni etcd-server python3-etcd"
 
@@ -40,6 +42,7 @@ from_conda() {
   fi
 }
 from_conda kubo ipfs
+from_conda powershell pwsh
 from_conda caddy caddy
 from_conda traefik traefik
 from_conda seaweedfs weed

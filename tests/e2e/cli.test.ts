@@ -101,7 +101,8 @@ describe('vivim', () => {
   it('prints help and its version, and exits with 2 on a usage error', async () => {
     const help = await vivim(['--help'])
     expect(help).toMatchObject({ code: 0, err: '' })
-    expect(help.out).toContain('  import FILE…')
+    expect(help.out.split('\n').length).toBeLessThanOrEqual(24)
+    expect((await vivim(['help', 'all'])).out).toContain('  import FILE…')
     expect((await vivim(['--version'])).out.trim()).toBe(JSON.parse(await readFile(join(root, 'package.json'), 'utf8')).version)
     const wrongLines = [
       ['nonsense'],

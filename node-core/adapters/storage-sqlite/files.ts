@@ -10,6 +10,7 @@ export const storeFiles = (directory: string) => ({
   reserve: join(directory, 'reserve'),
   running: join(directory, 'running'),
   wanted: join(directory, 'wanted'),
+  rolledBack: join(directory, 'rolled-back'),
   backups: join(directory, 'backups'),
 })
 

@@ -4,7 +4,7 @@
  */
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { syncFolder } from '../../adapters/durable-file.ts'
+import { replaceFile, syncFolder } from '../../adapters/durable-file.ts'
 import { pathExists } from '../../adapters/optional-file.ts'
 import { rename } from '../../adapters/rename.ts'
 import { copyStore } from '../../adapters/storage-sqlite/copy.ts'
@@ -24,7 +24,7 @@ const RESTORES_SINCE = 18
 
 /** Returns the path at which the newer database is kept. Errors: `conflict`, `store-locked`, `storage-full`, `storage-corrupt`. */
 export async function rollBack(directory: string, copy: UpgradeCopy, random: RandomBytes): Promise<string> {
-  const { store, backups } = storeFiles(directory)
+  const { store, backups, rolledBack } = storeFiles(directory)
   const stage = join(backups, 'rolling-back')
   const lock = await lockDirectory(directory)
   try {
@@ -35,6 +35,8 @@ export async function rollBack(directory: string, copy: UpgradeCopy, random: Ran
     await markAsRestored(stage, copy, random)
     const kept = await unusedPath(join(backups, `store-after-v${copy.version}`))
     await copyStore(store, kept)
+    // Keeps agents and the service from upgrading it again.
+    await replaceFile(rolledBack, Buffer.from(`${copy.version}\n`))
     for (const end of ['-wal', '-shm']) await rm(store + end, { force: true })
     await rename(storeFiles(stage).store, store)
     await syncFolder(directory)

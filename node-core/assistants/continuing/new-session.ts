@@ -3,7 +3,7 @@ import { mkdir, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { Continuation, ContinuingProgram } from '../../contract/api/library/agents.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
-import { shellWord } from '../../util/shell.ts'
+import { changeFolder, inSequence, shellWord } from '../../util/shell.ts'
 import type { AgentHost } from '../host.ts'
 import { claudeProjectOf } from './last-session.ts'
 
@@ -18,7 +18,7 @@ interface Session {
   id: string
   path: string
   content: string
-  resume: string
+  resume: string[]
 }
 type Writer = (history: Continuation, deps: SessionDeps) => Session
 
@@ -44,7 +44,7 @@ const codex: Writer = ({ turns }, { host, folder, now, random }) => {
     id,
     path: join(host.agentFolders.codex, 'sessions', ...timestamp.slice(0, 10).split('-'), name),
     content: jsonLines([{ timestamp, type: 'session_meta', payload: meta }, ...lines]),
-    resume: `codex resume ${id}`,
+    resume: [`codex resume ${id}`],
   }
 }
 
@@ -76,7 +76,7 @@ const claudeCode: Writer = ({ turns }, { host, folder, now, random }) => {
     id,
     path: join(claudeProjectOf(host, folder), `${id}.jsonl`),
     content: jsonLines(lines),
-    resume: `claude --resume ${id}`,
+    resume: [`claude --resume ${id}`],
   }
 }
 
@@ -123,7 +123,7 @@ const opencode: Writer = ({ turns, title }, { host, folder, now, random }) => {
     time: { created: now, updated: now },
   }
   const path = join(host.agentFolders.opencodeData, 'vivim', `${sessionID}.json`)
-  const resume = `opencode import ${shellWord(path, host.platform)} && opencode --session ${sessionID}`
+  const resume = [`opencode import ${shellWord(path, host.platform)}`, `opencode --session ${sessionID}`]
   return { id: sessionID, path, content: JSON.stringify({ info, messages }), resume }
 }
 
@@ -133,6 +133,6 @@ export async function writeSession(program: ContinuingProgram, history: Continua
   const { id, path, content, resume } = writers[program](history, deps)
   await mkdir(dirname(path), { recursive: true, mode: 0o700 })
   await writeFile(path, content, { flag: 'wx', mode: 0o600 })
-  const command = `cd ${shellWord(deps.folder, deps.host.platform)} && ${resume}`
+  const command = inSequence([changeFolder(deps.folder, deps.host.platform), ...resume], deps.host.platform)
   return { id, path, command, budget: history.budget, omitted: history.omitted }
 }

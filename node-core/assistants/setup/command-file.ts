@@ -8,7 +8,8 @@ import { type Edit, fileEdit, OWN_FILE_MARK } from './settings-edits.ts'
  * cmd.exe reads a batch file in the console's code page, which garbles UTF-8. The user's name is the usual source of accents,
  * so the profile is written as a variable. For any others, the code page is changed while the paths are read.
  */
-function batchFile(line: string, dataDirectory: string, home: string): string {
+export function batchFile(words: readonly string[], { dataDirectory, agentFolders: { home } }: AgentHost, start = ''): string {
+  const line = words.map((word) => (/^[\w.-]+$/.test(word) ? word : `"${word}"`)).join(' ')
   const literal = (text: string): string =>
     text
       .split(`${home}\\`)
@@ -26,14 +27,20 @@ function batchFile(line: string, dataDirectory: string, home: string): string {
     'setlocal',
     'set "VIVIM_WORKING_FOLDER=%CD%"',
     ...(/\P{ASCII}/u.test(paths.join()) ? inUtf8 : paths),
-    '%VIVIM_COMMAND% %*',
+    `${start}%VIVIM_COMMAND% %*`,
   ]
   return lines.map((one) => `@${one}\r\n`).join('')
 }
 
-export function commandEdit({ agentFolders: { commands, home }, cliCommand, dataDirectory, platform }: AgentHost): Edit {
+export function commandEdit(host: AgentHost): Edit {
+  const {
+    agentFolders: { commands },
+    cliCommand,
+    dataDirectory,
+    platform,
+  } = host
+  if (platform === 'win32') return fileEdit(join(commands, 'vivim.cmd'), batchFile(cliCommand, host))
   const line = cliCommand.map((word) => shellWord(word, platform)).join(' ')
-  if (platform === 'win32') return fileEdit(join(commands, 'vivim.cmd'), batchFile(line, dataDirectory, home))
   const data = `[ -n "$VIVIM_DATA" ] || export VIVIM_DATA=${shellWord(dataDirectory, platform)}`
   return { ...fileEdit(join(commands, 'vivim'), `#!/bin/sh\n# ${OWN_FILE_MARK}\n${data}\nexec ${line} "$@"\n`), executable: true }
 }

@@ -4,7 +4,10 @@ import type { AgentClient } from '../../contract/api/library/agents.ts'
 import { HOOK_DEADLINE_MS } from '../../contract/api/library/brief.ts'
 import { shellWord } from '../../util/shell.ts'
 import type { AgentHost } from '../host.ts'
-import { type Edit, fileEdit, hookEdit, OWN_FILE_MARK } from './settings-edits.ts'
+import { hasHooks, hasOtherHooks, hookEdit, POWERSHELL_PIPE, tomlHookEdit } from './hook-edits.ts'
+import { fromWsl } from './other-folders.ts'
+import { readSettingsFile } from './server-entry.ts'
+import { type Edit, fileEdit, OWN_FILE_MARK } from './settings-edits.ts'
 
 /** The program's own limit, for a command that does not even start. */
 const TIMEOUT_MS = 2 * HOOK_DEADLINE_MS
@@ -37,28 +40,43 @@ export const VivimRecall = async ({ directory }) => {
 }
 `
 
-/** `store` has the options that select the library. Undefined for a program without hooks. */
-export function recallEdit(host: AgentHost, client: AgentClient, store: readonly string[]): Edit | undefined {
-  const { agentFolders: folders, cliCommand, platform } = host
-  const line = [...cliCommand, 'recall', '--hook', client, ...store]
-  // On Windows, Claude Code uses Git Bash. The others use PowerShell, which runs a quoted path only after “&”.
-  const call = platform === 'win32' && client !== 'claude-code' ? '& ' : ''
-  const command = call + line.map((word) => shellWord(word, platform)).join(' ')
-  const hooks = (timeout: number) => [{ type: 'command', command, timeout }]
+/** Codex warns if both of its files have hooks, so ours joins the user's. Hooks in an inline list cannot be added to. */
+async function codexEdits(folder: string, group: { hooks: object[] }): Promise<Edit[]> {
+  const json = hookEdit(join(folder, 'hooks.json'), 'SessionStart', group)
+  const toml = tomlHookEdit(join(folder, 'config.toml'), 'SessionStart', group)
+  async function belongsInToml(): Promise<boolean> {
+    const text = await readSettingsFile(toml.path)
+    return hasHooks(text) && !hasOtherHooks(await readSettingsFile(json.path)) && toml.has(toml.apply(text, true))
+  }
+  return (await belongsInToml().catch(() => false)) ? [toml, json] : [json, toml]
+}
+
+/** The edit that adds the hook, and then those for the other places where it may be. `store` has the library's options. */
+export async function recallEdits(host: AgentHost, client: AgentClient, store: readonly string[]): Promise<Edit[]> {
+  const { agentFolders: folders } = host
+  const wsl = fromWsl(host, client)
+  const platform = wsl ? 'linux' : host.platform
+  const line = [...(wsl?.hookCommand ?? host.cliCommand), 'recall', '--hook', client, ...store]
+  const quoted = line.map((word) => shellWord(word, platform)).join(' ')
+  // PowerShell runs a quoted path only after “&”.
+  const command = platform === 'win32' ? `& ${quoted}${POWERSHELL_PIPE}` : quoted
+  // On Windows, Claude Code's shell is Git Bash or PowerShell. With `args` it uses neither.
+  const call = platform === 'win32' && client === 'claude-code' ? { command: line[0], args: line.slice(1) } : { command }
+  const hooks = (timeout: number) => [{ type: 'command', ...call, timeout }]
   // A resumed session still has its brief.
   const group = { matcher: 'startup|clear|compact', hooks: hooks(TIMEOUT_MS / 1000) }
   switch (client) {
     case 'claude-code':
-      return hookEdit(join(folders.claudeCode, 'settings.json'), 'SessionStart', group)
+      return [hookEdit(join(folders.claudeCode, 'settings.json'), 'SessionStart', group)]
     case 'codex':
-      return hookEdit(join(folders.codex, 'hooks.json'), 'SessionStart', group)
+      return await codexEdits(folders.codex, group)
     case 'gemini-cli':
-      return hookEdit(join(folders.gemini, 'settings.json'), 'SessionStart', { hooks: hooks(TIMEOUT_MS) })
+      return [hookEdit(join(folders.gemini, 'settings.json'), 'SessionStart', { hooks: hooks(TIMEOUT_MS) })]
     case 'cursor':
-      return hookEdit(join(folders.cursor, 'hooks.json'), 'sessionStart', { command }, '{\n  "version": 1\n}\n')
+      return [hookEdit(join(folders.cursor, 'hooks.json'), 'sessionStart', { command }, '{\n  "version": 1\n}\n')]
     case 'opencode':
-      return fileEdit(join(folders.opencode, 'plugins', 'vivim-recall.js'), opencodePlugin(line))
+      return [fileEdit(join(folders.opencode, 'plugins', 'vivim-recall.js'), opencodePlugin(line))]
     case 'claude-desktop':
-      return undefined
+      return []
   }
 }

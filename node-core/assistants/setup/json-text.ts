@@ -38,13 +38,16 @@ export function removeValue(text: string, path: JSONPath): string {
   if (!member || !parent) return text
   const siblings = parent.children ?? []
   const scanner = createScanner(text, true)
-  const commas = [siblings[siblings.indexOf(member) - 1], member].flatMap((node) => {
+  const commas = [member, siblings[siblings.indexOf(member) - 1]].flatMap((node) => {
     if (!node) return []
     scanner.setPosition(endOf(node))
     scanner.scan()
     return text[scanner.getTokenOffset()] === ',' ? { offset: scanner.getTokenOffset(), length: 1, content: '' } : []
   })
-  const offset = text.slice(0, member.offset).trimEnd().length
+  const above = text.slice(0, member.offset).trimEnd()
+  // The line break after a comment must stay, unless another one follows.
+  const endsComment = /\/\/.*$/.test(above) && !/^[ \t]*,?[ \t]*[\r\n]/.test(text.slice(endOf(member)))
+  const offset = endsComment ? member.offset : above.length
   const cut = applyEdits(text, [{ offset, length: endOf(member) - offset, content: '' }, ...commas.slice(0, 1)])
   const end = endOf(parent) - (text.length - cut.length)
   if (cut.slice(parent.offset + 1, end - 1).trim() !== '') return cut

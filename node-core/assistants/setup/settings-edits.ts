@@ -1,10 +1,11 @@
 /** Adds VIVIM's entry to a settings file, or removes it, and leaves the rest as the user wrote it. */
 import { isDeepStrictEqual } from 'node:util'
-import { type JSONPath, type ParseError, parse as parseJsonc } from 'jsonc-parser'
-import { parse as parseToml, stringify as stringifyToml } from 'smol-toml'
+import { type ParseError, parse as parseJsonc } from 'jsonc-parser'
+import { stringify as stringifyToml } from 'smol-toml'
 import { valueAt } from '../../contract/capture.ts'
 import { isObject } from '../../util/is-object.ts'
 import { removeValue, setValue } from './json-text.ts'
+import { readToml, replaceTables, tablesOf } from './toml-text.ts'
 
 /** Texts are undefined for a file that does not exist. Each function throws if the file is malformed or the entry is the user's. */
 export interface Edit {
@@ -26,19 +27,11 @@ export interface ServerList {
   section: string
 }
 
-function readJson(text = ''): unknown {
+export function readJson(text = ''): unknown {
   const errors: ParseError[] = []
   const settings: unknown = parseJsonc(text.replace(/^\ufeff/, '').trim() || '{}', errors, { allowTrailingComma: true })
   if (errors.length > 0) throw new Error('is not valid JSON')
   return settings
-}
-
-function readToml(text = ''): object {
-  try {
-    return parseToml(text, { integersAsBigInt: 'asNeeded' })
-  } catch {
-    throw new Error('is not valid TOML')
-  }
 }
 
 const isToml = (path: string): boolean => path.endsWith('.toml')
@@ -54,7 +47,10 @@ export function entryIn({ path, section }: ServerList, text: string | undefined)
   return entry
 }
 
-const BLANK_JSON = '{}\n'
+/** An entry that is already right is not written again, so one that the user added to a read-only file counts. */
+export const isSameValue = (a: unknown, b: unknown): boolean => isDeepStrictEqual(structuredClone(a), structuredClone(b))
+
+export const BLANK_JSON = '{}\n'
 
 export function serverEdit(list: ServerList, entry: Entry): Edit {
   const { path, section } = list
@@ -66,7 +62,7 @@ export function serverEdit(list: ServerList, entry: Entry): Edit {
     blank: BLANK_JSON,
     has,
     apply(text, on) {
-      if (!has(text) && !on) return text
+      if (isSameValue(entryIn(list, text), on ? entry : undefined)) return text
       const before = text?.trim() ? text : BLANK_JSON
       const after = on ? setValue(before, [section, 'vivim'], entry) : removeValue(before, [section, 'vivim'])
       if (has(after) !== on) throw new Error('could not be edited')
@@ -75,70 +71,25 @@ export function serverEdit(list: ServerList, entry: Entry): Edit {
   }
 }
 
-function tomlEdit({ path, section }: ServerList, entry: Entry, has: Edit['has']): Edit {
+function tomlEdit(list: ServerList, entry: Entry, has: Edit['has']): Edit {
+  const { path, section } = list
   const content = stringifyToml({ [section]: { vivim: entry } }).trim()
   const others = (text: string | undefined): object => {
     const settings = readToml(text)
     return { ...settings, [section]: { ...(valueAt(settings, section) ?? {}), vivim: undefined } }
   }
-  /** A table of ours: its header and the key lines below it. Comments belong to the user. */
-  const tables = new RegExp(String.raw`(?:^\r?\n)?^\[${section}\.vivim(?:\.[^\]\n]*)?\][^\n]*\n?(?:[^[#\r\n][^\n]*\n?)*`, 'gm')
   return {
     path,
     content,
     blank: '',
     has,
     apply(text, on) {
-      if (!has(text) && !on) return text
-      const rest = (text ?? '').replace(tables, '')
-      const after = on ? `${rest}${rest === '' ? '' : rest.endsWith('\n') ? '\n' : '\n\n'}${content}\n` : rest
-      // Editing by line is right only if nothing else changed.
+      if (isSameValue(entryIn(list, text), on ? entry : undefined)) return text
+      const tables = tablesOf(text ?? '')
+      const old = tables.filter((table) => table.path[0] === section && table.path[1] === 'vivim')
+      const after = replaceTables(tables, old, on ? `${content}\n` : '')
+      // Editing the text is right only if nothing else changed.
       if (has(after) !== on || !isDeepStrictEqual(others(after), others(text))) throw new Error('could not be edited')
-      return after
-    },
-  }
-}
-
-/** Only the hook that `vivim setup` writes has these words. */
-const HOOK_WORDS = ' recall --hook '
-
-/** Adds `item` to the hooks of an event. An item is a command, or a group of commands under `hooks`. */
-export function hookEdit(path: string, event: string, item: object, blank = BLANK_JSON): Edit {
-  const isOurs = (hook: unknown): boolean => String(valueAt(hook, 'command')).includes(HOOK_WORDS)
-  function itemsIn(text: string | undefined): unknown[] {
-    const settings = readJson(text)
-    const hooks = valueAt(settings, 'hooks')
-    const items = valueAt(hooks, event)
-    if (!isObject(settings) || (hooks !== undefined && !isObject(hooks)) || (items !== undefined && !Array.isArray(items)))
-      throw new Error('is malformed')
-    return items ?? []
-  }
-  /** The user may have added commands to our group. Then only our command is ours. */
-  function find(text: string | undefined): { at: JSONPath; isWhole: boolean } | undefined {
-    // A malformed file without our hook must not stand in the way of an undo.
-    if (!text?.includes(HOOK_WORDS)) return undefined
-    for (const [index, one] of itemsIn(text).entries()) {
-      const group = valueAt(one, 'hooks')
-      const commands = Array.isArray(group) ? group : [one]
-      const inner = commands.findIndex(isOurs)
-      const isWhole = commands.length === 1
-      if (inner >= 0) return { at: ['hooks', event, index, ...(isWhole ? [] : ['hooks', inner])], isWhole }
-    }
-    return undefined
-  }
-  return {
-    path,
-    content: JSON.stringify({ hooks: { [event]: [item] } }, null, 2),
-    blank,
-    has: (text) => find(text) !== undefined,
-    apply(text, on) {
-      const found = find(text)
-      if (!found && !on) return text
-      let after = text?.trim() ? text : blank
-      if (found && !(on && found.isWhole)) after = removeValue(after, found.at)
-      // A hook keeps its place, because Codex remembers by position which hooks are trusted.
-      if (on) after = setValue(after, found?.isWhole ? found.at : ['hooks', event, itemsIn(after).length], item)
-      itemsIn(after)
       return after
     },
   }

@@ -5,7 +5,7 @@ import { agentClients, type SetupPlan } from '../../contract/api/library/agents.
 import { isVivimError, toProblem } from '../../contract/errors.ts'
 import { suggestFolders } from '../../library/imports/index.ts'
 import type { AgentHost } from '../host.ts'
-import { applySetup, describeSetup, type SetupOptions } from './setup.ts'
+import { applySetup, describeOthers, describeSetup, type SetupOptions } from './setup.ts'
 
 type Host = AgentHost & Pick<FeatureContext['config'], 'places'>
 type Folder = SetupPlan['folders'][number]
@@ -13,10 +13,14 @@ type Folder = SetupPlan['folders'][number]
 /** These create their folder of sessions only with the first one. */
 const CREATED_LATER = ['claude-code', 'codex', 'gemini-cli'] as const
 
+export const reasonOf = (error: unknown): string =>
+  isVivimError(error) ? (error.detail ?? toProblem(error).title) : String(error)
+
 /** Reads no conversation, and needs no store. */
 export async function planSetup(host: Host, given: SetupOptions, watched: ReadonlySet<string> = new Set()): Promise<SetupPlan> {
   const all = await Promise.all(agentClients.map((client) => describeSetup(host, client, given)))
-  const programs = all.filter(({ found }) => found)
+  const others = (await describeOthers(host, given)).filter(({ installed }) => installed)
+  const programs = [...all.filter(({ found }) => found), ...others]
   const folders: Folder[] = await suggestFolders(host.places, watched)
   for (const program of CREATED_LATER) {
     const [path] = host.places[program]
@@ -36,11 +40,13 @@ export async function applyPlan(
   { programs = true, folders = true, ...given }: SetupOptions & { programs?: boolean; folders?: boolean },
   watch: (folder: Pick<Folder, 'path' | 'kind'> & { given: true }) => Promise<unknown>,
 ): Promise<SetupPlan> {
-  const reasonOf = (error: unknown): string => (isVivimError(error) ? (error.detail ?? toProblem(error).title) : String(error))
   const done: SetupPlan = { programs: programs ? [] : plan.programs, folders: folders ? [] : plan.folders }
   for (const setup of programs ? plan.programs : [])
     done.programs.push(
-      await applySetup(host, setup.target, true, given).catch((error) => ({ ...setup, problem: reasonOf(error) })),
+      await applySetup(host, setup.target, true, { ...given, folder: setup.folder }).catch((error) => ({
+        ...setup,
+        problem: reasonOf(error),
+      })),
     )
   for (const folder of folders ? plan.folders : []) {
     const { path, kind } = folder

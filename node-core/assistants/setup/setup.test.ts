@@ -1,35 +1,19 @@
-import { existsSync, globSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import fc from 'fast-check'
 import { beforeEach, describe, expect, it } from 'vitest'
-import { testFolder } from '../../../tests/kit/cleanup.ts'
-import { agentFolders } from '../../config/agent-folders.ts'
-import { type AgentClient, agentClients } from '../../contract/api/library/agents.ts'
-import type { AgentHost } from '../host.ts'
+import { agentHome } from '../../../tests/kit/services/agent-home.ts'
+import { type AgentClient, agentClients, setupTargets } from '../../contract/api/library/agents.ts'
+import { hookEdit } from './hook-edits.ts'
 import { configuredServer, serverLists } from './server-entry.ts'
-import { hookEdit } from './settings-edits.ts'
 import { applySetup, describeSetup } from './setup.ts'
 
-let home: string
-let host: AgentHost
+let { home, host, put, read, files } = {} as ReturnType<typeof agentHome>
 beforeEach(() => {
-  home = testFolder()
-  const folders = agentFolders({ HOME: home }, 'linux')
-  host = { agentFolders: folders, cliCommand: ['/opt/my app/vivim'], dataDirectory: '/data', platform: 'linux', version: '1' }
+  ;({ home, host, put, read, files } = agentHome())
 })
 
-function put(name: string, content: string): void {
-  mkdirSync(dirname(join(home, name)), { recursive: true })
-  writeFileSync(join(home, name), content)
-}
-const read = (name: string): string => readFileSync(join(home, name), 'utf8')
-const files = (): Record<string, string> =>
-  Object.fromEntries(
-    globSync(['**', '.*', '.*/**'], { cwd: home }).flatMap((name) =>
-      statSync(join(home, name)).isFile() ? [[name, read(name)]] : [],
-    ),
-  )
 async function serverOf(client: AgentClient) {
   const [list] = serverLists(host.agentFolders, client)
   return list && (await configuredServer(list))
@@ -61,7 +45,7 @@ describe('the hook that prints the brief', () => {
   )
 
   it('leaves any settings file as it was when it is added and removed', () => {
-    const edit = hookEdit('settings.json', 'SessionStart', { command: 'vivim recall --hook codex' })
+    const edit = hookEdit('settings.json', 'SessionStart', { command: 'vivim recall --hook codex --data d' })
     const hooks = fc.record(
       { Stop: fc.jsonValue(), SessionStart: fc.array(fc.jsonValue(), { minLength: 1 }) },
       { requiredKeys: ['Stop'] },
@@ -71,7 +55,7 @@ describe('the hook that prints the brief', () => {
       fc.property(settings, fc.constantFrom('', ' ', '    ', '\t'), (value, indent) => {
         const text = JSON.stringify(value, null, indent)
         const added = edit.apply(text, true) ?? ''
-        expect(JSON.parse(added).hooks.SessionStart.at(-1)).toEqual({ command: 'vivim recall --hook codex' })
+        expect(JSON.parse(added).hooks.SessionStart.at(-1)).toEqual({ command: 'vivim recall --hook codex --data d' })
         expect(edit.apply(added, false)).toBe(text)
       }),
     )
@@ -172,5 +156,28 @@ describe('the files that the setup of 0.4.0 wrote', () => {
     for (const on of isUpgraded ? [true, false] : [false]) for (const client of agentClients) await applySetup(host, client, on)
     expect(files()).toEqual({})
     expect(existsSync(join(home, '.codex'))).toBe(true)
+  })
+})
+
+describe('the files that the setup of 0.5.0 wrote', () => {
+  const made = gunzipSync(readFileSync(join(import.meta.dirname, '../../../tests/compat/0.5.0/agents/made.json.gz')))
+  beforeEach(() => {
+    for (const [name, text] of Object.entries<string>(JSON.parse(made.toString()).setup))
+      put(name, text.replaceAll('{node}', '/old/node').replaceAll('{checkout}', '/old').replaceAll('{data}', '/data'))
+  })
+
+  it.each(agentClients)('are rewritten for %s, with the same access', async (client) => {
+    const hasHook = client === 'claude-desktop' ? undefined : true
+    const before = await describeSetup(host, client)
+    const { options } = (await serverOf(client)) ?? {}
+    expect([before.installed, before.recall, before.reads, before.readsChosen]).toEqual([true, hasHook, 'all', false])
+    const done = await applySetup(host, client, true, { readsIfNew: 'sessions' })
+    expect([done.hookChanged, (await serverOf(client))?.options]).toEqual([hasHook, options])
+    for (const { path } of done.files) expect(readFileSync(path, 'utf8')).not.toContain('/old/')
+  })
+
+  it('are all removed by an undo', async () => {
+    for (const target of setupTargets) await applySetup(host, target, false)
+    expect(files()).toEqual({})
   })
 })

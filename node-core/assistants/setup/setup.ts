@@ -1,20 +1,23 @@
 /** Adds VIVIM to an agent program's settings, or removes it. If any file cannot be edited, none is changed. */
 import { existsSync } from 'node:fs'
-import { chmod, lstat, realpath, rm, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { makeFolder, replaceFile } from '../../adapters/durable-file.ts'
 import type { AssistantReads } from '../../contract/api/fields.ts'
 import type { AgentClient, Setup, SetupTarget } from '../../contract/api/library/agents.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { AgentHost } from '../host.ts'
 import { commandEdit } from './command-file.ts'
-import { recallEdit } from './hooks.ts'
+import { recallEdits } from './hooks.ts'
+import { launcherOf } from './installed-copy.ts'
+import { fromWsl, hostAt, otherFolders, rememberFolder } from './other-folders.ts'
 import { type ConfiguredServer, configuredServer, readSettingsFile, serverLists, takeOption } from './server-entry.ts'
 import { type Edit, type Entry, fileEdit, OWN_FILE_MARK, serverEdit } from './settings-edits.ts'
+import { type Change, writeAll } from './write-all.ts'
 
 export interface SetupOptions {
   account?: Did | undefined
+  /** The program's own folder, if it is one that the user has added. */
+  folder?: string | undefined
   /** An absolute path. */
   passphraseFile?: string | undefined
   /** False leaves out the brief at the start of a session, or removes it. */
@@ -94,30 +97,35 @@ function shareEdit(folders: AgentHost['agentFolders'], client: AgentClient): Edi
   }
 }
 
+interface Edits {
+  edits: Edit[]
+  /** The first is where the hook belongs. It is removed from the others. */
+  hooks: Edit[]
+  before?: Access
+  after?: Access
+}
+
 async function editsOf(
   host: AgentHost,
   target: SetupTarget,
   given: SetupOptions,
   report: (path: string, error: unknown) => void,
-): Promise<{ edits: Edit[]; hook?: Edit | undefined; before?: Access; after?: Access }> {
-  if (target === 'command') return { edits: [commandEdit(host)] }
+): Promise<Edits> {
+  if (target === 'command') return { edits: [commandEdit(host)], hooks: [] }
+  const command = fromWsl(host, target)?.command ?? host.cliCommand
   const edits: Edit[] = []
-  let hook: Edit | undefined
+  let hooks: Edit[] = []
   const [before, after]: [string[][], string[][]] = [[], []]
   for (const list of serverLists(host.agentFolders, target)) {
     const earlier: ConfiguredServer | undefined = await configuredServer(list).catch((error) => void report(list.path, error))
     const { all, store } = serverOptions(host, target, given, earlier?.options)
-    edits.push(serverEdit(list, serverEntry(target, [...host.cliCommand, 'mcp', ...all], earlier?.entry)))
-    hook = recallEdit(host, target, store)
+    edits.push(serverEdit(list, serverEntry(target, [...command, 'mcp', ...all], earlier?.entry)))
+    hooks = await recallEdits(host, target, store)
     if (earlier) before.push(earlier.options)
     after.push(all)
   }
-  return {
-    edits: [...edits, shareEdit(host.agentFolders, target), hook].filter((edit) => edit !== undefined),
-    hook,
-    before: accessOf(before),
-    after: accessOf(after),
-  }
+  const share = shareEdit(host.agentFolders, target)
+  return { edits: [...edits, ...(share ? [share] : []), ...hooks], hooks, before: accessOf(before), after: accessOf(after) }
 }
 
 /** Whether the program has been used on this computer. */
@@ -134,55 +142,59 @@ function isFound({ agentFolders: folders }: AgentHost, target: SetupTarget): boo
   return signs[target].some((path) => existsSync(path))
 }
 
-/** Follows a symbolic link and keeps the mode, because many people keep their settings in a repository. */
-async function write({ path, executable, blank }: Edit, text: string | undefined): Promise<void> {
-  if (text === undefined || (text === blank && !(await lstat(path)).isSymbolicLink())) return await rm(path, { force: true })
-  const real = await realpath(path).catch(() => path)
-  const mode = (await stat(real).catch(() => undefined))?.mode ?? (executable ? 0o755 : 0o600)
-  await makeFolder(dirname(real))
-  await replaceFile(real, Buffer.from(text))
-  await chmod(real, mode)
-}
-
-async function plan(host: AgentHost, target: SetupTarget, given: SetupOptions, on: boolean) {
-  const setup: Setup = { target, found: isFound(host, target), installed: false, files: [] }
+async function plan(own: AgentHost, target: SetupTarget, given: SetupOptions, on: boolean) {
+  const { folder } = given
+  const host = { ...hostAt(own, target, folder), cliCommand: launcherOf(own) }
+  const setup: Setup = { target, ...(folder && { folder }), found: isFound(host, target), installed: false, files: [] }
+  const cliProblem = own.cliProblem?.[target === 'command' ? 'terminal' : 'agents']
+  if (on && cliProblem) setup.problem = cliProblem
   const report = (path: string, error: unknown): void => {
     setup.problem = `${path} ${error instanceof Error ? error.message : 'cannot be edited'}. Nothing was changed.`
   }
-  const { edits, hook, ...access } = await editsOf(host, target, given, report)
-  Object.assign(setup, access.before)
-  /** Gemini CLI has its servers and its hooks in one file. */
-  const changes = new Map<string, [Edit, string | undefined]>()
+  const { edits, hooks, ...access } = await editsOf(host, target, given, report)
+  /** One file can have both the servers and the hooks. */
+  const changes = new Map<string, Change>()
+  let isHookChanged = false
   for (const edit of edits) {
-    const isWanted = edit !== hook || given.recall !== false
+    const isHook = hooks.includes(edit)
+    const isWanted = !isHook || (edit === hooks[0] && given.recall !== false)
     if (isWanted) setup.files.push({ path: edit.path, content: edit.content })
     try {
-      const before = changes.get(edit.path)?.[1] ?? (await readSettingsFile(edit.path))
-      if (edit === hook) setup.recall = edit.has(before)
-      setup.installed ||= edit.has(before)
-      const after = edit.apply(before, on && isWanted)
-      if (after !== before) changes.set(edit.path, [edit, after])
+      const earlier = changes.get(edit.path)
+      const text = earlier ? earlier.after : await readSettingsFile(edit.path)
+      if (isHook) setup.recall ||= edit.has(text)
+      setup.installed ||= edit.has(text)
+      const after = edit.apply(text, on && isWanted)
+      if (after === text) continue
+      changes.set(edit.path, { ...edit, before: earlier ? earlier.before : text, after })
+      isHookChanged ||= isHook && isWanted
     } catch (error) {
       report(edit.path, error)
     }
   }
-  return { setup, changes, access: access.after }
+  const recall = on && given.recall !== false
+  const done: Setup = {
+    ...setup,
+    ...(on && access.after),
+    installed: on,
+    ...(hooks.length > 0 && { recall }),
+    ...(recall && setup.recall && isHookChanged && { hookChanged: true }),
+  }
+  return { setup: { ...setup, ...access.before }, changes: [...changes.values()], done }
 }
 
 export const describeSetup = async (host: AgentHost, target: SetupTarget, given: SetupOptions = {}): Promise<Setup> =>
   (await plan(host, target, given, true)).setup
 
-/** Error: `bad-request`, which names the file that cannot be edited. */
+/** The programs in the folders that the user has added. */
+export const describeOthers = async (host: AgentHost, given: SetupOptions = {}): Promise<Setup[]> =>
+  await Promise.all((await otherFolders(host)).map(({ target, folder }) => describeSetup(host, target, { ...given, folder })))
+
+/** The caller has installed the copy that the entries name. Error: `bad-request`, which names the file that cannot be edited. */
 export async function applySetup(host: AgentHost, target: SetupTarget, on: boolean, given: SetupOptions = {}): Promise<Setup> {
-  const { setup, changes, access } = await plan(host, target, given, on)
+  const { setup, changes, done } = await plan(host, target, given, on)
   if (setup.problem) throw new VivimError('bad-request', setup.problem)
-  for (const [edit, text] of changes.values()) await write(edit, text)
-  return {
-    target,
-    found: setup.found,
-    files: setup.files,
-    ...(on && access),
-    installed: on,
-    ...(setup.recall !== undefined && { recall: on && given.recall !== false }),
-  }
+  if (on && !given.folder) await rememberFolder(host, target)
+  await writeAll(changes)
+  return done
 }

@@ -61,7 +61,7 @@ export type Parsed =
   | { readonly kind: 'run'; readonly command: Command; readonly given: RawArguments; readonly globals: Globals }
   /** `topic` is one command, a command group, or undefined for the overview. */
   | { readonly kind: 'help'; readonly topic: readonly Command[] | undefined }
-  | { readonly kind: 'version' }
+  | { readonly kind: 'version' | 'all-commands' }
 
 /** Parses the arguments after the program name. Error: `bad-request` with a usage message. */
 export function parseLine(args: readonly string[], commands: readonly Command[]): Parsed {
@@ -74,6 +74,7 @@ export function parseLine(args: readonly string[], commands: readonly Command[])
     return { kind: 'help', topic: undefined }
   }
   const asksHelp = tokens.some((token) => token.kind === 'option' && token.name === 'help')
+  if (first.value === 'help' && second?.value === 'all') return { kind: 'all-commands' }
   if (first.value === 'help')
     return {
       kind: 'help',
@@ -100,7 +101,7 @@ export function parseLine(args: readonly string[], commands: readonly Command[])
 function throwUnknownCommand(first: string, commands: readonly Command[]): never {
   const group = commands.filter(({ name }) => name.startsWith(`${first} `)).map(({ name }) => name.slice(first.length + 1))
   if (group.length > 0) throw new VivimError('bad-request', `“vivim ${first}” needs a subcommand: ${group.join(', ')}.`)
-  throw new VivimError('bad-request', `There is no command “${first}”. “vivim help” lists them.`)
+  throw new VivimError('bad-request', `There is no command “${first}”. “vivim help all” lists them.`)
 }
 
 function topicOf(words: readonly string[], commands: readonly Command[]): readonly Command[] | undefined {

@@ -160,6 +160,7 @@ export function createContext(needs: {
       }
       try {
         lastOpened = (wishes?.again && lastOpened) || (await context.keychain(config, { ...wishes, onDeriving }))
+        await (await import('../client/before-opening.ts')).beforeOpening(config, wishes?.standby === true && !wishes.generate)
       } catch (error) {
         await (await preloading)?.terminate()
         throw error

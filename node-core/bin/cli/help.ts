@@ -7,13 +7,23 @@ export interface Topic {
   readonly commands: readonly Command[]
 }
 
-/** Top-level help, with one line per command. */
+const HEADING = ['vivim: your AI conversations, on your own encrypted node.', '', 'Usage: vivim COMMAND …', '']
+
+/** Top-level help, which fits on one screen. */
+export function shortOverview(commands: readonly Command[]): string {
+  return [
+    ...HEADING,
+    ...columns(commands.map(({ name, summary }) => [name, summary])),
+    '',
+    '“vivim COMMAND --help” shows its options and examples.',
+    '“vivim help all” lists every command.',
+  ].join('\n')
+}
+
+/** One line for every command. */
 export function overview(topics: readonly Topic[]): string {
   return [
-    'vivim: your AI conversations, on your own encrypted node.',
-    '',
-    'Usage: vivim COMMAND …',
-    '',
+    ...HEADING,
     ...topics.flatMap(({ title, commands }) => [`${title}:`, ...commandLines(commands, ''), '']),
     'Global options:',
     ...optionLines(globals),

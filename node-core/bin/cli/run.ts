@@ -1,6 +1,6 @@
 /** Parses a command line and runs its command. */
 import { loadCommands } from '../commands/load.ts'
-import { overviewText } from '../commands/overview.ts'
+import { allCommandsText, overviewText } from '../commands/overview.ts'
 import { type ExitCode, parseLine } from './arguments.ts'
 import { createContext } from './context.ts'
 import { helpOf } from './help.ts'
@@ -20,7 +20,8 @@ export async function run(args: readonly string[], folder: string, signal: Abort
   try {
     const parsed = parseLine(args, await loadCommands(args))
     if (parsed.kind !== 'run') {
-      terminal.print(parsed.kind === 'help' ? (parsed.topic ? helpOf(parsed.topic) : overviewText) : findVersion(folder))
+      if (parsed.kind === 'help') terminal.print(parsed.topic ? helpOf(parsed.topic) : overviewText)
+      else terminal.print(parsed.kind === 'version' ? findVersion(folder) : allCommandsText)
       return 0
     }
     const { command, given, globals } = parsed

@@ -5,12 +5,13 @@ import { setTimeout } from 'node:timers/promises'
 import { systemClock as clock, systemRandom as random } from '../../adapters/clock.ts'
 import { openFileKeychain } from '../../adapters/keychain-file/keychain.ts'
 import { MemoryKeychain } from '../../adapters/keychain-memory/keychain.ts'
-import { readConfig } from '../../config/config.ts'
+import { type Config, readConfig } from '../../config/config.ts'
 import type { ConversationId } from '../../contract/ids.ts'
 import type { Checker } from '../../contract/self-test.ts'
 import type { Keychain } from '../../ports/keychain.ts'
 import type { NodeClient } from '../client/client.ts'
 import { inProcessClient } from '../client/in-process.ts'
+import { checkAgentParts } from './agent-parts.ts'
 import { SAMPLE_ADDRESS, SAMPLE_ENDING, SAMPLE_WORD, sampleExport } from './sample.ts'
 
 const POLL_MS = 50
@@ -28,7 +29,8 @@ async function until<T>(signal: AbortSignal, find: () => Promise<T | undefined |
 }
 
 /** `folder` is empty, and `page` is the built UI. */
-export async function checkNode({ check }: Checker, folder: string, page: string | undefined): Promise<void> {
+export async function checkNode(checker: Checker, folder: string, page: string | undefined): Promise<void> {
+  const { check } = checker
   await using nodes = new AsyncDisposableStack()
   const environment = { HOME: folder, USERPROFILE: folder, APPDATA: folder, LOCALAPPDATA: folder, XDG_CONFIG_HOME: folder }
 
@@ -37,19 +39,20 @@ export async function checkNode({ check }: Checker, folder: string, page: string
     const { createNode } = await import('../../app/node.ts')
     const config = readConfig({ data: join(folder, name), port: 0, deviceName: name, p2pListen }, environment)
     const node = nodes.use(await createNode(config, { keychain, logger: { info() {}, error() {} }, ...(page && { page }) }))
-    return { node, client: inProcessClient(node, undefined) }
+    return { node, config, client: inProcessClient(node, undefined) }
   }
   async function startPeer(name: string, keychain: Keychain) {
-    const { node, client } = await open(name, keychain, ['/ip4/127.0.0.1/tcp/0'])
+    const { node, config, client } = await open(name, keychain, ['/ip4/127.0.0.1/tcp/0'])
     const { url } = await node.listen()
     await client.call('profile.set', { handle: name })
-    return { client, url }
+    return { client, config, url }
   }
   const finds = async (client: NodeClient, signal: AbortSignal): Promise<boolean> =>
     (await client.call('search.find', { q: SAMPLE_WORD }, signal)).items.length > 0
 
   let keychain: Keychain
   let author: NodeClient
+  let settings: Config
   let reader: NodeClient
   let items: ConversationId[]
 
@@ -66,8 +69,9 @@ export async function checkNode({ check }: Checker, folder: string, page: string
     new Database(':memory:').exec('CREATE VIRTUAL TABLE words USING fts5(text)').close()
   })
   await check('node', ['passphrase file', 'database'], async (signal) => {
-    const { client, url } = await startPeer('author', keychain)
+    const { client, config, url } = await startPeer('author', keychain)
     author = client
+    settings = config
     const { get } = await import('node:http')
     for (const path of ['/readyz', '/']) {
       // Unlike fetch, this never goes through a proxy that the user has configured.
@@ -109,6 +113,7 @@ export async function checkNode({ check }: Checker, folder: string, page: string
     await restoreBackup(path, { dataDirectory: join(folder, 'restored'), phrase, keychain: keys, clock, random, device, signal })
     expect(await finds((await open('restored', keys, [])).client, signal), 'The restored library lacks the sample.')
   })
+  await checkAgentParts(checker, () => ({ config: settings, client: author }), environment)
   await check('invite', ['node'], async (signal) => {
     reader = (await startPeer('reader', new MemoryKeychain())).client
     for (const client of [author, reader])

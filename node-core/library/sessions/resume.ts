@@ -1,5 +1,5 @@
 /** The command that resumes a session in its own program. Pure. */
-import { shellWord } from '../../util/shell.ts'
+import { changeFolder, inSequence } from '../../util/shell.ts'
 
 const commands: Readonly<Record<string, string>> = {
   'claude-code': 'claude --resume',
@@ -13,6 +13,6 @@ export function resumeCommand(source: string, key: string, folder: string | unde
   const id = source === 'gemini-cli' ? key.split('/')[0] : key
   if (!Object.hasOwn(commands, source) || !id || !/^\w[\w-]{0,100}$/.test(id)) return null
   const safeFolder = platform === 'win32' ? /^[a-z]:[\\/][^\p{C}"“”„%$`!]*$/iu : /^\/[^\p{C}\\]*$/u
-  const change = folder && safeFolder.test(folder) ? `cd ${shellWord(folder, platform)} && ` : ''
-  return `${change}${commands[source]} ${id}`
+  const change = folder && safeFolder.test(folder) ? [changeFolder(folder, platform)] : []
+  return inSequence([...change, `${commands[source]} ${id}`], platform)
 }

@@ -13,7 +13,7 @@ const lines = [
   ['restore', 'vivim restore FILE'],
   ['status', 'vivim status'],
   ['doctor', 'vivim doctor'],
-  ['help', 'vivim --help'],
+  ['help', 'vivim help all'],
 ] as const
 
 /** The most used `vivim` commands. */

@@ -13,7 +13,7 @@ const TIMEOUT_MS = 60_000
 const isPassedOn = (name: string): boolean => !/^(?:VIVIM_|CREDENTIALS_DIRECTORY$)/.test(name)
 
 /** Returns why a search failed, if it did. */
-async function tryServer({ entry, line: [command = '', ...args] }: ConfiguredServer, version: string) {
+export async function tryServer({ entry, line: [command = '', ...args] }: ConfiguredServer, version: string) {
   const [{ Client }, { StdioClientTransport }] = await Promise.all([
     import('@modelcontextprotocol/sdk/client/index.js'),
     import('@modelcontextprotocol/sdk/client/stdio.js'),

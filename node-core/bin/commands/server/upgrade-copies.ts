@@ -43,6 +43,7 @@ const rollBackCommand = command({
     else {
       terminal.say(loss)
       terminal.say('Install the previous release now, because this one would upgrade the database again.')
+      terminal.say('Agents and the service get no access until you run that release’s “vivim setup”.')
       terminal.say(`The newer database is kept as ${kept}. Delete that file when you no longer need it.`)
     }
     return 0

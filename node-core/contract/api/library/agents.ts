@@ -48,9 +48,11 @@ export type Continuation = z.output<typeof continuation>
 
 const setup = z.object({
   target: z.enum(setupTargets),
+  folder: z.string().optional().describe('The program’s own folder, if the user added it.'),
   found: z.boolean().describe('Whether the program has been used on this computer.'),
   installed: z.boolean(),
   recall: z.boolean().optional().describe('Whether its sessions start with a brief. Absent if they cannot.'),
+  hookChanged: z.boolean().optional().describe('An earlier hook was just rewritten. Codex must trust it again.'),
   reads: assistantReads.optional().describe('What its entry lets it read. Absent if it has none.'),
   readsChosen: z.boolean().optional().describe('False for an entry that reads everything because nobody has chosen.'),
   limited: z.boolean().optional().describe('Whether its entry also limits it to tags or projects.'),
@@ -67,6 +69,7 @@ const setupPlan = z.object({
 })
 export type SetupPlan = z.output<typeof setupPlan>
 
+const path = z.string().min(1).max(4096).describe('The folder of Codex, Claude Code or Gemini CLI, such as one in WSL.')
 const recall = z.boolean().default(true).describe('Adds the brief at the start of each session.')
 const reads = assistantReads.optional().describe('Absent: an existing entry keeps its access, and a new one gets “all”.')
 
@@ -99,7 +102,7 @@ export const agents = defineMethods({
     callers: 'session',
     capability: 'admin',
     input: z.strictObject({}),
-    output: pageOf(setup),
+    output: pageOf(setup).extend({ others: z.array(setup).default([]).describe('The programs in folders that the user added.') }),
     errors: [],
   },
   'agents.set-up': {
@@ -108,7 +111,17 @@ export const agents = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'admin',
-    input: z.strictObject({ target: z.enum(setupTargets), on: z.boolean(), recall, reads }),
+    input: z.strictObject({ target: z.enum(setupTargets), on: z.boolean(), recall, reads, folder: path.optional() }),
+    output: setup,
+    errors: [],
+  },
+  'agents.set-folder': {
+    http: 'POST /api/v1/agents/folders',
+    summary: 'Adds an agent program’s folder and imports its sessions, or takes VIVIM out of that folder and forgets it.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'admin',
+    input: z.strictObject({ path, on: z.boolean() }),
     output: setup,
     errors: [],
   },

@@ -1,0 +1,149 @@
+import { execFileSync } from 'node:child_process'
+import { existsSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { agentHome } from '../../../tests/kit/services/agent-home.ts'
+import { newestVersion } from '../../adapters/storage-sqlite/migrate.ts'
+import { migrations } from '../../app/migrations.ts'
+import { beforeOpening } from '../../bin/client/before-opening.ts'
+import type { AgentHost } from '../host.ts'
+import { installCopy, installedCopy, launcherOf, removeCopy, SCHEMA } from './installed-copy.ts'
+import { type Run, userService } from './service.ts'
+
+function machine() {
+  const { home, host, put } = agentHome('o’neil’s "home" $x')
+  /** A package whose Node is a script that prints the program. */
+  function release(version: string, node = 'test "$1" = -e || cat "$1"'): AgentHost {
+    put(`${version}/package.json`, '{}')
+    put(`${version}/out/node/vivim.js.map`, '')
+    const cliCommand = [put(`${version}/node`, `#!/bin/sh\n${node}\n`, 0o755), put(`${version}/out/node/vivim.js`, version)]
+    return { ...host, version, cliCommand, dataDirectory: join(home, 'data') }
+  }
+  const launcher = join(host.agentFolders.installation, 'vivim')
+  const running = (): string => execFileSync(launcher, { encoding: 'utf8' })
+  const copies = (): string[] => readdirSync(host.agentFolders.installation).filter((name) => /^\d/.test(name))
+  const setSchema = (schema: number) =>
+    writeFileSync(launcher, readFileSync(launcher, 'utf8').replace(/schema \d+/, `schema ${schema}`))
+  return { home, put, release, running, copies, setSchema }
+}
+
+it('knows the newest schema', () => expect(SCHEMA).toBe(newestVersion(migrations)))
+
+describe.skipIf(process.platform === 'win32')('the installed copy', () => {
+  it('runs after its source is overwritten and deleted', async () => {
+    const { home, put, release, running } = machine()
+    const host = release('1.0.0')
+    expect([await installCopy(host), await installCopy(host)]).toEqual([true, false])
+    put('1.0.0/out/node/vivim.js', 'half a build')
+    rmSync(join(home, '1.0.0'), { recursive: true })
+    expect(running()).toBe('1.0.0')
+    expect([await removeCopy(host), existsSync(host.agentFolders.installation)]).toEqual([true, false])
+  })
+
+  it('is replaced by an older release only after a roll-back', async () => {
+    const { release, running } = machine()
+    for (const version of ['1.9.0', '1.10.0', '1.10.0-beta.1', '1.9.0']) await installCopy(release(version))
+    expect(running()).toBe('1.10.0')
+    await installCopy(release('1.9.0'), true)
+    expect(running()).toBe('1.9.0')
+  })
+
+  it('stays if the new one does not run', async () => {
+    const { release, running, copies } = machine()
+    await installCopy(release('1.0.0'))
+    await expect(installCopy(release('2.0.0', 'echo "libicu not found" >&2; exit 1'))).rejects.toMatchObject({
+      detail: expect.stringContaining('libicu not found'),
+    })
+    expect([running(), copies().length]).toEqual(['1.0.0', 1])
+  })
+
+  it('is made again if one of its files is gone', async () => {
+    const { release, running } = machine()
+    const host = release('1.0.0')
+    await installCopy(host)
+    rmSync(join((await installedCopy(host))?.folder ?? '', 'node'))
+    await installCopy(host)
+    expect(running()).toBe('1.0.0')
+  })
+
+  it('keeps one predecessor', async () => {
+    const { release, copies } = machine()
+    for (const host of ['1.0.0', '2.0.0', '3.0.0'].map((version) => release(version))) {
+      await installCopy(host)
+      utimesSync((await installedCopy(host))?.folder ?? '', 0, 0)
+    }
+    expect(copies().map((name) => name[0])).toEqual(['2', '3'])
+  })
+
+  it('is started on Windows by a Node and a module whose paths never change', async () => {
+    const { release } = machine()
+    const hosts = ['1.0.0', '2.0.0'].map((version) => ({ ...release(version), platform: 'win32' as const }))
+    for (const host of hosts) {
+      await installCopy(host)
+      const [node = '', module = ''] = launcherOf(hosts[0] ?? host)
+      expect(execFileSync(node, [module], { encoding: 'utf8' })).toContain(`import './${host.version}-`)
+    }
+  })
+
+  it('is replaced before a newer schema only for the store that was set up', async () => {
+    const { home, release, running, setSchema } = machine()
+    await installCopy(release('1.0.0'))
+    const next = release('2.0.0')
+    await beforeOpening(next, false)
+    setSchema(SCHEMA - 1)
+    await beforeOpening({ ...next, dataDirectory: join(home, 'other') }, false)
+    expect(running()).toBe('1.0.0')
+    await beforeOpening(next, false)
+    expect(running()).toBe('2.0.0')
+  })
+
+  it('does not open a rolled-back store by itself until the user has upgraded it again', async () => {
+    const { put, release } = machine()
+    const host = release('1.0.0')
+    put('data/rolled-back', `${SCHEMA}\n`)
+    await expect(beforeOpening(host, true)).rejects.toMatchObject({ detail: expect.stringContaining('rolled back') })
+    await beforeOpening(host, false)
+    await expect(beforeOpening(host, true)).resolves.toBeUndefined()
+  })
+})
+
+describe('the service', () => {
+  function serviceOn(platform: NodeJS.Platform, refused = '') {
+    const { host, put, files } = agentHome()
+    const calls: string[] = []
+    const run: Run = async (_, ...args) => {
+      calls.push(args.find((word) => !word.startsWith('-')) ?? '')
+      if (args.includes(refused)) throw new Error('refused')
+    }
+    return { service: userService({ ...host, platform, dataDirectory: '/R&D 100%' }, run), calls, put, files }
+  }
+
+  it.each([
+    ['linux', '"serve" "--service" "--data" "/R&D 100%%"', ['enable', 'reset-failed', 'restart', 'disable']],
+    [
+      'darwin',
+      '<string>--service</string><string>--data</string><string>/R&amp;D 100%</string>',
+      ['bootout', 'bootstrap', 'bootout'],
+    ],
+  ] as const)('of %s is written, started and removed', async (platform, line, expected) => {
+    const { service, calls, files } = serviceOn(platform)
+    await service.install(undefined)
+    expect(readFileSync(service.path, 'utf8')).toContain(line)
+    await service.remove()
+    expect([calls, files()]).toEqual([expected, {}])
+  })
+
+  it('leaves no unit that systemd has refused', async () => {
+    const { service, files } = serviceOn('linux', 'enable')
+    await expect(service.install(undefined)).rejects.toMatchObject({ detail: 'The service did not start: refused' })
+    expect(files()).toEqual({})
+  })
+
+  it('leaves a unit of the user’s own alone', async () => {
+    const { service, calls, put, files } = serviceOn('linux')
+    put('.config/systemd/user/vivim.service', '[Service]\n')
+    await expect(service.install(undefined)).rejects.toMatchObject({ detail: expect.stringContaining('your own') })
+    await service.remove()
+    expect([calls, Object.values(files())]).toEqual([[], ['[Service]\n']])
+  })
+})

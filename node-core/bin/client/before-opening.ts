@@ -1,0 +1,31 @@
+/** Keeps the installed copy and the store's schema in step. */
+import { rm } from 'node:fs/promises'
+import { readIfThere } from '../../adapters/optional-file.ts'
+import { storeFiles } from '../../adapters/storage-sqlite/files.ts'
+import type { AgentHost } from '../../assistants/host.ts'
+import { installCopy, installedCopy, SCHEMA, servesStore } from '../../assistants/setup/installed-copy.ts'
+import { VivimError } from '../../contract/errors.ts'
+
+/** The first schema that a roll-back has undone, until the user upgrades the store again. */
+export async function rolledBackSchema(dataDirectory: string): Promise<number | undefined> {
+  return Number(await readIfThere(storeFiles(dataDirectory).rolledBack)) || undefined
+}
+
+/**
+ * Call this before the store is opened, and so migrated. `isAutomatic`: an agent or a service asks for it, not the user.
+ * Errors: `conflict` after a roll-back, and those of {@link installCopy}.
+ */
+export async function beforeOpening(config: AgentHost, isAutomatic: boolean): Promise<void> {
+  const undone = await rolledBackSchema(config.dataDirectory)
+  const wouldUpgradeAgain = undone !== undefined && undone <= SCHEMA
+  if (wouldUpgradeAgain && isAutomatic)
+    throw new VivimError(
+      'conflict',
+      'The library was rolled back. Run the previous release’s “vivim setup”, or this one’s to upgrade it again.',
+    )
+  // The agents' copy could not open the store after the migration.
+  const isBehind = ((await installedCopy(config))?.schema ?? SCHEMA) < SCHEMA
+  if (isBehind && (await servesStore(config)) && (await installCopy(config)))
+    await (await import('../../assistants/setup/service.ts')).userService(config).restart()
+  if (wouldUpgradeAgain) await rm(storeFiles(config.dataDirectory).rolledBack)
+}

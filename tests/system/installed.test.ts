@@ -1,0 +1,98 @@
+/** `vivim setup` from a checkout that is then deleted. */
+import { spawnSync } from 'node:child_process'
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { testFolder } from '../kit/cleanup.ts'
+import { type Machine, newMachine } from '../kit/nodes/machine.ts'
+import { longPoll } from '../kit/nodes/paired-nodes.ts'
+import { releasedMachine } from '../kit/nodes/released-node.ts'
+import { leaveOut, requires } from '../kit/requires.ts'
+import { startMcp, writeAgentSession } from '../kit/services/agent-history.ts'
+
+const root = join(import.meta.dirname, '../..')
+const inHome = ({ environment }: Machine, path = ''): string => join(environment['HOME'] ?? '', path)
+const entryOf = (machine: Machine): string[] => {
+  const { command, args } = JSON.parse(readFileSync(inHome(machine, '.claude.json'), 'utf8')).mcpServers.vivim
+  return [command, ...args]
+}
+function briefOf(machine: Machine): string {
+  const [{ command }] = JSON.parse(readFileSync(inHome(machine, '.claude/settings.json'), 'utf8')).hooks.SessionStart[0].hooks
+  const input = JSON.stringify({ cwd: machine.folder })
+  return spawnSync(command, { shell: true, env: { ...machine.environment, PATH: '' }, input, encoding: 'utf8' }).stdout
+}
+
+it('gives agents the brief and the tools after the checkout is deleted, until an undo leaves only the library', {
+  timeout: 180_000,
+}, async (context) => {
+  await requires(context, 'posix')
+  const checkout = testFolder()
+  for (const name of ['out/node', 'out/renderer', 'package.json'])
+    cpSync(join(root, name), join(checkout, name), { recursive: true, filter: (path) => !path.endsWith('.map') })
+  symlinkSync(join(root, 'node_modules'), join(checkout, 'node_modules'))
+  await using machine = await newMachine({ bare: true, program: join(checkout, 'out/node/vivim.js') })
+  const home = join(machine.folder, "Zoë's home")
+  Object.assign(machine.environment, { HOME: home, SHELL: '/bin/zsh' })
+  writeAgentSession(home, 'claude-code', machine.folder, 'Count the walnuts')
+
+  const { stderr } = await machine.done(['setup', '--yes'], { passphraseFile: null })
+  expect(stderr).toMatch(/can read everything that is not private.*is not on your PATH.*\.zshrc/s)
+  expect(existsSync(inHome(machine, '.config/systemd'))).toBe(false)
+  rmSync(checkout, { recursive: true })
+
+  const vivim = (...args: string[]) => spawnSync(inHome(machine, '.local/bin/vivim'), args, { env: machine.environment, encoding: 'utf8' })
+  {
+    await using mcp = await startMcp(machine, entryOf(machine))
+    expect(await mcp.call('search', { query: 'walnuts' })).toContain('Count the walnuts')
+    await expect.poll(() => briefOf(machine), longPoll).toContain('Count the walnuts')
+  }
+  expect(vivim('setup', 'claude-code', '--reads', 'sessions', '--yes').stderr).toContain('can read your coding sessions')
+  expect(vivim('setup', '--at-login')).toMatchObject({ status: 2, stderr: expect.stringContaining('No service can run here') })
+
+  expect(vivim('setup', '--undo')).toMatchObject({ status: 0 })
+  const left = ['.claude.json', '.local/bin/vivim', '.local/lib/vivim'].filter((name) => existsSync(inHome(machine, name)))
+  expect([left, existsSync(join(machine.data, 'store.db')), existsSync(join(machine.data, 'running'))]).toEqual([[], true, false])
+})
+
+it('changes no settings and leaves no part of the copy if the disk fills up', { timeout: 120_000 }, async (context) => {
+  await using machine = await newMachine()
+  const disk = inHome(machine, '.local/lib')
+  mkdirSync(disk, { recursive: true })
+  if (spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=8m', 'vivim-test', disk]).status !== 0) leaveOut(context, 'mounting needs root')
+  using _mounted = { [Symbol.dispose]: () => void spawnSync('umount', ['--lazy', disk]) }
+  const { code, stderr } = await machine.vivim(['setup', 'claude-code', '--yes'])
+  expect([code, stderr]).toEqual([1, expect.stringContaining('It needs about 200 MB. Nothing was changed.')])
+  expect([readdirSync(join(disk, 'vivim')), existsSync(inHome(machine, '.claude.json'))]).toEqual([[], false])
+})
+
+it('serves the entries of 0.5.0, and keeps agents from upgrading a store that was rolled back', { timeout: 300_000 }, async (context) => {
+  await requires(context, 'posix')
+  await requires(context, 'release')
+  await using released = await releasedMachine()
+  await using machine = await newMachine()
+  Object.assign(machine.environment, released.environment)
+  const store = { data: released.data }
+  writeAgentSession(inHome(released), 'claude-code', released.folder, 'Count the walnuts')
+  writeAgentSession(inHome(released), 'codex', released.folder, 'Sell the walnuts')
+  await released.done(['setup', '--yes'])
+  // As after a `git pull`, the same paths now hold this release.
+  for (const name of ['.claude.json', '.claude/settings.json']) {
+    const path = inHome(released, name)
+    writeFileSync(path, readFileSync(path, 'utf8').replace(released.line([])[1] ?? '', machine.line([])[1] ?? ''))
+  }
+  {
+    await using mcp = await startMcp(released, entryOf(released))
+    expect(await mcp.call('search', { query: 'walnuts' })).toContain('Sell the walnuts')
+    await expect.poll(() => briefOf(released), longPoll).toContain('Sell the walnuts')
+  }
+  expect((await machine.done(['setup', '--yes'], store)).stderr).toContain('Codex must trust it again')
+  expect(entryOf(released)[0]).toBe(inHome(released, '.local/lib/vivim/vivim'))
+
+  await machine.done(['backups', 'roll-back', '--yes'], store)
+  {
+    await using mcp = await startMcp(released, entryOf(released))
+    await expect(mcp.call('search', { query: 'walnuts' })).rejects.toThrow('rolled back')
+  }
+  expect(briefOf(released)).not.toContain('walnuts')
+  expect((await released.done(['list'])).stdout).toContain('walnuts')
+})
