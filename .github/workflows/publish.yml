@@ -1,4 +1,5 @@
-# When a draft is published, this gives the image its version's tag, and offers a pre-release to the Beta channel.
+# When a draft is published, this gives the image its version's tag, offers a pre-release to the Beta channel, and
+# publishes the npm package.
 name: Publish
 on:
   release:
@@ -22,3 +23,26 @@ jobs:
       - run: bash resources/package/github-addresses.sh >>"$GITHUB_ENV"
       - run: bash resources/package/release-step.sh publish-image
       - run: bash resources/package/release-step.sh publish-beta
+
+  # npm trusts this workflow by OIDC, so there is no token. The variable says that the owner has registered the package.
+  npm:
+    if: startsWith(github.event.release.tag_name, 'v') && vars.VIVIM_NPM_PACKAGE != ''
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    permissions:
+      contents: read
+      id-token: write
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          ref: ${{ github.event.release.tag_name }}
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+          check-latest: true
+          package-manager-cache: false
+      - run: bash resources/package/github-addresses.sh >>"$GITHUB_ENV"
+      - run: bash resources/package/release-step.sh publish-npm
+        env:
+          GH_TOKEN: ${{ github.token }}
+          VIVIM_NPM_PACKAGE: ${{ vars.VIVIM_NPM_PACKAGE }}

@@ -5,7 +5,10 @@ import { VivimError } from '../contract/errors.ts'
 import type { Output } from '../contract/method.ts'
 
 /** The computer and user whose agent programs are meant. */
-export type AgentHost = Pick<FeatureContext['config'], 'agentFolders' | 'cliCommand' | 'cliProblem' | 'dataDirectory' | 'platform' | 'version'>
+export type AgentHost = Pick<
+  FeatureContext['config'],
+  'agentFolders' | 'cliCommand' | 'cliProblem' | 'dataDirectory' | 'platform' | 'version'
+>
 
 export function assertOwnComputer({ databaseUrl }: Pick<FeatureContext['config'], 'databaseUrl'>): void {
   if (databaseUrl !== undefined) throw new VivimError('forbidden', 'A cluster has no agent programs.')

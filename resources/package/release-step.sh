@@ -63,7 +63,15 @@ case ${1:-} in
       gh release create beta --prerelease --title 'Beta channel' --notes 'Apps on the Beta channel read these files.'
     gh release upload beta --clobber "$work"/beta-*.json
     ;;
+  publish-npm)
+    # The released file is published under the name that the owner registered. npm checks the repository against the workflow's.
+    gh release download "v$version" --pattern "vivim-$version.tgz" --dir "$work"
+    tar -xzf "$work/vivim-$version.tgz" -C "$work"
+    cd "$work/package"
+    npm pkg set "name=$VIVIM_NPM_PACKAGE" repository.type=git "repository.url=git+$VIVIM_REPOSITORY_URL.git"
+    npm publish --access public --tag "$(is_pre_release && echo beta || echo latest)"
+    ;;
   *)
-    fail 'Usage: release-step.sh check-tag | installers | image ARCHITECTURE | draft | publish-image | publish-beta'
+    fail 'Usage: release-step.sh check-tag | installers | image ARCHITECTURE | draft | publish-image | publish-beta | publish-npm'
     ;;
 esac

@@ -12,6 +12,7 @@ const standIn = `#!/bin/bash
 echo "$(basename "$0") $*"
 for word in "$@" "$VIVIM_UPDATES_SIGNING_KEY_FILE"; do if [ -f "$word" ]; then cat "$word"; fi; done
 if [[ $* == *--json\\ assets* ]]; then echo "$ASSETS"; fi
+if [[ $* == *download*.tgz* ]]; then mkdir -p package && tar -czf "\${@: -1}/$5" package; fi
 [[ -z $FAILS || $* != *$FAILS* ]]
 `
 
@@ -72,4 +73,13 @@ it('copies the manifests of a signed pre-release to the Beta channel, which it c
   expect(step('2.1.0-beta.1', ['publish-beta'], signed).stdout).toMatch(/create beta --prerelease.*upload beta/s)
   expect(step('2.1.0-beta.1', ['publish-beta'])).toMatchObject({ status: 0, stdout: '' })
   expect(step('2.0.0', ['publish-beta'], signed)).toMatchObject({ status: 0, stdout: '' })
+})
+
+it('publishes the released package to npm under the registered name, and a pre-release as beta', () => {
+  const registered = { VIVIM_NPM_PACKAGE: '@owner/name' }
+  expect(step('2.0.0', ['publish-npm'], registered).stdout).toMatch(
+    /name=@owner\/name .*url=git\+https:\/\/repository.invalid.git\nnpm publish --access public --tag latest/,
+  )
+  expect(step('2.1.0-beta.1', ['publish-npm'], registered).stdout).toContain('--tag beta')
+  expect(step('2.0.0', ['publish-npm']).stdout).not.toContain('npm publish')
 })

@@ -40,7 +40,8 @@ it('gives agents the brief and the tools after the checkout is deleted, until an
   expect(existsSync(inHome(machine, '.config/systemd'))).toBe(false)
   rmSync(checkout, { recursive: true })
 
-  const vivim = (...args: string[]) => spawnSync(inHome(machine, '.local/bin/vivim'), args, { env: machine.environment, encoding: 'utf8' })
+  const vivim = (...args: string[]) =>
+    spawnSync(inHome(machine, '.local/bin/vivim'), args, { env: machine.environment, encoding: 'utf8' })
   {
     await using mcp = await startMcp(machine, entryOf(machine))
     expect(await mcp.call('search', { query: 'walnuts' })).toContain('Count the walnuts')
@@ -58,14 +59,17 @@ it('changes no settings and leaves no part of the copy if the disk fills up', { 
   await using machine = await newMachine()
   const disk = inHome(machine, '.local/lib')
   mkdirSync(disk, { recursive: true })
-  if (spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=8m', 'vivim-test', disk]).status !== 0) leaveOut(context, 'mounting needs root')
+  if (spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=8m', 'vivim-test', disk]).status !== 0)
+    leaveOut(context, 'mounting needs root')
   using _mounted = { [Symbol.dispose]: () => void spawnSync('umount', ['--lazy', disk]) }
   const { code, stderr } = await machine.vivim(['setup', 'claude-code', '--yes'])
   expect([code, stderr]).toEqual([1, expect.stringContaining('It needs about 200 MB. Nothing was changed.')])
   expect([readdirSync(join(disk, 'vivim')), existsSync(inHome(machine, '.claude.json'))]).toEqual([[], false])
 })
 
-it('serves the entries of 0.5.0, and keeps agents from upgrading a store that was rolled back', { timeout: 300_000 }, async (context) => {
+it('serves the entries of 0.5.0, and keeps agents from upgrading a store that was rolled back', {
+  timeout: 300_000,
+}, async (context) => {
   await requires(context, 'posix')
   await requires(context, 'release')
   await using released = await releasedMachine()
