@@ -8,10 +8,19 @@ export type Meter = (status: number, seconds: number) => void
 /** Process metrics cannot be stopped, and would keep a closed node in memory if they were in its registry. */
 const processMetrics = new Registry()
 
+const LONGEST_TIMER_MS = 2 ** 31 - 1
+
+/**
+ * By default the event loop's delay is sampled every 10 ms and its utilization every 100 ms, which would keep an idle machine
+ * awake. The second has no switch, so its timer gets the longest interval and its metrics are removed.
+ */
+function collectProcessMetrics(): void {
+  collectDefaultMetrics({ register: processMetrics, eventLoopMonitoringPrecision: 1000, eventLoopUtilizationTimeout: LONGEST_TIMER_MS })
+  for (const kind of ['summary', 'histogram']) processMetrics.removeSingleMetric(`nodejs_eventloop_utilization_${kind}`)
+}
+
 export function createMetrics() {
-  // The default 10 ms event-loop sampling would keep an idle machine awake.
-  if (processMetrics.getMetricsAsArray().length === 0)
-    collectDefaultMetrics({ register: processMetrics, eventLoopMonitoringPrecision: 1000 })
+  if (processMetrics.getMetricsAsArray().length === 0) collectProcessMetrics()
   const registry = Registry.merge([processMetrics])
   const requests = new Counter({
     name: 'vivim_http_requests_total',

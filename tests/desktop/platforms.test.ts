@@ -66,6 +66,15 @@ it('never registers the AppImage whose terminal started it', async () => {
   )
 })
 
+it('sets up no agent from a disk image, or from the portable app', async () => {
+  await using machine = await newMachine()
+  const words = ['setup', 'claude-code', '--yes']
+  await expect(command(machine, words, {}, onDiskImage)).rejects.toThrow('Move it to Applications')
+  const portable = { PORTABLE_EXECUTABLE_FILE: 'D:\\VIVIM.exe', PORTABLE_EXECUTABLE_APP_FILENAME: 'vivim-node' }
+  await expect(command(machine, words, portable)).rejects.toThrow('The portable app cannot answer agents')
+  expect(existsSync(join(machine.folder, 'home/.claude.json'))).toBe(false)
+})
+
 it('does not start at login from a disk image', async () => {
   await using machine = await newMachine()
   await expect(command(machine, ['setup', '--at-login'], {}, onDiskImage)).rejects.toThrow('Move it to Applications')

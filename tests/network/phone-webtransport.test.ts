@@ -10,16 +10,18 @@ import { requires } from '../kit/requires.ts'
 const KUBO_DEFAULTS = ['udp/4001/webrtc-direct', 'udp/4001/quic-v1', 'udp/4001/quic-v1/webtransport']
 
 it.for([
-  ['kubo', 'webtransport'],
-  ['a peer relay', 'webrtc-direct'],
-])(
+  ['kubo', 'webtransport', KUBO_DEFAULTS],
+  // A browser tries webrtc-direct first.
+  ['kubo without webrtc-direct', 'webtransport', KUBO_DEFAULTS.slice(1)],
+  ['a peer relay', 'webrtc-direct', undefined],
+] as const)(
   'a paired browser reaches the node’s API through %s after the node’s HTTP port changes',
-  async ([program, transport], test) => {
+  async ([, transport, sockets], test) => {
     for (const requirement of ['network', 'nat', 'kubo', 'chromium'] as const) await requires(test, requirement)
     await using stack = new AsyncDisposableStack()
     const internet = stack.use(newInternet())
     const relay = stack.use(
-      await (program === 'kubo' ? kuboOn(internet.publicHost(), KUBO_DEFAULTS) : relayOn(internet.publicHost())),
+      await (sockets ? kuboOn(internet.publicHost(), sockets) : relayOn(internet.publicHost())),
     )
     // The node listens on TCP only, so the relay is the one address that a browser can dial.
     const host = internet.home().host()
