@@ -15,7 +15,11 @@ const LONGEST_TIMER_MS = 2 ** 31 - 1
  * awake. The second has no switch, so its timer gets the longest interval and its metrics are removed.
  */
 function collectProcessMetrics(): void {
-  collectDefaultMetrics({ register: processMetrics, eventLoopMonitoringPrecision: 1000, eventLoopUtilizationTimeout: LONGEST_TIMER_MS })
+  collectDefaultMetrics({
+    register: processMetrics,
+    eventLoopMonitoringPrecision: 1000,
+    eventLoopUtilizationTimeout: LONGEST_TIMER_MS,
+  })
   for (const kind of ['summary', 'histogram']) processMetrics.removeSingleMetric(`nodejs_eventloop_utilization_${kind}`)
 }
 

@@ -20,9 +20,7 @@ it.for([
     for (const requirement of ['network', 'nat', 'kubo', 'chromium'] as const) await requires(test, requirement)
     await using stack = new AsyncDisposableStack()
     const internet = stack.use(newInternet())
-    const relay = stack.use(
-      await (sockets ? kuboOn(internet.publicHost(), sockets) : relayOn(internet.publicHost())),
-    )
+    const relay = stack.use(await (sockets ? kuboOn(internet.publicHost(), sockets) : relayOn(internet.publicHost())))
     // The node listens on TCP only, so the relay is the one address that a browser can dial.
     const host = internet.home().host()
     const node = stack.use(
