@@ -18,7 +18,7 @@ export const features = socialFeatures
       (await import('../account/tokens/tokens.ts')).createTokens(context, { hosting, devices }),
   })
   .add('projects', {
-    hosted: ['list', 'get', 'create', 'update', 'merge', 'move', 'set-private', 'activity', 'work'].map(
+    hosted: ['list', 'get', 'create', 'update', 'merge', 'move', 'set-private', 'questions', 'answer', 'activity', 'work'].map(
       (verb) => `projects.${verb}`,
     ),
     async create(context, { library: { library, projects }, tokens, sharing, circles }) {

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { beforeEach, expect, it } from 'vitest'
 import { forTest, testFolder } from '../kit/cleanup.ts'
 import { fill, hides, openApp, openSetting, press, screen, shows, user, waitFor } from '../kit/dom/app.ts'
-import { importSessions, put, titlesByProject } from '../kit/nodes/projects.ts'
+import { importSessions, makeRepository, put, titlesByProject } from '../kit/nodes/projects.ts'
 import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
 
 let node: SocialNode
@@ -108,4 +108,15 @@ it('asks for the name of a ChatGPT project', async () => {
   await fill(screen.findByRole('textbox', { name: /What is it called/ }), 'Garden')
   await press('Save')
   await screen.findByRole('heading', { level: 1, name: 'Garden' })
+})
+
+it('asks on the home whether a removed folder belongs to a private project', async () => {
+  const { Tax } = await importSessions(node, home, { Tax: makeRepository(join(home, 'books')), Vat: join(home, 'books-vat') })
+  const project = (await node.call('conversations.get', { conversation: Tax as never })).projectId ?? ''
+  await node.call('projects.update', { project, rule: 'private' })
+  await openApp(node, '/overview')
+  await shows('Does this belong to the private project “books”?')
+  await press('Lift Private')
+  await hides(/Does this belong/)
+  expect((await node.call('conversations.list', { private: true })).items.map(({ title }) => title)).toEqual(['Tax'])
 })

@@ -38,6 +38,8 @@ const defences = {
     'tests/security/private: is absent from every method that lists something',
     'tests/security/private: is not found by any of its ids',
     'tests/security/private: is absent from every MCP tool',
+    'tests/security/private-work: becomes private when it grows by a /cd, and stays so after a restart',
+    'tests/security/private-work: is private if it continues a conversation that became private',
     'node-core/bin/commands/library/projects: lifts Private only after a yes in a terminal',
   ],
   'A project’s team': [

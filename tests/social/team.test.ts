@@ -1,4 +1,5 @@
-/** Three people with clones of one repository link it to a circle. */
+/** Two people with clones of one repository, and one with a fork of it, link it to a circle. */
+import { appendFileSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -27,11 +28,12 @@ function work(home: string, cwd: string, prompt: string, age = HOUR) {
   return session
 }
 
-async function member(handle: string, folder: string, remote: string) {
+async function member(handle: string, folder: string, remote: string, upstream?: string) {
   const home = await mkdtemp(join(tmpdir(), 'vivim-team-'))
   cleanup.defer(() => rm(home, { recursive: true, force: true }))
   const node = cleanup.use(await socialNode({ handle, home }))
   const clone = makeRepository(join(home, folder), remote)
+  if (upstream) appendFileSync(join(clone, '.git/config'), `[remote "upstream"]\n\turl = ${upstream}\n`)
   const session = (prompt: string, age?: number) => work(home, clone, prompt, age).importInto(node)
   const old = await session('Set up the shop', 20 * DAY)
   const project = (await node.call('conversations.get', { conversation: old })).projectId ?? ''
@@ -58,7 +60,7 @@ async function share(conversation: ConversationId, policy: object = { circles: [
 beforeAll(async () => {
   alice = await member('alice', 'code/shop', 'git@git.example.org:acme/shop.git')
   bob = await member('bob', 'src/shop-clone', 'https://bob:hunter2@git.example.org/acme/shop')
-  carol = await member('carol', 'shop', 'https://git.example.org/acme/shop.git')
+  carol = await member('carol', 'shop', 'https://git.example.org/carol/shop.git', 'https://git.example.org/acme/shop.git')
   circle = await circleOf(alice.node, 'Shop team', [bob.node, carol.node])
   await alice.call('projects.update', { project: alice.project, rule: 'offer', circle })
   for (const { call, project } of [bob, carol]) await call('projects.update', { project, circle })
@@ -117,7 +119,7 @@ describe('a post to the project’s circle', () => {
     await settled(...nodes())
   }, 90_000)
 
-  it('appears with its author on the page of every member, also of one who was offline', async () => {
+  it('appears with its author on the page of every member, also of one who has a fork and was offline', async () => {
     for (const one of [alice, bob, carol])
       expect(await postsOn(one)).toMatchObject([{ id: post, author: { id: alice.node.did } }])
   })

@@ -44,7 +44,10 @@ function fitted(page: ToolResult & { items: ToolResult[] }): ToolResult {
   return { ...page, items }
 }
 
-export function createTools({ call, openPath, transcripts, now }: ToolDeps, access: CircleAccess): Tools {
+export function createTools(
+  { call, openPath, transcripts, now }: ToolDeps,
+  access: CircleAccess & { folder?: string | undefined },
+): Tools {
   const filter = assistantFilter(access)
   const closed = access.reads === 'sessions' ? WEB_CHATS_CLOSED : undefined
 
@@ -180,7 +183,9 @@ export function createTools({ call, openPath, transcripts, now }: ToolDeps, acce
     },
 
     async save_snippet(input) {
-      return { conversation: (await call('library.capture', { ...input, tags: access.tags.slice(0, 1) })).id }
+      return {
+        conversation: (await call('library.capture', { ...input, folder: access.folder, tags: access.tags.slice(0, 1) })).id,
+      }
     },
 
     async draft_share({ items, comment }) {

@@ -14,3 +14,12 @@ export function workingFolder(): string {
     )
   return process.cwd()
 }
+
+/** Like `workingFolder`, for a command that can do without it. The folder may also have been deleted. */
+export function knownFolder(): string | undefined {
+  try {
+    return workingFolder()
+  } catch {
+    return undefined
+  }
+}

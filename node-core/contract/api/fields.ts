@@ -81,3 +81,8 @@ export const conversationFilters = {
   from: time.optional().describe('Not before: milliseconds since 1970.'),
   to: time.optional().describe('Before: milliseconds since 1970.'),
 }
+
+export const workingFolder = z
+  .string()
+  .max(4096)
+  .describe('The caller’s folder on this computer. A snippet is private if the folder that it was saved from is.')

@@ -4,7 +4,7 @@ import { z } from 'zod'
 import { entityPattern } from '../ids.ts'
 import { defineMethods } from '../method.ts'
 import { circleId } from '../social/policy.ts'
-import { assistantReads, cursor, label, limitOf, nothing, pageOf, time } from './fields.ts'
+import { assistantReads, cursor, label, limitOf, nothing, pageOf, time, workingFolder } from './fields.ts'
 
 /** There is no admin scope: a token must not create credentials that outlive it. */
 export const tokenScopes = ['read', 'write', 'share'] as const
@@ -100,6 +100,7 @@ export const assistant = defineMethods({
     callers: 'local',
     input: z.strictObject({
       ...access.shape,
+      folder: workingFolder.optional(),
       tool: z.enum(assistantToolNames),
       input: z.record(z.string(), z.unknown()).default({}),
     }),

@@ -17,6 +17,8 @@ export interface Origins {
   folders: string[]
   hasMoreFolders: boolean
   originals: Original[]
+  /** The ids of the snippets that it saved. */
+  saved: string[]
 }
 
 export function originsOf(extra: JsonObject | undefined): Origins {
@@ -25,5 +27,26 @@ export function originsOf(extra: JsonObject | undefined): Origins {
   const continued = extra?.['continuedFrom']
   const originals = listed('copyOf').flatMap((one) => original.safeParse(one).data ?? [])
   if (typeof continued === 'string') originals.push({ conversation: continued })
-  return { folders: folders.slice(0, MAX_FOLDERS + 1), hasMoreFolders: folders.length > MAX_FOLDERS, originals }
+  const saved = listed('savedSnippets').filter((id) => typeof id === 'string')
+  return { folders: folders.slice(0, MAX_FOLDERS + 1), hasMoreFolders: folders.length > MAX_FOLDERS, originals, saved }
+}
+
+const MAX_FIELD_CHARACTERS = 20_000
+
+/** The longest start of a list that is small enough for a conversation's head. */
+function fitting<Item>(items: readonly Item[]): Item[] {
+  let size = 0
+  return items.filter((item) => {
+    size += JSON.stringify(item).length
+    return size <= MAX_FIELD_CHARACTERS
+  })
+}
+
+/** The origins as a stored field, so that Private is decided without reading any content. Undefined if there are none. */
+export function originsField(extra: JsonObject | undefined): Origins | undefined {
+  const all = originsOf(extra)
+  if (all.folders.length + all.originals.length + all.saved.length === 0) return undefined
+  const folders = fitting(all.folders)
+  const hasMoreFolders = all.hasMoreFolders || folders.length < all.folders.length
+  return { folders, hasMoreFolders, originals: fitting(all.originals), saved: fitting(all.saved) }
 }

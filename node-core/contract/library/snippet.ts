@@ -25,7 +25,7 @@ export const snippet = { source: 'vivim', beginning: 'snippet-', message: 'text'
 export function snippetPart(
   conversation: Uint8Array,
   key: string,
-  { text, title = titleFromText(text) }: Pick<Input<(typeof snippets)['library.capture']>, 'text' | 'title'>,
+  { text, title = titleFromText(text), folder }: Pick<Input<(typeof snippets)['library.capture']>, 'text' | 'title' | 'folder'>,
   time: number,
 ): PartOf<'library.conversations-imported'> {
   const { source, beginning, message } = snippet
@@ -33,7 +33,12 @@ export function snippetPart(
   return [
     { conversation, incarnation: 0, import: fromBase32(key), source, key: `${beginning}${key}`, updated: time },
     {
-      fields: { ...(title === undefined ? {} : { title: title.toWellFormed() }), created: time, updated: time },
+      fields: {
+        ...(title === undefined ? {} : { title: title.toWellFormed() }),
+        ...(folder && { origins: { folders: [folder.toWellFormed()] } }),
+        created: time,
+        updated: time,
+      },
       messages: [{ id: message, parent: null, role: 'user', time, parts: parts }],
       orders: [0],
     },

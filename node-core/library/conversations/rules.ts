@@ -46,7 +46,7 @@ export interface Fields {
   /** Document type, such as `project` or `memory`. Unset for conversations. */
   kind: string
   /** From `extra`, so that it is known without reading that. Unset if it would be empty. */
-  origins: Origins
+  origins: Partial<Origins>
   /** Hash of the provider's other fields, which are stored in the contribution. */
   extra: string
 }

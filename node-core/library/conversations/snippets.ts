@@ -4,7 +4,7 @@ import type { snippets } from '../../contract/api/library/snippets.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { type ConversationId, type Did, entityPattern, toBase32 } from '../../contract/ids.ts'
 import { snippet, snippetPart } from '../../contract/library/snippet.ts'
-import type { Handlers } from '../../contract/method.ts'
+import { API_TOKEN_SESSION, type Handlers } from '../../contract/method.ts'
 import type { Change } from '../../log/append.ts'
 import type { Clock, RandomBytes } from '../../ports/clock.ts'
 import { tagsOf } from './facets/tag-reads.ts'
@@ -35,7 +35,10 @@ export function snippetHandlers(parts: SnippetHandlerDeps): Handlers<typeof snip
     return { ...summaryOf(shown, await tagsOf(library, account, shown.row.id)), ...grouping.of(shown.row.id) }
   }
   return {
-    async 'library.capture'({ text, title, tags, key: given }, call) {
+    async 'library.capture'({ text, title, tags, folder, key: given }, call) {
+      // A folder is looked up on the disk, and the answer would tell whether it is private.
+      if (folder !== undefined && call.session?.startsWith(API_TOKEN_SESSION))
+        throw new VivimError('forbidden', 'A token cannot give a folder.')
       const account = scoped(accountOf, call)
       const own = given ?? toBase32(random(16))
       const name = conversationIdFor(account.did, snippet.source, `${snippet.beginning}${own}`)
@@ -44,7 +47,7 @@ export function snippetHandlers(parts: SnippetHandlerDeps): Handlers<typeof snip
       if ((await library.existing(asOwner(account), [id])).size > 0) return await summary(account, id)
       const target = { conversation: name }
       await append(account.id, [
-        { type: 'library.conversations-imported', parts: [snippetPart(name, own, { text, title }, clock.now())] },
+        { type: 'library.conversations-imported', parts: [snippetPart(name, own, { text, title, folder }, clock.now())] },
         ...tags.map((tag) => ({ type: 'library.tagged' as const, parts: [{ target, tag: tag.toWellFormed(), on: true }] })),
       ])
       try {

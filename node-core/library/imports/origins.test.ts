@@ -27,7 +27,7 @@ describe('the folders of a session', () => {
     ['cd with a relative path', message({}, call({ command: ['bash', '-lc', 'true && cd ../b && ls'] }))],
     ['cd from the home folder', message({}, call({ command: 'cd ~/b; cd $X; cd -; cd /home/pat/a' }))],
   ])('include %s', (_, one) => {
-    expect(origins({ messages: [one] })).toEqual({ folders: ['/home/pat/b'], hasMoreFolders: false, originals: [] })
+    expect(origins({ messages: [one] })).toMatchObject({ folders: ['/home/pat/b'], hasMoreFolders: false, originals: [] })
   })
 
   test('are cut when there are too many', () => {

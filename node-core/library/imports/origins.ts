@@ -84,6 +84,23 @@ function forkedFrom({ source, key, extra = {}, messages }: Conversation): (Json 
   return [parent && (uuidAtEnd.exec(parent)?.[0] ?? parent)]
 }
 
+const conversationId = /(?<![a-z\d])[a-z2-7]{26}(?![a-z\d])/
+
+/** The ids that `save_snippet` and `vivim capture` returned. */
+function savedSnippets({ messages }: Conversation): string[] {
+  const calls = new Set<string | undefined>()
+  return messages
+    .flatMap(({ parts }) => parts)
+    .flatMap((part) => {
+      if (part.type === 'tool-result') return (calls.delete(part.id) && conversationId.exec(part.text)?.[0]) || []
+      if (part.type !== 'tool-call') return []
+      const command = obj(part.input)?.['command'] ?? obj(part.input)?.['cmd']
+      if (part.name.endsWith('save_snippet') || text(arr(command)?.at(-1) ?? command)?.includes('vivim capture'))
+        calls.add(part.id)
+      return []
+    })
+}
+
 /** Changes the conversation in place. */
 export function recordOrigins(conversation: Conversation): void {
   const { source, key, project, extra } = conversation
@@ -94,5 +111,7 @@ export function recordOrigins(conversation: Conversation): void {
   if (isCopy(conversation))
     copyOf.push(objects(extra?.['copyOf']).find((one) => one['source'] !== source) ?? { source: 'claude-code' })
   if (workedIn.length > 0) conversation.extra = { ...conversation.extra, workedIn }
+  const saved = savedSnippets(conversation)
+  if (saved.length > 0) conversation.extra = { ...conversation.extra, savedSnippets: saved }
   if (copyOf.length > 0) conversation.extra = { ...conversation.extra, copyOf }
 }

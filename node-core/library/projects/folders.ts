@@ -14,6 +14,19 @@ export function normalFolder(path: string): string | undefined {
   return start.toUpperCase() + posix.normalize(slashed.slice(start.length)).replace(/(?<=.)\/$/, '')
 }
 
+/**
+ * What the spellings of one folder share: in Windows, WSL, Git Bash and Cygwin, and behind the links of macOS. Both systems ignore
+ * letter case. It is only for comparing, because project ids come from `normalFolder`.
+ */
+export function spellingKey(folder: string): string {
+  const path = folder
+    .replace(/^\/\/\?\/UNC\//i, '//')
+    .replace(/^\/\/wsl(?:\$|\.localhost)\/[^/]+(?=\/)|^\/System\/Volumes\/Data(?=\/)/i, '')
+    .replace(/^\/private(?=\/(?:tmp|var)(?:\/|$))/, '')
+    .replace(/^\/(?:mnt\/(?:host\/)?|cygdrive\/)?([a-z]):?(?=\/|$)/i, '$1:')
+  return /^(?:[a-z]:|\/\/|\/(?:Users|Volumes)\/)/i.test(path) ? path.toLowerCase() : path
+}
+
 /** Opening such a path contacts the host that it names. Windows takes a backslash for a slash. */
 export const isNetworkPath = (folder: string): boolean =>
   /^(?:[\\/]{2}|\/(?:net|network|afs|smb|nfs)\/|\/\?\?)|\/gvfs\//i.test(folder)
@@ -36,3 +49,7 @@ export const mainFolderByLayout = (folder: string): string | undefined =>
 /** The repository's name in the path of a worktree that Codex, Cursor, Claude's app or Conductor keeps in its own folder. */
 export const repositoryNameByLayout = (folder: string): string | undefined =>
   /\/(?:\.codex\/worktrees\/[^/]+|\.cursor\/worktrees|\.claude-worktrees|conductor\/workspaces)\/([^/]+)/.exec(folder)?.[1]
+
+/** The Codex app makes a dated folder for each chat that has no project. This is the folder that holds them all. */
+export const chatsFolderOf = (folder: string): string | undefined =>
+  /^(.+\/Documents\/Codex)\/\d{4}-\d\d-\d\d(?:[/-]|$)/.exec(folder)?.[1]

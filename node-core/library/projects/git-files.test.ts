@@ -8,8 +8,10 @@ import { normalFolder } from './folders.ts'
 import { createRepositoryFinder, diskFiles, type GitFiles } from './git-files.ts'
 
 const never = () => () => {}
-const repositoryOf = async (folder: string, home = '/home/nobody') =>
-  (await createRepositoryFinder({ files: diskFiles, home, after: never })(folder))?.repository
+async function repositoryOf(folder: string, home = '/home/nobody') {
+  const found = await createRepositoryFinder({ files: diskFiles, home, after: never })(folder)
+  return found && { ...found.repository, real: undefined }
+}
 
 describe.skipIf(process.platform === 'win32')('on the disk', () => {
   it('finds the repository of a worktree that git has pruned', async () => {
@@ -57,7 +59,7 @@ function recording(read: GitFiles['read']) {
   const files: GitFiles = {
     read: (path) => read(opened[opened.push(path) - 1] ?? ''),
     list: async () => [],
-    exists: async () => true,
+    real: async (path) => path,
   }
   const after = (_: number, run: () => void) => {
     timers.push(run)

@@ -1,13 +1,13 @@
 /**
- * Finds a folder's repository by reading git's files. It runs no git, because a repository's configuration can name programs.
+ * Finds a folder's repository by reading the files of git and jj. It runs no git, because a repository's configuration can name programs.
  * The folder is a stranger's text, so every read is small, no pointer is followed twice, and a lookup has a time limit.
  */
 import { constants } from 'node:fs'
-import { open, opendir, stat } from 'node:fs/promises'
+import { open, opendir, realpath } from 'node:fs/promises'
 import { posix } from 'node:path'
 import { isNetworkPath, normalFolder, withParents } from './folders.ts'
+import { type ConfigFiles, remotesOf } from './git-config.ts'
 import type { Repository } from './records.ts'
-import { remoteInConfig } from './remotes.ts'
 
 const MAX_FILE_BYTES = 256 * 1024
 const MAX_WORKTREES = 100
@@ -25,11 +25,9 @@ export interface Found {
 /** Undefined if the folder may not be read, or did not answer in time. */
 export type FindRepository = (folder: string) => Promise<Found | undefined>
 
-export interface GitFiles {
-  /** The start of a regular file. Undefined for anything else. */
-  read(path: string): Promise<string | undefined>
-  list(folder: string): Promise<string[]>
-  exists(path: string): Promise<boolean>
+export interface GitFiles extends ConfigFiles {
+  /** The path with its links resolved. Undefined if it does not exist. */
+  real(path: string): Promise<string | undefined>
 }
 
 export const diskFiles: GitFiles = {
@@ -45,11 +43,7 @@ export const diskFiles: GitFiles = {
       return undefined
     }
   },
-  exists: (path) =>
-    stat(path).then(
-      () => true,
-      () => false,
-    ),
+  real: (path) => realpath(path).then(normalFolder, () => undefined),
   async list(folder) {
     const names: string[] = []
     try {
@@ -61,6 +55,12 @@ export const diskFiles: GitFiles = {
   },
 }
 
+interface Store {
+  /** The folder that holds the repository's `config`. */
+  git: string
+  main: string
+}
+
 interface FinderDeps {
   files: GitFiles
   home: string
@@ -68,7 +68,8 @@ interface FinderDeps {
 }
 
 export function createRepositoryFinder({ files, home, after }: FinderDeps): FindRepository {
-  const homeAndAbove = new Set(['/', ...withParents(normalFolder(home) ?? '')])
+  const homeFolder = normalFolder(home) ?? ''
+  const homeAndAbove = new Set(['/', ...withParents(homeFolder)])
   /** The folders whose lookups have not returned. */
   const hanging = new Set<string>()
   const mountOf = (folder: string): string => folder.split('/', 3).join('/')
@@ -82,21 +83,32 @@ export function createRepositoryFinder({ files, home, after }: FinderDeps): Find
     return target && !isNetworkPath(target) ? target : undefined
   }
 
-  async function repositoryAt(folder: string): Promise<Found | undefined> {
+  async function gitAt(folder: string): Promise<Store | undefined> {
     const own = (await pointer(`${folder}/.git`, folder, 'gitdir:')) ?? `${folder}/.git`
     // A pruned worktree has no `commondir` any more, but its path still names the repository.
     const shared = (await pointer(`${own}/commondir`, own)) ?? /^(.+)\/worktrees\/[^/]+$/.exec(own)?.[1]
     const git = shared ?? own
     if ((await files.read(`${git}/HEAD`)) === undefined) return undefined
-    const main = shared?.replace(/\/\.(?:git|bare)$/, '') ?? folder
-    if (homeAndAbove.has(main)) return undefined
-    const remote = remoteInConfig((await files.read(`${git}/config`)) ?? '')
+    return { git, main: shared?.replace(/\/\.(?:git|bare)$/, '') ?? folder }
+  }
+
+  /** In a workspace, `.jj/repo` is a file that names the main folder's. */
+  async function jjAt(folder: string): Promise<Store | undefined> {
+    const repo = (await pointer(`${folder}/.jj/repo`, `${folder}/.jj`)) ?? `${folder}/.jj/repo`
+    const git = await pointer(`${repo}/store/git_target`, `${repo}/store`)
+    return git ? { git, main: /^(.+)\/\.git$/.exec(git)?.[1] ?? posix.dirname(posix.dirname(repo)) } : undefined
+  }
+
+  async function repositoryAt(folder: string): Promise<Found | undefined> {
+    const { git, main } = (await gitAt(folder)) ?? (await jjAt(folder)) ?? {}
+    if (!git || !main || homeAndAbove.has(main)) return undefined
     const worktrees: string[] = []
     for (const name of await files.list(`${git}/worktrees`)) {
       const link = await pointer(`${git}/worktrees/${name}/gitdir`, `${git}/worktrees/${name}`)
       if (link && !homeAndAbove.has(posix.dirname(link))) worktrees.push(posix.dirname(link))
     }
-    return { repository: { folder: main, ...(remote && { remote }) }, worktrees }
+    const real = (await files.real(main)) ?? main
+    return { repository: { folder: main, real, ...(await remotesOf(files, git, homeFolder)) }, worktrees }
   }
 
   async function nearest(folder: string): Promise<Found> {
@@ -105,7 +117,8 @@ export function createRepositoryFinder({ files, home, after }: FinderDeps): Find
       const found = await repositoryAt(parent)
       if (found) return found
     }
-    return { repository: {}, worktrees: [], isGone: !homeAndAbove.has(folder) && !(await files.exists(folder)) }
+    const real = homeAndAbove.has(folder) ? folder : await files.real(folder)
+    return { repository: real ? { real } : {}, worktrees: [], isGone: !real }
   }
 
   return async (folder) => {

@@ -1,5 +1,6 @@
 /** What two computers' concurrent changes come to, and how far Private reaches. */
 import { expect, it } from 'vitest'
+import { normalFolder } from './folders.ts'
 import { type GroupInput, group } from './group.ts'
 import { type Choice, conversationChoices, projectSettings, type Settings } from './records.ts'
 
@@ -10,6 +11,11 @@ const input: GroupInput = {
   repositories: new Map(),
   settings: new Map(),
   choices: new Map(),
+  links: new Map(),
+  locals: new Map(),
+  absentPrivate: new Set(),
+  onBranch: new Set(),
+  answers: new Map(),
 }
 const [one = '', two = ''] = group(input).projects.keys()
 const inBothOrders = <T>(merge: ((a: T, b: T) => T) | undefined, a: T, b: T) => [merge?.(a, b), merge?.(b, a)] as T[]
@@ -54,4 +60,36 @@ it.each<[string, string, Settings | undefined, boolean]>([
   const settings = new Map<string, Settings>([[above, { rule: 'private' }]])
   if (own) settings.set(below, own)
   expect(group({ ...nested, settings }).private.has(1)).toBe(isHidden)
+})
+
+/** Whether a session in `other` is hidden while the project of `first` is private. */
+function hides(first: string, other: string): boolean {
+  const both = { ...input, origins: new Map([first, other].map((folder, at) => [at, origin(normalFolder(folder) ?? '')])) }
+  const [id = ''] = group(both).projects.keys()
+  return group({ ...both, settings: new Map([[id, { rule: 'private' }]]) }).private.has(1)
+}
+
+it.each([
+  ['C:\\Users\\Ada\\Diary', 'c:\\users\\ada\\diary'],
+  ['C:\\Users\\Ada\\Diary', '/mnt/c/Users/Ada/Diary'],
+  ['C:\\Users\\Ada\\Diary', '/c/Users/Ada/Diary'],
+  ['C:\\Users\\Ada\\Diary', '/c:/Users/Ada/Diary'],
+  ['C:\\Users\\Ada\\Diary', '/cygdrive/c/Users/Ada/Diary'],
+  ['/home/ada/diary', '\\\\wsl$\\Ubuntu\\home\\ada\\diary'],
+  ['/home/ada/diary', '\\\\?\\UNC\\wsl.localhost\\Ubuntu\\home\\ada\\diary'],
+  ['/Users/ada/Diary', '/System/Volumes/Data/Users/ada/diary'],
+  ['/tmp/diary', '/private/tmp/diary'],
+])('takes %s and %s for one private folder, with its subfolders', (a, b) => {
+  expect([hides(a, b), hides(b, a), hides(a, `${b}/2026`), hides(a, `${b}2`)]).toEqual([true, true, true, false])
+})
+
+it('keeps folders apart that differ in letter case on Linux', () => {
+  expect(hides('/home/ada/diary', '/home/ada/Diary')).toBe(false)
+})
+
+it('puts the Codex app’s dated chat folders into one project', () => {
+  const chats = ['2026-04-20/tax-question', '2026-04-21-new-chat'].map((name) => origin(`/Users/ada/Documents/Codex/${name}`))
+  expect([...group({ ...input, origins: new Map(chats.entries()) }).projects.values()]).toMatchObject([
+    { name: 'Codex', folders: ['/Users/ada/Documents/Codex'], members: [0, 1] },
+  ])
 })

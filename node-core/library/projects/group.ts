@@ -4,7 +4,9 @@ import type { Project } from '../../contract/api/library/projects.ts'
 import type { Source } from '../../contract/content.ts'
 import { type ConversationId, type Did, toBase32 } from '../../contract/ids.ts'
 import type { Grouping, Membership } from '../conversations/index.ts'
-import { folderName, isHomeFolder, mainFolderByLayout, repositoryNameByLayout, withParents } from './folders.ts'
+import { chatsFolderOf, folderName, isHomeFolder, mainFolderByLayout, repositoryNameByLayout, withParents } from './folders.ts'
+import type { Links } from './links.ts'
+import { followWork, type OpenQuestion } from './private-work.ts'
 import type { Choice, Repository, Settings } from './records.ts'
 
 /** The project that a conversation was imported with. */
@@ -23,15 +25,28 @@ export interface GroupInput {
   repositories: ReadonlyMap<string, Repository>
   settings: ReadonlyMap<string, Settings>
   choices: ReadonlyMap<number, Choice>
+  links: ReadonlyMap<number, Links>
+  /** The local ids of the conversations that `links` name, if they are in the library. */
+  locals: ReadonlyMap<string, number>
+  /** Conversations that the user made private, and that are deleted or on another computer. */
+  absentPrivate: ReadonlySet<string>
+  /** Unplaced folders in which a session was on a branch other than the main one. */
+  onBranch: ReadonlySet<string>
+  answers: ReadonlyMap<string, boolean>
 }
 
 export interface Group extends Omit<Project, 'conversations' | 'updated'> {
   /** Local ids, also of hidden conversations and of documents. */
   members: number[]
+  /** Every address of its repositories. */
+  remotes: string[]
+  /** The repositories that those are forks of. */
+  upstreams: string[]
 }
 export interface Groups extends Grouping {
   readonly input: GroupInput
   readonly projects: ReadonlyMap<string, Group>
+  readonly questions: readonly OpenQuestion[]
   /** Follows merges. */
   find(id: string): Group | undefined
   /** `repository` is what the disk says now. */
@@ -55,8 +70,12 @@ export function matchFolders(known: ReadonlyMap<string, Repository>): (folder: s
     // A folder that was seen outside any repository can only have become part of a new one above it.
     const contains = (path: string): boolean => (own ? known.get(path)?.folder === path : known.get(path)?.folder !== undefined)
     const found = isRepository(own) ? own : known.get([...withParents(folder), ...withParents(main ?? '')].find(contains) ?? '')
-    // The main folder's entry is the one that learns of a remote that was added later.
-    if (found) return found.remote ? found : { ...known.get(found.folder ?? ''), ...found }
+    // The main folder's entry is the one that learns of a remote that was added or resolved later.
+    if (found) {
+      const latest = known.get(found.folder ?? '')
+      const isSame = latest?.folder === found.folder && [undefined, latest?.remote, latest?.alias].includes(found.remote)
+      return isSame ? { ...found, ...latest } : found
+    }
     if (main) return { folder: main }
     const named = (!own && mains.get(repositoryNameByLayout(folder) ?? '')) || []
     return new Set(named.map(([path, { remote }]) => remote ?? path)).size === 1 ? named[0]?.[1] : undefined
@@ -75,6 +94,17 @@ function mergeTargets(settings: GroupInput['settings']): Map<string, string> {
   return targets
 }
 
+function addOnce(list: string[], ...values: (string | undefined)[]): void {
+  for (const value of values) if (value && !list.includes(value)) list.push(value)
+}
+
+function addRepository(group: Group, { remote, folder, alias, upstream }: Repository): void {
+  if (!group.repositories.some((one) => one.remote === remote && one.folder === folder))
+    group.repositories.push({ ...(folder && { folder }), ...(remote && { remote }) })
+  addOnce(group.remotes, remote, alias)
+  addOnce(group.upstreams, upstream)
+}
+
 interface Home {
   group: Group
   /** The ids under which the folder was known before more was found out about it. */
@@ -83,8 +113,13 @@ interface Home {
 
 export function group(input: GroupInput): Groups {
   const { account, origins, repositories, settings, choices } = input
-  const idOf = (...key: string[]): string =>
-    toBase32(hash('sha256', JSON.stringify(['vivim project', account, ...key]), 'buffer').subarray(0, 16))
+  const ids = new Map<string, string>()
+  function idOf(...key: string[]): string {
+    const seed = JSON.stringify(['vivim project', account, ...key])
+    const id = ids.get(seed) ?? toBase32(hash('sha256', seed, 'buffer').subarray(0, 16))
+    ids.set(seed, id)
+    return id
+  }
   const targets = mergeTargets(settings)
   const merged = Map.groupBy(targets.keys(), (id) => targets.get(id))
   const repositoryOf = matchFolders(repositories)
@@ -103,6 +138,8 @@ export function group(input: GroupInput): Groups {
       rule: isPrivate ? 'private' : (own?.rule ?? 'usual'),
       ...(own?.circle && { circle: own.circle, assistantsSearchCircle: own.assistantsSearchCircle ?? false }),
       members: [],
+      remotes: [],
+      upstreams: [],
     }
     if (id === given) known.name = own?.name ?? nameFrom(foundName) ?? known.name
     projects.set(id, known)
@@ -121,13 +158,16 @@ export function group(input: GroupInput): Groups {
    * A folder is known by its remote, or else its main folder, or else itself. A project that the user has changed keeps its
    * folders when they become a repository or gain a remote, so that its rule cannot get lost.
    */
-  function identify(folder: string, { folder: main, remote }: Repository = {}) {
-    const parent = main || remote ? undefined : privateParent(folder)
+  function identify(folder: string, { folder: main, remote, alias }: Repository = {}) {
+    const seen = repositories.get(folder)
+    const isPlain = !(main || remote) || seen?.wasPlain || (seen && !isRepository(seen))
+    const parent = isPlain ? privateParent(folder) : undefined
     if (parent) return { id: idOf('folder', parent), name: folderName(parent), earlier: [idOf('folder', folder)] }
+    const above = main ?? (remote ? undefined : chatsFolderOf(folder))
     const keys = [
       ['folder', folder],
-      ...(main && main !== folder ? [['folder', main]] : []),
-      ...(remote ? [['remote', remote]] : []),
+      ...(above && above !== folder ? [['folder', above]] : []),
+      ...[alias, remote].flatMap((address) => (address ? [['remote', address]] : [])),
     ]
     const ids = keys.map((key) => idOf(...key))
     const changed = ids.findIndex((id) => settings.has(id))
@@ -144,9 +184,8 @@ export function group(input: GroupInput): Groups {
     const repository = own ?? repositoryOf(folder)
     const known = identify(folder, repository)
     const group = groupOf(known.id, known.name)
-    if (!repository) group.folders.push(folder)
-    else if (!group.repositories.some((one) => one.remote === repository.remote && one.folder === repository.folder))
-      group.repositories.push(repository)
+    if (repository) addRepository(group, repository)
+    else addOnce(group.folders, known.earlier.length > 0 ? (chatsFolderOf(folder) ?? folder) : folder)
     return { group, earlier: known.earlier }
   }
 
@@ -171,9 +210,15 @@ export function group(input: GroupInput): Groups {
   }
 
   const find = (id: string): Group | undefined => projects.get(targets.get(id) ?? id)
+  const projectOf = (folder: string, repository: Repository | undefined): Group | undefined =>
+    find(identify(folder, repository).id)
+  const places = { projects: [...projects.values()], repositories, onBranch: input.onBranch, repositoryOf, projectOf }
+  const { reasons, questions } = followWork(input, places, hidden, idOf)
+  for (const local of reasons.keys()) hidden.add(local)
   return {
     input,
     projects,
+    questions,
     private: hidden,
     find,
     of(local): Membership {
@@ -184,6 +229,7 @@ export function group(input: GroupInput): Groups {
         projectName: group?.name ?? null,
         ...(aliases.length > 0 && { projectAliases: aliases }),
         private: hidden.has(local),
+        ...(reasons.has(local) && { privateBy: reasons.get(local) }),
       }
     },
     withId: (id) => [
@@ -192,7 +238,7 @@ export function group(input: GroupInput): Groups {
     ],
     ofFolder(folder, repository) {
       const known = isRepository(repository) ? repository : repositoryOf(folder)
-      return find(identify(folder, known).id) ?? homes.get(folder)?.group
+      return projectOf(folder, known) ?? homes.get(folder)?.group
     },
   }
 }

@@ -12,9 +12,9 @@ import { normalFolder, withParents } from './folders.ts'
 import type { FindRepository } from './git-files.ts'
 import { type Group, type Groups, group } from './group.ts'
 import type { ProjectIndex } from './project-index.ts'
-import { type Choice, conversationChoices, projectSettings, type Settings } from './records.ts'
+import { type Choice, conversationChoices, privateAnswers, projectSettings, type Settings } from './records.ts'
 import { findProject } from './scopes.ts'
-import { projectViews, shownAmong } from './views.ts'
+import { projectViews, questionViews, shownAmong } from './views.ts'
 
 export interface ProjectDeps {
   index: Pick<ProjectIndex, 'groups'>
@@ -33,6 +33,7 @@ interface Plan {
   project: string | undefined
   settings?: [id: string, Settings][]
   choices?: { local: number; id: ConversationId; choice: Choice }[]
+  answers?: [question: string, isPrivate: boolean][]
 }
 interface Confirmation {
   preview?: boolean | undefined
@@ -85,11 +86,12 @@ export function projectHandlers(
     const account = accountOf(call.account)
     return inTurn(account.id, async (): Promise<ProjectChange> => {
       const before = await index.groups(account.id)
-      const { project, settings = [], choices = [] } = await plan(before)
+      const { project, settings = [], choices = [], answers = [] } = await plan(before)
       const after = group({
         ...before.input,
         settings: new Map([...before.input.settings, ...settings]),
         choices: new Map([...before.input.choices, ...choices.map(({ local, choice }) => [local, choice] as const)]),
+        answers: new Map([...before.input.answers, ...answers]),
       })
       const lifted = [...before.private].filter((local) => !after.private.has(local))
       const liftsPrivate =
@@ -118,6 +120,7 @@ export function projectHandlers(
           if ((await batch.get(conversationChoices, id))?.private && !before.private.has(local)) throw new VivimError('conflict')
           batch.put(conversationChoices, id, choice)
         }
+        for (const [id, isPrivate] of answers) batch.put(privateAnswers, id, isPrivate)
       })
       return effects
     })
@@ -219,5 +222,14 @@ export function projectHandlers(
         project: undefined,
         choices: await choose(call, groups, conversations, { private: isPrivate }),
       })),
+    async 'projects.questions'(_, { account }) {
+      return { items: await questionViews(library, accountOf(account), await groupsOf(account)), next: null }
+    },
+    'projects.answer': ({ question, private: isPrivate, ...confirmation }, call) =>
+      change(call, confirmation, ({ questions, input }) => {
+        if (!input.answers.has(question) && !questions.some(({ id }) => id === question))
+          throw new VivimError('not-found', 'There is no such question.')
+        return { project: undefined, answers: [[question, isPrivate]] }
+      }),
   }
 }

@@ -1,3 +1,3 @@
 /** The interface of projects for other features. */
-export type { Groups } from './group.ts'
+export type { Group, Groups } from './group.ts'
 export { findProject, isSession } from './scopes.ts'

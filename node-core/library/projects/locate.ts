@@ -1,19 +1,28 @@
 /** Finds out which repository the folders of conversations belong to. The answers are recorded, because worktrees get deleted. */
-
+import { isDeepStrictEqual } from 'node:util'
 import { toBase32 } from '../../contract/ids.ts'
 import { isObject } from '../../util/is-object.ts'
-import type { AccountRef, Library } from '../conversations/index.ts'
-import { asOwner } from '../conversations/index.ts'
+import { type AccountRef, asOwner, type Library } from '../conversations/index.ts'
 import { findImport } from '../imports/index.ts'
-import type { FindRepository } from './git-files.ts'
+import type { FindRepository, Found } from './git-files.ts'
 import { matchFolders, type Origin } from './group.ts'
-import type { Repository } from './records.ts'
+import { type Repository, visitKey } from './records.ts'
 import { normalRemote } from './remotes.ts'
 
 export interface Arrival extends Origin {
   local: number
   /** Imported since the account was opened, so the disk still shows the folder as it was at the import. */
   isNew: boolean
+}
+/** A folder that a conversation worked in, other than its project's. */
+export interface Visit extends Pick<Arrival, 'local' | 'conversation' | 'isNew'> {
+  folder: string
+  /** A snippet has no import, and only its account's owner can give it a folder. */
+  isSnippet: boolean
+}
+export interface Changes {
+  arrivals: readonly Arrival[]
+  visits: readonly Visit[]
 }
 
 /** Transcripts of one folder to look into for a remote. */
@@ -34,22 +43,38 @@ async function importedFromDisk({ reader, keysOf }: Library, account: number, lo
   return found
 }
 
+async function extraOf(library: Library, account: AccountRef, local: number): Promise<Record<string, unknown>> {
+  const shown = await library.at(asOwner(account), local)
+  return (shown && (await library.extra(shown))) ?? {}
+}
+
 /** Codex records the remote. */
 async function recordedRemote(library: Library, account: AccountRef, arrivals: readonly Arrival[]): Promise<string | undefined> {
   for (const { local } of arrivals.filter(({ source }) => source === 'codex').slice(0, MAX_TRANSCRIPTS)) {
-    const shown = await library.at(asOwner(account), local)
-    const git = shown && (await library.extra(shown))?.git
+    const { git } = await extraOf(library, account, local)
     const remote = isObject(git) && typeof git.repository_url === 'string' && normalRemote(git.repository_url)
     if (remote) return remote
   }
   return undefined
 }
 
-/** Whether `now` is the same place as `before`, with more known about it. */
-const refines = (now: Repository, before: Repository): boolean =>
-  !before.remote && (before.folder === undefined || before.folder === now.folder)
+/** Whether a session began on a branch other than the main one. Claude Code and Codex record that. */
+export async function beganOnBranch(library: Library, account: AccountRef, local: number): Promise<boolean> {
+  const { git, gitBranch } = await extraOf(library, account, local)
+  const branch = isObject(git) ? git.branch : gitBranch
+  return typeof branch === 'string' && !/^(?:main|master|trunk|develop|HEAD|)$/.test(branch)
+}
 
-const keyOf = ({ remote, folder }: Repository): string | undefined => remote ?? folder
+/** Whether `now` is the same place as `before`, perhaps with more known about it. */
+const refines = (now: Repository, before: Repository): boolean =>
+  [undefined, now.remote, now.alias].some((remote) => remote === before.remote) &&
+  (before.folder === undefined || before.folder === now.folder)
+
+const keyOf = ({ remote, folder }: Repository = {}): string | undefined => remote ?? folder
+
+/** Whether a folder holds another repository than the one that is recorded for it. */
+const isReplaced = (now: Repository, before: Repository | undefined): boolean =>
+  before !== undefined && now.folder !== undefined && !refines(now, before) && keyOf(before) !== keyOf(now)
 
 /** Returns the entries to add to `known`, or to replace in it. Without `findRepository`, the disk is left alone. */
 export async function locate(
@@ -57,21 +82,30 @@ export async function locate(
   account: AccountRef,
   findRepository: FindRepository | undefined,
   known: ReadonlyMap<string, Repository>,
-  arrivals: readonly Arrival[],
+  { arrivals, visits }: Changes,
 ): Promise<Map<string, Repository>> {
   const all = new Map(known)
   const learned = new Map<string, Repository>()
-  function learn(key: string, now: Repository): void {
+  function learn(key: string, found: Repository): void {
     const before = all.get(key)
-    if (before && (!refines(now, before) || (before.folder === now.folder && !now.remote))) return
+    const wasPlain = before && (before.wasPlain || (!keyOf(before) && keyOf(found)))
+    const now: Repository = wasPlain ? { ...found, wasPlain: true } : found
+    if (before && (!refines(now, before) || isDeepStrictEqual(now, before))) return
     for (const entries of [all, learned]) entries.set(key, now)
   }
+  function learnRepository({ repository, worktrees }: Found): void {
+    if (repository.folder) learn(repository.folder, repository)
+    for (const path of worktrees) if (!all.has(path)) learn(path, repository)
+  }
+  const wasKnown = matchFolders(known)
+  // An entry of release 0.5.0 is looked up once more, because it knew no jj, aliases or upstreams.
   const open = arrivals.filter(
-    ({ conversation, folder, isNew }) => folder !== undefined && !known.has(conversation) && (isNew || !known.has(folder)),
+    ({ conversation, folder, isNew }) => folder !== undefined && !known.has(conversation) && (isNew || !known.get(folder)?.real),
   )
+  const unseen = visits.filter(({ folder, isNew }) => isNew || !(known.has(folder) || wasKnown(folder)))
   const byFolder = Map.groupBy(open, ({ folder = '' }) => folder)
-  const locals = open.map(({ local }) => local)
-  const fromDisk = findRepository && open.length > 0 ? await importedFromDisk(library, account.id, locals) : new Set()
+  const locals = [...new Set([...open, ...unseen].map(({ local }) => local))]
+  const fromDisk = findRepository && locals.length > 0 ? await importedFromDisk(library, account.id, locals) : new Set()
 
   const gone = new Set<string>()
   for (const [folder, sessions] of byFolder) {
@@ -79,13 +113,23 @@ export async function locate(
     const found = own.length > 0 ? await findRepository?.(folder) : undefined
     if (found?.isGone) gone.add(folder)
     if (!found || found.isGone) continue
-    const { repository, worktrees } = found
-    const before = known.get(folder)
-    if (before && repository.folder && !refines(repository, before) && keyOf(before) !== keyOf(repository))
-      for (const { conversation } of own) learn(conversation, repository)
-    for (const path of [folder, repository.folder ?? folder, ...worktrees.filter((one) => !all.has(one))]) learn(path, repository)
+    if (isReplaced(found.repository, known.get(folder)))
+      for (const { conversation, isNew } of own) if (isNew) learn(conversation, found.repository)
+    learn(folder, found.repository)
+    learnRepository(found)
   }
   const repositoryOf = matchFolders(all)
+  const toLookUp = unseen.filter(({ local, isSnippet }) => isSnippet || fromDisk.has(local))
+  for (const [folder, visitors] of Map.groupBy(toLookUp, ({ folder }) => folder)) {
+    const found = await findRepository?.(folder)
+    if (!found || found.isGone) continue
+    const { repository } = found
+    learnRepository(found)
+    // A subfolder needs no entry, and sessions visit many.
+    if (!repository.folder || keyOf(repositoryOf(folder)) !== keyOf(repository)) learn(folder, repository)
+    if (isReplaced(repository, all.get(folder)))
+      for (const { conversation } of visitors) learn(visitKey(conversation, folder), repository)
+  }
   for (const [folder, sessions] of byFolder) {
     if (all.has(folder)) continue
     const remote = await recordedRemote(library, account, sessions)

@@ -2,20 +2,29 @@
  * Keeps each account's projects in memory, and groups again after a conversation or a record changed. A reader waits until new
  * folders are looked up, so a session in a new worktree of a private repository is never seen as anything but private.
  */
-
+import { posix } from 'node:path'
 import type { ContextWith } from '../../base/feature.ts'
 import type { Collection, Records } from '../../base/records/index.ts'
 import { type Did, fromBase32, toBase32 } from '../../contract/ids.ts'
 import { mapInSteps } from '../../util/in-steps.ts'
 import { createLocks } from '../../util/lock.ts'
 import { selectEach } from '../../util/select-each.ts'
-import { type AccountRef, conversationHash, headOf, type Library, rowsAt, sourceOf } from '../conversations/index.ts'
-import { normalFolder } from './folders.ts'
+import {
+  type AccountRef,
+  conversationHash,
+  headOf,
+  type Library,
+  states as rowStates,
+  rowsAt,
+  sourceOf,
+} from '../conversations/index.ts'
+import { normalFolder, spellingKey, withParents } from './folders.ts'
 import type { FindRepository } from './git-files.ts'
 import { type Groups, group, type Origin } from './group.ts'
-import { type Arrival, locate } from './locate.ts'
+import { type Links, linksOf } from './links.ts'
+import { type Arrival, beganOnBranch, type Changes, locate, type Visit } from './locate.ts'
 import { withPrivateImports } from './private-imports.ts'
-import { type Choice, conversationChoices, foundRepositories, projectSettings, type Repository } from './records.ts'
+import { conversationChoices, foundRepositories, privateAnswers, projectSettings, type Repository } from './records.ts'
 
 export interface ProjectIndex {
   /** Error: `unavailable` while the records are rebuilt. */
@@ -41,6 +50,10 @@ interface State {
   /** Log position of the latest change that was read. */
   changed: number
   origins: Map<number, Origin>
+  links: Map<number, Links>
+  /** A session of each folder that has no entry, until its branch is read. */
+  unplaced: Map<string, number>
+  onBranch: Set<string>
   unsaved: Map<string, Repository>
   /** The records that `groups` was made from. */
   read: readonly unknown[]
@@ -48,7 +61,17 @@ interface State {
 }
 
 const ROWS_PER_STEP = 200
-const localColumn = '(SELECT c.id FROM conversation c WHERE c.account = v.account AND c.name = v.name) AS id'
+const columnOf = (name: string): string =>
+  `(SELECT c.${name} FROM conversation c WHERE c.account = v.account AND c.name = v.name) AS ${name}`
+const emptyState = (): State => ({
+  changed: -1,
+  origins: new Map(),
+  links: new Map(),
+  unplaced: new Map(),
+  onBranch: new Set(),
+  unsaved: new Map(),
+  read: [],
+})
 
 const entriesOf = <T>(records: Records, collection: Collection<T>): Promise<ReadonlyMap<string, T>> =>
   records.cached([collection], 'all', async () => {
@@ -59,33 +82,71 @@ const entriesOf = <T>(records: Records, collection: Collection<T>): Promise<Read
 export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'records'>, deps: IndexDeps): ProjectIndex {
   const { reader, keysOf } = context
   const states = new Map<number, State>()
-  /** The highest local id when each account was opened. */
-  const lastAtOpen = new Map<number, number>()
+  /** The highest local id, and the position of the latest change, when each account was opened. */
+  const atOpen = new Map<number, { id: number; changed: number }>()
   const inTurn = createLocks()
 
-  /** Updates `origins`, and returns the conversations that are new to it. */
-  async function readOrigins(account: number, origins: State['origins'], changed: readonly number[]): Promise<Arrival[]> {
-    const withProject = new Set([...(await deps.library().facets.all(account)).project.values()].flatMap((set) => [...set]))
-    for (const local of changed) if (!withProject.has(local)) origins.delete(local)
-    const wanted = changed.filter((local) => withProject.has(local))
-    return await mapInSteps(wanted, ROWS_PER_STEP, async (locals) =>
-      (await rowsAt(reader, account, locals)).flatMap((row) => {
-        const head = headOf(account, keysOf(account), row)
-        const { id, name } = head?.registers.project?.[0] ?? {}
-        if (!head || id === undefined) return []
-        const isKnown = origins.get(row.id)?.id === id
+  /** Updates `origins` and `links`, and returns the folders that are new to them. `changed` gives each conversation's position. */
+  async function readHeads(
+    account: AccountRef,
+    { origins, links }: State,
+    changed: ReadonlyMap<number, number>,
+  ): Promise<Changes> {
+    const { facets } = deps.library()
+    const withProject = new Set([...(await facets.all(account.id)).project.values()].flatMap((set) => [...set]))
+    const withOrigins = await facets.withOrigins(account.id)
+    for (const local of changed.keys()) {
+      if (!withProject.has(local)) origins.delete(local)
+      if (!withOrigins.has(local)) links.delete(local)
+    }
+    const wanted = [...changed.keys()].filter((local) => withProject.has(local) || withOrigins.has(local))
+    const opened = atOpen.get(account.id) ?? { id: Infinity, changed: Infinity }
+    const visits: Visit[] = []
+    const arrivals = await mapInSteps(wanted, ROWS_PER_STEP, async (locals) =>
+      (await rowsAt(reader, account.id, locals)).flatMap((row): Arrival[] => {
+        const head = headOf(account.id, keysOf(account.id), row)
+        if (!head) return []
+        const [local, source, { registers }] = [row.id, sourceOf(row), head]
         const conversation = toBase32(head.id) as Origin['conversation']
-        const origin = { conversation, source: sourceOf(row), id, name, folder: normalFolder(id) }
-        origins.set(row.id, origin)
-        return isKnown ? [] : { ...origin, local: row.id, isNew: row.id > (lastAtOpen.get(account) ?? Infinity) }
+        if (registers.origins) {
+          const [before, now] = [new Set(links.get(local)?.folders), linksOf(account.did, conversation, registers.origins[0])]
+          links.set(local, now)
+          const [isNew, isSnippet] = [(changed.get(local) ?? 0) > opened.changed, source === 'vivim' && !registers.extra]
+          for (const folder of now.folders)
+            if (!before.has(folder)) visits.push({ local, conversation, folder, isNew, isSnippet })
+        }
+        const { id, name } = registers.project?.[0] ?? {}
+        if (id === undefined) return []
+        const isKnown = origins.get(local)?.id === id
+        const origin = { conversation, source, id, name, folder: normalFolder(id) }
+        origins.set(local, origin)
+        return isKnown ? [] : [{ ...origin, local, isNew: local > opened.id }]
       }),
     )
+    return { arrivals, visits }
   }
 
-  async function byLocalId(account: number, choices: ReadonlyMap<string, Choice>): Promise<Map<number, Choice>> {
-    const names = [...choices.keys()].map((id) => conversationHash(keysOf(account), fromBase32(id)))
-    const rows = await selectEach<{ id: number | null }>(reader, account, names, localColumn)
-    return new Map([...choices.values()].flatMap((choice, at) => (rows[at]?.id ? [[rows[at].id, choice] as const] : [])))
+  /** The rows of those of `ids` that have one. A deleted conversation may keep its row. */
+  async function rowsOf(account: number, ids: readonly string[]): Promise<Map<string, { id: number; state: number }>> {
+    const names = ids.map((id) => conversationHash(keysOf(account), fromBase32(id)))
+    const rows = await selectEach<{ id: number; state: number }>(
+      reader,
+      account,
+      names,
+      `${columnOf('id')}, ${columnOf('state')}`,
+    )
+    return new Map(ids.flatMap((id, at) => (rows[at]?.id ? [[id, rows[at]] as const] : [])))
+  }
+
+  /** Only a folder beside a repository can be taken for its worktree, so the others' sessions are not read. */
+  async function readBranches(account: AccountRef, state: State, known: ReadonlyMap<string, Repository>): Promise<void> {
+    if (state.unplaced.size === 0) return
+    const parents = new Set([...known.values()].flatMap(({ folder }) => (folder ? posix.dirname(spellingKey(folder)) : [])))
+    for (const [folder, local] of state.unplaced) {
+      if (!withParents(folder).some((path) => parents.has(posix.dirname(spellingKey(path))))) continue
+      if (await beganOnBranch(deps.library(), account, local)) state.onBranch.add(folder)
+      state.unplaced.delete(folder)
+    }
   }
 
   async function refresh(account: AccountRef, state: State): Promise<Groups> {
@@ -98,22 +159,34 @@ export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'r
       entriesOf(records, foundRepositories),
       entriesOf(records, projectSettings),
       withPrivateImports(context, account, () => entriesOf(records, conversationChoices)),
+      entriesOf(records, privateAnswers),
     ])
     if (state.groups && rows.length === 0 && read.every((entries, at) => entries === state.read[at])) return state.groups
-    const [saved, settings, choices] = read
-    const changed = rows.map(({ conversation }) => conversation)
-    const arrivals = await readOrigins(account.id, state.origins, changed)
+    const [saved, settings, choices, answers] = read
+    const changes = await readHeads(account, state, new Map(rows.map(({ conversation, changed }) => [conversation, changed])))
     const known = new Map([...saved, ...state.unsaved])
-    const learned = await locate(deps.library(), account, deps.finderFor(account.did), known, arrivals)
+    const learned = await locate(deps.library(), account, deps.finderFor(account.did), known, changes)
     for (const [key, repository] of learned) for (const entries of [known, state.unsaved]) entries.set(key, repository)
     if (learned.size > 0) deps.onFound(account.id)
-    const origins = new Map(state.origins)
+    for (const { folder, local } of changes.arrivals) if (folder && !known.has(folder)) state.unplaced.set(folder, local)
+    await readBranches(account, state, known)
+
+    const linked = [...state.links.values()].flatMap((links) => [...links.originals, ...links.saved])
+    const found = await rowsOf(account.id, [...new Set([...choices.keys(), ...linked])])
+    const locals = new Map([...found].flatMap(([id, row]) => (row.state === rowStates.shown ? [[id, row.id] as const] : [])))
     state.groups = group({
       account: account.did,
-      origins,
+      origins: new Map(state.origins),
+      links: new Map(state.links),
+      onBranch: new Set(state.onBranch),
       repositories: known,
       settings,
-      choices: await byLocalId(account.id, choices),
+      answers,
+      locals,
+      choices: new Map(
+        [...choices].flatMap(([id, choice]) => (found.has(id) ? [[found.get(id)?.id ?? 0, choice] as const] : [])),
+      ),
+      absentPrivate: new Set([...choices].flatMap(([id, choice]) => (choice.private && !locals.has(id) ? id : []))),
     })
     state.changed = rows.at(-1)?.changed ?? state.changed
     state.read = read
@@ -122,7 +195,7 @@ export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'r
 
   const groups: ProjectIndex['groups'] = (account) =>
     inTurn(account, async () => {
-      const state = states.get(account) ?? { changed: -1, origins: new Map(), unsaved: new Map(), read: [] }
+      const state = states.get(account) ?? emptyState()
       states.set(account, state)
       try {
         return await refresh(deps.accountAt(account), state)
@@ -136,7 +209,8 @@ export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'r
     groups,
     async open(account) {
       const row = await reader.get<{ id: number | null }>('SELECT max(id) AS id FROM conversation WHERE account = ?', [account])
-      lastAtOpen.set(account, row?.id ?? 0)
+      const last = await reader.get<{ at: number | null }>('SELECT max(changed) AS at FROM facet WHERE account = ?', [account])
+      atOpen.set(account, { id: row?.id ?? 0, changed: last?.at ?? -1 })
     },
     async save(account) {
       await groups(account)

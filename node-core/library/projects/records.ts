@@ -46,11 +46,35 @@ export const conversationChoices = defineCollection<Choice>({
   },
 })
 
-const repository = z.object({ remote: z.string().optional(), folder: z.string().optional() })
-/** `folder` is the main folder. Empty for a folder that is in no repository. */
+/** By question id: whether what was asked about is private. */
+export const privateAnswers = defineCollection<boolean>({
+  name: 'projects.answer',
+  schema: z.boolean(),
+  merge: (older, newer) => older || newer,
+})
+
+const repository = z.object({
+  remote: z.string().optional(),
+  /** The main folder. */
+  folder: z.string().optional(),
+  /** The remote's other address, before or after `insteadOf` and SSH's aliases. */
+  alias: z.string().optional(),
+  /** The repository that this one is a fork of. It matches a team's posts, and never groups. */
+  upstream: z.string().optional(),
+  /** The main folder, or else the folder itself, with its links resolved. Release 0.5.0 did not record it. */
+  real: z.string().optional(),
+  /** The folder was first seen outside any repository, so a private folder above it still holds it. */
+  wasPlain: z.literal(true).optional(),
+})
+/** It has no `remote` and no `folder` for a folder that is in no repository. */
 export type Repository = z.output<typeof repository>
 
-/** The repository of each folder. A conversation has an entry under its own id if its folder held another one by then. */
+export const visitKey = (conversation: string, folder: string): string => `${conversation} ${folder}`
+
+/**
+ * The repository of each folder. If a folder held another one by the time of a conversation, that has an entry of its own: under
+ * its id, or under `visitKey` for a folder other than its project's.
+ */
 export const foundRepositories = defineCollection<Repository>({
   name: 'projects.repository',
   schema: repository,

@@ -27,16 +27,8 @@ export function normalRemote(address: string): string | undefined {
   return spellings.reduce((remote, [from, to]) => remote.replace(from, to), `${host}/${name}`.toLowerCase())
 }
 
-/** The remote `origin` of a git configuration, or else the first one that has an address. */
-export function remoteInConfig(config: string): string | undefined {
-  const remotes = new Map<string, string>()
-  let section: string | undefined
-  for (const line of config.split('\n').map((one) => one.trim())) {
-    if (line.length > MAX_LENGTH) continue
-    if (line.startsWith('[')) section = /^\[remote\s+"([^"]*)"\]/i.exec(line)?.[1]
-    const [, quoted, plain] = /^url\s*=\s*(?:"([^"]*)"|(\S+))/i.exec(line) ?? []
-    const remote = normalRemote(quoted ?? plain ?? '')
-    if (section !== undefined && remote && !remotes.has(section)) remotes.set(section, remote)
-  }
-  return remotes.get('origin') ?? remotes.values().next().value
-}
+/** Whether the host of a normal remote can only be a name from the user's own configuration, such as `gh` or `github.com-work`. */
+export const isAliased = (remote: string): boolean => !/^(?:[^/]+\.(?:[a-z]{2,}|\d+)|\[[^/]+\])\//.test(remote)
+
+export const isWellKnown = (remote: string): boolean =>
+  /^(?:github\.com|gitlab\.com|bitbucket\.org|codeberg\.org|dev\.azure\.com)\//.test(remote)

@@ -1,9 +1,8 @@
 /** Builds the API's view of projects. */
-
-import type { Project } from '../../contract/api/library/projects.ts'
+import type { Project, Question } from '../../contract/api/library/projects.ts'
 import { isOpen, type Visible } from '../../contract/scope.ts'
 import type { Reader } from '../../ports/storage.ts'
-import { states } from '../conversations/index.ts'
+import { type AccountRef, type Library, rowsAt, states } from '../conversations/index.ts'
 import type { Group, Groups } from './group.ts'
 
 const selectShown = `SELECT id, updated FROM conversation
@@ -31,10 +30,26 @@ export async function projectViews(
     .flatMap(({ members }) => members)
     .filter((local) => withPrivate || (isOpen(visible, local) && !groups.private.has(local)))
   const shown = await shownAmong(reader, account, counted)
-  return wanted.flatMap(({ members, ...project }) => {
+  return wanted.flatMap(({ members, remotes: _remotes, upstreams: _upstreams, ...project }) => {
     const times = members.flatMap((local) => shown.get(local) ?? [])
     const isKept = times.length > 0 || groups.input.settings.has(project.id)
     if (!withPrivate && (project.rule === 'private' || !isKept)) return []
     return { ...project, conversations: times.length, updated: times.reduce((a, b) => Math.max(a, b), 0) || null }
   })
+}
+
+const MAX_QUESTIONS = 100
+
+export async function questionViews(library: Library, account: AccountRef, { questions }: Groups): Promise<Question[]> {
+  const views: Question[] = []
+  for (const { members, project, ...question } of questions) {
+    const times = [...(await shownAmong(library.reader, account.id, members))].sort((a, b) => b[1] - a[1])
+    const [row] = await rowsAt(library.reader, account.id, [times[0]?.[0] ?? 0])
+    const shown = row && library.shownOf(account, row)
+    if (!shown) continue
+    const newest = { id: shown.id, title: (await library.labels.titled(shown)).head.title }
+    const view = { ...question, ...(project && { project: { id: project.id, name: project.name } }) }
+    if (views.push({ ...view, conversations: times.length, newest }) === MAX_QUESTIONS) break
+  }
+  return views
 }

@@ -1,13 +1,12 @@
 /** The link between a project and its circle, as posts carry it. */
 import { z } from 'zod'
 import { defineCollection, type RecordBatch } from '../../base/records/index.ts'
-import type { Project } from '../../contract/api/library/projects.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import type { ConversationId } from '../../contract/ids.ts'
 import { MAX_POST_PROJECTS, type ProjectLink } from '../../contract/social/post.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
 import { type AccountRef, asOwner, type Library } from '../../library/conversations/index.ts'
-import type { Groups } from '../../library/projects/index.ts'
+import type { Group, Groups } from '../../library/projects/index.ts'
 
 export interface ProjectReads {
   library: Library
@@ -28,10 +27,13 @@ export interface ProjectLinks {
 /** By conversation id: those that the user has skipped or shared. */
 export const answeredOffers = defineCollection({ name: 'projects.offer', schema: z.literal(true) })
 
-/** The circle's id is part of each hash, so the same repository looks different in every circle. */
-export function linkOf({ circle, repositories }: Pick<Project, 'circle' | 'repositories'>): ProjectLink | undefined {
-  const remotes = [...new Set(repositories.flatMap(({ remote }) => remote ?? []))].sort()
-  return circle ? { circle, hashes: remotes.map((remote) => scopedId('project', circle, remote)) } : undefined
+/**
+ * The circle's id is part of each hash, so the same repository looks different in every circle. A fork also names its upstream,
+ * which is what the members of a team have in common.
+ */
+export function linkOf({ circle, remotes, upstreams }: Pick<Group, 'circle' | 'remotes' | 'upstreams'>): ProjectLink | undefined {
+  const addresses = [...new Set([...upstreams.toSorted(), ...remotes.toSorted()])]
+  return circle ? { circle, hashes: addresses.map((remote) => scopedId('project', circle, remote)) } : undefined
 }
 
 export const createProjectLinks = ({ library, groups }: ProjectReads): ProjectLinks => ({

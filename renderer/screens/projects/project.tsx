@@ -10,6 +10,7 @@ import { DotSeparated } from '../../components/dotted.tsx'
 import { Empty } from '../../components/empty.tsx'
 import { Loading } from '../../components/loading.tsx'
 import { projectName } from '../../components/projects/names.ts'
+import { PrivateQuestions } from '../../components/projects/private-questions.tsx'
 import { NameRequest, ProjectControls } from '../../components/projects/project-controls.tsx'
 import { Pending, Tabs } from '../../components/social/controls.tsx'
 import social from '../../components/social/social.module.css'
@@ -65,6 +66,7 @@ function ProjectPage({ project }: { project: Project }) {
         <DotSeparated facts={[text('team.project.count', { count: conversations }), ...remotes]} />
       </p>
       {name === null && <NameRequest project={project} />}
+      <PrivateQuestions about={project} />
       {rule === 'offer' && <WaitingOffers />}
       {conversations > 0 && <Activity project={id} />}
       <Tabs

@@ -5,6 +5,7 @@ import { command } from '../../cli/arguments.ts'
 import { number } from '../../cli/format.ts'
 import { pipedText } from '../../cli/piped.ts'
 import { validators } from '../../cli/values/validators.ts'
+import { knownFolder } from '../../cli/working-folder.ts'
 
 const badText = `“vivim capture” takes a text of 1 to ${number(MAX_SNIPPET_LENGTH)} characters.`
 
@@ -26,7 +27,11 @@ export const captureCommand = command({
     const text = words.length === 1 && words[0] === '-' ? await pipedText(terminal.streams.input, badText) : words.join(' ')
     if (text.trim() === '' || text.length > MAX_SNIPPET_LENGTH) throw new VivimError('bad-request', badText)
     await using node = await connect()
-    const kept = await node.call('library.capture', { text, title: values.title, tags: [...values.tag] }, signal)
+    const kept = await node.call(
+      'library.capture',
+      { text, title: values.title, tags: [...values.tag], folder: knownFolder() },
+      signal,
+    )
     if (terminal.json) terminal.printJson(kept)
     else terminal.print(kept.id)
     return 0

@@ -1,6 +1,6 @@
 /** `vivim project`: lists, creates, renames and merges projects, moves conversations, and sets rules. */
 
-import { type Project, type ProjectChange, projectRules } from '../../../contract/api/library/projects.ts'
+import { type Project, type ProjectChange, projectRules, type Question } from '../../../contract/api/library/projects.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import { type Command, command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
@@ -195,9 +195,50 @@ const setPrivate = command({
   async run({ values: { lift }, words, context }) {
     const input = { conversations: words.map(parseConversation), private: !lift }
     await using node = await context.connect()
-    const done = lift ? 'Done. Conversations in a private project stay private.' : 'Done.'
+    const done = lift ? 'Done. Those of a private project or folder, and copies of private ones, stay private.' : 'Done.'
     return await apply(context, (how) => node.call('projects.set-private', { ...input, ...how }, context.signal), done)
   },
 })
 
-export const projectCommands: readonly Command[] = [list, create, rename, merge, move, setRule, setPrivate]
+function questionLine({ id, reason, place = '', project, conversations, newest }: Question): string {
+  const title = `“${newest.title ?? 'Untitled'}”`
+  const text = {
+    place: `${place} may belong to “${project?.name ?? project?.id}” (${pluralize(conversations, 'conversation')})`,
+    folders: `${title} worked in too many folders to check`,
+    original: `${title} copies a conversation that may be private`,
+  }[reason]
+  return `${id}  ${oneLine(text)}`
+}
+
+const questions = command({
+  name: 'project questions',
+  summary: 'lists what is hidden because it is probably private',
+  options: {},
+  examples: [['project questions', 'then decide with “vivim project answer”']],
+  async run({ context: { terminal, signal, connect } }) {
+    await using node = await connect()
+    const page = await node.call('projects.questions', {}, signal)
+    terminal.report(page, page.items.map(questionLine).join('\n') || 'There are no questions.')
+    return 0
+  },
+})
+
+const answer = command({
+  name: 'project answer',
+  summary: 'keeps private what a question is about',
+  words: 'ID',
+  least: 1,
+  most: 1,
+  options: { lift: { type: 'boolean', summary: 'lifts Private instead, after a question in a terminal' } },
+  examples: [['project answer ID --lift', 'it does not belong to the private project']],
+  async run({ values: { lift }, words: [question = ''], context }) {
+    await using node = await context.connect()
+    return await apply(
+      context,
+      (how) => node.call('projects.answer', { question, private: !lift, ...how }, context.signal),
+      'Done.',
+    )
+  },
+})
+
+export const projectCommands: readonly Command[] = [list, create, rename, merge, move, setRule, setPrivate, questions, answer]

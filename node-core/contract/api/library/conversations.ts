@@ -38,7 +38,11 @@ export const conversationSummary = z
     projectId: z.string().nullable().describe('The project that it is in now.'),
     projectName: z.string().nullable(),
     projectAliases: z.array(z.string()).optional().describe('Earlier ids of its project, which filters and limits still accept.'),
-    private: z.boolean().describe('True if the conversation or its project is private.'),
+    private: z.boolean().describe('True if the conversation or its project is private, or for the reason in `privateBy`.'),
+    privateBy: z
+      .enum(['folder', 'original', 'question'])
+      .optional()
+      .describe('It worked in a private folder, copies a private conversation, or waits for `projects.answer`.'),
     tags: z.array(z.string()),
     messages: count.describe('Messages of all branches.'),
     branches: count.describe('Messages off the active path.'),

@@ -45,6 +45,22 @@ const effects = z
   .meta({ id: 'ProjectChange' })
 export type ProjectChange = z.output<typeof effects>
 
+const question = z
+  .object({
+    id: z.string().regex(entityPattern),
+    reason: z
+      .enum(['place', 'folders', 'original'])
+      .describe(
+        '`place`: a folder or a remote may belong to `project`. `folders`: a session worked in too many to check. `original`: a copy’s original is not known.',
+      ),
+    place: z.string().optional(),
+    project: z.object({ id: projectId, name: z.string().nullable() }).optional(),
+    conversations: count.describe('How many are hidden until it is answered.'),
+    newest: z.object({ id: conversationId, title: z.string().nullable() }),
+  })
+  .meta({ id: 'ProjectQuestion' })
+export type Question = z.output<typeof question>
+
 const conversations = z.array(conversationId).min(1).max(10_000)
 const confirmation = {
   preview: z.boolean().optional().describe('Returns the effects, and changes nothing.'),
@@ -153,6 +169,27 @@ export const projects = defineMethods({
     protective: true,
     reads: 'library',
     input: z.strictObject({ conversations, private: z.boolean(), ...confirmation }),
+    output: effects,
+    errors: ['not-found', 'lifts-private', 'storage-full'],
+  },
+  'projects.questions': {
+    http: 'GET /api/v1/private-questions',
+    summary: 'Lists what is probably private. It counts as private until it is answered.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'admin',
+    input: z.strictObject({}),
+    output: pageOf(question),
+    errors: [],
+  },
+  'projects.answer': {
+    http: 'POST /api/v1/private-questions/{question}',
+    summary: 'Says whether what is probably private stays so.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'admin',
+    protective: true,
+    input: z.strictObject({ question: question.shape.id, private: z.boolean(), ...confirmation }),
     output: effects,
     errors: ['not-found', 'lifts-private', 'storage-full'],
   },

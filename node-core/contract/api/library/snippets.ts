@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { MAX_TAG_LENGTH } from '../../content.ts'
 import { entityPattern } from '../../ids.ts'
 import { defineMethods } from '../../method.ts'
-import { title } from '../fields.ts'
+import { title, workingFolder } from '../fields.ts'
 import { conversationSummary } from './conversations.ts'
 
 /** In UTF-16 code units. Chosen so that a snippet in any script fits in one chunk. */
@@ -25,6 +25,7 @@ export const snippets = defineMethods({
         .refine((text) => text.trim() !== '', 'not empty'),
       title: title.optional(),
       tags: z.array(z.string().trim().min(1).max(MAX_TAG_LENGTH)).max(MAX_SNIPPET_TAGS).default([]),
+      folder: workingFolder.optional(),
       key: z.string().regex(entityPattern).optional().describe('An idempotency key: 16 random bytes in base32.'),
     }),
     output: conversationSummary,

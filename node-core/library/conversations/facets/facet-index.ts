@@ -18,6 +18,8 @@ export interface FacetIndex {
   having(account: number, kind: FilterKind, names: readonly string[]): Promise<NumberSet>
   /** Every name with the conversations that have it. */
   all(account: number): Promise<Readonly<Record<FacetKind, ReadonlyMap<string, NumberSet>>>>
+  /** The conversations that have the field `origins`. */
+  withOrigins(account: number): Promise<NumberSet>
   /** Frees the index's memory. */
   release(): void
 }
@@ -38,6 +40,7 @@ interface AccountFacets {
   /** Log position of the latest change loaded. */
   changed: number
   names: Record<FacetKind, Map<string, NumberSet>>
+  withOrigins: NumberSet
 }
 /** Rows to decrypt before yielding to the event loop. */
 const ROWS_PER_TURN = 100
@@ -62,7 +65,11 @@ export function createFacetIndex(reader: Reader, keysOf: KeysOf, groupingOf: Gro
   let known = new Map<number, Promise<AccountFacets>>()
 
   async function refresh(account: number, before: Promise<AccountFacets> | undefined): Promise<AccountFacets> {
-    const index = (await before) ?? { changed: -1, names: { model: new Map(), project: new Map(), tag: new Map() } }
+    const index = (await before) ?? {
+      changed: -1,
+      names: { model: new Map(), project: new Map(), tag: new Map() },
+      withOrigins: new NumberSet(),
+    }
     const keys = keysOf(account)
     const first = index.changed < 0
     // Most calls find no change, and this check is much cheaper than opening an iterator.
@@ -74,10 +81,12 @@ export function createFacetIndex(reader: Reader, keysOf: KeysOf, groupingOf: Gro
       [account, index.changed],
     )) {
       if (!first) for (const kind of facetKinds) for (const set of index.names[kind].values()) set.delete(row.conversation)
+      index.withOrigins.delete(row.conversation)
       for (const side of ['imported', 'own'] as const) {
         const sealed = row[side]
         if (!sealed) continue
         const names = openNames(account, row.conversation, side, keys, sealed)
+        if (names.hasOrigins) index.withOrigins.add(row.conversation)
         for (const kind of facetKinds)
           for (const name of names[kind]) {
             const set = index.names[kind].get(name) ?? new NumberSet()
@@ -117,6 +126,7 @@ export function createFacetIndex(reader: Reader, keysOf: KeysOf, groupingOf: Gro
       return found
     },
     all: async (account) => (await current(account)).names,
+    withOrigins: async (account) => (await current(account)).withOrigins,
     release() {
       known = new Map()
     },

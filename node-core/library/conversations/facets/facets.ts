@@ -10,8 +10,8 @@ import type { View } from '../store/view.ts'
 
 export const facetKinds = ['model', 'project', 'tag'] as const
 export type FacetKind = (typeof facetKinds)[number]
-/** Names by kind. */
-export type FacetNames = Readonly<Record<FacetKind, readonly string[]>>
+/** Names by kind. `hasOrigins` spares the projects reading the head of every conversation. */
+export type FacetNames = Readonly<Record<FacetKind, readonly string[]>> & { readonly hasOrigins?: boolean | undefined }
 
 /** Whether a value came from an import or from the user. */
 export type FacetSide = 'imported' | 'own'
@@ -24,12 +24,13 @@ export const importedFacets = (
   account: number,
   conversation: number,
   keys: AccountKeys,
-  { models, project, tags }: Pick<View, 'models' | 'project' | 'tags'>,
+  { models, project, tags, hasOrigins }: Pick<View, 'models' | 'project' | 'tags' | 'hasOrigins'>,
 ): Uint8Array =>
   sealNames(account, conversation, 'imported', keys, {
     model: models,
     project: project ? [project.name ?? project.id] : [],
     tag: tags,
+    hasOrigins,
   })
 
 export const sealNames = (
@@ -38,7 +39,13 @@ export const sealNames = (
   side: FacetSide,
   keys: AccountKeys,
   names: FacetNames,
-): Uint8Array => sealCell(keys, associatedData(account, conversation, side), [names.model, names.project, names.tag])
+): Uint8Array =>
+  sealCell(keys, associatedData(account, conversation, side), [
+    names.model,
+    names.project,
+    names.tag,
+    ...(names.hasOrigins ? [true] : []),
+  ])
 
 /** Error: `seal-broken`. */
 export function openNames(
@@ -48,12 +55,12 @@ export function openNames(
   keys: AccountKeys,
   sealed: Uint8Array,
 ): FacetNames {
-  const [model, project, tag] = openCell<[string[], string[], string[]]>(
+  const [model, project, tag, hasOrigins] = openCell<[string[], string[], string[], true?]>(
     keys,
     associatedData(account, conversation, side),
     sealed,
   )
-  return { model, project, tag }
+  return { model, project, tag, hasOrigins }
 }
 
 /** `position` is the event's log position, which readers use to load only newer changes. */

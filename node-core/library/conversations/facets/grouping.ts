@@ -2,7 +2,10 @@
 import type { z } from 'zod'
 import type { conversationSummary } from '../../../contract/api/library/conversations.ts'
 
-export type Membership = Pick<z.output<typeof conversationSummary>, 'projectId' | 'projectName' | 'projectAliases' | 'private'>
+export type Membership = Pick<
+  z.output<typeof conversationSummary>,
+  'projectId' | 'projectName' | 'projectAliases' | 'private' | 'privateBy'
+>
 
 /** Conversations are given by their local ids. */
 export interface Grouping {

@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto'
 import { decode } from '@ipld/dag-cbor'
 import { type Conversation, documentKindOf, type JsonObject, type Message } from '../../../contract/content.ts'
 import { importReason } from '../../../contract/library/import-reasons.ts'
-import { originsOf } from '../../../contract/library/origins.ts'
+import { originsField } from '../../../contract/library/origins.ts'
 import { encode } from '../../../log/encoding/dag-cbor.ts'
 import { messageKeyFor, shortHash } from '../ids.ts'
 import type { Fields, IncomingEntry } from '../rules.ts'
@@ -200,7 +200,6 @@ function withoutBlobs(message: Message, blobs: Record<string, string>): Message 
 /** Conversation fields other than messages and `extra`, normalized to their stored form. */
 function fieldsOf(conversation: Conversation): Partial<Fields> {
   const { title, created, updated, model, project, archived, starred, tags, current, inferred } = conversation
-  const origins = originsOf(conversation.extra)
   const fields: { [F in keyof Fields]?: Fields[F] | undefined } = {
     title,
     created: millis(created),
@@ -213,7 +212,7 @@ function fieldsOf(conversation: Conversation): Partial<Fields> {
     inferred,
     current: current === undefined ? undefined : messageKeyFor(current),
     kind: documentKindOf(conversation),
-    origins: origins.folders.length + origins.originals.length > 0 ? origins : undefined,
+    origins: originsField(conversation.extra),
   }
   const given = Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined))
   // Round-trip so that comparisons see stored values: a lone surrogate decodes as U+FFFD.

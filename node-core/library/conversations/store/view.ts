@@ -11,6 +11,7 @@ export interface View {
   starred: boolean
   inferred: boolean
   project: { id: string; name?: string } | null
+  hasOrigins: boolean
   kind: string | null
   tags: string[]
   models: string[]
@@ -48,6 +49,7 @@ export function viewOf(state: ConversationState): View {
     starred: edits.starred?.value ?? imported('starred') ?? false,
     inferred: imported('inferred') ?? false,
     project: imported('project') ?? null,
+    hasOrigins: imported('origins') !== undefined,
     kind: imported('kind') ?? null,
     tags: imported('tags') ?? [],
     models: [...models].sort(),

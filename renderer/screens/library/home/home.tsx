@@ -8,6 +8,7 @@ import { useText } from '../../../app/language/language.tsx'
 import { formatWhen } from '../../../components/format/day.ts'
 import { sourceName } from '../../../components/format/source-name.ts'
 import { distinctNames } from '../../../components/projects/names.ts'
+import { PrivateQuestions } from '../../../components/projects/private-questions.tsx'
 import { useNews, useRecentlyRead } from '../../../queries/library/bookmarks.ts'
 import { sampleName, useImports } from '../../../queries/library/imports.ts'
 import { useProjects } from '../../../queries/library/projects.ts'
@@ -35,6 +36,7 @@ export function Home() {
   if (!isReady) return null
   return (
     <div className={css.home} data-home>
+      <PrivateQuestions />
       <Section title={text('library.home.continue')} empty={text('library.home.continue.none')} first={3} layout="cards">
         {read.data?.items.slice(0, 3).map((one) => (
           <Link key={one.conversation} href={`/c/${one.conversation}`}>

@@ -1,0 +1,39 @@
+/** What ties a conversation to other folders and conversations than its project's, in the form that the grouping compares. */
+import type { Source } from '../../contract/content.ts'
+import { type ConversationId, type Did, entityPattern, toBase32 } from '../../contract/ids.ts'
+import type { Origins } from '../../contract/library/origins.ts'
+import { conversationIdFor } from '../conversations/index.ts'
+import { normalFolder } from './folders.ts'
+
+export interface Links {
+  conversation: ConversationId
+  /** The other folders that it worked in. For a snippet, the one that it was saved from. */
+  folders: string[]
+  hasMoreFolders: boolean
+  /** The conversations that it copies. They need not be in the library. */
+  originals: string[]
+  /** Those of `originals` that it continues in another program. */
+  continues: string[]
+  /** It copies a session of this source in its folder, but does not say which. */
+  copiedFrom: Source | undefined
+  /** The snippets that it saved. */
+  saved: string[]
+}
+
+const isId = (id: string): boolean => entityPattern.test(id)
+
+export function linksOf(account: Did, conversation: ConversationId, origins: Partial<Origins>): Links {
+  const { folders = [], hasMoreFolders = false, originals = [], saved = [] } = origins
+  const continues = originals.flatMap((one) => ('conversation' in one ? one.conversation : [])).filter(isId)
+  const sessions = originals.filter((one) => 'source' in one)
+  const forked = sessions.flatMap(({ source, key }) => (key ? toBase32(conversationIdFor(account, source, key)) : []))
+  return {
+    conversation,
+    folders: [...new Set(folders.flatMap((folder) => normalFolder(folder) ?? []))],
+    hasMoreFolders,
+    originals: [...continues, ...forked],
+    continues,
+    copiedFrom: sessions.find(({ key }) => !key)?.source,
+    saved: saved.filter(isId),
+  }
+}
