@@ -40,13 +40,14 @@ export const features = socialFeatures
   })
   .add('assistant', {
     hosted: ['assistant.activity'],
-    async create(context, { tokens, library: { library, projects, handlers }, scopeOf, dispatch }) {
+    async create(context, { tokens, library: { library, projects, handlers }, imports, scopeOf, dispatch }) {
       const { createAssistant } = await import('../assistants/tools/assistant.ts')
       return createAssistant(context, {
         tokens,
         library,
         scopeOf,
         groupsOf: projects.index.groups,
+        catchUp: imports.catchUp,
         detailOf: handlers['conversations.get'],
         apiOf: (account, limits) => internalApi(dispatch(), account, limits),
       })

@@ -25,6 +25,7 @@ export function createImports(
   store: StoreWith<
     | 'accountAt'
     | 'accountOf'
+    | 'after'
     | 'append'
     | 'clock'
     | 'cluster'
@@ -95,6 +96,7 @@ export function createImports(
     clock,
     workPolicy,
     scheduler,
+    after: store.after,
     recognise: recogniseFiles,
     free: () => freeBytes(dataDirectory),
     importing: () => jobCounts().some(({ running, waiting }) => running + waiting > 0),
@@ -109,6 +111,7 @@ export function createImports(
     jobs,
     onReport: (find: FindOutdatedShares) => void shareFinders.push(find),
     idle: jobs.idle,
+    catchUp: (account: OpenAccount['did']) => watching.catchUp(accountOf(account)),
     stoppedFolders: (account: OpenAccount['did']) =>
       watching.stopped(accountOf(account)).map(({ path, code }) => ({ name: folderName(places, path), code })),
     handlers: {
@@ -121,7 +124,7 @@ export function createImports(
       { stop: importers.release },
       { stop: () => watching.close() },
       { stop: () => jobs.close() },
-      { start: () => watching.begin(), standBy: () => watching.begin(), stop: () => watching.stop() },
+      { start: () => watching.begin(), startOffline: () => watching.begin(), stop: () => watching.stop() },
     ],
     async openAccount(account: OpenAccount): Promise<void> {
       await jobs.resumeInterrupted(account)

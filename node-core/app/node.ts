@@ -3,7 +3,9 @@
  * in `app/` and `bin/`.
  */
 
+import type { IncomingMessage, ServerResponse } from 'node:http'
 import { openNodeKey } from '../account/sessions/node-key.ts'
+import type { Background } from '../adapters/storage-sqlite/holder.ts'
 import { createProxies } from '../adapters/web/proxies.ts'
 import { withProtectiveMethods } from '../base/allowance.ts'
 import type { FeatureContext, FeatureHooks, Listeners } from '../base/feature.ts'
@@ -14,7 +16,7 @@ import { capabilities } from '../contract/method.ts'
 import type { ScopeOf } from '../contract/scope.ts'
 import { signFor } from '../crypto/signing.ts'
 import { createDispatch, type Dispatch } from '../dispatch/dispatch.ts'
-import { publishLocalAddress, withdrawLocalAddress } from '../http/listeners/local.ts'
+import { publishLocalAddress, type SocketName, withdrawLocalAddress } from '../http/listeners/local.ts'
 import { createMetrics } from '../http/metrics.ts'
 import { sweepStaged } from '../library/imports/staged.ts'
 import type { TransportHost } from '../network/delivery/index.ts'
@@ -41,11 +43,19 @@ import { keychainEntries } from './storage/keychain-entries.ts'
 import { openStore, type StoreOptions } from './storage/store.ts'
 import { spawnWriter, type WaitingWriter } from './workers/spawn.ts'
 
+/** Sees each request on the local socket before the API does. Returns whether it answers the request. */
+export type LocalEndpoint = (
+  request: IncomingMessage,
+  response: ServerResponse,
+  node: { dispatch: Dispatch; config: Config; isClosing(): boolean },
+) => boolean
+
 /** Dependencies that differ between desktop, server and tests. */
 export interface NodeAdapters extends StoreOptions {
   /** Directory of the built UI. */
   page?: string
   outbound?: OutboundAdapters
+  endpoint?: LocalEndpoint
 }
 
 export interface VivimNode extends AsyncDisposable {
@@ -57,8 +67,8 @@ export interface VivimNode extends AsyncDisposable {
   listen(): Promise<{ url: string; local: string }>
   /** Instead of `listen`: starts the features without a server, for a node whose transports are in the same process. */
   start(listeners: Listeners): Promise<void>
-  /** Instead of `listen`: serves assistants on a local socket of their own, and imports from watched folders. Uses no network. */
-  standBy(): Promise<void>
+  /** Instead of `listen`: serves agents on a local socket of their own, and imports from watched folders. Uses no network. */
+  listenLocally(): Promise<void>
   /** URLs at which other machines can reach this node, best first. */
   readonly addresses: readonly string[]
   /** A one-time sign-in link: path and fragment. */
@@ -85,15 +95,15 @@ export interface VivimNode extends AsyncDisposable {
 }
 
 /** Loads the code of the server and of the writer thread while the caller waits for a local store's keys. */
-export function preloadNode({ dataDirectory }: Config, standby: boolean | undefined): WaitingWriter {
-  const writer = spawnWriter({ dataDirectory, shared: undefined, standby, migrations })
+export function preloadNode({ dataDirectory }: Config, background: Background | undefined): WaitingWriter {
+  const writer = spawnWriter({ dataDirectory, shared: undefined, background, migrations })
   // `createNode` imports it again, and reports a failure.
   import('../http/server.ts').catch(() => {})
   return writer
 }
 
 /** Opens the store, or creates it with a first account. Errors: `keys-missing`, storage and keychain errors. */
-export async function createNode(config: Config, { page, ...options }: NodeAdapters): Promise<VivimNode> {
+export async function createNode(config: Config, { page, endpoint, ...options }: NodeAdapters): Promise<VivimNode> {
   const { logger } = options
   const closing = createCleanupStack((error) => {
     logger.error({ err: error }, 'closing')
@@ -152,10 +162,11 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
     const guarded = cluster?.dispatch(handlers, scopeOf) ?? createDispatch(api, handlers, { scopeOf })
     const dispatch: Dispatch = trackCalls(restrictHostedUsers(guarded, hosting, store, hostedAccess), store.operations)
     const accounts = (): Did[] => keyring.accounts.map((account) => account.did)
+    const served = { dispatch: markForegroundCalls(dispatch), config, isClosing: () => !ready }
     const openHttp = () =>
       createHttp({
         sessions: bearerTokens(sessions, tokens),
-        dispatch: markForegroundCalls(dispatch),
+        dispatch: served.dispatch,
         accounts,
         clock,
         logger,
@@ -186,6 +197,12 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
     async function start(listeners: Listeners): Promise<void> {
       for (const feature of hooks) await feature.start?.(listeners)
     }
+    async function listenOn(http: Awaited<ReturnType<typeof openHttp>>, socket: SocketName): Promise<string> {
+      const local = await publishLocalAddress(config, random, socket)
+      closing.push(() => withdrawLocalAddress(config, socket))
+      await http.listenLocal(local, endpoint && ((request, response) => endpoint(request, response, served)))
+      return local
+    }
     return {
       dispatch,
       context,
@@ -199,21 +216,17 @@ export async function createNode(config: Config, { page, ...options }: NodeAdapt
         const { url } = await http.listen()
         address = url
         store.operations.logTo((fields, message) => logger.error(fields, message))
-        const local = await publishLocalAddress(config, random)
-        closing.push(() => withdrawLocalAddress(config))
-        await http.listenLocal(local)
+        const local = await listenOn(http, 'node')
         await cluster?.listen(delivery)
         await start(http)
         return { url, local }
       },
       start,
-      async standBy() {
-        for (const feature of hooks) feature.standBy?.()
+      async listenLocally() {
+        for (const feature of hooks) feature.startOffline?.()
         const http = await openHttp()
         closing.push(() => http.close())
-        const local = await publishLocalAddress(config, random, 'idle')
-        closing.push(() => withdrawLocalAddress(config, 'idle'))
-        await http.listenLocal(local)
+        await listenOn(http, 'idle')
       },
       get addresses() {
         return devices.reached().addresses

@@ -2,6 +2,7 @@ import type { z } from 'zod'
 import type { FeatureContext } from '../base/feature.ts'
 import type { Api } from '../contract/api/index.ts'
 import { VivimError } from '../contract/errors.ts'
+import type { Did } from '../contract/ids.ts'
 import type { Output } from '../contract/method.ts'
 
 /** The computer and user whose agent programs are meant. */
@@ -13,6 +14,10 @@ export type AgentHost = Pick<
 export function assertOwnComputer({ databaseUrl }: Pick<FeatureContext['config'], 'databaseUrl'>): void {
   if (databaseUrl !== undefined) throw new VivimError('forbidden', 'A cluster has no agent programs.')
 }
+
+/** Imports the sessions that have changed, for a moment at most. Returns whether the library has them all. */
+export type CatchUp = (account: Did) => Promise<boolean>
+export const NOT_CURRENT = 'The newest sessions are not imported yet, so they may be missing here. Ask again in a few seconds.'
 
 /** Calls an API method for one account. */
 export type ApiCall = <Name extends keyof Api>(name: Name, input: z.input<Api[Name]['input']>) => Promise<Output<Api[Name]>>

@@ -117,8 +117,8 @@ export interface FeatureHooks {
   closeAccount?(account: OpenAccount): void | Promise<void>
   /** Called once the node is listening. Not called when a CLI command opens the store without serving it. */
   start?(listeners: Listeners): void | Promise<void>
-  /** Called instead of `start` while assistants keep the store open. It must not use the network. */
-  standBy?(): void
+  /** Called instead of `start` on the agents' node, which must not use the network. */
+  startOffline?(): void
   /** Called once, before the first `sendWaiting`. */
   prepareStop?(): void
   /**

@@ -1,8 +1,8 @@
 /** Builds the node's validated configuration. No other module reads the environment. */
 
 import { readFileSync, statSync } from 'node:fs'
-import { homedir, hostname, tmpdir } from 'node:os'
-import { isAbsolute, join, resolve } from 'node:path'
+import { homedir, hostname } from 'node:os'
+import { join } from 'node:path'
 import { z } from 'zod'
 import { VivimError } from '../contract/errors.ts'
 import { didPattern } from '../contract/ids.ts'
@@ -13,7 +13,10 @@ import { builtSiteUrl, parseSiteUrl } from '../contract/site.ts'
 import { tunnelSettings } from '../contract/tunnel.ts'
 import { isAddressRange } from '../http/proxies.ts'
 import { type AgentFolders, agentFolders, cliCommand, cliProblem } from './agent-folders.ts'
+import { dataDirectoryOf, type Environment, settingsFile, shortDirectoryOf } from './folders.ts'
 import { type ImportLocations, importLocations } from './import-locations.ts'
+
+export { dataDirectoryOf, type Environment, settingsFile }
 
 /** An integer, or its decimal string from the command line. */
 const integerSetting = (least: number, most: number) =>
@@ -294,8 +297,6 @@ export interface Config extends Settings {
   forwardProxy(): { httpsProxy: string | undefined; noProxy: string | undefined }
 }
 
-export type Environment = Readonly<Record<string, string | undefined>>
-
 /** The environment variable of a setting, such as `VIVIM_PUBLIC_URL`. A secret's variable names a file. */
 export const variableOf = (key: string): string =>
   `VIVIM_${key.replaceAll(/[A-Z]/g, '_$&').toUpperCase()}${secretSettings.has(key) ? '_FILE' : ''}`
@@ -364,7 +365,7 @@ export function readConfig(
     ...parsed,
     siteUrl: parseSiteUrl(parsed.siteUrl ?? '') ?? builtSiteUrl,
     dataDirectory,
-    shortDirectory: env.XDG_RUNTIME_DIR && isAbsolute(env.XDG_RUNTIME_DIR) ? env.XDG_RUNTIME_DIR : tmpdir(),
+    shortDirectory: shortDirectoryOf(env),
     configDirectory: configDirectory(env, platform),
     platform,
     credentialsDirectory: env.CREDENTIALS_DIRECTORY,
@@ -378,10 +379,6 @@ export function readConfig(
     forwardProxy: () => ({ httpsProxy: (env.https_proxy || env.HTTPS_PROXY)?.trim(), noProxy: env.no_proxy || env.NO_PROXY }),
   }
 }
-
-/** The data directory: the argument, else `VIVIM_DATA`, else the platform default. */
-export const dataDirectoryOf = (data: string | undefined, env: Environment = process.env, platform = process.platform): string =>
-  resolve(data ?? env.VIVIM_DATA ?? defaultData(env, platform))
 
 /** Reads the settings file; empty if it is missing. Error: `bad-request`. */
 export function readSettings(dataDirectory: string): Record<string, unknown> {
@@ -397,14 +394,7 @@ export function readSettings(dataDirectory: string): Record<string, unknown> {
     throw new VivimError('bad-request', `${settingsFile(dataDirectory)} is not a JSON object.`, { cause })
   }
 }
-export const settingsFile = (dataDirectory: string): string => join(dataDirectory, 'config.json')
 
-/** The platform's convention for data. */
-function defaultData(env: Environment, platform: NodeJS.Platform): string {
-  if (platform === 'darwin') return join(homedir(), 'Library', 'Application Support', 'vivim')
-  if (platform === 'win32') return join(env.APPDATA ?? join(homedir(), 'AppData', 'Roaming'), 'vivim')
-  return join(env.XDG_DATA_HOME ?? join(homedir(), '.local', 'share'), 'vivim')
-}
 function configDirectory(env: Environment, platform: NodeJS.Platform): string {
   if (platform === 'darwin') return join(homedir(), 'Library', 'Preferences', 'vivim')
   if (platform === 'win32') return join(env.LOCALAPPDATA ?? join(homedir(), 'AppData', 'Local'), 'vivim')

@@ -113,8 +113,8 @@ export interface Http extends AsyncDisposable {
   listen(): Promise<{ url: string; port: number }>
   /** Moves the port to another address and certificate. Connections from this machine stay open. Error: `cannot-listen`. */
   rebind(host: string, tls: Tls | undefined): Promise<void>
-  /** Also listens on the local socket ({@link localAddress}). */
-  listenLocal(address: string): Promise<void>
+  /** Also listens on the local socket ({@link localAddress}). `first` sees each request, and returns whether it answers it. */
+  listenLocal(address: string, first?: (...call: Parameters<Handler>) => boolean): Promise<void>
   /** Serves the sync routes on a libp2p stream. */
   acceptPeer(socket: Duplex): void
   /** Serves a tunnelled connection, which gets none of loopback's privileges. */
@@ -344,9 +344,12 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
       peerServer.emit('connection', socket)
     },
     acceptBrowser: (stream, peer) => void servePeerStream(inner, stream, peer),
-    async listenLocal(address) {
+    async listenLocal(address, first) {
       await prepareLocal(address)
-      const server = newServer((request, response) => app.routing(request, response), stopping.signal)
+      const server = newServer(
+        (request, response) => first?.(request, response) || app.routing(request, response),
+        stopping.signal,
+      )
       server.on('connection', (socket) => localSockets.add(socket))
       server.on('clientError', refuseMalformed)
       await listening(server, logger, address, () => server.listen(address))

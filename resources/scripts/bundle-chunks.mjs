@@ -8,11 +8,11 @@ import { basename } from 'node:path'
 /**
  * Returns a function that names a module's chunk. Modules share a chunk if the same programs use them, so the CLI and the threads
  * load none of the node's other code. Modules that no program loads at startup are left to the bundler.
- * @param {{ entries: string[], cli: string[], node: string, features: string[] }} paths `node` opens a node, which loads every
- * dynamic import of `node` and `features`. `cli` lists the stages in which the command line's code loads.
+ * @param {{ entries: string[], thin: string[], cli: string[], node: string, features: string[] }} paths `node` opens a node, which loads every
+ * dynamic import of `node` and `features`. `thin` and `cli` list the stages in which the command line's code loads.
  * @returns {(id: string, graph: Graph) => string | null}
  */
-export function startupChunks({ entries, cli, node, features }) {
+export function startupChunks({ entries, thin, cli, node, features }) {
   /** @type {Map<string, string> | undefined} */
   let names
 
@@ -22,16 +22,21 @@ export function startupChunks({ entries, cli, node, features }) {
     const dynamic = (/** @type {string} */ id) => graph.getModuleInfo(id)?.dynamicallyImportedIds ?? []
     const withoutNode = (/** @type {string} */ id) =>
       [...imports(id), ...(features.includes(id) ? [] : dynamic(id))].filter((next) => next !== node)
-    const atStartup = [...[...entries, ...cli, node].map((id) => [id]), [node, ...features].flatMap(dynamic)].map((ids) =>
-      reachable(ids, imports),
+    const atStartup = [...[...entries, ...thin, ...cli, node].map((id) => [id]), [node, ...features].flatMap(dynamic)].map(
+      (ids) => reachable(ids, imports),
     )
     const sets = [...atStartup, ...entries.map((id) => reachable([id], withoutNode))]
     const modules = new Set(atStartup.flatMap((set) => [...set]).filter((id) => !entries.includes(id)))
-    // Every command loads the second stage, so all of it that no thread needs is one file.
-    const ofCommands = reachable(cli.slice(1, 2), imports).difference(
-      reachable([...cli.slice(0, 1), ...entries.filter((id) => !/\/bin\/[^/]+$/.test(id))], imports),
+    // The thin clients are one file. Every other command loads the first stage, so all of that is one more. What a thread needs stays apart.
+    const ofThreads = reachable(
+      entries.filter((id) => !/\/bin\/[^/]+$/.test(id)),
+      imports,
     )
-    const groups = Map.groupBy(modules, (id) => (ofCommands.has(id) ? '' : sets.map((set) => Number(set.has(id))).join('')))
+    const [ofThin, ofCommands] = [reachable(thin, imports), reachable(cli.slice(0, 1), imports)]
+    const groups = Map.groupBy(modules, (id) => {
+      if (ofThin.has(id)) return ofThreads.has(id) ? 'thin and threads' : 'thin'
+      return ofCommands.has(id) && !ofThreads.has(id) ? '' : sets.map((set) => Number(set.has(id))).join('')
+    })
     return new Map(
       [...groups.values()].flatMap((ids, index) => ids.map((id) => [id, `${/\w+/.exec(basename(ids[0] ?? ''))}-${index}`])),
     )

@@ -6,6 +6,7 @@ import { basename, join, resolve } from 'node:path'
 import { build as buildApp } from 'electron-vite'
 import { build, normalizePath } from 'vite'
 import { allCommandsText, overviewText } from '../../node-core/bin/commands/overview.ts'
+import { mcpListing } from '../../node-core/bin/thin/mcp-listing.ts'
 import { styles } from '../../node-core/render/styles.ts'
 import { natives } from '../package/product.mjs'
 import { siteUrlOf } from '../site/addresses.mjs'
@@ -30,9 +31,14 @@ const input = Object.fromEntries(
 const source = (/** @type {string} */ path) => normalizePath(join(root, 'node-core', path))
 const chunkOf = startupChunks({
   entries: Object.values(input).map(normalizePath).sort(),
-  cli: ['cli/main', 'cli/run', ...['list', 'show', 'recall'].map((name) => `commands/library/${name}`), 'commands/index'].map(
-    (name) => source(`bin/${name}.ts`),
-  ),
+  thin: ['cli/main', 'thin/hook', 'thin/mcp'].map((name) => source(`bin/${name}.ts`)),
+  cli: [
+    'cli/run',
+    ...['search', 'list', 'show', 'recall'].map((name) => `commands/library/${name}`),
+    'commands/server/serve',
+    'commands/server/background',
+    'commands/index',
+  ].map((name) => source(`bin/${name}.ts`)),
   node: source('app/node.ts'),
   features: globSync('app/*features.ts', { cwd: join(root, 'node-core') }).map(source),
 })
@@ -40,6 +46,7 @@ const chunkOf = startupChunks({
 /** From source, these modules compute their text. The bundle holds the result. */
 const computedModules = new Map([
   [source('render/styles.ts'), `export const styles = ${JSON.stringify(styles)}`],
+  [source('bin/thin/mcp-listing.ts'), `export const mcpListing = ${JSON.stringify(mcpListing)}`],
   [
     source('bin/commands/overview.ts'),
     `export const overviewText = ${JSON.stringify(overviewText)}, allCommandsText = ${JSON.stringify(allCommandsText)}`,

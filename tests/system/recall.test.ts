@@ -14,7 +14,6 @@ import { requires } from '../kit/requires.ts'
 import { startMcp, writeAgentSession } from '../kit/services/agent-history.ts'
 
 const homeOf = ({ folder }: Machine): string => join(folder, 'home')
-const holderOf = async ({ data }: Machine) => (await readHolder(data))?.pid
 
 /** Runs the hook that setup wrote for Claude Code, in a shell. */
 function runHook(machine: Machine, input: object) {
@@ -45,12 +44,11 @@ it('sets up every agent of a new user with one command, whose hook then obeys th
   expect(done.stdout.match(/^!!.*/gm)).toEqual([expect.stringContaining('mcp.json is not valid JSON')])
   expect([done.code, done.stderr.includes('/hooks')]).toEqual([3, true])
 
-  // While VIVIM is closed, a busy machine can miss the hook's deadline.
+  // On a busy machine, a node that must start first can miss the hook's deadline.
   await using mcp = await startMcp(machine, machine.line(['mcp'], plain))
   await mcp.call('list_conversations')
   const { additionalContext } = JSON.parse(runHook(machine, { cwd }).output).hookSpecificOutput
   expect(additionalContext).toContain('codex "Sell the walnuts"')
-  expect(await holderOf(machine)).toBe(mcp.pid)
   const silent = { status: 0, output: '' }
   expect(runHook(machine, { cwd, cursor_version: '2' })).toEqual(silent)
   const settings = join(home, '.claude.json')
@@ -63,7 +61,7 @@ it('sets up every agent of a new user with one command, whose hook then obeys th
   )
 })
 
-it('has a hook that prints nothing and exits with 0 when it cannot have the library, which doctor explains', {
+it('has a hook that exits with 0 when it cannot have the library, which doctor explains', {
   timeout: 180_000,
 }, async (context) => {
   await requires(context, 'posix')
@@ -78,41 +76,14 @@ it('has a hook that prints nothing and exits with 0 when it cannot have the libr
   await machine.done(['import', '-'], { input: 'Walnuts ripen in October.' })
   expect(runHook(machine, input)).toEqual(silent)
   const { stdout } = await machine.done(['doctor'])
+  expect(stdout).toMatch(/!! {2}The last brief failed.*passphrase is required/)
+  expect(await readHolder(machine.data)).toBeUndefined()
   expect(stdout).toMatch(/ok {2}Codex reaches the library.*!! {2}Claude Code does not reach.*Nobody can type the passphrase/s)
 
   await machine.done(['setup', 'claude-code', '--yes'])
   const lock = await lockDirectory(machine.data)
-  expect(runHook(machine, input)).toEqual(silent)
+  expect(runHook(machine, input)).toEqual({ status: 0, output: expect.stringMatching(/^[^\n]*not ready.*list_conversations.*\n$/) })
   await lock.release(true)
-})
-
-it('keeps the store open for several agents while VIVIM is closed, and yields it to a command and to the node', {
-  timeout: 180_000,
-}, async () => {
-  await using machine = await newMachine()
-  const home = homeOf(machine)
-  writeAgentSession(home, 'claude-code', machine.folder, 'Count the walnuts')
-  await machine.done(['watch', 'add', 'claude-code'])
-  await using first = await startMcp(machine)
-  await expect.poll(() => first.call('list_conversations'), longPoll).toContain('walnuts')
-  await using second = await startMcp(machine)
-  expect(await second.call('search', { query: 'walnuts' })).toContain('Count the walnuts')
-  expect(await holderOf(machine)).toBe(first.pid)
-
-  expect((await machine.vivim(['link'])).code).toBe(1)
-  expect((await machine.done(['list'])).stdout).toContain('walnuts')
-  expect(await second.call('list_conversations')).toContain('walnuts')
-
-  const serving = await machine.serve()
-  for (const agent of [first, second]) expect(await agent.call('list_conversations')).toContain('walnuts')
-  expect(await holderOf(machine)).toBe(serving.child.pid)
-  await serving.stop()
-
-  await first.call('list_conversations')
-  await first[Symbol.asyncDispose]()
-  expect(await second.call('list_conversations')).toContain('walnuts')
-  await second[Symbol.asyncDispose]()
-  expect(await readHolder(machine.data)).toBeUndefined()
 })
 
 it('lists its tools without opening the store, with the team’s tools only if networking is on', async () => {

@@ -1,19 +1,33 @@
-/** Reads the files that name the holder of the store lock. That does not load SQLite. */
-import { existsSync } from 'node:fs'
+/** Reads the file that names the holder of the store lock. That does not load SQLite. */
 import { readIfThere } from '../optional-file.ts'
 import { storeFiles } from './files.ts'
 
-/** The second line of the `running` file, if the holder is on standby. */
-export const STANDBY = 'standby\n'
+/**
+ * What started a node in the background: an agent, `vivim start` or the system's service manager. Such a node yields: it closes
+ * the store when another process wants it.
+ */
+export const backgrounds = ['agents', 'user', 'service'] as const
+export type Background = (typeof backgrounds)[number]
+
+/** The last line for a holder that yields. Release 0.5.0 reads and writes it too. */
+const YIELDS = 'standby\n'
+
+export const holderText = (background: Background | undefined): string =>
+  `${process.pid}\n${background ? `${background}\n${YIELDS}` : ''}`
+
+export interface Holder {
+  pid: number | undefined
+  background: Background | undefined
+}
 
 /** The process that has the store open, or that crashed with it open. */
-export async function readHolder(directory: string): Promise<{ pid: number | undefined; isStandby: boolean } | undefined> {
+export async function readHolder(directory: string): Promise<Holder | undefined> {
   const text = await readIfThere(storeFiles(directory).running)
-  return text === undefined ? undefined : { pid: Number.parseInt(text, 10) || undefined, isStandby: text.endsWith(STANDBY) }
+  if (text === undefined) return undefined
+  const named = backgrounds.find((one) => one === text.split('\n')[1])
+  return { pid: Number.parseInt(text, 10) || undefined, background: text.endsWith(YIELDS) ? (named ?? 'agents') : undefined }
 }
 
-/** Whether a holder on standby must close the store: another process asks for it, or the directory was moved or deleted. */
-export function isWanted(directory: string): boolean {
-  const { wanted, running } = storeFiles(directory)
-  return existsSync(wanted) || !existsSync(running)
-}
+/** A command or the app may ask any background node for the store. Among those nodes, only the agents' yields to another. */
+export const yieldsTo = (holder: Background | undefined, asker: Background | undefined): boolean =>
+  holder !== undefined && (asker === undefined || (holder === 'agents' && asker !== 'agents'))

@@ -10,6 +10,7 @@ import { copyBeforeMigration, copyStore } from './copy.ts'
 import { toStorageError } from './errors.ts'
 import { makePrivateDirectory, makePrivateFile, storeFiles } from './files.ts'
 import { freeBytes } from './free-disk.ts'
+import type { Background } from './holder.ts'
 import { type CheckStage, checkStore } from './job.ts'
 import { type DirectoryLock, lockDirectory } from './lock.ts'
 import { migrate, newestVersion, schemaVersion } from './migrate.ts'
@@ -28,7 +29,7 @@ export interface SqliteOptions {
   readonly directory: string
   readonly migrations: readonly Migration[]
   /** See {@link lockDirectory}. */
-  readonly standby?: boolean | undefined
+  readonly background?: Background | undefined
   /** Receives each stage of the background check after an unclean shutdown. Omit it to skip the check. */
   readonly onIntegrity?: (found: CheckStage) => void
 }
@@ -43,7 +44,7 @@ export async function openSqliteStorage(options: SqliteOptions): Promise<SqliteS
   newestVersion(migrations)
   try {
     await makePrivateDirectory(directory)
-    const lock = await lockDirectory(directory, options.standby)
+    const lock = await lockDirectory(directory, options.background)
     try {
       const writer = await openMigrated(directory, migrations)
       return new SqliteStorage({ directory, lock, writer, readers: await openSqliteReader({ directory }) }, onIntegrity)

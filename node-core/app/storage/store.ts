@@ -3,6 +3,7 @@
 import { type AccountDeps, createAccount, openAccounts } from '../../account/identity/accounts.ts'
 import { createKeyring, isAccountClosed } from '../../account/identity/keyring.ts'
 import { after as systemAfter, systemClock, systemRandom } from '../../adapters/clock.ts'
+import type { Background } from '../../adapters/storage-sqlite/holder.ts'
 import { openSqliteReader } from '../../adapters/storage-sqlite/reader.ts'
 import type { OpenAccount } from '../../base/accounts.ts'
 import type { CommitListener } from '../../base/feature.ts'
@@ -37,8 +38,8 @@ export interface StoreOptions {
   startWriter?: typeof startWriterThread
   /** Replaces the read connection. Its owner closes it. */
   reader?: Reader | undefined
-  /** Opens the store only if it is free, and lets other processes ask for it. */
-  standby?: boolean | undefined
+  /** Lets other processes ask for the store. */
+  background?: Background | undefined
   /** Receives progress messages for slow startup steps. */
   onStart?(what: string): void
 }
@@ -92,7 +93,7 @@ export async function openStore(
     else integrity = integrityOf(integrity?.problems ?? [], news, clock.now())
   }
   const { writer, closed } = await startWriter(
-    { dataDirectory: config.dataDirectory, shared: prepared?.shared, standby: given.standby, migrations },
+    { dataDirectory: config.dataDirectory, shared: prepared?.shared, background: given.background, migrations },
     onNews,
   )
   closing.push(async () => {

@@ -11,6 +11,7 @@ import { createHitResolver } from '../../library/conversations/reading/search-re
 import { createFind, type FindInput, type FindOutput } from '../../library/search/find.ts'
 import { createSearchIndexes } from '../../library/search/indexes.ts'
 import { createFindRelated, type RelatedInput, type RelatedOutput } from '../../library/search/related/related.ts'
+import { collect } from '../../util/collect.ts'
 import { openReader, type SharedStore } from '../storage/database.ts'
 import { connect, expose } from './rpc.ts'
 
@@ -31,6 +32,8 @@ export interface SearchThread {
   cancel(id: number): Promise<void>
   /** Clears the caches. */
   release(): Promise<void>
+  /** Clears the caches, and returns their memory to the system. */
+  rest(): Promise<void>
   close(): Promise<void>
 }
 /** Requests to the main thread, which owns the blob store and keeps the facets between searches. */
@@ -71,6 +74,11 @@ function cancellable<In, Out>(work: (account: number, input: In, signal: AbortSi
   }
 }
 
+async function release(): Promise<void> {
+  library.release()
+  indexes.release()
+}
+
 expose(port, {
   async open(account) {
     keyring.open(account)
@@ -85,9 +93,10 @@ expose(port, {
   async cancel(id) {
     running.get(id)?.abort(new VivimError('cancelled'))
   },
-  async release() {
-    library.release()
-    indexes.release()
+  release,
+  async rest() {
+    await release()
+    collect()
   },
   async close() {
     await reader[Symbol.asyncDispose]()

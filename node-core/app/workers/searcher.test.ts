@@ -1,4 +1,3 @@
-import type { Worker } from 'node:worker_threads'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { fileFolder } from '../../../tests/kit/cleanup.ts'
 import { openStore } from '../../../tests/kit/store/sqlite.ts'
@@ -12,13 +11,9 @@ let store: TestStore
 let searcher: Searcher
 let whenIdle: (() => void) | undefined
 let threads = 0
-let exit: Promise<unknown>
 const crashes: unknown[] = []
 
-const onWorker = (worker: Worker): void => {
-  threads++
-  exit = new Promise((resolve) => worker.once('exit', resolve))
-}
+const onWorker = (): void => void threads++
 const find = (q: string, more = {}, signal = new AbortController().signal) =>
   searcher.find(store.account, search['search.find'].input.parse({ q, ...more }), signal)
 
@@ -89,9 +84,8 @@ it('rejects a search with “too-many-requests” when 256 searches are already 
   expect(results.filter(({ status }) => status === 'rejected')).toMatchObject([{ reason: { code: 'too-many-requests' } }])
 })
 
-it('ends the search worker thread when idle, and starts a new thread for the next search', { timeout: 60_000 }, async () => {
+it('answers from the same thread after it has been idle', async () => {
   whenIdle?.()
-  await exit
   expect((await find('quince')).total).toBe(1)
-  expect(threads).toBe(2)
+  expect(threads).toBe(1)
 })

@@ -1,4 +1,4 @@
-/** Runs library searches on a thread that starts with the first search and ends when idle, which frees all its memory. */
+/** Runs library searches on a thread that starts with the first search and stays, since starting it takes ten times as long as a search. */
 import { Worker } from 'node:worker_threads'
 import type { OpenAccount } from '../../base/accounts.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -8,7 +8,7 @@ import { threadEntry } from './entry.ts'
 import { connect, expose } from './rpc.ts'
 import type { SearchData, SearchHost, SearchThread } from './search-thread.ts'
 
-/** The thread ends after this long without a search. The next search then takes a few tenths of a second longer. */
+/** After this long without a search, the thread drops its caches. */
 const IDLE_MS = 30_000
 const MAX_RUNNING = 256
 /** Young generation in MB. */
@@ -97,7 +97,7 @@ export function createSearcher({ data, generation, host, after, onCrash }: Searc
       return await call(thread, id).finally(() => signal.throwIfAborted())
     } finally {
       signal.removeEventListener('abort', cancel)
-      if (--running === 0 && !stopped) cancelIdle = after(IDLE_MS, end)
+      if (--running === 0 && !stopped) cancelIdle = after(IDLE_MS, () => void started?.thread.rest().catch(ignore))
     }
   }
 

@@ -1,6 +1,7 @@
 /** The writer thread: opens the store and serves calls from the other threads. */
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads'
 import { systemClock, systemRandom } from '../../adapters/clock.ts'
+import type { Background } from '../../adapters/storage-sqlite/holder.ts'
 import { openSqliteStorage } from '../../adapters/storage-sqlite/storage.ts'
 import type { OpenAccount } from '../../base/accounts.ts'
 import type { Writer } from '../../base/writer.ts'
@@ -20,7 +21,7 @@ export interface WriterData {
   dataDirectory: string
   /** Set in a cluster. */
   shared: SharedStore | undefined
-  standby?: boolean | undefined
+  background?: Background | undefined
   /** SQL only, because functions cannot be sent to a thread. */
   migrations: readonly Migration[]
 }
@@ -32,7 +33,7 @@ export type WriterNotification =
   | { news: 'rebuild'; projection: string; position: number }
   | { news: 'integrity'; stage: 'quick' | 'full'; damages: string[] }
 
-const { dataDirectory, shared, standby, migrations } = workerData as WriterData
+const { dataDirectory, shared, background, migrations } = workerData as WriterData
 const port = parentPort as MessagePort
 const notify = (news: WriterNotification): void => {
   port.postMessage(news)
@@ -50,7 +51,7 @@ async function openStorage(): Promise<{ storage: Storage; projections: Projectio
   }
   const storage = await openSqliteStorage({
     directory: dataDirectory,
-    standby,
+    background,
     migrations,
     onIntegrity: ({ stage, damages: [...damages] }) => {
       notify({ news: 'integrity', stage, damages })

@@ -11,7 +11,7 @@ import { type ConversationId, type Did, toBase32 } from '../../contract/ids.ts'
 import type { Handlers, Input } from '../../contract/method.ts'
 import { conversationIdFor } from '../../library/conversations/index.ts'
 import { briefMarks } from '../../text/recalled.ts'
-import type { ApiCall } from '../host.ts'
+import { type ApiCall, NOT_CURRENT } from '../host.ts'
 import type { Assistant } from '../tools/assistant.ts'
 import type { ToolResult } from '../tools/results.ts'
 
@@ -67,13 +67,16 @@ async function newPosts(call: ApiCall, project: Project, { tags, projects, circl
   return isNamed || isSwitchedOn ? (await call('feed.unread-of-project', { project: id })).posts : 0
 }
 
-async function writeBrief({ apiOf, run }: Assistant, account: Did, request: BriefRequest): Promise<string> {
+async function writeBrief({ apiOf, run, catchUp }: Assistant, account: Did, request: BriefRequest): Promise<string> {
   const { reads, tags, projects } = request
   const call = apiOf(account, request)
   const listTool: ListTool = (input) =>
     run(account, { name: 'vivim recall', scopes: ['read'], reads, tags, projects }, 'list_conversations', input)
+  const tools = `When earlier work matters, use the vivim MCP tools: read_conversation takes an id. search and list_conversations also reach other projects${reads === 'sessions' ? '. Web chats are closed to you' : ' and web chats'}.`
+  const isCurrent = await catchUp(account)
+  const empty = isCurrent ? '' : [briefMarks.start, NOT_CURRENT, tools, briefMarks.end].join('\n')
   const { project } = await call('projects.resolve', { folder: request.folder })
-  if (!project) return ''
+  if (!project) return empty
   const { session } = request
   const source = sources.find((one) => one === session?.source)
   const running = session && source && toBase32(conversationIdFor(account, source, session.key))
@@ -89,7 +92,7 @@ async function writeBrief({ apiOf, run }: Assistant, account: Did, request: Brie
     lines.push({ source, text: `- ${date} ${source} ${name} ${conversation}` })
   }
   const posts = await newPosts(call, project, request)
-  if (lines.length === 0 && !isNamed && posts === 0) return ''
+  if (lines.length === 0 && !isNamed && posts === 0) return empty
 
   const compose = (): string =>
     [
@@ -101,7 +104,8 @@ async function writeBrief({ apiOf, run }: Assistant, account: Did, request: Brie
         : []),
       ...lines.map(({ text }) => text),
       ...(posts > 0 ? [`New posts from the team about this project: ${posts}. search_shared finds what they shared.`] : []),
-      `When earlier work matters, use the vivim MCP tools: read_conversation takes an id. search and list_conversations also reach other projects${reads === 'sessions' ? '. Web chats are closed to you' : ' and web chats'}.`,
+      ...(isCurrent ? [] : [NOT_CURRENT]),
+      tools,
       briefMarks.end,
     ].join('\n')
   // The oldest line goes first, unless it is the only one of its source. No line is cut.

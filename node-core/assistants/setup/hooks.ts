@@ -1,7 +1,6 @@
 /** How each program runs `vivim recall` when a session starts. */
 import { join } from 'node:path'
 import type { AgentClient } from '../../contract/api/library/agents.ts'
-import { HOOK_DEADLINE_MS } from '../../contract/api/library/brief.ts'
 import { shellWord } from '../../util/shell.ts'
 import type { AgentHost } from '../host.ts'
 import { hasHooks, hasOtherHooks, hookEdit, POWERSHELL_PIPE, tomlHookEdit } from './hook-edits.ts'
@@ -9,8 +8,8 @@ import { fromWsl } from './other-folders.ts'
 import { readSettingsFile } from './server-entry.ts'
 import { type Edit, fileEdit, OWN_FILE_MARK } from './settings-edits.ts'
 
-/** The program's own limit, for a command that does not even start. */
-const TIMEOUT_MS = 2 * HOOK_DEADLINE_MS
+/** The program's own limit, for a command that does not even start. The hook gives up earlier. */
+const TIMEOUT_MS = 10_000
 
 /** opencode has no command hooks. It builds the system prompt for every request, so the brief is kept until a compaction. */
 const opencodePlugin = (line: readonly string[]): string => `// ${OWN_FILE_MARK}

@@ -12,7 +12,7 @@ import { decoded, type Handler } from '../../contract/method.ts'
 import { type Limits, readWithin, type ScopeOf } from '../../contract/scope.ts'
 import { type Library, openPath, scoped } from '../../library/conversations/index.ts'
 import { type Groups, isSession } from '../../library/projects/index.ts'
-import type { ApiCall } from '../host.ts'
+import { type ApiCall, type CatchUp, NOT_CURRENT } from '../host.ts'
 import { withSwitchedCircles } from './circles.ts'
 import type { ToolResult } from './results.ts'
 import { isSharedTool, refusalOf, type ToolName, toolDefinitions } from './tool-definitions.ts'
@@ -25,6 +25,7 @@ interface AssistantDeps {
   groupsOf(account: number): Promise<Groups>
   detailOf: Handler<Detail['conversations.get']>
   scopeOf: ScopeOf
+  catchUp: CatchUp
   apiOf(account: Did, limits: Limits): ApiCall
 }
 /** The owner's answer also says what assistants can read, so this feature wraps that method. */
@@ -32,6 +33,7 @@ type Detail = Pick<typeof conversations, 'conversations.get'>
 
 export interface Assistant extends Feature<typeof assistant & Detail> {
   readonly apiOf: AssistantDeps['apiOf']
+  readonly catchUp: CatchUp
   /** Runs a tool, and adds that to the user's activity log. */
   run(account: Did, access: Access, tool: ToolName, input: Record<string, unknown>): Promise<ToolResult>
 }
@@ -44,7 +46,7 @@ function conversationsReadIn({ conversation, items }: ToolResult): string[] {
 
 export function createAssistant(
   context: ContextWith<'clock' | 'config' | 'random' | 'storage'>,
-  { tokens, library, groupsOf, detailOf, scopeOf, apiOf }: AssistantDeps,
+  { tokens, library, groupsOf, detailOf, scopeOf, catchUp, apiOf }: AssistantDeps,
 ): Assistant {
   const activity = createCache<AssistantActivity & { read?: string[] }>(context, {
     name: 'assistant.activity',
@@ -82,11 +84,12 @@ export function createAssistant(
       if (refusal) throw new VivimError('forbidden', refusal)
       const parsed = toolDefinitions[tool].input.safeParse(input)
       if (!parsed.success) throw new VivimError('bad-request', 'The input does not match the tool’s schema.')
+      const isCurrent = isSharedTool(tool) || toolDefinitions[tool].scope !== 'read' || (await catchUp(account))
       // The cast is safe: the schema and the tool were looked up by the same name.
       const work = () => createTools(depsOf(account, access), access)[tool](parsed.data as never)
       const result = await (toolDefinitions[tool].scope === 'read' ? readWithin(scopeOf(account, access), work) : work())
       await log(input.query ?? result.conversation ?? result.draft ?? input.post, null, conversationsReadIn(result))
-      return result
+      return isCurrent ? result : { ...result, notCurrent: NOT_CURRENT }
     } catch (error) {
       await log(input.query ?? input.conversation ?? input.post, toProblem(error).code)
       throw error
@@ -102,6 +105,7 @@ export function createAssistant(
   return {
     run,
     apiOf,
+    catchUp,
     closeAccount: () => transcripts.clear(),
     stop: () => transcripts.clear(),
     handlers: {

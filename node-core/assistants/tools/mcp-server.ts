@@ -1,4 +1,4 @@
-/** The MCP server, for either transport. Imported on demand, because the SDK is large. */
+/** The MCP server at `/mcp`, which also defines what `vivim mcp` lists. Imported on demand, because the SDK is large. */
 import { McpServer } from '@modelcontextprotocol/sdk/server/mcp.js'
 import type { CallToolResult } from '@modelcontextprotocol/sdk/types.js'
 import { type Access, assistantToolNames } from '../../contract/api/tokens.ts'
@@ -14,7 +14,7 @@ const instructions = [
 ].join(' ')
 
 /** A failure is a result that the model can read, not a protocol error. */
-export async function toolReply(work: () => Promise<object>): Promise<CallToolResult> {
+async function toolReply(work: () => Promise<object>): Promise<CallToolResult> {
   try {
     return { content: [{ type: 'text', text: JSON.stringify(await work()) }] }
   } catch (error) {

@@ -1,14 +1,18 @@
 /** The context passed to every command. */
 
-import type { VivimNode } from '../../app/node.ts'
+import { rm } from 'node:fs/promises'
+import type { Background } from '../../adapters/storage-sqlite/holder.ts'
+import type { LocalEndpoint, VivimNode } from '../../app/node.ts'
 import type { WaitingWriter } from '../../app/workers/spawn.ts'
-import { type Config, dataDirectoryOf, type Environment, readConfig, type Settings } from '../../config/config.ts'
+import { type Config, type Environment, readConfig, type Settings } from '../../config/config.ts'
 import { did as didType } from '../../contract/api/fields.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Keychain, MovableKeychain } from '../../ports/keychain.ts'
 import type { NodeClient } from '../client/client.ts'
-import { connect } from '../client/connect.ts'
+import { agentsNode, connect } from '../client/connect.ts'
+import { type InProcessNode, inProcessClient } from '../client/in-process.ts'
+import { type Place, placeOf, signalFiles } from '../client/place.ts'
 import type { StoreKeychain } from '../secrets/store-keychain.ts'
 import { findPage, findVersion } from './installed.ts'
 import type { Globals } from './options.ts'
@@ -27,8 +31,10 @@ export interface OpenKeychainOptions {
   readonly again?: boolean
   /** Never prompts, even in a terminal. */
   readonly unattended?: boolean
-  /** Opens the store only if it is free. The caller must close it when another process wants it. */
-  readonly standby?: boolean
+  /** The caller must close the store when another process wants it. */
+  readonly background?: Background
+  /** Called for each request on the local socket. */
+  readonly onRequest?: () => void
   /** Called while another thread derives the key file's key. */
   readonly onDeriving?: () => void
 }
@@ -48,10 +54,13 @@ export interface Context {
   readonly passphraseFile: string | undefined
   /** The directory containing the entry point. */
   readonly programFolder: string
+  readonly place: Place
   /** Reads the configuration. `given` overrides the file. Error: `bad-request`. */
   config(given?: SettingOverrides): Config
   /** Connects to the running node, or opens one in this process. */
   connect(wishes?: OpenKeychainOptions): Promise<NodeClient>
+  /** Like `connect`, for a command that only reads. It also uses the agents' node, which would otherwise have to yield. */
+  read(wishes?: OpenKeychainOptions): Promise<NodeClient>
   /** The keychain of the data directory. */
   keychain(config: Config, wishes?: OpenKeychainOptions): Promise<OpenStoreKeychain>
   /** Opens the node in this process. */
@@ -69,6 +78,10 @@ export function createContext(needs: {
   signal: AbortSignal
   /** The directory containing the entry point. */
   folder: string
+  /** The node in which a thin client's command runs. */
+  host?: Pick<InProcessNode, 'dispatch'> | undefined
+  /** Served by the nodes that this context opens. */
+  endpoint?: LocalEndpoint
   /** Desktop app only: the OS keychain proxied by the app, a callback for when keys move to another backend, and the system's proxy. */
   desktop?: {
     openOs: () => Promise<Keychain>
@@ -76,7 +89,8 @@ export function createContext(needs: {
     systemProxy?: (url: string) => Promise<string>
   }
 }): Context {
-  const { terminal, globals, environment, signal, folder, desktop } = needs
+  const { terminal, globals, environment, signal, folder, desktop, host, endpoint } = needs
+  const place = placeOf(globals, folder, environment)
   const account = globals.account === undefined ? undefined : didType.parse(globals.account)
   let lastOpened: OpenStoreKeychain | undefined
   const context: Context = {
@@ -84,8 +98,9 @@ export function createContext(needs: {
     signal,
     account,
     programFolder: folder,
-    passphraseFile: globals['passphrase-file'] ?? (environment['VIVIM_PASSPHRASE_FILE'] || undefined),
-    dataDirectory: dataDirectoryOf(globals.data, environment),
+    place,
+    passphraseFile: place.passphraseFile,
+    dataDirectory: place.dataDirectory,
     config: (given = {}) =>
       readConfig(
         {
@@ -99,6 +114,10 @@ export function createContext(needs: {
     connect(wishes) {
       const config = context.config()
       return connect(config, account, () => context.open(config, wishes))
+    },
+    async read(wishes) {
+      if (host) return inProcessClient({ dispatch: host.dispatch, close: async () => {} }, account)
+      return (await agentsNode(context.config(), account)) ?? (await context.connect(wishes))
     },
     async keychain(config, { generate = false, recovering = false, unattended = false, typed, onDeriving } = {}) {
       const { dataDirectory, configDirectory, credentialsDirectory } = config
@@ -155,12 +174,13 @@ export function createContext(needs: {
       const onDeriving = (): void => {
         // If the code fails to load, the second call throws.
         preloading ??= loadNode()
-          .then(([{ preloadNode }]) => preloadNode(config, wishes?.standby))
+          .then(([{ preloadNode }]) => preloadNode(config, wishes?.background))
           .catch(() => undefined)
       }
       try {
         lastOpened = (wishes?.again && lastOpened) || (await context.keychain(config, { ...wishes, onDeriving }))
-        await (await import('../client/before-opening.ts')).beforeOpening(config, wishes?.standby === true && !wishes.generate)
+        const isAutomatic = wishes?.background === 'agents' || wishes?.background === 'service'
+        await (await import('../client/before-opening.ts')).beforeOpening(config, isAutomatic)
       } catch (error) {
         await (await preloading)?.terminate()
         throw error
@@ -169,16 +189,23 @@ export function createContext(needs: {
       const [{ createNode }, { openLog }] = await loadNode()
       const page = findPage(folder)
       const writer = await preloading
+      const files = signalFiles(dataDirectory)
       const node = await createNode(config, {
         ...(writer && { startWriter: (_data, onNews) => writer.open(onNews) }),
         keychain,
-        standby: wishes?.standby,
-        logger: openLog(config),
+        background: wishes?.background,
+        logger: openLog(config, wishes?.background && files.log),
+        endpoint(...call) {
+          wishes?.onRequest?.()
+          return endpoint?.(...call) ?? false
+        },
         outbound: { systemProxy: desktop?.systemProxy },
         onStart: (what) => terminal.json || terminal.say(what),
         ...(page ? { page } : {}),
       })
       await remember()
+      // The app's node starts only when the user has unlocked it.
+      if (desktop) await rm(files.locked, { force: true })
       for (const line of await describeUpgradeCopies(dataDirectory))
         if (!earlierCopies.includes(line) && !terminal.json) terminal.say(line)
       if (isNew && terminal.interactive) terminal.say(`Created a new account in ${dataDirectory}.`)

@@ -1,7 +1,6 @@
 /** Locates files relative to the entry point, in a checkout or an installation. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { z } from 'zod'
 
 /** Finds the built UI: next to the built node, or in `out/` when running from source. */
 export const findPage = (folder: string): string | undefined =>
@@ -9,4 +8,4 @@ export const findPage = (folder: string): string | undefined =>
 
 /** Reads the version from package.json. */
 export const findVersion = (folder: string): string =>
-  z.object({ version: z.string() }).parse(JSON.parse(readFileSync(join(folder, '../../package.json'), 'utf8'))).version
+  String(JSON.parse(readFileSync(join(folder, '../../package.json'), 'utf8')).version)

@@ -1,12 +1,27 @@
-/** The node's logger: JSON lines on stderr, with no user content. */
+/** The node's logger: JSON lines with no user content. */
+import { appendFileSync, mkdirSync, renameSync, statSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { type Logger, pino } from 'pino'
 import type { Settings } from '../../config/config.ts'
+import { attempt } from '../../contract/attempt.ts'
 import type { Logger as NodeLogger } from '../../http/problems.ts'
 
-export function openLog({ logRequests }: Pick<Settings, 'logRequests'>): NodeLogger {
+const MAX_FILE_BYTES = 512 * 1024
+
+/** A full file replaces the one before it. A line that cannot be written is dropped. */
+const boundedFile = (path: string) => ({
+  write(line: string): void {
+    attempt(() => mkdirSync(dirname(path), { mode: 0o700 }))
+    attempt(() => statSync(path).size > MAX_FILE_BYTES && renameSync(path, `${path}.old`))
+    attempt(() => appendFileSync(path, line, { mode: 0o600 }))
+  },
+})
+
+/** Writes to `file`, or else to stderr. */
+export function openLog({ logRequests }: Pick<Settings, 'logRequests'>, file?: string): NodeLogger {
   const logger: Logger = pino(
     { level: logRequests ? 'info' : 'warn', base: null, serializers: { err: serializeError } },
-    pino.destination({ dest: 2, sync: true }),
+    file === undefined ? pino.destination({ dest: 2, sync: true }) : boundedFile(file),
   )
   return { info: (facts, message) => logger.info(facts, message), error: (facts, message) => logger.error(facts, message) }
 }

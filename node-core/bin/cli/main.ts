@@ -1,6 +1,7 @@
 /** Runs one command line as this process. */
 import { setMaxListeners } from 'node:events'
 import { overviewText } from '../commands/overview.ts'
+import { runThin } from '../thin/thin.ts'
 
 /** Sets the exit code. `folder` is the directory of the entry point. */
 export async function main(folder: string): Promise<void> {
@@ -21,8 +22,8 @@ export async function main(folder: string): Promise<void> {
   const args = process.argv.slice(2)
   if (args.length <= 1 && ['--help', '-h', 'help', undefined].includes(args[0]))
     return void process.stdout.write(`${overviewText}\n`)
-  const { run } = await import('./run.ts')
-  process.exitCode = await run(args, folder, stopping.signal)
+  const { signal } = stopping
+  process.exitCode = (await runThin(args, folder, signal)) ?? (await (await import('./run.ts')).run(args, folder, signal))
   // An unfinished WebRTC handshake can leave a native handle that keeps the process alive after everything is closed.
   setInterval(() => process.stdout.writableLength + process.stderr.writableLength === 0 && process.exit(), 2000).unref()
 }

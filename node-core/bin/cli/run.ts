@@ -1,8 +1,12 @@
 /** Parses a command line and runs its command. */
+import type { LocalEndpoint } from '../../app/node.ts'
+import { VivimError } from '../../contract/errors.ts'
 import { loadCommands } from '../commands/load.ts'
 import { allCommandsText, overviewText } from '../commands/overview.ts'
+import { type CommandReply, type CommandRequest, forwardedCommands } from '../thin/forward.ts'
 import { type ExitCode, parseLine } from './arguments.ts'
 import { createContext } from './context.ts'
+import { commandEndpoint, runCollected, type Surroundings } from './endpoint.ts'
 import { helpOf } from './help.ts'
 import { findVersion } from './installed.ts'
 import { fail } from './outcome.ts'
@@ -11,26 +15,46 @@ import { createTerminal } from './terminal.ts'
 
 export async function run(args: readonly string[], folder: string, signal: AbortSignal): Promise<ExitCode> {
   const input = standardInput()
-  const terminalFor = (json: boolean) =>
-    createTerminal(
-      { input, output: process.stdout, errors: process.stderr },
-      { json, environment: process.env, monotonic: () => performance.now() },
-    )
-  let terminal = terminalFor(args.includes('--json'))
   try {
-    const parsed = parseLine(args, await loadCommands(args))
-    if (parsed.kind !== 'run') {
-      if (parsed.kind === 'help') terminal.print(parsed.topic ? helpOf(parsed.topic) : overviewText)
-      else terminal.print(parsed.kind === 'version' ? findVersion(folder) : allCommandsText)
-      return 0
-    }
-    const { command, given, globals } = parsed
-    terminal = terminalFor(globals.json)
-    return await command.run(given, createContext({ terminal, globals, environment: process.env, signal, folder }))
-  } catch (error) {
-    return fail(error, terminal)
+    const streams = { input, output: process.stdout, errors: process.stderr }
+    return await runnerIn(folder)(args, signal, { streams, environment: process.env })
   } finally {
     // An open stdin would keep the process alive.
     input.unref?.()
+  }
+}
+
+/** Lets a node run the command lines of thin clients. */
+export const endpointIn = (folder: string): LocalEndpoint => commandEndpoint(runnerIn(folder))
+
+/** Runs in this process what the node has declined. */
+export const runRequest = (request: CommandRequest, folder: string, signal: AbortSignal): Promise<CommandReply> =>
+  runCollected(runnerIn(folder), request, signal)
+
+function runnerIn(folder: string) {
+  return async (
+    args: readonly string[],
+    signal: AbortSignal,
+    { streams, environment, host }: Surroundings,
+  ): Promise<ExitCode> => {
+    const terminalFor = (json: boolean) => createTerminal(streams, { json, environment, monotonic: () => performance.now() })
+    let terminal = terminalFor(args.includes('--json'))
+    try {
+      if (host && !forwardedCommands.includes(args[0] ?? '')) throw new VivimError('forbidden')
+      const parsed = parseLine(args, await loadCommands(args))
+      if (parsed.kind !== 'run') {
+        if (parsed.kind === 'help') terminal.print(parsed.topic ? helpOf(parsed.topic) : overviewText)
+        else terminal.print(parsed.kind === 'version' ? findVersion(folder) : allCommandsText)
+        return 0
+      }
+      const { command, given } = parsed
+      // A relative path would lead elsewhere from the node's working folder.
+      const globals = host ? { ...parsed.globals, data: host.dataDirectory } : parsed.globals
+      terminal = terminalFor(globals.json)
+      const endpoint = endpointIn(folder)
+      return await command.run(given, createContext({ terminal, globals, environment, signal, folder, host, endpoint }))
+    } catch (error) {
+      return fail(error, terminal)
+    }
   }
 }

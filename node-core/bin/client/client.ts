@@ -18,7 +18,7 @@ export interface Downloaded {
 
 /** All methods throw `VivimError` and validate responses against the contract. */
 export interface NodeClient extends AsyncDisposable {
-  /** True if the node runs in another process. */
+  /** True if the node runs in another process, with its port and the network. */
   readonly remote: boolean
   call<Name extends Named<'json'>>(name: Name, input: InputOf<Name>, signal?: AbortSignal): Promise<OutputOf<Name>>
   upload<Name extends Named<'upload'>>(

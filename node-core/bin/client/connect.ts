@@ -1,5 +1,6 @@
 /** Connects to a data directory's running node, or opens one in this process. The store lock resolves races. */
 import { setTimeout as wait } from 'node:timers/promises'
+import { readHolder } from '../../adapters/storage-sqlite/holder.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { checkLocal, localAddress, type SocketName } from '../../http/listeners/local.ts'
@@ -23,6 +24,17 @@ export async function runningNode(place: SocketConfig, account?: Did, socket?: S
     throw error
   }
   return (await isResponding(address)) ? socketClient(address, account) : undefined
+}
+
+/** Like `runningNode`, for a command that needs the store itself. A background node does not count, because it yields. */
+export async function foregroundNode(place: SocketConfig, account?: Did): Promise<NodeClient | undefined> {
+  return (await readHolder(place.dataDirectory))?.background ? undefined : await runningNode(place, account)
+}
+
+/** The agents' node does not count as `remote`: like a node in this process, it sends nothing. */
+export async function agentsNode(place: SocketConfig, account?: Did): Promise<NodeClient | undefined> {
+  const node = await runningNode(place, account, 'idle')
+  return node && { ...node, remote: false }
 }
 
 /** Connects to the running node, falling back to `open`. Errors: `store-locked`, and any from `open`. */

@@ -34,6 +34,7 @@ import { peersCommand } from './server/peers.ts'
 import { restoreCommand } from './server/restore.ts'
 import { selfTestCommand } from './server/self-test.ts'
 import { serveCommand } from './server/serve.ts'
+import { backgroundCommands } from './server/start.ts'
 import { statusCommand } from './server/status.ts'
 import { tlsCommands } from './server/tls.ts'
 import { tunnelCommands } from './server/tunnel.ts'
@@ -53,7 +54,10 @@ const others = (group: readonly Command[]): Command[] => group.filter((command) 
 const everyday = [...shareCommands, ...inviteCommands, ...feedCommands].filter(isEveryday)
 
 export const topics: readonly Topic[] = [
-  { title: 'Start here', commands: [serveCommand, setupCommand, importCommand, searchCommand, ...everyday] },
+  {
+    title: 'Start here',
+    commands: [...backgroundCommands, serveCommand, setupCommand, importCommand, searchCommand, ...everyday],
+  },
   { title: 'Shares and posts', commands: others([...shareCommands, ...feedCommands, ...modelCommands]) },
   {
     title: 'Friends, circles and messages',

@@ -1,5 +1,4 @@
 /** Locates the local socket and ensures that only the node's OS user can open it. */
-import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { lstat, mkdir, rm, unlink, writeFile } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
@@ -9,7 +8,7 @@ import type { RandomBytes } from '../../ports/clock.ts'
 /** Unix sockets have names of at most 104 (macOS) or 108 (Linux) bytes. */
 const MAX_SOCKET_PATH_BYTES = 100
 
-/** `node` is the socket of a running node, and `idle` that of one on standby. Equal lengths keep both in one directory. */
+/** `node` is the socket of a running node, and `idle` that of the agents' node. Equal lengths keep both in one directory. */
 export type SocketName = 'node' | 'idle'
 
 interface LocalConfig {
@@ -23,10 +22,12 @@ interface LocalConfig {
  * temp directory) if that path is too long. On Windows it is the running node's named pipe, or empty if there is none.
  */
 export function localAddress({ dataDirectory, shortDirectory, platform }: LocalConfig, socket: SocketName = 'node'): string {
-  const name = createHash('sha256').update(resolve(dataDirectory)).digest('hex').slice(0, 16)
   if (platform === 'win32') return publishedPipe(pipeFile(dataDirectory, socket))
   const usual = join(resolve(dataDirectory), 'run', `${socket}.sock`)
-  return Buffer.byteLength(usual) <= MAX_SOCKET_PATH_BYTES ? usual : join(shortDirectory, `vivim-${name}`, `${socket}.sock`)
+  if (Buffer.byteLength(usual) <= MAX_SOCKET_PATH_BYTES) return usual
+  // Thin clients seldom need this module, which is slow to load.
+  const name = process.getBuiltinModule('node:crypto').hash('sha256', resolve(dataDirectory)).slice(0, 16)
+  return join(shortDirectory, `vivim-${name}`, `${socket}.sock`)
 }
 
 const pipeFile = (dataDirectory: string, socket: SocketName): string =>

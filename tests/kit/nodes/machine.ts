@@ -8,6 +8,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Readable } from 'node:stream'
+import { stopBackground } from '../../../node-core/bin/client/stop.ts'
 import { compileCache } from '../compile-cache.ts'
 import { NO_MAIL_RELAY } from '../mail/no-relay.ts'
 import { soak } from '../soak.ts'
@@ -232,6 +233,7 @@ export async function newMachine({
     },
     async [Symbol.asyncDispose]() {
       await Promise.all([...children].map((child) => ended(child, 'SIGTERM')))
+      await stopBackground(data)
       // The browser of an app that ran there may still be writing.
       await rm(folder, { recursive: true, force: true, maxRetries: 5 })
     },

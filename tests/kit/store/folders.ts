@@ -17,6 +17,8 @@ export interface FolderKitOptions {
   free?(): Promise<number>
   /** Called before an import of these paths. If it returns true, the import fails with an unsafe file name. */
   start?(paths: readonly string[]): boolean
+  /** Whether every change is reported through `notify`. */
+  isCovered?: boolean
   /** Called before formats are detected. */
   detect?(): void
   gate?(run: StartImport): Promise<void>
@@ -53,15 +55,12 @@ export function folderKit(store: TestStore, jobs: ImportJobs, clock: FakeClock, 
   /** Opening a database waits in real time, to see whether it is being written. */
   let recognising = 0
   const workPolicy = createWorkPolicy()
-  const scheduler = createScheduler({
-    clock,
-    after(milliseconds, run) {
-      const timer = { at: clock.monotonic() + milliseconds, run }
-      timers.add(timer)
-      return () => void timers.delete(timer)
-    },
-    failed: () => (error) => void errors.push(error),
-  })
+  function after(milliseconds: number, run: () => void): () => void {
+    const timer = { at: clock.monotonic() + milliseconds, run }
+    timers.add(timer)
+    return () => void timers.delete(timer)
+  }
+  const scheduler = createScheduler({ clock, after, failed: () => (error) => void errors.push(error) })
   const scans = scheduler.scope('scans')
   const watching = createWatching({
     reader: store.reader,
@@ -87,13 +86,14 @@ export function folderKit(store: TestStore, jobs: ImportJobs, clock: FakeClock, 
     version: options.version ?? '1',
     clock,
     workPolicy,
+    after,
     scheduler: { ...scheduler, scope: (name) => (name === 'scanning a watched folder' ? scans : scheduler).scope(name) },
     listen(onChange) {
       listeners.push(onChange)
       return {
         cover() {
           counts.scans++
-          return false
+          return options.isCovered ?? false
         },
         close: () => {},
       }

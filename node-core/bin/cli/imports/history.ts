@@ -2,7 +2,7 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { catalogue, VivimError } from '../../../contract/errors.ts'
 import type { NodeClient } from '../../client/client.ts'
-import type { Library } from '../../client/standby.ts'
+import type { Library } from '../../client/library.ts'
 import type { Context } from '../context.ts'
 import { day, oneLine, pluralize } from '../format.ts'
 

@@ -11,7 +11,7 @@ import { askAboutRevokedChanges, changesOption } from '../../cli/revoked-changes
 import { sizeOf } from '../../cli/values/sizes.ts'
 import { validators } from '../../cli/values/validators.ts'
 import type { NodeClient } from '../../client/client.ts'
-import { runningNode } from '../../client/connect.ts'
+import { foregroundNode } from '../../client/connect.ts'
 import { storeState } from '../../secrets/lost-store.ts'
 
 /** Connects without creating an account, whose phrase the user would mistake for that of their library. Error: `not-found`. */
@@ -121,7 +121,7 @@ const recover = command({
   async run({ values, context }) {
     const { terminal, signal } = context
     const config = context.config()
-    await using running = await runningNode(config)
+    await using running = await foregroundNode(config)
     if (running) return await unlock(context, running, values['phrase-file'], values.changes !== 'leave')
     const text = await readRecoveryPhrase(terminal, values['phrase-file'], signal)
     const { recoverKeys } = await import('../../secrets/recover.ts')
@@ -177,7 +177,11 @@ const passphrase = command({
       )
     const path = generatedPath(config.configDirectory, config.dataDirectory)
     const generated = await readGenerated(path)
-    if (generated !== undefined) terminal.say('Using the generated passphrase as the current one.')
+    if (generated !== undefined) {
+      terminal.say('A passphrase that you type is never stored, so agents can then no longer start VIVIM by themselves.')
+      terminal.say('Their recall will need “vivim start” after each restart of the computer. Ctrl-C keeps things as they are.')
+      terminal.say('Using the generated passphrase as the current one.')
+    }
     const current = generated?.trim() ?? (await terminal.askHidden('Current passphrase: ', signal)).normalize('NFKC')
     // Reuse the passphrase to open the store if no node is running, avoiding a second prompt.
     await using node = await context.connect(generated === undefined ? { typed: passphraseBytes(current) } : {})
@@ -185,7 +189,7 @@ const passphrase = command({
     await node.call('keychain.change-passphrase', { current, next }, signal)
     // Remove the generated passphrase last, because the store needs it until the change succeeds.
     await removeGenerated(path)
-    terminal.say('Changed. The node asks for the new one at its next start.')
+    terminal.say('Changed. The node asks for the new one at its next start. Agents reach the library after “vivim start”.')
     return 0
   },
 })

@@ -24,11 +24,7 @@ export const accessOptions = {
   ...limitOptions,
 } as const
 
-export const circlesOf = async (
-  node: NodeClient,
-  names: readonly string[],
-  signal: AbortSignal,
-): Promise<string[] | undefined> =>
+const circlesOf = async (node: NodeClient, names: readonly string[], signal: AbortSignal): Promise<string[] | undefined> =>
   names.length > 0 ? await Promise.all(names.map((name) => findCircle(node, name, signal))) : undefined
 
 const create = command({

@@ -42,7 +42,7 @@ export const listCommand = command({
       order: values.created ? 'created' : 'updated',
     })
     const most = amountOf(values.limit, 50)
-    await using node = await context.connect()
+    await using node = await context.read()
     const page = await collectPages(
       most,
       ({ limit, cursor }) => node.call('conversations.list', { ...rest, limit, cursor }, signal),

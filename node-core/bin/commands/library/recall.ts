@@ -1,7 +1,6 @@
 /** `vivim recall`: prints the brief, by hand or as an agent's hook. */
 import { text as readText } from 'node:stream/consumers'
 import { type AgentClient, agentClients } from '../../../contract/api/library/agents.ts'
-import { HOOK_DEADLINE_MS } from '../../../contract/api/library/brief.ts'
 import { attempt } from '../../../contract/attempt.ts'
 import { valueAt } from '../../../contract/capture.ts'
 import { command } from '../../cli/arguments.ts'
@@ -9,23 +8,18 @@ import type { Context } from '../../cli/context.ts'
 import { limitOptions, limitsIn, readsOf } from '../../cli/limit-options.ts'
 import { workingFolder } from '../../cli/working-folder.ts'
 import type { InputOf } from '../../client/client.ts'
-import { openLibrary } from '../../client/standby.ts'
 import { storeState } from '../../secrets/lost-store.ts'
+import { BRIEF_DEADLINE_MS, hookOutput } from '../../thin/hook-output.ts'
 
 /** Passes the brief to `print` before it closes the store. Never creates one. */
 async function recall(context: Context, request: InputOf<'agents.brief'>, isHook: boolean, print: (text: string) => void) {
   if (context.config().databaseUrl === undefined && (await storeState(context.dataDirectory)) === 'new') return print('')
-  await using library = openLibrary(context, { serves: false, unattended: isHook })
-  print((await library.use((node) => node.call('agents.brief', request, context.signal), true)).text)
-}
-
-function hookOutput(client: AgentClient, text: string): string {
-  if (client === 'opencode') return text
-  const nested = { hookSpecificOutput: { hookEventName: 'SessionStart', additionalContext: text } }
-  return JSON.stringify(client === 'cursor' ? { additional_context: text } : nested)
+  await using node = await context.read({ unattended: isHook })
+  print((await node.call('agents.brief', request, context.signal)).text)
 }
 
 /**
+ * The hook's part in the node, to which `thin/hook.ts` forwards it.
  * The limits are read from the program's MCP entry each time. So they cannot differ from those of its tools, and the hook's
  * command, which the user has trusted, never changes. Without that entry there is no brief.
  */
@@ -36,14 +30,13 @@ async function runHook(context: Context, client: AgentClient): Promise<void> {
   const given = stream.isTTY ? '' : await readText(stream)
   const input: unknown = attempt(() => JSON.parse(given))
   const field = (name: string): string | undefined => [valueAt(input, name)].flat().find((one) => typeof one === 'string')
-  // Cursor also runs Claude Code's hooks, and has its own.
-  if (client !== 'cursor' && field('cursor_version')) return
   const [list] = serverLists(context.config().agentFolders, client)
   const server = list && (await configuredServer(list))
   if (!server || server.entry['enabled'] === false || server.entry['disabled'] === true) return
   const key = field('session_id')
   const request = {
-    folder: field('workspace_roots') ?? field('cwd') ?? workingFolder(),
+    // On Windows, Cursor writes /c:/Users/….
+    folder: field('workspace_roots')?.replace(/^\/(?=[a-z]:)/i, '') ?? field('cwd') ?? workingFolder(),
     ...limitsIn(server.options),
     ...(key && { session: { source: client, key, compacted: field('source') === 'compact' } }),
   }
@@ -63,14 +56,12 @@ export const recallCommand = command({
     },
   },
   examples: [['recall', 'what an agent that starts here is told']],
-  more: `As a hook it never asks and always exits with 0. If it has nothing within ${HOOK_DEADLINE_MS / 1000} seconds, it prints nothing.`,
+  more: `As a hook it never asks and always exits with 0. If it has nothing within ${BRIEF_DEADLINE_MS / 1000} seconds, it only names the tools.`,
   async run({ values, context }) {
     const { terminal } = context
     const client = agentClients.find((one) => one === values.hook)
     if (client) {
-      // The store is safe from an exit at any point.
-      setTimeout(() => process.exit(0), HOOK_DEADLINE_MS - performance.now()).unref()
-      await runHook(context, client).catch(() => {})
+      await runHook(context, client)
       return 0
     }
     const request = {

@@ -82,7 +82,7 @@ export const searchCommand = command({
       order: values.newest ? 'newest' : 'rank',
     })
     const most = amountOf(values.limit, 20)
-    await using node = await context.connect()
+    await using node = await context.read()
     const circle = values.circle === undefined ? undefined : [await findCircle(node, values.circle, signal)]
     let total = 0
     let indexing: true | undefined

@@ -23,7 +23,7 @@ import {
   WARNING,
   withReads,
 } from '../../cli/setup/messages.ts'
-import { openLibrary } from '../../client/standby.ts'
+import { openLibrary } from '../../client/library.ts'
 import { storeState } from '../../secrets/lost-store.ts'
 import { checkAgents } from '../server/doctor-agents.ts'
 
@@ -34,7 +34,7 @@ const loadInstallation = () => import('../../cli/setup/installation.ts')
 /** A passphrase that the user would have to type keeps agents and the service out, so a new library asks for none. */
 async function openOrCreate(context: Context) {
   const isNew = (await storeState(context.dataDirectory)) === 'new'
-  const library = openLibrary(context, { serves: true, generate: true, unattended: isNew })
+  const library = openLibrary(context, { generate: true, unattended: isNew })
   await library.use((node) => node.call('watching.list', {}, context.signal), true)
   return library
 }

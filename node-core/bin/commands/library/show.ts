@@ -41,7 +41,7 @@ export const showCommand = command({
   async run({ values: { branch, all, original }, words: [id = ''], context }) {
     const asked = parseAny(id)
     const wish = { branch: branch === undefined ? undefined : parseMessage(branch), all, original }
-    await using node = await context.connect()
+    await using node = await context.read()
     if (asked.kind === 'unit') await showUnit(context, node, asked.id, wish)
     else if (asked.kind === 'message') await showMessage(context, node, asked.id, wish)
     else await showConversation(context, node, asked.id, wish)

@@ -52,7 +52,7 @@ export async function checkAgents(config: Config, clients: readonly AgentClient[
       const failure = await tryServer(server, config.version)
       const name = agentNames[client]
       const remedy = failure?.includes(catalogue['passphrase-needed'].title)
-        ? `Nobody can type the passphrase there. Keep VIVIM running, or run: vivim setup ${client} --passphrase-file FILE`
+        ? `Nobody can type the passphrase there. Run “vivim start”, or: vivim setup ${client} --passphrase-file FILE`
         : `If you have moved VIVIM, run: vivim setup ${client}`
       findings.push(
         failure === undefined

@@ -19,14 +19,14 @@ const restoring =
 const recovering = '“vivim account recover” recreates the keys from the recovery phrase; no data is lost.'
 
 /** Returns a client, or the damage that prevents opening. Throws `not-found` if there is no store; rethrows unrelated errors. */
-export async function openOrDiagnose(context: Context): Promise<NodeClient | readonly Damage[]> {
+export async function openOrDiagnose(context: Context, onlyReads: boolean): Promise<NodeClient | readonly Damage[]> {
   const { dataDirectory } = context
   const running = await runningNode(context.config(), context.account)
   if (running) return running
   if ((await storeState(dataDirectory)) === 'new')
     throw new VivimError('not-found', `There is no store in ${dataDirectory} yet; “vivim serve” creates one.`)
   try {
-    return await context.connect()
+    return await (onlyReads ? context.read() : context.connect())
   } catch (error) {
     const damages = await diagnose(error, dataDirectory)
     if (damages.length === 0) throw error

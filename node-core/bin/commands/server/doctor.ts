@@ -15,10 +15,12 @@ import { bytes, duration, number, oneLine, pluralize } from '../../cli/format.ts
 import { describeUpgradeCopies } from '../../cli/upgrade-copies.ts'
 import { validateArgument, validators } from '../../cli/values/validators.ts'
 import type { NodeClient } from '../../client/client.ts'
+import { liveHolder, stopBackground } from '../../client/stop.ts'
 import { deliveryWarnings } from '../social/reconcile.ts'
 import { checkAgents } from './doctor-agents.ts'
 import { openOrDiagnose, printDamage } from './doctor-damages.ts'
 import { checkProxy, type Finding } from './doctor-proxy.ts'
+import { backgroundNames, describeFailures, type NodeState, readNodeState } from './node-state.ts'
 
 export const doctorCommand = command({
   name: 'doctor',
@@ -40,7 +42,8 @@ export const doctorCommand = command({
   async run({ values, words, context }) {
     for (const name of words) validateArgument('--rebuild', validators.name, name)
     if (words.length > 0 && !values.rebuild) throw new VivimError('bad-request', 'Projection names require --rebuild.')
-    const opened = await openOrDiagnose(context)
+    const state = await readNodeState(context.dataDirectory)
+    const opened = await openOrDiagnose(context, !values.verify && !values.rebuild && !values.redate)
     if (!('call' in opened)) return printDamage(context, opened)
     await using node = opened
     if (values.redate) {
@@ -51,19 +54,20 @@ export const doctorCommand = command({
     }
     const rebuilt = values.rebuild ? await rebuild(context, node, words) : undefined
     if (values.verify) return (await verify(context, node)) || (rebuilt ?? 0)
-    return rebuilt ?? (await quickCheck(context, node))
+    return rebuilt ?? (await quickCheck(context, node, state))
   },
 })
 
 /** Free disk space, in bytes, considered enough for a large import. */
 const minFreeBytes = 1_000_000_000
 
-async function quickCheck(context: Context, node: NodeClient): Promise<ExitCode> {
+async function quickCheck(context: Context, node: NodeClient, state: NodeState): Promise<ExitCode> {
   const { terminal, signal } = context
   const config = context.config()
   const status = await node.call('status.get', {}, signal)
   const { free } = await node.call('storage.get', {}, signal)
   const mode = config.platform === 'win32' ? 0o700 : (await stat(config.dataDirectory)).mode & 0o777
+  const foreground = node.remote ? 'The node is running.' : 'The node is not running; “vivim start” starts it.'
   const findings: Finding[] = [
     {
       ok: status.integrity.state !== 'damaged',
@@ -78,7 +82,8 @@ async function quickCheck(context: Context, node: NodeClient): Promise<ExitCode>
     },
     { ok: free > minFreeBytes, what: `${bytes(free)} are free on its disk.`, remedy: 'Free up space before the next import.' },
     { ok: true, what: `The keys are stored in: ${status.keychain}.` },
-    { ok: true, what: node.remote ? 'The node is running.' : 'The node is not running; “vivim serve” starts it.' },
+    { ok: true, what: state.background ? `The node is running ${backgroundNames[state.background]}.` : foreground },
+    ...describeFailures(state).map((what) => ({ ok: false, what })),
     // The check connects directly, which Tor-only mode forbids.
     ...(node.remote && !(await node.call('network.status', {}, signal)).torOnly
       ? [
@@ -94,6 +99,9 @@ async function quickCheck(context: Context, node: NodeClient): Promise<ExitCode>
   // The agents' commands need the store.
   await node[Symbol.asyncDispose]()
   findings.push(...(await checkAgents(config, agentClients)))
+  // A check leaves no node behind.
+  if (!state.background && (await liveHolder(config.dataDirectory))?.background === 'agents')
+    await stopBackground(config.dataDirectory)
   if (terminal.json) terminal.printJson({ findings })
   else
     for (const { ok, what, remedy } of findings)

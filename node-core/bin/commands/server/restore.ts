@@ -5,7 +5,7 @@ import { VivimError } from '../../../contract/errors.ts'
 import { command } from '../../cli/arguments.ts'
 import { bytes, formatDateTime, pluralize } from '../../cli/format.ts'
 import { phraseOption, readRecoveryPhrase } from '../../cli/phrases.ts'
-import { runningNode } from '../../client/connect.ts'
+import { foregroundNode } from '../../client/connect.ts'
 
 export const restoreCommand = command({
   name: 'restore',
@@ -22,7 +22,7 @@ export const restoreCommand = command({
   async run({ values, words: [file = ''], context }) {
     const { terminal, signal } = context
     const config = context.config()
-    if (await runningNode(config))
+    if (await foregroundNode(config))
       throw new VivimError('store-locked', 'A node is running on that data directory; restore into an empty one (--data DIR).')
     const phrase = await readRecoveryPhrase(terminal, values['phrase-file'], signal)
     const { keychain, remember } = await context.keychain(config, { recovering: true })

@@ -1,5 +1,6 @@
 /** `vivim serve`: runs the node until it is told to stop. */
 import { once } from 'node:events'
+import { backgrounds } from '../../../adapters/storage-sqlite/holder.ts'
 import { commandOptions } from '../../../app/command-options.ts'
 import type { Config } from '../../../config/config.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
@@ -10,7 +11,7 @@ import { pluralize } from '../../cli/format.ts'
 import { validators } from '../../cli/values/validators.ts'
 import { readAddress, removeAddress, writeAddress } from '../../client/address.ts'
 import type { NodeClient } from '../../client/client.ts'
-import { runningNode } from '../../client/connect.ts'
+import { foregroundNode } from '../../client/connect.ts'
 import { inProcessClient } from '../../client/in-process.ts'
 import { limitHeap } from '../../heap-limits.ts'
 import { collectWhileIdle } from '../../idle-gc.ts'
@@ -60,6 +61,13 @@ export const serveCommand = command({
     ...clusterOptions,
     'allow-loopback-peers': { type: 'boolean', summary: 'allow plain HTTP to peers on this machine, for demos and tests' },
     'no-link': { type: 'boolean', summary: 'prints no sign-in link, for services whose output is logged' },
+    'service': { type: 'boolean', summary: 'for a service manager: yields the library like “vivim start”, and prints no link' },
+    'background': {
+      type: 'string',
+      value: 'STARTER',
+      takes: { what: '“agents” or “user”', accepts: (text: string) => text === 'agents' || text === 'user' },
+      summary: 'internal: how agents and “vivim start” run the node',
+    },
     'open': { type: 'boolean', summary: 'opens the link in the browser' },
     'generate-passphrase': {
       type: 'boolean',
@@ -90,10 +98,12 @@ export const serveCommand = command({
       ...(values['trusted-proxy'].length > 0 ? { trustedProxies: values['trusted-proxy'] } : {}),
       ...(values['public-name'].length > 0 ? { names: values['public-name'] } : {}),
     }
+    const background = values.service ? 'service' : backgrounds.find((one) => one === values.background)
+    if (background) return await (await import('./background.ts')).runInBackground(context, background, overrides)
     const config = context.config(overrides)
     if (config.roles.includes('edge')) return await serveEdge(context, config)
     if (!config.roles.includes('pds')) return await serveRelayOnly(context, config)
-    const running = await runningNode(config, context.account)
+    const running = await foregroundNode(config, context.account)
     if (running) return await alreadyRunning(context, running, config.dataDirectory, values.open)
     let restart = await serveNode(context, config, values)
     while (restart) {

@@ -4,6 +4,7 @@ import { listUpgradeCopies } from '../../../adapters/storage-sqlite/upgrade-copi
 import { command } from '../../cli/arguments.ts'
 import { bytes, duration, formatDateTime, oneLine, pluralize } from '../../cli/format.ts'
 import { describeUpgradeCopy } from '../../cli/upgrade-copies.ts'
+import { backgroundNames, describeFailures, readNodeState } from './node-state.ts'
 
 export const statusCommand = command({
   name: 'status',
@@ -15,20 +16,21 @@ export const statusCommand = command({
   async run({ context }) {
     const { terminal, signal } = context
     const { dataDirectory } = context.config()
-    await using node = await context.connect()
+    const state = await readNodeState(dataDirectory)
+    await using node = await context.read()
     const status = await node.call('status.get', {}, signal)
     const storage = await node.call('storage.get', {}, signal)
     const upgradeCopies = await listUpgradeCopies(dataDirectory)
     if (terminal.json) {
-      terminal.printJson({ running: node.remote, dataDirectory, status, storage, upgradeCopies })
+      terminal.printJson({ running: node.remote, ...state, dataDirectory, status, storage, upgradeCopies })
       return 0
     }
     const { account, imports, integrity } = status
     const line = (name: string, text: string) => terminal.print(`${name.padEnd(10)} ${text}`)
     line(
       'Node',
-      node.remote
-        ? `running for ${duration(status.uptime)}, version ${status.version}`
+      node.remote || state.background
+        ? `running for ${duration(status.uptime)}${state.background ? ` ${backgroundNames[state.background]}` : ''}, version ${status.version}`
         : `not running, version ${status.version}`,
     )
     line('Data', dataDirectory)
@@ -51,6 +53,7 @@ export const statusCommand = command({
         `${url}: ${trouble ? oneLine(trouble.text) : state}${lastSynced === null ? '' : `, synced at ${formatDateTime(lastSynced)}`}`,
       )
     line('Keys in', status.keychain)
+    for (const failure of describeFailures(state)) line('Agents', failure)
     for (const copy of upgradeCopies) line('Note', describeUpgradeCopy(copy))
     for (const { text } of status.warnings) line('Note', oneLine(text))
     return 0

@@ -1,11 +1,9 @@
-/** The brief that an agent gets when a session starts. A hook loads this file alone, so it imports little. */
+/** The brief that an agent gets when a session starts. */
 import { z } from 'zod'
 import { defineMethods } from '../../method.ts'
 import { assistantReads, label } from '../fields.ts'
 
 export const MAX_BRIEF_CHARACTERS = 2000
-/** A hook that has no brief by then prints nothing. */
-export const HOOK_DEADLINE_MS = 5000
 
 export const brief = defineMethods({
   'agents.brief': {

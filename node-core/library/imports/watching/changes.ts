@@ -11,7 +11,7 @@ export interface ChangeWatcher {
 export type ChangeWatcherFactory = (onChange: (path?: string) => void) => ChangeWatcher
 
 /** Maximum individual watchers on platforms without recursive watching (`whole` is false). */
-const MAX_WATCHERS = 200
+const MAX_WATCHERS = 2000
 
 export const changeWatcherFactory =
   (whole: boolean): ChangeWatcherFactory =>
@@ -23,8 +23,8 @@ export const changeWatcherFactory =
     }
     return {
       cover(folders) {
-        const wanted = folders.slice(0, whole ? 1 : MAX_WATCHERS)
-        for (const folder of [...watchers.keys()]) if (!wanted.includes(folder)) drop(folder)
+        const wanted = new Set(folders.slice(0, whole ? 1 : MAX_WATCHERS))
+        for (const folder of [...watchers.keys()]) if (!wanted.has(folder)) drop(folder)
         for (const folder of wanted) {
           if (watchers.has(folder)) continue
           try {

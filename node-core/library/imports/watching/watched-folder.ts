@@ -84,11 +84,16 @@ export function watchedFolder(parts: WatchedFolderDeps) {
   let trouble: { code: ErrorCode; at: number } | null = null
   let notBefore = 0
   let looked = false
+  /** Whether every change since the last scan is in `touched`. */
+  let isKnown = false
+  /** The folders that were watched during the whole of the last scan. */
+  let watchedFolders: ReadonlySet<string> = new Set()
+  let changesSeen = 0
   let forgotten = false
 
   const changes: ChangeWatcher = parts.listen((changed = root) => {
     const path = relative(root, changed).replaceAll(sep, '/')
-    if (folder.kind !== 'sessions' || !growsByLines(path) || !seen.has(path)) return plan(DEBOUNCE_MS)
+    if (folder.kind !== 'sessions' || !growsByLines(path) || !seen.has(path)) return rescan()
     touched.add(path)
     tasks.later('touched', SESSION_DEBOUNCE_MS, () => exclusive('files', lookAtTouched))
   })
@@ -101,7 +106,13 @@ export function watchedFolder(parts: WatchedFolderDeps) {
 
   /** Schedules a scan unless an earlier one is pending. */
   function plan(milliseconds: number): void {
-    tasks.later('scan', Math.max(milliseconds, notBefore - clock.monotonic()), () => exclusive('files', look))
+    tasks.later('scan', Math.max(milliseconds, notBefore - clock.monotonic()), () => exclusive('files', () => look()))
+  }
+
+  function rescan(): void {
+    isKnown = false
+    changesSeen++
+    plan(DEBOUNCE_MS)
   }
 
   async function lookAtTouched(): Promise<void> {
@@ -111,7 +122,7 @@ export function watchedFolder(parts: WatchedFolderDeps) {
     for (const path of paths) {
       const file = await statFile(root, path)
       if (file) found.set(path, file)
-      else plan(DEBOUNCE_MS)
+      else rescan()
     }
     files = files.map((file) => found.get(file.path) ?? file)
     const waiting = await sort([...found.values()])
@@ -120,10 +131,13 @@ export function watchedFolder(parts: WatchedFolderDeps) {
     if (ready.length > 0) parts.onReady()
   }
 
-  async function look(): Promise<void> {
+  /** `isAsked`: someone waits for it, so there is no pause, and a session need not settle. */
+  async function look(isAsked = false): Promise<void> {
     const from = clock.monotonic()
     // A scan that became due during the previous one also waits for the pause.
-    if (from < notBefore) return plan(0)
+    if (from < notBefore && !isAsked) return plan(0)
+    const changesBefore = changesSeen
+    isKnown = false
     let next = FAST_POLL_MS
     try {
       kept ??= await readFiles(reader, owner, folder.path)
@@ -135,13 +149,16 @@ export function watchedFolder(parts: WatchedFolderDeps) {
         for (const path of byPath.keys()) if (!present.has(path)) byPath.delete(path)
       if (folder.kind === 'sessions') sessions = await countSessions(folder.path, files)
       if (changes.cover(folder.kind === 'exports' ? found.folders.slice(0, 1) : found.folders)) next = SLOW_POLL_MS
+      isKnown = next === SLOW_POLL_MS && changesSeen === changesBefore && found.folders.every((one) => watchedFolders.has(one))
+      watchedFolders = new Set(found.folders)
       if (trouble && (trouble.code === 'not-found' || trouble.code === 'bad-request')) trouble = null
-      ready = await sort(files)
+      ready = await sort(files, isAsked)
       if (unsettled.size > 0) next = SETTLE_MS
     } catch (error) {
       if (tasks.signal.aborted) return
       // Keep the list of processed files in case the folder reappears.
       changes.cover([])
+      watchedFolders = new Set()
       ready = []
       unsettled.clear()
       say(isVivimError(error) ? error.code : 'internal')
@@ -155,7 +172,7 @@ export function watchedFolder(parts: WatchedFolderDeps) {
   }
 
   /** Finds changed files that can be read now. */
-  async function sort(some: readonly ScannedFile[]): Promise<PendingFile[]> {
+  async function sort(some: readonly ScannedFile[], isAsked = false): Promise<PendingFile[]> {
     const now = clock.monotonic()
     const waiting: PendingFile[] = []
     const wasReady = new Set(ready.map(({ path }) => path))
@@ -179,7 +196,7 @@ export function watchedFolder(parts: WatchedFolderDeps) {
       if (row && (row.state === before.known || row.state === before.revised || row.state === versionedHash(before.file, one)))
         continue
       const isFollowed = growsByLines(one.path) && (row?.outcome ?? 'taken') === 'taken'
-      const isOverdue = row?.outcome !== 'failed' && (now - waitingSince >= LONGEST_WAIT_MS || wasReady.has(one.path))
+      const isOverdue = row?.outcome !== 'failed' && (isAsked || now - waitingSince >= LONGEST_WAIT_MS || wasReady.has(one.path))
       if (
         isSettled(one, now - before.since, clock.now()) ||
         (folder.kind === 'sessions' && one.size > 0 && (isFollowed || isOverdue))
@@ -221,6 +238,12 @@ export function watchedFolder(parts: WatchedFolderDeps) {
     begin: (): void => plan(0),
     /** Schedules a scan. */
     lookSoon: (milliseconds = DEBOUNCE_MS): void => plan(milliseconds),
+    /** Brings `ready` up to date now. It scans only if change notifications do not tell everything. */
+    refresh: (): Promise<void> =>
+      exclusive('files', async () => {
+        if (!isKnown || unsettled.size > 0) await look(true)
+        else if (touched.size > 0) await lookAtTouched()
+      }),
     ready: () => ready,
     /** All candidate paths. */
     paths: () => files.map(({ path }) => path),

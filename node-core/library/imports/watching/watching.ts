@@ -28,6 +28,8 @@ export interface WatchingDeps extends AutoImportDeps {
   /** Auto-import pauses while the background-work policy disallows maintenance. */
   workPolicy: Pick<WorkPolicy, 'allows' | 'when'>
   scheduler: Scheduler
+  /** Runs `run` later. Returns a function that cancels it. */
+  after(milliseconds: number, run: () => void): () => void
   listen: ChangeWatcherFactory
   version: string
   onError(error: unknown, what: string): void
@@ -53,6 +55,8 @@ export interface Watching {
   /** Error: `not-found`. */
   remove(account: ImportOwner, path: string): Promise<void>
   list(account: ImportOwner): WatchedFolderStatus[]
+  /** Imports the account's changed sessions now, and waits briefly for that. Returns whether the library has them all. */
+  catchUp(account: ImportOwner): Promise<boolean>
   /** The folders that have stopped working, and why. */
   stopped(account: ImportOwner): { path: string; code: ErrorCode }[]
   /** Stops scheduling imports. */
@@ -66,6 +70,8 @@ interface Watched extends AutoImportState {
   /** Earliest time for any import (`notBefore`), and for one that only updates known sessions (`again`). */
   notBefore: number
   again: { lines: number; whole: number }
+  /** How many callers wait in `catchUp`. Then no pause applies. */
+  askers: number
 }
 
 const MAX_LISTED_FAILURES = 20
@@ -76,6 +82,11 @@ const FAILURE_RETRY_MS = 10 * MINUTE
 const PAUSE = { least: 3000, most: 30_000, usual: 400, factor: 15 }
 /** Other sessions are always read whole. */
 const WHOLE_READ_PAUSE_MS = MINUTE
+const CATCH_UP_MS = 2000
+/** After a wait in vain, the calls that follow at once do not wait too. One brief makes several. */
+const NO_CATCH_UP_MS = 1000
+/** How soon a turn is tried again while a caller waits and another import runs. */
+const ASKED_RETRY_MS = 100
 
 export function createWatching(parts: WatchingDeps): Watching {
   const { reader, keysOf, write, clock, workPolicy, scheduler } = parts
@@ -84,6 +95,9 @@ export function createWatching(parts: WatchingDeps): Watching {
   let started = false
   let resting = false
   let importing: Watched | undefined
+  /** Resolves when the running import of a watched folder has ended, or else the next. */
+  let turnEnd = Promise.withResolvers<void>()
+  let gaveUpAt = Number.NEGATIVE_INFINITY
 
   const keyOf = (account: ImportOwner, path: string): string => `${account.id}\0${path}`
   const ownerOf = (account: ImportOwner): Owner => ({ id: account.id, keys: keysOf(account.id) })
@@ -109,6 +123,7 @@ export function createWatching(parts: WatchingDeps): Watching {
       followed: new Map(),
       notBefore: 0,
       again: { lines: 0, whole: 0 },
+      askers: 0,
     }
     all.set(keyOf(account, kept.path), watched)
     return watched
@@ -131,10 +146,11 @@ export function createWatching(parts: WatchingDeps): Watching {
     for (;;) {
       const now = clock.monotonic()
       const able = [...all.values()].filter(({ folder }) => folder.ready().length > 0).sort((a, b) => newestIn(b) - newestIn(a))
-      const next = able.find((one) => dueAt(one) <= now)
+      const due = able.filter((one) => dueAt(one) <= now)
+      const next = due.find(({ askers }) => askers > 0) ?? due[0]
       if (tasks.signal.aborted || able.length === 0) return
-      if (!workPolicy.allows('maintenance')) return rest()
-      if (parts.importing()) return turnIn(BUSY_RETRY_MS)
+      if (!next?.askers && !workPolicy.allows('maintenance')) return rest()
+      if (parts.importing()) return turnIn(next?.askers ? ASKED_RETRY_MS : BUSY_RETRY_MS)
       if (!next) return turnIn(Math.min(...able.map(dueAt)) - now)
       importing = next
       const isRepeat = next.folder.ready().some(({ again }) => again)
@@ -153,12 +169,47 @@ export function createWatching(parts: WatchingDeps): Watching {
         parts.onError(error, 'importing from a watched folder')
       } finally {
         importing = undefined
+        turnEnd.resolve()
+        turnEnd = Promise.withResolvers()
       }
     }
   }
 
-  const dueAt = ({ folder, notBefore, again }: Watched): number =>
-    folder.ready().every((file) => file.again)
+  /** Whether all that had changed in the folder is imported. `ended` resolves when the caller stops waiting. */
+  async function importChanged(watched: Watched, ended: Promise<false>): Promise<boolean> {
+    const { folder } = watched
+    // Lets the notifications of changes that were made before the call arrive.
+    await new Promise((resolve) => setImmediate(resolve))
+    await folder.refresh()
+    const changed = new Set(folder.ready().map(({ path }) => path))
+    watched.askers++
+    try {
+      while (folder.ready().some(({ path }) => changed.has(path))) {
+        if (watched.notBefore > clock.monotonic()) return false
+        turnIn(0)
+        if ((await Promise.race([turnEnd.promise, ended])) === false) return false
+      }
+      return true
+    } finally {
+      watched.askers--
+    }
+  }
+
+  async function catchUp({ id }: ImportOwner): Promise<boolean> {
+    const own = [...all.values()].filter(({ account, folder }) => account.id === id && folder.kind === 'sessions')
+    if (own.length === 0) return true
+    if (clock.monotonic() - gaveUpAt < NO_CATCH_UP_MS && own.some(({ folder }) => folder.ready().length > 0)) return false
+    const { promise: ended, resolve: end } = Promise.withResolvers<false>()
+    const cancel = parts.after(CATCH_UP_MS, () => {
+      gaveUpAt = clock.monotonic()
+      end(false)
+    })
+    const imported = Promise.all(own.map((watched) => importChanged(watched, ended))).then((each) => each.every(Boolean))
+    return await Promise.race([imported, ended]).finally(cancel)
+  }
+
+  const dueAt = ({ folder, notBefore, again, askers }: Watched): number =>
+    askers === 0 && folder.ready().every((file) => file.again)
       ? Math.max(notBefore, folder.ready().some(({ path }) => growsByLines(path)) ? again.lines : again.whole)
       : notBefore
   const newestIn = ({ folder }: Watched): number => folder.ready().reduce((newest, { modified }) => Math.max(newest, modified), 0)
@@ -215,6 +266,7 @@ export function createWatching(parts: WatchingDeps): Watching {
       for (const [key] of own) all.delete(key)
       await Promise.all(own.map(([, { folder }]) => folder.close()))
     },
+    catchUp,
     list: (account) => [...all.values()].filter((one) => one.account.id === account.id).map(statusOf),
     stopped: ({ id }) =>
       [...all.values()].flatMap(({ account, folder }) => {

@@ -1,0 +1,95 @@
+/** Runs the command lines of thin clients in the node. Only the local socket serves this, whose callers have every right. */
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import { Readable, Writable } from 'node:stream'
+import { z } from 'zod'
+import type { LocalEndpoint } from '../../app/node.ts'
+import { toProblem, VivimError } from '../../contract/errors.ts'
+import { readAtMost } from '../../util/bytes.ts'
+import type { InProcessNode } from '../client/in-process.ts'
+import { COMMANDS_PATH, type CommandReply, type CommandRequest } from '../thin/forward.ts'
+import type { Streams } from './terminal.ts'
+
+const MAX_REQUEST_BYTES = 1 << 20
+/** The client prints a longer output itself, page by page. */
+const MAX_OUTPUT_CHARACTERS = 1 << 22
+
+const commandRequest = z.object({
+  version: z.string(),
+  args: z.array(z.string()),
+  environment: z.record(z.string(), z.string()),
+  input: z.string(),
+  columns: z.int().min(0).optional(),
+})
+
+/** What a command line runs with, instead of this process's own. */
+export interface Surroundings {
+  readonly streams: Streams
+  readonly environment: CommandRequest['environment']
+  /** The node in which it runs, if any. */
+  readonly host?: (Pick<InProcessNode, 'dispatch'> & { readonly dataDirectory: string }) | undefined
+}
+type Run = (args: readonly string[], signal: AbortSignal, surroundings: Surroundings) => Promise<number>
+
+/** Runs a command line, and collects its output. Error: `too-large`. */
+export async function runCollected(
+  run: Run,
+  { args, environment, input, columns }: CommandRequest,
+  signal: AbortSignal,
+  host?: Surroundings['host'],
+): Promise<CommandReply> {
+  const writes: ['stdout' | 'stderr', string][] = []
+  const full = new AbortController()
+  let size = 0
+  const collector = (name: 'stdout' | 'stderr'): Writable =>
+    new Writable({
+      decodeStrings: false,
+      write(text: string, _encoding, done) {
+        size += text.length
+        const last = writes.at(-1)
+        if (size > MAX_OUTPUT_CHARACTERS) full.abort()
+        else if (last?.[0] === name) last[1] += text
+        else writes.push([name, text])
+        done()
+      },
+    })
+  const output = Object.assign(collector('stdout'), columns !== undefined && { isTTY: true, columns })
+  const streams = { input: Readable.from([input]), output, errors: collector('stderr') }
+  const code = await run(args, AbortSignal.any([signal, full.signal]), { streams, environment, host })
+  if (full.signal.aborted) throw new VivimError('too-large')
+  return { code, writes }
+}
+
+export function commandEndpoint(run: Run): LocalEndpoint {
+  return (request, response, { dispatch, config: { version, dataDirectory }, isClosing }) => {
+    if (request.url !== COMMANDS_PATH || request.method !== 'POST') return false
+    void answer(request, response, async (asked, signal) => {
+      // Dates are read and printed in the process's time zone.
+      if (asked.version !== version || (asked.args[0] !== 'recall' && asked.environment['TZ'] !== process.env['TZ']))
+        throw new VivimError('conflict')
+      const reply = await runCollected(run, asked, signal, { dispatch, dataDirectory })
+      if (reply.code !== 0 && isClosing()) throw new VivimError('unavailable')
+      return reply
+    })
+    return true
+  }
+}
+
+async function answer(
+  request: IncomingMessage,
+  response: ServerResponse,
+  work: (asked: CommandRequest, signal: AbortSignal) => Promise<CommandReply>,
+): Promise<void> {
+  const gone = new AbortController()
+  response.once('close', () => gone.abort(new VivimError('cancelled')))
+  function reply(status: number, value: object): void {
+    const body = Buffer.from(JSON.stringify(value))
+    response.writeHead(status, { 'content-type': 'application/json', 'content-length': body.length }).end(body)
+  }
+  try {
+    const body = await readAtMost(request, MAX_REQUEST_BYTES, () => new VivimError('too-large'))
+    reply(200, await work(commandRequest.parse(JSON.parse(body.toString())), gone.signal))
+  } catch (error) {
+    const problem = toProblem(error)
+    reply(problem.status, problem)
+  }
+}

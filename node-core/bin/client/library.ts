@@ -1,0 +1,50 @@
+/** The library for a command that waits for the watched folders to be imported. */
+import { createLock } from '../../util/lock.ts'
+import type { Context, OpenKeychainOptions } from '../cli/context.ts'
+import type { NodeClient } from './client.ts'
+import { connect } from './connect.ts'
+import { repeatIfLost } from './start.ts'
+
+export interface Library extends AsyncDisposable {
+  /**
+   * Runs `work`, one at a time. `isRepeatable`: it runs again if the node that served it has stopped meanwhile.
+   * Errors: `store-locked` while another command has the store, and those of opening it.
+   */
+  use<T>(work: (node: NodeClient) => Promise<T>, isRepeatable?: boolean): Promise<T>
+  /** Closes the store if this process has it. The next `use` opens it again. */
+  release(): Promise<void>
+}
+
+/** Uses the running node. Without one, this process imports, and serves the agents meanwhile. */
+export function openLibrary(context: Context, wishes: OpenKeychainOptions): Library {
+  const config = context.config()
+  const exclusive = createLock()
+  let held: NodeClient | undefined
+
+  async function reach(): Promise<NodeClient> {
+    if (held) return held
+    const client = await connect(config, context.account, async () => {
+      await using opening = new AsyncDisposableStack()
+      const node = opening.use(await context.open(config, wishes))
+      if (config.databaseUrl === undefined) await node.listenLocally()
+      opening.move()
+      return node
+    })
+    if (!client.remote) held = client
+    return client
+  }
+  const release = (): Promise<void> =>
+    exclusive(async () => {
+      await held?.[Symbol.asyncDispose]()
+      held = undefined
+    })
+
+  return {
+    use(work, isRepeatable = false) {
+      const once = async () => await work(await reach())
+      return exclusive(() => (isRepeatable ? repeatIfLost(once) : once()))
+    },
+    release,
+    [Symbol.asyncDispose]: release,
+  }
+}

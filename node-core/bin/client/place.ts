@@ -1,0 +1,52 @@
+/** Where a client finds its node, and the files through which processes that share a data directory signal each other. */
+import { join } from 'node:path'
+import { dataDirectoryOf, type Environment, shortDirectoryOf } from '../../config/folders.ts'
+
+export interface Place {
+  readonly dataDirectory: string
+  readonly shortDirectory: string
+  readonly platform: NodeJS.Platform
+  readonly passphraseFile: string | undefined
+  /** The directory containing the entry point. */
+  readonly programFolder: string
+  readonly environment: Environment
+}
+
+export function placeOf(
+  options: { 'data'?: string | undefined; 'passphrase-file'?: string | undefined },
+  programFolder: string,
+  environment: Environment,
+): Place {
+  return {
+    dataDirectory: dataDirectoryOf(options.data, environment),
+    shortDirectory: shortDirectoryOf(environment),
+    platform: process.platform,
+    passphraseFile: options['passphrase-file'] ?? (environment['VIVIM_PASSPHRASE_FILE'] || undefined),
+    programFolder,
+    environment,
+  }
+}
+
+export const signalFiles = (directory: string) => ({
+  /** Written by `vivim stop`, and removed by whoever starts the next node. */
+  stop: join(directory, 'stop'),
+  /** Written by the app's “Lock everything”. */
+  locked: join(directory, 'locked'),
+  /** Names the process that is starting as the agents' node, so that other agents wait for it. */
+  starting: join(directory, 'run', 'starting'),
+  /** Why the last brief failed. */
+  briefFailure: join(directory, 'run', 'brief-failure'),
+  /** The log of background nodes. */
+  log: join(directory, 'run', 'node.log'),
+})
+
+const SYSTEM =
+  'PATH|PATHEXT|HOME|USER|LOGNAME|LANG|LANGUAGE|LC_\\w+|TZ|TMPDIR|TEMP|TMP|XDG_\\w+|DBUS_SESSION_BUS_ADDRESS|DISPLAY|WAYLAND_DISPLAY'
+const WINDOWS = 'SystemRoot|SystemDrive|windir|ComSpec|USERPROFILE|USERNAME|APPDATA|LOCALAPPDATA|ProgramData|ProgramFiles'
+const FOLDERS = 'CODEX_HOME|CLAUDE_CONFIG_DIR|GEMINI_CLI_HOME|CREDENTIALS_DIRECTORY|NODE_COMPILE_CACHE'
+const usual = new RegExp(`^(?:VIVIM_\\w+|NO_COLOR|TERM|${SYSTEM}|${WINDOWS}|${FOLDERS})$`, 'i')
+const ofNetwork = /^(?:HTTPS_PROXY|NO_PROXY|NODE_EXTRA_CA_CERTS|NODE_USE_SYSTEM_CA|SSL_CERT_FILE|SSL_CERT_DIR)$/i
+
+/** The variables that a node gets. An agent's environment also holds its provider's keys. */
+export const nodeEnvironment = (environment: Environment, usesNetwork = false): Environment =>
+  Object.fromEntries(Object.entries(environment).filter(([name]) => usual.test(name) || (usesNetwork && ofNetwork.test(name))))

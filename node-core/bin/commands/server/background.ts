@@ -1,0 +1,159 @@
+/**
+ * The node in the background. It closes the store as soon as another process wants it. The agents' node then ends, since their
+ * next call starts another. The others wait until the store is free, and return.
+ */
+import { existsSync, rmSync, watch, writeSync } from 'node:fs'
+import { text as readText } from 'node:stream/consumers'
+import { setTimeout as wait } from 'node:timers/promises'
+import { storeFiles } from '../../../adapters/storage-sqlite/files.ts'
+import type { Background } from '../../../adapters/storage-sqlite/holder.ts'
+import type { VivimNode } from '../../../app/node.ts'
+import { attempt } from '../../../contract/attempt.ts'
+import { HOUR, MINUTE } from '../../../contract/durations.ts'
+import { isVivimError, toProblem, VivimError } from '../../../contract/errors.ts'
+import { passphraseBytes } from '../../../crypto/passphrase.ts'
+import type { ExitCode } from '../../cli/arguments.ts'
+import type { Context, SettingOverrides } from '../../cli/context.ts'
+import { openLog } from '../../cli/log.ts'
+import { removeAddress, writeAddress } from '../../client/address.ts'
+import { signalFiles } from '../../client/place.ts'
+import { READY } from '../../client/start.ts'
+import { liveHolder } from '../../client/stop.ts'
+import { limitHeap } from '../../heap-limits.ts'
+import { collectWhileIdle } from '../../idle-gc.ts'
+import { storeState } from '../../secrets/lost-store.ts'
+
+/** The agents' node ends after this long without a request. */
+const IDLE_MS = 4 * HOUR
+/** Change notifications miss a folder that is moved, and some file systems have none. */
+const POLL_MS = 1000
+/** The store must stay free for this long, so that the process that asked for it gets it first. */
+const FREE_MS = 2000
+/** At login, the service can be earlier than the keychain. Each try may show a prompt, so there are few. */
+const KEYCHAIN_RETRIES_MS = [15_000, MINUTE, 5 * MINUTE]
+
+/** Pairing ends a turn with the secret of the browser's next sign-in link. */
+type End = 'stopped' | 'wanted' | { secret: string; port: string }
+
+/** Resolves with the first truthy result of `check`, which runs when a signal file changes or `signal` aborts. */
+async function until<T>({ dataDirectory, signal }: Context, check: () => T | false, other?: Promise<T>): Promise<T> {
+  const { promise, resolve } = Promise.withResolvers<T>()
+  function look(): void {
+    const found = check()
+    if (found) resolve(found)
+  }
+  const watcher = attempt(() => watch(dataDirectory, (_, name) => name?.startsWith('store.db') || look()).on('error', look))
+  const timer = setInterval(look, POLL_MS)
+  signal.addEventListener('abort', look)
+  look()
+  try {
+    return await (other ? Promise.race([promise, other]) : promise)
+  } finally {
+    watcher?.close()
+    clearInterval(timer)
+    signal.removeEventListener('abort', look)
+  }
+}
+
+export async function runInBackground(context: Context, background: Background, overrides: SettingOverrides): Promise<ExitCode> {
+  const { terminal, signal, dataDirectory } = context
+  const files = { ...storeFiles(dataDirectory), ...signalFiles(dataDirectory) }
+  const log = openLog({ logRequests: false }, files.log)
+  process.on('uncaughtExceptionMonitor', (error) => log.error({ err: error }, 'crashed'))
+  if (background === 'service') rmSync(files.stop, { force: true })
+  const passphrase = background === 'service' ? '' : await readText(terminal.streams.input)
+  const isStopped = (): boolean => signal.aborted || existsSync(files.stop)
+  let isAnswered = background === 'service'
+  let hasServed = false
+
+  /** Tells the process that started this one, which may have ended. */
+  function answer(text: string): void {
+    if (isAnswered) return
+    isAnswered = true
+    if (background === 'agents') rmSync(files.starting, { force: true })
+    attempt(() => writeSync(1, text))
+  }
+
+  async function serve(paired?: Extract<End, object>, port = paired?.port): Promise<End> {
+    const config = context.config({ ...overrides, ...(port !== undefined && { port }) })
+    if (config.databaseUrl !== undefined || !config.roles.includes('pds'))
+      throw new VivimError('bad-request', 'Only a node with a library of its own runs in the background. Use “vivim serve”.')
+    let usedAt = Date.now()
+    const onRequest = (): void => {
+      usedAt = Date.now()
+    }
+    const typed = passphrase ? passphraseBytes(passphrase) : undefined
+    await using node = await context.open(config, { background, unattended: true, onRequest, ...(typed && { typed }) })
+    if (paired) node.acceptLink(paired.secret)
+    try {
+      const url = await listen(node)
+      if (!hasServed) limitHeap({ usesMail: url !== undefined && config.mail === true })
+      hasServed = true
+      answer(READY)
+      using _resting = collectWhileIdle()
+      const isIdle = (): boolean => background === 'agents' && Date.now() - usedAt > IDLE_MS
+      const end = await until<End>(
+        context,
+        () => (isStopped() || isIdle() || !existsSync(files.running) ? 'stopped' : existsSync(files.wanted) && 'wanted'),
+        node.replaced.then((secret) => ({ secret, port: URL.parse(url ?? '')?.port || String(config.port) })),
+      )
+      if (end === 'stopped' && url) await node.finishSending()
+      return end
+    } catch (error) {
+      // Like the app, it takes any free port if another program has the configured one.
+      if (!isVivimError(error, 'cannot-listen') || background === 'agents' || (port ?? overrides.port) !== undefined) throw error
+      await node.close()
+    } finally {
+      if (background !== 'agents') await removeAddress(dataDirectory)
+    }
+    return await serve(paired, '0')
+  }
+
+  async function listen(node: VivimNode): Promise<string | undefined> {
+    if (background === 'agents') return void (await node.listenLocally())
+    const { url } = await node.listen()
+    await writeAddress(dataDirectory, url)
+    return url
+  }
+
+  /** False if this node should end instead. */
+  async function waitForStore(freeMs: number): Promise<boolean> {
+    for (let freeSince = performance.now(); !isStopped(); await pause(POLL_MS / 2)) {
+      const holder = await liveHolder(dataDirectory)
+      const isLocked = existsSync(files.locked)
+      // This one may hold a typed passphrase, and is not needed beside another node that returns.
+      if (background === 'user' && (isLocked || holder?.background === 'user' || holder?.background === 'service')) return false
+      if (isLocked || (holder && holder.background !== 'agents')) freeSince = performance.now()
+      else if (performance.now() - freeSince >= freeMs) return (await storeState(dataDirectory)) !== 'new'
+    }
+    return false
+  }
+
+  async function pause(milliseconds: number): Promise<void> {
+    await until(context, isStopped, wait(milliseconds, true, { ref: false }))
+  }
+
+  const retries = [...KEYCHAIN_RETRIES_MS]
+  let goesOn = background === 'service' ? await waitForStore(0) : !isStopped()
+  for (let end: End | undefined; goesOn; ) {
+    try {
+      end = await serve(typeof end === 'object' ? end : undefined)
+      goesOn = background !== 'agents' && end !== 'stopped' && (end !== 'wanted' || (await waitForStore(FREE_MS)))
+    } catch (error) {
+      const delay = isVivimError(error, 'store-locked') ? 0 : isVivimError(error, 'keychain-unavailable') && retries.shift()
+      if (delay !== 0) log.error({ err: error }, 'starting')
+      if (isAnswered && typeof delay === 'number') {
+        await pause(delay)
+        goesOn = await waitForStore(FREE_MS)
+        continue
+      }
+      const { title, detail = '', ...problem } = toProblem(error)
+      answer(JSON.stringify({ ...problem, detail }))
+      terminal.say(`${title} ${detail}`.trim())
+      // A service manager restarts after a failure. That helps if this program was replaced while it waited.
+      return hasServed ? 1 : 0
+    }
+  }
+  answer(JSON.stringify(toProblem(new VivimError('cancelled', 'The node was told to stop.'))))
+  return 0
+}

@@ -1,0 +1,46 @@
+/** Has the running node run a command line, since it has the code loaded. `cli/endpoint.ts` is the other side. */
+import type { Environment } from '../../config/folders.ts'
+import { isVivimError } from '../../contract/errors.ts'
+import { findVersion } from '../cli/installed.ts'
+import { nodeEnvironment, type Place } from '../client/place.ts'
+import { type Connection, send } from './request.ts'
+
+export const COMMANDS_PATH = '/commands'
+/** These only read, ask nothing and open no file that the user names. */
+export const forwardedCommands: readonly string[] = ['search', 'list', 'show', 'recall']
+
+export interface CommandRequest {
+  readonly version: string
+  readonly args: readonly string[]
+  readonly environment: Environment
+  readonly input: string
+  /** Set if the output goes to a terminal. */
+  readonly columns?: number | undefined
+}
+export interface CommandReply {
+  readonly code: number
+  /** In the order of writing. */
+  readonly writes: readonly (readonly ['stdout' | 'stderr', string])[]
+}
+
+export const commandRequest = (place: Place, args: readonly string[], input = ''): CommandRequest => ({
+  version: findVersion(place.programFolder),
+  args,
+  environment: nodeEnvironment(place.environment),
+  input,
+})
+
+/** Undefined if the node leaves the command to this process, as a cluster or another version does. Error: `unavailable`. */
+export async function forward(node: Connection, body: CommandRequest, signal: AbortSignal): Promise<CommandReply | undefined> {
+  try {
+    return JSON.parse(await send(node, { path: COMMANDS_PATH, body, signal }))
+  } catch (error) {
+    if (isVivimError(error, 'unavailable', 'cancelled')) throw error
+    return undefined
+  }
+}
+
+export function printReply({ code, writes }: CommandReply): number {
+  for (const [stream, text] of writes) process[stream].write(text)
+  return code
+}

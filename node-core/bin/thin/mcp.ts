@@ -1,0 +1,151 @@
+/** The MCP server of `vivim mcp`. It describes its tools by itself, and passes each call to the node. */
+import { setTimeout as wait } from 'node:timers/promises'
+import { parseArgs } from 'node:util'
+import { switchedCircles } from '../../assistants/tools/circles.ts'
+import { attempt } from '../../contract/attempt.ts'
+import { isVivimError, toProblem, VivimError } from '../../contract/errors.ts'
+import { createLock } from '../../util/lock.ts'
+import { findVersion } from '../cli/installed.ts'
+import { standardInput } from '../cli/standard-input.ts'
+import type { Streams } from '../cli/terminal.ts'
+import type { Place } from '../client/place.ts'
+import { reachNode, repeatIfLost } from '../client/start.ts'
+import { serveJsonRpc } from './json-rpc.ts'
+import { type McpOptions, SESSION_TOOL, type ToolCall } from './mcp-calls.ts'
+import { mcpListing } from './mcp-listing.ts'
+import { connectToNode, send } from './request.ts'
+import { hasStore, isCluster, usesNetwork } from './settings.ts'
+
+/** Codex leaves a slowly starting server out of its first request. */
+const CIRCLES_WAIT_MS = 500
+
+const sessionTool = {
+  name: SESSION_TOOL,
+  description: 'Saves this session to the user’s library and drafts a share of it. Nothing is sent until the user confirms it.',
+  inputSchema: { type: 'object', properties: {} },
+  annotations: { readOnlyHint: false, destructiveHint: false, openWorldHint: false },
+}
+
+const [text, texts, flag] = [{ type: 'string' }, { type: 'string', multiple: true }, { type: 'boolean' }] as const
+const options = {
+  'data': text,
+  'passphrase-file': text,
+  'client': text,
+  'reads': text,
+  'tag': texts,
+  'project': texts,
+  'write': flag,
+  'show-secrets': flag,
+} as const
+
+/** Serves the usual command lines. Undefined for any other, which the whole command checks. */
+export async function runThinMcp(place: Place, args: readonly string[], signal: AbortSignal): Promise<0 | undefined> {
+  const values = attempt(() => parseArgs({ args: args.slice(1), options }).values)
+  if (!values || isCluster(place)) return undefined
+  const { write = false, client, reads, tag: tags = [], project: projects = [] } = values
+  const areNames = (names: string[]): boolean => names.length <= 20 && names.every((name) => name.trim() && name.length <= 200)
+  if (!areNames(tags) || !areNames(projects) || (client !== undefined && !mcpListing.clients.includes(client))) return undefined
+  if (reads !== undefined && reads !== 'sessions' && reads !== 'all') return undefined
+  const limits = { reads, tags, projects, showSecrets: values['show-secrets'] } as const
+  return await serveMcp({ place, write, client, limits, circles: [] }, { input: standardInput(), output: process.stdout }, signal)
+}
+
+/**
+ * Whether a project's page may have opened its circle to assistants. Not every client asks for the tools a second time, or waits
+ * for the store to open. So only a node that is already online is asked, and otherwise anyone who uses the network may have a
+ * team. Each call checks the switch.
+ */
+async function mayHaveSwitchedCircles({ place, account, limits }: McpOptions, signal: AbortSignal): Promise<boolean> {
+  if (limits.tags.length + limits.projects.length > 0) return false
+  async function ask(): Promise<boolean | undefined> {
+    const node = await connectToNode(place, ['node'])
+    const page = node && JSON.parse(await send(node, { path: '/api/v1/projects?private=false', account, signal }))
+    return page && switchedCircles(page.items).length > 0
+  }
+  // A failure is reported by the first tool call.
+  const answer = await Promise.race([ask().catch(() => undefined), wait(CIRCLES_WAIT_MS, undefined, { ref: false })])
+  return answer ?? usesNetwork(place)
+}
+
+async function callTool(given: McpOptions, call: ToolCall, signal: AbortSignal): Promise<string> {
+  const { place, account, limits, circles, open } = given
+  if (open || circles.length > 0 || call.tool === SESSION_TOOL)
+    return JSON.stringify(await (await import('./mcp-client.ts')).callWithClient(given, call, signal))
+  return await send(await reachNode(place, signal), {
+    path: '/api/v1/assistant/calls',
+    body: { ...limits, ...call },
+    account,
+    signal,
+  })
+}
+
+export async function serveMcp(given: McpOptions, { input, output }: Omit<Streams, 'errors'>, stopping: AbortSignal): Promise<0> {
+  const { place, write, client = '', circles, open } = given
+  const { instructions, protocolVersions, sharedTools, clientsWithSessions } = mcpListing
+  const ended = new AbortController()
+  const signal = AbortSignal.any([stopping, ended.signal])
+  const exclusive = createLock()
+  const listed = Promise.resolve(circles.length > 0 || mayHaveSwitchedCircles(given, signal)).then((hasCircles) =>
+    [...mcpListing.tools, ...(clientsWithSessions.includes(client) ? [sessionTool] : [])].filter(
+      ({ name, annotations }) => (write || annotations?.readOnlyHint) && (hasCircles || !sharedTools.includes(name)),
+    ),
+  )
+  let name = 'vivim mcp'
+  let isStarted = false
+
+  /** So that the first call need not wait. That call reports a failure. */
+  function startNodeOnce(): void {
+    if (isStarted || open || !hasStore(place)) return
+    isStarted = true
+    reachNode(place, signal).then(
+      ({ socket }) => socket.destroy(),
+      () => {},
+    )
+  }
+
+  /** A failure is a result that the model can read, not a protocol error. */
+  async function reply({ name: asked, arguments: input = {} }: Record<string, unknown>): Promise<object> {
+    const tool = (await listed).find((one) => one.name === asked)
+    try {
+      if (!tool) throw new VivimError('not-found', `There is no tool “${String(asked).slice(0, 60)}”.`)
+      const once = () => callTool(given, { name, scopes: write ? ['read', 'write'] : ['read'], tool: tool.name, input }, signal)
+      const text = await exclusive(() => (tool.annotations?.readOnlyHint ? repeatIfLost(once) : once()))
+      return { content: [{ type: 'text', text }] }
+    } catch (error) {
+      const { title, detail = '' } = toProblem(error)
+      const fault = tool && isVivimError(error, 'bad-request') && (await import('./mcp-client.ts')).faultOfInput(tool.name, input)
+      return { isError: true, content: [{ type: 'text', text: `${title} ${fault || detail}`.trim() }] }
+    }
+  }
+
+  await serveJsonRpc(
+    {
+      'initialize'({ protocolVersion, clientInfo }) {
+        name =
+          String((clientInfo as { name?: unknown } | undefined)?.name ?? '')
+            .trim()
+            .slice(0, 200) || name
+        return {
+          protocolVersion: protocolVersions.find((one) => one === protocolVersion) ?? protocolVersions[0],
+          capabilities: { tools: {} },
+          serverInfo: { name: 'vivim', version: findVersion(place.programFolder) },
+          instructions,
+        }
+      },
+      'ping': () => ({}),
+      async 'tools/list'() {
+        const tools = await listed
+        // The answer goes out first.
+        setImmediate(startNodeOnce)
+        return { tools }
+      },
+      'tools/call': reply,
+    },
+    input,
+    output,
+    signal,
+  )
+  isStarted = true
+  ended.abort()
+  return 0
+}
