@@ -10,7 +10,7 @@ import { attempt } from '../../node-core/contract/attempt.ts'
 import { type Machine, newMachine } from '../kit/nodes/machine.ts'
 import { longPoll } from '../kit/nodes/paired-nodes.ts'
 import { userOn } from '../kit/nodes/process-node.ts'
-import { requires } from '../kit/requires.ts'
+import { leaveOut, requires } from '../kit/requires.ts'
 import { startMcp, writeAgentSession } from '../kit/services/agent-history.ts'
 
 const slow = { timeout: 180_000 }
@@ -32,7 +32,7 @@ const nodesOf = ({ data }: Machine): string[] =>
   })
 
 it('gives ten agents that start at once one node, which has nothing of theirs and no port', slow, async (context) => {
-  await requires(context, 'linux')
+  if (process.platform !== 'linux') leaveOut(context, 'reads /proc')
   await using machine = await machineWithSession()
   machine.environment['ANTHROPIC_API_KEY'] = 'made-up-key'
   const input = '{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":"list_conversations"}}\n'
@@ -47,7 +47,9 @@ it('gives ten agents that start at once one node, which has nothing of theirs an
   const sockets = readdirSync(`/proc/${pid}/fd`).flatMap(
     (fd) => /^socket:\[(\d+)/.exec(attempt(() => readlinkSync(`/proc/${pid}/fd/${fd}`)) ?? '')?.[1] ?? [],
   )
-  const ofNetwork = ['tcp', 'tcp6', 'udp', 'udp6'].flatMap((name) => attempt(() => readFileSync(`/proc/net/${name}`, 'utf8').split(/\s+/)))
+  const ofNetwork = ['tcp', 'tcp6', 'udp', 'udp6'].flatMap((name) =>
+    attempt(() => readFileSync(`/proc/net/${name}`, 'utf8').split(/\s+/)),
+  )
   expect(sockets.filter((inode) => ofNetwork.includes(inode))).toEqual([])
 })
 
@@ -97,7 +99,7 @@ it('is replaced after a kill that left its socket and files, although its proces
 })
 
 it('ends when its data folder is gone', slow, async (context) => {
-  await requires(context, 'linux')
+  if (process.platform !== 'linux') leaveOut(context, 'reads /proc')
   await using machine = await machineWithSession()
   await using mcp = await startMcp(machine)
   await mcp.call('list_conversations')

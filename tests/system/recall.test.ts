@@ -82,7 +82,10 @@ it('has a hook that exits with 0 when it cannot have the library, which doctor e
 
   await machine.done(['setup', 'claude-code', '--yes'])
   const lock = await lockDirectory(machine.data)
-  expect(runHook(machine, input)).toEqual({ status: 0, output: expect.stringMatching(/^[^\n]*not ready.*list_conversations.*\n$/) })
+  expect(runHook(machine, input)).toEqual({
+    status: 0,
+    output: expect.stringMatching(/^[^\n]*not ready.*list_conversations.*\n$/),
+  })
   await lock.release(true)
 })
 

@@ -11,7 +11,12 @@ async function watchedSessions(options: FolderKitOptions = {}) {
   const path = join(directory, 'projects')
   mkdirSync(path)
   const store = await testStore()
-  const kit = folderKit(store, testJobs(store, { directory, ...(options.gate && { gate: options.gate }) }).jobs, store.clock, options)
+  const kit = folderKit(
+    store,
+    testJobs(store, { directory, ...(options.gate && { gate: options.gate }) }).jobs,
+    store.clock,
+    options,
+  )
   await kit.watching.add(store.account, { path, kind: 'sessions' }, true)
   kit.watching.begin()
   await kit.run(0)
