@@ -92,12 +92,13 @@ export async function openStore(
     else if (news.news === 'uncertain') cluster?.membership.startOver()
     else integrity = integrityOf(integrity?.problems ?? [], news, clock.now())
   }
-  const { writer, closed } = await startWriter(
+  const { writer, closed, terminate } = await startWriter(
     { dataDirectory: config.dataDirectory, shared: prepared?.shared, background: given.background, migrations },
     onNews,
   )
   closing.push(async () => {
-    await writer.close().catch(() => {})
+    // Closing fails if the data directory is gone.
+    await writer.close().catch(terminate)
     await closed
   })
   const { unclean } = await writer.facts()

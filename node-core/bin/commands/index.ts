@@ -56,7 +56,7 @@ const everyday = [...shareCommands, ...inviteCommands, ...feedCommands].filter(i
 export const topics: readonly Topic[] = [
   {
     title: 'Start here',
-    commands: [...backgroundCommands, serveCommand, setupCommand, importCommand, searchCommand, ...everyday],
+    commands: [setupCommand, ...backgroundCommands, serveCommand, importCommand, searchCommand, ...everyday],
   },
   { title: 'Shares and posts', commands: others([...shareCommands, ...feedCommands, ...modelCommands]) },
   {

@@ -9,6 +9,7 @@ import type { StartKeys } from '../../contract/desktop/desktop-keys.ts'
 import { isVivimError, toProblem } from '../../contract/errors.ts'
 import { isEveryAddress } from '../../http/hosts.ts'
 import { type Context, createContext, type OpenKeychainOptions } from '../cli/context.ts'
+import { endpointIn } from '../cli/run.ts'
 import { createTerminal } from '../cli/terminal.ts'
 import { removeAddress, writeAddress } from '../client/address.ts'
 import type { NodeClient } from '../client/client.ts'
@@ -112,6 +113,7 @@ async function run(
     environment,
     signal,
     folder,
+    endpoint: endpointIn(folder),
     desktop: {
       openOs: keys.open,
       systemProxy: proxy.resolve,

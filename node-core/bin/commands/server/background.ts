@@ -2,7 +2,7 @@
  * The node in the background. It closes the store as soon as another process wants it. The agents' node then ends, since their
  * next call starts another. The others wait until the store is free, and return.
  */
-import { existsSync, rmSync, watch, writeSync } from 'node:fs'
+import { closeSync, existsSync, readdirSync, readFileSync, rmSync, watch, writeSync } from 'node:fs'
 import { text as readText } from 'node:stream/consumers'
 import { setTimeout as wait } from 'node:timers/promises'
 import { storeFiles } from '../../../adapters/storage-sqlite/files.ts'
@@ -55,12 +55,25 @@ async function until<T>({ dataDirectory, signal }: Context, check: () => T | fal
   }
 }
 
+/**
+ * On Linux, a child inherits the descriptors that its starter had inherited, such as an agent's pipes. Those that Node opens itself
+ * have the close-on-exec flag.
+ */
+function closeInherited(): void {
+  const CLOSE_ON_EXEC = 0o2000000
+  for (const name of attempt(() => readdirSync('/proc/self/fdinfo')) ?? []) {
+    const flags = /^flags:\s*(\d+)/m.exec(attempt(() => readFileSync(`/proc/self/fdinfo/${name}`, 'utf8')) ?? '')?.[1]
+    if (Number(name) > 2 && flags && !(Number.parseInt(flags, 8) & CLOSE_ON_EXEC)) closeSync(Number(name))
+  }
+}
+
 export async function runInBackground(context: Context, background: Background, overrides: SettingOverrides): Promise<ExitCode> {
   const { terminal, signal, dataDirectory } = context
   const files = { ...storeFiles(dataDirectory), ...signalFiles(dataDirectory) }
   const log = openLog({ logRequests: false }, files.log)
   process.on('uncaughtExceptionMonitor', (error) => log.error({ err: error }, 'crashed'))
   if (background === 'service') rmSync(files.stop, { force: true })
+  else closeInherited()
   const passphrase = background === 'service' ? '' : await readText(terminal.streams.input)
   const isStopped = (): boolean => signal.aborted || existsSync(files.stop)
   let isAnswered = background === 'service'

@@ -98,10 +98,12 @@ async function quickCheck(context: Context, node: NodeClient, state: NodeState):
   ]
   // The agents' commands need the store.
   await node[Symbol.asyncDispose]()
-  findings.push(...(await checkAgents(config, agentClients)))
-  // A check leaves no node behind.
-  if (!state.background && (await liveHolder(config.dataDirectory))?.background === 'agents')
-    await stopBackground(config.dataDirectory)
+  for (const client of agentClients) {
+    findings.push(...(await checkAgents(config, [client])))
+    // Each program must be able to start the node, and a check leaves none behind.
+    if (!state.background && (await liveHolder(config.dataDirectory))?.background === 'agents')
+      await stopBackground(config.dataDirectory)
+  }
   if (terminal.json) terminal.printJson({ findings })
   else
     for (const { ok, what, remedy } of findings)
