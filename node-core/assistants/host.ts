@@ -17,7 +17,6 @@ export function assertOwnComputer({ databaseUrl }: Pick<FeatureContext['config']
 
 /** Imports the sessions that have changed, for a moment at most. Returns whether the library has them all. */
 export type CatchUp = (account: Did) => Promise<boolean>
-export const NOT_CURRENT = 'The newest sessions are not imported yet, so they may be missing here. Ask again in a few seconds.'
 
 /** Calls an API method for one account. */
 export type ApiCall = <Name extends keyof Api>(name: Name, input: z.input<Api[Name]['input']>) => Promise<Output<Api[Name]>>

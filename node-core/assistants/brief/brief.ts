@@ -11,9 +11,9 @@ import { type ConversationId, type Did, toBase32 } from '../../contract/ids.ts'
 import type { Handlers, Input } from '../../contract/method.ts'
 import { conversationIdFor } from '../../library/conversations/index.ts'
 import { briefMarks } from '../../text/recalled.ts'
-import { type ApiCall, NOT_CURRENT } from '../host.ts'
+import type { ApiCall } from '../host.ts'
 import type { Assistant } from '../tools/assistant.ts'
-import type { ToolResult } from '../tools/results.ts'
+import { NOT_CURRENT, type ToolResult } from '../tools/results.ts'
 
 type BriefRequest = Input<(typeof brief)['agents.brief']>
 
