@@ -1,14 +1,14 @@
 /**
  * What `--size` megabytes of agents' sessions cost to import and to follow, beside the agentsview executable that `--agentsview`
  * names. Without it, only the rows that compare VIVIM with itself are judged. `--rounds` turns are added to the longest session,
- * which has 30 MB at the full size. The first turn has a row of its own, because it starts a thread. Linux only.
+ * which has 30 MB at the full size. The first turn has a row of its own, because it starts a thread. `--sessions` names a
+ * folder of real sessions to use instead of generated ones. Linux only.
  */
 import { spawnSync } from 'node:child_process'
-import { readFileSync, statSync } from 'node:fs'
+import { statSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { writeHistory } from '../kit/services/agent-history.ts'
 import { agentsview } from './kit/agentsview.ts'
 import { runFolder } from './kit/exports.ts'
 import { median, printFigures, rounded, say } from './kit/figures.ts'
@@ -25,11 +25,13 @@ import {
 } from './kit/following.ts'
 import { readOptions } from './kit/options.ts'
 import { program, serve } from './kit/served.ts'
+import { fillHome } from './kit/sessions.ts'
 
 /** A node collects its garbage within this time of becoming idle. */
 const SETTLING_MS = 11_000
 
-const { size, seed, rounds, textOf, scaled, has } = readOptions({ size: 500, seed: 1, rounds: 5 }, ['isolated'], ['agentsview'])
+const { size, seed, rounds, textOf, scaled, has } = readOptions({ size: 500, seed: 1, rounds: 5 }, ['isolated'], ['agentsview', 'sessions'])
+const real = textOf('sessions')
 const peerProgram = textOf('agentsview')
 if (peerProgram && !has('isolated')) {
   const again = [process.execPath, ...process.execArgv, ...process.argv.slice(1), '--isolated']
@@ -69,23 +71,22 @@ async function start(name: string) {
 }
 
 say('Writing and importing a tenth of the history …')
-writeHistory(homeOf('tenth'), size / 10, seed)
+fillHome(homeOf('tenth'), size / 10, seed, real)
 await using small = await start('tenth')
 const tenth = await small.importAll()
 await small.stop()
 
 say('Writing and importing the whole history …')
-writeHistory(homeOf('whole'), size, seed)
-const truth: { sessions: Session[] } = JSON.parse(readFileSync(join(homeOf('whole'), 'truth.json'), 'utf8'))
+const sessions = fillHome(homeOf('whole'), size, seed, real)
 const nearest = (bytes: number): Session =>
-  truth.sessions
+  sessions
     .filter(({ agent }) => agent === 'claude')
     .reduce((a, b) => (Math.abs(b.bytes - bytes) < Math.abs(a.bytes - bytes) ? b : a))
 const [long, short] = [nearest(30e6), nearest(300e3)]
 await using importing = await start('whole')
 const first = await importing.importAll()
 const again = await importing.importAll()
-const idling = setTimeout(scaled(120_000, 20_000)).then(() => importing.memory().resident)
+const idling = setTimeout(scaled(300_000, 20_000)).then(() => importing.memory().resident)
 
 async function follow(follower: Follower) {
   await untilQuiet(follower.pid)
@@ -119,7 +120,7 @@ function row(value: number, against: number | undefined, target: number, unit = 
   return { ours: rounded(value / unit), ...compared, target, ok: compared && compared.ratio <= target }
 }
 const rows = {
-  importCpu: row(first.cpu, peer?.cpu, 0.9),
+  importCpu: row(first.cpu, peer?.cpu, real ? 1.3 : 0.9),
   peakMegabytes: row(first.peak, peer?.peak, 1.3, 1e6),
   diskMegabytes: row(disk, peer?.disk, 1, 1e6),
   turnCpu: row(median(ours.turns), peer && median(peer.turns), 1),
@@ -127,8 +128,8 @@ const rows = {
   turnCpuAgainstShortSession: row(median(ours.turns), median(shortTurns), 2),
   secondsUntilFound: row(ours.delay, peer?.delay, 1),
   importAgainCpu: row(again.cpu, first.cpu, 0.05),
-  idleMegabytes: row(idle, restarted, 1.2, 1e6),
-  searchCpu: row(ours.search, peer?.search, 1.5),
+  idleMegabytes: row(idle, restarted, 1.1, 1e6),
+  searchCpu: row(ours.search, peer?.search, 1),
   importCpuAgainstTenth: row(first.cpu, tenth.cpu, 12),
   peakMegabytesAgainstTenth: row(first.peak, tenth.peak, 1.5, 1e6),
 }
@@ -144,7 +145,7 @@ printFigures({
     rows,
     // Part of the disk row: space that is held back for deleting on a full disk.
     reserveMegabytes: rounded(statSync(join(folder, 'whole/data/reserve')).size / 1e6),
-    sessions: truth.sessions.length,
+    sessions: sessions.length,
     sessionBytes: { long: long.bytes, short: short.bytes },
     turns: { long: ours.turns.map(rounded), short: shortTurns.map(rounded), agentsview: peer?.turns.map(rounded) },
   },

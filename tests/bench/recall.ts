@@ -1,89 +1,105 @@
 /**
- * What agents wait for, on `--size` megabytes of generated sessions: a full brief from a node that has been idle for a minute,
- * against starting bare Node; an MCP search, against the API's; and a further MCP call while VIVIM is closed, against one while it
- * runs. Each round waits that minute. The two searches share their transport and words, and both return five hits.
+ * What agents wait for and what the node costs, on `--size` megabytes of generated sessions, or of those in the folder `--sessions`.
+ * Each round times a brief that must start the node, as after a reboot but with the files in the system's cache. After `--idle`
+ * seconds it measures the node's memory, a brief, and an MCP search beside the API's. The two searches share their transport and
+ * words, and both return five hits. Linux only.
  */
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
+import { liveHolder, stopBackground } from '../../node-core/bin/client/stop.ts'
+import { localAddress } from '../../node-core/http/listeners/local.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
-import { socketOf } from '../kit/nodes/socket-path.ts'
-import { startMcp, writeHistory } from '../kit/services/agent-history.ts'
+import { startMcp } from '../kit/services/agent-history.ts'
 import { median, printFigures, rounded, say, timed } from './kit/figures.ts'
+import { cpuOf } from './kit/following.ts'
 import { readOptions } from './kit/options.ts'
+import { ended, memoryOf } from './kit/served.ts'
+import { fillHome } from './kit/sessions.ts'
 
-const targets = { brief: 5, search: 2, closed: 1.5 }
-const IDLE_MS = 60_000
 const QUERIES = 30
 
-const { size, seed, rounds } = readOptions({ size: 500, seed: 1, rounds: 3 })
-await using machine = await newMachine()
+const { size, seed, rounds, textOf } = readOptions({ size: 500, seed: 1, rounds: 3 }, [], ['sessions', 'idle'])
+const idleSeconds = Number(textOf('idle') ?? 300)
+await using machine = await newMachine({ bare: true })
 const home = join(machine.folder, 'home')
+// As for a new user without a keychain, the passphrase is generated.
+const plain = { passphraseFile: null }
 say('Writing and importing the history …')
-writeHistory(home, size, seed)
-await machine.done(['setup', '--yes'])
-const { call } = socketClient(socketOf(machine), undefined)
+const sessions = fillHome(home, size, seed, textOf('sessions'))
+const [cwd] = [...Map.groupBy(sessions, (session) => session.cwd)].sort(([, a], [, b]) => b.length - a.length)[0] ?? []
+await machine.vivim(['setup', '--yes'], plain)
+const place = { dataDirectory: machine.data, shortDirectory: join(machine.folder, 'run'), platform: process.platform }
+const { call } = socketClient(localAddress(place, 'idle'), undefined)
 const hook: string = JSON.parse(readFileSync(join(home, '.claude/settings.json'), 'utf8')).hooks.SessionStart[0].hooks[0].command
 
-/** Both go through a shell, as a hook does. */
-const run = (line: string) =>
-  timed(() =>
-    execFileSync('sh', ['-c', line], { env: machine.environment, input: JSON.stringify({ cwd: join(home, 'code/shop-api') }) }),
-  )
-const times = Object.fromEntries(['brief', 'node', 'mcp', 'api', 'open', 'closed'].map((name) => [name, [] as number[]]))
-const measure = async (name: string, work: () => Promise<unknown>) => times[name]?.push((await timed(work)).milliseconds)
+const samples = new Map<string, number[]>()
+const note = (name: string, value: number) => samples.set(name, [...(samples.get(name) ?? []), value])
+const measure = async (name: string, work: () => unknown) => note(name, (await timed(work)).milliseconds)
 
-async function furtherCalls(name: string, queries: readonly string[]): Promise<void> {
-  await using mcp = await startMcp(machine)
-  await mcp.call('search', { query: 'database' })
-  for (const query of queries) await measure(name, () => mcp.call('search', { query }))
+/** Both go through a shell, as a hook does. */
+const run = (line: string) => execFileSync('sh', ['-c', line], { env: machine.environment, input: JSON.stringify({ cwd }) })
+function brief(): void {
+  if (!run(hook).includes('The newest conversations')) throw new Error('The hook printed no brief.')
 }
 
-let characters = 0
+const bare = spawn(process.execPath, ['-e', 'process.stdin.resume()'])
+await using _bare = { [Symbol.asyncDispose]: () => ended(bare) }
+
 for (let round = 0; round < rounds; round++) {
-  const serving = await machine.serve()
-  say(`Round ${round + 1}: waiting for a minute …`)
-  await setTimeout(IDLE_MS)
-  const brief = await run(hook)
-  characters = brief.result.length
-  if (characters === 0) throw new Error('The hook printed no brief.')
-  times['brief']?.push(brief.milliseconds)
-  for (let count = 0; count < 5; count++) times['node']?.push((await run(`'${process.execPath}' -e ''`)).milliseconds)
+  await stopBackground(machine.data)
+  await measure('firstBriefMs', brief)
+  const pid = (await liveHolder(machine.data))?.pid ?? 0
+  note('firstBriefNodeCpuMs', cpuOf(pid) * 1000)
+  await using mcp = await startMcp(machine, machine.line(['mcp'], plain))
+  await mcp.call('search', { query: 'database' })
+  say(`Round ${round + 1}: waiting for ${idleSeconds} seconds …`)
+  // The node collects its garbage in the first half.
+  await setTimeout(idleSeconds * 500)
+  const before = cpuOf(pid)
+  await setTimeout(idleSeconds * 500)
+  note('idleCpuPercent', ((cpuOf(pid) - before) * 200) / idleSeconds)
+  for (const [name, of] of Object.entries({ nodeMegabytes: pid, mcpMegabytes: mcp.pid, bareMegabytes: bare.pid ?? 0 }))
+    note(name, memoryOf(of).resident / 1e6)
+
+  await measure('briefMs', brief)
+  for (let count = 0; count < 5; count++) await measure('bareMs', () => run(`'${process.execPath}' -e ''`))
+  await measure('searchAfterIdleMs', () => call('search.find', { q: 'database' }))
 
   const { items } = await call('conversations.list', { limit: 200 })
   const words = [...new Set(items.flatMap(({ title }) => title?.match(/\b[a-z]{6,}\b/g) ?? []))]
   const queries = words.toSpliced(0, (round * QUERIES) % Math.max(1, words.length - QUERIES)).slice(0, QUERIES)
-  await call('search.find', { q: 'database' })
   for (const [at, query] of queries.entries()) {
     const pair = [
-      () => measure('mcp', () => call('assistant.call', { name: 'bench', tool: 'search', input: { query } })),
-      () => measure('api', () => call('search.find', { q: query, prefix: false, nearest: true, limit: 5 })),
+      () => measure('mcpSearchMs', () => call('assistant.call', { name: 'bench', tool: 'search', input: { query } })),
+      () => measure('apiSearchMs', () => call('search.find', { q: query, prefix: false, nearest: true, limit: 5 })),
     ]
     // The second of a pair finds the caches warm, so they take turns.
     for (const search of at % 2 ? pair : pair.toReversed()) await search()
   }
-  // Both states begin with empty caches.
-  await serving.stop()
-  await furtherCalls('closed', queries)
-  await using _again = await machine.serve()
-  await furtherCalls('open', queries)
 }
 
-const ms = (name: string): number => median(times[name] ?? [])
-const ratios = { brief: ms('brief') / ms('node'), search: ms('mcp') / ms('api'), closed: ms('closed') / ms('open') }
+const of = (name: string): number => median(samples.get(name) ?? [])
+function row(ours: string, against: string, target: number) {
+  const ratio = rounded(of(ours) / of(against))
+  return { ratio, target, ok: ratio <= target }
+}
+const rows = {
+  brief: row('briefMs', 'bareMs', 2.5),
+  firstBrief: row('firstBriefMs', 'bareMs', 15),
+  mcpSearch: row('mcpSearchMs', 'apiSearchMs', 2),
+  mcpMemory: row('mcpMegabytes', 'bareMegabytes', 1.3),
+  idleMemory: row('nodeMegabytes', 'bareMegabytes', 2.5),
+}
 printFigures({
   name: 'recall',
   size,
   unit: 'ms',
-  ours: ms('brief'),
-  limit: ms('node'),
-  target: `brief ≤ ${targets.brief}, search ≤ ${targets.search}, closed ≤ ${targets.closed}`,
-  ok: ratios.brief <= targets.brief && ratios.search <= targets.search && ratios.closed <= targets.closed,
-  details: {
-    ratios: Object.fromEntries(Object.entries(ratios).map(([name, ratio]) => [name, rounded(ratio)])),
-    milliseconds: Object.fromEntries(Object.keys(times).map((name) => [name, rounded(ms(name))])),
-    characters,
-  },
+  ours: of('briefMs'),
+  limit: of('bareMs'),
+  target: 'each row’s ratio ≤ its target',
+  ok: Object.values(rows).every(({ ok }) => ok),
+  details: { rows, medians: Object.fromEntries([...samples.keys()].map((name) => [name, rounded(of(name))])) },
 })

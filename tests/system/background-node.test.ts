@@ -148,6 +148,20 @@ it('receives a friend’s post after “vivim start”, which “vivim open” s
   expect(await holderOf(machine)).toBeUndefined()
 })
 
+it('hands the browser a file with the link, and removes it once the browser has signed in', slow, async (context) => {
+  if (process.platform !== 'linux') leaveOut(context, 'replaces xdg-open')
+  await using machine = await newMachine({ bare: true })
+  const browser = `const [link] = /http:[^"]+/.exec(require('fs').readFileSync(process.argv[2], 'utf8'))
+const body = JSON.stringify({ secret: link.split('=')[1] })
+fetch(new URL('/api/v1/auth/link', link), { method: 'POST', headers: { 'content-type': 'application/json' }, body })
+  .then(({ status }) => require('fs').writeFileSync(__dirname + '/status', String(status)))`
+  writeFileSync(join(machine.folder, 'xdg-open'), `#!${process.execPath}\n${browser}`, { mode: 0o700 })
+  Object.assign(machine.environment, { PATH: machine.folder, DISPLAY: ':none' })
+  await machine.done(['open', '--port', '0'], { passphraseFile: null })
+  await expect.poll(() => attempt(() => readFileSync(join(machine.folder, 'status'), 'utf8')), longPoll).toMatch(/^20/)
+  expect(readdirSync(join(machine.folder, 'home')).filter((name) => name.endsWith('.html'))).toEqual([])
+})
+
 it('as a service, takes over from the agents’ node, yields to “vivim serve”, returns, and stops with 0', slow, async () => {
   await using machine = await machineWithSession()
   await using mcp = await startMcp(machine)

@@ -119,7 +119,7 @@ describe('the command-line help', () => {
 
   it('starts with a group of everyday commands: serve, setup, import, search, share, connect, invite, follow and feed', () => {
     expect(topics[0]?.commands.map(({ name }) => name).join(' ')).toBe(
-      'serve setup import search share connect invite follow feed',
+      'setup open start stop serve import search share connect invite follow feed',
     )
   })
 })

@@ -28,7 +28,7 @@ export function agentsview(program: string, home: string, folder: string) {
     }),
     async serve(): Promise<Follower & AsyncDisposable> {
       const child = spawn(program, ['serve', '--no-browser', '--no-update-check', '--port', PORT], { env, stdio: 'ignore' })
-      while (!(await finds('zebra'))) {
+      while (!(await finds('test'))) {
         if (child.exitCode !== null) throw new Error(`agentsview ended with ${child.exitCode}.`)
         await setTimeout(250)
       }

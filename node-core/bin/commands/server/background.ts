@@ -131,7 +131,7 @@ export async function runInBackground(context: Context, background: Background, 
 
   /** False if this node should end instead. */
   async function waitForStore(freeMs: number): Promise<boolean> {
-    for (let freeSince = performance.now(); !isStopped(); await pause(POLL_MS / 2)) {
+    for (let freeSince = performance.now(); !isStopped(); await pause(POLL_MS)) {
       const holder = await liveHolder(dataDirectory)
       const isLocked = existsSync(files.locked)
       // This one may hold a typed passphrase, and is not needed beside another node that returns.

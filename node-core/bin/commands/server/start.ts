@@ -1,6 +1,7 @@
 /** `vivim start`, `open` and `stop`: the node in the background, with its port and the user's network settings. */
 import { existsSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
+import { setTimeout as wait } from 'node:timers/promises'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import { command } from '../../cli/arguments.ts'
 import { opener, openInBrowser } from '../../cli/browser.ts'
@@ -16,6 +17,8 @@ import { stopBackground } from '../../client/stop.ts'
 import { storeState } from '../../secrets/lost-store.ts'
 
 const PASSPHRASE_TRIES = 3
+const BROWSER_WAIT_MS = 20_000
+const POLL_MS = 200
 
 const options = {
   port: { type: 'string', value: 'N', takes: validators.port, summary: 'the port (default: 4747, or any if that is taken)' },
@@ -58,6 +61,20 @@ async function ensureRunning(context: Context, values: Values<typeof options>) {
   return { node, url, started: !found }
 }
 
+/** The browser reads the link from a file, which stays until it has signed in. */
+async function signInBrowser({ terminal, signal }: Context, node: NodeClient, link: string): Promise<void> {
+  const sessions = async () => (await node.call('sessions.list', {}, signal)).items.map(({ id }) => id)
+  const before = new Set(await sessions())
+  const done = new AbortController()
+  const waiting = AbortSignal.any([signal, done.signal, AbortSignal.timeout(BROWSER_WAIT_MS)])
+  try {
+    await openInBrowser(link, terminal, waiting)
+    while (!waiting.aborted && (await sessions()).every((id) => before.has(id))) await wait(POLL_MS)
+  } finally {
+    done.abort()
+  }
+}
+
 const startCommand = command({
   name: 'start',
   summary: 'runs the node in the background, so that posts arrive',
@@ -89,7 +106,7 @@ const openCommand = command({
       )
       terminal.print(link)
     }
-    await openInBrowser(link, terminal, signal)
+    if (opener(process.platform, process.env)) await signInBrowser(context, node, link)
     return 0
   },
 })
