@@ -117,7 +117,7 @@ describe('the command-line help', () => {
     for (const { name } of commands) expect(text).toContain(`  ${name}`)
   })
 
-  it('starts with a group of everyday commands: serve, setup, import, search, share, connect, invite, follow and feed', () => {
+  it('starts with a group of everyday commands, of which setup is the first', () => {
     expect(topics[0]?.commands.map(({ name }) => name).join(' ')).toBe(
       'setup open start stop serve import search share connect invite follow feed',
     )
