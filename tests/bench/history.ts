@@ -30,7 +30,11 @@ import { fillHome } from './kit/sessions.ts'
 /** A node collects its garbage within this time of becoming idle. */
 const SETTLING_MS = 11_000
 
-const { size, seed, rounds, textOf, scaled, has } = readOptions({ size: 500, seed: 1, rounds: 5 }, ['isolated'], ['agentsview', 'sessions'])
+const { size, seed, rounds, textOf, scaled, has } = readOptions(
+  { size: 500, seed: 1, rounds: 5 },
+  ['isolated'],
+  ['agentsview', 'sessions'],
+)
 const real = textOf('sessions')
 const peerProgram = textOf('agentsview')
 if (peerProgram && !has('isolated')) {

@@ -138,7 +138,7 @@ export function createRepair(
   return {
     hooks: {
       start: begin,
-      standBy: begin,
+      startOffline: begin,
       openAccount: (account) => wake(account),
       closeAccount: ({ did }) => tasks.cancel(did),
       stop: tasks.stop,
