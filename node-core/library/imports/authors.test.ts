@@ -128,6 +128,11 @@ describe('a prompt of Claude Code', () => {
     },
   )
 
+  it('is no guess if it is a command with arguments', async () => {
+    const command = '<command-name>/add</command-name>\n<command-message>add</command-message>\n<command-args>tides</command-args>'
+    expect(await read(claude('user', command), answer)).toEqual({ said: ['user: /add tides', 'assistant: Because.'], warnings: [] })
+  })
+
   it('is not added again from the queue if it holds a tag', async () => {
     const text = 'Why?\n<skill>x</skill>'
     const queued = { type: 'queue-operation', operation: 'enqueue', content: text, sessionId: 's' }
@@ -260,6 +265,17 @@ describe('Codex’s copy of a Claude Code session', () => {
     ['in a turn of its own', [...copy('Because.'), ...ownTurn(step)]],
   ])('keeps the marks that an answer quotes %s', async (_, lines) => {
     expect((await read(...lines)).said.join()).toContain(step)
+  })
+
+  it('shares no step if it was saved as a plain list', async () => {
+    const list = [['user', 'Why?'], ['assistant', step], ['assistant', 'Because.']].map(([role, content]) => ({ role, content }))
+    expect((await read(...list)).said).toEqual(exchange)
+  })
+
+  it('shares no step if it was saved as Markdown', async () => {
+    const answers = [`Because.\n\n${step}`, '<EXTERNAL SESSION IMPORTED>'].map((text) => `## Assistant\n\n${text}`)
+    await importInto(store, sourceOf({ 'a.md': ['# Codex conversation', '## User\n\nWhy?', ...answers].join('\n\n') }))
+    expect((await shared()).map(({ text }) => text.trim())).toEqual(['Why?', 'Because.'])
   })
 
   it('has the date of the original, also after a second import', async () => {

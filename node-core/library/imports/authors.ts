@@ -7,7 +7,7 @@ import type { Intake } from '../../ports/intake.ts'
 import { claudeCodePrompts, isFromProgram, isStoredNotice } from './formats/claude-code/authors.ts'
 import { isReminder } from './formats/claude-code/lines.ts'
 import { stateCodexAuthors } from './formats/codex/authors.ts'
-import { copiedMessages } from './formats/codex/copies.ts'
+import { copiedMessages, restoreCopy } from './formats/codex/copies.ts'
 import { obj, objects, text } from './formats/fields.ts'
 import { attributeTo, hasUnknownSpeaker } from './formats/message-builders.ts'
 import { type Prompts, separateInjected } from './formats/shared/injected.ts'
@@ -34,6 +34,7 @@ export function stateAuthors(conversation: Conversation): void {
     if (message.parts.some(isServerResult)) message.parts = message.parts.map(asResult)
   }
   if (conversation.source === 'codex') stateCodexAuthors(conversation)
+  else if (conversation.source === 'transcript') restoreCopy(conversation)
 }
 
 /** Makes a prompt again of a message that was taken for the program's as a whole. */

@@ -246,7 +246,7 @@ const messageFields = new Set(['id', 'type', 'role', 'model', 'content'])
 const plainFields: ReadonlyMap<Json | undefined, Readonly<Record<string, string>>> = new Map<string, Record<string, string>>([
   ['text', { text: 'string' }],
   ['thinking', { thinking: 'string', signature: 'string' }],
-  ['tool_use', { id: 'string', name: 'string', input: 'object' }],
+  ['tool_use', { id: 'string', name: 'string', input: 'object', caller: 'object' }],
   ['tool_result', { tool_use_id: 'string', content: 'string', is_error: 'boolean' }],
 ])
 

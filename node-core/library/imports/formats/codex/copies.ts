@@ -19,11 +19,14 @@ export const startsTurn = (line: JsonObject): boolean =>
 
 const linesOf = ({ extra }: { extra?: JsonObject }): readonly JsonObject[] => objects(extra?.['lines'])
 const isEnd = ({ parts: [part, other] }: Message): boolean => !other && part?.type === 'text' && part.text.trim() === END
+/** A copy that was saved as text has only this sign. */
+const endsCopy = ({ role, model, parts }: Message): boolean =>
+  role === 'assistant' && model === undefined && parts.some((part) => part.type === 'text' && `\n${part.text}`.endsWith(`\n${END}`))
 const showsCopy = (holder: { extra?: JsonObject }): boolean =>
   linesOf(holder).some((line) => isCopiedTurn(line) || payloadOf(line)['message'] === END)
 
 export const isCopy = (conversation: Conversation): boolean =>
-  conversation.source === 'codex' && (showsCopy(conversation) || conversation.messages.some(showsCopy))
+  conversation.source === 'codex' && (showsCopy(conversation) || conversation.messages.some((one) => showsCopy(one) || endsCopy(one)))
 
 /** The copied messages, each with the time at which its turn started in the original, if that is recorded. */
 export function copiedMessages(conversation: Conversation): Map<Message, number | undefined> {
@@ -66,7 +69,7 @@ function withSteps(part: Part): Part | Part[] {
   return [...words(before), ...rest.slice(0, end).split(nextBlock).map(stepOf), ...words(rest.slice(end))]
 }
 
-/** For a fork that lacks the copy's turns: an answer of Codex itself has a model. */
+/** For a fork or a list that lacks the copy's turns: an answer of Codex itself has a model. */
 const isBareStep = ({ role, model, parts: [part] }: Message): boolean =>
   role === 'assistant' &&
   model === undefined &&

@@ -97,7 +97,8 @@ const plainTag = /^<[a-z]+>/
 function blocksIn(text: string, isTyped: boolean, adds: RegExp): { found: Injected[]; isGuess: boolean } {
   const found = findInjected(text, isTyped ? adds : undefined)
   if (found.length === 0) return { found, isGuess: false }
-  const inner = new Set(innerBlocks(text, found))
+  // A command's name and arguments stand between its tags.
+  const inner = new Set(/^\s*<command-/.test(text) ? [] : innerBlocks(text, found))
   if (isTyped) return { found: found.filter((block) => !inner.has(block)), isGuess: false }
   const isUnclear = ({ start }: Injected): boolean => plainTag.test(startOf(text, start)) && !adds.test(startOf(text, start))
   return { found, isGuess: inner.size > 0 || found.some(isUnclear) }
