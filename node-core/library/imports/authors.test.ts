@@ -129,8 +129,12 @@ describe('a prompt of Claude Code', () => {
   )
 
   it('is no guess if it is a command with arguments', async () => {
-    const command = '<command-name>/add</command-name>\n<command-message>add</command-message>\n<command-args>tides</command-args>'
-    expect(await read(claude('user', command), answer)).toEqual({ said: ['user: /add tides', 'assistant: Because.'], warnings: [] })
+    const command =
+      '<command-name>/add</command-name>\n<command-message>add</command-message>\n<command-args>tides</command-args>'
+    expect(await read(claude('user', command), answer)).toEqual({
+      said: ['user: /add tides', 'assistant: Because.'],
+      warnings: [],
+    })
   })
 
   it('is not added again from the queue if it holds a tag', async () => {
@@ -268,7 +272,11 @@ describe('Codex’s copy of a Claude Code session', () => {
   })
 
   it('shares no step if it was saved as a plain list', async () => {
-    const list = [['user', 'Why?'], ['assistant', step], ['assistant', 'Because.']].map(([role, content]) => ({ role, content }))
+    const list = [
+      ['user', 'Why?'],
+      ['assistant', step],
+      ['assistant', 'Because.'],
+    ].map(([role, content]) => ({ role, content }))
     expect((await read(...list)).said).toEqual(exchange)
   })
 

@@ -21,12 +21,15 @@ const linesOf = ({ extra }: { extra?: JsonObject }): readonly JsonObject[] => ob
 const isEnd = ({ parts: [part, other] }: Message): boolean => !other && part?.type === 'text' && part.text.trim() === END
 /** A copy that was saved as text has only this sign. */
 const endsCopy = ({ role, model, parts }: Message): boolean =>
-  role === 'assistant' && model === undefined && parts.some((part) => part.type === 'text' && `\n${part.text}`.endsWith(`\n${END}`))
+  role === 'assistant' &&
+  model === undefined &&
+  parts.some((part) => part.type === 'text' && `\n${part.text}`.endsWith(`\n${END}`))
 const showsCopy = (holder: { extra?: JsonObject }): boolean =>
   linesOf(holder).some((line) => isCopiedTurn(line) || payloadOf(line)['message'] === END)
 
 export const isCopy = (conversation: Conversation): boolean =>
-  conversation.source === 'codex' && (showsCopy(conversation) || conversation.messages.some((one) => showsCopy(one) || endsCopy(one)))
+  conversation.source === 'codex' &&
+  (showsCopy(conversation) || conversation.messages.some((one) => showsCopy(one) || endsCopy(one)))
 
 /** The copied messages, each with the time at which its turn started in the original, if that is recorded. */
 export function copiedMessages(conversation: Conversation): Map<Message, number | undefined> {
