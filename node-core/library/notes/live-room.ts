@@ -195,8 +195,9 @@ export function openRoom({ state, save, after, onError }: RoomDeps) {
     },
     /** Merges the latest stored state into the room. */
     take(update: Uint8Array): void {
-      logged = update
+      // The document must start from the earlier state, or nobody would be told of the change.
       Y.applyUpdate(docOf(), update)
+      logged = update
     },
     /** Removes a participant and saves its pending updates, retrying on failure. */
     async leave(peer: string): Promise<void> {
