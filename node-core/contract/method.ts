@@ -40,7 +40,7 @@ export type Kind = 'json' | 'upload' | 'files' | 'download' | 'events'
  * - `library`: it reads within the caller's scope.
  * - `everything`: no scope can limit it, so tokens and assistants cannot call it.
  */
-export type Reads = 'nothing' | 'library' | 'everything'
+type Reads = 'nothing' | 'library' | 'everything'
 
 export interface Method {
   /** HTTP verb and path. `{field}` is filled from the input. */

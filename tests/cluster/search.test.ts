@@ -1,3 +1,4 @@
+import { answerOf } from '../kit/nodes/token-calls.ts'
 import { expect, it, vi } from 'vitest'
 import { settled, socialNode } from '../kit/nodes/social-node.ts'
 import { postgresForTests } from '../kit/services/postgres.ts'
@@ -19,4 +20,20 @@ it('finds a friend’s public and private posts by search on PostgreSQL until th
   for (const { id } of shares) await ada.call('shares.revoke', { share: id })
   await expect.poll(found).toBe(0)
   expect(bo.errors).toEqual([])
+})
+
+it('reads within a token’s scope on PostgreSQL', async () => {
+  await using ada = await socialNode({ handle: 'ada', settings: await postgres.clusterSettings() })
+  for (const text of ['heron', 'walrus']) {
+    const { id } = await ada.call('library.capture', { text, tags: [text] })
+    await ada.call('notes.create', { target: id, text })
+    if (text === 'walrus') await ada.call('projects.set-private', { conversations: [id], private: true })
+  }
+  for (const name of ['conversations.list', 'notes.list', 'tags.list', 'export.get']) {
+    const { text } = await answerOf(ada, name, {})
+    expect(text, name).toContain('heron')
+    expect(text, name).not.toContain('walrus')
+  }
+  expect(JSON.parse((await answerOf(ada, 'status.get', {})).text).account.conversations).toBe(1)
+  expect((await answerOf(ada, 'sources.list', {})).code).toBeUndefined()
 })

@@ -40,6 +40,9 @@ const defences = {
     'tests/security/private: is absent from every MCP tool',
     'tests/security/private-work: becomes private when it grows by a /cd, and stays so after a restart',
     'tests/security/private-work: is private if it continues a conversation that became private',
+    'tests/security/private: gives a token nothing private',
+    'tests/security/scope: is refused if it does not declare what it reads',
+    'tests/security/scope: is told the same whether or not a web chat',
     'node-core/bin/commands/library/projects: lifts Private only after a yes in a terminal',
   ],
   'A project’s team': [

@@ -43,7 +43,7 @@ export const handlersFor = (
   'titles.misdeclared': async (_, call) => (await library.find(scoped(accountOf, call), id)).head.title,
 })
 
-export const unfilteredResults = (title: string): ToolResult[] => [
+const _unfilteredResults = (title: string): ToolResult[] => [
   // @ts-expect-error It has not passed the filter.
   { title },
   // @ts-expect-error

@@ -195,7 +195,7 @@ describe('on a node', () => {
       await expect(stream.next()).rejects.toMatchObject({ code: 'not-found' })
     })
 
-    it.todo('sends no more of its note on a WebSocket', async () => {
+    it('sends no more of its note on a WebSocket', async () => {
       const target = await snippet('An otter')
       const { id: note } = await ada.call('notes.create', { target, text: 'Before' })
       using live = await liveOf(ada, [], { token: await tokenOf(ada, ['read']) })
@@ -207,21 +207,21 @@ describe('on a node', () => {
         while (notes.at(-1) !== marker) notes.push((await live.next()).payload.note)
         return notes
       }
-      using owner = await liveOf(ada, [])
+      const owner = await ada.node.dispatch.call('notes.follow', { note }, { kind: 'local', account: ada.did }, { signal })
       /** Resolves once the note's followers were sent the edit. */
       async function edit(text: string): Promise<void> {
         await ada.call('notes.update', { note, text })
-        while ((await owner.next()).payload.event !== 'changed');
+        while ((await owner.next()).value.event !== 'changed');
       }
-      for (const one of [live, owner]) {
-        one.send('note', { do: 'follow', note })
-        while ((await one.next()).payload.event !== 'opened');
-      }
+      live.send('note', { do: 'follow', note })
+      while ((await live.next()).payload.event !== 'opened');
+      while ((await owner.next()).value.event !== 'opened');
       await edit('Still open')
       expect(await notesSent()).toContain(note)
       await close(target)
       await edit('After')
       expect(await notesSent()).not.toContain(note)
+      await owner.return()
     })
 
     it('leaves the stream of activities with its post', async () => {

@@ -36,6 +36,7 @@ const setups: Record<string, { size?: number; args?: string[]; needs?: Requireme
   'peer-crowd': { needs: ['network', 'nat', 'kubo'] },
   'peer-start': { needs: ['network'] },
   'redact': { size: 32_000, needs: ['release'] },
+  'scope': { size: 60 },
   'search': { size: 10 * LIBRARY },
   'share-page': { size: 200, needs: ['chromium'] },
   'social': { size: 1 },
