@@ -31,3 +31,18 @@ it('says that nothing is marked, and not that nothing is there', async () => {
   const { dialog } = await openDialog('Why is the sky blue?')
   await shows('Nothing is marked. Read it before you share.', dialog)
 })
+
+it('keeps the notice about a document above the preview, and quotes no hidden name in it', async () => {
+  const { dialog } = await openDialog(
+    'Please check this:\n\nImogen Thackeray\n\nExperience\n\nNorthgate Logistics, 2019–2024\n\nRan the night shift.\n\nSkills\n\nExcel, forklift',
+  )
+  await shows(/This contains a CV.*Imogen Thackeray.*Recipients will see/, dialog)
+  await press('Hide all', dialog)
+  await shows(/This contains a CV[^[]*\[redacted name 1\].*Recipients will see/, dialog)
+  expect(dialog.textContent).not.toContain('Thackeray')
+})
+
+it('says beside “Hide all” how many underlined words it leaves', async () => {
+  const { dialog } = await openDialog('Tell my landlord, Gareth Pembleton, that the Zorvexa heater is broken.')
+  await shows('“Hide all” leaves 1 underlined word.', dialog)
+})

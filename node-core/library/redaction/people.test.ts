@@ -126,3 +126,24 @@ it.each([
 ])('marks only the people in the technical prompt “%s”', async (prompt, names) => {
   expect((await scan([prompt])).uncertain.map(({ text }) => text)).toEqual(names)
 })
+
+it.each([
+  'I need to file for my small business, Quillfern Studio. Quillfern made little.',
+  'I run Quillfern Studio from home. Quillfern made little.',
+  'I am the sole owner of Quillfern Studio. Quillfern made little.',
+  'Quillfern, my consulting company, made little. Is Quillfern liable?',
+  'I have two questions. Last year Quillfern Studio, LLC bought a van. Can Quillfern deduct it?',
+  'I attach Quillfern’s payroll. Does Quillfern owe more?',
+  'Can you check my figures? I paid myself a salary from Quillfern.',
+  'Thanks,\nAda\nOwner, Quillfern Studio',
+  'Meine Firma heißt Quillfern. Muss Quillfern zahlen?',
+])('hides the writer’s own business in %j', async (text) => {
+  expect(await redacted(text, { hidePersonal: true })).not.toContain('Quillfern')
+})
+
+it.each(['I run Ubuntu on my laptop.', 'I own a Toyota.', 'My company uses Slack.', 'I need my tax return for January.'])(
+  'finds no business in %j',
+  async (text) => {
+    expect((await scan([text])).uncertain).toEqual([])
+  },
+)

@@ -36,14 +36,14 @@ export function UncheckedFiles({ preview: { files }, source, change }: Props) {
   )
 }
 
-export function FileNotes({ preview: { files }, source: { alt = [] }, change }: Props) {
+export function FileNotes({ preview: { files, content }, source: { alt = [] }, change }: Props) {
   const text = useText()
   return files
     .filter(({ status }) => status !== 'unchecked')
-    .map(({ unit, name, status }) => (
+    .map(({ unit, name, status, attachment = -1 }) => (
       <div key={unit}>
         <p className={css.soft}>
-          <bdi>{name}</bdi>: {fileNote({ status }, text)}
+          <bdi>{content.attachments[attachment]?.name ?? name}</bdi>: {fileNote({ status }, text)}
         </p>
         {status === 'stripped' && (
           <Field

@@ -1,9 +1,9 @@
-/** Finds where the writer or a relative works or studies. */
+/** Finds where the writer or a relative works or studies, and the writer's own business. */
 import type { Scan } from '../detect/blocks.ts'
-import { matchAt, matchSpans, type Span, withRecurrences } from '../detect/spans.ts'
+import { before, matchAt, matchSpans, type Span, withRecurrences } from '../detect/spans.ts'
 import { withCapitalOrganizations } from './capitals.ts'
 import { around, firstPerson, followedBy, my, nearby, precededBy, type Reading, words } from './context.ts'
-import type { Lexicon } from './lexicon.ts'
+import { fold, isOrdinary, type Lexicon } from './lexicon.ts'
 import { privateTopic, workTopic } from './topics.ts'
 
 const part = String.raw`(?:St\.|\p{Lu}[\p{L}\p{M}\d'’&-]{1,30})`
@@ -35,12 +35,51 @@ const followsPreposition = precededBy(
 )
 const isInCareer = (text: string, start: number, end: number): boolean =>
   followsPreposition(text, start) && workTopic.test(nearby(text, start, end))
+const business = words(`
+  company business firm llc ltd [sc][-~]?corp corporation start-?up shop store studio agency practice consultancy restaurant caf[eé] bakery salon non-?profit
+  employer firma unternehmen betrieb laden gmbh empresa negocio tienda entreprise société boutique`)
+const ownBusiness = String.raw`${my}(?: [\p{L}-]{1,20}){0,3} ${business}`
+const followsOwning = precededBy(
+  `(?:${ownBusiness}(?:['’]s)?(?: name)?(?:[,:]| is| ist| es| est| [-–—])?(?: ${words('called named heißt namens se~llama s.appelle')})?|${words(
+    `(?:i|we)(?:['’]ve|~have|~also|~just)?~(?:own|run|operate|(?:co-?)?founded|incorporated|set~up|formed)(?:~an?(?:~[\\p{L}-]+){1,4}~(?:called|named))?
+    (?:i['’]m|i~am|we['’]re|we~are|as)(?:~[\\p{L}-]+){0,3}~(?:(?:co-?)?(?:owner|founder)s?|ceo|director|president|shareholder|proprietor|partner)~(?:of|in)
+    (?:owner|founder|ceo|proprietor|managing~(?:member|director))(?=,~) trading~as doing~business~as d/?b/?a inhaber(?:in)?~(?:von|der) dueñ[oa]~de gérante?~de`,
+  )},?) [("“*]{0,2}${article}`,
+)
+const precedesOwning = followedBy(String.raw`["”*]{0,2}(?:, | \(| [-–—] | is | ist )(?:which is )?${ownBusiness}`)
+const companyForm = String.raw`(?:Ltd|Limited|L\.?L\.?C|PLLC|LLP|Inc|Corp|Pty|Holdings|Enterprises|GmbH|UG|SARL|SAS|S\.L|B\.V)`
+const endsInForm = new RegExp(`. ${companyForm}$`)
+const precedesForm = followedBy(String.raw`,? ${companyForm}\b`, 'u')
+const books = words(
+  `books bookkeeping payroll (?:tax|vat)~returns? revenue turnover profits? p&l balance~sheet (?:bank|business)~accounts? ein 1099s? 1120-?s?`,
+)
+const month = /^(?:Jan(?:uary)?|Feb(?:ruary)?|March|April|May|June|July|Aug(?:ust)?|(?:Sept|Nov|Dec)(?:ember)?|Oct(?:ober)?)\b/
+const followsBooks = precededBy(
+  `(?:${books} (?:for|of)|${words('(?:paid|pay)~myself(?:~\\S+){0,3} (?:salary|dividends?|distributions?|draws?)')} (?:from|through|out of)) `,
+)
+const precedesBooks = followedBy(String.raw`(?:['’]s)?(?: \d{4})? ${books}`)
+
+/** A name that the writer calls their business, or whose accounts or legal form they give while speaking of themselves. */
+function isOwnBusiness(text: string, start: number, end: number, lexicon: Lexicon): boolean {
+  const found = text.slice(start, end).replace(/['’]s$/, '')
+  if (endsInForm.test(found) || precedesForm(text, end))
+    return followsOwning(text, start) || firstPerson.test(nearby(text, start, end))
+  const word = fold(found)
+  const isKnown = isOrdinary(word, lexicon) || lexicon.otherTerms.has(word)
+  // People also run programs and own cars, but nothing else is called their company.
+  if (followsOwning(text, start)) return !isKnown || !/\b(?:run|own|operate|set up) $/i.test(before(text, start, 10))
+  if (precedesOwning(text, end)) return !isKnown || found.includes(' ')
+  if (month.test(found)) return false
+  if (isKnown || lexicon.givenNames.has(fold(found.split(' ')[0] ?? '')) || !/\p{Ll}/u.test(found)) return false
+  return (followsBooks(text, start) || precedesBooks(text, end)) && firstPerson.test(nearby(text, start, end))
+}
+
 const leadingWord =
   /^(?:The|My|Our|At|Is|Does|Tell|Email|Schreibe?|Dear|Die|Der|Das|Meine?|El|La|Le|Tochter|Sohn|Klasse|Year|Grade)$/
 const notEmployer =
   /^(?:Home|Work|School|Hause|Montag|Monday|Friday|Christmas|HR|IT|Python|Java\w*|Excel|React|Linux|Windows|Mac\w*|Chrome|Safari|Firefox|Docker|Node|Word|Level|Photoshop|Figma|Regen|Nacht|CI|API|Mrs?|Ms|Dr|Herrn?|Frau)\b/
 const legalForm =
-  / (?:Ltd|LLC|LLP|Inc|GmbH|AG|KG|SARL|SAS|(?:Primary |Elementary |Middle |High |Secondary )?School|Primary|Elementary|Academy|Infants|Juniors|Grammar|Nursery|Surgery|Clinic|(?:Care|Nursing) Home|Lettings|Properties|Estates|Realty|Apartments|Property Management|Homes|Housing|Group|Logistics)$|^(?:Kita|Hausverwaltung|Firma|Colegio|CEIP|IES|École|Collège|Lycée) /
+  / (?:Ltd|Limited|P?LLC|LLP|Inc|Corp|UG|GmbH|AG|KG|SARL|SAS|(?:Primary |Elementary |Middle |High |Secondary )?School|Primary|Elementary|Academy|Infants|Juniors|Grammar|Nursery|Surgery|Clinic|(?:Care|Nursing) Home|Lettings|Properties|Estates|Realty|Apartments|Property Management|Homes|Housing|Group|Logistics)$|^(?:Kita|Hausverwaltung|Firma|Colegio|CEIP|IES|École|Collège|Lycée) /
 
 const japaneseName = '[一-龯々ァ-ヺーA-Za-z]'
 const japanese = new RegExp(
@@ -50,7 +89,7 @@ const japanese = new RegExp(
 const arabic =
   /(?:[أاتي]عمل|[أاتيب]شتغل|معك|أنا|استقالة|ابني|ابنتي|بنتي|ولدي|موظفة?|[أاتي]درس|طالبة?|معلمة?|ممرضة?|مهندسة?|محاسبة?|طبيبة?)(?: [\u0621-\u0652]{2,12}){0,2} (?:في|لدى|من|ب) ?((?:شركة|مدرسة|جامعة|مستشفى|بنك|مؤسسة|روضة) (?!في |كبير|صغير|خاص|حكومي)[\u0621-\u064a]{2,15}(?: (?:ال|لل)[\u0621-\u064a]{2,15}){0,2})/dg
 
-function organizationsIn({ text, voiceAt, isFiction }: Reading): Span[] {
+function organizationsIn({ text, voiceAt, isFiction }: Reading, lexicon: Lexicon): Span[] {
   const isPersonal = (start: number, end: number): boolean => {
     const { lead, rest } = around(text, start, end)
     return (
@@ -68,6 +107,11 @@ function organizationsIn({ text, voiceAt, isFiction }: Reading): Span[] {
     const found = start < done || leadingWord.test(first) ? undefined : matchAt(name, text, start)?.[0]
     if (!found) continue
     const end = start + found.length
+    if (voiceAt(start) === 'user' && !notEmployer.test(found) && isOwnBusiness(text, start, end, lexicon)) {
+      spans.push({ kind: 'organization', start, end: end - (/['’]s$/.test(found) ? 2 : 0) })
+      done = end
+      continue
+    }
     const isNamed = /[ -]/.test(found) && institution.test(found) && !/^(?:High|Middle|Primary|Elementary) School$/.test(found)
     if (
       !isNamed &&
@@ -104,11 +148,23 @@ function organizationsIn({ text, voiceAt, isFiction }: Reading): Span[] {
 export function findOrganizations({ text }: Reading, scan: Scan, lexicon: Lexicon, inDocuments: readonly Span[]): Span[] {
   const shortForms = (found: string): string[] => {
     const short = found.replace(legalForm, '').replace('株式会社', '')
-    return lexicon.words.has(short.toLowerCase()) ? [found] : [found, short]
+    // A name that starts with a made-up word is often shortened to that word.
+    const [first = ''] = short.split(' ')
+    const lists = [lexicon.givenNames, lexicon.surnames, lexicon.otherTerms]
+    const isMadeUp =
+      lexicon.english.size > 0 &&
+      first.length > 4 &&
+      !isOrdinary(fold(first), lexicon) &&
+      !lists.some((list) => list.has(fold(first)))
+    return [
+      found,
+      ...(lexicon.words.has(short.toLowerCase()) ? [] : [short]),
+      ...(isMadeUp && !institution.test(short) ? [first] : []),
+    ]
   }
   return withRecurrences(
     text,
-    [...scan('organizations', (part) => organizationsIn(withCapitalOrganizations(part, lexicon))), ...inDocuments],
+    [...scan('organizations', (part) => organizationsIn(withCapitalOrganizations(part, lexicon), lexicon)), ...inDocuments],
     shortForms,
   )
 }

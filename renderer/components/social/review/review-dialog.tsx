@@ -17,7 +17,7 @@ import social from '../social.module.css'
 import { FindList } from './find-list.tsx'
 import { PersonalDocuments } from './personal-documents.tsx'
 import css from './review.module.css'
-import { ReviewLine, useVisibleSentence } from './review-line.tsx'
+import { ReviewLine, useLeftSentence, useVisibleSentence } from './review-line.tsx'
 import { ReviewText } from './review-text.tsx'
 import type { Review } from './use-review.ts'
 
@@ -56,9 +56,6 @@ export function ReviewDialog({ title, close, review, search, policy, isWide, ext
           {notice}
           {preview && (
             <>
-              <p className={css.heading}>
-                <b>{text('social.share.preview')}</b> <span className={social.soft}>{extent}</span>
-              </p>
               <NotUnderstood sessions={preview.notUnderstood} />
               <LeftOut {...review} omitted={preview.omitted} />
               <PersonalDocuments review={review} />
@@ -66,6 +63,10 @@ export function ReviewDialog({ title, close, review, search, policy, isWide, ext
               {widensQuote(preview.privateQuote, policy) && <Notice kind="warning">{text('redaction.quote')}</Notice>}
               <Stakeholders {...review} preview={preview} />
               {preview.nameModel && preview.otherLanguage && <p className={social.soft}>{text('redaction.language')}</p>}
+              {/* Notes to the author stay above this heading. */}
+              <p className={css.heading}>
+                <b>{text('social.share.preview')}</b> <span className={social.soft}>{extent}</span>
+              </p>
               {review.finds.length > 0 && !review.isListOpen && <p className={social.soft}>{text('redaction.hint')}</p>}
               <ReviewText review={review} preview={preview} />
               {review.isListOpen ? <FindList review={review} /> : <FileNotes {...review} preview={preview} />}
@@ -103,6 +104,7 @@ export function SendButton({ review, isExposed, label, disabled, action }: SendP
   const { mutate, error, isPending } = useAction()
   const [isAsking, setAsking] = useState(false)
   const sentence = useVisibleSentence(review.details)
+  const left = useLeftSentence(review)
   function send(): void {
     setAsking(false)
     if (!isPending) mutate(action)
@@ -121,7 +123,7 @@ export function SendButton({ review, isExposed, label, disabled, action }: SendP
       {isAsking && (
         <Modal title={text('redaction.ask.title')} close={() => setAsking(false)}>
           <p>
-            {sentence} {text('redaction.ask')}
+            {sentence} {text('redaction.ask')} {left}
           </p>
           <div className={dialog.actions}>
             <Button onClick={send}>{text('redaction.ask.keep')}</Button>

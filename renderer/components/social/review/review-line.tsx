@@ -23,6 +23,12 @@ export function useVisibleSentence(details: readonly Find[]): string {
   return sentence.charAt(0).toLocaleUpperCase(intl.locale) + sentence.slice(1)
 }
 
+/** How many faint marks “Hide all” would leave. Empty if there are none, or if that button is not shown. */
+export function useLeftSentence({ details, words }: Review): string {
+  const text = useText()
+  return details.length > 0 && words.length > 0 ? text('redaction.doubtful.left', { count: words.length }) : ''
+}
+
 /** What is still visible, or else what is hidden and what may be a name. */
 export function useFindsLine({ finds, details, words, isHidden }: Review): string {
   const text = useText()
@@ -41,6 +47,7 @@ export function ReviewLine({ review }: { review: Review }) {
   const text = useText()
   const { preview, finds, details, words, refusal, isListOpen } = review
   const line = useFindsLine(review)
+  const left = useLeftSentence(review)
   const hasSelection = useHasSelection(review.root)
   if (!preview) return null
   const at = finds.findIndex(({ id }) => id === review.current)
@@ -50,7 +57,7 @@ export function ReviewLine({ review }: { review: Review }) {
     if (review.hideTexts(selectedTexts(review.root.current, (place) => textAt(place).text))) getSelection()?.removeAllRanges()
   }
   return (
-    <div className={css.line} data-visible={details.length > 0 || undefined}>
+    <div className={css.line} data-visible={details.length > 0 || (words.length > 0 && review.source.hidePersonal) || undefined}>
       {hasSelection && !isListOpen && (
         // Pressing must not clear the selection first.
         <Button
@@ -63,7 +70,9 @@ export function ReviewLine({ review }: { review: Review }) {
           {text('redaction.hide.selection')}
         </Button>
       )}
-      <p role="status">{line}</p>
+      <p role="status">
+        {line} {left && <span className={css.left}>{left}</span>}
+      </p>
       {details.length + words.length > 0 && (
         <Button
           onClick={() =>

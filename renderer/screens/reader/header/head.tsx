@@ -60,7 +60,9 @@ export function Head(props: {
           </li>
         )}
         <ContinuedFrom conversation={conversation} />
-        {conversation.private && <li>{text('projects.rule.private')}</li>}
+        {conversation.private && (
+          <li>{text(conversation.privateBy ? `projects.private.by.${conversation.privateBy}` : 'projects.rule.private')}</li>
+        )}
         {archived && <li>{text('reader.archived')}</li>}
       </ul>
       {(agentSources.includes(source) || source === 'pi') && (
