@@ -21,9 +21,9 @@ contextBridge.exposeInMainWorld(
      * Imports dropped or selected files. Resolves to a `ShellAnswer`, or null if any file is not on disk. Takes `File`
      * objects so that the renderer cannot supply arbitrary paths.
      */
-    openFiles: async (files: readonly File[]): Promise<unknown> => {
+    openFiles: async (files: readonly File[], isPrivate?: boolean): Promise<unknown> => {
       const paths = files.map((file) => webUtils.getPathForFile(file))
-      return paths.includes('') ? null : await ipcRenderer.invoke(shellChannels.call, pathMethod, { paths })
+      return paths.includes('') ? null : await ipcRenderer.invoke(shellChannels.call, pathMethod, { paths, private: isPrivate })
     },
     /** Subscribes to `ShellEvent`s. Returns an unsubscribe function. */
     on: (listener: (event: unknown) => void): (() => void) => {

@@ -21,8 +21,8 @@ export function createFiles({ node, words }: { node: NodeChannel; words: () => W
   const opener = createOpener(node)
   return {
     handlers: {
-      'files.open': async ({ paths }) => ({ import: await opener(paths) }),
-      'files.choose': async ({ kind }, { sender }) => {
+      'files.open': async ({ paths, private: isPrivate }) => ({ import: await opener(paths, isPrivate) }),
+      'files.choose': async ({ kind, private: isPrivate }, { sender }) => {
         const many = ['multiSelections'] as const
         const { filePaths } = await dialog.showOpenDialog(
           windowOf(sender),
@@ -32,7 +32,7 @@ export function createFiles({ node, words }: { node: NodeChannel; words: () => W
         )
         const invite = await readInviteFile(filePaths)
         if (invite) return { imports: [], invite }
-        return { imports: await Promise.all(groupPaths(filePaths).map(opener)) }
+        return { imports: await Promise.all(groupPaths(filePaths).map((group) => opener(group, isPrivate))) }
       },
       async 'folders.choose'(_, { sender }) {
         const { filePaths } = await dialog.showOpenDialog(windowOf(sender), {
@@ -44,7 +44,7 @@ export function createFiles({ node, words }: { node: NodeChannel; words: () => W
     },
     async open(paths) {
       await waitForNode(node)
-      const ends = await Promise.allSettled(groupPaths(paths).map(opener))
+      const ends = await Promise.allSettled(groupPaths(paths).map((group) => opener(group)))
       return ends.flatMap((end) => (end.status === 'rejected' ? [asError(end.reason)] : []))
     },
   }

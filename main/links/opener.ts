@@ -5,13 +5,15 @@ import { askNode, type NodeChannel } from '../node/ask.ts'
 import type { NodeProcess } from '../node/node-process.ts'
 
 /** Starts imports once the node is ready. Rejects if it exits first; the import list then shows the outcome. */
-export function createOpener(node: NodeChannel): (paths: readonly string[]) => Promise<ImportId> {
+export function createOpener(node: NodeChannel): (paths: readonly string[], isPrivate?: boolean) => Promise<ImportId> {
   let last = 0
-  return async (paths) => {
+  return async (paths, isPrivate) => {
     last += 1
     const request = last
-    const answer = await askNode(node, { type: 'open', request, paths: [...paths] }, (message) =>
-      message.type === 'opened' && message.request === request ? message.answer : undefined,
+    const answer = await askNode(
+      node,
+      { type: 'open', request, paths: [...paths], ...(isPrivate && { private: true }) },
+      (message) => (message.type === 'opened' && message.request === request ? message.answer : undefined),
     )
     if ('import' in answer) return answer.import
     throw errorOf(answer)

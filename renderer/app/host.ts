@@ -28,7 +28,7 @@ export interface Host {
    * Imports files by their local paths. Returns undefined if they must be uploaded instead.
    * @throws `VivimError`
    */
-  openFiles(files: readonly File[]): Promise<ImportId | undefined>
+  openFiles(files: readonly File[], isPrivate: boolean): Promise<ImportId | undefined>
   /** Builds an external link to the conversation at route `path`. */
   linkTo(path: string): string
   /** Subscribes to host events and returns an unsubscribe function. */
@@ -39,7 +39,7 @@ const bridge = z.object({
   platform: z.string(),
   version: z.string(),
   call: z.custom<(name: string, input: unknown) => Promise<unknown>>((value) => typeof value === 'function'),
-  openFiles: z.custom<(files: readonly File[]) => Promise<unknown>>((value) => typeof value === 'function'),
+  openFiles: z.custom<(files: readonly File[], isPrivate: boolean) => Promise<unknown>>((value) => typeof value === 'function'),
   on: z.custom<(listener: (event: unknown) => void) => () => void>((value) => typeof value === 'function'),
 })
 type Bridge = z.output<typeof bridge>
@@ -68,8 +68,8 @@ function desktopHost({ call, on, openFiles }: Bridge): Host {
     commandLine: false,
     offers: () => true,
     call: ask,
-    openFiles: async (files) => {
-      const answer = await openFiles(files)
+    openFiles: async (files, isPrivate) => {
+      const answer = await openFiles(files, isPrivate)
       return answer === null ? undefined : read('files.open', answer).import
     },
     linkTo: conversationLink,

@@ -24,6 +24,8 @@ const shape = z.object({
   hadFriends: z.boolean().optional().catch(undefined),
   /** Whether this device has said that it is ready to work offline. */
   saidReady: z.boolean().optional().catch(undefined),
+  /** Whether the user was told of assistants that read everything although nobody chose that. */
+  saidReaders: z.boolean().optional().catch(undefined),
 })
 export type Preferences = z.output<typeof shape>
 /** The display language. `pseudo` exposes untranslated strings. */

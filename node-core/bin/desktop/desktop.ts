@@ -193,10 +193,10 @@ async function run(
 /** Imports paths from the main process with local-user rights. The renderer cannot supply paths. */
 async function openPaths(
   client: Pick<NodeClient, 'call'>,
-  { request, paths }: Extract<ToNode, { type: 'open' }>,
+  { request, paths, private: isPrivate }: Extract<ToNode, { type: 'open' }>,
 ): Promise<FromNode> {
   try {
-    const { id } = await client.call('imports.open', { paths })
+    const { id } = await client.call('imports.open', { paths, private: isPrivate })
     return { type: 'opened', request, answer: { import: id } }
   } catch (error) {
     const { code, title, detail } = toProblem(error)

@@ -15,7 +15,12 @@ export const toNode = z.discriminatedUnion('type', [
     keys: startKeys.optional(),
   }),
   /** Import local files or folders. Several paths form one multi-part export. */
-  z.object({ type: z.literal('open'), request: z.int().min(0), paths: z.array(z.string().min(1).max(4096)).min(1).max(1000) }),
+  z.object({
+    type: z.literal('open'),
+    request: z.int().min(0),
+    paths: z.array(z.string().min(1).max(4096)).min(1).max(1000),
+    private: z.boolean().optional(),
+  }),
   /** Verify a backup and those it depends on, using the recovery phrase. */
   z.object({ type: z.literal('check-backup'), request: z.int().min(0), path: z.string().min(1).max(4096), phrase: secretInput }),
   /** Close the store and exit. */

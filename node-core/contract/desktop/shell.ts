@@ -56,12 +56,12 @@ export const shellMethods = {
   'commands.do': { input: z.strictObject({ id: z.enum(appCommandIds) }), output: z.undefined() },
   /** Imports dropped or selected files and folders. Several paths form one multi-part export. */
   'files.open': {
-    input: z.strictObject({ paths: z.array(z.string().min(1).max(4096)).min(1).max(1000) }),
+    input: z.strictObject({ paths: z.array(z.string().min(1).max(4096)).min(1).max(1000), private: z.boolean().optional() }),
     output: z.object({ import: importId }),
   },
   /** Opens a file picker and imports the selection. Empty if cancelled. */
   'files.choose': {
-    input: z.strictObject({ kind: z.enum(['files', 'folder']) }),
+    input: z.strictObject({ kind: z.enum(['files', 'folder']), private: z.boolean().optional() }),
     output: z.object({ imports: z.array(importId), invite: inviteFile.optional() }),
   },
   /** Opens a folder picker. Null if cancelled. */

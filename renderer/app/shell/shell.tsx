@@ -24,6 +24,7 @@ const LiveSocial = lazy(() => import('../live-social.tsx'))
 const DeliveryWarnings = lazy(() => import('./delivery-warnings.tsx'))
 const FollowingButton = lazy(() => import('./following-button.tsx'))
 const NewDevices = lazy(() => import('./new-devices.tsx'))
+const OpenLibrary = lazy(() => import('./open-library.tsx'))
 const ComingBack = lazy(() => import('./coming-back.tsx'))
 const ComputerAway = lazy(() => import('./computer-away.tsx'))
 const ShortcutsDialog = lazy(() => import('./shortcuts-dialog.tsx'))
@@ -54,7 +55,7 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
   const text = useText()
   const [path] = useLocation()
   const [isStarting, endStart] = useIsStarting(path)
-  const [{ hadFriends }] = usePreference()
+  const [{ hadFriends, saidReaders }] = usePreference()
   useShortcuts({ palette: openPalette })
   useCommands({ palette: openPalette })
   const [showsKeys, setShowsKeys] = useState(false)
@@ -117,6 +118,7 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
           <Suspense>
             <DeviceLine />
             {settled && <NewDevices />}
+            {settled && !saidReaders && <OpenLibrary />}
             {settled && <DeliveryWarnings />}
           </Suspense>
         </ErrorBoundary>

@@ -1,11 +1,13 @@
 import { Download } from 'lucide-react'
-import { useEffect, useState } from 'react'
-import { useLocation } from 'wouter'
+import { lazy, Suspense, useEffect, useState } from 'react'
+import { useLocation, useSearch } from 'wouter'
 import { useToast } from '../../components/overlays/toasts.tsx'
 import { useText } from '../language/language.tsx'
 import css from './drop-anywhere.module.css'
-import { pickDropped } from './picking.ts'
+import { type Picked, pickDropped } from './picking.ts'
 import { useUploads } from './uploads-context.tsx'
+
+const DroppedDialog = lazy(() => import('./dropped-dialog.tsx'))
 
 /** Makes the whole window a drop target for files and folders, with an overlay during the drag. */
 export function DropAnywhere() {
@@ -14,6 +16,10 @@ export function DropAnywhere() {
   const [, uploads] = useUploads()
   const [path, go] = useLocation()
   const [over, setOver] = useState(false)
+  const [held, setHeld] = useState<readonly Picked[]>()
+  const search = useSearch()
+  const importScreen = path === '/welcome' ? '/welcome?step=import' : '/import'
+  const showsReaders = path === importScreen || `${path}?${search}` === importScreen
 
   useEffect(() => {
     // Every element fires enter and leave events. Depth 0 means the drag left the window.
@@ -35,8 +41,10 @@ export function DropAnywhere() {
       if (!holdsFiles(event) || !event.dataTransfer) return
       // Stop the browser from navigating to the file.
       event.preventDefault()
-      go(path === '/welcome' ? '/welcome?step=import' : '/import')
-      pickDropped(event.dataTransfer).then(uploads.add, () => toast({ words: text('imports.unreadable-drop') }))
+      go(importScreen)
+      pickDropped(event.dataTransfer).then(showsReaders ? uploads.add : setHeld, () =>
+        toast({ words: text('imports.unreadable-drop') }),
+      )
     }
     window.addEventListener('dragenter', hold)
     window.addEventListener('dragover', hold)
@@ -48,8 +56,20 @@ export function DropAnywhere() {
       window.removeEventListener('dragleave', leave)
       window.removeEventListener('drop', drop)
     }
-  }, [uploads, path, go, text, toast])
+  }, [uploads, importScreen, showsReaders, go, text, toast])
 
+  if (held) {
+    const close = (): void => setHeld(undefined)
+    const start = (): void => {
+      close()
+      uploads.add(held)
+    }
+    return (
+      <Suspense>
+        <DroppedDialog picked={held} start={start} close={close} />
+      </Suspense>
+    )
+  }
   if (!over) return null
   return (
     <div className={css.over} role="status">

@@ -10,3 +10,9 @@ export function useUploads(): [readonly Upload[], Uploads] {
   if (!uploads) throw new Error('There are no uploads above this component.')
   return [useSyncExternalStore(uploads.subscribe, () => uploads.current), uploads]
 }
+
+type PrivateImports = readonly [isPrivate: boolean, change: (isPrivate: boolean) => void]
+export const PrivateImportsContext = createContext<PrivateImports>([false, () => undefined])
+
+/** Whether what the user imports next is private from the start. The choice lasts until the window is closed. */
+export const usePrivateImports = (): PrivateImports => useContext(PrivateImportsContext)

@@ -10,7 +10,7 @@ import { useText } from '../language/language.tsx'
 import { DropAnywhere } from './drop-anywhere.tsx'
 import { askingAboutInvites, type InviteFile } from './invite-files.ts'
 import { createUploads } from './uploads.ts'
-import { UploadsContext, useUploads } from './uploads-context.tsx'
+import { PrivateImportsContext, UploadsContext, useUploads } from './uploads-context.tsx'
 
 const InviteFileDialog = lazy(() => import('../../screens/network/invite-file-dialog.tsx'))
 
@@ -21,13 +21,16 @@ export function UploadsProvider({ children }: { children: ReactNode }) {
   const [expected] = useState(() => new Set<ImportId>())
   const host = useHost()
   const [invite, setInvite] = useState<InviteFile>()
+  const privateImports = useState(false)
+  const isPrivate = useRef(false)
+  isPrivate.current = privateImports[0]
   const [uploads] = useState(() => {
     const arrived = (run: Pick<ImportRun, 'id'>) => {
       expected.add(run.id)
       return changed()
     }
     return askingAboutInvites(
-      createUploads(client, arrived, (files) => host.openFiles(files)),
+      createUploads(client, arrived, host.openFiles, () => isPrivate.current),
       setInvite,
     )
   })
@@ -35,8 +38,10 @@ export function UploadsProvider({ children }: { children: ReactNode }) {
     <UploadsContext value={uploads}>
       <UnloadGuard />
       <ImportAnnouncer expected={expected} />
-      {children}
-      <DropAnywhere />
+      <PrivateImportsContext value={privateImports}>
+        {children}
+        <DropAnywhere />
+      </PrivateImportsContext>
       <Suspense>{invite && <InviteFileDialog {...invite} close={() => setInvite(undefined)} />}</Suspense>
     </UploadsContext>
   )

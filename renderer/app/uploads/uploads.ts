@@ -37,6 +37,8 @@ export interface Uploads {
   again(id: number): void
 }
 
+type Queued = Picked & { readonly isPrivate: boolean }
+
 /** Browsers limit connections per origin, and the UI needs some too. */
 const maxConcurrent = 2
 const nameLimit = 200
@@ -44,16 +46,18 @@ const nameLimit = 200
 /**
  * `arrived` is awaited before the upload leaves the list.
  * @param open imports files by local path; resolves to undefined if they must be uploaded
+ * @param isPrivate is asked when files are added, so a later change does not affect those that wait
  */
 export function createUploads(
   client: Pick<Client, 'upload'>,
   arrived: (run: Pick<ImportRun, 'id'>) => Promise<unknown>,
-  open?: (files: readonly File[]) => Promise<ImportId | undefined>,
+  open?: (files: readonly File[], isPrivate: boolean) => Promise<ImportId | undefined>,
+  isPrivate: () => boolean = () => false,
 ): Uploads {
   let current: readonly Upload[] = []
   let last = 0
   const listeners = new Set<() => void>()
-  const sources = new Map<number, Picked>()
+  const sources = new Map<number, Queued>()
   const running = new Map<number, AbortController>()
 
   const show = (next: readonly Upload[]) => {
@@ -86,7 +90,7 @@ export function createUploads(
       change(id, { sent: Math.min(bytes, total), rate: rateOf(samples), secondsLeft: secondsLeft(samples, total) })
     }
     try {
-      const opened = picked.given && open ? await open(picked.given) : undefined
+      const opened = picked.given && open ? await open(picked.given, picked.isPrivate) : undefined
       if (abort.signal.aborted) return
       await arrived(opened ? { id: opened } : await begin(client, picked, abort.signal, onSent))
       remove(id)
@@ -109,7 +113,7 @@ export function createUploads(
     add(picked) {
       const added = picked.map((one): Upload => {
         last += 1
-        sources.set(last, one)
+        sources.set(last, { ...one, isPrivate: isPrivate() })
         const size = { files: one.files.length, bytes: bytesOf(one), sent: 0, rate: null, secondsLeft: null }
         return { id: last, name: one.name, state: 'waiting', ...size }
       })
@@ -131,17 +135,18 @@ const bytesOf = ({ files }: Picked): number => files.reduce((sum, { file }) => s
 
 async function begin(
   { upload }: Pick<Client, 'upload'>,
-  picked: Picked,
+  picked: Queued,
   signal: AbortSignal,
   onSent: (bytes: number, at: number) => void,
 ): Promise<ImportRun> {
   const name = picked.name.toWellFormed().trim().slice(0, nameLimit) || 'export'
+  const input = { name, ...(picked.isPrivate && { private: true }) }
   const [only] = picked.files
   if (!only) throw new VivimError('import-empty')
-  if (!picked.folder) return await upload(imports['imports.upload'], { name }, only.file, { signal, onSent })
+  if (!picked.folder) return await upload(imports['imports.upload'], input, only.file, { signal, onSent })
   const form = new FormData()
   for (const { path, file } of picked.files) form.append('files', file, path)
-  return await upload(imports['imports.upload-files'], { name }, form, { signal, onSent })
+  return await upload(imports['imports.upload-files'], input, form, { signal, onSent })
 }
 
 /** Checks that the first files are readable. A moved or changed file otherwise looks like a network error. */

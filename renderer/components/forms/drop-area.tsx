@@ -2,7 +2,7 @@ import { useRef } from 'react'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { pickFiles, pickFolder } from '../../app/uploads/picking.ts'
-import { useUploads } from '../../app/uploads/uploads-context.tsx'
+import { usePrivateImports, useUploads } from '../../app/uploads/uploads-context.tsx'
 import { useImportsChanged } from '../../queries/library/imports.ts'
 import { Button } from '../button.tsx'
 import { errorText } from '../notice.tsx'
@@ -16,6 +16,7 @@ const wholeFolders = { webkitdirectory: '' }
 export function DropArea() {
   const text = useText()
   const [, uploads] = useUploads()
+  const [isPrivate] = usePrivateImports()
   const files = useRef<HTMLInputElement>(null)
   const folder = useRef<HTMLInputElement>(null)
   const host = useHost()
@@ -24,7 +25,7 @@ export function DropArea() {
   /** Desktop imports by path through a native dialog. Browsers upload the files. */
   const choose = (kind: 'files' | 'folder', field: HTMLInputElement | null) => {
     if (!host.offers('files.choose')) return field?.click()
-    host.call('files.choose', { kind }).then(
+    host.call('files.choose', { kind, ...(isPrivate && { private: true }) }).then(
       ({ invite }) => (invite ? uploads.add(pickFiles([new File([invite.html], invite.name)])) : changed()),
       (error: unknown) => toast({ words: errorText(error, text) }),
     )

@@ -27,6 +27,7 @@ import places from './places.json' with { type: 'json' }
 import projects from './projects.json' with { type: 'json' }
 import push from './push.json' with { type: 'json' }
 import reader from './reader.json' with { type: 'json' }
+import readers from './readers.json' with { type: 'json' }
 import realtime from './realtime.json' with { type: 'json' }
 import recall from './recall.json' with { type: 'json' }
 import redaction from './redaction.json' with { type: 'json' }
@@ -46,6 +47,7 @@ export default {
   ...address,
   ...agents,
   ...recall,
+  ...readers,
   ...anonymous,
   ...app,
   ...capture,

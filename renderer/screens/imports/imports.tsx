@@ -1,6 +1,7 @@
 /** The import screen. */
 
 import { useText } from '../../app/language/language.tsx'
+import { ImportReaders } from '../../components/assistants/import-readers.tsx'
 import { Deferred } from '../../components/deferred.tsx'
 import { DropArea } from '../../components/forms/drop-area.tsx'
 import { Page, PageHead } from '../../components/page.tsx'
@@ -21,6 +22,7 @@ export default function Imports() {
     <Page>
       <PageHead title={text('imports.title')} lead={text('imports.lead')} />
       <div className={css.in}>
+        <ImportReaders />
         <DropArea />
         <SampleOffer offer={runs?.length === 0} />
       </div>

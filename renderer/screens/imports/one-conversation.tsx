@@ -1,15 +1,17 @@
 import { Link } from 'wouter'
 import { useText } from '../../app/language/language.tsx'
+import { usePrivateImports } from '../../app/uploads/uploads-context.tsx'
 import css from './imports.module.css'
 import { PasteAndShare } from './paste-and-share.tsx'
 
 /** The ways to add one conversation without an account export. */
 export function OneConversation() {
   const text = useText()
+  const [isPrivate] = usePrivateImports()
   return (
     <section className={css.how}>
       <h2>{text('extension.paste.title')}</h2>
-      <PasteAndShare />
+      <PasteAndShare isPrivate={isPrivate} />
       <p>
         <Link href="/import/extension">{text('extension.offer')}</Link>
       </p>

@@ -20,11 +20,13 @@ import { useReason } from './use-reason.ts'
 export function PasteForm({
   initial = '',
   kind = 'plain',
+  isPrivate = false,
   saved,
   actions,
 }: {
   initial?: string
   kind?: 'plain' | 'primary'
+  isPrivate?: boolean
   saved?(id: ConversationId): void
   /** Further buttons for the saved conversation. */
   actions?(id: ConversationId): ReactNode
@@ -38,7 +40,8 @@ export function PasteForm({
   const isOffered = choices.some(({ speakers }) => speakers.some(({ label }) => label === chosen?.me))
   const answer = isOffered ? chosen : choices.length > 0 ? { document: true } : undefined
   const save = useMutation({
-    mutationFn: () => client.upload(capture['captures.paste'], answer ?? {}, new Blob([pasted])),
+    mutationFn: () =>
+      client.upload(capture['captures.paste'], { ...answer, ...(isPrivate && { private: true }) }, new Blob([pasted])),
     onSuccess(result) {
       setPasted('')
       if (!isUnsent(result) && result.id) saved?.(result.id)
@@ -65,7 +68,7 @@ export function PasteForm({
             <p role="status">{text('phone.paste')}</p>
           </Notice>
         ) : (
-          <Saved {...save.data}>{save.data.id && actions?.(save.data.id)}</Saved>
+          <Saved {...save.data}>{save.data.id && !isPrivate && actions?.(save.data.id)}</Saved>
         ))}
     </div>
   )

@@ -1,6 +1,8 @@
 import { useState } from 'react'
+import type { AssistantReads } from '../../../node-core/contract/api/fields.ts'
 import { agentNames, agents, type Setup } from '../../../node-core/contract/api/library/agents.ts'
 import { useText } from '../../app/language/language.tsx'
+import { ReadsChoice } from '../../components/assistants/reads-choice.tsx'
 import { Button } from '../../components/button.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { Confirm } from '../../components/overlays/confirm.tsx'
@@ -32,40 +34,49 @@ export function AgentSetups() {
   )
 }
 
-function SetupEntry({ setup: { target, installed, recall, files, problem } }: { setup: Setup }) {
+function SetupEntry({ setup: { target, installed, recall, reads, limited, files, problem } }: { setup: Setup }) {
   const text = useText()
   const changed = useAgentsChanged()
   const [withBrief, setWithBrief] = useState(true)
+  const [chosen, setChosen] = useState<AssistantReads>('sessions')
+  const [hadBrief, setHadBrief] = useState(false)
   const [asking, setAsking] = useState(false)
   const change = useWrite(agents['agents.set-up'], { onSuccess: () => changed().then(() => setAsking(false)) })
-  const name = target === 'command' ? text('agents.setup.command') : agentNames[target]
-  const action = (
-    <Button
-      disabled={!installed && problem !== undefined}
-      onClick={() => (installed ? change.mutate({ target, on: false }) : setAsking(true))}
-    >
-      {text(installed ? 'agents.setup.remove' : 'agents.setup.add')}
-      <span className="visually-hidden"> {name}</span>
-    </Button>
-  )
-  const addBrief = installed && recall === false && !problem && (
-    <Button onClick={() => setAsking(true)}>
-      {text('recall.update')}
-      <span className="visually-hidden"> {name}</span>
-    </Button>
-  )
+  const isAgent = target !== 'command'
+  const name = isAgent ? agentNames[target] : text('agents.setup.command')
+  const hiddenName = <span className="visually-hidden"> {name}</span>
+  function ask(): void {
+    setChosen(reads ?? 'sessions')
+    setWithBrief(!installed || recall !== false)
+    setHadBrief(recall === true)
+    setAsking(true)
+  }
   return (
     <Entry
       name={name}
       own={installed && text('agents.setup.added')}
       actions={
         <>
-          {addBrief}
-          {action}
+          {installed && isAgent && !problem && (
+            <Button onClick={ask}>
+              {text('agents.setup.change')}
+              {hiddenName}
+            </Button>
+          )}
+          <Button
+            disabled={!installed && problem !== undefined}
+            onClick={() => (installed ? change.mutate({ target, on: false }) : ask())}
+          >
+            {text(installed ? 'agents.setup.remove' : 'agents.setup.add')}
+            {hiddenName}
+          </Button>
         </>
       }
     >
-      {target === 'codex' && change.data?.recall && <EntryFact>{text('recall.trust')}</EntryFact>}
+      {reads && <EntryFact>{text(limited ? 'readers.reads.limited' : `readers.reads.${reads}`)}</EntryFact>}
+      {target === 'codex' && change.data?.recall && (change.data.hookChanged || !hadBrief) && (
+        <EntryFact>{text('recall.trust')}</EntryFact>
+      )}
       {problem && (
         <EntryFact>
           {text('agents.setup.problem')} <bdi lang="en">{problem}</bdi>
@@ -75,19 +86,23 @@ function SetupEntry({ setup: { target, installed, recall, files, problem } }: { 
       {asking && (
         <Confirm
           title={name}
-          action={text('agents.setup.add')}
+          action={text(installed ? 'projects.save' : 'agents.setup.add')}
           busy={change.isPending}
-          confirm={() => change.mutate({ target, on: true, recall: withBrief })}
+          confirm={() => change.mutate({ target, on: true, recall: withBrief, ...(isAgent && { reads: chosen }) })}
           close={() => setAsking(false)}
         >
-          <p>{text(target === 'command' ? 'agents.setup.confirm.command' : 'agents.setup.confirm')}</p>
+          {isAgent && <ReadsChoice value={chosen} change={setChosen} />}
           {recall !== undefined && <RecallOption checked={withBrief} change={setWithBrief} />}
-          {(recall === undefined || withBrief ? files : files.slice(0, -1)).map(({ path, content }) => (
-            <pre key={path + content} className={css.file} dir="ltr">
-              <strong>{path}</strong>
-              {`\n${content}`}
-            </pre>
-          ))}
+          <p>{text(isAgent ? 'agents.setup.confirm' : 'agents.setup.confirm.command')}</p>
+          <details open={!isAgent}>
+            <summary>{text('recall.paths')}</summary>
+            {(recall === undefined || withBrief ? files : files.slice(0, -1)).map(({ path, content }) => (
+              <pre key={path + content} className={css.file} dir="ltr">
+                <strong>{path}</strong>
+                {`\n${content}`}
+              </pre>
+            ))}
+          </details>
           {change.error && <ErrorNotice error={change.error} />}
         </Confirm>
       )}

@@ -1,12 +1,15 @@
+import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
 import { useIntl } from 'react-intl'
+import type { AssistantReads } from '../../../node-core/contract/api/fields.ts'
 import { agentNames, agents, type Setup, type SetupPlan } from '../../../node-core/contract/api/library/agents.ts'
 import { programNames } from '../../../node-core/contract/api/library/watching.ts'
+import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
+import { ReadsChoice } from '../../components/assistants/reads-choice.tsx'
 import { Button } from '../../components/button.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { useAgentsChanged } from '../../queries/agents.ts'
-import { useWrite } from '../../queries/api.ts'
 import { Option } from '../pair/option.tsx'
 import css from './agent-setups.module.css'
 import { StayAvailable } from './devices/stay-available.tsx'
@@ -16,39 +19,76 @@ const nameOf = ({ target }: Setup): string => (target === 'command' ? target : a
 /** Whether every program that can be set up has been. */
 export const isSetUp = ({ programs }: SetupPlan): boolean => programs.every(({ installed, problem }) => installed || problem)
 
-/** Adds VIVIM to every agent program on the node's computer and imports the user's history, in one press. */
-export function RecallOffer({ plan, kind = 'plain' }: { plan: SetupPlan; kind?: 'plain' | 'primary' }) {
+/** Offers two things in one press: importing the user's history, and letting the agent programs that lack VIVIM read it. */
+export function RecallOffer({ plan, kind = 'plain', done }: { plan: SetupPlan; kind?: 'plain' | 'primary'; done?(): void }) {
   const text = useText()
   const intl = useIntl()
+  const { call } = useClient()
+  const [wantsImport, setImport] = useState(true)
+  const [wantsReading, setReading] = useState(true)
+  const [reads, setReads] = useState<AssistantReads>('sessions')
   const [recall, setRecall] = useState(true)
-  const setUp = useWrite(agents['agents.set-up-all'], { onSettled: useAgentsChanged() })
-  const { programs, folders } = setUp.data ?? plan
-  const usable = programs.filter(({ problem }) => !problem)
-  const names = intl.formatList(usable.map(nameOf))
-  const sources = intl.formatList([...new Set(folders.filter((one) => one.sessions > 0).map((one) => programNames[one.program]))])
-  const count = folders.reduce((sum, { sessions }) => sum + sessions, 0)
-  const isDone = setUp.isSuccess && isSetUp(plan)
-  const paths = [...usable.flatMap(({ files }) => files), ...folders].map(({ path }) => path)
+  // A program that already has VIVIM keeps its access.
+  const missing = plan.programs.filter(({ installed, problem }) => !installed && !problem)
+  const unwatched = plan.folders.filter(({ watched }) => !watched)
+  const [isImporting, isReading] = [wantsImport && unwatched.length > 0, wantsReading && missing.length > 0]
+  const setUp = useMutation({
+    async mutationFn() {
+      const { folders } = await call(agents['agents.set-up-all'], { programs: false, folders: isImporting })
+      const added: Setup[] = []
+      for (const { target } of isReading ? missing : [])
+        added.push(await call(agents['agents.set-up'], { target, on: true, recall, reads }))
+      return { folders, added, isImporting }
+    },
+    onSuccess: () => done?.(),
+    onSettled: useAgentsChanged(),
+  })
+  const { programs } = plan
+  const { folders = plan.folders, added = [] } = setUp.data ?? {}
+  const namesOf = (setups: readonly Setup[]): string => intl.formatList(setups.map(nameOf))
+  const withSessions = unwatched.filter(({ sessions }) => sessions > 0)
+  const sources = intl.formatList([...new Set(withSessions.map(({ program }) => programNames[program]))])
+  const count = withSessions.reduce((sum, { sessions }) => sum + sessions, 0)
+  const paths = [...(isReading ? missing : []).flatMap(({ files }) => files), ...(isImporting ? unwatched : [])]
   return (
     <div className={css.offer}>
-      {usable.length > 0 && <p role="status">{text(isDone ? 'recall.done' : 'recall.offer', { names })}</p>}
-      {usable.length > 0 && !isDone && (
+      <div role="status">
+        {setUp.data?.isImporting && <p>{text('recall.importing')}</p>}
+        {added.length > 0 && <p>{text('recall.done', { names: namesOf(added) })}</p>}
+      </div>
+      {missing.length > 0 && !setUp.isSuccess && (
         <>
-          <ul className={css.effects}>
-            {count > 0 && <li>{text('recall.sessions', { count, sources })}</li>}
-            {folders.some((one) => one.kind === 'exports') && <li>{text('recall.exports')}</li>}
-            <li>{text('recall.provider')}</li>
-          </ul>
-          <RecallOption checked={recall} change={setRecall} />
+          {unwatched.length > 0 && (
+            <Option
+              label={count > 0 ? text('recall.sessions', { count, sources }) : text('recall.sessions.new')}
+              more={text(unwatched.some((one) => one.kind === 'exports') ? 'recall.exports' : 'recall.sessions.more')}
+              checked={wantsImport}
+              change={setImport}
+            />
+          )}
+          <div>
+            <Option
+              label={text('recall.offer', { names: namesOf(missing) })}
+              more={text('recall.provider')}
+              checked={wantsReading}
+              change={setReading}
+            />
+            {wantsReading && (
+              <div className={css.nested}>
+                <ReadsChoice value={reads} change={setReads} quiet />
+                <RecallOption checked={recall} change={setRecall} />
+              </div>
+            )}
+          </div>
           <details>
             <summary>{text('recall.paths')}</summary>
             <pre className={css.file} dir="ltr">
-              {[...new Set(paths)].join('\n')}
+              {[...new Set(paths.map(({ path }) => path))].join('\n')}
             </pre>
           </details>
           <div>
-            <Button kind={kind} disabled={setUp.isPending} onClick={() => setUp.mutate({ recall })}>
-              {text('recall.start')}
+            <Button kind={kind} disabled={setUp.isPending || !(isImporting || isReading)} onClick={() => setUp.mutate()}>
+              {text(isImporting === isReading ? 'recall.start' : isImporting ? 'readers.import.start' : 'recall.start.reading')}
             </Button>
           </div>
         </>
@@ -62,8 +102,8 @@ export function RecallOffer({ plan, kind = 'plain' }: { plan: SetupPlan; kind?: 
           ),
       )}
       {setUp.error && <ErrorNotice error={setUp.error} />}
-      {isDone && usable.some((one) => one.target === 'codex' && one.recall) && <p>{text('recall.trust')}</p>}
-      {isDone && <StayAvailable title={text('recall.open')} names={['startAtLogin']} />}
+      {added.some((one) => one.target === 'codex' && one.recall) && <p>{text('recall.trust')}</p>}
+      {added.length > 0 && <StayAvailable title={text('recall.open')} names={['startAtLogin']} />}
     </div>
   )
 }

@@ -1,4 +1,5 @@
 import { useText } from '../../app/language/language.tsx'
+import { ImportReaders } from '../../components/assistants/import-readers.tsx'
 import { DropArea } from '../../components/forms/drop-area.tsx'
 import { SampleOffer } from '../../components/sample-offer.tsx'
 import { ServiceSteps } from '../../components/service-steps.tsx'
@@ -16,6 +17,7 @@ export function ChatsStep() {
       <p className={css.lead}>{text('welcome.chats.text')}</p>
       <KeepSessions />
       <div className={css.section}>
+        <ImportReaders withLink={false} />
         <DropArea />
         <SampleOffer />
       </div>

@@ -4,11 +4,12 @@ import { Link, useLocation, useSearch } from 'wouter'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { useText } from '../../app/language/language.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
+import { WhoReads } from '../../components/assistants/who-reads.tsx'
 import { Button } from '../../components/button.tsx'
 import { Page } from '../../components/page.tsx'
 import type { MessageId } from '../../messages/shape.ts'
 import { useAccount } from '../../queries/account.ts'
-import { useSetupPlan } from '../../queries/agents.ts'
+import { useReaders, useSetupPlan } from '../../queries/agents.ts'
 import { useImports } from '../../queries/library/imports.ts'
 import { PasteAndShare } from '../imports/paste-and-share.tsx'
 import { MakeBackup } from '../settings/data/make-backup.tsx'
@@ -43,6 +44,7 @@ export default function Welcome() {
   const { data: account } = useAccount()
   const { data: plan, isLoading, refetch } = useSetupPlan()
   const [pasted, setPasted] = useState<ConversationId>()
+  const [hasAnswered, setAnswered] = useState(false)
   const title = useRef<HTMLHeadingElement>(null)
   const paste = useRef<HTMLDivElement>(null)
   const shown = useRef(step)
@@ -90,13 +92,13 @@ export default function Welcome() {
       {step === 'name' && <IdentityStep next={() => void leaveName()} finish={finish} />}
       {step === 'agents' && (
         <div className={css.first}>
-          {plan && <RecallOffer plan={plan} kind="primary" />}
-          {buttons('name', 'paste', plan && isSetUp(plan))}
+          {plan && <RecallOffer plan={plan} kind="primary" done={() => setAnswered(true)} />}
+          {buttons('name', 'paste', hasAnswered || (plan && isSetUp(plan)))}
         </div>
       )}
       {step === 'paste' && (
         <div ref={paste} className={css.first}>
-          <p className={css.lead}>{text('welcome.paste.text')}</p>
+          <PasteLead />
           <PasteAndShare kind="primary" saved={setPasted} />
           <p>
             <Link href={pathOf('import')}>{text('welcome.paste.all')}</Link>
@@ -141,4 +143,12 @@ export default function Welcome() {
       </Suspense>
     </Page>
   )
+}
+
+/** A pasted chat is no coding session, so only those who read everything get it. */
+function PasteLead() {
+  const text = useText()
+  const { readers } = useReaders()
+  const wide = readers?.filter(({ reads, isLimited }) => reads === 'all' && !isLimited) ?? []
+  return <div className={css.lead}>{wide.length > 0 ? <WhoReads readers={wide} /> : <p>{text('welcome.paste.text')}</p>}</div>
 }

@@ -9,6 +9,7 @@ import { linkIn } from '../../../library/capture/share-links.ts'
 import { command } from '../../cli/arguments.ts'
 import { readInput } from '../../cli/imports/input.ts'
 import { trackImport } from '../../cli/imports/progress.ts'
+import { offerPrivate } from '../../cli/imports/readers.ts'
 import { validators } from '../../cli/values/validators.ts'
 
 export const importCommand = command({
@@ -27,6 +28,8 @@ export const importCommand = command({
     },
     'assistant': { type: 'string', value: 'LABEL', takes: validators.name, summary: 'with --me: the label of the answers' },
     'document': { type: 'boolean', summary: 'keeps a text whole, without speakers' },
+    'private': { type: 'boolean', summary: 'makes it private before any assistant can read it' },
+    'yes': { type: 'boolean', summary: 'does not ask whether to make it private' },
   },
   examples: [
     ['import ~/Downloads/export.zip', 'an export as it was downloaded'],
@@ -57,13 +60,16 @@ export const importCommand = command({
         ? await readInput(terminal.streams.input, values.name)
         : undefined
     await using node = await context.connect()
+    const mayAsk = !piped && !values.yes && !terminal.json
+    const isPrivate = values.private || (await offerPrivate(context, node, mayAsk))
+    const choices = { ...answer, ...(isPrivate && { private: true }) }
     if (input && (input.pasted || (answer && values.name === undefined))) {
-      const saved = await node.upload('captures.paste', answer ?? {}, input.bytes, signal)
+      const saved = await node.upload('captures.paste', choices, input.bytes, signal)
       return await trackImport(context, node, saved.import)
     }
     const run = input
-      ? await node.upload('imports.upload', { name: values.name ?? 'export', ...answer }, input.bytes, signal)
-      : await node.call('imports.open', { paths, ...answer }, signal)
+      ? await node.upload('imports.upload', { name: values.name ?? 'export', ...choices }, input.bytes, signal)
+      : await node.call('imports.open', { paths, ...choices }, signal)
     return await trackImport(context, node, run.id)
   },
 })

@@ -13,6 +13,7 @@ import { originalAddress } from './original-address.ts'
 import { Title } from './title.tsx'
 
 const EarlierShares = lazy(() => import('../../../components/social/updates/share-progress.tsx'))
+const AssistantAccess = lazy(() => import('./assistant-access.tsx'))
 const SessionLine = lazy(() => import('./session-line.tsx'))
 
 /** The conversation header: title, source, dates and annotations. */
@@ -64,6 +65,9 @@ export function Head(props: {
           <li>{text(conversation.privateBy ? `projects.private.by.${conversation.privateBy}` : 'projects.rule.private')}</li>
         )}
         {archived && <li>{text('reader.archived')}</li>}
+        <ErrorBoundary fallback={null}>
+          <Suspense>{conversation.assistants && <AssistantAccess assistants={conversation.assistants} />}</Suspense>
+        </ErrorBoundary>
       </ul>
       {(agentSources.includes(source) || source === 'pi') && (
         <div className={css.session}>

@@ -1,5 +1,6 @@
 import { Dialog, DialogHeading } from '@ariakit/react'
 import { useIntl } from 'react-intl'
+import { assistantReads } from '../../../../node-core/contract/api/fields.ts'
 import { tokenScopes } from '../../../../node-core/contract/api/tokens.ts'
 import { useNow } from '../../../app/clock.tsx'
 import { useText } from '../../../app/language/language.tsx'
@@ -33,6 +34,7 @@ export function NewToken({ close }: { close: () => void }) {
       name: String(form.get('name')),
       scopes: tokenScopes.slice(0, Number(form.get('scopes'))),
       expires: days > 0 ? now + days * DAY : null,
+      reads: assistantReads.parse(form.get('reads')),
       tags: list('tags'),
       projects: form.getAll('projects').map(String),
       circles: form.getAll('circles').map(String),
@@ -98,6 +100,13 @@ function TokenFields() {
               {intl.formatList(scopeNames.slice(0, count), { type: 'unit' })}
             </option>
           ))}
+        </select>
+      </label>
+      <label>
+        {text('readers.choice')}
+        <select className={fields.field} name="reads">
+          <option value="all">{text('readers.choice.all')}</option>
+          <option value="sessions">{text('tokens.sessions')}</option>
         </select>
       </label>
       <label>

@@ -50,7 +50,7 @@ export function TokensSection() {
   )
 }
 
-function TokenEntry({ token: { id, name, scopes, tags, projects, circles, expires, lastUsed } }: { token: ApiToken }) {
+function TokenEntry({ token: { id, name, scopes, reads, tags, projects, circles, expires, lastUsed } }: { token: ApiToken }) {
   const text = useText()
   const intl = useIntl()
   const revoke = useRevokeToken()
@@ -65,6 +65,9 @@ function TokenEntry({ token: { id, name, scopes, tags, projects, circles, expire
         )}
         {limits.length > 0 && ` · ${text('tokens.limited', { names: intl.formatList(limits) })}`}
       </EntryFact>
+      {!scopes.includes('add') && (reads === 'sessions' || tags.length + projects.length === 0) && (
+        <EntryFact>{text(`readers.reads.${reads ?? 'all'}`)}</EntryFact>
+      )}
       <EntryFact>
         {lastUsed === null ? (
           text('tokens.unused')
