@@ -9,6 +9,7 @@ import { setTimeout } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { app, BrowserWindow, utilityProcess } from 'electron'
 import { attempt } from '../../node-core/contract/attempt.ts'
+import { APP_PLACE } from '../../node-core/contract/desktop/cli.ts'
 import { createChecker, formatSelfTest, type PartResult, selfTestReport } from '../../node-core/contract/self-test.ts'
 import { createApp, type SystemServices } from '../app.ts'
 import { checkOsKeychain } from '../keys/self-test.ts'
@@ -36,11 +37,19 @@ export function prepareSelfTest(): string {
   return folder
 }
 
+/** The words that start the app as the CLI, with a temporary profile and the switches that this process needed. */
+function cliOf(variables: NodeJS.ProcessEnv, folder: string): string[] {
+  const [program = '', ...words] = variables['VIVIM_APP_CLI']?.split('\n') ?? []
+  const switches = [`--user-data-dir=${join(folder, 'cli')}`, ...process.argv.filter((one) => one === '--no-sandbox')]
+  return [program, ...process.execArgv, ...words.toSpliced(-2, 0, ...switches)]
+}
+
 /** Runs `vivim self-test` in a utility process, which is where the app's node runs. */
-async function testInUtilityProcess(signal: AbortSignal): Promise<PartResult[]> {
+async function testInUtilityProcess(env: NodeJS.ProcessEnv, signal: AbortSignal): Promise<PartResult[]> {
   const entry = join(import.meta.dirname, '../node/vivim.js')
   const child = utilityProcess.fork(entry, ['self-test', '--json'], {
     serviceName: 'VIVIM self-test',
+    env,
     stdio: ['ignore', 'pipe', 'pipe'],
   })
   child.on('error', () => undefined)
@@ -71,8 +80,7 @@ async function waitForWelcome(signal: AbortSignal): Promise<void> {
 /** Starts the app's executable as an agent program would, and has it search the running node. */
 async function speakMcp(command: readonly string[], folder: string, env: NodeJS.ProcessEnv, signal: AbortSignal): Promise<void> {
   const [program = '', ...words] = command
-  const switches = [`--user-data-dir=${join(folder, 'cli')}`, ...process.argv.filter((one) => one === '--no-sandbox')]
-  const args = [...process.execArgv, ...words.toSpliced(-2, 0, ...switches), 'mcp', '--data', join(folder, 'library')]
+  const args = [...words, 'mcp', '--data', join(folder, 'library')]
   const child = spawn(program, args, { env, signal, stdio: ['pipe', 'pipe', 'ignore'] })
   const exited = once(child, 'exit').catch(() => undefined)
   child.stdin.on('error', () => undefined)
@@ -103,7 +111,9 @@ export async function runSelfTest(
   const { check, parts, report } = createChecker({ now, privateFolders: [tmpdir(), homedir(), app.getAppPath()] })
   await app.whenReady()
 
-  await check('utility process', [], async (signal) => void parts.push(...(await testInUtilityProcess(signal))))
+  const cli = cliOf(variables, folder)
+  const env = { ...variables, ...(original[APP_PLACE] && { [APP_PLACE]: original[APP_PLACE] }), VIVIM_APP_CLI: cli.join('\n') }
+  await check('utility process', [], async (signal) => void parts.push(...(await testInUtilityProcess(env, signal))))
   await check('keychain in the app', [], () => checkOsKeychain(random))
   let hasStarted = false
   /** A run that the user ends early has not passed. */
@@ -127,7 +137,7 @@ export async function runSelfTest(
   await check('MCP', ['window'], async (signal) => {
     if (variables['PORTABLE_EXECUTABLE_FILE'])
       return { unavailable: 'The portable app gets no standard input. Install VIVIM to use it from agent programs.' }
-    await speakMcp(variables['VIVIM_APP_CLI']?.split('\n') ?? [], folder, original, signal)
+    await speakMcp(cli, folder, original, signal)
     return undefined
   })
 

@@ -7,6 +7,7 @@ import { testFolder } from '../kit/cleanup.ts'
 import { type Machine, newMachine } from '../kit/nodes/machine.ts'
 import { longPoll } from '../kit/nodes/paired-nodes.ts'
 import { releasedMachine } from '../kit/nodes/released-node.ts'
+import { atTerminal } from '../kit/nodes/terminal.ts'
 import { leaveOut, requires } from '../kit/requires.ts'
 import { startMcp, writeAgentSession } from '../kit/services/agent-history.ts'
 
@@ -99,4 +100,16 @@ it('serves the entries of 0.5.0, and keeps agents from upgrading a store that wa
   }
   expect(briefOf(released)).not.toContain('walnuts')
   expect((await released.done(['list'])).stdout).toContain('walnuts')
+})
+
+it('opens only coding sessions to an agent if the user keeps the preselected answer', { timeout: 120_000 }, async (context) => {
+  await requires(context, 'terminal')
+  await using machine = await newMachine()
+  mkdirSync(inHome(machine, '.claude'))
+  const { code, screen } = await atTerminal(machine.line(['setup']), machine.environment, [
+    ['Choose 1 or 2.', ''],
+    ['Make these changes?', 'y'],
+  ])
+  expect([code, screen]).toEqual([0, expect.stringMatching(/No service can run here.*can read your coding sessions/s)])
+  expect(entryOf(machine).slice(-2)).toEqual(['--reads', 'sessions'])
 })

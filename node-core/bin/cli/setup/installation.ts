@@ -13,6 +13,7 @@ import { VivimError } from '../../../contract/errors.ts'
 import { shellWord } from '../../../util/shell.ts'
 import { rolledBackSchema } from '../../client/before-opening.ts'
 import { runningNode } from '../../client/connect.ts'
+import { liveHolder, stopBackground } from '../../client/stop.ts'
 import type { Context } from '../context.ts'
 
 const SERVICE_START_MS = 60_000
@@ -42,13 +43,21 @@ export function pathAdvice(path: string, env: NodeJS.ProcessEnv, platform: NodeJ
   return `${fault} Add this line to ~/${file}, and open a new terminal:\n  export PATH=${word}:"$PATH"`
 }
 
+const backgroundOf = async ({ dataDirectory }: Config) => (await liveHolder(dataDirectory))?.background
+
 /** Installs the copy and the command. Returns what to tell the user. Errors: those of {@link installCopy}. */
 export async function installProgram(config: Config, { keepsCommand = false } = {}): Promise<string[]> {
   if (!programRoot(config)) return []
   const isGoingBack = ((await rolledBackSchema(config.dataDirectory)) ?? 0) > SCHEMA
-  if (await installCopy(config, isGoingBack)) await userService(config).restart()
+  const isReplaced = await installCopy(config, isGoingBack)
+  const background = isReplaced ? await backgroundOf(config) : undefined
+  // The agents' next call starts a node from the new copy.
+  if (background === 'agents') await stopBackground(config.dataDirectory)
+  if (isReplaced) await userService(config).restart()
   const copy = await installedCopy(config)
   const notes = isNewer(copy, config) ? [`The installed VIVIM ${copy?.version} is newer than this one, and stays.`] : []
+  if (background === 'user' || (background === 'service' && config.platform === 'win32'))
+    notes.push('The earlier VIVIM is still running. Run “vivim stop”, and then “vivim start”.')
   try {
     const known = await describeSetup(config, 'command')
     // The command names a library, which setting up one more program must not change. Before 0.6.0 it named a checkout.
@@ -89,6 +98,8 @@ export async function keepOn(
   const config = read()
   await assertCanKeepOn(config)
   await prepare()
+  // Only a node of the user's own may have a passphrase that the service lacks.
+  if ((await backgroundOf(config)) !== 'user') await stopBackground(config.dataDirectory)
   await userService(config).install(passphraseFile)
   for (
     const deadline = performance.now() + SERVICE_START_MS;
@@ -104,7 +115,11 @@ export async function keepOn(
 }
 
 export const servicePath = (config: Config): string => userService(config).path
-export const removeService = (config: Config): Promise<void> => userService(config).remove()
+
+export async function removeService(config: Config): Promise<void> {
+  await userService(config).remove()
+  if ((await backgroundOf(config)) === 'service') await stopBackground(config.dataDirectory)
+}
 
 /** Removes the service, the command and the copy. Returns their paths, and what could not be removed. */
 export async function uninstall(
@@ -115,11 +130,12 @@ export async function uninstall(
   const service = userService(config)
   const command = await describeSetup(config, 'command')
   async function removeProgram(): Promise<void> {
+    await stopBackground(config.dataDirectory)
     if (!(await removeCopy(config))) throw new VivimError('conflict', `Close your agents, and then delete ${installation}.`)
   }
   if (isStillNamed) return { removed: [], problems: ['VIVIM stays installed until no program’s settings name it.'] }
   const parts = [
-    { path: service.path, isThere: await service.isInstalled(), remove: service.remove },
+    { path: service.path, isThere: await service.isInstalled(), remove: () => removeService(config) },
     { path: command.files[0]?.path ?? '', isThere: command.installed, remove: () => applySetup(config, 'command', false) },
     { path: installation, isThere: existsSync(installation), remove: removeProgram },
   ]

@@ -32,9 +32,9 @@ const BY_HAND = 'You can add the text above to the files yourself.'
 const loadInstallation = () => import('../../cli/setup/installation.ts')
 
 /** A passphrase that the user would have to type keeps agents and the service out, so a new library asks for none. */
-async function openOrCreate(context: Context) {
+async function openOrCreate(context: Context, isForService = false) {
   const isNew = (await storeState(context.dataDirectory)) === 'new'
-  const library = openLibrary(context, { generate: true, unattended: isNew })
+  const library = openLibrary(context, { generate: true, unattended: isNew || isForService })
   await library.use((node) => node.call('watching.list', {}, context.signal), true)
   return library
 }
@@ -46,7 +46,7 @@ async function startAtLogin(context: Context, { given }: Choices): Promise<strin
   if (events.emit(START_AT_LOGIN, dataDirectory === dataDirectoryOf(undefined, {}) ? [] : [`--data=${dataDirectory}`]))
     return ['VIVIM now starts in the background when you sign in.']
   return await (await loadInstallation()).keepOn(context, given.passphraseFile, async () =>
-    (await openOrCreate(context)).release(),
+    (await openOrCreate(context, true)).release(),
   )
 }
 
