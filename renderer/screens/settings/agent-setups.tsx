@@ -10,6 +10,7 @@ import { Entries, Entry, EntryFact, HelpText, PageSection } from '../../componen
 import { useAgentSetups, useAgentsChanged, useSetupPlan } from '../../queries/agents.ts'
 import { useWrite } from '../../queries/api.ts'
 import css from './agent-setups.module.css'
+import { OtherAgentFolder } from './other-agent-folder.tsx'
 import { isSetUp, RecallOffer, RecallOption } from './recall-offer.tsx'
 
 /** Adds VIVIM to AI programs on the node's computer. Renders nothing for those who may not. */
@@ -26,15 +27,16 @@ export function AgentSetups() {
       {plan && isOffered && <RecallOffer plan={plan} />}
       <HelpText>{text('agents.setup.lead')}</HelpText>
       <Entries>
-        {data.items.map((setup) => (
-          <SetupEntry key={setup.target} setup={setup} />
+        {[...data.items, ...data.others].map((setup) => (
+          <SetupEntry key={setup.folder ?? setup.target} setup={setup} />
         ))}
       </Entries>
+      <OtherAgentFolder />
     </PageSection>
   )
 }
 
-function SetupEntry({ setup: { target, installed, recall, reads, limited, files, problem } }: { setup: Setup }) {
+function SetupEntry({ setup: { target, folder, installed, recall, reads, limited, files, problem } }: { setup: Setup }) {
   const text = useText()
   const changed = useAgentsChanged()
   const [withBrief, setWithBrief] = useState(true)
@@ -42,9 +44,10 @@ function SetupEntry({ setup: { target, installed, recall, reads, limited, files,
   const [hadBrief, setHadBrief] = useState(false)
   const [asking, setAsking] = useState(false)
   const change = useWrite(agents['agents.set-up'], { onSuccess: () => changed().then(() => setAsking(false)) })
+  const forget = useWrite(agents['agents.set-folder'], { onSuccess: changed })
   const isAgent = target !== 'command'
   const name = isAgent ? agentNames[target] : text('agents.setup.command')
-  const hiddenName = <span className="visually-hidden"> {name}</span>
+  const hiddenName = <span className="visually-hidden"> {folder ? `${name} ${folder}` : name}</span>
   function ask(): void {
     setChosen(reads ?? 'sessions')
     setWithBrief(!installed || recall !== false)
@@ -63,9 +66,15 @@ function SetupEntry({ setup: { target, installed, recall, reads, limited, files,
               {hiddenName}
             </Button>
           )}
+          {folder && !installed && (
+            <Button onClick={() => forget.mutate({ path: folder, on: false })}>
+              {text('agents.folder.forget')}
+              {hiddenName}
+            </Button>
+          )}
           <Button
             disabled={!installed && problem !== undefined}
-            onClick={() => (installed ? change.mutate({ target, on: false }) : ask())}
+            onClick={() => (installed ? change.mutate({ target, folder, on: false }) : ask())}
           >
             {text(installed ? 'agents.setup.remove' : 'agents.setup.add')}
             {hiddenName}
@@ -73,6 +82,8 @@ function SetupEntry({ setup: { target, installed, recall, reads, limited, files,
         </>
       }
     >
+      {folder && (<EntryFact><bdi dir="ltr">{folder}</bdi></EntryFact>)}
+      {forget.error && <ErrorNotice error={forget.error} />}
       {reads && <EntryFact>{text(limited ? 'readers.reads.limited' : `readers.reads.${reads}`)}</EntryFact>}
       {target === 'codex' && change.data?.recall && (change.data.hookChanged || !hadBrief) && (
         <EntryFact>{text('recall.trust')}</EntryFact>
@@ -88,7 +99,7 @@ function SetupEntry({ setup: { target, installed, recall, reads, limited, files,
           title={name}
           action={text(installed ? 'projects.save' : 'agents.setup.add')}
           busy={change.isPending}
-          confirm={() => change.mutate({ target, on: true, recall: withBrief, ...(isAgent && { reads: chosen }) })}
+          confirm={() => change.mutate({ target, folder, on: true, recall: withBrief, ...(isAgent && { reads: chosen }) })}
           close={() => setAsking(false)}
         >
           {isAgent && <ReadsChoice value={chosen} change={setChosen} />}
