@@ -30,7 +30,8 @@ it('tests the node, opens a window and speaks MCP, without creating the user’s
   const { stdout } = await promisify(execFile)(process.execPath, app, { env }).catch((error) =>
     expect.fail(error.stdout + error.stderr),
   )
-  for (const part of ['large share', 'ONNX Runtime', 'hook', 'MCP call', 'window', 'MCP']) expect(stdout).toMatch(new RegExp(`^ok +${part} `, 'm'))
+  for (const part of ['large share', 'ONNX Runtime', 'hook', 'MCP call', 'window', 'MCP'])
+    expect(stdout).toMatch(new RegExp(`^ok +${part} `, 'm'))
   expect(await readFile(report, 'utf8')).toBe(stdout)
   const files = await readdir(machine.folder, { recursive: true })
   // The stand-in's own browser may start before the app has moved the profile, and still writes while it is killed.

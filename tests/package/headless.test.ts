@@ -77,7 +77,9 @@ async function selfTest(code: number) {
 it('passes the self-test from the installed package, and leaves no file behind', { timeout: 300_000 }, async () => {
   const { keychain, WebRTC, ...others } = await selfTest(0)
   expect(new Set(Object.values(others))).toEqual(new Set(['ok']))
-  expect(Object.keys(others)).toEqual(expect.arrayContaining(['backup and restore', 'hook', 'MCP call', 'large share', 'QUIC', 'ONNX Runtime']))
+  expect(Object.keys(others)).toEqual(
+    expect.arrayContaining(['backup and restore', 'hook', 'MCP call', 'large share', 'QUIC', 'ONNX Runtime']),
+  )
   if (process.platform === 'linux') expect({ keychain, WebRTC }).toEqual({ keychain: 'unavailable', WebRTC: 'ok' })
 })
 

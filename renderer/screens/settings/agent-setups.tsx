@@ -82,7 +82,11 @@ function SetupEntry({ setup: { target, folder, installed, recall, reads, limited
         </>
       }
     >
-      {folder && (<EntryFact><bdi dir="ltr">{folder}</bdi></EntryFact>)}
+      {folder && (
+        <EntryFact>
+          <bdi dir="ltr">{folder}</bdi>
+        </EntryFact>
+      )}
       {forget.error && <ErrorNotice error={forget.error} />}
       {reads && <EntryFact>{text(limited ? 'readers.reads.limited' : `readers.reads.${reads}`)}</EntryFact>}
       {target === 'codex' && change.data?.recall && (change.data.hookChanged || !hadBrief) && (
