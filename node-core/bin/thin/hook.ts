@@ -3,6 +3,7 @@ import { mkdirSync, rmSync, writeFileSync, writeSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { attempt } from '../../contract/attempt.ts'
 import { standardInput } from '../cli/standard-input.ts'
+import { knownFolder } from '../cli/working-folder.ts'
 import { type Place, signalFiles } from '../client/place.ts'
 import { reachNode, repeatIfLost } from '../client/start.ts'
 import { type CommandReply, commandRequest, forward, printReply } from './forward.ts'
@@ -17,7 +18,7 @@ async function readInput(): Promise<Record<string, unknown>> {
 }
 
 async function askNode(place: Place, args: readonly string[], input: object, signal: AbortSignal): Promise<CommandReply> {
-  const request = commandRequest(place, args, JSON.stringify({ cwd: attempt(() => process.cwd()), ...input }))
+  const request = commandRequest(place, args, JSON.stringify({ cwd: knownFolder(), ...input }))
   const reply = !isCluster(place) && (await repeatIfLost(async () => forward(await reachNode(place, signal), request, signal)))
   return reply || (await (await import('../cli/run.ts')).runRequest(request, place.programFolder, signal))
 }

@@ -28,4 +28,6 @@ export interface McpOptions {
 export interface ToolCall extends Pick<Access, 'name' | 'scopes'> {
   readonly tool: string
   readonly input: unknown
+  /** A snippet is private if the agent's folder is. */
+  readonly folder: string | undefined
 }

@@ -8,6 +8,7 @@ import { createLock } from '../../util/lock.ts'
 import { findVersion } from '../cli/installed.ts'
 import { standardInput } from '../cli/standard-input.ts'
 import type { Streams } from '../cli/terminal.ts'
+import { knownFolder } from '../cli/working-folder.ts'
 import type { Place } from '../client/place.ts'
 import { reachNode, repeatIfLost } from '../client/start.ts'
 import { serveJsonRpc } from './json-rpc.ts'
@@ -108,7 +109,9 @@ export async function serveMcp(given: McpOptions, { input, output }: Omit<Stream
     const tool = (await listed).find((one) => one.name === asked)
     try {
       if (!tool) throw new VivimError('not-found', `There is no tool “${String(asked).slice(0, 60)}”.`)
-      const once = () => callTool(given, { name, scopes: write ? ['read', 'write'] : ['read'], tool: tool.name, input }, signal)
+      const folder = tool.name === 'save_snippet' ? knownFolder() : undefined
+      const call: ToolCall = { name, scopes: write ? ['read', 'write'] : ['read'], tool: tool.name, input, folder }
+      const once = () => callTool(given, call, signal)
       const text = await exclusive(() => (tool.annotations?.readOnlyHint ? repeatIfLost(once) : once()))
       return { content: [{ type: 'text', text }] }
     } catch (error) {
