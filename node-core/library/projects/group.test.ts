@@ -93,3 +93,24 @@ it('puts the Codex app’s dated chat folders into one project', () => {
     { name: 'Codex', folders: ['/Users/ada/Documents/Codex'], members: [0, 1] },
   ])
 })
+
+const spelled = (...folders: string[]) => ({ ...input, origins: new Map(folders.map((folder, at) => [at, origin(folder)])) })
+const ferry = ['C:/Users/Pat/Ferry', '/mnt/c/Users/Pat/Ferry', '/mnt/c/users/pat/ferry']
+
+it('makes one project of a folder’s spellings, whichever came first', () => {
+  const [first, second] = [ferry, ferry.toReversed()].map((folders) => [...group(spelled(...folders)).projects.keys()])
+  expect(first).toHaveLength(1)
+  expect(second).toEqual(first)
+})
+
+it('adds a new spelling to the project that the user has renamed', () => {
+  const [id = ''] = group(spelled('C:/Users/Pat/Ferry')).projects.keys()
+  const settings = new Map<string, Settings>([[id, { rule: 'usual', name: 'Boats' }]])
+  expect([...group({ ...spelled(...ferry), settings }).projects.values()]).toMatchObject([
+    { id, name: 'Boats', members: [0, 1, 2] },
+  ])
+})
+
+it('keeps apart folders that differ in letter case on Linux', () => {
+  expect(group(spelled('/home/pat/Ferry', '/home/pat/ferry')).projects.size).toBe(2)
+})

@@ -4,7 +4,15 @@ import type { Project } from '../../contract/api/library/projects.ts'
 import type { Source } from '../../contract/content.ts'
 import { type ConversationId, type Did, toBase32 } from '../../contract/ids.ts'
 import type { Grouping, Membership } from '../conversations/index.ts'
-import { chatsFolderOf, folderName, isHomeFolder, mainFolderByLayout, repositoryNameByLayout, withParents } from './folders.ts'
+import {
+  chatsFolderOf,
+  folderName,
+  isHomeFolder,
+  mainFolderByLayout,
+  repositoryNameByLayout,
+  spellingKey,
+  withParents,
+} from './folders.ts'
 import type { Links } from './links.ts'
 import { followWork, type OpenQuestion } from './private-work.ts'
 import type { Choice, Repository, Settings } from './records.ts'
@@ -175,14 +183,30 @@ export function group(input: GroupInput): Groups {
     return { id: ids[at] ?? '', name: folderName(keys[at]?.[1] ?? ''), earlier: ids.slice(0, at) }
   }
 
+  const spellings = Map.groupBy(new Set([...origins.values()].flatMap(({ folder }) => folder ?? [])), spellingKey)
+
+  /**
+   * The spelling whose project a folder joins: one that the user has changed, or else one that was found to be a repository, or else
+   * the first in order. A folder that is one of those itself stays where it is.
+   */
+  function mainSpelling(folder: string): string {
+    const all = spellings.get(spellingKey(folder)) ?? []
+    if (all.length < 2) return folder
+    const ordered = [folder, ...all.sort()]
+    const isChanged = (one: string): boolean => settings.has(identify(one, repositoryOf(one)).id)
+    return (repositoryOf(folder) ? folder : (ordered.find(isChanged) ?? ordered.find(repositoryOf))) ?? all[0] ?? folder
+  }
+
   function place({ source, id, name, folder }: Origin, own: Repository | undefined): Home {
     if (folder === undefined) {
       const group = groupOf(idOf('service', source, id), name)
       if (!group.services.some((one) => one.source === source && one.id === id)) group.services.push({ source, id })
       return { group, earlier: [] }
     }
-    const repository = own ?? repositoryOf(folder)
-    const known = identify(folder, repository)
+    const spelled = own ? folder : mainSpelling(folder)
+    const repository = own ?? repositoryOf(spelled)
+    const known = identify(spelled, repository)
+    if (spelled !== folder) known.earlier.push(idOf('folder', folder))
     const group = groupOf(known.id, known.name)
     if (repository) addRepository(group, repository)
     else addOnce(group.folders, known.earlier.length > 0 ? (chatsFolderOf(folder) ?? folder) : folder)
