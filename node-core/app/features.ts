@@ -18,9 +18,20 @@ export const features = socialFeatures
       (await import('../account/tokens/tokens.ts')).createTokens(context, { hosting, devices }),
   })
   .add('projects', {
-    hosted: ['list', 'get', 'create', 'update', 'merge', 'move', 'set-private', 'questions', 'answer', 'activity', 'work'].map(
-      (verb) => `projects.${verb}`,
-    ),
+    hosted: [
+      'list',
+      'get',
+      'create',
+      'update',
+      'merge',
+      'move',
+      'set-private',
+      'questions',
+      'answer',
+      'activity',
+      'work',
+      'blame',
+    ].map((verb) => `projects.${verb}`),
     async create(context, { library: { library, projects }, tokens, sharing, circles }) {
       const { projectHandlers } = await import('../library/projects/handlers.ts')
       return {
@@ -38,21 +49,6 @@ export const features = socialFeatures
       }
     },
   })
-  .add('assistant', {
-    hosted: ['assistant.activity'],
-    async create(context, { tokens, library: { library, projects, handlers }, imports, scopeOf, dispatch }) {
-      const { createAssistant } = await import('../assistants/tools/assistant.ts')
-      return createAssistant(context, {
-        tokens,
-        library,
-        scopeOf,
-        groupsOf: projects.index.groups,
-        catchUp: imports.catchUp,
-        detailOf: handlers['conversations.get'],
-        apiOf: (account, limits) => internalApi(dispatch(), account, limits),
-      })
-    },
-  })
   .add('sessions', {
     async create(context, { library: { library, projects }, imports: { jobs } }) {
       const findSession = (await import('../library/sessions/session-source.ts')).createSessionFinder(context, jobs)
@@ -60,6 +56,22 @@ export const features = socialFeatures
         library,
         findSession,
         groups: projects.index.groups,
+      })
+    },
+  })
+  .add('assistant', {
+    hosted: ['assistant.activity'],
+    async create(context, { tokens, library: { library, projects, handlers }, imports, sessions, scopeOf, dispatch }) {
+      const { createAssistant } = await import('../assistants/tools/assistant.ts')
+      return createAssistant(context, {
+        tokens,
+        library,
+        sessions,
+        scopeOf,
+        groupsOf: projects.index.groups,
+        catchUp: imports.catchUp,
+        detailOf: handlers['conversations.get'],
+        apiOf: (account, limits) => internalApi(dispatch(), account, limits),
       })
     },
   })

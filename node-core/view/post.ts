@@ -6,6 +6,7 @@ import type { MessageId, UnitId } from '../contract/ids.ts'
 import type { PostContent, PostUnit } from '../contract/social/post.ts'
 import { afterTitle } from '../text/after-title.ts'
 import { totalChanges } from '../text/tools/changes.ts'
+import { isSummaryUnit } from '../text/tools/shared-summary.ts'
 import { changesIn, isTool, pairResults } from '../text/tools/steps.ts'
 import { AnnotationsContext } from './annotations.ts'
 import { Fold } from './fold.ts'
@@ -203,7 +204,9 @@ function TurnView({
   main,
 }: { turn: Turn; model: string | undefined } & Pick<PostProps, 'file' | 'main'>): ReactNode {
   const text = useText()
-  const speaker = (role === 'assistant' && (units[0].model ?? model)) || text(`content.speaker.${role}`)
+  const speaker = isSummaryUnit(units[0])
+    ? text('content.summary')
+    : (role === 'assistant' && (units[0].model ?? model)) || text(`content.speaker.${role}`)
   const turn = h(
     'div',
     { id: units[0].id, className: role === 'user' ? 'v-turn v-prompt' : 'v-turn' },

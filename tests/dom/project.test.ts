@@ -7,6 +7,7 @@ import { loaded, openApp, press, screen, shows, user, within } from '../kit/dom/
 import { makeRepository } from '../kit/nodes/projects.ts'
 import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
 import { claudeSession } from '../kit/social/sessions.ts'
+import { cartError, cartFix } from '../kit/social/steps.ts'
 
 let home: string
 let node: SocialNode
@@ -38,6 +39,24 @@ it('shows a failed command while its steps are folded', async () => {
   await openApp(node, `/c/${(await session('Fix the cart')).id}`)
   await shows('Failed: npm test')
   expect(screen.getByRole('button', { name: /ran tests/, expanded: false })).toBeDefined()
+})
+
+it('opens a file’s diff and an error’s fix from a session’s summary', async () => {
+  const written = claudeSession(home)
+  written.turn('Fix the cart', 'The sum skips holes.', ...cartFix('/work'))
+  await openApp(node, `/c/${await written.importInto(node)}`)
+  const card = await screen.findByRole('region', { name: 'Summary' })
+  await press('src/cart.ts', card)
+  const diff = await screen.findByRole('dialog', { name: 'src/cart.ts' })
+  await expect.poll(() => diff.textContent).toContain('missingPriceInCents')
+  await user.click(within(diff).getByRole('link', { name: 'Show in the session' }))
+  await press(cartError, await screen.findByRole('region', { name: 'Summary' }))
+  expect((await screen.findByRole('dialog', { name: 'npm test' })).textContent).toContain('must skip holes')
+})
+
+it('shows a session’s outcome on its project’s page', async () => {
+  await openApp(node, `/projects/${(await session('Fix the cart', 'The sum skips holes.')).project}`)
+  await screen.findByRole('link', { name: /Fix the cart.*The sum skips holes/ })
 })
 
 it('leads from a project’s changed file to its session, which can be resumed', async () => {

@@ -28,6 +28,8 @@ const defences = {
     'tests/social/assistant-tools: are removed where a page or a shortened result would cut them in two',
     'tests/social/assistant-tools: fail the call if they cannot be checked',
     'tests/social/brief: holds no credential from a title',
+    'tests/social/summary: gets no password in an outcome that only another turn labels',
+    'tests/social/summary: the same answer for a right and a wrong guess at a credential in a line',
     'tests/social/brief: obeys the assistant’s limits and Private',
     'tests/social/assistant-tools: is not shared, even with everything included',
     'node-core/library/search/secrets: gives an assistant the same answer for a right and a wrong guess at a credential',

@@ -71,6 +71,8 @@ const inputs: { [Name in keyof Api]?: (a: Record<IdField, string>) => Record<str
   ],
   'conversations.outline': ({ conversation, message }) => [{ conversation }, { conversation, leaf: message }],
   'conversations.work': ({ conversation }) => [{ conversation }],
+  'conversations.summary': ({ conversation }) => [{ conversation }],
+  'conversations.turns': ({ conversation }) => [{ conversation }],
   'conversations.original': ({ conversation }) => [{ conversation }],
   'conversations.edit': ({ conversation }) => [{ conversation, title: 'taken' }],
   'conversations.delete': ({ conversation }) => [{ conversation }],
@@ -389,6 +391,7 @@ it('answers 404 for another account’s circles, chats, shares, posts and tokens
   expect(cases.length).toBeGreaterThan(40)
   cases.push(
     ['projects.work', { project }],
+    ['projects.blame', { project, path: 'a.ts', text: 'const a = 1' }],
     ['projects.activity', { project, until: 0 }],
     ['offers.skip', { conversations: [ids.conversation] }],
   )

@@ -1,4 +1,5 @@
 /** A private conversation is absent for tokens and assistants, and cannot be shared. */
+
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { toolDefinitions } from '../../node-core/assistants/tools/tool-definitions.ts'
@@ -13,6 +14,8 @@ import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.t
 import { answerOf, leastInput, placesFor } from '../kit/nodes/token-calls.ts'
 import { circleOf } from '../kit/social/feed.ts'
 import { liveOf, tokenOf } from '../kit/social/realtime.ts'
+import { claudeSession } from '../kit/social/sessions.ts'
+import { edit } from '../kit/social/steps.ts'
 
 const home = fileFolder()
 let ada: SocialNode
@@ -187,7 +190,8 @@ describe('for an assistant, a private project', () => {
     const inputs: Record<(typeof assistantToolNames)[number], object[]> = {
       search: [{ query: 'plan' }, { query: 'plan', project: hidden.project }],
       list_conversations: [{}, { project: hidden.project }],
-      read_conversation: [{ conversation: ids['walrus plan'] }],
+      read_conversation: [{ conversation: ids['walrus plan'] }, { conversation: ids['walrus plan'], overview: true }],
+      blame: [{ path: 'plan.ts', text: 'plan', project: hidden.project }],
       draft_share: [{ items: [hidden.unit] }],
       save_snippet: [],
       search_shared: [{ query: 'plan' }],
@@ -271,9 +275,13 @@ describe('every method, stream and tool in the contract', () => {
     await bo.call('profile.set', { name: secret })
     await bo.call('feed.reply', { id: post, text: `The plan needs ${secret}` })
     await settled(bo, ada)
+    const line = 'const plan = migrationRouteOf(storks, season)'
+    const writing = claudeSession(home, { cwd: join(home, 'routes') })
+    writing.turn(`Write the route with ${secret}`, 'Done.', edit('plan', 'a', line))
+    await writing.importInto(ada)
     for (const tool of assistantToolNames) {
       const { input } = toolDefinitions[tool]
-      const least = leastInput(input, ['plan', conversation])
+      const least = { ...leastInput(input, ['plan', conversation]), ...(tool === 'blame' && { text: line }) }
       const places = [conversation, post, ...closedIds()].flatMap((id) => placesFor(input, id))
       const results: unknown[] = []
       for (const given of [least, ...places.map(([field, value]) => ({ ...least, [field]: value }))]) {

@@ -84,7 +84,7 @@ describe('a session’s facts', () => {
     await workOf(conversation)
     const before = await stored()
     await node.call('conversations.delete', { conversation: await conversation })
-    expect(await stored()).toBe(before - 1)
+    expect(await stored()).toBe(before - 2)
   })
 })
 

@@ -13,6 +13,7 @@ import { makeRepository } from '../kit/nodes/projects.ts'
 import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
 import { circleOf, follow, publicPost, replyTexts, send } from '../kit/social/feed.ts'
 import { claudeSession } from '../kit/social/sessions.ts'
+import { cartError, cartFix, commit, edit } from '../kit/social/steps.ts'
 
 const cleanup = new AsyncDisposableStack()
 type Member = Awaited<ReturnType<typeof member>>
@@ -230,5 +231,71 @@ describe('a post to the project’s circle', () => {
       await turn(false)
       await expect(ask(carol, 'read_post', { post })).rejects.toMatchObject({ code: 'forbidden' })
     })
+  })
+})
+
+describe('a summary in a post', () => {
+  let conversation: ConversationId
+  let post: string
+  const previewOf = async (source: object) =>
+    (await alice.call('shares.preview', { items: [conversation], summary: true, ...source })).content.units
+      .flatMap(({ name, text }) => (name ? text : []))
+      .join('')
+  beforeAll(async () => {
+    await alice.call('projects.update', { project: alice.project, rule: 'offer', circle })
+    const session = claudeSession(alice.home, { cwd: alice.clone, start: Date.now() - HOUR })
+    session.turn('Repair the basket', 'Done.', ...cartFix(alice.clone), commit('abc1234', 'Skip holes for dana@example.org'))
+    session.turn('Raise the salaries', 'Salaries rise by a tenth.', edit(join(alice.clone, 'payroll.ts'), 'a', 'b'))
+    conversation = await session.importInto(alice.node)
+    post = (await alice.call('shares.create', { items: [conversation], summary: true, policy: { circles: [circle] } })).id
+    await settled(...nodes())
+  })
+
+  it('is offered only once the project has chosen it', async () => {
+    const id = await alice.session('Polish the footer')
+    const offer = async () => (await alice.call('offers.list', {})).items.find((one) => one.conversation === id)
+    expect(await offer()).not.toHaveProperty('summary')
+    await alice.call('projects.update', { project: alice.project, offersSummary: true })
+    expect(await offer()).toMatchObject({ summary: true, outcome: [expect.stringContaining('Polish the footer')] })
+  })
+
+  it('leads the post, redacted like the rest', async () => {
+    const [first] = (await bob.call('feed.thread', { id: post })).post.content.units
+    expect(first?.text).toContain('Skip holes for [redacted email')
+  })
+
+  it('gives a teammate’s agent the fix of an error in one call', async () => {
+    const { items } = await ask(bob, 'search_shared', { query: cartError }, { circles: [circle] })
+    expect(items).toMatchObject([{ post, fromSomeoneElse: true, fix: expect.stringContaining('+ sum += item?.price') }])
+  })
+
+  it.each(['file:src/cart.ts', 'commit:abc1234'])('is found by %s', async (query) => {
+    expect((await ask(bob, 'search_shared', { query }, { circles: [circle] })).items).toMatchObject([{ post }])
+  })
+
+  it('holds nothing of a turn that is not shared whole', async () => {
+    const { items } = await alice.call('conversations.units', { conversation })
+    const salaries = items.filter(({ text }) => /salaries/i.test(text))
+    expect(await previewOf({})).toContain('payroll.ts')
+    const without = [
+      ...salaries.map(({ id }) => ({ omit: [id] })),
+      {
+        items: [
+          ...new Set(
+            items
+              .slice(
+                0,
+                items.findIndex((unit) => salaries.includes(unit)),
+              )
+              .map(({ message }) => message),
+          ),
+        ],
+      },
+    ]
+    for (const source of without) expect(await previewOf(source)).toMatch(/^(?!.*(?:payroll|salaries)).*src\/cart/is)
+  })
+
+  it('stays out of a teammate’s brief', async () => {
+    expect((await bob.call('agents.brief', { folder: bob.clone, circles: [circle] })).text).not.toContain('Skip holes')
   })
 })

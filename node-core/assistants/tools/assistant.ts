@@ -15,6 +15,7 @@ import { type Groups, isSession } from '../../library/projects/index.ts'
 import type { ApiCall, CatchUp } from '../host.ts'
 import { withSwitchedCircles } from './circles.ts'
 import { NOT_CURRENT, type ToolResult } from './results.ts'
+import type { SessionReads } from './session-tools.ts'
 import { isSharedTool, refusalOf, type ToolName, toolDefinitions } from './tool-definitions.ts'
 import { createTools, type ToolDeps } from './tools.ts'
 import { createTranscriptCache } from './transcript.ts'
@@ -22,6 +23,7 @@ import { createTranscriptCache } from './transcript.ts'
 interface AssistantDeps {
   tokens: Pick<Tokens, 'verify'>
   library: Library
+  sessions: SessionReads
   groupsOf(account: number): Promise<Groups>
   detailOf: Handler<Detail['conversations.get']>
   scopeOf: ScopeOf
@@ -40,13 +42,15 @@ export interface Assistant extends Feature<typeof assistant & Detail> {
 
 /** The conversations of which a result holds more than the title. */
 function conversationsReadIn({ conversation, items }: ToolResult): string[] {
-  const read = Array.isArray(items) ? items.map((item) => (item.text ?? item.ended) && (item.conversation ?? conversation)) : []
+  const read = Array.isArray(items)
+    ? items.map((item) => (item.text ?? item.ended ?? item.outcome ?? item.asked) && (item.conversation ?? conversation))
+    : []
   return [...new Set(read.filter(Boolean))]
 }
 
 export function createAssistant(
   context: ContextWith<'clock' | 'config' | 'random' | 'storage'>,
-  { tokens, library, groupsOf, detailOf, scopeOf, catchUp, apiOf }: AssistantDeps,
+  { tokens, library, sessions, groupsOf, detailOf, scopeOf, catchUp, apiOf }: AssistantDeps,
 ): Assistant {
   const activity = createCache<AssistantActivity & { read?: string[] }>(context, {
     name: 'assistant.activity',
@@ -60,6 +64,8 @@ export function createAssistant(
     call: apiOf(account, limits),
     openPath: (conversation, through) =>
       openPath(library, scoped(context.accountOf, { account, scope: scopeOf(account, limits) }), conversation, through),
+    sessions,
+    caller: { account, scope: scopeOf(account, limits) },
     transcripts,
     now: () => context.clock.now(),
   })
@@ -88,10 +94,10 @@ export function createAssistant(
       // The cast is safe: the schema and the tool were looked up by the same name.
       const work = () => createTools(depsOf(account, access), access)[tool](parsed.data as never)
       const result = await (toolDefinitions[tool].scope === 'read' ? readWithin(scopeOf(account, access), work) : work())
-      await log(input.query ?? result.conversation ?? result.draft ?? input.post, null, conversationsReadIn(result))
+      await log(input.query ?? input.path ?? result.conversation ?? result.draft ?? input.post, null, conversationsReadIn(result))
       return isCurrent ? result : { ...result, notCurrent: NOT_CURRENT }
     } catch (error) {
-      await log(input.query ?? input.conversation ?? input.post, toProblem(error).code)
+      await log(input.query ?? input.path ?? input.conversation ?? input.post, toProblem(error).code)
       throw error
     }
   }

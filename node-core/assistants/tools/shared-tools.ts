@@ -3,7 +3,7 @@
  * at once. Everything that others wrote is marked, and loses the tags to which agent programs give authority.
  */
 import type { FeedItem, Reply } from '../../contract/api/social/feed.ts'
-import { VivimError } from '../../contract/errors.ts'
+import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Person } from '../../contract/social/person.ts'
 import type { PostUnit } from '../../contract/social/post.ts'
 import {
@@ -14,6 +14,7 @@ import {
   fromChecked,
   ownText,
 } from '../../library/redaction/index.ts'
+import { bestFix, isSummaryUnit, summaryNames } from '../../text/tools/shared-summary.ts'
 import { withoutAuthority } from '../continuing/index.ts'
 import type { ApiCall } from '../host.ts'
 import type { CircleAccess } from './circles.ts'
@@ -69,6 +70,18 @@ export function createSharedTools(call: ApiCall, access: CircleAccess): Pick<Too
   const mayReadReplies = (post: FeedItem): boolean =>
     isReadable(post) || (post.own && !circlesOnly && tags.length + projects.length === 0)
 
+  /** The fix in a post's summary for the error that `query` quotes. */
+  async function fixOf(id: string, query: string): Promise<AssistantText | undefined> {
+    const { post } = await call('feed.thread', { id })
+    if (!isReadable(post)) return undefined
+    // The summary comes first, so an excerpt nearly always has all of it.
+    const isCut = post.truncated && post.content.units.length > 0 && post.content.units.every(isSummaryUnit)
+    const { units } = isCut ? await call('posts.open', { post: post.id }).catch(() => post.content) : post.content
+    const fixes = units.filter(({ name }) => name === summaryNames.fix)
+    const texts = await filter.texts(fixes.map(({ code, text }) => code ?? text))
+    return plain(bestFix(texts, query, (text) => text))
+  }
+
   return {
     async search_shared({ query, limit, cursor }) {
       const scope = { in: 'posts', circle: circles, reusable: true, withoutSecrets: !access.showSecrets } as const
@@ -78,7 +91,8 @@ export function createSharedTools(call: ApiCall, access: CircleAccess): Pick<Too
         if (!social?.post) continue
         const [title, text] = (await filter.texts([social.title ?? '', snippet.text])).map(plain)
         const author = await authorOf(social.person, social.own === true, filter)
-        items.push({ post: postIdOf(social.post), title, kind, ...author, text, nearest })
+        const fix = kind === 'post' ? await fixOf(social.post, query).catch(ignoreErrors('not-found')) : undefined
+        items.push({ post: postIdOf(social.post), title, kind, ...author, text, fix, nearest })
       }
       const note = page.nearest &&
         items.length > 0 && { note: ownText`Nothing has all the words. These are the nearest matches.` }

@@ -2,6 +2,7 @@
 
 import { z } from 'zod'
 import { conversationId, cursor, label, source, targetId, title, unitId } from '../../contract/api/fields.ts'
+import { blamedText } from '../../contract/api/library/sessions.ts'
 import { MAX_SNIPPET_LENGTH } from '../../contract/api/library/snippets.ts'
 import type { Access } from '../../contract/api/tokens.ts'
 import { postId } from '../../contract/social/post.ts'
@@ -31,7 +32,7 @@ export const toolDefinitions = {
   search: {
     scope: 'read',
     description:
-      'Searches the user’s sessions with every agent, their web chats and their notes. Gives the best passage of each conversation, and in `ended` how that turn ended. Pass `next` as `cursor` for more results.',
+      'Searches the user’s sessions with every agent, their web chats and their notes. Gives the best passage of each conversation, and in `ended` how that turn ended. A session also has its `outcome`, and an error that was solved its `fix`. Pass `next` as `cursor` for more results.',
     input: searchInput.extend({
       ...filters,
       conversation: conversationId.optional().describe('Gives every matching passage of this conversation instead.'),
@@ -40,10 +41,12 @@ export const toolDefinitions = {
   },
   list_conversations: {
     scope: 'read',
-    description: 'Lists the user’s conversations, newest first, each with the start of its last answer in `ended`.',
+    description:
+      'Lists the user’s conversations, newest first, each with the start of its last answer in `ended`. A session also has its `outcome`.',
     input: z.strictObject({
       ...filters,
-      titlesOnly: z.boolean().optional().describe('Leaves out `ended`.'),
+      titlesOnly: z.boolean().optional().describe('Leaves out `ended` and `outcome`.'),
+      outcomesOnly: z.boolean().optional().describe('Leaves out `ended`.'),
       limit: z.int().min(1).max(50).optional().describe('Default: 10.'),
       cursor: cursor.optional(),
     }),
@@ -54,12 +57,23 @@ export const toolDefinitions = {
     input: z.strictObject({
       conversation: conversationId,
       start: unitId.optional().describe('Begin at this unit, such as a search result’s.'),
+      overview: z.boolean().optional().describe('Gives a line or two for each turn, with ids for `start`. Begin with this.'),
       talkOnly: z.boolean().optional().describe('Gives only prompts and answers, with each tool call as one line.'),
       hidden: z.boolean().optional().describe('Also returns messages that the provider hides, such as memories.'),
       cursor: z
         .string()
         .regex(/^\d{1,9}\.\d{1,9}\.[a-z0-9-]{1,60}$/)
         .optional(),
+    }),
+  },
+  blame: {
+    scope: 'read',
+    description:
+      'Finds the sessions that wrote lines of code, with the prompt and the agent’s explanation. Use it to learn why code is as it is.',
+    input: z.strictObject({
+      path: z.string().min(1).max(4096).describe('The file’s path, absolute if possible.'),
+      text: blamedText.describe('The lines as they stand in the file. Include a few around a short one.'),
+      project: filters.project.describe('A project’s name or id. Default: the one that holds `path`, or else all.'),
     }),
   },
   save_snippet: {
@@ -77,7 +91,8 @@ export const toolDefinitions = {
   },
   search_shared: {
     scope: 'read',
-    description: 'Searches the conversations that people shared with the user’s circles, such as a team, and their replies.',
+    description:
+      'Searches the conversations that people shared with the user’s circles, such as a team, and their replies. An error that they solved comes with its `fix`.',
     input: searchInput,
   },
   read_post: {

@@ -1,7 +1,7 @@
 /** The MCP tools for the user's own library. They read within the assistant's scope, and answer through its filter. */
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { ConversationId, MessageId, UnitId } from '../../contract/ids.ts'
-import type { OpenPath } from '../../library/conversations/index.ts'
+import type { OpenPath, ScopedCall } from '../../library/conversations/index.ts'
 import { assistantFilter, ownText } from '../../library/redaction/index.ts'
 import { projectsMark, withoutRecalled } from '../../text/recalled.ts'
 import type { ApiCall } from '../host.ts'
@@ -9,14 +9,17 @@ import type { CircleAccess } from './circles.ts'
 import { dayOf, timeOf } from './days.ts'
 import { pageOfTexts } from './paging.ts'
 import { FOREIGN, postIdOf, type ToolResult, type Tools } from './results.ts'
+import { createSessionTools, type SessionReads } from './session-tools.ts'
 import { createSharedTools } from './shared-tools.ts'
 import type { ToolInput } from './tool-definitions.ts'
 import { shortened, type TranscriptCache, transcriptOf } from './transcript.ts'
 
-/** `call` and `openPath` have the assistant's scope. */
+/** `call`, `caller` and `openPath` have the assistant's scope. */
 export interface ToolDeps {
   call: ApiCall
   openPath(conversation: ConversationId, through?: MessageId): Promise<OpenPath>
+  sessions: SessionReads
+  caller: ScopedCall
   transcripts: TranscriptCache
   now(): number
 }
@@ -27,6 +30,8 @@ const ENDED_CHARACTERS = 240
 /** A title is made from a conversation's first messages. */
 const TITLE_MESSAGES = 10
 const MAX_NAMED_PROJECTS = 50
+/** Further hits only name the place of their fix. */
+const FIXES_PER_PAGE = 2
 
 /** It is in every list and search, so it does not tell whether a web chat would have matched. */
 const WEB_CHATS_CLOSED = ownText`The user’s web chats are closed to you, and were not looked at. The user can open them in VIVIM’s Settings.`
@@ -38,17 +43,16 @@ function fitted(page: ToolResult & { items: ToolResult[] }): ToolResult {
   let { items } = page
   for (let length = 200; length > 0 && JSON.stringify({ ...page, items }).length >= DEFAULT_PAGE_CHARACTERS; length -= 20) {
     const cut = ([key, value]: [string, unknown]): [string, unknown] =>
-      typeof value === 'string' && /^(?:title|text|ended)$/.test(key) ? [key, shortened(value, length)] : [key, value]
+      typeof value === 'string' && /^(?:title|text|ended|outcome)$/.test(key) ? [key, shortened(value, length)] : [key, value]
     items = items.map((item) => Object.fromEntries(Object.entries(item).map(cut)) as ToolResult)
   }
   return { ...page, items }
 }
 
-export function createTools(
-  { call, openPath, transcripts, now }: ToolDeps,
-  access: CircleAccess & { folder?: string | undefined },
-): Tools {
+export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: string | undefined }): Tools {
+  const { call, openPath, transcripts, now } = deps
   const filter = assistantFilter(access)
+  const sessions = createSessionTools(deps, filter)
   const closed = access.reads === 'sessions' ? WEB_CHATS_CLOSED : undefined
 
   /** Error: `not-found`. */
@@ -133,7 +137,11 @@ export function createTools(
           : { text: (await filter.texts([snippet.text]))[0] }
         const link = conversation ? ownText`vivim://open/${conversation.id}${unit ? ownText`/${unit}` : ''}` : undefined
         const corrected = typos && (await Promise.all(typos.map(correctionOf)))
-        items.push({ ...about, kind, unit, role, ...(time ? { date: dayOf(time) } : {}), ...excerpts, link, nearest, corrected })
+        const { outcome } = conversation && !within ? await sessions.outcomeOf(conversation) : {}
+        const fix = conversation && (await sessions.fixAt(conversation, message, query))
+        const solved = fix && items.filter((item) => item['fix']).length >= FIXES_PER_PAGE ? { fixUnit: fix.fixUnit } : fix
+        const date = time ? { date: dayOf(time) } : {}
+        items.push({ ...about, kind, unit, role, ...date, ...excerpts, outcome, ...solved, link, nearest, corrected })
       }
       const lacking = ownText`${within ? 'No single message' : 'Nothing'} has all the words. These are the nearest matches.`
       const note = page.nearest && items.length > 0 && { note: lacking }
@@ -141,19 +149,22 @@ export function createTools(
       return limit ? result : fitted(result)
     },
 
-    async list_conversations({ titlesOnly, limit, cursor, ...given }) {
+    async list_conversations({ titlesOnly, outcomesOnly, limit, cursor, ...given }) {
       const page = await call('conversations.list', { ...(await filtersOf(given)), limit: limit ?? 10, cursor })
       const items: ToolResult[] = []
-      for (const { id } of page.items) {
-        const about = await describe(id).catch(ignoreErrors('not-found'))
-        if (about) items.push({ ...about, ended: titlesOnly ? undefined : (await excerptsOf(id, undefined)).ended })
+      for (const listed of page.items) {
+        const about = await describe(listed.id).catch(ignoreErrors('not-found'))
+        if (!about) continue
+        const ended = titlesOnly || outcomesOnly ? undefined : (await excerptsOf(listed.id, undefined)).ended
+        items.push({ ...about, ...(!titlesOnly && (await sessions.outcomeOf(listed))), ended })
       }
       const result = { today: dayOf(now()), closed, items, next: page.next }
       return limit ? result : fitted(result)
     },
 
-    async read_conversation({ conversation, start, cursor, talkOnly, hidden }) {
+    async read_conversation({ conversation, start, cursor, overview, talkOnly, hidden }) {
       const about = await describe(conversation)
+      if (overview) return { ...about, ...(await sessions.overviewOf({ id: conversation, source: about.source }, start, cursor)) }
       // A cursor is a unit's index, a character offset into that unit, and the branch.
       const [at, offset = 0, leaf] = cursor?.split('.') ?? []
       const path = await openPath(conversation, (leaf as MessageId | undefined) ?? (start && messageOf(start)))
@@ -180,6 +191,11 @@ export function createTools(
         })),
         next: next ? ownText`${next[0]}.${next[1]}.${path.leaf ?? ''}` : null,
       }
+    },
+
+    async blame({ project, ...request }) {
+      if (project) await checkProject(project)
+      return await sessions.blame(project, request, describe)
     },
 
     async save_snippet(input) {

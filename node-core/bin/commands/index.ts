@@ -12,6 +12,7 @@ import { rootCommands } from './account/roots.ts'
 import { sendConversation } from './account/send-conversation.ts'
 import { tokenCommands } from './account/tokens.ts'
 import { agentCommands } from './library/agents.ts'
+import { blameCommand } from './library/blame.ts'
 import { captureCommand } from './library/capture.ts'
 import { deleteCommand } from './library/delete.ts'
 import { exportCommand } from './library/export.ts'
@@ -67,6 +68,7 @@ export const topics: readonly Topic[] = [
     title: 'Your library',
     commands: [
       showCommand,
+      blameCommand,
       listCommand,
       captureCommand,
       ...projectCommands,

@@ -17,6 +17,7 @@ export const assistantToolNames = [
   'read_post',
   'list_replies',
   'list_conversations',
+  'blame',
 ] as const
 
 const tokenId = z.string().regex(entityPattern)

@@ -27,12 +27,37 @@ const lookAround = /^!? ?(?:(?:ls|ll|pwd|whoami|git (?:status|diff|log))(?: -[\w
 /** Whether a prompt only greets, tries the program out, or tells it to continue. */
 export const isSmallTalk = (line: string): boolean => !/\p{L}/u.test(line) || smallTalk.test(line) || lookAround.test(line)
 
+/** What services call every conversation until it is named. */
+const placeholder =
+  /^(?:new (?:chat|conversation|session|thread|task)(?: - \d{4}-[\d:.TZ-]+| \(?\d+\)?)?|untitled(?: (?:chat|conversation|session))?|neuer chat|neue unterhaltung|nuevo chat|nueva conversación|nouveau chat|nouvelle (?:conversation|discussion)|novo chat|nova conversa|nuova chat|новый чат|新しいチャット|新对话|新聊天|새 채팅|(?:دردشة|محادثة) جديدة)$/i
+export const isPlaceholderTitle = (title: string): boolean => placeholder.test(title.trim())
+
+/** The words of a reply that only points at something said before. */
+const pointing = new Set(
+  `a add again ahead all also and another both can continue could do fine fix for go good great i it just keep going let lets looks me more next no
+  now of ok okay on one option please proceed s same so sounds sure that the them then these thing this those too try we yeah yep yes you`.split(
+    /\s+/,
+  ),
+)
+const onlyPoints = (line: string): boolean =>
+  line.length < 60 && (line.toLowerCase().match(/\p{L}+/gu) ?? []).every((word) => pointing.has(word))
+/** A program's notice that stands where a prompt would. */
+const notice =
+  /^\s*(?:Operation stopped by hook|(?:Stop|UserPromptSubmit) (?:hook feedback|operation blocked)|\[Request interrupted)/
+
 /** Whether a title says nothing about its conversation, or begins with clutter. */
 export const isWeakTitle = (title: string): boolean =>
-  isSmallTalk(title) || planLeadIn.test(title) || pastedLeadIn.test(title) || /^\/[\w:-]+$/.test(title)
+  isSmallTalk(title) ||
+  isPlaceholderTitle(title) ||
+  onlyPoints(title) ||
+  notice.test(title) ||
+  planLeadIn.test(title) ||
+  pastedLeadIn.test(title) ||
+  /^\/[\w:-]+$/.test(title)
 
 /** The whole line that says what a prompt is about: a plan's heading, or else the first line with substance. */
 export function subjectOf(prompt: string): string | undefined {
+  if (notice.test(prompt)) return undefined
   const isPlan = planLeadIn.test(prompt)
   for (const written of prompt.trimStart().split('\n', 20)) {
     const line = written

@@ -43,6 +43,6 @@ export {
 export { conversationHash } from './store/rows.ts'
 export { states } from './store/tables.ts'
 export type { TreeEntry } from './store/tree-block.ts'
-export { contributingImports, contributionAt, unvouchedParts, visibleContributions } from './store/visibility.ts'
-export { isFromPrompt, subjectIn, TITLE_WITHIN, titleFromPrompts } from './text/prompt-titles.ts'
+export { contributingImports, contributionAt, unvouchedParts, visibleContributions, visibleExtent } from './store/visibility.ts'
+export { isFromPrompt, subjectIn, TITLE_WITHIN, titleFromAnswers, titleFromPrompts } from './text/prompt-titles.ts'
 export { type Unit, unitsOf } from './text/units.ts'

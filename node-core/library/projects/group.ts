@@ -145,6 +145,7 @@ export function group(input: GroupInput): Groups {
       services: [],
       rule: isPrivate ? 'private' : (own?.rule ?? 'usual'),
       ...(own?.circle && { circle: own.circle, assistantsSearchCircle: own.assistantsSearchCircle ?? false }),
+      ...(own?.circle && own.offersSummary && { offersSummary: true }),
       members: [],
       remotes: [],
       upstreams: [],

@@ -172,15 +172,18 @@ export function projectHandlers(
       await context.records(account).update((batch) => batch.add(projectSettings, id, { name, created: true, rule: 'usual' }))
       return { id, name, repositories: [], folders: [], services: [], rule: 'usual', conversations: 0, updated: null }
     },
-    'projects.update': ({ project: id, name, rule, circle, assistantsSearchCircle, ...confirmation }, call) =>
+    'projects.update': ({ project: id, name, rule, circle, assistantsSearchCircle, offersSummary, ...confirmation }, call) =>
       change(call, confirmation, async (groups) => {
         const project = await findProject(groups, call.scope, id)
-        if (isToken(call) && (circle !== undefined || assistantsSearchCircle !== undefined || (rule && rule !== 'private')))
+        if (
+          isToken(call) &&
+          ([circle, assistantsSearchCircle, offersSummary].some((one) => one !== undefined) || (rule && rule !== 'private'))
+        )
           throw new VivimError('forbidden', 'A token can only rename a project or make it private.')
         if (circle && !(await isMember(call.account, circle))) throw new VivimError('not-found', 'There is no such circle.')
         const old = settingsOf(groups, project)
         const linked = circle === undefined ? old.circle : (circle ?? undefined)
-        if (!linked && (rule === 'offer' || assistantsSearchCircle))
+        if (!linked && (rule === 'offer' || assistantsSearchCircle || offersSummary))
           throw new VivimError('bad-request', 'circle: choose one first.')
         const settings: Settings = {
           ...old,
@@ -188,6 +191,7 @@ export function projectHandlers(
           rule: rule ?? (old.rule === 'offer' && !linked ? 'usual' : old.rule),
           circle: linked,
           assistantsSearchCircle: assistantsSearchCircle ?? (linked === old.circle && old.assistantsSearchCircle),
+          offersSummary: offersSummary ?? (linked === old.circle && old.offersSummary),
         }
         const inherited = rule && rule !== 'private' ? withoutInheritedRule(groups, project) : []
         return { project: project.id, settings: [[project.id, settings], ...inherited] }

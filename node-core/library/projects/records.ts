@@ -14,6 +14,7 @@ const settings = z.object({
   rule: z.enum(projectRules),
   circle: z.string().optional(),
   assistantsSearchCircle: z.boolean().optional(),
+  offersSummary: z.boolean().optional(),
   mergedInto: z.string().optional(),
 })
 export type Settings = z.output<typeof settings>

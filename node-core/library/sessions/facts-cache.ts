@@ -1,79 +1,134 @@
-/** Keeps each conversation's facts until it changes, because reading them decodes all its messages. */
-
+/**
+ * Stores what was derived from each conversation, encrypted, and brings it up to date when it is read.
+ * Invariant: a row is erased once any content that it came from is deleted or undone. It outlives mere growth, so that only new turns are read.
+ */
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith } from '../../base/feature.ts'
 import type { Did } from '../../contract/ids.ts'
+import { createLocks } from '../../util/lock.ts'
 import {
   type AccountRef,
-  asOwner,
   type Library,
   READERS_REVISION,
   type StoredRow,
   states,
   type VisibleConversation,
+  visibleExtent,
 } from '../conversations/index.ts'
-import { readFacts, type SessionFacts } from './facts.ts'
+import type { AssistantText } from '../redaction/index.ts'
+import { readFacts, type SessionFacts, type SessionTurns } from './facts.ts'
 
 export type Versioned = Pick<StoredRow, 'id' | 'version'>
+interface Parts {
+  facts: SessionFacts
+  turns: SessionTurns
+  /** Lines that have passed the assistant's filter, which may have to read the whole conversation. */
+  checked: Map<string, AssistantText>
+}
+type Held = Awaited<ReturnType<typeof visibleExtent>>
+type Row = Versioned & Partial<Parts> & { revision?: string; held?: Held }
+
 export interface FactsCache {
-  of(shown: VisibleConversation): Promise<SessionFacts>
+  of<Part extends 'facts' | 'turns'>(shown: VisibleConversation, part: Part): Promise<Parts[Part]>
   /** Undefined for those that have not been read since they changed. */
-  known(account: Did, rows: readonly Versioned[]): Promise<(SessionFacts | undefined)[]>
-  /** Soon erases the facts of conversations that were deleted or have changed. */
+  known<Part extends keyof Parts>(account: Did, rows: readonly Versioned[], part: Part): Promise<(Parts[Part] | undefined)[]>
+  keepChecked(shown: VisibleConversation, checked: Parts['checked']): Promise<void>
+  /** Soon erases what came from deleted content. */
   sweep(account: AccountRef): void
 }
 
+/** Raise the first number when a rule of the summary changes. */
+const REVISION = `1.${READERS_REVISION}`
 const SWEEP_DELAY_MS = 1000
-const ROWS_PER_STEP = 1000
+const ROWS_PER_STEP = 200
+const IDS = 2 ** 31
 
-/** One number for a conversation at one version. It is the sort value, so a sweep decrypts only what it erases. */
-const stampOf = ({ id, version }: Versioned): number => (version % 2 ** 21) * 2 ** 31 + (id % 2 ** 31)
+/** One number for a conversation at one version. It is the sort value, so a sweep decrypts only what has changed. */
+const stampOf = ({ id, version }: Versioned): number => (version % 2 ** 21) * IDS + (id % IDS)
+const keyOf = (id: number, part: keyof Parts): string => (part === 'facts' ? `${id}` : `${id}/${part}`)
+const parts = ['facts', 'turns', 'checked'] as const
 
 export function createFactsCache(context: ContextWith<'clock' | 'scheduler' | 'storage'>, library: Library): FactsCache {
   const tasks = context.scheduler.scope('erasing the facts of deleted sessions')
-  const cache = createCache<Versioned & { facts: SessionFacts; revision?: number }>(context, {
+  const cache = createCache<Row>(context, {
     name: 'sessions.facts',
     time: stampOf,
-    limits: () => ({ items: 200_000, bytes: 512 * 1024 * 1024 }),
+    limits: () => ({ items: 400_000, bytes: 512 * 1024 * 1024 }),
   })
+  const inTurn = createLocks()
+  /** By account and row: the outdated rows that a sweep has kept, with the version at which it last checked them. */
+  const outdated = new Map<number, Map<string, Pick<Row, 'id' | 'held'> & { key: string; checkedAt: number }>>()
 
-  const known: FactsCache['known'] = async (account, rows) => {
-    const stored = await cache.getMany(
-      account,
-      rows.map(({ id }) => String(id)),
-    )
-    return stored.map((one, at) =>
-      one?.revision === READERS_REVISION && one.version === rows[at]?.version ? one.facts : undefined,
-    )
-  }
+  const heldBy = (account: number, id: number, upTo?: number): Promise<Held> => visibleExtent(context.reader, account, id, upTo)
 
-  async function eraseStale({ id, did }: AccountRef): Promise<void> {
+  async function eraseStale({ id: account, did }: AccountRef): Promise<void> {
     if (await cache.isEmpty(did)) return
     const sql = 'SELECT id, version FROM conversation WHERE account = ? AND state = ?'
-    const current = new Set((await context.reader.all<Versioned>(sql, [id, states.shown])).map(stampOf))
+    const current = new Map(
+      (await context.reader.all<Versioned>(sql, [account, states.shown])).map((row) => [row.id % IDS, stampOf(row)]),
+    )
+    const before = outdated.get(account)
+    const kept: NonNullable<typeof before> = new Map()
     for (let cursor: string | undefined, more = true; more; ) {
       const page = await cache.scan(did, { cursor, limit: ROWS_PER_STEP })
-      for (const { sort, open } of page.rows) {
-        const stale = current.has(sort) ? undefined : open()
-        if (stale) await cache.delete(did, String(stale.id))
+      for (const { sort, cursor: name, open } of page.rows) {
+        const now = current.get(sort % IDS)
+        if (now === sort) continue
+        const seen = before?.get(name)
+        const row = seen ? undefined : open()
+        const stale =
+          seen ?? (row && { id: row.id, held: row.held, key: keyOf(row.id, parts.find((part) => row[part]) ?? 'facts') })
+        if (!stale) continue
+        const { id, held, key } = stale
+        const hasOnlyGrown = now && held && (seen?.checkedAt === now || (await heldBy(account, id, held.last)).sum === held.sum)
+        if (hasOnlyGrown) kept.set(name, { id, held, key, checkedAt: now })
+        else await cache.delete(did, key)
       }
       ;[cursor, more] = [page.rows.at(-1)?.cursor, page.more]
     }
+    outdated.set(account, kept)
   }
   const sweep = (account: AccountRef): void => tasks.soon(account.did, SWEEP_DELAY_MS, () => eraseStale(account))
+
+  const known: FactsCache['known'] = async (account, rows, part) => {
+    const stored = await cache.getMany(
+      account,
+      rows.map(({ id }) => keyOf(id, part)),
+    )
+    return stored.map((one, at) =>
+      one?.revision === REVISION && one.version === rows[at]?.version ? one[part] : undefined,
+    ) as never
+  }
+
+  async function keep({ account, row: { id, version } }: VisibleConversation, made: Partial<Parts>, held?: Held): Promise<void> {
+    for (const part of parts)
+      if (made[part])
+        await cache.put(account.did, keyOf(id, part), {
+          id,
+          version,
+          revision: REVISION,
+          ...(held && { held }),
+          [part]: made[part],
+        })
+    // It may have been deleted while it was read.
+    const sql = 'SELECT id FROM conversation WHERE account = ? AND id = ? AND version = ? AND state = ?'
+    if (!(await context.reader.get(sql, [account.id, id, version, states.shown]))) sweep(account)
+  }
 
   return {
     known,
     sweep,
-    async of(shown) {
-      const { account, row } = shown
-      const [stored] = await known(account.did, [row])
-      if (stored) return stored
-      const facts = await readFacts(library, shown)
-      await cache.put(account.did, String(row.id), { id: row.id, version: row.version, facts, revision: READERS_REVISION })
-      // It may have been deleted while it was read.
-      if ((await library.at(asOwner(account), row.id))?.row.version !== row.version) sweep(account)
-      return facts
-    },
+    keepChecked: (shown, checked) => keep(shown, { checked }),
+    of: (shown, part) =>
+      inTurn(`${shown.account.id}/${shown.row.id}`, async () => {
+        const { account, row } = shown
+        const [stored] = await known(account.did, [row], part)
+        if (stored) return stored
+        const held = await heldBy(account.id, row.id)
+        const earlier = await cache.get(account.did, keyOf(row.id, 'turns'))
+        const made = await readFacts(library, shown, earlier?.revision === REVISION ? earlier.turns : undefined)
+        await keep(shown, made, held)
+        return made[part] as never
+      }),
   }
 }

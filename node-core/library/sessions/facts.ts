@@ -1,25 +1,22 @@
-/** Reads a conversation once, and keeps what its header, its project's page and the offers need. */
-import type { Message } from '../../contract/content.ts'
+/** Reads the turns of a conversation that are new or have changed, and adds up what all of them show. */
+import { createHash } from 'node:crypto'
+import { setImmediate } from 'node:timers/promises'
+import type { Outcome } from '../../contract/api/library/sessions.ts'
 import { MINUTE } from '../../contract/durations.ts'
-import { type ConversationId, type UnitId, unitIdOf } from '../../contract/ids.ts'
-import { type ChangedFile, totalChanges } from '../../text/tools/changes.ts'
-import { pairResults, stepOf, type ToolUnit } from '../../text/tools/steps.ts'
-import { commitsIn } from '../../text/tools/work.ts'
+import type { ConversationId } from '../../contract/ids.ts'
+import type { ChangedFile } from '../../text/tools/changes.ts'
 import { mapInSteps } from '../../util/in-steps.ts'
-import { idOfEntry, isSubagent, type Library, unitsOf, type VisibleConversation } from '../conversations/index.ts'
-import { createUsageReader, rootThreadOf, type Usage, valueAt } from './usage.ts'
+import { idOfEntry, isSubagent, type Library, type TreeEntry, type VisibleConversation } from '../conversations/index.ts'
+import { segmentsOf } from './segments.ts'
+import { filesOf, limits, type Summary, summarize } from './summary.ts'
+import { type Origin, readTurn, type TurnMessage, type TurnRecord } from './turn.ts'
+import { createUsageReader, rootThreadOf, type Usage, type UsageState, valueAt } from './usage.ts'
 
-/** The tool call that did something. */
-interface Origin {
-  unit: UnitId
-  time: number | null
-}
-export interface SessionFacts {
-  conversation: ConversationId
+/** What lists and a project's page need. Files, commits and usage count all branches. */
+export interface SessionFacts extends Outcome {
   /** The working folder, as the transcript gives it. */
   folder: string | undefined
   duration: number
-  branch: string | null
   files: (ChangedFile & Origin)[]
   commits: ({ hash: string; subject: string } & Origin)[]
   usage: Usage
@@ -27,50 +24,37 @@ export interface SessionFacts {
   answers: number
   calls: number
   isSubagent: boolean
+  /** Its words may be other people's: it continues another conversation, or its agent read their posts. */
+  mayQuoteOthers: boolean
+}
+
+interface StoredTurn extends TurnRecord {
+  /** Differs whenever the turn's messages do. */
+  stamp: string
+  isActive: boolean
+  usage: Usage
+  /** As they were after this turn. */
+  threads: UsageState['threads']
+}
+export interface SessionTurns {
+  turns: StoredTurn[]
+  requests: UsageState['requests']
 }
 
 const LONGEST_PAUSE = 30 * MINUTE
 const MESSAGES_PER_STEP = 100
-/** These bound a session's facts, whatever its transcript holds. */
-const limits = { files: 1000, commits: 500, path: 1000, branch: 200 } as const
+const MAX_BRANCH = 200
+const FEW_CALLS = 3
 
-function toolsIn(message: Message, id: Parameters<typeof unitIdOf>[0]): (ToolUnit & Origin)[] {
-  if (!message.parts.some(({ type }) => type === 'tool-call' || type === 'tool-result')) return []
-  return unitsOf(message).flatMap(({ index, part: at, kind, text }) => {
-    const part = message.parts[at]
-    if (part?.type !== 'tool-call' && part?.type !== 'tool-result') return []
-    const origin = { unit: unitIdOf(id, index), time: message.time ?? null }
-    const own = part.type === 'tool-call' ? { data: part.input } : { error: part.error }
-    const tool = { kind, text, name: part.name, call: part.id, ...own, ...origin }
-    // `stepOf` remembers its diffs, so they are computed here, between the pauses for other requests.
-    if (kind === 'tool-call') stepOf(tool)
-    return tool
-  })
-}
+/** Nothing was answered, or it is one exchange in which the agent did next to nothing. */
+export const isTrivial = ({ prompts, answers, calls, files, commits }: SessionFacts): boolean =>
+  prompts === 0 || answers === 0 || (prompts === 1 && calls < FEW_CALLS && files.length + commits.length === 0)
 
-function workIn(tools: readonly (ToolUnit & Origin)[]): Pick<SessionFacts, 'files' | 'commits' | 'calls'> {
-  const results = pairResults(tools)
-  const calls = tools.filter(({ kind }) => kind === 'tool-call')
-  const origins = new Map<string, Origin>()
-  const commits: SessionFacts['commits'] = []
-  const changes = calls.flatMap((call) => {
-    const [step, result, origin] = [stepOf(call), results.get(call), { unit: call.unit, time: call.time }]
-    if (step.kind === 'shell')
-      commits.push(...commitsIn(step.command, result?.text ?? '').map((made) => ({ ...made, ...origin })))
-    if (step.kind !== 'edit' || result?.error) return []
-    for (const { path } of step.changes) if (!origins.has(path)) origins.set(path, origin)
-    return step.changes
-  })
-  const files = totalChanges(changes).flatMap((file) => {
-    const origin = origins.get(file.path)
-    return origin && file.path.length <= limits.path ? { ...file, ...origin } : []
-  })
-  return {
-    files: files.slice(0, limits.files),
-    commits: commits.slice(-limits.commits).map(({ hash, subject, unit, time }) => ({ hash, subject, unit, time })),
-    calls: calls.length,
-  }
-}
+export const summaryFrom = ({ turns }: SessionTurns, folder: string | undefined): Summary =>
+  summarize(
+    turns.filter(({ isActive }) => isActive),
+    folder,
+  )
 
 function durationOf(times: number[]): number {
   times.sort((a, b) => a - b)
@@ -78,34 +62,94 @@ function durationOf(times: number[]): number {
   return Math.round(gaps.reduce((sum, gap) => (gap > LONGEST_PAUSE ? sum : sum + gap), 0))
 }
 
-export async function readFacts(library: Library, shown: VisibleConversation): Promise<SessionFacts> {
-  const [tree, extra] = await Promise.all([library.tree(shown), library.extra(shown)])
-  const reader = createUsageReader(shown.source, rootThreadOf(shown.head.key, extra))
-  let branch = valueAt(extra, 'gitBranch') ?? valueAt(extra, 'git', 'branch')
-  let [prompts, answers] = [0, 0]
-  const tools = await mapInSteps(tree.entries, MESSAGES_PER_STEP, async (entries) => {
-    const messages = await library.messagesAt(tree, entries)
-    return entries.flatMap((entry, at) => {
-      const message = messages[at]
-      if (!message) return []
-      reader.add(message)
-      if (!message.folded) branch = message.extra?.['gitBranch'] ?? branch
-      const isSaid = !message.folded && !message.hidden && message.parts.some(({ type }) => type === 'text')
-      if (isSaid && message.role === 'user') prompts++
-      if (isSaid && message.role === 'assistant') answers++
-      return toolsIn(message, idOfEntry(shown.id, entry.id))
+function stampOf(conversation: ConversationId, entries: readonly TreeEntry[], isActive: boolean): string {
+  const hash = createHash('sha256').update(`${conversation} ${isActive}`)
+  return hash
+    .update(entries.map(({ id, hash }) => id + hash).join(''))
+    .digest('base64url')
+    .slice(0, 16)
+}
+
+/** `known` is the result for an earlier version of the conversation. Only the turns that differ from it are loaded. */
+export async function readFacts(
+  library: Library,
+  shown: VisibleConversation,
+  known: SessionTurns | undefined,
+): Promise<{ facts: SessionFacts; turns: SessionTurns }> {
+  const [tree, extra] = await Promise.all([library.indexed(shown), library.extra(shown)])
+  const [all, active] = [tree.index.preorder(), tree.index.path()]
+  const entries = all.slice(0, all.length)
+  const path = new Set(active.slice(0, active.length).map(({ id }) => id))
+  const byStamp = new Map(known?.turns.map((turn) => [turn.stamp, turn]))
+  const requests = known?.requests ?? new Map()
+  const turns: StoredTurn[] = []
+
+  const load = (some: readonly TreeEntry[]): Promise<(TurnMessage & { key: string })[]> =>
+    mapInSteps(some, MESSAGES_PER_STEP, async (step) => {
+      const messages = await library.messagesAt(tree, step)
+      return step.flatMap(({ id }, at) => {
+        const message = messages[at]
+        return message ? { ...message, key: message.id, id: idOfEntry(shown.id, id), isAside: !path.has(id) } : []
+      })
     })
-  })
-  return {
-    conversation: shown.id,
-    folder: shown.head.registers.project?.[0]?.id,
-    duration: durationOf(tree.entries.flatMap(({ time }) => time ?? [])),
-    // Claude Code writes HEAD outside a repository.
-    branch: typeof branch === 'string' && branch !== '' && branch !== 'HEAD' ? branch.slice(0, limits.branch) : null,
-    ...workIn(tools),
-    usage: reader.usage,
-    prompts,
-    answers,
-    isSubagent: isSubagent(shown.head.key, extra),
+
+  for (const { entries: own, isActive } of segmentsOf(entries, path)) {
+    const stamp = stampOf(shown.id, own, isActive)
+    const kept = byStamp.get(stamp)
+    if (kept) {
+      turns.push(kept)
+      continue
+    }
+    await setImmediate()
+    // The tree has a subagent's steps before or after the rest of the turn.
+    const inOrder = own.every(({ time }) => time !== undefined) && own.some(({ id }) => !path.has(id))
+    const messages = await load(inOrder ? own.toSorted((a, b) => (a.time ?? 0) - (b.time ?? 0)) : own)
+    if (messages.length === 0) continue
+    const threads = structuredClone(turns.at(-1)?.threads ?? new Map())
+    const reader = createUsageReader(shown.source, rootThreadOf(shown.head.key, extra), { threads, requests })
+    for (const message of messages) reader.add({ ...message, id: message.key, parent: null })
+    const asking = tree.index.entry(tree.index.find(own[0]?.parent ?? ''))
+    const record = await readTurn(messages, await load(asking ? [asking] : []))
+    // A large message may not have arrived from another device yet.
+    const isComplete = !messages.some(({ parts }) => parts.some((part) => part.type === 'unknown' && part.kind === 'awaited'))
+    turns.push({ ...record, stamp: isComplete ? stamp : '', isActive, usage: reader.usage, threads })
   }
+
+  const folder = shown.head.registers.project?.[0]?.id
+  const { outcome, unfinished, failing } = summaryFrom({ turns, requests }, folder)
+  const events = turns.flatMap((turn) => turn.events)
+  const total = (field: 'prompts' | 'answers' | 'calls'): number => turns.reduce((sum, turn) => sum + turn[field], 0)
+  const usage: Usage = new Map()
+  for (const [model, rows] of Map.groupBy(
+    turns.flatMap((turn) => [...turn.usage]),
+    ([model]) => model,
+  ))
+    usage.set(
+      model,
+      rows.flatMap(([, counts]) => counts),
+    )
+  const branch =
+    turns.findLast((turn) => turn.branch !== undefined)?.branch ?? valueAt(extra, 'gitBranch') ?? valueAt(extra, 'git', 'branch')
+  const facts: SessionFacts = {
+    conversation: shown.id,
+    outcome,
+    unfinished,
+    failing: failing?.command ?? null,
+    // Claude Code writes HEAD outside a repository.
+    branch: typeof branch === 'string' && branch !== '' && branch !== 'HEAD' ? branch.slice(0, MAX_BRANCH) : null,
+    folder,
+    duration: durationOf(entries.flatMap(({ time }) => time ?? [])),
+    files: filesOf(events.filter((event) => event.kind === 'edit')),
+    commits: events
+      .filter((event) => event.kind === 'commit')
+      .slice(-limits.commits)
+      .map(({ hash, subject, unit, time }) => ({ hash, subject, unit, time })),
+    usage,
+    prompts: total('prompts'),
+    answers: total('answers'),
+    calls: total('calls'),
+    isSubagent: isSubagent(shown.head.key, extra),
+    mayQuoteOthers: Boolean(extra?.['continuedFrom'] ?? extra?.['savedFrom']) || turns.some(({ readOthers }) => readOthers),
+  }
+  return { facts, turns: { turns, requests } }
 }

@@ -1,4 +1,6 @@
-/** The interface of sessions' facts for other features. */
-export type { SessionFacts } from './facts.ts'
+/** The interface of sessions' summaries for other features. */
+export { isTrivial, type SessionFacts } from './facts.ts'
 export type { FindSession, SessionSource, SessionState } from './session-source.ts'
 export type { Sessions } from './sessions.ts'
+export { type Summary, summarize } from './summary.ts'
+export { readTurn, type TurnMessage } from './turn.ts'

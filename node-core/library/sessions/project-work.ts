@@ -19,7 +19,7 @@ const isAbsolute = (path: string): boolean => /^(?:[a-z]:)?\//i.test(path)
 const nestedWorktree = /^(?:\.\w+\/worktrees|\.worktrees)\/[^/]+\//
 
 /** A file's path within its checkout, which is the same in every worktree. Undefined for a file elsewhere, such as a plan. */
-function pathInProject(changed: string, folder: string | undefined, roots: readonly string[]): string | undefined {
+export function pathInProject(changed: string, folder: string | undefined, roots: readonly string[]): string | undefined {
   const path = withSlashes(changed.split(' → ').at(-1) ?? changed)
   const base = withSlashes(folder ?? '')
   if (!isAbsolute(base)) return path

@@ -1,26 +1,32 @@
-/** What agents did: the facts of a session, and their sums for a project. */
+/** What agents did: the summary of a session, its sums for a project, and the turn that wrote a line. */
 
 import type { ContextWith, Feature } from '../../base/feature.ts'
-import { RUNNING_MS, type sessions } from '../../contract/api/library/sessions.ts'
+import { type Blame, RUNNING_MS, type sessions } from '../../contract/api/library/sessions.ts'
 import { sources } from '../../contract/content.ts'
 import { DAY, MINUTE } from '../../contract/durations.ts'
-import { ignoreErrors } from '../../contract/errors.ts'
-import type { ConversationId } from '../../contract/ids.ts'
+import { ignoreErrors, VivimError } from '../../contract/errors.ts'
+import type { ConversationId, Cursor } from '../../contract/ids.ts'
+import { isAgentSession } from '../../contract/library/agent-sources.ts'
 import { mapInSteps } from '../../util/in-steps.ts'
 import {
   type Library,
   matchingIdsQuery,
+  openPath,
   type ScopedAccount,
   type ScopedCall,
   type StoredRow,
   scoped,
+  type VisibleConversation,
 } from '../conversations/index.ts'
 import { findProject, type Groups } from '../projects/index.ts'
-import type { SessionFacts } from './facts.ts'
+import { type AssistantText, assistantFilter } from '../redaction/index.ts'
+import { type BlameRequest, createBlame, type Readable } from './blame.ts'
+import { type SessionFacts, summaryFrom } from './facts.ts'
 import { createFactsCache } from './facts-cache.ts'
 import { latestCommits, mostChangedFiles } from './project-work.ts'
 import { resumeCommand } from './resume.ts'
 import type { FindSession } from './session-source.ts'
+import type { Summary } from './summary.ts'
 import { tokensOf } from './usage.ts'
 
 interface SessionsDeps {
@@ -31,6 +37,13 @@ interface SessionsDeps {
 export interface Sessions extends Feature<typeof sessions> {
   /** Error: `not-found`. */
   factsOf(call: ScopedCall, conversation: ConversationId): Promise<SessionFacts>
+  /** Undefined if they would have to be read first. */
+  knownFactsOf(call: ScopedCall, conversation: ConversationId): Promise<SessionFacts | undefined>
+  summaryOf(call: ScopedCall, conversation: ConversationId): Promise<Summary>
+  /** Passes the lines of a session's outcome through the assistant's filter, and keeps the result until the session changes. */
+  checked(call: ScopedCall, conversation: ConversationId, lines: readonly string[]): Promise<AssistantText[]>
+  /** Without a project, it looks in all. */
+  blame(call: ScopedCall, project: string | undefined, request: BlameRequest, readable?: Readable): Promise<Blame>
 }
 
 type Row = Pick<StoredRow, 'id' | 'version' | 'updated' | 'source'>
@@ -40,6 +53,8 @@ const WEEKS = 52
 const ROWS_PER_STEP = 200
 /** How long one call reads sessions before it answers with those that it has. */
 const READING_MS = 400
+const BLAME_READING_MS = 15_000
+const TURNS_PER_STEP = 20
 /** A copy of an old session has a new file. So its last message must be recent too, allowing for the wait until it is imported. */
 const RECENT_MS = 30 * MINUTE
 
@@ -49,20 +64,68 @@ export function createSessions(
 ): Sessions {
   const { clock, accountOf } = context
   const cache = createFactsCache(context, library)
-  const factsOf: Sessions['factsOf'] = async (call, id) => cache.of(await library.find(scoped(accountOf, call), id))
+  const find = (call: ScopedCall, id: ConversationId) => library.find(scoped(accountOf, call), id)
+  const factsOf: Sessions['factsOf'] = async (call, id) => cache.of(await find(call, id), 'facts')
+
+  async function summaryOf(call: ScopedCall, id: ConversationId): Promise<Summary> {
+    const shown = await find(call, id)
+    return summaryFrom(await cache.of(shown, 'turns'), shown.head.registers.project?.[0]?.id)
+  }
+
+  async function checked(call: ScopedCall, id: ConversationId, lines: readonly string[]): Promise<AssistantText[]> {
+    const shown = await find(call, id)
+    const [known] = await cache.known(call.account, [shown.row], 'checked')
+    const kept = lines.flatMap((line) => known?.get(line) ?? [])
+    if (kept.length === lines.length) return kept
+    const source = async () => (await openPath(library, scoped(accountOf, call), id)).messages()
+    const made = await assistantFilter({}).excerpts(lines, source)
+    await cache.keepChecked(shown, new Map(made.map((text, at) => [lines[at] ?? '', text])))
+    return made
+  }
+
+  /** Newest first. */
+  async function rowsOf(account: ScopedAccount, project: string | undefined): Promise<Row[]> {
+    const ids = await matchingIdsQuery(library.facets, account, project ? { project: [project] } : {})
+    const sql = `SELECT id, version, updated, source FROM conversation WHERE account = ? AND id IN (${ids.sql}) ORDER BY updated DESC`
+    return await context.reader.all<Row>(sql, [account.id, ...ids.parameters])
+  }
+
+  async function blame(
+    call: ScopedCall,
+    project: string | undefined,
+    request: BlameRequest,
+    readable?: Readable,
+  ): Promise<Blame> {
+    const account = scoped(accountOf, call)
+    const rows = (await rowsOf(account, project)).filter(({ source }) => isAgentSession(sources[source] ?? ''))
+    const search = createBlame(library, request, readable)
+    const until = clock.monotonic() + BLAME_READING_MS
+    const pending = await mapInSteps(rows, TURNS_PER_STEP, async (some) => {
+      const known = await cache.known(account.did, some, 'turns')
+      const unread: Row[] = []
+      for (const [at, row] of some.entries()) {
+        if (!known[at] && clock.monotonic() > until) unread.push(row)
+        else {
+          const shown = known[at] ? undefined : await library.at(account, row.id)
+          const turns = known[at] ?? (shown && (await cache.of(shown, 'turns').catch(ignoreErrors('not-found'))))
+          if (turns) search.add(row.id, turns)
+        }
+      }
+      return unread
+    })
+    return { ...(await search.finish((local) => library.at(account, local))), pending: pending.length }
+  }
 
   /** A project with its conversations, newest first. */
   async function open(call: ScopedCall, id: string) {
     const account = scoped(accountOf, call)
     const project = await findProject(await groups(account.id), call.scope, id)
-    const ids = await matchingIdsQuery(library.facets, account, { project: [project.id] })
-    const sql = `SELECT id, version, updated, source FROM conversation WHERE account = ? AND id IN (${ids.sql}) ORDER BY updated DESC`
-    return { account, project, rows: await context.reader.all<Row>(sql, [account.id, ...ids.parameters]) }
+    return { account, project, rows: await rowsOf(account, project.id) }
   }
 
   /** The facts that are stored, and as many more as can be read in a short time. */
   async function factsSoFar(account: ScopedAccount, rows: readonly Row[], signal: AbortSignal) {
-    const all = await mapInSteps(rows, ROWS_PER_STEP, (some) => cache.known(account.did, some))
+    const all = await mapInSteps(rows, ROWS_PER_STEP, (some) => cache.known(account.did, some, 'facts'))
     const until = clock.monotonic() + READING_MS
     let pending = 0
     for (const [at, row] of rows.entries()) {
@@ -70,7 +133,7 @@ export function createSessions(
       if (signal.aborted || clock.monotonic() > until) pending++
       else {
         const shown = await library.at(account, row.id)
-        all[at] = shown && (await cache.of(shown).catch(ignoreErrors('not-found')))
+        all[at] = shown && (await cache.of(shown, 'facts').catch(ignoreErrors('not-found')))
       }
     }
     return { known: all.filter((facts) => facts !== undefined), pending }
@@ -83,8 +146,46 @@ export function createSessions(
 
   return {
     factsOf,
+    knownFactsOf: async (call, id) => (await cache.known(call.account, [(await find(call, id)).row], 'facts'))[0],
+    summaryOf,
+    checked,
+    blame,
     openAccount: cache.sweep,
     handlers: {
+      async 'conversations.summary'({ conversation }, call) {
+        const { turns, ...summary } = await summaryOf(call, conversation)
+        return { ...summary, turns: turns.length, branch: (await factsOf(call, conversation)).branch }
+      },
+      async 'conversations.turns'({ conversation, cursor, limit }, call) {
+        const { turns } = await summaryOf(call, conversation)
+        if (cursor && !/^\d{1,9}$/.test(cursor)) throw new VivimError('bad-request', 'cursor: not valid for this list.')
+        const [start, end] = [Number(cursor ?? 0), Number(cursor ?? 0) + limit]
+        return { items: turns.slice(start, end), next: end < turns.length ? (String(end) as Cursor) : null, total: turns.length }
+      },
+      async 'conversations.outcomes'({ conversations }, call) {
+        const found: VisibleConversation[] = []
+        for (const id of new Set(conversations)) {
+          const shown = await find(call, id).catch(ignoreErrors('not-found'))
+          if (shown && isAgentSession(shown.source)) found.push(shown)
+        }
+        const { known, pending } = await factsSoFar(
+          scoped(accountOf, call),
+          found.map(({ row }) => row),
+          call.signal,
+        )
+        const items = known.map(({ conversation, outcome, branch, unfinished, failing }) => ({
+          conversation,
+          outcome,
+          branch,
+          unfinished,
+          failing,
+        }))
+        return { items, pending }
+      },
+      async 'projects.blame'({ project, ...request }, call) {
+        const { id } = await findProject(await groups(accountOf(call.account).id), call.scope, project)
+        return await blame(call, id, request)
+      },
       async 'conversations.work'({ conversation }, call) {
         const { duration, branch, files, usage } = await factsOf(call, conversation)
         return { duration, branch, files: files.map(({ unit: _unit, time: _time, ...file }) => file), tokens: tokensOf([usage]) }

@@ -76,14 +76,21 @@ export function rootThreadOf(key: string, extra: unknown): unknown {
   return valueAt(extra, 'rootThread') ?? valueAt(copied, 'payload', 'id') ?? valueAt(extra, 'forked_from_id') ?? key
 }
 
-/** Give `add` a session's messages in order. `root` is from {@link rootThreadOf}. */
-export function createUsageReader(source: Source, root?: unknown): { usage: Usage; add(message: Message): void } {
-  const usage: Usage = new Map()
+/** What a reader carries from one turn to the next. */
+export interface UsageState {
   /** Codex's running totals and model, for the main thread and each subagent. */
-  const threads = new Map<string, { totals: number[]; model: string | undefined }>()
-
+  threads: Map<string, { totals: number[]; model: string | undefined }>
   /** The first request of each response. A side question repeats responses under a request of its own. */
-  const requests = new Map<unknown, unknown>()
+  requests: Map<unknown, unknown>
+}
+
+/** Give `add` a session's messages in order. `root` is from {@link rootThreadOf}. It changes the state that it is given. */
+export function createUsageReader(
+  source: Source,
+  root?: unknown,
+  { threads, requests }: UsageState = { threads: new Map(), requests: new Map() },
+): { usage: Usage; add(message: Message): void } {
+  const usage: Usage = new Map()
 
   function note(model: string | undefined, identity: unknown[], counts: Counts): void {
     if (counts.every((count) => count === 0)) return

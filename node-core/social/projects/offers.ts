@@ -8,7 +8,7 @@ import type { ConversationId } from '../../contract/ids.ts'
 import type { Call, Handlers } from '../../contract/method.ts'
 import { rolePermissions } from '../../contract/social/policy.ts'
 import { matchingIdsQuery, rowsAt, type ScopedCall, scoped } from '../../library/conversations/index.ts'
-import type { SessionFacts, Sessions } from '../../library/sessions/index.ts'
+import { isTrivial, type Sessions } from '../../library/sessions/index.ts'
 import type { Circles } from '../circles/index.ts'
 import { answeredOffers, type ProjectReads } from './links.ts'
 
@@ -22,11 +22,6 @@ export interface OfferDeps extends ProjectReads {
 const QUIET_MS = 30 * MINUTE
 /** Without this limit, setting the rule would offer a project's whole history. */
 const OFFERED_MS = 14 * DAY
-const FEW_CALLS = 3
-
-/** Nothing was answered, or it is one exchange in which the agent did next to nothing. */
-const isTrivial = ({ prompts, answers, calls, files, commits }: SessionFacts): boolean =>
-  prompts === 0 || answers === 0 || (prompts === 1 && calls < FEW_CALLS && files.length + commits.length === 0)
 
 export function offerHandlers(
   context: ContextWith<'accountOf' | 'clock' | 'reader' | 'records'>,
@@ -38,7 +33,7 @@ export function offerHandlers(
     const all = await groups(account.id)
     const now = context.clock.now()
     const found: Offer[] = []
-    for (const { id, name, rule, circle } of all.projects.values()) {
+    for (const { id, name, rule, circle, offersSummary } of all.projects.values()) {
       const roster = rule === 'offer' && circle ? await circles.roster(did, circle) : undefined
       const role = roster?.members.get(did)?.role
       if (!roster || !role || !rolePermissions[role].includes('share')) continue
@@ -51,7 +46,12 @@ export function offerHandlers(
         if (!shown || shown.source === 'vivim') continue
         const { title } = (await library.labels.titled(shown)).head
         const about = { conversation: shown.id, title, source: shown.source, updated: row.updated }
-        found.push({ ...about, project: { id, name }, circle: { id: roster.id, name: roster.name } })
+        found.push({
+          ...about,
+          project: { id, name },
+          circle: { id: roster.id, name: roster.name },
+          ...(offersSummary && { summary: true }),
+        })
       }
     }
     return found.sort((a, b) => b.updated - a.updated)
@@ -69,7 +69,8 @@ export function offerHandlers(
         if (!facts || facts.isSubagent || isTrivial(facts)) continue
         // It may have been shared before the project had this circle.
         const shares = await sharesOf(call, [offer.conversation])
-        if (!shares.some(({ policy }) => policy.circles.includes(offer.circle.id))) items.push(offer)
+        if (!shares.some(({ policy }) => policy.circles.includes(offer.circle.id)))
+          items.push({ ...offer, outcome: facts.outcome })
       }
       return { items, next: null }
     },

@@ -22,6 +22,7 @@ import { excerptOf, quotedText } from './content/excerpt.ts'
 import { countNotUnderstood, notUnderstoodIn } from './content/not-understood.ts'
 import { ownTitle } from './content/own-words.ts'
 import { type AccountCall, requireShareable, selectUnits, type Unit } from './content/select.ts'
+import { summaryUnits } from './content/summary.ts'
 import type { SharingDeps } from './deps.ts'
 import { postIdOf } from './messages.ts'
 import { needsPackage, newKey, type OpenPackage, readBlob, smallPackage, storePackage } from './packages.ts'
@@ -109,13 +110,15 @@ export async function prepare(
   // An edit must not add sub-agents' steps that the share did not have.
   const steps = hashOf(selected.steps.slice(0, units.length).flat())
   const withSteps = !pinned || pinned.steps === steps
+  const checks = await checksFor(deps, call, given.nameModel)
   const composed = await compose(
     {
       units: withSteps ? units.flatMap((_, at) => [...(selected.shared[at] ?? []), ...(selected.steps[at] ?? [])]) : shared,
+      summary: source.summary ? await summaryUnits(deps.library, call, source, shared, checks.words) : [],
       title: title && ownTitle(title, [...units, ...selected.removed], shared),
       quote,
       stepsNotShared: pinned ? old?.content.stepsNotShared : selected.agentCalls.notShared || undefined,
-      ...(await checksFor(deps, call, given.nameModel)),
+      ...checks,
       textsOnly,
       readBlob: (id) => readBlob(deps, call.account, id),
     },

@@ -1,4 +1,5 @@
 /** `file:PATH` and `commit:HASH` in a query, and the tool calls that satisfy them. Pure. */
+import { summaryNames } from './shared-summary.ts'
 import { pairResults, stepOf, type ToolUnit } from './steps.ts'
 
 export interface WorkCondition {
@@ -58,7 +59,7 @@ function isSameFile(changed: string, wanted: string): boolean {
   return path === wanted || path.endsWith(`/${wanted}`) || wanted.endsWith(`/${path}`)
 }
 
-/** The first call that changed the file or made the commit, with the path or git's line about the commit. */
+/** The first call that changed the file or made the commit, with the path or git's line about the commit. A post's summary counts too. */
 export function findWork<T extends ToolUnit>(
   units: readonly T[],
   { kind, value }: WorkCondition,
@@ -71,6 +72,13 @@ export function findWork<T extends ToolUnit>(
     if (kind === 'commit' && step?.kind === 'shell') text = commitIn(step.command, result?.text ?? '', value)
     else if (kind === 'file' && step?.kind === 'edit' && !result?.error)
       text = step.changes.flatMap(({ path }) => path.split(' → ')).find((path) => isSameFile(path, value))
+    else if (unit.name === summaryNames[kind])
+      text = unit.text.split('\n').find((line) => {
+        const [hash = ''] = line.split(' ', 1)
+        return kind === 'file'
+          ? isSameFile(line.replace(/ \+\d+ −\d+$/, ''), value)
+          : hash.length >= SHORT_HASH && (hash.startsWith(value) || value.startsWith(hash))
+      })
     if (text) return { unit, text }
   }
   return undefined

@@ -7,6 +7,7 @@ import { useText } from '../../app/language/language.tsx'
 import { formatWhen } from '../../components/format/day.ts'
 import { sourceName } from '../../components/format/source-name.ts'
 import { Highlighted } from '../../components/highlighted.tsx'
+import { OutcomeLine } from '../../components/outcome-line.tsx'
 import { useSummary } from '../../queries/library/conversations.ts'
 import { useTitle } from '../../queries/library/first-words.ts'
 import type { Entry } from './entries.ts'
@@ -81,6 +82,7 @@ function Row({ entry, now, grouped, open, active, onActive, onMenu, selected, on
             {formatWhen(entry.time, now, intl, !grouped)}
           </time>
         )}
+        <OutcomeLine conversation={entry.id} source={entry.source} />
         <span className={css.facts}>
           <span>{sourceName(entry.source, text)}</span>
           {summary && <span>{text('library.messages', { count: summary.messages })}</span>}

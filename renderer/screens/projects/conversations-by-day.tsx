@@ -6,6 +6,7 @@ import { Button } from '../../components/button.tsx'
 import { DotSeparated } from '../../components/dotted.tsx'
 import { Empty } from '../../components/empty.tsx'
 import { sourceName } from '../../components/format/source-name.ts'
+import { OutcomeLine } from '../../components/outcome-line.tsx'
 import { Pending } from '../../components/social/controls.tsx'
 import { usePages } from '../../queries/api.ts'
 import css from './project.module.css'
@@ -29,6 +30,7 @@ export function ConversationsByDay({ project }: { project: string }) {
               <li key={id}>
                 <Link href={`/c/${id}`} className={css.row} data-conversation={id}>
                   <span dir="auto">{title ?? text('team.untitled')}</span>
+                  <OutcomeLine conversation={id} source={source} />
                   <small>
                     <DotSeparated
                       facts={[

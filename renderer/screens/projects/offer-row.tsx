@@ -58,6 +58,7 @@ export function OfferRow({ offer, isNext, refusal, report, skip }: Props) {
     items: [conversation],
     region: localRegion(),
     unchecked: [],
+    ...(offer.summary && { summary: true }),
     ...withSteps({}, sharedSteps),
   }))
   const [hasStarted, setStarted] = useState(false)
@@ -94,6 +95,7 @@ export function OfferRow({ offer, isNext, refusal, report, skip }: Props) {
         disabled={!isReady}
         onChange={({ target }) => setChoice({ isTicked: target.checked, after: refusal })}
       />
+      {offer.outcome?.[0] && <p dir="auto">{offer.outcome[0]}</p>}
       <p className={social.soft}>
         <DotSeparated
           facts={[

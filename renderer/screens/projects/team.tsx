@@ -14,7 +14,7 @@ import { usePages, useRead, useReload, useWrite } from '../../queries/api.ts'
 
 export default function Team({ project }: { project: Project }) {
   const text = useText()
-  const { id, rule, circle, assistantsSearchCircle = false, repositories } = project
+  const { id, rule, circle, assistantsSearchCircle = false, offersSummary = false, repositories } = project
   const { data, error } = useRead(circles['circles.list'], { limit: 200 })
   const update = useWrite(projects['projects.update'], { onSuccess: useReload('projects', 'social') })
   if (!data) return <Pending error={error} />
@@ -35,7 +35,7 @@ export default function Team({ project }: { project: Project }) {
   const hasRemote = repositories.some(({ remote }) => remote)
   // A project that offers its sessions needs a circle.
   const none = rule === 'offer' && linked ? [] : [['', text('team.circle.none')] as const]
-  const wanted = update.isPending ? update.variables.assistantsSearchCircle : undefined
+  const wanted = update.isPending ? update.variables : undefined
   return (
     <>
       <Select
@@ -50,10 +50,21 @@ export default function Team({ project }: { project: Project }) {
           <Checkbox
             role="switch"
             label={text('team.assistants')}
-            checked={wanted ?? assistantsSearchCircle}
+            checked={wanted?.assistantsSearchCircle ?? assistantsSearchCircle}
             onChange={({ target }) => update.mutate({ project: id, assistantsSearchCircle: target.checked })}
           />
           <p className={social.soft}>{text('team.assistants.more')}</p>
+        </div>
+      )}
+      {linked && rule === 'offer' && (
+        <div>
+          <Checkbox
+            role="switch"
+            label={text('team.summary')}
+            checked={wanted?.offersSummary ?? offersSummary}
+            onChange={({ target }) => update.mutate({ project: id, offersSummary: target.checked })}
+          />
+          <p className={social.soft}>{text('team.summary.more')}</p>
         </div>
       )}
       {update.error && <ErrorNotice error={update.error} />}

@@ -16,7 +16,7 @@ export async function importFile(node: Importer, path: string) {
 }
 
 /** `home` must be a temporary folder. */
-export function claudeSession(home: string, { cwd = '/work', start = Date.UTC(2026, 0, 1) } = {}) {
+export function claudeSession(home: string, { cwd = '/work', start = Date.UTC(2026, 0, 1), gitBranch = '' } = {}) {
   const sessionId = randomUUID()
   const folder = join(home, '.claude', 'projects', '-work')
   mkdirSync(folder, { recursive: true })
@@ -29,7 +29,10 @@ export function claudeSession(home: string, { cwd = '/work', start = Date.UTC(20
     const uuid = randomUUID()
     const message = { role: type, content, ...(type === 'assistant' && { id: `msg_${uuid}`, model: 'mock' }) }
     const timestamp = new Date(start + 1000 * lines++).toISOString()
-    appendFileSync(path, `${JSON.stringify({ type, uuid, parentUuid, sessionId, cwd, timestamp, message })}\n`)
+    appendFileSync(
+      path,
+      `${JSON.stringify({ type, uuid, parentUuid, sessionId, cwd, ...(gitBranch && { gitBranch }), timestamp, message })}\n`,
+    )
     parentUuid = uuid
   }
   return {

@@ -23,6 +23,7 @@ const project = z
     rule: z.enum(projectRules),
     circle: circleId.optional(),
     assistantsSearchCircle: z.boolean().optional(),
+    offersSummary: z.boolean().optional(),
     conversations: count,
     updated: time.nullable().describe('When its newest conversation changed.'),
   })
@@ -133,6 +134,10 @@ export const projects = defineMethods({
       rule: z.enum(projectRules).optional().describe('`offer` needs a circle.'),
       circle: circleId.nullable().optional(),
       assistantsSearchCircle: z.boolean().optional().describe('Turns off when the circle changes.'),
+      offersSummary: z
+        .boolean()
+        .optional()
+        .describe('Whether offers include the summary, with files, commits and errors. Turns off when the circle changes.'),
       ...confirmation,
     }),
     output: effects,

@@ -42,6 +42,10 @@ export const shareSource = z.object({
     .describe('Content that is otherwise left out of conversations and messages.'),
   toolOutput: z.boolean().optional().describe('False leaves out the results of the tool calls that `include` adds.'),
   attachments: z.boolean().optional().describe('False leaves out all files.'),
+  summary: z
+    .boolean()
+    .optional()
+    .describe('Begins with a summary of the turns that are shared whole. Its files, commits and errors come from tools.'),
   alt: z
     .array(z.strictObject({ unit: unitId, text: z.string().max(1500) }))
     .max(postLimits.attachments)

@@ -16,6 +16,8 @@ const offer = z
     updated: time,
     project: z.object({ id: projectId, name: z.string().nullable() }),
     circle: z.object({ id: circleId, name: z.string() }),
+    outcome: z.array(z.string()).optional(),
+    summary: z.boolean().optional().describe('True if the project’s offers are shared with their `summary`.'),
   })
   .meta({ id: 'Offer' })
 export type Offer = z.output<typeof offer>

@@ -1,14 +1,14 @@
 /**
- * Gives a stored agent session a better title than "ls", and tells which sessions are not worth listing. Both are derived when
- * they are read, so the log stays as it was imported.
+ * Gives a stored conversation a better title than "ls" or "New chat", and tells which sessions are not worth listing. Both are
+ * derived when they are read, so the log stays as it was imported.
  */
 import { LRUCache } from 'lru-cache'
 import type { Message, Source } from '../../../contract/content.ts'
 import { isVivimError } from '../../../contract/errors.ts'
 import { sourceFacts } from '../../../contract/library/sources.ts'
-import { isSmallTalk, isWeakTitle } from '../../../contract/library/title.ts'
+import { isPlaceholderTitle, isSmallTalk, isWeakTitle } from '../../../contract/library/title.ts'
 import { isObject } from '../../../util/is-object.ts'
-import { promptsIn, subjectIn, TITLE_WITHIN } from '../text/prompt-titles.ts'
+import { promptsIn, subjectIn, TITLE_WITHIN, titleFromAnswers, titleFromPrompts } from '../text/prompt-titles.ts'
 import type { VisibleConversation } from './visible.ts'
 
 export interface SessionLabels {
@@ -24,7 +24,7 @@ interface SessionContent {
   firstMessages(shown: VisibleConversation, count: number): Promise<Message[]>
 }
 interface Opening {
-  subject?: string
+  subject?: string | undefined
   isEmpty?: boolean
 }
 
@@ -66,13 +66,21 @@ export function createSessionLabels({ extra, firstMessages }: SessionContent): S
   const subagents = remembered(async (shown) => isSubagent(shown.head.key, await extra(shown)))
   const openings = remembered(async (shown): Promise<Opening> => {
     const start = await firstMessages(shown, FEW_MESSAGES)
-    const subject = subjectIn(start) ?? subjectIn(await firstMessages(shown, TITLE_WITHIN))
-    return subject ? { subject } : { isEmpty: shown.row.messages <= FEW_MESSAGES && asksNothing(start) }
+    const messages = subjectIn(start) ? start : await firstMessages(shown, TITLE_WITHIN)
+    const subject = subjectIn(messages)
+    if (subject) return { subject }
+    const isEmpty = shown.row.messages <= FEW_MESSAGES && asksNothing(start)
+    const first = isPlaceholderTitle(shown.head.title ?? '') ? titleFromPrompts(messages) : undefined
+    return { subject: (isEmpty ? undefined : titleFromAnswers(messages)) ?? first, isEmpty }
   })
   const isUnnamedSession = ({ source, head, row }: VisibleConversation): boolean =>
     agentSources.includes(source) && !row.document && head.edits.title?.value == null
-  const openingOf = async (shown: VisibleConversation): Promise<Opening | undefined> =>
-    isUnnamedSession(shown) && isWeakTitle(shown.head.title ?? '') ? await openings.of(shown) : undefined
+  async function openingOf(shown: VisibleConversation): Promise<Opening | undefined> {
+    const { head, row } = shown
+    const isChosen = row.document || head.edits.title?.value != null
+    const needsTitle = isUnnamedSession(shown) ? isWeakTitle : isPlaceholderTitle
+    return !isChosen && needsTitle(head.title ?? '') ? await openings.of(shown) : undefined
+  }
   return {
     async titled(shown) {
       const title = (await openingOf(shown))?.subject

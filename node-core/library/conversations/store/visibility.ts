@@ -35,6 +35,15 @@ export const visibleContributions = async (
   local: number,
 ): Promise<StoredContribution[]> =>
   (await reader.all<Row>(`${select} AND ${isShown} ORDER BY c.n`, [account, local])).map((row) => storedOf(row, account, keys))
+/** The last visible contribution up to `upTo`, and a sum that changes if one of them is hidden or erased. */
+export async function visibleExtent(reader: Reader, account: number, local: number, upTo = 2 ** 31 - 1) {
+  const found = await reader.get<{ highest: number | null; total: number | null }>(
+    `SELECT max(c.n) AS highest, sum(c.chunk) AS total FROM contribution c
+      WHERE c.account = ? AND c.conversation = ? AND c.n <= ? AND ${isShown}`,
+    [account, local, upTo],
+  )
+  return { last: Number(found?.highest ?? 0), sum: Number(found?.total ?? 0) }
+}
 /** All contributions, visible or hidden. */
 export const allContributions = async (
   reader: Reader,

@@ -2,6 +2,7 @@
 import type { Message } from '../../../contract/content.ts'
 import { subjectOf, titleFromText } from '../../../contract/library/title.ts'
 import { withoutInjected } from '../../../text/injected.ts'
+import { withoutRecalled } from '../../../text/recalled.ts'
 
 type Said = Pick<Message, 'role' | 'parts' | 'folded' | 'hidden'>
 interface Prompt {
@@ -42,6 +43,20 @@ export function subjectIn(messages: readonly Said[]): string | undefined {
     const title = !isSetting && subjectTitle(text)
     if (title) return title
   }
+  return undefined
+}
+
+/** An answer's first sentence is often an acknowledgement, which is shorter than this. */
+const ANSWER_CHARACTERS = 25
+
+/** The first line with substance that the assistant said, for a conversation whose prompts have none. Never a tool's text. */
+export function titleFromAnswers(messages: readonly Said[]): string | undefined {
+  for (const { role, folded, hidden, parts } of messages.slice(0, TITLE_WITHIN))
+    for (const part of role === 'assistant' && !folded && !hidden ? withoutRecalled(parts) : []) {
+      const [prose = ''] = part.type === 'text' && (part.author ?? 'model') === 'model' ? part.text.split('```', 1) : []
+      const line = prose.split('\n', 20).find((one) => one.trim().length >= ANSWER_CHARACTERS && !/^\s*[>|]/.test(one))
+      if (line) return titleFromText(line.replaceAll('**', ''))
+    }
   return undefined
 }
 

@@ -17,6 +17,8 @@ export interface Composed extends Pick<SharePreview, 'content' | 'digest' | 'fil
 }
 interface Material extends Checks {
   units: readonly Unit[]
+  /** They come first. */
+  summary?: readonly PostUnit[]
   title: string | undefined
   quote: PostContent['quote']
   stepsNotShared?: number | undefined
@@ -68,8 +70,8 @@ const voiceOf = ({ role, kind }: PostUnit): Field['voice'] =>
 
 const speaker = ({ message, role }: Unit): string => `${message} ${role}`
 
-async function collect({ units: chosen, readBlob }: Material, source: ShareSource) {
-  const units: PostUnit[] = []
+async function collect({ units: chosen, summary = [], readBlob }: Material, source: ShareSource) {
+  const units = [...summary]
   const files: SharePreview['files'] = []
   const attached: { attachment: PostAttachment; report: { text?: string | undefined }; bytes: Uint8Array | undefined }[] = []
   let message: string | undefined

@@ -1,7 +1,7 @@
 /** The title of a share. */
 import type { Message } from '../../../contract/content.ts'
 import { subjectOf } from '../../../contract/library/title.ts'
-import { isFromPrompt } from '../../../library/conversations/index.ts'
+import { isFromPrompt, titleFromAnswers } from '../../../library/conversations/index.ts'
 
 interface SharedText {
   role: string
@@ -12,7 +12,7 @@ interface SharedText {
 const MAX_LINE = 100
 
 /**
- * A title that was derived from a prompt quotes it. If the share leaves those words out, its own first prompt names it instead.
+ * A title that was derived from a prompt or an answer quotes it. If the share leaves those words out, its own first prompt names it instead.
  * @param opening loads the conversation's first messages
  */
 export async function titleWithin(
@@ -21,7 +21,9 @@ export async function titleWithin(
   opening: () => Promise<readonly Message[]>,
 ): Promise<string | undefined> {
   const quoted = title.replace(/…$/, '')
-  if (shared.some(({ text }) => text.includes(quoted)) || !isFromPrompt(title, await opening())) return title
+  if (shared.some(({ text }) => text.includes(quoted))) return title
+  const messages = await opening()
+  if (!isFromPrompt(title, messages) && title !== titleFromAnswers(messages)) return title
   const prompts = shared.filter(({ role, kind }) => role === 'user' && (kind === 'prose' || kind === 'heading'))
   const line = subjectOf(prompts.map(({ text }) => text).join('\n'))
   return line && line.length <= MAX_LINE ? line : undefined

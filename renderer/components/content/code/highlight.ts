@@ -45,7 +45,7 @@ function requestHighlight(code: string, language: string): Promise<Run[] | undef
 export function useHighlight(code: string, language: string | undefined): readonly Run[] | undefined {
   const [found, setFound] = useState<{ code: string; runs: readonly Run[] | undefined }>()
   useEffect(() => {
-    if (!language || code.length > LONGEST_HIGHLIGHTED) return
+    if (!language || code.length > LONGEST_HIGHLIGHTED || typeof Worker === 'undefined') return
     let current = true
     void requestHighlight(code, language.toLowerCase()).then((runs) => {
       if (current) startTransition(() => setFound({ code, runs }))

@@ -5,6 +5,7 @@ import type { MarkedText, SharePreview, ShareSource } from '../../../../node-cor
 import { store } from '../../../../node-core/contract/api/store.ts'
 import { VivimError } from '../../../../node-core/contract/errors.ts'
 import type { PostUnit } from '../../../../node-core/contract/social/post.ts'
+import { isSummaryUnit } from '../../../../node-core/text/tools/shared-summary.ts'
 import { KitContext } from '../../../../node-core/view/kit.ts'
 import { useClient } from '../../../app/client-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
@@ -124,7 +125,9 @@ const Content = memo(function Content({ preview: { content, files }, marked, pic
       {turns.map(({ head, role, start, units }) => (
         <div key={start} className={role === 'user' ? 'v-turn v-prompt' : 'v-turn'}>
           <p className="v-speaker">
-            {(role === 'assistant' && (head.model ?? content.model)) || text(`content.speaker.${role}`)}
+            {isSummaryUnit(head)
+              ? text('content.summary')
+              : (role === 'assistant' && (head.model ?? content.model)) || text(`content.speaker.${role}`)}
           </p>
           {units}
         </div>

@@ -2,7 +2,7 @@ import { Pencil } from 'lucide-react'
 import { lazy, type ReactNode, type Ref, Suspense } from 'react'
 import { FormattedDateTimeRange } from 'react-intl'
 import { Link } from 'wouter'
-import { agentSources } from '../../../../node-core/contract/library/agent-sources.ts'
+import { agentSources, isAgentSession } from '../../../../node-core/contract/library/agent-sources.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { ErrorBoundary } from '../../../components/boundary.tsx'
 import { sourceName } from '../../../components/format/source-name.ts'
@@ -14,6 +14,7 @@ import { Title } from './title.tsx'
 
 const EarlierShares = lazy(() => import('../../../components/social/updates/share-progress.tsx'))
 const AssistantAccess = lazy(() => import('./assistant-access.tsx'))
+const SummaryCard = lazy(() => import('./summary-card.tsx'))
 const SessionLine = lazy(() => import('./session-line.tsx'))
 
 /** The conversation header: title, source, dates and annotations. */
@@ -77,6 +78,13 @@ export function Head(props: {
             </Suspense>
           </ErrorBoundary>
         </div>
+      )}
+      {isAgentSession(source) && (
+        <ErrorBoundary fallback={null}>
+          <Suspense>
+            <SummaryCard conversation={conversation.id} />
+          </Suspense>
+        </ErrorBoundary>
       )}
       <ErrorBoundary fallback={null}>
         <Suspense>

@@ -1,0 +1,117 @@
+/** Picks the sentences that say the most from a prompt or an answer. It only selects and cuts, and adds no words. Pure. */
+import { subjectOf } from '../../contract/library/title.ts'
+
+/** Longer texts are read only this far. */
+const READ_CHARACTERS = 12_000
+/** A gist takes further sentences until it is this long. */
+const ENOUGH = 130
+export const LINE_CHARACTERS = 220
+
+/** One line of at most `length` characters. It is cut between words, so that no token is left in part. */
+export function oneLine(text: string, length = LINE_CHARACTERS): string {
+  const line = text
+    .slice(0, READ_CHARACTERS)
+    .replace(/[\p{Cc}\u202a-\u202e\u2066-\u2069\s]+/gu, ' ')
+    .trim()
+  if (line.length <= length) return line.toWellFormed()
+  const start = line.slice(0, length)
+  // Scripts without spaces are cut at any character that is not part of a token.
+  const end = start.search(/[ \P{ASCII}][!-~]*$/u)
+  return `${start.slice(0, Math.max(0, end)).replace(/[,;:]$/, '')}…`.toWellFormed()
+}
+
+/** The words in which an agent announces, reports success or introduces a list. A sentence needs others to say anything. */
+const filler = new Set(
+  `a about address addressed after again all already also an and applied are as at be been both build builds by can change changed changes
+  check checks ci clean cleanly code compile compiles complete completed correct correctly created did done everything excellent failure
+  failures file files final finished first fix fixed fixes fmt following for format formatted formatting found four from full good great
+  green had has have here i implement implementation implemented in including integration is issue issues it item items just key let lint
+  linter linting ll look looks m made main me modified need new no now of ok okay on one overview pass passed passes passing perfect plan
+  problem provide quick re ready remaining resolved result results right run s see several should so solution still success successful
+  successfully suite summarize summary task tasks test tests that the there these this those three to two unit update updated updates ve
+  verified verify was we were what with work working works yes you your accomplished added bug root cause clear understand`.split(
+    /\s+/,
+  ),
+)
+const wordsIn = (text: string): string[] =>
+  text.toLowerCase().match(/[\p{sc=Han}\p{sc=Katakana}]{1,2}|\p{L}[\p{L}\p{N}_]*/gu) ?? []
+export const substanceOf = (text: string): number => wordsIn(text).filter((word) => !filler.has(word)).length
+
+interface Piece {
+  text: string
+  /** A heading or a lead-in: it means little without what follows. */
+  isLabel: boolean
+}
+
+const path = /(?<![\w:/.~-])[\w.~-]*(?:\/[\w.@-]+)+\/([\w-]+\.\w+)/g
+const plain = (markdown: string): string =>
+  markdown
+    .replace(/!?\[([^\]\n]{1,300})\]\([^)\n]{1,1000}\)/g, '$1')
+    .replace(/\*\*|`|[✅✓✔🎉]/gu, '')
+    .replace(path, '$1')
+    .trim()
+
+function* piecesOf(text: string): Generator<Piece> {
+  const lines = text.slice(0, READ_CHARACTERS).split('\n')
+  let isFenced = false
+  for (const [at, written] of lines.entries()) {
+    const line = written.trim()
+    if (/^(?:```|~~~)/.test(line)) isFenced = !isFenced
+    // A quotation is someone else's words.
+    if (isFenced || /^(?:```|~~~|>)/.test(line) || !/\p{L}/u.test(line) || line.includes('───')) continue
+    if (line.startsWith('|')) {
+      const cells = line.split('|').map(plain)
+      const isHead = /^[\s|:-]+$/.test(lines[at + 1] ?? 'last')
+      if (!isHead) yield { text: cells.filter((cell) => /\p{L}/u.test(cell)).join(' – '), isLabel: false }
+      continue
+    }
+    const bare = line.replace(/^(?:#+ +)?(?:\*\*)?(?:[-*+•] +|\d+[.)] +)?/, (mark) => (mark.includes('**') ? '**' : ''))
+    const isHeading = line.startsWith('#') || /^\*\*[^*]+\*\*(?: \([^)]*\))?:?$/.test(bare)
+    for (const sentence of plain(bare).split(/(?<=[.!?])(?<!\b(?:e\.g|i\.e|vs)\.) +(?=[^a-z])|(?<=[。！？])/))
+      yield { text: sentence, isLabel: isHeading || /[:：]$/.test(sentence) }
+  }
+}
+
+const remedy = /^(?:the )?(?:solution|fix(?:es)?)(?: applied)?(?::|$)/i
+/** An announcement or an offer tells what may happen, and not what did. */
+const intention =
+  /^(?:(?:now|next|first|but|so),? )?(?:let me|let['’]s|i['’]ll|i will|i need to|would you|want me|do you want|if you)\b/i
+const leadIn = /^here(?:['’]s| is| are)\b/i
+
+function joined(pieces: readonly Piece[], length: number): string {
+  let line = ''
+  for (const [at, { text, isLabel }] of pieces.entries()) {
+    if (isLabel && line.endsWith(':') && pieces[at + 1]?.isLabel) continue
+    if (line.length >= (ENOUGH * length) / LINE_CHARACTERS && !line.endsWith(':')) break
+    const next = isLabel ? `${text.replace(/[:：]$/, '')}:` : text
+    line += line === '' ? next : `${/[.!:。]$/.test(line) ? '' : ';'} ${next}`
+  }
+  return oneLine(line.replace(/:$/, ''), length)
+}
+
+const saysSomething = ({ text, isLabel }: Piece): boolean =>
+  substanceOf(text) >= (isLabel ? 1 : 2) && !/[?？]$/.test(text) && !(isLabel && leadIn.test(text) && substanceOf(text) < 3)
+
+/** What an answer reports. Empty if it only says that the work is done. */
+export function gistOf(answer: string): string {
+  const pieces = [...piecesOf(answer)]
+  const kept = (some: Piece[]): Piece[] => some.filter((piece) => saysSomething(piece) && !intention.test(piece.text))
+  const opening = pieces.findIndex((piece) => saysSomething(piece) && !piece.isLabel)
+  const fix = pieces.findIndex(({ text }) => remedy.test(text))
+  // A report that opens with the problem tells the change further down.
+  const opensWithProblem = pieces
+    .slice(0, opening + 1)
+    .some(({ text }) => /^(?:the )?(?:problem|bug|issue|root cause)(?::|$)/i.test(text))
+  return joined(kept(opensWithProblem && fix > 0 ? pieces.slice(fix) : pieces), LINE_CHARACTERS)
+}
+
+/** What an agent says between its steps. Here an intention counts, because the step that follows carries it out. */
+export const remarkOf = (text: string): string => joined([...piecesOf(text)].filter(saysSomething), 1.5 * LINE_CHARACTERS)
+
+/** What a prompt asks for. */
+export function requestOf(prompt: string): string {
+  const start = prompt.slice(0, READ_CHARACTERS)
+  const subject = subjectOf(start) ?? ''
+  const isHeading = subject !== '' && start.split('\n').some((line) => line.startsWith('#') && line.includes(subject))
+  return oneLine(isHeading ? subject : start.slice(Math.max(0, start.indexOf(subject))))
+}

@@ -1,0 +1,273 @@
+/**
+ * Reads the messages of one turn into a short record. A record depends on no other turn, so a session that grows keeps the
+ * records that it has.
+ * Invariant: every quoted text loses its credentials while it is whole, and is cut afterwards.
+ */
+import type { Message, Part } from '../../contract/content.ts'
+import { type MessageId, type UnitId, unitIdOf } from '../../contract/ids.ts'
+import { withoutRecalled } from '../../text/recalled.ts'
+import { type ChangedFile, type FileChange, totalChanges } from '../../text/tools/changes.ts'
+import { isTool, pairResults, stepOf, type ToolUnit } from '../../text/tools/steps.ts'
+import { unitsOf } from '../conversations/index.ts'
+import { bareSecretsIn, removeCredentials } from '../redaction/index.ts'
+import {
+  errorIn,
+  failedPart,
+  type GitStep,
+  gitStepsIn,
+  opensPullRequest,
+  pullRequestIn,
+  resultOf,
+  type Signature,
+  signatureOf,
+} from './commands.ts'
+import { gistOf, oneLine, remarkOf, requestOf } from './gist.ts'
+import { valueAt } from './usage.ts'
+import { filterOf } from './word-pairs.ts'
+
+export interface TurnMessage extends Pick<Message, 'role' | 'parts' | 'time' | 'hidden' | 'folded' | 'extra'> {
+  id: MessageId
+  /** It is beside the conversation's path, as a subagent's messages are. */
+  isAside?: boolean
+}
+export interface Origin {
+  unit: UnitId
+  time: number | null
+}
+export interface Edit extends Origin {
+  kind: 'edit'
+  files: ChangedFile[]
+  /** What the agent said last before it. */
+  why: string
+  /** Its first changed lines, if it may be a fix. */
+  change: string
+  pairs: Uint8Array
+}
+export interface Run extends Origin {
+  kind: 'run'
+  signature: Signature
+  /** Set if it failed, or may be a fix. */
+  command: string
+  /** Set if it failed. `said` is the agent's next remark. */
+  failure?: { error: string; said: string; result: UnitId; isAside: boolean }
+}
+export type Event = Edit | Run | (GitStep & Origin)
+
+export interface TurnRecord extends Origin {
+  asked: string
+  /** The gist of the closing answer. */
+  ended: string
+  /** The closing answer, or else the last words. */
+  answer: UnitId | undefined
+  /** False if the last thing in it is a prompt, a tool call or the announcement of one. */
+  isClosed: boolean
+  /** The agent's own recap of the session, or else the finished items of its plan. */
+  recap: string
+  done: string
+  events: Event[]
+  calls: number
+  prompts: number
+  answers: number
+  answerLength: number
+  branch: string | undefined
+  pullRequest: string | undefined
+  /** The agent was given other people's posts, which it may quote from then on. */
+  readOthers: boolean
+}
+
+type Item = ToolUnit & Origin & { part: Part; message: TurnMessage; isRecalled: boolean }
+
+/** So many steps after a failure, and at the start of a turn, keep their text. */
+const STEPS_OF_FIX = 4
+const CHANGED_LINES = 8
+const MAX_PATH = 1000
+const failedPatch =
+  /^(?:apply_patch verification failed|patch rejected|Failed to )|^(?:Exit code:|Process exited with code) [1-9]/
+
+export function toolUnitOf(part: Part): ToolUnit {
+  if (part.type === 'tool-call') return { kind: part.type, text: '', name: part.name, call: part.id, data: part.input }
+  if (part.type === 'tool-result') return { kind: part.type, text: part.text, name: part.name, call: part.id, error: part.error }
+  return { kind: part.type, text: '' }
+}
+
+function itemsOf(message: TurnMessage): Item[] {
+  const firstUnits = new Map(
+    unitsOf(message)
+      .reverse()
+      .map((unit) => [unit.part, unit]),
+  )
+  return message.parts.flatMap((part, at): Item[] => {
+    const { index = 0, recalled = false } = firstUnits.get(at) ?? {}
+    const place = { unit: unitIdOf(message.id, index), time: message.time ?? null }
+    const item = { ...toolUnitOf(part), ...place, part, message, isRecalled: recalled }
+    if (part.type === 'text') return [{ ...item, text: withoutRecalled([part])[0]?.text ?? '' }]
+    return isTool(item) ? [item] : []
+  })
+}
+
+const isWords = ({ kind, text, part, message }: Item, role: Message['role']): boolean =>
+  kind === 'text' &&
+  message.role === role &&
+  !message.hidden &&
+  text.trim() !== '' &&
+  part.author !== 'program' &&
+  part.author !== 'tool'
+const isSaid = (item: Item, role: Message['role']): boolean => isWords(item, role) && !item.message.folded
+
+const addedText = ({ lines }: FileChange): string => lines.flatMap((line) => (line[0] === '+' ? line.slice(1) : [])).join('\n')
+const changedLines = (diff: string): string =>
+  diff
+    .split('\n')
+    .filter((line) => /^[-+].*[\p{L}\p{N}]/u.test(line))
+    .slice(0, CHANGED_LINES)
+    .map((line) => `${line[0]} ${oneLine(line.slice(1), 120)}`)
+    .join('\n')
+
+/** Collects whole texts, and hands them back without credentials. They are checked together. */
+function createQuotes() {
+  const wanted: { texts: string[]; use(...texts: string[]): void }[] = []
+  return {
+    add: (texts: string[], use: (...texts: string[]) => void): void => void wanted.push({ texts, use }),
+    async fill(bare: readonly string[]): Promise<void> {
+      const all = [...new Set(wanted.flatMap(({ texts }) => texts))]
+      const checked = await removeCredentials(all, bare)
+      const byText = new Map(all.map((text, at) => [text, checked[at] ?? '']))
+      for (const { texts, use } of wanted) use(...texts.map((text) => byText.get(text) ?? ''))
+    },
+  }
+}
+type Quotes = ReturnType<typeof createQuotes>
+
+function readSteps(items: readonly Item[], record: TurnRecord, quotes: Quotes): void {
+  const results = pairResults(items)
+  let [remark, sinceFailure, plan] = ['', 0, '']
+  let unexplained: NonNullable<Run['failure']>[] = []
+
+  function addEdit({ unit, time }: Item, changes: readonly FileChange[]): void {
+    const files = totalChanges(changes).filter(({ path }) => path.length <= MAX_PATH)
+    const edit: Edit = {
+      kind: 'edit',
+      unit,
+      time,
+      files,
+      why: '',
+      change: '',
+      pairs: filterOf(changes.map(addedText).join('\n')),
+    }
+    const diff = sinceFailure++ < STEPS_OF_FIX && changes.every(({ written }) => written === undefined)
+    quotes.add([remark, diff ? changes.flatMap(({ lines }) => lines).join('\n') : ''], (said = '', lines = '') => {
+      Object.assign(edit, { why: remarkOf(said), change: changedLines(lines) })
+    })
+    record.events.push(edit)
+  }
+
+  function addRun({ unit, time, message }: Item, command: string, result: Item): void {
+    const signature = signatureOf(command)
+    const state = resultOf(signature, result.text, result.error === true)
+    if (state === 'not run') return
+    if (opensPullRequest(command)) record.pullRequest = pullRequestIn(result.text) ?? record.pullRequest
+    const steps = gitStepsIn(command, result.text, state === 'passed').map((step) => ({ ...step, unit, time }))
+    record.events.push(...steps)
+    const commits = steps.filter((step) => step.kind === 'commit')
+    if (commits.length > 0)
+      quotes.add([command, result.text], (typed = '', output = '') => {
+        const checked = gitStepsIn(typed, output, false).filter((step) => step.kind === 'commit')
+        for (const commit of commits) commit.subject = checked.find(({ hash }) => hash === commit.hash)?.subject ?? ''
+      })
+    if (signature.steps.length === 0) return
+    const run: Run = { kind: 'run', unit, time, signature, command: '' }
+    record.events.push(run)
+    if (state === 'failed') {
+      const failure = { error: '', said: '', result: result.unit, isAside: message.isAside === true }
+      Object.assign(run, { failure, signature: failedPart(signature, result.text) })
+      quotes.add([result.text], (output = '') => void Object.assign(failure, { error: errorIn(output) }))
+      unexplained.push(failure)
+      ;[remark, sinceFailure] = ['', 0]
+    }
+    if (sinceFailure < STEPS_OF_FIX)
+      quotes.add([command], (typed = '') => void Object.assign(run, { command: oneLine(typed, 120) }))
+  }
+
+  for (const item of items) {
+    if (isWords(item, 'assistant')) {
+      remark = item.text
+      for (const failure of unexplained)
+        quotes.add([remark], (said = '') => void Object.assign(failure, { said: remarkOf(said) }))
+      unexplained = []
+    }
+    if (item.kind !== 'tool-call') continue
+    record.calls++
+    const [step, result] = [stepOf(item), results.get(item)]
+    // Some programs record no results at all. In the others, a call without one did not run.
+    const isMade = result ? !result.error && !failedPatch.test(result.text) : results.size === 0 && item.call === undefined
+    if (step.kind === 'edit' && isMade) addEdit(item, step.changes)
+    else if (step.kind === 'shell' && result && !item.isRecalled) addRun(item, step.command, result)
+    else if (step.kind === 'plan' && step.items.length > 0 && !item.message.isAside)
+      plan = step.items.flatMap(({ text, state }) => (state === 'done' ? `- ${text}` : [])).join('\n')
+  }
+  quotes.add([plan], (text = '') => void Object.assign(record, { done: gistOf(text) }))
+}
+
+/** The answer's texts after its last tool call. */
+function closingOf(items: readonly Item[]): Item[] {
+  const own = items.filter(({ message }) => !message.isAside)
+  // Agents tick off their plan after they have answered.
+  const lastCall = own.findLastIndex((item) => item.kind === 'tool-call' && stepOf(item).kind !== 'plan')
+  const closing = own.slice(lastCall + 1).filter((item) => isSaid(item, 'assistant'))
+  return closing.slice(0, closing.findLastIndex(({ text }) => !/[:：]\s*$/.test(text)) + 1)
+}
+
+/** `messages` are not empty. `before` is the message that the prompt answers, which may ask for a password. */
+export async function readTurn(messages: readonly TurnMessage[], before: readonly TurnMessage[] = []): Promise<TurnRecord> {
+  const items = messages.flatMap(itemsOf)
+  const [prompts, answers] = [items.filter((item) => isSaid(item, 'user')), items.filter((item) => isSaid(item, 'assistant'))]
+  const closing = closingOf(items)
+  const answer = closing.reduce((best, item) => (item.text.length > best.text.length ? item : best), closing[0] as Item) as
+    | Item
+    | undefined
+  const first = messages[0] as TurnMessage
+  const lines = messages.flatMap(({ extra }) => (Array.isArray(extra?.['lines']) ? extra['lines'] : []))
+  const branch = messages.findLast(({ folded, extra }) => !folded && extra?.['gitBranch'] !== undefined)?.extra?.['gitBranch']
+  const record: TurnRecord = {
+    unit: unitIdOf(first.id, 0),
+    time: first.time ?? null,
+    asked: '',
+    ended: '',
+    answer: (answer ?? answers.at(-1))?.unit,
+    isClosed: answer !== undefined,
+    recap: '',
+    done: '',
+    events: [],
+    calls: 0,
+    prompts: new Set(prompts.map(({ message }) => message)).size,
+    answers: new Set(answers.map(({ message }) => message)).size,
+    answerLength: answer?.text.length ?? 0,
+    branch: typeof branch === 'string' ? branch : undefined,
+    pullRequest: pullRequestIn(
+      String(
+        valueAt(
+          lines.findLast((line) => valueAt(line, 'type') === 'pr-link'),
+          'prUrl',
+        ),
+      ),
+    ),
+    readOthers: items.some(
+      ({ kind, text, isRecalled }) => kind === 'tool-result' && isRecalled && text.includes('fromSomeoneElse'),
+    ),
+  }
+  const quotes = createQuotes()
+  const recap = items.findLast(({ kind, message }) => kind === 'text' && message.extra?.['subtype'] === 'away_summary')
+  quotes.add(
+    [prompts.map(({ text }) => text).join('\n'), answer?.text ?? '', recap?.text ?? ''],
+    (asked = '', said = '', own = '') => {
+      Object.assign(record, {
+        asked: requestOf(asked),
+        ended: gistOf(said),
+        recap: gistOf(own.replace(/\(disable recaps.*/, '')),
+      })
+    },
+  )
+  readSteps(items, record, quotes)
+  await quotes.fill(bareSecretsIn([...before, ...messages]))
+  return record
+}
