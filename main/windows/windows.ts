@@ -2,6 +2,7 @@
 import { app, type BrowserWindow, screen } from 'electron'
 import type { ShellEvent } from '../../node-core/contract/desktop/shell.ts'
 import { shellChannels } from '../../node-core/contract/desktop/shell-names.ts'
+import { pageOrigin } from './policy.ts'
 import { present, whenReady } from './window.ts'
 import {
   cascadeFrom,
@@ -61,6 +62,7 @@ export function createWindows({ file, create, later }: WindowDeps): Windows {
   /** The hidden preloaded window. */
   let spare: { window: BrowserWindow; mode: WindowState['mode'] } | undefined
   const drawn = new WeakSet<BrowserWindow>()
+  const firstPaths = new WeakMap<BrowserWindow, string>()
   const waiting = new Map<BrowserWindow, ShellEvent[] | 'listens'>()
   const opened = new Set<(window: BrowserWindow) => void>()
 
@@ -68,7 +70,7 @@ export function createWindows({ file, create, later }: WindowDeps): Windows {
     cancelWrite?.()
     cancelWrite = undefined
     // With no window open, keep the state saved when the last one closed.
-    if (open.length > 0) kept = { ...kept, windows: open.map(stateOf) }
+    if (open.length > 0) kept = { ...kept, windows: open.map((window) => stateOf(window, firstPaths.get(window))) }
     writeWindows(file, kept)
   }
   const writeSoon = () => {
@@ -85,6 +87,7 @@ export function createWindows({ file, create, later }: WindowDeps): Windows {
     if (unseen) spare = { window, mode: state.mode }
     else open.push(window)
     waiting.set(window, [])
+    firstPaths.set(window, state.path)
     whenReady(window, () => {
       drawn.add(window)
       // It was the preloaded window, and was asked for before it was ready.
@@ -176,7 +179,9 @@ export function createWindows({ file, create, later }: WindowDeps): Windows {
   }
 }
 
-function stateOf(window: BrowserWindow): WindowState {
+/** A window can be shown, and closed, before its page has loaded. It then keeps `firstPath`. */
+function stateOf(window: BrowserWindow, firstPath = '/'): WindowState {
+  const url = window.webContents.getURL()
   const mode = window.isFullScreen() ? 'full-screen' : window.isMaximized() ? 'maximized' : 'normal'
-  return { ...window.getNormalBounds(), mode, path: pathOf(window.webContents.getURL()) }
+  return { ...window.getNormalBounds(), mode, path: url.startsWith(pageOrigin) ? pathOf(url) : firstPath }
 }
