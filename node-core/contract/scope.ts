@@ -2,13 +2,12 @@
  * What a caller may read. `dispatch` gives each call its scope, and every read of the library takes one, so a handler never holds
  * what its caller may not see. Whatever is closed is absent: it is not found, listed or counted.
  */
-import type { AssistantReads } from './api/fields.ts'
 import { VivimError } from './errors.ts'
 import type { Did } from './ids.ts'
 
 /** What the user opened to a token or an assistant. Private conversations are closed under any limits. */
 export interface Limits {
-  readonly reads?: AssistantReads | undefined
+  readonly reads?: 'sessions' | 'all' | undefined
   readonly tags?: readonly string[]
   readonly projects?: readonly string[]
 }

@@ -44,6 +44,7 @@ export const slow: readonly string[] = [
   'tests/social/restored-audience.test.ts',
   'tests/social/send-gate.test.ts',
   'tests/social/share-updates.test.ts',
+  'tests/social/summary.test.ts',
 ]
 
 /** Slow variants that only the soak suite runs, each with the test of the same kind that the full or the release suite keeps. */

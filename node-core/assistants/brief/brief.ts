@@ -13,8 +13,7 @@ import { conversationIdFor } from '../../library/conversations/index.ts'
 import { currentBranch } from '../../library/projects/index.ts'
 import { briefMarks } from '../../text/recalled.ts'
 import type { ApiCall } from '../host.ts'
-import type { Assistant } from '../tools/assistant.ts'
-import { NOT_CURRENT, type ToolResult } from '../tools/results.ts'
+import { type Assistant, NOT_CURRENT, type ToolResult } from '../tools/index.ts'
 
 type BriefRequest = Input<(typeof brief)['agents.brief']>
 

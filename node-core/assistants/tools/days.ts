@@ -2,7 +2,9 @@
 
 import { VivimError } from '../../contract/errors.ts'
 import { dateOf, edgeOf } from '../../text/dates.ts'
-import type { IsoDate } from './results.ts'
+
+/** A day or a time, in ISO 8601. */
+export type IsoDate = `${number}-${string}`
 
 const named: Record<string, string> = { today: '0d', yesterday: '1d' }
 const twoDigits = (number: number): string => String(number).padStart(2, '0')

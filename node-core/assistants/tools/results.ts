@@ -4,12 +4,11 @@ import { VivimError } from '../../contract/errors.ts'
 import { type ConversationId, type Cursor, entityPattern, type UnitId } from '../../contract/ids.ts'
 import type { Unit } from '../../library/conversations/index.ts'
 import { type AssistantText, ownText } from '../../library/redaction/index.ts'
+import type { IsoDate } from './days.ts'
 import type { ToolInput, ToolName } from './tool-definitions.ts'
 
 /** The id of a post, a reply or a draft. */
 type PostId = string & { readonly post: unique symbol }
-/** A day or a time, in ISO 8601. */
-export type IsoDate = `${number}-${string}`
 type Kind = Unit['kind'] | 'message' | 'title' | 'note' | 'post' | 'reply' | 'chat' | 'person'
 type Scalar = AssistantText | ConversationId | UnitId | PostId | Cursor | IsoDate | Source | Role | Kind | number | boolean
 

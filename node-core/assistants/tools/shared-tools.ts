@@ -18,8 +18,9 @@ import { bestFix, isSummaryUnit, summaryNames } from '../../text/tools/shared-su
 import { withoutAuthority } from '../continuing/index.ts'
 import type { ApiCall } from '../host.ts'
 import type { CircleAccess } from './circles.ts'
+import type { IsoDate } from './days.ts'
 import { pageOfTexts } from './paging.ts'
-import { FOREIGN, type IsoDate, postIdOf, type ToolResult, type Tools } from './results.ts'
+import { FOREIGN, postIdOf, type ToolResult, type Tools } from './results.ts'
 import type { SharedToolName } from './tool-definitions.ts'
 
 /** `list_replies` looks at this many of the user's newest shares. */

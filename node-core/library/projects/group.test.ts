@@ -1,7 +1,8 @@
 /** What two computers' concurrent changes come to, and how far Private reaches. */
 import { expect, it } from 'vitest'
 import { normalFolder } from './folders.ts'
-import { type GroupInput, group } from './group.ts'
+import { group } from './group.ts'
+import type { GroupInput } from './group-types.ts'
 import { type Choice, conversationChoices, projectSettings, type Settings } from './records.ts'
 
 const origin = (folder: string) => ({ conversation: folder as never, source: 'codex' as const, id: folder, name: folder, folder })

@@ -1,4 +1,5 @@
 /** The interface of projects for other features. */
 export { currentBranch } from './current-branch.ts'
-export type { Group, Groups } from './group.ts'
+export type { Groups } from './group.ts'
+export type { Group } from './group-types.ts'
 export { findProject, isSession } from './scopes.ts'

@@ -1,7 +1,7 @@
 /** Decides whether a folder lies in a private project, or probably does. Pure. */
 import { posix } from 'node:path'
 import { folderName, isHomeFolder, normalFolder, repositoryNameByLayout, spellingKey, withParents } from './folders.ts'
-import type { Group } from './group.ts'
+import type { Group } from './group-types.ts'
 import type { Repository } from './records.ts'
 import { isAliased } from './remotes.ts'
 

@@ -4,7 +4,7 @@
  */
 import type { Question } from '../../contract/api/library/projects.ts'
 import { spellingKey } from './folders.ts'
-import type { Group, GroupInput } from './group.ts'
+import type { Group, GroupInput } from './group-types.ts'
 import { type Match, matchPrivateFolders, type Places } from './private-folders.ts'
 import { visitKey } from './records.ts'
 

@@ -6,7 +6,8 @@ import { sessionSources } from '../../contract/library/sources.ts'
 import type { Limits, Scope, ScopeOf, Visible } from '../../contract/scope.ts'
 import { mapInSteps } from '../../util/in-steps.ts'
 import { type AccountRef, asOwner, foldedTag, type Library, rowsAt, summaryOf, tagsOfMany } from '../conversations/index.ts'
-import type { Group, Groups } from './group.ts'
+import type { Groups } from './group.ts'
+import type { Group } from './group-types.ts'
 
 interface ScopeDeps {
   library: Library

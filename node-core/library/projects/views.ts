@@ -3,7 +3,8 @@ import type { Project, Question } from '../../contract/api/library/projects.ts'
 import { isOpen, type Visible } from '../../contract/scope.ts'
 import type { Reader } from '../../ports/storage.ts'
 import { type AccountRef, type Library, rowsAt, states } from '../conversations/index.ts'
-import type { Group, Groups } from './group.ts'
+import type { Groups } from './group.ts'
+import type { Group } from './group-types.ts'
 
 const selectShown = `SELECT id, updated FROM conversation
   WHERE account = ? AND state = ${states.shown} AND document = 0 AND id IN (SELECT value FROM json_each(?))`

@@ -1,0 +1,41 @@
+/** What the grouping into projects takes and gives. */
+import type { Project } from '../../contract/api/library/projects.ts'
+import type { Source } from '../../contract/content.ts'
+import type { ConversationId, Did } from '../../contract/ids.ts'
+import type { Links } from './links.ts'
+import type { Choice, Repository, Settings } from './records.ts'
+
+/** The project that a conversation was imported with. */
+export interface Origin {
+  conversation: ConversationId
+  source: Source
+  id: string
+  name: string | undefined
+  /** Set if `id` is a path. */
+  folder: string | undefined
+}
+/** Conversations are keyed by their local ids. */
+export interface GroupInput {
+  account: Did
+  origins: ReadonlyMap<number, Origin>
+  repositories: ReadonlyMap<string, Repository>
+  settings: ReadonlyMap<string, Settings>
+  choices: ReadonlyMap<number, Choice>
+  links: ReadonlyMap<number, Links>
+  /** The local ids of the conversations that `links` name, if they are in the library. */
+  locals: ReadonlyMap<string, number>
+  /** Conversations that the user made private, and that are deleted or on another computer. */
+  absentPrivate: ReadonlySet<string>
+  /** Unplaced folders in which a session was on a branch other than the main one. */
+  onBranch: ReadonlySet<string>
+  answers: ReadonlyMap<string, boolean>
+}
+
+export interface Group extends Omit<Project, 'conversations' | 'updated'> {
+  /** Local ids, also of hidden conversations and of documents. */
+  members: number[]
+  /** Every address of its repositories. */
+  remotes: string[]
+  /** The repositories that those are forks of. */
+  upstreams: string[]
+}
