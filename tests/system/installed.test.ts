@@ -1,6 +1,6 @@
 /** `vivim setup` from a checkout that is then deleted. */
 import { spawnSync } from 'node:child_process'
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { chmodSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { testFolder } from '../kit/cleanup.ts'
@@ -54,6 +54,15 @@ it('gives agents the brief and the tools after the checkout is deleted, until an
   expect(vivim('setup', '--undo')).toMatchObject({ status: 0 })
   const left = ['.claude.json', '.local/bin/vivim', '.local/lib/vivim'].filter((name) => existsSync(inHome(machine, name)))
   expect([left, existsSync(join(machine.data, 'store.db')), existsSync(join(machine.data, 'running'))]).toEqual([[], true, false])
+})
+
+it('does not call an undo complete if a read-only file keeps its entry', { timeout: 120_000 }, async (context) => {
+  await requires(context, 'posix')
+  await using machine = await newMachine({ bare: true })
+  await machine.done(['setup', 'claude-code', '--yes'])
+  chmodSync(inHome(machine, '.claude/settings.json'), 0o444)
+  const { code, stdout, stderr } = await machine.vivim(['setup', '--undo'])
+  expect([code, stdout + stderr]).toEqual([3, expect.stringMatching(/is read-only.*Not everything was removed/s)])
 })
 
 it('changes no settings and leaves no part of the copy if the disk fills up', { timeout: 120_000 }, async (context) => {

@@ -37,7 +37,26 @@ describe.skipIf(process.platform === 'win32')('the installed copy', () => {
     put('1.0.0/out/node/vivim.js', 'half a build')
     rmSync(join(home, '1.0.0'), { recursive: true })
     expect(running()).toBe('1.0.0')
-    expect([await removeCopy(host), existsSync(host.agentFolders.installation)]).toEqual([true, false])
+    expect([await removeCopy(host), existsSync(host.agentFolders.installation)]).toEqual([[], false])
+  })
+
+  it('leaves the user’s files in its folder when it is replaced or removed', async () => {
+    const { put, release } = machine()
+    const host = release('2.0.0')
+    const own = ['0.5.0-backup', '2026', 'library']
+    for (const name of own) utimesSync(join(put(`.local/lib/vivim/${name}/store.db`, 'mine'), '..'), 0, 0)
+    for (const one of [release('1.0.0'), host]) await installCopy(one)
+    expect(await removeCopy(host)).toEqual([])
+    expect(readdirSync(host.agentFolders.installation)).toEqual(own)
+  })
+
+  it('neither replaces nor removes a file of the user’s that has the launcher’s name', async () => {
+    const { put, release, running } = machine()
+    const host = release('1.0.0')
+    put('.local/lib/vivim/vivim', '#!/bin/sh\nprintf mine\n', 0o755)
+    await expect(installCopy(host)).rejects.toMatchObject({ code: 'conflict' })
+    await removeCopy(host)
+    expect(running()).toBe('mine')
   })
 
   it('is replaced by an older release only after a roll-back', async () => {
@@ -83,6 +102,8 @@ describe.skipIf(process.platform === 'win32')('the installed copy', () => {
       const [node = '', module = ''] = launcherOf(hosts[0] ?? host)
       expect(execFileSync(node, [module], { encoding: 'utf8' })).toContain(`import './${host.version}-`)
     }
+    for (const host of hosts.slice(1))
+      expect([await removeCopy(host), existsSync(host.agentFolders.installation)]).toEqual([[], false])
   })
 
   it('is replaced before a newer schema only for the store that was set up', async () => {

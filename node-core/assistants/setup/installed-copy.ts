@@ -5,7 +5,7 @@
 import { execFile } from 'node:child_process'
 import { hash } from 'node:crypto'
 import { existsSync, statSync } from 'node:fs'
-import { appendFile, chmod, constants, copyFile, link, mkdir, mkdtemp, open, rm } from 'node:fs/promises'
+import { appendFile, chmod, constants, copyFile, link, mkdir, mkdtemp, open, rm, rmdir } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { diskError, makeFolder, syncFolder, writeFlushed } from '../../adapters/durable-file.ts'
@@ -22,6 +22,10 @@ export const SCHEMA = 23
 
 /** A younger folder may be one that another setup is still filling. */
 const KEPT_MS = 10 * 60_000
+
+/** The user may keep a checkout or a library in the same folder. Only what has such a name is deleted with its contents. */
+const COPY_NAME = /^\d+\.\d+\.\d\S*-copy-[a-zA-Z\d]{6}(?:-replaced\.exe)?$/
+const FACTS = /VIVIM (\d+\.\d+\.\d\S*), schema (\d+), build (\w+), in (\S+)/
 
 export interface Copy {
   folder: string
@@ -53,10 +57,12 @@ function launcherText({ platform }: AgentHost, { folder, schema, version, build 
   return `#!/bin/sh\n# ${facts}\nexec ${line} "$@"\n`
 }
 
+/** Null if there is no launcher that setup wrote. */
+const launcherFacts = async (host: AgentHost): Promise<RegExpExecArray | null> =>
+  FACTS.exec((await readIfThere(launcherFile(host)).catch(() => undefined)) ?? '')
+
 export async function installedCopy(host: AgentHost): Promise<Copy | undefined> {
-  const text = await readIfThere(launcherFile(host)).catch(() => undefined)
-  const [, version = '', schema, build = '', name] =
-    /VIVIM (\d+\.\d+\.\d\S*), schema (\d+), build (\w+), in (\S+)/.exec(text ?? '') ?? []
+  const [, version = '', schema, build = '', name] = (await launcherFacts(host)) ?? []
   const folder = name && join(host.agentFolders.installation, name)
   return folder && existsSync(folder) ? { folder, version, schema: Number(schema), build } : undefined
 }
@@ -128,7 +134,7 @@ async function switchTo(host: AgentHost, copy: Copy): Promise<void> {
 async function removeOldCopies(installation: string, kept: readonly (string | undefined)[]): Promise<void> {
   for (const name of await namesIn(installation)) {
     const path = join(installation, name)
-    if (/^\d/.test(name) && !kept.includes(path) && statSync(path).mtimeMs < Date.now() - KEPT_MS)
+    if (COPY_NAME.test(name) && !kept.includes(path) && statSync(path).mtimeMs < Date.now() - KEPT_MS)
       await rm(path, { recursive: true, force: true }).catch(() => {})
   }
 }
@@ -148,8 +154,11 @@ async function replaceCopy(host: AgentHost, root: string, isGoingBack: boolean):
     files.every(({ name }) => existsSync(join(folder, name)))
   if (previous?.build === build && isWhole(previous)) return false
 
+  if (existsSync(launcherFile(host)) && !(await launcherFacts(host)))
+    throw new VivimError('conflict', `${launcherFile(host)} is a file of your own. Move it, and run setup again.`)
+
   await makeFolder(installation)
-  const folder = await mkdtemp(join(installation, `${host.version}-`))
+  const folder = await mkdtemp(join(installation, `${host.version}-copy-`))
   try {
     await fill(folder, files, [packagedNode(root) ?? [], host.cliCommand[0] ?? []].flat(), node)
     if (isKept(await installedCopy(host))) throw new VivimError('conflict', 'A newer VIVIM was installed meanwhile.')
@@ -165,7 +174,7 @@ async function replaceCopy(host: AgentHost, root: string, isGoingBack: boolean):
 
 /**
  * Makes this program the installed one, unless that is newer and the user is not going back to an earlier release. Returns
- * whether the copy changed. Errors: `storage-full`, `unavailable`. The earlier copy then still works.
+ * whether the copy changed. Errors: `conflict`, `storage-full`, `unavailable`. The earlier copy then still works.
  */
 export async function installCopy(host: AgentHost, isGoingBack = false): Promise<boolean> {
   const root = programRoot(host)
@@ -183,11 +192,24 @@ export async function installCopy(host: AgentHost, isGoingBack = false): Promise
   }
 }
 
-/** Returns false if files are left, as on Windows while they run. */
-export async function removeCopy(host: AgentHost): Promise<boolean> {
+/** What setup has put into the installation's folder, with the launcher first. */
+export async function installedPaths(host: AgentHost): Promise<string[]> {
   const { installation } = host.agentFolders
-  await rm(launcherFile(host), { force: true })
-    .then(() => rm(installation, { recursive: true, force: true }))
-    .catch(() => {})
-  return !existsSync(installation)
+  const copies = (await namesIn(installation).catch(() => [])).filter((name) => COPY_NAME.test(name))
+  const launcher = (await launcherFacts(host)) ? [launcherFile(host)] : []
+  if (launcher.length + copies.length === 0) return []
+  const files = [storesFile(host), ...(host.platform === 'win32' ? [join(installation, 'node.exe')] : [])]
+  return [
+    ...launcher,
+    ...files.filter((path) => statSync(path, { throwIfNoEntry: false })?.isFile()),
+    ...copies.map((name) => join(installation, name)),
+  ]
+}
+
+/** Anything else in the folder stays. Returns the paths that could not be removed, as on Windows while they run. */
+export async function removeCopy(host: AgentHost): Promise<string[]> {
+  const paths = await installedPaths(host)
+  for (const path of paths) await rm(path, { recursive: true, force: true }).catch(() => {})
+  await rmdir(host.agentFolders.installation).catch(() => {})
+  return paths.filter((path) => existsSync(path))
 }

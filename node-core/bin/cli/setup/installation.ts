@@ -3,7 +3,15 @@ import { existsSync, realpathSync } from 'node:fs'
 import { delimiter, dirname, join, relative } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { readIfThere } from '../../../adapters/optional-file.ts'
-import { installCopy, installedCopy, isNewer, programRoot, removeCopy, SCHEMA } from '../../../assistants/setup/installed-copy.ts'
+import {
+  installCopy,
+  installedCopy,
+  installedPaths,
+  isNewer,
+  programRoot,
+  removeCopy,
+  SCHEMA,
+} from '../../../assistants/setup/installed-copy.ts'
 import { userService } from '../../../assistants/setup/service.ts'
 import { applySetup, describeSetup } from '../../../assistants/setup/setup.ts'
 import { reasonOf } from '../../../assistants/setup/setup-all.ts'
@@ -131,13 +139,14 @@ export async function uninstall(
   const command = await describeSetup(config, 'command')
   async function removeProgram(): Promise<void> {
     await stopBackground(config.dataDirectory)
-    if (!(await removeCopy(config))) throw new VivimError('conflict', `Close your agents, and then delete ${installation}.`)
+    const left = await removeCopy(config)
+    if (left.length > 0) throw new VivimError('conflict', `Close your agents, and then delete ${left.join(' and ')}.`)
   }
   if (isStillNamed) return { removed: [], problems: ['VIVIM stays installed until no program’s settings name it.'] }
   const parts = [
     { path: service.path, isThere: await service.isInstalled(), remove: () => removeService(config) },
     { path: command.files[0]?.path ?? '', isThere: command.installed, remove: () => applySetup(config, 'command', false) },
-    { path: installation, isThere: existsSync(installation), remove: removeProgram },
+    { path: installation, isThere: (await installedPaths(config)).length > 0, remove: removeProgram },
   ]
   const [removed, problems]: [string[], string[]] = [[], []]
   for (const { path, remove } of parts.filter(({ isThere }) => isThere))

@@ -121,7 +121,9 @@ async function undoAll({ terminal, config: read }: Context, { preview, given }: 
   const { removed, problems } = await uninstall(config, { preview, isStillNamed: programs.some(({ problem }) => problem) })
   if (!terminal.json) for (const line of [...removed, ...problems]) terminal.print(oneLine(line))
   const kept = 'Your library stays, and so do the watched folders.'
-  const summary = programs.length + removed.length === 0 ? 'No program is set up.' : preview ? kept : `Removed. ${kept}`
+  const outcome = problems.length > 0 ? 'Not everything was removed.' : 'Removed.'
+  const isEmpty = programs.length + removed.length + problems.length === 0
+  const summary = isEmpty ? 'No program is set up.' : preview ? kept : `${outcome} ${kept}`
   terminal.report({ programs, removed, problems }, summary)
   return problems.length > 0 ? 3 : 0
 }
