@@ -1,4 +1,5 @@
 /** How each program runs `vivim recall` when a session starts. */
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { AgentClient } from '../../contract/api/library/agents.ts'
 import { shellWord } from '../../util/shell.ts'
@@ -59,8 +60,10 @@ export async function recallEdits(host: AgentHost, client: AgentClient, store: r
   const quoted = line.map((word) => shellWord(word, platform)).join(' ')
   // PowerShell runs a quoted path only after “&”.
   const command = platform === 'win32' ? `& ${quoted}${POWERSHELL_PIPE}` : quoted
-  // On Windows, Claude Code's shell is Git Bash or PowerShell. With `args` it uses neither.
-  const call = platform === 'win32' && client === 'claude-code' ? { command: line[0], args: line.slice(1) } : { command }
+  // On Windows, Claude Code's shell is Git Bash or PowerShell. With `args` it uses neither. But Cursor runs these hooks too and
+  // drops `args`, which would start a bare Node, or open the app.
+  const forClaudeCode = existsSync(folders.cursor) ? { command, shell: 'powershell' } : { command: line[0], args: line.slice(1) }
+  const call = platform === 'win32' && client === 'claude-code' ? forClaudeCode : { command }
   const hooks = (timeout: number) => [{ type: 'command', ...call, timeout }]
   // A resumed session still has its brief.
   const group = { matcher: 'startup|clear|compact', hooks: hooks(TIMEOUT_MS / 1000) }

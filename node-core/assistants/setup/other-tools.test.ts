@@ -44,6 +44,18 @@ describe('a hook that is already there', () => {
   })
 })
 
+it('gives Claude Code on Windows a whole command once Cursor, which drops “args”, is there too', async () => {
+  const { host, put, read } = agentHome()
+  const windows = { ...host, platform: 'win32' as const, cliCommand: ['C:\\My Apps\\VIVIM.exe', '--cli', '--'] }
+  await applySetup(windows, 'claude-code', true)
+  put('.cursor/mcp.json', '{}')
+  await applySetup(windows, 'claude-code', true)
+  const command = '& "C:\\My Apps\\VIVIM.exe" --cli "--" recall --hook claude-code --data "/data" | Write-Output'
+  expect(JSON.parse(read('.claude/settings.json')).hooks.SessionStart).toEqual([
+    expect.objectContaining({ hooks: [{ type: 'command', command, shell: 'powershell', timeout: 10 }] }),
+  ])
+})
+
 describe('comments', () => {
   it('stay in a JSON file wherever they are when the entry is removed', () => {
     const edit = serverEdit({ path: 'settings.json', section: 'mcp' }, {})
@@ -141,6 +153,15 @@ describe.skipIf(process.platform === 'win32')('a settings file', () => {
     ]
     await expect(writeAll(changes)).rejects.toMatchObject({ detail: expect.stringContaining('folder cannot be written') })
     expect([files(), existsSync(join(home, 'new'))]).toEqual([{ changed: 'old', removed: 'old' }, false])
+  })
+
+  it('is changed without touching the user’s draft of it', async () => {
+    const { host, put, files } = agentHome()
+    put('.claude/settings.json', '{"model":"m"}')
+    put('.claude/settings.json.new', 'a draft')
+    const before = files()
+    for (const on of [true, false]) await applySetup(host, 'claude-code', on)
+    expect(files()).toEqual(before)
   })
 
   it('that is a link to a missing file stays a link', async () => {

@@ -1,7 +1,7 @@
 /** Changes several files, or none of them. */
 import { access, chmod, constants, lstat, mkdir, readlink, realpath, rm, rmdir, stat } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
-import { replaceFile, syncFolder, writeFlushed } from '../../adapters/durable-file.ts'
+import { syncFolder, writeAndRename, writeFlushed } from '../../adapters/durable-file.ts'
 import { unlessMissing } from '../../adapters/optional-file.ts'
 import { rename } from '../../adapters/rename.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -25,7 +25,8 @@ async function targetOf(path: string): Promise<string> {
 async function prepare({ path, executable, blank, before, after }: Change, undo: AsyncDisposableStack) {
   const isRemoved = after === undefined || (after === blank && !(await lstat(path)).isSymbolicLink())
   const real = isRemoved ? path : await targetOf(path)
-  const [folder, aside] = [dirname(real), `${real}.new`]
+  // The folder is the user's, who may have a `settings.json.new`.
+  const [folder, aside] = [dirname(real), `${real}.vivim-new`]
   const mode = (await unlessMissing(stat(real)))?.mode ?? (executable ? 0o755 : 0o600)
   // A rename would replace a read-only file.
   if (!(mode & 0o200)) throw Object.assign(new Error(), { code: 'EACCES' })
@@ -42,7 +43,11 @@ async function prepare({ path, executable, blank, before, after }: Change, undo:
   }
   return async (): Promise<void> => {
     await (isRemoved ? rm(real) : rename(aside, real))
-    quietly(() => (before === undefined ? rm(real) : replaceFile(real, Buffer.from(before)).then(() => chmod(real, mode))))
+    quietly(async () => {
+      if (before === undefined) return await rm(real)
+      await writeAndRename(aside, [Buffer.from(before)], 'w', async () => real)
+      await chmod(real, mode)
+    })
     await syncFolder(folder)
   }
 }
