@@ -61,6 +61,19 @@ it('sets up every agent of a new user with one command, whose hook then obeys th
   )
 })
 
+it('gives Cursor the brief for the input that it sends on Windows', { timeout: 180_000 }, async (context) => {
+  await requires(context, 'posix')
+  await using machine = await newMachine({ bare: true })
+  const home = homeOf(machine)
+  writeAgentSession(home, 'codex', 'C:\\Users\\Pat\\orchard', 'Sell the walnuts')
+  mkdirSync(join(home, '.cursor'))
+  await machine.done(['setup', '--yes'], { passphraseFile: null })
+  const [{ command }] = JSON.parse(readFileSync(join(home, '.cursor/hooks.json'), 'utf8')).hooks.sessionStart
+  const input = `\ufeff\ufeff${JSON.stringify({ cursor_version: '2', workspace_roots: ['/c:/Users/Pat/orchard'] })}\r\n`
+  const brief = () => spawnSync(command, { shell: true, env: machine.environment, input, encoding: 'utf8' }).stdout
+  await expect.poll(brief, longPoll).toMatch(/^{"additional_context":.*Sell the walnuts/)
+})
+
 it('has a hook that exits with 0 when it cannot have the library, which doctor explains', {
   timeout: 180_000,
 }, async (context) => {

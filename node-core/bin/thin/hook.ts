@@ -14,7 +14,8 @@ async function readInput(): Promise<Record<string, unknown>> {
   const stream = standardInput()
   let text = ''
   if (!stream.isTTY) for await (const chunk of stream.setEncoding('utf8')) text += chunk
-  return { ...attempt(() => JSON.parse(text)) }
+  // On Windows, Cursor's input starts with one or two byte order marks, which `trim` removes.
+  return { ...attempt(() => JSON.parse(text.trim())) }
 }
 
 async function askNode(place: Place, args: readonly string[], input: object, signal: AbortSignal): Promise<CommandReply> {
