@@ -53,9 +53,11 @@ it('stores the node’s keys in the Windows Credential Manager instead of a file
   expect(JSON.stringify(await getOverPipe('status'))).toContain('Windows Credential Manager')
 })
 
-it('passes the self-test, and reports that Wine refuses QUIC’s sockets', async () => {
-  const { parts } = await ask('self-test')
-  expect(parts.filter(({ state }: { state: string }) => state !== 'ok')).toMatchObject([{ part: 'QUIC', state: 'unavailable' }])
+it('passes the self-test, except for what Wine lacks: QUIC’s sockets, and PowerShell for Codex’s hook', async () => {
+  const parts: { part: string; state: string }[] = (await windows.vivim(['self-test', '--json'], { code: 1 })).json().parts
+  const others = parts.filter(({ state }) => state !== 'ok').map(({ part, state }) => [part, state])
+  // Wine's powershell.exe is a stub, which runs nothing.
+  expect(Object.fromEntries(others)).toEqual({ QUIC: 'unavailable', hook: 'failed' })
 })
 
 it('imports a ChatGPT export from a Windows path with spaces and accents, and makes its messages searchable', async () => {
