@@ -129,6 +129,7 @@ it.each([
 
 it.each([
   'I need to file for my small business, Quillfern Studio. Quillfern made little.',
+  'I also sell candles through my side venture, Quillfern & Ember. Quillfern & Ember made little.',
   'I run Quillfern Studio from home. Quillfern made little.',
   'I am the sole owner of Quillfern Studio. Quillfern made little.',
   'Quillfern, my consulting company, made little. Is Quillfern liable?',

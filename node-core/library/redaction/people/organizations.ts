@@ -37,6 +37,7 @@ const isInCareer = (text: string, start: number, end: number): boolean =>
   followsPreposition(text, start) && workTopic.test(nearby(text, start, end))
 const business = words(`
   company business firm llc ltd [sc][-~]?corp corporation start-?up shop store studio agency practice consultancy restaurant caf[eé] bakery salon non-?profit
+  venture side~(?:hustle|gig) partnership charity farm
   employer firma unternehmen betrieb laden gmbh empresa negocio tienda entreprise société boutique`)
 const ownBusiness = String.raw`${my}(?: [\p{L}-]{1,20}){0,3} ${business}`
 const followsOwning = precededBy(
