@@ -1,5 +1,5 @@
 /** Shares that keep up with their conversations, and replies to passages of them. */
-import { appendFileSync, mkdtempSync, rmSync, truncateSync } from 'node:fs'
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
@@ -186,6 +186,35 @@ it('sends a followed session automatically, pauses on a key, a file and an undon
   truncateSync(session.path, 10)
   await expect.poll(() => followingOf(id), slowly).toMatchObject({ ended: 'shrank' })
   expect(await read(bo, id)).toMatch(/Four\.$/)
+})
+
+it('sends a followed session without its tools’ pictures and its program’s notices, and does not pause for them', async () => {
+  const { id, session } = await shared('The moon.')
+  await ada.call('shares.follow', { share: id, automatic: true })
+  await firstRead()
+  const picture = { type: 'image', source: { type: 'base64', media_type: 'image/png', data: image.toString('base64') } }
+  session.turn('Look', 'Seen.', { name: 'Read', input: {}, result: [picture] })
+  session.notice('Your limit resets at 3pm (Europe/Oslo)')
+  session.turn('Again', 'Three.')
+  await expect.poll(() => read(bo, id), slowly).toContain('Three.')
+  expect(await read(bo, id)).toMatch(/The moon\.\n\nLook\n\nSeen\.\n\nAgain\n\nThree\.$/)
+  expect((await bo.call('posts.open', { post: id })).attachments).toEqual([])
+  await ada.call('shares.unfollow', { share: id })
+})
+
+it('pauses a following share that holds a part which is now private, and sends it without that part once confirmed', async () => {
+  const { id, session, add } = await shared('The moon.')
+  await add('Second', 'Your limit resets at 3pm (Europe/Oslo)')
+  // The file now says that the program wrote that answer.
+  writeFileSync(session.path, readFileSync(session.path, 'utf8').replace(/(?<=Oslo.*)"mock"/, '"<synthetic>"'))
+  session.turn('Third', 'Three.')
+  await ada.call('shares.follow', { share: id, automatic: true })
+  await expect.poll(() => followingOf(id), slowly).toMatchObject({ waiting: { reasons: ['changed'] } })
+  expect(await read(ada, id)).not.toContain('Three.')
+  await ada.call('shares.update', { share: id, replace: true })
+  await settled(ada, bo)
+  expect(await read(bo, id)).toMatch(/Second\n\nThird\n\nThree\.$/)
+  await ada.call('shares.unfollow', { share: id })
 })
 
 it('lets each addition wait by default, never sends one to the public, and stops when the session is gone', async () => {

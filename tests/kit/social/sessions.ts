@@ -25,9 +25,9 @@ export function claudeSession(home: string, { cwd = '/work', start = Date.UTC(20
   const ends: string[] = []
   let parentUuid: string | null = null
   let lines = 0
-  function write(type: 'user' | 'assistant', content: unknown) {
+  function write(type: 'user' | 'assistant', content: unknown, model = 'mock') {
     const uuid = randomUUID()
-    const message = { role: type, content, ...(type === 'assistant' && { id: `msg_${uuid}`, model: 'mock' }) }
+    const message = { role: type, content, ...(type === 'assistant' && { id: `msg_${uuid}`, model }) }
     const timestamp = new Date(start + 1000 * lines++).toISOString()
     appendFileSync(
       path,
@@ -41,7 +41,7 @@ export function claudeSession(home: string, { cwd = '/work', start = Date.UTC(20
     turn(
       prompt: string | object[],
       answer: string,
-      ...calls: { name: string; input: object; result: string; error?: boolean; preamble?: string }[]
+      ...calls: { name: string; input: object; result: string | object[]; error?: boolean; preamble?: string }[]
     ) {
       write('user', prompt)
       for (const { name, input, result, error, preamble } of calls) {
@@ -52,6 +52,8 @@ export function claudeSession(home: string, { cwd = '/work', start = Date.UTC(20
       write('assistant', [{ type: 'text', text: answer }])
       ends.push(parentUuid ?? '')
     },
+    /** Claude Code writes its own errors like answers. */
+    notice: (text: string) => write('assistant', [{ type: 'text', text }], '<synthetic>'),
     /** The next turn replaces the last one. */
     undo() {
       ends.pop()
