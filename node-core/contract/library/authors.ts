@@ -38,7 +38,7 @@ export function authorsOf(message: Pick<Message, 'role' | 'parts' | 'author'>): 
   let before: Part | undefined
   return message.parts.map((part) => {
     if (part.type === 'attachment') return part.author ?? fileAuthor(message, part, before)
-    if (part.type !== 'unknown') before = part
+    if (part.type !== 'unknown' && !(part.type === 'text' && part.author === 'tool')) before = part
     return part.author ?? impliedAuthor(message.role, part.type)
   })
 }

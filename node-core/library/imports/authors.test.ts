@@ -205,8 +205,18 @@ describe('Codex', () => {
     role: 'user',
     content: [{ type: 'input_image', image_url: 'data:image/png;base64,AAAA' }],
   })
+  const script = [
+    item({ type: 'custom_tool_call', name: 'js_repl', call_id: 's', input: '' }),
+    item({ type: 'custom_tool_call_output', call_id: 's', output: '' }),
+  ]
   it.each([
     ['no picture that the agent opened', [view, sent], []],
+    ['no picture that a script opened', [...script, sent], []],
+    [
+      'a picture that the person sent during a turn',
+      [...script, sent, event({ type: 'user_message', message: '' })],
+      ['user: image'],
+    ],
     ['a picture that the person sent alone', [sent], ['user: image']],
     [
       'a picture that the model made',

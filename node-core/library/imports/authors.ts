@@ -9,6 +9,7 @@ import { isReminder } from './formats/claude-code/lines.ts'
 import { stateCodexAuthors } from './formats/codex/authors.ts'
 import { copiedMessages, restoreCopy } from './formats/codex/copies.ts'
 import { obj, objects, text } from './formats/fields.ts'
+import { markResultLines, stateGeminiAuthors } from './formats/gemini-cli/authors.ts'
 import { attributeTo, hasUnknownSpeaker } from './formats/message-builders.ts'
 import { type Prompts, separateInjected } from './formats/shared/injected.ts'
 import { addUnknown, unknownIn } from './formats/shared/unknown.ts'
@@ -33,8 +34,11 @@ export function stateAuthors(conversation: Conversation): void {
     if (hasUnknownSpeaker(message)) attributeTo('program', message)
     if (message.parts.some(isServerResult)) message.parts = message.parts.map(asResult)
   }
-  if (conversation.source === 'codex') stateCodexAuthors(conversation)
-  else if (conversation.source === 'transcript') restoreCopy(conversation)
+  const { source } = conversation
+  if (source === 'codex') stateCodexAuthors(conversation)
+  if (source === 'qwen-code') markResultLines(conversation)
+  if (source === 'gemini-cli' || source === 'transcript') stateGeminiAuthors(conversation)
+  if (source === 'transcript') restoreCopy(conversation)
 }
 
 /** Makes a prompt again of a message that was taken for the program's as a whole. */

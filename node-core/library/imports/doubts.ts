@@ -1,6 +1,6 @@
 /** Notices signs that a conversation of any format is not stored as the person saw it. */
 import type { Conversation, Message } from '../../contract/content.ts'
-import { hasUnknownSpeaker } from './formats/message-builders.ts'
+import { hasUnclearSpeaker } from './formats/message-builders.ts'
 import { proseMatches } from './formats/shared/markdown-lines.ts'
 import { addUnknown } from './formats/shared/unknown.ts'
 
@@ -43,7 +43,7 @@ export function noteDoubts(conversation: Conversation, path: readonly Message[])
       isAnswer(message) && message.parts.some((part) => part.type === 'text' && proseMatches(part.text, unknownMarkup)),
   )
   addUnknown(conversation, {
-    unclearReasoning: path.filter(hasUnknownSpeaker).length,
+    unclearReasoning: path.filter(hasUnclearSpeaker).length,
     unknownMarkup: marked.length,
     answersOffBranch: countAnswersOffBranch(conversation, path),
   })

@@ -56,13 +56,17 @@ export function foldUnknownSpeaker(message: Message, speaker: Json | undefined):
 }
 
 /**
- * For a format in which either side may go by any name. Once both sides are known, other speakers are collapsed.
+ * For a format in which either side may go by any name. Once both sides are known, other speakers are collapsed, and so
+ * is a message that names nobody. Otherwise one other name is the assistant's, and several are a guess.
  * `named` selects the messages whose `author` is no known role.
  */
 export function foldThirdSpeakers(messages: readonly Message[], named: (message: Message) => boolean): void {
   const known = new Set(messages.filter((message) => !named(message)).map(({ role }) => role))
-  if (known.has('user') && known.has('assistant'))
-    for (const message of messages) if (named(message) && !message.folded) foldUnknownSpeaker(message, message.author)
+  const others = messages.filter((message) => named(message) && !message.folded)
+  const isGuess = known.has('assistant') || new Set(others.flatMap(({ author }) => author ?? [])).size > 1
+  for (const message of others)
+    if (!message.author || (known.has('user') && known.has('assistant'))) foldUnknownSpeaker(message, message.author)
+    else if (isGuess) guessedSpeakers.add(message)
 }
 
 /** States who wrote all of a message that its role would attribute to another. It is collapsed, which earlier releases respect too. */
@@ -75,6 +79,8 @@ export function attributeTo(author: 'tool' | 'program', message: Message): void 
 
 const unknownSpeakers = new WeakSet<Message>()
 export const hasUnknownSpeaker = (message: Message): boolean => unknownSpeakers.has(message)
+const guessedSpeakers = new WeakSet<Message>()
+export const hasUnclearSpeaker = (message: Message): boolean => unknownSpeakers.has(message) || guessedSpeakers.has(message)
 
 /** Creates a message without parts. System and tool messages start collapsed. */
 export function emptyMessage(id: string, parent: string | null, role: Role): Message {

@@ -1,10 +1,10 @@
 /** What Codex records about who wrote a message. */
-import type { Conversation, Message } from '../../../../contract/content.ts'
+import type { Conversation, JsonObject, Message } from '../../../../contract/content.ts'
 import { withoutInjected } from '../../../../text/injected.ts'
 import { obj, objects, text } from '../fields.ts'
 import { attributeTo } from '../message-builders.ts'
 import { buildMessage } from '../shared/linear.ts'
-import { restoreCopy } from './copies.ts'
+import { restoreCopy, startsTurn } from './copies.ts'
 
 /** Codex's apps put sections of context before a prompt, and send an automation as one. */
 const appContext = String.raw`# (?!AGENTS)|## My request|<in-app-browser-context|<ide_context|<heartbeat>\s*<automation_id>`
@@ -17,26 +17,37 @@ export const codexAdds = (_: Message, prompt: string): RegExp => (withoutInjecte
 const isPrompt = ({ role, folded, hidden }: Message): boolean => role === 'user' && !folded && !hidden
 const firstText = ({ parts }: Message): string => parts.find((part) => part.type === 'text')?.text ?? ''
 
+/** Whether the message follows a tool's result in the same turn, and Codex has not recorded it as a prompt. */
+function continuesResult(message: Message, previous: Message | undefined): boolean {
+  if (previous?.parts.at(-1)?.type !== 'tool-result') return false
+  const isPrompted = (line: JsonObject): boolean => {
+    const payload = obj(line['payload']) ?? {}
+    return startsTurn(line) || payload['type'] === 'user_message' || obj(payload['item'])?.['type'] === 'UserMessage'
+  }
+  return ![previous, message].some(({ extra }) => objects(extra?.['lines']).some(isPrompted))
+}
+
 /** Earlier versions of Codex send the picture that the agent opened as the person's next message. */
 function markPictures({ messages }: Conversation): void {
   let opened = 0
-  for (const message of messages) {
+  for (const [at, message] of messages.entries()) {
     const { role, parts } = message
+    const isPictures = role === 'user' && parts.length > 0 && parts.every(({ type }) => type === 'attachment')
     if (role === 'assistant') {
       const lastWords = parts.findLastIndex(({ type }) => type === 'text')
       const calls = parts.slice(lastWords + 1).filter((part) => part.type === 'tool-call' && part.name === 'view_image')
       opened = parts.some(({ type }) => type === 'attachment') ? 0 : calls.length + (lastWords < 0 ? opened : 0)
       if (parts.some((part) => part.type === 'attachment' && !part.author))
-        message.parts = parts.map((part, at) => {
-          const next = parts[at + 1]
+        message.parts = parts.map((part, index) => {
+          const next = parts[index + 1]
           const isMade =
             part.type === 'attachment' &&
             (part.name.startsWith('ig_') || (next?.type === 'tool-call' && next.name === 'image_generation'))
           return isMade ? { ...part, author: 'model' } : part
         })
-    } else if (role === 'user' && opened > 0 && parts.length > 0 && parts.every(({ type }) => type === 'attachment')) {
+    } else if (isPictures && (opened > 0 || continuesResult(message, messages[at - 1]))) {
       attributeTo('tool', message)
-      opened--
+      opened = Math.max(0, opened - 1)
     } else if (isPrompt(message)) opened = 0
   }
 }
