@@ -68,6 +68,7 @@ describe('a session that started elsewhere', () => {
   it.each<[string, () => Promise<ConversationId>]>([
     ['changed into the folder', () => imported(at('open'), 'a', {}, { cwd: join(secret.folder, 'src') })],
     ['ran a command there', () => withCall(at('open'), 'Bash', { command: 'cd ../secret && ls' })],
+    ['ran git there', () => withCall(at('open'), 'Bash', { command: 'git -C ../secret diff' })],
     ['took a Codex turn there', () => codex({ cwd: at('open') }, 'a', ['turn_context', { cwd: secret.folder }])],
     ['changed into a new clone', () => imported(at('open'), 'a', {}, { cwd: makeRepository(at('x/y'), address()) })],
     ['changed into a worktree', () => imported(at('open'), 'a', {}, { cwd: makeWorktree(secret.folder, at('x/y')) })],

@@ -25,6 +25,8 @@ describe('the folders of a session', () => {
     ['a result', message({}, { type: 'tool-result', text: '', raw: { cwd: '/home/pat/b' } })],
     ['the folder of a command', message({}, call({ cmd: 'ls', workdir: '/home/pat/b' }))],
     ['cd with a relative path', message({}, call({ command: ['bash', '-lc', 'true && cd ../b && ls'] }))],
+    ['git -C, which moves no later command', message({}, call({ command: 'git -C ../b diff && git -C ../b log; cd .' }))],
+    ['npm --prefix', message({}, call({ command: 'grep -C 3 x y && npm --prefix="../b" test' }))],
     ['cd from the home folder', message({}, call({ command: 'cd ~/b; cd $X; cd -; cd /home/pat/a' }))],
   ])('include %s', (_, one) => {
     expect(origins({ messages: [one] })).toMatchObject({ folders: ['/home/pat/b'], hasMoreFolders: false, originals: [] })

@@ -14,8 +14,14 @@ const MAX_ORIGINALS = 16
 /** Only the start of a command is searched: the rest of a long one is a script or a file's content. */
 const MAX_COMMAND_LENGTH = 2000
 
-const changeOfFolder =
-  /(?:^|[;&(\n]) *(?:cd|pushd|Set-Location) +(?:\/d +)?(?:"([^"$`\n]+)"|'([^'\n]+)'|([^\s;&|)"'$`*-][^\s;&|)"'$`*]*)(?![^\s;&|)]))/g
+/** A path without variables or wildcards. */
+const literalPath = /(?:"([^"$`\n]+)"|'([^'\n]+)'|([^\s;&|)"'$`*-][^\s;&|)"'$`*]*)(?![^\s;&|)]))/.source
+/** These options make one command run in another folder. */
+const runsIn = /(?:git|make|go|pnpm) +-C +|(?:npm +--prefix|pnpm +--dir|(?:yarn|bun) +--cwd|uv +--directory)[ =]/.source
+const changeOfFolder = new RegExp(
+  String.raw`(?:^|[;&(\n]) *(?:(?:cd|pushd|Set-Location) +(?:/d +)?|(${runsIn}))${literalPath}`,
+  'g',
+)
 const homeFolder = /^(?:[A-Za-z]:)?[\\/](?:(?:home|Users)[\\/][^\\/]+|root(?![^\\/]))/
 const isAbsolute = (path: string): boolean => /^(?:[A-Za-z]:)?[\\/]/.test(path)
 
@@ -52,8 +58,10 @@ function foldersIn({ messages, project, extra }: Conversation): Set<string> {
     let folder = add(input['workdir'] ?? input['working_directory'] ?? input['dir_path'] ?? input['cwd']) ?? current
     const command = input['command'] ?? input['cmd']
     const script = text(arr(command)?.at(-1) ?? command)?.slice(0, MAX_COMMAND_LENGTH) ?? ''
-    for (const [, double, single, bare] of script.matchAll(changeOfFolder))
-      folder = add(double ?? single ?? bare, folder) ?? folder
+    for (const [, option, double, single, bare] of script.matchAll(changeOfFolder)) {
+      const added = add(double ?? single ?? bare, folder)
+      if (added && !option) folder = added
+    }
   }
   for (const line of objects(extra?.['lines'])) addRecord(line)
   for (const message of messages) {
