@@ -95,6 +95,18 @@ describe('on a node', () => {
       }
     })
 
+    it('can read and draft a share of a snippet that it saved, but of no other', async () => {
+      const scopes = ['read', 'write']
+      const save = async (reads) => (await tool('save_snippet', { text: 'An egret' }, { reads, scopes })).conversation
+      const [own, ...others] = [await save('sessions'), await save('all'), await snippet('An egret')]
+      const draft = (id) => tool('draft_share', { items: [id] }, { reads: 'sessions', scopes })
+      expect((await tool('search', { query: 'egret' })).items).toMatchObject([{ conversation: own }])
+      expect(await draft(own)).toHaveProperty('draft')
+      expect((await assistantsOf(own)).reads).toBe('sessions')
+      for (const id of others) await expect(draft(id)).rejects.toMatchObject({ code: 'not-found' })
+      for (const conversation of [own, ...others]) await ada.call('conversations.delete', { conversation })
+    })
+
     it('reads no post of a web chat', async () => {
       const circles = [await circleOf(ada, 'Team', [])]
       const { id: post } = await ada.call('shares.create', { items: [chats[0].id], policy: { circles } })

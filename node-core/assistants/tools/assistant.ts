@@ -123,9 +123,9 @@ export function createAssistant(
       async 'conversations.get'(input, call) {
         const detail = decoded(await detailOf(input, call))
         if ((await call.scope()).open) return detail
-        const project = (await groupsOf(context.accountOf(call.account).id)).find(detail.projectId ?? '')
+        const groups = await groupsOf(context.accountOf(call.account).id)
         const [last] = (await activity.list(call.account, { group: detail.id, limit: 1 })).items
-        const reads = detail.private ? 'none' : isSession(detail.source, project) ? 'sessions' : 'all'
+        const reads = detail.private ? 'none' : isSession(groups, detail.id, detail.source, detail.projectId) ? 'sessions' : 'all'
         return { ...detail, assistants: { reads, lastRead: last ? { time: last.time, client: last.client } : null } }
       },
     },

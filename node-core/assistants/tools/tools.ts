@@ -199,9 +199,9 @@ export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: st
     },
 
     async save_snippet(input) {
-      return {
-        conversation: (await call('library.capture', { ...input, folder: access.folder, tags: access.tags.slice(0, 1) })).id,
-      }
+      // The tag and `withSessions` keep the snippet within this assistant's limits, so that it can find and share it.
+      const within = { tags: access.tags.slice(0, 1), withSessions: access.reads === 'sessions' }
+      return { conversation: (await call('library.capture', { ...input, ...within, folder: access.folder })).id }
     },
 
     async draft_share({ items, comment }) {

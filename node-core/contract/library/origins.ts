@@ -19,6 +19,8 @@ export interface Origins {
   originals: Original[]
   /** The ids of the snippets that it saved. */
   saved: string[]
+  /** Set on a snippet that is open to the assistants that read coding sessions. */
+  withSessions?: boolean
 }
 
 export function originsOf(extra: JsonObject | undefined): Origins {

@@ -25,17 +25,18 @@ export const snippet = { source: 'vivim', beginning: 'snippet-', message: 'text'
 export function snippetPart(
   conversation: Uint8Array,
   key: string,
-  { text, title = titleFromText(text), folder }: Pick<Input<(typeof snippets)['library.capture']>, 'text' | 'title' | 'folder'>,
+  { text, title = titleFromText(text), folder, withSessions }: Omit<Input<(typeof snippets)['library.capture']>, 'tags' | 'key'>,
   time: number,
 ): PartOf<'library.conversations-imported'> {
   const { source, beginning, message } = snippet
   const parts = [{ type: 'text', text: text.toWellFormed() }]
+  const origins = { ...(folder && { folders: [folder.toWellFormed()] }), ...(withSessions && { withSessions }) }
   return [
     { conversation, incarnation: 0, import: fromBase32(key), source, key: `${beginning}${key}`, updated: time },
     {
       fields: {
         ...(title === undefined ? {} : { title: title.toWellFormed() }),
-        ...(folder && { origins: { folders: [folder.toWellFormed()] } }),
+        ...((folder || withSessions) && { origins }),
         created: time,
         updated: time,
       },

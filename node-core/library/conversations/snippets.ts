@@ -35,9 +35,9 @@ export function snippetHandlers(parts: SnippetHandlerDeps): Handlers<typeof snip
     return { ...summaryOf(shown, await tagsOf(library, account, shown.row.id)), ...grouping.of(shown.row.id) }
   }
   return {
-    async 'library.capture'({ text, title, tags, folder, key: given }, call) {
+    async 'library.capture'({ tags, key: given, ...written }, call) {
       // A folder is looked up on the disk, and the answer would tell whether it is private.
-      if (folder !== undefined && call.session?.startsWith(API_TOKEN_SESSION))
+      if (written.folder !== undefined && call.session?.startsWith(API_TOKEN_SESSION))
         throw new VivimError('forbidden', 'A token cannot give a folder.')
       const account = scoped(accountOf, call)
       const own = given ?? toBase32(random(16))
@@ -47,7 +47,7 @@ export function snippetHandlers(parts: SnippetHandlerDeps): Handlers<typeof snip
       if ((await library.existing(asOwner(account), [id])).size > 0) return await summary(account, id)
       const target = { conversation: name }
       await append(account.id, [
-        { type: 'library.conversations-imported', parts: [snippetPart(name, own, { text, title, folder }, clock.now())] },
+        { type: 'library.conversations-imported', parts: [snippetPart(name, own, written, clock.now())] },
         ...tags.map((tag) => ({ type: 'library.tagged' as const, parts: [{ target, tag: tag.toWellFormed(), on: true }] })),
       ])
       try {

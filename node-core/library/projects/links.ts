@@ -18,12 +18,14 @@ export interface Links {
   copiedFrom: Source | undefined
   /** The snippets that it saved. */
   saved: string[]
+  /** It is a snippet that counts as a coding session. */
+  withSessions: boolean
 }
 
 const isId = (id: string): boolean => entityPattern.test(id)
 
 export function linksOf(account: Did, conversation: ConversationId, origins: Partial<Origins>): Links {
-  const { folders = [], hasMoreFolders = false, originals = [], saved = [] } = origins
+  const { folders = [], hasMoreFolders = false, originals = [], saved = [], withSessions = false } = origins
   const continues = originals.flatMap((one) => ('conversation' in one ? one.conversation : [])).filter(isId)
   const sessions = originals.filter((one) => 'source' in one)
   const forked = sessions.flatMap(({ source, key }) => (key ? toBase32(conversationIdFor(account, source, key)) : []))
@@ -35,5 +37,6 @@ export function linksOf(account: Did, conversation: ConversationId, origins: Par
     continues,
     copiedFrom: sessions.find(({ key }) => !key)?.source,
     saved: saved.filter(isId),
+    withSessions,
   }
 }

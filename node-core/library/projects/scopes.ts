@@ -22,9 +22,13 @@ interface ScopeDeps {
 
 const ROWS_PER_STEP = 200
 
+const hasRepository = (project: Group | undefined): boolean => Boolean(project?.repositories.length)
+
 /** Whether `reads: 'sessions'` includes a conversation. */
-export const isSession = (source: Source | undefined, project: Group | undefined): boolean =>
-  sessionSources.some((one) => one === source) || Boolean(project?.repositories.length)
+export const isSession = (groups: Groups, id: string, source: Source, project: string | null | undefined): boolean =>
+  sessionSources.includes(source) ||
+  hasRepository(groups.find(project ?? '')) ||
+  groups.input.links.values().some((link) => link.withSessions && link.conversation === id)
 
 /** Error: `not-found`, also for a private project unless the scope is the owner's. */
 export async function findProject(groups: Groups, scope: Scope, id: string): Promise<Group> {
@@ -50,8 +54,9 @@ export function createScopes({ library, accountOf, groupsOf, generation, sharesO
       'SELECT id FROM conversation WHERE account = ? AND source IN (SELECT value FROM json_each(?))',
       [account, JSON.stringify(sessionSources.map((source) => sources.indexOf(source)))],
     )
-    const moved = [...groups.projects.values()].flatMap((project) => (isSession(undefined, project) ? project.members : []))
-    return [...rows.map(({ id }) => id), ...moved]
+    const moved = [...groups.projects.values()].flatMap((project) => (hasRepository(project) ? project.members : []))
+    const snippets = [...groups.input.links].flatMap(([local, { withSessions }]) => (withSessions ? local : []))
+    return [...rows.map(({ id }) => id), ...moved, ...snippets]
   }
 
   /** The index also finds a tag on a single message, which does not open its conversation. */

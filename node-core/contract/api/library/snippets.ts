@@ -26,6 +26,7 @@ export const snippets = defineMethods({
       title: title.optional(),
       tags: z.array(z.string().trim().min(1).max(MAX_TAG_LENGTH)).max(MAX_SNIPPET_TAGS).default([]),
       folder: workingFolder.optional(),
+      withSessions: z.boolean().optional().describe('Opens it to the assistants that read coding sessions.'),
       key: z.string().regex(entityPattern).optional().describe('An idempotency key: 16 random bytes in base32.'),
     }),
     output: conversationSummary,
