@@ -132,9 +132,11 @@ async function switchTo(host: AgentHost, copy: Copy): Promise<void> {
 
 /** The previous copy stays, because its running processes still load modules from it. */
 async function removeOldCopies(installation: string, kept: readonly (string | undefined)[]): Promise<void> {
+  // The launcher was just replaced, so this is the present time by the disk's own clock.
+  const now = statSync(installation).mtimeMs
   for (const name of await namesIn(installation)) {
     const path = join(installation, name)
-    if (COPY_NAME.test(name) && !kept.includes(path) && statSync(path).mtimeMs < Date.now() - KEPT_MS)
+    if (COPY_NAME.test(name) && !kept.includes(path) && statSync(path).mtimeMs < now - KEPT_MS)
       await rm(path, { recursive: true, force: true }).catch(() => {})
   }
 }

@@ -35,12 +35,13 @@ export const isPlaceholderTitle = (title: string): boolean => placeholder.test(t
 /** The words of a reply that only points at something said before. */
 const pointing = new Set(
   `a add again ahead all also and another both can continue could do fine fix for go good great i it just keep going let lets looks me more next no
-  now of ok okay on one option please proceed s same so sounds sure that the them then these thing this those too try we yeah yep yes you`.split(
+  now of ok okay on option please proceed s same so sounds sure that the them then these thing this those too try we yeah yep yes you`.split(
     /\s+/,
   ),
 )
 const onlyPoints = (line: string): boolean =>
-  line.length < 60 && (line.toLowerCase().match(/\p{L}+/gu) ?? []).every((word) => pointing.has(word))
+  line.length < 60 &&
+  (line.toLowerCase().match(/\p{L}+/gu) ?? []).every((word, at) => pointing.has(word) || (at > 0 && word === 'one'))
 /** A program's notice that stands where a prompt would. */
 const notice =
   /^\s*(?:Operation stopped by hook|(?:Stop|UserPromptSubmit) (?:hook feedback|operation blocked)|\[Request interrupted)/
