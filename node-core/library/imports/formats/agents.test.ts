@@ -61,13 +61,13 @@ describe('importing Codex sessions', () => {
   const turn = (second: number, word: string) => [message(second, 'user', word), message(second + 1, 'assistant', `${word}!`)]
   const turns = (...words: string[]) => words.flatMap((word) => [`user: ${word}`, `assistant: ${word}!`])
   const base = (end: number) => ({ history_base: { thread_id: 't', end_ordinal_exclusive: end } })
-  const first = jsonLines(meta(0), ...turn(1, 'one'))
+  const first = jsonLines(meta(0), ...turn(1, 'tides'))
   const second = jsonLines(meta(10, base(3)), ...turn(11, 'two'), ...turn(13, 'three'))
 
   it('appends to a stored conversation when the session’s continuation file arrives in a later import', async () => {
     await read({ 'a.jsonl': first })
     await read({ 'b.jsonl': second })
-    expect(await listed()).toMatchObject([{ title: 'one', messages: 6, branches: 0, created: Date.parse(at(0)) }])
+    expect(await listed()).toMatchObject([{ title: 'tides', messages: 6, branches: 0, created: Date.parse(at(0)) }])
     const { report } = await importInto(store, sourceOf({ 'a.jsonl': first, 'b.jsonl': second }))
     expect(report.messages.added).toBe(0)
   })
@@ -88,15 +88,15 @@ describe('importing Codex sessions', () => {
       })),
     })
     const [thread] = await read({ 'a.jsonl': first, 'b.jsonl': second })
-    expect(shownTurns(thread)).toEqual(turns('one', 'two', 'three'))
+    expect(shownTurns(thread)).toEqual(turns('tides', 'two', 'three'))
     expect(thread?.messages.find(({ id }) => id === 'line-2')?.parts).toEqual([{ type: 'text', text: 'two' }])
-    expect(await listed()).toMatchObject([{ title: 'one', messages: 6, branches: 0 }])
+    expect(await listed()).toMatchObject([{ title: 'tides', messages: 6, branches: 0 }])
   })
 
   it('creates a branch when a later session file rewinds the conversation, and ignores a duplicate copy of a file', async () => {
-    const whole = jsonLines(meta(0), ...turn(1, 'one'), ...turn(3, 'dropped'))
+    const whole = jsonLines(meta(0), ...turn(1, 'tides'), ...turn(3, 'dropped'))
     const [thread] = await read({ 'a.jsonl': whole, 'copy/a.jsonl': whole, 'b.jsonl': second })
-    expect(shownTurns(thread)).toEqual(turns('one', 'two', 'three'))
+    expect(shownTurns(thread)).toEqual(turns('tides', 'two', 'three'))
     expect(thread?.messages).toHaveLength(8)
   })
 
@@ -104,7 +104,7 @@ describe('importing Codex sessions', () => {
     const undo = { type: 'event_msg', payload: { type: 'thread_rolled_back', num_turns: 2 } }
     const aborted = message(7, 'user', '<turn_aborted>x</turn_aborted>')
     const [thread] = await read({ 'a.jsonl': first + jsonLines(...turn(3, 'two'), ...turn(5, 'three'), aborted, undo) })
-    expect(shownTurns(thread)).toEqual(turns('one'))
+    expect(shownTurns(thread)).toEqual(turns('tides'))
   })
 
   it('hides text that Codex added as a user message, such as <new_notice>, but shows tags that the user typed', async () => {

@@ -70,13 +70,13 @@ const codex = (...lines: object[]) => ({ 'a.jsonl': jsonLines(meta('a'), ...line
 
 describe('Codex forks', () => {
   const undo = { type: 'event_msg', payload: { type: 'thread_rolled_back', num_turns: 2 } }
-  const a = jsonLines(meta('a'), ...turn('one'), ...turn('later'), undo)
+  const a = jsonLines(meta('a'), ...turn('tides'), ...turn('later'), undo)
   const b = jsonLines(meta('b', 'a', 3), ...turn('two'), ...turn('other'))
   const c = jsonLines(meta('c', 'b', 6), ...turn('three'))
 
   it('hold the turns of every ancestor up to the fork point, whatever happened there afterwards', async () => {
     const { conversations, report } = await run({ 'a.jsonl': a, 'b.jsonl': b, 'c.jsonl': c })
-    expect(conversations.map(said)).toEqual([[], turns('one', 'two', 'other'), turns('one', 'two', 'three')])
+    expect(conversations.map(said)).toEqual([[], turns('tides', 'two', 'other'), turns('tides', 'two', 'three')])
     expect(conversations[2]?.messages).toHaveLength(6)
     expect(report.warnings).toEqual([])
   })
@@ -87,11 +87,11 @@ describe('Codex forks', () => {
     const [, whole] = (await run({ 'a.jsonl': a, 'b.jsonl': b })).conversations
     expect(whole?.messages.slice(2).map(({ id }) => id)).toEqual(alone?.messages.map(({ id }) => id))
     expect((await run({ 'b.jsonl': b })).report.warnings).toEqual([])
-    expect(await listed()).toContainEqual(expect.objectContaining({ title: 'one', messages: 6, branches: 0 }))
+    expect(await listed()).toContainEqual(expect.objectContaining({ title: 'tides', messages: 6, branches: 0 }))
   })
 
   it('get a warning if they form a cycle', async () => {
-    const { report } = await run({ 'a.jsonl': jsonLines(meta('a', 'b', 6), ...turn('one')), 'b.jsonl': b })
+    const { report } = await run({ 'a.jsonl': jsonLines(meta('a', 'b', 6), ...turn('tides')), 'b.jsonl': b })
     expect(codes(report)).toEqual(['history-missing', 'history-missing'])
     expect(await listed()).toHaveLength(2)
   })
