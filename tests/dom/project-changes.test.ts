@@ -75,6 +75,18 @@ it('warns that a move lifts Private and widens a token that the app limited', as
   await waitFor(async () => expect((await node.call('conversations.list', { private: true })).items).toEqual([]))
 })
 
+it('says that a move into a repository’s project opens a chat to assistants', async () => {
+  await importSessions(node, home, { Oven: makeRepository(join(home, 'bakery')) })
+  await openApp(node, `/c/${diary.id}`)
+  await press('Conversation options')
+  await press('Move to a project')
+  await choose('Project', 'bakery')
+  await shows(/can also read its web chats/)
+  await choose('Project', 'shop')
+  await shows(/can read whatever joins it/)
+  await hides(/can also read its web chats/)
+})
+
 it('leads from the library to a project, which can be made private and merged', async () => {
   await openApp(node, '/')
   await press('Projects')

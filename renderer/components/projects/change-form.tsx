@@ -62,6 +62,7 @@ export function ChangeForm<Name extends ChangeName>({
       {children}
       <div className={css.stack} aria-live="polite">
         {preview.data && <Effects change={preview.data} revoked={preview.refetch} />}
+        {regroups && !!preview.data?.project?.repositories.length && <Notice>{text('projects.effect.sessions')}</Notice>}
         {regroups && <p className={css.soft}>{text('projects.effect.assistants')}</p>}
       </div>
       {error && <ErrorNotice error={error} />}

@@ -14,6 +14,7 @@ import type { NodeClient } from '../../client/client.ts'
 const MAX_CONVERSATIONS = 1000
 /** The entries are in the assistants' settings, so they cannot be named as tokens are. */
 const MCP_WARNING = 'An assistant with “vivim mcp --project ID” can read whatever joins that project.'
+const SESSIONS_WARNING = 'This is a repository’s project, so assistants that read coding sessions can also read its web chats.'
 
 async function findProject(node: NodeClient, wanted: string, signal: AbortSignal): Promise<string> {
   const { items } = await node.call('projects.list', {}, signal)
@@ -51,7 +52,8 @@ async function apply(
   const question = `Lift Private from ${pluralize(lifted, 'conversation')}? Assistants and tokens can then read what it hid.`
   if (liftsPrivate && !(await agrees(context, question))) throw new VivimError('cancelled', 'Nothing was changed.')
   const effects = await change({ lift: liftsPrivate })
-  const warning = regroups && effects.project?.rule !== 'private' ? [MCP_WARNING] : []
+  const sessions = effects.project?.repositories.length ? [SESSIONS_WARNING] : []
+  const warning = regroups && effects.project?.rule !== 'private' ? [...sessions, MCP_WARNING] : []
   terminal.report(effects, [done, ...effectLines(effects), ...warning].join('\n'))
   return 0
 }
