@@ -5,7 +5,7 @@ import { isAbsolute, join, resolve } from 'node:path'
 export type Environment = Readonly<Record<string, string | undefined>>
 
 /** The data directory: the argument, else `VIVIM_DATA`, else the platform default. */
-export const dataDirectoryOf = (data: string | undefined, env: Environment = process.env, platform = process.platform): string =>
+export const dataDirectoryOf = (data: string | undefined, env: Environment, platform = process.platform): string =>
   resolve(data ?? env.VIVIM_DATA ?? defaultData(env, platform))
 
 /** For sockets whose path would be too long in the data directory. */

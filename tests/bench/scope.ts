@@ -57,13 +57,28 @@ try {
     await quiet(node)
     const { account } = JSON.parse(await get('status', token))
     if (account.conversations !== ids.length - conversations.length) throw new Error(`The token sees ${account.conversations}.`)
-    details[`list, ${name}`] = await compare(asked.map(() => 'conversations'), token)
-    details[`search, ${name}`] = await compare(asked.map((word) => `search?q=${word}`), token)
+    details[`list, ${name}`] = await compare(
+      asked.map(() => 'conversations'),
+      token,
+    )
+    details[`search, ${name}`] = await compare(
+      asked.map((word) => `search?q=${word}`),
+      token,
+    )
     await post('private-conversations', { conversations, private: false, lift: true })
   }
   const worst = Object.values(details).reduce((a, b) => (b.ratio > a.ratio ? b : a))
   const target = `each ≤ ${TARGET}`
-  printFigures({ name: 'scope', size, unit: 'ms', ours: worst.token, limit: worst.owner, target, ok: worst.ratio <= TARGET, details })
+  printFigures({
+    name: 'scope',
+    size,
+    unit: 'ms',
+    ours: worst.token,
+    limit: worst.owner,
+    target,
+    ok: worst.ratio <= TARGET,
+    details,
+  })
 } finally {
   await node.stop()
   await rm(folder, { recursive: true })

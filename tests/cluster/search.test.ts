@@ -1,6 +1,6 @@
-import { answerOf } from '../kit/nodes/token-calls.ts'
 import { expect, it, vi } from 'vitest'
 import { settled, socialNode } from '../kit/nodes/social-node.ts'
+import { answerOf } from '../kit/nodes/token-calls.ts'
 import { postgresForTests } from '../kit/services/postgres.ts'
 import { befriend, withChats } from '../kit/social/chats.ts'
 

@@ -39,7 +39,18 @@ export async function recordDeltaChat(target: string, machine: Machine): Promise
   saveStore(ada, join(target, 'ada.tar.gz'))
   await bea.save(join(target, 'friend.tar.gz'))
   await own.save(join(target, 'own-phone.tar.gz'))
-  const made = { time: Date.now(), address, circle, post, unread, againLink, friend, chat, ownPhone: paired, relay: relay.snapshot() }
+  const made = {
+    time: Date.now(),
+    address,
+    circle,
+    post,
+    unread,
+    againLink,
+    friend,
+    chat,
+    ownPhone: paired,
+    relay: relay.snapshot(),
+  }
   await writeFile(join(target, 'made.json.gz'), gzipSync(JSON.stringify(made)))
   await writeFile(join(target, 'phone-link.txt'), `${phoneLink}\n`)
 }

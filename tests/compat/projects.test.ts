@@ -75,7 +75,10 @@ describe.for(globSync('*/projects', { cwd: import.meta.dirname }))('the store of
     const last = JSON.parse(readFileSync(path, 'utf8').trimEnd().split('\n').at(-1) ?? '')
     const message = { role: 'user', content: 'Add a medlar' }
     const timestamp = new Date(made.time).toISOString()
-    appendFileSync(path, `${JSON.stringify({ ...last, type: 'user', uuid: 'next', parentUuid: last.uuid, timestamp, message })}\n`)
+    appendFileSync(
+      path,
+      `${JSON.stringify({ ...last, type: 'user', uuid: 'next', parentUuid: last.uuid, timestamp, message })}\n`,
+    )
     for (const q of ['medlar', 'gooseberry'])
       await expect.poll(async () => (await ada.call('search.find', { q })).items[0]?.conversation?.id).toBe(conversation)
     expect((await ada.call('conversations.list', {})).items).toHaveLength(made.shows.conversations.length)

@@ -17,7 +17,10 @@ beforeEach(async () => {
 const conversations = async () => (await node.call('conversations.list', {})).items
 const addCodex = (reads?: 'sessions' | 'all') => node.call('agents.set-up', { target: 'codex', on: true, reads })
 async function pasteChat(): Promise<void> {
-  await fill(screen.findByRole('textbox', { name: /^Paste a share link/ }), 'User: Is this mole harmless?\nAssistant: Show it to a doctor.')
+  await fill(
+    screen.findByRole('textbox', { name: /^Paste a share link/ }),
+    'User: Is this mole harmless?\nAssistant: Show it to a doctor.',
+  )
   await press('Add to library')
   await waitFor(async () => expect(await conversations()).toHaveLength(1))
 }

@@ -4,7 +4,8 @@ import { isIncluded } from './share-choices.ts'
 it.each([
   ['a document in a message to a tool', { role: 'assistant', kind: 'artifact', folded: true }, true],
   ['a document that a tool returned', { role: 'tool', kind: 'artifact', folded: true }, true],
-  ['a generated image', { role: 'tool', kind: 'attachment', file: { kind: 'image' } }, true],
+  ['a generated image', { role: 'tool', kind: 'attachment', file: { kind: 'image' }, writtenBy: 'model' }, true],
+  ['any other image of a tool', { role: 'tool', kind: 'attachment', file: { kind: 'image' } }, false],
   ['a document in a hidden message', { role: 'assistant', kind: 'artifact', hidden: true }, false],
   ['a document in a system prompt', { role: 'system', kind: 'artifact' }, false],
   ['reasoning', { role: 'assistant', kind: 'reasoning' }, false],

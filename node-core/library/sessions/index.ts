@@ -1,5 +1,5 @@
 /** The interface of sessions' summaries for other features. */
-export { isTrivial, type SessionFacts } from './facts.ts'
+export { isTrivial } from './facts.ts'
 export type { FindSession, SessionSource, SessionState } from './session-source.ts'
 export type { Sessions } from './sessions.ts'
 export { type Summary, summarize } from './summary.ts'

@@ -1,7 +1,7 @@
-/** Adds up the files and commits of a project's sessions. Paths are handled as text, and never looked up. Pure. */
-import { posix } from 'node:path'
+/** Adds up the files and commits of a project's sessions. Pure. */
 import type { ConversationId } from '../../contract/ids.ts'
 import type { SessionFacts } from './facts.ts'
+import { pathInProject, withSlashes } from './paths.ts'
 
 const shown = { files: 20, sessionsOfFile: 5, commits: 30 } as const
 
@@ -12,20 +12,6 @@ interface ProjectFile {
   removed: number
   sessions: number
   latest: Place[]
-}
-
-const withSlashes = (path: string): string => path.replaceAll('\\', '/').replace(/(?<=.)\/$/, '')
-const isAbsolute = (path: string): boolean => /^(?:[a-z]:)?\//i.test(path)
-const nestedWorktree = /^(?:\.\w+\/worktrees|\.worktrees)\/[^/]+\//
-
-/** A file's path within its checkout, which is the same in every worktree. Undefined for a file elsewhere, such as a plan. */
-export function pathInProject(changed: string, folder: string | undefined, roots: readonly string[]): string | undefined {
-  const path = withSlashes(changed.split(' → ').at(-1) ?? changed)
-  const base = withSlashes(folder ?? '')
-  if (!isAbsolute(base)) return path
-  const whole = isAbsolute(path) ? posix.normalize(path) : posix.join(base, path)
-  const root = [...roots, base].find((one) => whole.startsWith(`${one}/`))
-  return root && whole.slice(root.length + 1).replace(nestedWorktree, '')
 }
 
 /** `sessions` are newest first. `folders` are the project's known checkouts. */

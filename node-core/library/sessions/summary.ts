@@ -3,7 +3,7 @@ import type { Fix, SessionSummary, SummaryTurn } from '../../contract/api/librar
 import type { ChangedFile } from '../../text/tools/changes.ts'
 import { repeats } from './commands.ts'
 import { oneLine, substanceOf } from './gist.ts'
-import { pathInProject } from './project-work.ts'
+import { pathInProject } from './paths.ts'
 import type { Edit, Event, Origin, Run, TurnRecord } from './turn.ts'
 
 type Commit = Extract<Event, { kind: 'commit' }> & { edits: Edit[] }

@@ -9,8 +9,8 @@ it('says only that no single message has all the words when a conversation has t
   const lines: string[] = []
   const print = (text: string) => void lines.push(text)
   const terminal = { print, say: print, bold: String, dim: String }
-  const connect = async () => ({ ...node.client(), [Symbol.asyncDispose]: async () => {} })
-  const context = { terminal, connect, signal: new AbortController().signal }
+  const read = async () => ({ ...node.client(), [Symbol.asyncDispose]: async () => {} })
+  const context = { terminal, read, signal: new AbortController().signal }
   await searchCommand.run({ values: {}, words: ['japan', 'hotel'] }, context as never)
   expect(lines.slice(0, 2)).toEqual([
     'No single message has all the words. Showing the nearest matches.',

@@ -45,7 +45,7 @@ export const restoreCommand = command({
       const remaining = remainingSteps(restored.others)
       if (terminal.json) terminal.printJson({ ...restored, remaining })
       else {
-        const isDefault = config.dataDirectory === dataDirectoryOf(undefined)
+        const isDefault = config.dataDirectory === dataDirectoryOf(undefined, process.env)
         const start = `“vivim serve”${isDefault ? '' : ' with the same --data'} starts it.`
         terminal.say(
           `Restored into ${config.dataDirectory}, as of ${formatDateTime(restored.created)} (${bytes(restored.bytes)}). ${start}`,
