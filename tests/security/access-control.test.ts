@@ -469,6 +469,7 @@ const special: Record<string, Record<string, unknown>> = {
   'help-offers.answer': { id: values.did, accept: true },
   'calls.offer': { peer: values.did },
   'calls.poll': { peer: values.did },
+  'conversations.outcomes': { conversations: [id] },
   'offers.skip': { conversations: [id] },
   'projects.resolve': { folder: '/code' },
   'projects.merge': { into: id },

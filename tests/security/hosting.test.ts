@@ -97,11 +97,17 @@ describe('a user on someone else’s node', () => {
       userMayCall(hostedAccess, name, method, { invited: true }),
     )
     const withPath = allowed.filter(([, { input }]) => Object.keys(input.shape).some((field) => /^(paths?|folder)$/.test(field)))
-    expect(withPath).toEqual([])
+    // Its folder is refused: see the next test.
+    expect(withPath.map(([name]) => name)).toEqual(['library.capture'])
     const added = api['network.configure']
     for (const name of ['printers.add', 'network.reset', 'account.reset'])
       expect(userMayCall(hostedAccess, name, added, { invited: false }), name).toBe(false)
     expect(userMayCall(hostedAccess, 'feed.reset', { ...added, scope: 'node' }, { invited: false })).toBe(false)
+  })
+
+  it('cannot save a snippet with a folder', async () => {
+    const user = await newUser()
+    await expect(user.call('library.capture', { text: 'mine', folder: node.data })).rejects.toMatchObject(failure('forbidden'))
   })
 
   it('is not offered the name model, and can neither install nor remove it', async () => {

@@ -3,15 +3,11 @@ import { execFile } from 'node:child_process'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { installCopy } from '../../assistants/setup/installed-copy.ts'
-import { configuredServer, serverLists } from '../../assistants/setup/server-entry.ts'
-import { applySetup } from '../../assistants/setup/setup.ts'
 import { cliCommand, cliProblem } from '../../config/agent-folders.ts'
 import type { Config } from '../../config/config.ts'
 import { isVivimError } from '../../contract/errors.ts'
 import type { Checker, PartCheck } from '../../contract/self-test.ts'
 import type { NodeClient } from '../client/client.ts'
-import { tryServer } from '../commands/server/doctor-agents.ts'
 
 const TOPIC = 'Crème brûlée'
 /** A hook gives up after a few seconds, which a first start on a busy machine can take. */
@@ -47,6 +43,9 @@ export async function checkAgentParts(
     'setup',
     ['node'],
     unlessUnavailable(async () => {
+      // These load the node's code, which fails without the database's native module. That must fail only this part.
+      const { installCopy } = await import('../../assistants/setup/installed-copy.ts')
+      const { applySetup } = await import('../../assistants/setup/setup.ts')
       await installCopy(hostOf()).catch((error: unknown) => {
         // As in a container.
         if (!isVivimError(error, 'storage-full') && !(isVivimError(error) && error.detail?.includes('EACCES'))) throw error
@@ -84,6 +83,8 @@ export async function checkAgentParts(
     'MCP call',
     ['setup'],
     unlessUnavailable(async () => {
+      const { configuredServer, serverLists } = await import('../../assistants/setup/server-entry.ts')
+      const { tryServer } = await import('../commands/server/doctor-agents.ts')
       const { agentFolders, version } = hostOf()
       const [list] = serverLists(agentFolders, 'claude-code')
       const server = list && (await configuredServer(list))

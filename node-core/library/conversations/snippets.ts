@@ -4,7 +4,7 @@ import type { snippets } from '../../contract/api/library/snippets.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import { type ConversationId, type Did, entityPattern, toBase32 } from '../../contract/ids.ts'
 import { snippet, snippetPart } from '../../contract/library/snippet.ts'
-import { API_TOKEN_SESSION, type Handlers } from '../../contract/method.ts'
+import type { Handlers } from '../../contract/method.ts'
 import type { Change } from '../../log/append.ts'
 import type { Clock, RandomBytes } from '../../ports/clock.ts'
 import { tagsOf } from './facets/tag-reads.ts'
@@ -37,8 +37,8 @@ export function snippetHandlers(parts: SnippetHandlerDeps): Handlers<typeof snip
   return {
     async 'library.capture'({ tags, key: given, ...written }, call) {
       // A folder is looked up on the disk, and the answer would tell whether it is private.
-      if (written.folder !== undefined && call.session?.startsWith(API_TOKEN_SESSION))
-        throw new VivimError('forbidden', 'A token cannot give a folder.')
+      if (written.folder !== undefined && call.caller !== 'local')
+        throw new VivimError('forbidden', 'Only a command on the node’s computer can give a folder.')
       const account = scoped(accountOf, call)
       const own = given ?? toBase32(random(16))
       const name = conversationIdFor(account.did, snippet.source, `${snippet.beginning}${own}`)
