@@ -97,8 +97,8 @@ describe('a user on someone else’s node', () => {
       userMayCall(hostedAccess, name, method, { invited: true }),
     )
     const withPath = allowed.filter(([, { input }]) => Object.keys(input.shape).some((field) => /^(paths?|folder)$/.test(field)))
-    // Its folder is refused: see the next test.
-    expect(withPath.map(([name]) => name)).toEqual(['library.capture'])
+    // Blame compares its path as text, and opens nothing. A snippet's folder is refused: see the next test.
+    expect(withPath.map(([name]) => name)).toEqual(['projects.blame', 'library.capture'])
     const added = api['network.configure']
     for (const name of ['printers.add', 'network.reset', 'account.reset'])
       expect(userMayCall(hostedAccess, name, added, { invited: false }), name).toBe(false)
