@@ -10,7 +10,7 @@ import { pathAdvice } from '../../node-core/bin/cli/setup/installation.ts'
 import type { ConversationId } from '../../node-core/contract/ids.ts'
 import { resumeCommand } from '../../node-core/library/sessions/resume.ts'
 import { findProgram } from '../kit/programs.ts'
-import { requiresPrograms } from '../kit/requires.ts'
+import { leaveOut, requiresPrograms } from '../kit/requires.ts'
 import { agentHome } from '../kit/services/agent-home.ts'
 
 /** Prints its folder and its arguments, a line each. */
@@ -87,7 +87,8 @@ describe.each(['sh', 'bash', 'zsh', 'fish', 'pwsh'])('%s', (shell) => {
     expect(run(drive + resumeCommand('codex', 'abc', folder, platform))).toEqual([join(home, AWKWARD), 'resume', 'abc'])
   })
 
-  it.skipIf(shell === 'pwsh')('finds the vivim command after following the advice about the PATH', async (context) => {
+  it('finds the vivim command after following the advice about the PATH', async (context) => {
+    if (shell === 'pwsh') leaveOut(context, 'the advice for Windows names a dialog, not a command')
     requiresPrograms(context, shell)
     const { host, run } = place(worst)
     const path = (await applySetup(host, 'command', true)).files[0]?.path ?? ''

@@ -15,7 +15,7 @@ const isAbout = ({ id, folders, repositories }: Project, { project, place }: Que
   repositories.some(({ remote }) => remote !== undefined && remote === place)
 
 /** Asks about what is hidden because it is probably private, one question at a time. */
-export function PrivateQuestions({ about }: { about?: Project }) {
+export default function PrivateQuestions({ about }: { about?: Project }) {
   const text = useText()
   const reload = useReloadProjects()
   const all = useItems(projects['projects.questions'], { fresh: true }).data ?? []

@@ -1,14 +1,15 @@
 import { Folder, Lock } from 'lucide-react'
-import { useState } from 'react'
+import { lazy, Suspense, useState } from 'react'
 import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
+import { projects as projectMethods } from '../../../../node-core/contract/api/library/projects.ts'
 import { HOUR } from '../../../../node-core/contract/durations.ts'
 import { useNow } from '../../../app/clock.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import { formatWhen } from '../../../components/format/day.ts'
 import { sourceName } from '../../../components/format/source-name.ts'
 import { distinctNames } from '../../../components/projects/names.ts'
-import { PrivateQuestions } from '../../../components/projects/private-questions.tsx'
+import { useItems } from '../../../queries/api.ts'
 import { useNews, useRecentlyRead } from '../../../queries/library/bookmarks.ts'
 import { sampleName, useImports } from '../../../queries/library/imports.ts'
 import { useProjects } from '../../../queries/library/projects.ts'
@@ -18,6 +19,9 @@ import css from './home.module.css'
 import { Section, TitleOf } from './section.tsx'
 import { StaleSources } from './stale-sources.tsx'
 import { StarredPassages, useStarredPassages } from './starred-passages.tsx'
+
+/** Its controls would add 20 KB to the first screen's script, and there is seldom a question. */
+const PrivateQuestions = lazy(() => import('../../../components/projects/private-questions.tsx'))
 
 const firstStars = 3
 
@@ -29,6 +33,7 @@ export function Home() {
   const { data: status } = useStatus()
   const { runs } = useImports()
   const [read, news, starred, projects] = [useRecentlyRead(), useNews(), useStarredPassages(firstStars), useProjects()]
+  const { data: questions = [] } = useItems(projectMethods['projects.questions'], { fresh: true })
   // The sections appear together, so that none moves under the pointer.
   const [isReady, setReady] = useState(false)
   if (!isReady && [read, news, projects].every(({ data, error }) => data || error) && (starred.items || starred.error))
@@ -36,7 +41,7 @@ export function Home() {
   if (!isReady) return null
   return (
     <div className={css.home} data-home>
-      <PrivateQuestions />
+      <Suspense>{questions.length > 0 && <PrivateQuestions />}</Suspense>
       <Section title={text('library.home.continue')} empty={text('library.home.continue.none')} first={3} layout="cards">
         {read.data?.items.slice(0, 3).map((one) => (
           <Link key={one.conversation} href={`/c/${one.conversation}`}>
