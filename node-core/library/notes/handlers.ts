@@ -114,8 +114,8 @@ export function noteHandlers({ library, accountOf, append, random, generation }:
         return lists.page(account.id, name, async () => {
           const open = await whereOpen(account, 'conversation')
           const rows = await reader.all<NoteRow>(
-            `SELECT name, created, updated, sealed FROM note WHERE account = ? AND ${open.sql} AND deleted = 0${alone ? ' AND conversation = 0' : ''}
-              ORDER BY updated DESC, name LIMIT ? OFFSET ?`,
+            `SELECT name, created, updated, sealed FROM note WHERE account = ? AND deleted = 0
+              AND ${open.sql} AND ${alone ? 'conversation = 0' : 'TRUE'} ORDER BY updated DESC, name LIMIT ? OFFSET ?`,
             [account.id, ...open.parameters, limit + 1, offset],
           )
           return { rows: rows.slice(0, limit), next: rows.length > limit ? cursorFor(offset + limit) : null }
