@@ -29,6 +29,8 @@ it('moves the selected conversations into a new project', async () => {
   await fill(screen.findByRole('textbox', { name: 'Name' }), 'Thesis')
   await press('Create')
   await press('Move')
+  // Until the move is done, the dialog and the list of projects already show the name twice.
+  await waitFor(() => expect(screen.queryByRole('dialog')).toBeNull())
   await shows(/Thesis.*Thesis/)
   expect(await titlesByProject(node)).toEqual([['Thesis', ['Cart', 'Monday']]])
 })
