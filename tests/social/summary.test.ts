@@ -232,6 +232,17 @@ describe('an assistant', () => {
     expect(read.items[0]?.text).toContain('Task 40')
   })
 
+  it('gets an overview of 5,000 turns within the same bound', { timeout: 240_000 }, async () => {
+    const turns = Array.from(
+      { length: 5000 },
+      (_, n): Turn => [`Task ${n} ${'at length '.repeat(30)}`, `Step ${n} ${'in detail '.repeat(30)}`],
+    )
+    const conversation = await imported('/work', ...turns)
+    const first = await ask('read_conversation', { conversation, overview: true })
+    expect(JSON.stringify(first).length).toBeLessThan(26_000)
+    expect([first.turns, first.items.length]).toEqual([5000, 40])
+  })
+
   it('gets no password in an outcome that only another turn labels', async () => {
     const cwd = repository('labelled')
     const conversation = await imported(

@@ -24,7 +24,7 @@ interface Listed {
   source: Source
 }
 
-/** After this long, a list gives only the outcomes that are stored. */
+/** After reading sessions for this long, a list gives only the outcomes that are stored. */
 const READING_MS = 1500
 const TURNS_PER_PAGE = 40
 const NAMES_PER_TURN = 5
@@ -39,7 +39,7 @@ const some = (names: readonly string[]): string =>
 
 /** For one call of a tool. */
 export function createSessionTools({ call, caller, sessions, openPath, now }: Deps, filter: AssistantFilter) {
-  const until = now() + READING_MS
+  let readingMs = 0
   const excerpts = (texts: readonly string[], id: ConversationId) =>
     filter.excerpts(texts, async () => (await openPath(id)).messages())
 
@@ -56,8 +56,10 @@ export function createSessionTools({ call, caller, sessions, openPath, now }: De
   }
 
   async function outcomeOf({ id, source }: Listed): Promise<ToolResult> {
-    const read = now() < until ? sessions.factsOf : sessions.knownFactsOf
+    const started = now()
+    const read = readingMs < READING_MS ? sessions.factsOf : sessions.knownFactsOf
     const facts = isAgentSession(source) && (await read(caller, id).catch(ignoreErrors('not-found')))
+    readingMs += now() - started
     if (!facts) return {}
     const trivial = isTrivial(facts) || facts.isSubagent
     const lines = [facts.outcome.join(' | '), facts.branch ?? '', facts.failing ?? '']
