@@ -1,26 +1,32 @@
-/** A post that names its project, in a circle whose other member runs 0.4.0. */
+/** Posts with a project or a summary, in a circle whose other member runs a release that knows neither. */
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { testFolder } from '../kit/cleanup.ts'
-import { userOn } from '../kit/nodes/process-node.ts'
+import { type ProcessNode, userOn } from '../kit/nodes/process-node.ts'
 import { makeRepository } from '../kit/nodes/projects.ts'
 import { releasedMachine, releases } from '../kit/nodes/released-node.ts'
-import { socialNode } from '../kit/nodes/social-node.ts'
+import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
 import { requires } from '../kit/requires.ts'
 import { replyTexts } from '../kit/social/feed.ts'
 import { claudeSession } from '../kit/social/sessions.ts'
+import { cartError, cartFix, commit } from '../kit/social/steps.ts'
 
-it('is accepted and answered by a node of release 0.4.0', { timeout: 240_000 }, async (context) => {
-  await requires(context, 'release')
-  const home = testFolder()
-  await using old = await userOn(await releasedMachine({}, releases['0.4.0']), 'old')
-  await using author = await socialNode({ handle: 'author', home })
+async function circleWith(author: SocialNode, old: ProcessNode) {
   const { id: circle } = await author.call('circles.create', { name: 'Shop team' })
   await author.call('circles.invite', { circle, who: `old@${old.host}` })
   const state = async () => (await old.call('circles.list', {})).items[0]?.state
   await expect.poll(state).toBe('invited')
   await old.call('circles.accept', { circle })
   await expect.poll(state).toBe('active')
+  return circle
+}
+
+it('lets a node of 0.4.0 accept and answer a post that names its project', { timeout: 240_000 }, async (context) => {
+  await requires(context, 'release')
+  const home = testFolder()
+  await using old = await userOn(await releasedMachine({}, releases['0.4.0']), 'old')
+  await using author = await socialNode({ handle: 'author', home })
+  const circle = await circleWith(author, old)
 
   const session = claudeSession(home, { cwd: makeRepository(join(home, 'shop'), 'git@git.example.org:acme/shop.git') })
   session.turn('Round the tax', 'It rounds half up now.')
@@ -33,4 +39,26 @@ it('is accepted and answered by a node of release 0.4.0', { timeout: 240_000 }, 
   await expect.poll(async () => (await old.call('feed.list', { circle })).items).toMatchObject([{ id }])
   await old.call('feed.reply', { id, text: 'Half even is safer' })
   await expect.poll(() => replyTexts(author, id)).toEqual(['Half even is safer'])
+})
+
+it('lets a node of 0.5.0 read a post’s summary as text', { timeout: 240_000 }, async (context) => {
+  await requires(context, 'release')
+  const home = testFolder()
+  await using old = await userOn(await releasedMachine({}, releases['0.5.0']), 'old')
+  await using author = await socialNode({ handle: 'author', home })
+  const circle = await circleWith(author, old)
+
+  const session = claudeSession(home)
+  session.turn('Repair the basket', 'Done.', ...cartFix('/work'), commit('abc1234', 'Skip holes in the cart'))
+  const source = { items: [await session.importInto(author)], summary: true }
+  const { units } = (await author.call('shares.preview', source)).content
+  const { id } = await author.call('shares.create', { ...source, policy: { circles: [circle] } })
+
+  await expect.poll(async () => (await old.call('feed.list', { circle })).items).toMatchObject([{ id }])
+  const read = await old.call('posts.open', { post: id })
+  expect(read.units[0]?.text).toContain('Skip holes in the cart')
+  expect(read.units.map(({ text }) => text)).toEqual(units.map(({ text }) => text))
+  await expect
+    .poll(async () => (await old.call('search.find', { q: cartError, in: 'posts' })).items)
+    .toMatchObject([{ social: { post: id } }])
 })
