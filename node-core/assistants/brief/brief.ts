@@ -3,11 +3,13 @@
  * Invariant: every title and outcome comes from the assistant's own tool, so its limits hold and credentials are removed.
  */
 
+import { z } from 'zod'
+import { conversationId } from '../../contract/api/fields.ts'
 import { type brief, MAX_BRIEF_CHARACTERS } from '../../contract/api/library/brief.ts'
 import type { Project } from '../../contract/api/library/projects.ts'
 import { sources } from '../../contract/content.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
-import { type ConversationId, type Did, toBase32 } from '../../contract/ids.ts'
+import { type Did, toBase32 } from '../../contract/ids.ts'
 import type { Handlers, Input } from '../../contract/method.ts'
 import { conversationIdFor } from '../../library/conversations/index.ts'
 import { currentBranch } from '../../library/projects/index.ts'
@@ -19,20 +21,24 @@ type BriefRequest = Input<(typeof brief)['agents.brief']>
 
 type ListTool = (input: Record<string, unknown>) => Promise<ToolResult>
 
-interface Listed {
-  conversation: ConversationId
-  title: string | null
-  source: string
-  project?: string
-  date?: string
-  fromSomeoneElse?: boolean
-  outcome?: string
-  branch?: string
-  unfinished?: boolean
-  failing?: string
-  trivial?: boolean
-  mayQuoteOthers?: boolean
-}
+const flag = z.boolean().optional()
+const optionalText = z.string().optional()
+/** What the brief uses of an item of `list_conversations`. */
+const listedItem = z.object({
+  conversation: conversationId,
+  title: z.string().nullable(),
+  source: z.string(),
+  project: optionalText,
+  date: optionalText,
+  fromSomeoneElse: flag,
+  outcome: optionalText,
+  branch: optionalText,
+  unfinished: flag,
+  failing: optionalText,
+  trivial: flag,
+  mayQuoteOthers: flag,
+})
+type Listed = z.output<typeof listedItem>
 
 /** About as many as fit. */
 const LISTED = 14
@@ -52,7 +58,7 @@ async function newestOf(call: ApiCall, listTool: ListTool, project: string): Pro
   async function list(filter: object): Promise<{ items: Listed[]; next: unknown }> {
     // The tool refuses a project that this assistant may not see.
     const page = await listTool({ project, outcomesOnly: true, ...filter }).catch(ignoreErrors('bad-request', 'not-found'))
-    return { items: (page?.['items'] ?? []) as unknown as Listed[], next: page?.['next'] }
+    return { items: listedItem.array().parse(page?.['items'] ?? []), next: page?.['next'] }
   }
   const { items, next } = await list({ limit: LISTED })
   if (!next) return items

@@ -2,14 +2,19 @@
  * The summary that a share of one session can begin with.
  * Invariant: it is made afresh from the turns that are shared whole, so nothing that the user removed or edited comes back in it.
  */
+
+import type { conversations } from '../../../contract/api/library/conversations.ts'
 import type { ShareSource } from '../../../contract/api/social/shares.ts'
+import type { Part } from '../../../contract/content.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { ConversationId } from '../../../contract/ids.ts'
-import { decoded } from '../../../contract/method.ts'
+import { decoded, type Output } from '../../../contract/method.ts'
 import type { PostUnit } from '../../../contract/social/post.ts'
 import { readTurn, type Summary, summarize, type TurnMessage } from '../../../library/sessions/index.ts'
 import { fixText, summaryNames } from '../../../text/tools/shared-summary.ts'
 import { type AccountCall, type LibraryReads, pages, type Unit } from './select.ts'
+
+type ApiMessage = Output<(typeof conversations)['conversations.messages']>['items'][number]
 
 const shown = { files: 30, commits: 10, fixes: 8, characters: 900, name: 150 } as const
 
@@ -54,6 +59,20 @@ function unitsOf({ outcome, files, commits, fixes }: Summary, phrases: readonly 
   return units.map((unit) => ({ ...unit, first: true }))
 }
 
+/** The API passes the stored parts and fields on, but describes them loosely. */
+function turnMessageOf({ id, role, time, hidden, folded, parts, extra }: ApiMessage): TurnMessage {
+  const loose: { type: string }[] = parts
+  const flags = { hidden: hidden === true, folded: folded === true }
+  return {
+    id,
+    role,
+    ...flags,
+    ...(time ? { time } : {}),
+    parts: loose as Part[],
+    extra: (extra ?? {}) as NonNullable<TurnMessage['extra']>,
+  }
+}
+
 /** `words` are the account's words to redact. Error: `bad-request` unless the share is of one conversation. */
 export async function summaryUnits(
   library: LibraryReads,
@@ -74,8 +93,7 @@ export async function summaryUnits(
   const turns: TurnMessage[][] = []
   const path = { conversation, leaf: leaf ?? shared.at(-1)?.message, limit: 200 }
   for await (const stored of pages((cursor) => library['conversations.messages']({ ...path, cursor }, call))) {
-    // The API's messages hold the stored parts.
-    const message = { ...stored, time: stored.time ?? undefined } as unknown as TurnMessage
+    const message = turnMessageOf(stored)
     if (message.role === 'user' && !message.folded && !message.hidden) turns.push([])
     if (message.role !== 'system' && !message.hidden) turns.at(-1)?.push(message)
   }
@@ -83,7 +101,7 @@ export async function summaryUnits(
     !altered.some((target) => target.startsWith(id)) &&
     parts.every((part) => folded || part.type !== 'text' || (sharedText.get(id) ?? '').includes(part.text.trim()))
   const records = []
-  for (const turn of turns) if (sharedText.has(turn[0]?.id as never) && turn.every(isWhole)) records.push(await readTurn(turn))
+  for (const turn of turns) if (turn[0] && sharedText.has(turn[0].id) && turn.every(isWhole)) records.push(await readTurn(turn))
 
   // The project's name is the last name of the session's folder.
   const { project } = decoded(await library['conversations.get']({ conversation }, call))
