@@ -1,7 +1,7 @@
 /** Prepares files for sharing. The bytes decide how a file is treated, because its name and type may be wrong. */
 import { isUtf8 } from 'node:buffer'
 import { stripImage, stripMedia } from '../../base/files/index.ts'
-import type { FileCheck } from '../../contract/api/social/shares.ts'
+import type { FileCheck } from '../../contract/api/social/share-preview.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { postLimits } from '../../contract/social/post.ts'
 import { redactFields } from './redactor.ts'

@@ -1,4 +1,4 @@
-import type { SharePreview } from '../../contract/api/social/shares.ts'
+import type { SharePreview } from '../../contract/api/social/share-preview.ts'
 
 /** Further finds are treated as their list's default says, without being listed. */
 export const listedFinds = { redactions: 1000, secrets: 100, personal: 400 }

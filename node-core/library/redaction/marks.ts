@@ -1,5 +1,5 @@
 /** Says where each find stands, so that a preview can mark it in the text. */
-import type { Mark } from '../../contract/api/social/shares.ts'
+import type { Mark } from '../../contract/api/social/share-preview.ts'
 import type { Range } from './detect/decode.ts'
 import type { Span } from './detect/spans.ts'
 

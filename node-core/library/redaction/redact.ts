@@ -4,11 +4,10 @@ import {
   type Mark,
   type PersonalDocument,
   type Redaction,
-  type RememberedName,
   redaction,
   type SharePreview,
-  type ShareSource,
-} from '../../contract/api/social/shares.ts'
+} from '../../contract/api/social/share-preview.ts'
+import type { RememberedName, ShareSource } from '../../contract/api/social/shares.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
 import type { Scans } from './detect/blocks.ts'
 import { countUpTo, type Range } from './detect/decode.ts'

@@ -1,5 +1,6 @@
 /** Turns the names in a request into a policy and a list of stakeholders. May use the network. */
-import { MAX_NAMED_PEOPLE, type PolicyInput, type SharePreview, type ShareSource } from '../../contract/api/social/shares.ts'
+import type { SharePreview } from '../../contract/api/social/share-preview.ts'
+import { MAX_NAMED_PEOPLE, type PolicyInput, type ShareSource } from '../../contract/api/social/shares.ts'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { defaultPermissions, type Policy } from '../../contract/social/policy.ts'

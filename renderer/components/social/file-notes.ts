@@ -1,4 +1,4 @@
-import type { SharePreview } from '../../../node-core/contract/api/social/shares.ts'
+import type { SharePreview } from '../../../node-core/contract/api/social/share-preview.ts'
 import type { Text } from '../../app/language/language.tsx'
 
 /** Says what was and was not checked in a file. */

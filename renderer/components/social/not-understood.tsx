@@ -1,6 +1,6 @@
 /** Warns that a shared conversation was not imported whole. */
 
-import type { SharePreview } from '../../../node-core/contract/api/social/shares.ts'
+import type { SharePreview } from '../../../node-core/contract/api/social/share-preview.ts'
 import { doubtsIn } from '../../../node-core/contract/library/not-understood.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Notice } from '../notice.tsx'

@@ -1,5 +1,6 @@
 /** What a preview says beside its text: files that cannot be checked, what was done to the others, and who is asked for consent. */
-import type { SharePreview, ShareSource } from '../../../node-core/contract/api/social/shares.ts'
+import type { SharePreview } from '../../../node-core/contract/api/social/share-preview.ts'
+import type { ShareSource } from '../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../button.tsx'
 import { Notice } from '../notice.tsx'

@@ -1,13 +1,8 @@
 import { useMemo, useState } from 'react'
 import { z } from 'zod'
 import { conversationId } from '../../../node-core/contract/api/fields.ts'
-import {
-  policyInput,
-  type Share,
-  type SharePreview,
-  type ShareSource,
-  shareSource,
-} from '../../../node-core/contract/api/social/shares.ts'
+import type { SharePreview } from '../../../node-core/contract/api/social/share-preview.ts'
+import { policyInput, type Share, type ShareSource, shareSource } from '../../../node-core/contract/api/social/shares.ts'
 import { type ConsentRule, consentRule } from '../../../node-core/contract/social/policy.ts'
 import { useSavedDraft } from '../../queries/drafts.ts'
 

@@ -1,5 +1,6 @@
 /** The last step before library content or a file leaves: a question on a terminal, and warnings for a script. */
-import type { SharePreview, ShareSource } from '../../../contract/api/social/shares.ts'
+import type { SharePreview } from '../../../contract/api/social/share-preview.ts'
+import type { ShareSource } from '../../../contract/api/social/shares.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Context } from '../context.ts'
 import { oneLine } from '../format.ts'

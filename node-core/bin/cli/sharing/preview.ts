@@ -1,7 +1,7 @@
 /** Prints everything that a share's recipients get, and then what was redacted or left out. */
 
 import { whyUnread } from '../../../contract/api/models.ts'
-import type { FileCheck, Redaction, SharePreview } from '../../../contract/api/social/shares.ts'
+import type { FileCheck, Redaction, SharePreview } from '../../../contract/api/social/share-preview.ts'
 import { wordsOf } from '../../../contract/library/import-reasons.ts'
 import { doubtsIn } from '../../../contract/library/not-understood.ts'
 import type { PostUnit } from '../../../contract/social/post.ts'

@@ -1,8 +1,9 @@
 /** `vivim share` and `vivim consent`. */
 
 import { setTimeout } from 'node:timers/promises'
+import type { SharePreview } from '../../../contract/api/social/share-preview.ts'
 import type { Following } from '../../../contract/api/social/share-updates.ts'
-import type { Share, SharePreview, ShareSource } from '../../../contract/api/social/shares.ts'
+import type { Share, ShareSource } from '../../../contract/api/social/shares.ts'
 import { ignoreErrors, VivimError } from '../../../contract/errors.ts'
 import type { ConversationId } from '../../../contract/ids.ts'
 import { type ConsentAnswer, consentRule } from '../../../contract/social/policy.ts'

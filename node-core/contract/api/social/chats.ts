@@ -6,7 +6,8 @@ import { person, who } from '../../social/person.ts'
 import { postContent } from '../../social/post.ts'
 import { blobId, bytes, count, cursor, did, label, limitOf, nothing, pageOf, time } from '../fields.ts'
 import { deliveryState } from './delivery.ts'
-import { fileCheck, shareSource } from './shares.ts'
+import { fileCheck } from './share-preview.ts'
+import { shareSource } from './shares.ts'
 
 export const chatLimits = { members: 20, text: 10_000, files: 10, fileBytes: 32 * 1024 * 1024, sharedBytes: 128 * 1024 } as const
 

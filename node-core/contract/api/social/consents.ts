@@ -5,7 +5,7 @@ import { person } from '../../social/person.ts'
 import { consentAnswer, consentRule } from '../../social/policy.ts'
 import { postContent, postId } from '../../social/post.ts'
 import { count, cursor, limitOf, pageOf, time } from '../fields.ts'
-import { stakeholderReason } from './shares.ts'
+import { stakeholderReason } from './share-preview.ts'
 
 export const consentRequest = z
   .object({

@@ -3,7 +3,8 @@ import { z } from 'zod'
 import { defineMethods } from '../../method.ts'
 import { postId, postUnit } from '../../social/post.ts'
 import { count, nothing, pageOf, time } from '../fields.ts'
-import { share, sharePreview, shareSource } from './shares.ts'
+import { sharePreview } from './share-preview.ts'
+import { share, shareSource } from './shares.ts'
 
 const pauseReason = z
   .enum(['redaction', 'uncertain', 'file', 'changed', 'consent', 'audience', 'not-understood'])

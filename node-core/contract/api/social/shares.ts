@@ -1,15 +1,15 @@
 /** The account's shares and their policies. */
 
 import { z } from 'zod'
-import { notUnderstood } from '../../library/not-understood.ts'
 import { defineMethods } from '../../method.ts'
 import { person, who } from '../../social/person.ts'
 import { actions, circleId, consentAnswer, consentRule, decision, permissions, policy } from '../../social/policy.ts'
 import { postContent, postId, postLimits } from '../../social/post.ts'
 import { fileLanguages, MIN_FILE_PASSPHRASE } from '../../social/share-file.ts'
 import { blobId, conversationId, count, cursor, limitOf, messageId, nothing, pageOf, targetId, time, unitId } from '../fields.ts'
-import { modelProgress, modelWait } from '../models.ts'
+import { modelWait } from '../models.ts'
 import { shareDelivery } from './delivery.ts'
+import { digest, type SharePreview, sharePreview, stakeholderReason } from './share-preview.ts'
 
 export const MAX_NAMED_PEOPLE = 500
 export const MAX_PICTURES = 4
@@ -109,117 +109,13 @@ export const policyInput = z
   .describe('Omitted fields keep their current or default value.')
 export type PolicyInput = z.output<typeof policyInput>
 
-export const redaction = z.object({
-  id: z.string(),
-  kind: z.enum(['secret', 'email', 'phone', 'custom']),
-  detail: z
-    .enum(['home', 'user', 'name', 'iban', 'card', 'id', 'ip', 'model'])
-    .optional()
-    .describe('The type of personal detail, for a `secret` that is no credential.'),
-  personal: z
-    .enum(['name', 'organization', 'health', 'money', 'address', 'birth', 'mac'])
-    .optional()
-    .describe('The kind of a person or thing, whose spellings share this entry. `organization`: an employer or a school.'),
-  forms: z.array(z.string()).optional().describe('Up to 10 other spellings, such as a first name alone.'),
-  text: z.string().describe('The original text. Recipients do not get it while `applied` is true.'),
-  replacement: z.string().describe('The text that stands in its place, such as “[redacted email]”.'),
-  count,
-  applied: z.boolean(),
-})
-export type Redaction = z.output<typeof redaction>
-const personalDocument = redaction.pick({ id: true, applied: true }).extend({
-  kind: z.enum(['cv', 'lease', 'letter', 'form']),
-  text: z.string().describe('Its first line.'),
-})
-export type PersonalDocument = z.output<typeof personalDocument>
-const mark = z.object({
-  id: z.string().describe('The find’s id, for `keep` and `accept`.'),
-  kind: z
-    .enum(['name', 'organization', 'health', 'money', 'contact', 'secret', 'uncertain', 'custom', 'word'])
-    .describe('`contact`: an address, number or other identifier. `uncertain`: a possible secret. `word`: one of `otherWords`.'),
-  start: count,
-  end: count,
-  hidden: z.boolean(),
-  replacement: z.string().optional().describe('Absent for a word that is not hidden.'),
-})
-export type Mark = z.output<typeof mark>
-const markedText = z.object({
-  place: z.string().describe('A path in `content`, such as `title` or `units.3.text`. `attachments.0.text` is a text file.'),
-  text: z.string().describe('The text before redaction.'),
-  marks: z.array(mark).describe('Disjoint and in order. Positions count UTF-16 code units.'),
-})
-export type MarkedText = z.output<typeof markedText>
-const metadata = z.enum(['removed', 'kept']).optional().describe('Whether hidden details, such as a location, were removed.')
-export const fileCheck = z.object({
-  status: z.enum(['stripped', 'scanned', 'unchecked']).describe('A picture, a text file, or a file whose content was not read.'),
-  metadata,
-  secrets: z.array(z.string()).describe('The first characters of up to 20 possible secrets in a text file.'),
-})
-export type FileCheck = z.output<typeof fileCheck>
-export const stakeholderReason = z.enum(['co-owner', 'mentioned', 'quoted'])
-const digest = z.string().max(64).describe('Identifies the previewed content. If given, different content is a `conflict`.')
-
-const privateQuote = z
-  .object({ circles: z.array(circleId), people: z.array(z.string()) })
-  .describe('Present if the quoted post is not public: those who are known to have it.')
-
 /** Whether a share under `policy` would show a private post's text to people who may not have it. */
-export function widensQuote(quoted: z.output<typeof privateQuote> | undefined, policy: PolicyInput): boolean {
+export function widensQuote(quoted: SharePreview['privateQuote'], policy: PolicyInput): boolean {
   if (!quoted) return false
   const { circles = [], people = [] } = policy
   const isNew = circles.some((id) => !quoted.circles.includes(id)) || people.some((id) => !quoted.people.includes(id))
   return Boolean(policy.public || policy.link || policy.friends || isNew)
 }
-
-export const sharePreview = z
-  .object({
-    content: postContent,
-    digest,
-    redactions: z.array(redaction),
-    uncertain: z
-      .array(redaction)
-      .describe('Up to 100 possible secrets, then up to 400 `personal` details. They are sent unless `accept` lists them.'),
-    otherWords: z
-      .array(redaction.pick({ id: true, text: true, applied: true }))
-      .describe(
-        'Up to 300 other words that may be personal: conditions, medicines and sums, then possible names, likeliest first. Only `accept` hides them.',
-      ),
-    documents: z
-      .array(personalDocument)
-      .optional()
-      .describe('Up to 100 pasted or attached documents that are personal as a whole. Only `accept` leaves one out.'),
-    marked: z.array(markedText).optional().describe('The texts that have finds, and where each find stands.'),
-    moreWords: count.optional().describe('How many less likely words are not listed.'),
-    otherLanguage: z.boolean().optional().describe('True if some prose is not English, so that fewer names are found.'),
-    nameModel: modelProgress.optional().describe('Present for library content.'),
-    parts: z
-      .object({ shared: count, total: count })
-      .describe('The units in the share, and those on the same branches of its conversations.'),
-    steps: count.optional().describe('For an agent’s session: the number of tool calls in the selection, shared or not.'),
-    privateQuote: privateQuote.optional(),
-    notUnderstood: z
-      .array(notUnderstood.extend({ program: z.string() }))
-      .optional()
-      .describe('What the importer did not understand in the shared sessions, by agent program.'),
-    files: z.array(
-      z.object({
-        unit: unitId,
-        name: z.string(),
-        attachment: count.optional().describe('The index in `content.attachments`; absent if the file is left out.'),
-        status: z
-          .enum(['stripped', 'scanned', 'unchecked', 'unsupported', 'missing'])
-          .describe('Metadata stripped, text scanned, or sent unchecked. Unsupported images and missing files are left out.'),
-        metadata,
-        text: z.string().optional().describe('A text file after redaction.'),
-      }),
-    ),
-    omitted: count.describe('Hidden, system, reasoning, tool, injected and rolled-back units that were left out.'),
-    stakeholders: z
-      .array(z.object({ who: z.string(), reason: stakeholderReason, person: person.optional(), reachable: z.boolean() }))
-      .describe('Each reachable stakeholder gets the content to review. Others have no VIVIM node and can be redacted.'),
-  })
-  .meta({ id: 'SharePreview' })
-export type SharePreview = z.output<typeof sharePreview>
 
 const shareState = z.enum(['draft', 'pending', 'scheduled', 'active', 'expired', 'revoked'])
 export const share = z

@@ -1,5 +1,5 @@
 /** Ranges of text that a rule found. Every rule's patterns are anchored or bounded, to run in linear time. */
-import type { Redaction } from '../../../contract/api/social/shares.ts'
+import type { Redaction } from '../../../contract/api/social/share-preview.ts'
 
 export interface Span {
   kind: Redaction['kind'] | NonNullable<Redaction['detail'] | Redaction['personal']> | 'uncertain' | 'word' | 'document'

@@ -1,5 +1,5 @@
 /** Recognizes the documents that are personal as a whole: CVs, leases, letters and filled-in forms. */
-import type { PersonalDocument } from '../../../contract/api/social/shares.ts'
+import type { PersonalDocument } from '../../../contract/api/social/share-preview.ts'
 import type { Range } from '../detect/decode.ts'
 import { matchesOf, matchSpans, type Span } from '../detect/spans.ts'
 import { followedBy, precededBy, type Reading, words } from './context.ts'

@@ -1,6 +1,7 @@
 /** Checks a share's texts with the name model and the rules. */
 import { type ModelWait, whyUnread } from '../../../contract/api/models.ts'
-import { MAX_REMEMBERED_NAMES, type Mark, type SharePreview, type ShareSource } from '../../../contract/api/social/shares.ts'
+import type { Mark, SharePreview } from '../../../contract/api/social/share-preview.ts'
+import { MAX_REMEMBERED_NAMES, type ShareSource } from '../../../contract/api/social/shares.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { type Field, type KnownNames, type ReadNames, redactFields } from '../../../library/redaction/index.ts'

@@ -1,7 +1,8 @@
 /** Builds a share's content. The preview and the package both come from here, so they cannot differ. */
 
 import { createHash } from 'node:crypto'
-import type { SharePreview, ShareSource } from '../../../contract/api/social/shares.ts'
+import type { SharePreview } from '../../../contract/api/social/share-preview.ts'
+import type { ShareSource } from '../../../contract/api/social/shares.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { BlobId } from '../../../contract/ids.ts'
 import { withoutCitationMarkers } from '../../../contract/library/inline-markers.ts'

@@ -1,5 +1,6 @@
 /** Finds the conversations in a share that their importer did not understand whole. */
-import type { SharePreview, ShareSource } from '../../../contract/api/social/shares.ts'
+import type { SharePreview } from '../../../contract/api/social/share-preview.ts'
+import type { ShareSource } from '../../../contract/api/social/shares.ts'
 import { isVivimError } from '../../../contract/errors.ts'
 import type { ConversationId } from '../../../contract/ids.ts'
 import { agentNameOf, doubtsIn, notUnderstood, sumDoubts } from '../../../contract/library/not-understood.ts'

@@ -1,7 +1,8 @@
 /** Extends a share with what its conversation has gained. The whole text is checked again, because a secret can recur. */
 import { whyUnread } from '../../../contract/api/models.ts'
+import type { MarkedText, Redaction } from '../../../contract/api/social/share-preview.ts'
 import type { PauseReason, UpdateChoices, UpdatePreview } from '../../../contract/api/social/share-updates.ts'
-import { MAX_PHRASES, type MarkedText, type Redaction, type ShareSource } from '../../../contract/api/social/shares.ts'
+import { MAX_PHRASES, type ShareSource } from '../../../contract/api/social/shares.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { ConversationId } from '../../../contract/ids.ts'
 import { decoded } from '../../../contract/method.ts'

@@ -1,6 +1,7 @@
 /** Every find of a preview in one list, each with the words around it. */
 import { useState } from 'react'
-import { MAX_PHRASE_LENGTH, type Mark } from '../../../../node-core/contract/api/social/shares.ts'
+import type { Mark } from '../../../../node-core/contract/api/social/share-preview.ts'
+import { MAX_PHRASE_LENGTH } from '../../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../button.tsx'
 import { handleSubmit } from '../../forms/handle-submit.ts'

@@ -1,10 +1,9 @@
 /** The finds of a preview, and the user's choices about them as changes to the share's source. */
+import type { Mark, MarkedText } from '../../../../node-core/contract/api/social/share-preview.ts'
 import {
   MAX_CHOICES,
   MAX_PHRASE_LENGTH,
   MAX_PHRASES,
-  type Mark,
-  type MarkedText,
   type ShareSource,
 } from '../../../../node-core/contract/api/social/shares.ts'
 

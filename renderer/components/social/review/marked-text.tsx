@@ -4,7 +4,7 @@
  */
 import type { Nodes } from 'mdast'
 import { createContext, Fragment, memo, type ReactNode, use, useId, useMemo } from 'react'
-import type { Mark, MarkedText } from '../../../../node-core/contract/api/social/shares.ts'
+import type { Mark, MarkedText } from '../../../../node-core/contract/api/social/share-preview.ts'
 import { parseMarkdown } from '../../../../node-core/view/markdown/parse.ts'
 import { renderTree } from '../../../../node-core/view/markdown/render.ts'
 import css from './review.module.css'

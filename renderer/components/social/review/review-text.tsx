@@ -1,7 +1,8 @@
 /** Everything that a share sends, with each find marked where it stands. */
 import { type KeyboardEvent, memo, type ReactNode, type SyntheticEvent, useMemo } from 'react'
 import { conversations } from '../../../../node-core/contract/api/library/conversations.ts'
-import type { MarkedText, SharePreview, ShareSource } from '../../../../node-core/contract/api/social/shares.ts'
+import type { MarkedText, SharePreview } from '../../../../node-core/contract/api/social/share-preview.ts'
+import type { ShareSource } from '../../../../node-core/contract/api/social/shares.ts'
 import { store } from '../../../../node-core/contract/api/store.ts'
 import { VivimError } from '../../../../node-core/contract/errors.ts'
 import type { PostUnit } from '../../../../node-core/contract/social/post.ts'

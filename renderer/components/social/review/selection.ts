@@ -1,6 +1,6 @@
 /** Reads the user's selection in a preview. `marked-text.tsx` writes the attributes that this relies on. */
 import { type RefObject, useEffect, useState } from 'react'
-import type { MarkedText } from '../../../../node-core/contract/api/social/shares.ts'
+import type { MarkedText } from '../../../../node-core/contract/api/social/share-preview.ts'
 import type { PostContent } from '../../../../node-core/contract/social/post.ts'
 
 function rangeIn(root: HTMLElement | null): Range | undefined {

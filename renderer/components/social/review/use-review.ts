@@ -1,6 +1,7 @@
 /** The state of a review: what is hidden, which find is the current one, and what the user has looked at. */
 import { useMemo, useRef, useState } from 'react'
-import type { Mark, SharePreview, ShareSource } from '../../../../node-core/contract/api/social/shares.ts'
+import type { Mark, SharePreview } from '../../../../node-core/contract/api/social/share-preview.ts'
+import type { ShareSource } from '../../../../node-core/contract/api/social/shares.ts'
 import { type Find, findsOf, withChoice, withPhrases } from './finds.ts'
 
 export interface Subject {
