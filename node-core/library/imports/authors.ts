@@ -10,9 +10,9 @@ import { stateCodexAuthors } from './formats/codex/authors.ts'
 import { copiedMessages, restoreCopy } from './formats/codex/copies.ts'
 import { obj, objects, text } from './formats/fields.ts'
 import { markResultLines, stateGeminiAuthors } from './formats/gemini-cli/authors.ts'
-import { attributeTo, hasUnknownSpeaker } from './formats/message-builders.ts'
 import { type Prompts, separateInjected } from './formats/shared/injected.ts'
 import { addUnknown, unknownIn } from './formats/shared/unknown.ts'
+import { attributeTo, hasUnknownSpeaker } from './formats/speakers.ts'
 
 /** The results of tools that run at the provider, such as an advisor, stand in the answer. */
 const isServerResult = (part: Part): boolean => part.type === 'unknown' && part.kind.endsWith('_tool_result')

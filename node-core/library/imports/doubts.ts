@@ -1,8 +1,8 @@
 /** Notices signs that a conversation of any format is not stored as the person saw it. */
 import type { Conversation, Message } from '../../contract/content.ts'
-import { hasUnclearSpeaker } from './formats/message-builders.ts'
 import { proseMatches } from './formats/shared/markdown-lines.ts'
 import { addUnknown } from './formats/shared/unknown.ts'
+import { hasUnclearSpeaker } from './formats/speakers.ts'
 
 const unknownMarkup = new RegExp(
   [

@@ -274,10 +274,10 @@ it('reports a file that gives no conversation as unreadable', async () => {
   expect(await read('a.jsonl', empty)).toEqual({ said: [], findings: ['no-conversation'] })
 })
 
-it('shares a character’s answers when a plain list has no other assistant', async () => {
+it('shares a character’s answers with a warning when a plain list has no other assistant', async () => {
   const messages = [
     { role: 'user', content: 'Why?' },
     { role: 'Socrates', content: 'Because.' },
   ]
-  expect(await read('list.json', { messages })).toEqual({ said: exchange, findings: [] })
+  expect(await read('list.json', { messages })).toEqual({ said: exchange, findings: ['reasoning-unclear'] })
 })

@@ -6,10 +6,10 @@ import { attachment, embedded } from '../embedded.ts'
 import { obj, objects, text, time } from '../fields.ts'
 import type { Format, FormatContext } from '../format.ts'
 import { shapeOf } from '../heads.ts'
-import { foldUnknownSpeaker, roleOf } from '../message-builders.ts'
 import { contentParts } from '../shared/content-parts.ts'
 import { allRecords, fileFormat } from '../shared/file-format.ts'
 import { buildMessage, linearConversation } from '../shared/linear.ts'
+import { markUnknownSpeaker, speakerOf } from '../speakers.ts'
 
 export const aiStudio: Format = fileFormat({
   source: 'ai-studio',
@@ -43,6 +43,9 @@ async function readChunk(chunk: JsonObject, context: FormatContext): Promise<Mes
     else if (field.startsWith('inline') && typeof data === 'string')
       parts.push(await embedded(data, { mime: text(mimeType) }, context))
   }
-  const message = buildMessage(roleOf(chunk['role']) ?? 'user', parts, { time: time(chunk['createTime']) }, chunk)
-  return foldUnknownSpeaker(message, chunk['role'])
+  const speaker = speakerOf(chunk['role'])
+  const facts = { time: time(chunk['createTime']) }
+  // Stored ids of such chunks were made with the user's role.
+  if (speaker === 'unknown') return markUnknownSpeaker(buildMessage('user', parts, facts, chunk))
+  return buildMessage(speaker, parts, facts, chunk)
 }

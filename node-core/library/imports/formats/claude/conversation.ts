@@ -4,7 +4,8 @@ import type { Conversation, Json, JsonObject, Message } from '../../../../contra
 import { type ImportReason, importReason } from '../../../../contract/library/import-reasons.ts'
 import { arr, copyUnmapped, type Fields, nonEmptyObject, obj, objects, str, text, time } from '../fields.ts'
 import { keepLeftover } from '../leftover.ts'
-import { messageBy, put, putMicros, roleOf, uniqueIds } from '../message-builders.ts'
+import { emptyMessage, put, putMicros, uniqueIds } from '../message-builders.ts'
+import { speakerOf } from '../speakers.ts'
 import { orderTree, type TreeNode } from '../tree.ts'
 import { ArtifactTexts, addBlocks, readBlocks } from './blocks.ts'
 import { readAttachment, readFile } from './files.ts'
@@ -85,7 +86,7 @@ function nodesOf(list: readonly JsonObject[]): TreeNode[] {
 
 function readMessage(id: string, raw: JsonObject, artifacts: ArtifactTexts): Message {
   const written = text(raw['sender']) ?? text(raw['role'])
-  const message = messageBy(id, null, written)
+  const message = emptyMessage(id, null, speakerOf(written))
   const created = time(raw['created_at'])
   const updated = time(raw['updated_at'])
   put(message, 'time', created)
@@ -93,7 +94,7 @@ function readMessage(id: string, raw: JsonObject, artifacts: ArtifactTexts): Mes
   put(message, 'model', text(raw['model']))
 
   const extra: Fields = {}
-  if (written !== undefined && roleOf(written) === undefined) extra['sender'] = written
+  if (written !== undefined && speakerOf(written) === 'unknown') extra['sender'] = written
   for (const attachment of objects(raw['attachments'])) message.parts.push(readAttachment(attachment, extra))
   for (const file of objects(raw['files'])) message.parts.push(readFile(file, extra))
   const blocks = readBlocks(arr(raw['content']) ?? [], created, artifacts)

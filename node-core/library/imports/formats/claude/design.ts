@@ -4,7 +4,8 @@ import type { Conversation, Json, JsonObject, Message } from '../../../../contra
 import { type ImportReason, importReason } from '../../../../contract/library/import-reasons.ts'
 import { arr, copyUnmapped, type Fields, ident, nonEmptyObject, obj, objects, str, text, time } from '../fields.ts'
 import { keepLeftover } from '../leftover.ts'
-import { messageBy, put, putMicros, uniqueIds } from '../message-builders.ts'
+import { emptyMessage, put, putMicros, uniqueIds } from '../message-builders.ts'
+import { speakerOf } from '../speakers.ts'
 import { ArtifactTexts, addBlocks, readBlocks } from './blocks.ts'
 import { projectOf } from './conversation.ts'
 import { readAttachment } from './files.ts'
@@ -39,7 +40,7 @@ export function readDesignChat(value: Json): Conversation | { reason: ImportReas
   for (const [index, raw] of objects(list).entries()) {
     const id = unique(ident(raw['uuid']) ?? ident(raw['id']) ?? `message-${index + 1}`)
     const content = obj(raw['content']) ?? { content: raw['content'] ?? null }
-    const message = messageBy(id, messages.at(-1)?.id ?? null, raw['role'] ?? content['role'])
+    const message = emptyMessage(id, messages.at(-1)?.id ?? null, speakerOf(raw['role'] ?? content['role']))
     put(message, 'time', time(raw['created_at']) ?? time(raw['createdAt']) ?? time(content['timestamp']))
     put(message, 'model', text(raw['model']))
     const extra: Fields = {}

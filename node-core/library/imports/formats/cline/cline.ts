@@ -7,10 +7,11 @@ import { baseName, dirName, headText } from '../detect.ts'
 import { time } from '../fields.ts'
 import type { ExportFile, Format } from '../format.ts'
 import { shapeOf } from '../heads.ts'
-import { foldUnknownSpeaker, put } from '../message-builders.ts'
+import { put } from '../message-builders.ts'
 import { allRecords, fileFormat } from '../shared/file-format.ts'
 import { separateInjected } from '../shared/injected.ts'
 import { linearConversation } from '../shared/linear.ts'
+import { speakerOf } from '../speakers.ts'
 import { readMessage } from '../transcript/messages.ts'
 
 const isTask = (head: string): boolean =>
@@ -23,7 +24,7 @@ export const cline: Format = fileFormat({
   async *read(file, context, { files }) {
     const messages: Message[] = []
     for (const raw of yield* allRecords(file, context.signal)) {
-      const message = foldUnknownSpeaker(await readMessage(raw, context), raw['role'])
+      const message = await readMessage(raw, context, speakerOf(raw['role']))
       put(message, 'time', time(raw['ts']))
       messages.push(message)
     }

@@ -4,11 +4,12 @@ import { dirName, headText } from '../detect.ts'
 import { obj, objects, text, time } from '../fields.ts'
 import type { Format } from '../format.ts'
 import { shapeOf } from '../heads.ts'
-import { foldUnknownSpeaker, projectAt, put } from '../message-builders.ts'
+import { projectAt, put } from '../message-builders.ts'
 import { allRecords } from '../shared/file-format.ts'
 import { separateInjected } from '../shared/injected.ts'
 import { linearConversation } from '../shared/linear.ts'
 import { markResults, sessionFormat } from '../shared/session-format.ts'
+import { speakerOf } from '../speakers.ts'
 import { readMessage } from '../transcript/messages.ts'
 
 export const clineSessions: Format = sessionFormat({
@@ -32,7 +33,7 @@ export const clineSessions: Format = sessionFormat({
     const [session = {}] = yield* allRecords(file, context.signal)
     const messages: Message[] = []
     for (const raw of objects(session['messages'])) {
-      const message = foldUnknownSpeaker(await readMessage(raw, context), raw['role'])
+      const message = await readMessage(raw, context, speakerOf(raw['role']))
       put(message, 'time', time(raw['ts']))
       put(message, 'model', text(obj(raw['modelInfo'])?.['id']))
       messages.push(message)

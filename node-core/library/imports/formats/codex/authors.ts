@@ -2,8 +2,8 @@
 import type { Conversation, JsonObject, Message } from '../../../../contract/content.ts'
 import { withoutInjected } from '../../../../text/injected.ts'
 import { obj, objects, text } from '../fields.ts'
-import { attributeTo } from '../message-builders.ts'
 import { buildMessage } from '../shared/linear.ts'
+import { attributeTo } from '../speakers.ts'
 import { restoreCopy, startsTurn } from './copies.ts'
 
 /** Codex's apps put sections of context before a prompt, and send an automation as one. */

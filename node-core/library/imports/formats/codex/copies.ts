@@ -3,7 +3,8 @@ import type { Conversation, JsonObject, Message, Part } from '../../../../contra
 import { markdownLines } from '../../../../text/markdown-lines.ts'
 import { isNotice } from '../claude-code/authors.ts'
 import { obj, objects, text, time } from '../fields.ts'
-import { attributeTo, put } from '../message-builders.ts'
+import { put } from '../message-builders.ts'
+import { attributeTo } from '../speakers.ts'
 
 const END = '<EXTERNAL SESSION IMPORTED>'
 const opening = /^\[external_agent_tool_(call|result)(?:: ([^\]\n]{0,200}))?\]\r?$/

@@ -3,15 +3,16 @@ import type { Json, JsonObject, Part } from '../../../../contract/content.ts'
 import { attachmentAt } from '../embedded.ts'
 import { arr, ident, obj, objects, str, text, unmappedFields } from '../fields.ts'
 import type { FormatContext } from '../format.ts'
-import { parsedJson, roleOf } from '../message-builders.ts'
+import { parsedJson } from '../message-builders.ts'
 import { unknownMessage } from '../shared/unknown.ts'
+import { speakerOf } from '../speakers.ts'
 
 const noFiles = new Map<string, never>()
 
 /** Appends the item's parts. An unknown item is preserved unchanged. */
 export async function codexParts(item: JsonObject, parts: Part[], context: FormatContext): Promise<void> {
   const kind = str(item['type']) ?? 'message'
-  if (kind === 'message' && !roleOf(item['role'])) return void parts.push(...unknownMessage(item))
+  if (kind === 'message' && speakerOf(item['role']) === 'unknown') return void parts.push(...unknownMessage(item))
   if (kind === 'message') return await contentParts(item['content'], parts, context)
   if (kind === 'reasoning') return void reasoning(item, parts)
   const id = ident(item['call_id']) ?? ident(item['id'])

@@ -9,9 +9,10 @@ import { withoutInjected } from '../../../../text/injected.ts'
 import { nonEmptyObject, num, obj, objects, str, text, time, unmappedFields } from '../fields.ts'
 import type { FormatContext } from '../format.ts'
 import { keepLeftovers } from '../leftover.ts'
-import { emptyMessage, projectAt, put, roleOf, uniqueIds } from '../message-builders.ts'
+import { emptyMessage, projectAt, put, uniqueIds } from '../message-builders.ts'
 import { markInjected, separateInjected } from '../shared/injected.ts'
 import { noteUnknown } from '../shared/unknown.ts'
+import { speakerOf } from '../speakers.ts'
 import { codexAdds } from './authors.ts'
 import { copiedMessages, isCopiedTurn, startsTurn } from './copies.ts'
 import { isKnownRecord } from './kinds.ts'
@@ -92,8 +93,7 @@ export function codexSession(context: FormatContext, stem: string, until = Numbe
     lines.push([`line ${number}`, item])
   }
 
-  const addMessage = async (number: number, item: JsonObject, at: number | undefined): Promise<void> => {
-    const role = roleOf(item['role']) ?? 'assistant'
+  const addMessage = async (number: number, item: JsonObject, role: Role, at: number | undefined): Promise<void> => {
     const open = messages.at(-1)
     // Continue the previous assistant message if it has only reasoning and tool calls.
     const joins = role === 'assistant' && open?.role === 'assistant' && !open.parts.some((part) => part.type === 'text')
@@ -107,8 +107,8 @@ export function codexSession(context: FormatContext, stem: string, until = Numbe
   }
 
   const addItem = async (number: number, item: JsonObject, at: number | undefined): Promise<void> => {
-    if (item['type'] === 'message' || (item['type'] === undefined && item['role'] !== undefined))
-      return await addMessage(number, item, at)
+    const speaker = (item['type'] ?? 'message') === 'message' ? speakerOf(item['role']) : 'unknown'
+    if (speaker !== 'unknown') return await addMessage(number, item, speaker, at)
     if (item['type'] === 'ghost_snapshot') return note(item)
     const open = messages.at(-1)
     const message = open?.role === 'assistant' ? open : begin(number, 'assistant', at)
@@ -181,7 +181,7 @@ export function codexSession(context: FormatContext, stem: string, until = Numbe
       if (payload && type === 'session_meta') addMeta(payload)
       else if (payload?.['role'] === 'assistant' && obj(line['metadata'])?.['compaction_output'] === true)
         // The summary for a compaction is logged like an answer, but the person never sees it.
-        await addMessage(number, { ...payload, role: 'system' }, at)
+        await addMessage(number, { ...payload, role: 'system' }, 'system', at)
       else if (payload && type === 'response_item') await addItem(number, payload, at)
       else if (payload && type === 'turn_context') addTurn(payload)
       else if (payload && type === 'event_msg') addEvent(line, payload)

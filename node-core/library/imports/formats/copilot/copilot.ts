@@ -13,7 +13,8 @@ import { headText } from '../detect.ts'
 import { damaged } from '../documents.ts'
 import type { ExportFile, ExportSource, Format, ImportItem } from '../format.ts'
 import { anyHead, candidates } from '../heads.ts'
-import { chain, emptyMessage, foldThirdSpeakers, foldUnknownSpeaker, put, roleOf, uniqueIds } from '../message-builders.ts'
+import { chain, emptyMessage, put, uniqueIds } from '../message-builders.ts'
+import { guessAssistant, speakerOf } from '../speakers.ts'
 import { timeOf, timeSurvey } from './times.ts'
 
 type Field = 'title' | 'time' | 'author' | 'text'
@@ -155,7 +156,7 @@ async function* readFile(file: ExportFile, source: ExportSource, signal: AbortSi
  * not sorted by time, because local times repeat when the clocks change.
  */
 function oldestFirst(rows: Row[], newestFirst: boolean, order: DateOrder): Row[] {
-  const isPrompt = (row: Row | undefined): boolean => roleOf(row?.author) === 'user'
+  const isPrompt = (row: Row | undefined): boolean => speakerOf(row?.author) === 'user'
   const times = rows.flatMap((row) => timeOf(row.time, order) ?? [])
   const votes = times.slice(1).reduce((sum, at, n) => sum + Math.sign((times[n] ?? at) - at), 0)
   const opensLast = Number(isPrompt(rows.at(-1))) - Number(isPrompt(rows[0]))
@@ -183,16 +184,15 @@ function othersIn(row: readonly string[], { others, ...fields }: Columns): Recor
 function conversationOf(title: string, rows: readonly Row[], order: DateOrder): Conversation {
   const unique = uniqueIds()
   const messages: Message[] = rows.map((row) => {
-    const role = roleOf(row.author) ?? 'assistant'
-    const digest = createHash('sha256').update(`${row.time}\0${role}\0${row.text}`).digest('base64url').slice(0, 22)
-    const message = emptyMessage(unique(digest), null, role)
+    const message = emptyMessage('', null, /copilot/i.test(row.author ?? '') ? 'assistant' : speakerOf(row.author))
+    message.id = unique(createHash('sha256').update(`${row.time}\0${message.role}\0${row.text}`).digest('base64url').slice(0, 22))
     put(message, 'time', timeOf(row.time, order))
-    if (roleOf(row.author) === undefined && row.author) message.author = row.author
+    if (speakerOf(row.author) === 'unknown' && row.author) message.author = row.author
     if (Object.keys(row.others).length > 0) message.extra = row.others
     if (row.text) message.parts.push({ type: 'text', text: row.text })
-    return row.author ? message : foldUnknownSpeaker(message, undefined)
+    return message
   })
-  foldThirdSpeakers(messages, ({ author }) => author !== undefined && !/copilot/i.test(author))
+  guessAssistant(messages)
   chain(messages)
   const conversation: Conversation = { source: 'copilot', key: `name:${title}`, messages }
   if (title) conversation.title = title

@@ -8,13 +8,13 @@ import { damaged } from '../documents.ts'
 import { obj, time } from '../fields.ts'
 import type { ExportFile, Format, FormatContext, ImportItem } from '../format.ts'
 import { anyHead, candidates, fileStem, shapeOf } from '../heads.ts'
-import { roleOf } from '../message-builders.ts'
 import { contentParts } from '../shared/content-parts.ts'
 import { allRecords } from '../shared/file-format.ts'
 import { separateInjected } from '../shared/injected.ts'
 import { buildMessage, linearConversation } from '../shared/linear.ts'
 import { withSubagents } from '../shared/subagents.ts'
 import { addUnknown, noteUnknown } from '../shared/unknown.ts'
+import { speakerOf } from '../speakers.ts'
 import { separateReasoning } from './reasoning.ts'
 
 const isTranscript = (head: string): boolean => shapeOf(head).has('role') && shapeOf(head).has('message.content')
@@ -54,8 +54,8 @@ async function* readTranscript(file: ExportFile, context: FormatContext): AsyncG
   const written = new Map<Message, Part[]>()
   for (const line of yield* allRecords(file, context.signal)) {
     const content = obj(line['message'])?.['content']
-    const role = roleOf(line['role'])
-    if (content === undefined || !role) {
+    const role = speakerOf(line['role'])
+    if (content === undefined || role === 'unknown') {
       lines.push(line)
       continue
     }

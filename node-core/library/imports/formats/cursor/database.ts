@@ -78,7 +78,7 @@ function readBubble(bubble: JsonObject): Message {
   if (tool?.['name']) parts.push(...toolParts(tool['name'], tool['rawArgs'] || tool['params'], tool['result'] ?? tool['error']))
   const { type = null } = bubble
   const shown = type === 1 || type === 2 || !content ? parts : unknownMessage({ type, text: content })
-  return buildMessage(type === 1 ? 'user' : 'assistant', shown, {
+  return buildMessage(type === 1 ? 'user' : type === 2 ? 'assistant' : 'unknown', shown, {
     id: text(bubble['bubbleId']),
     time: time(bubble['createdAt'] ?? obj(bubble['timingInfo'])?.['clientRpcSendTime']),
     model: text(obj(bubble['modelInfo'])?.['modelName']),

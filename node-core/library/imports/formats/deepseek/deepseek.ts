@@ -25,9 +25,10 @@ import {
 import type { Format } from '../format.ts'
 import { keepLeftover } from '../leftover.ts'
 import { type ElementKeys, filesOf, someFile } from '../lists.ts'
-import { messageBy, put, putMicros } from '../message-builders.ts'
+import { emptyMessage, put, putMicros } from '../message-builders.ts'
 import { kindOf, mimeOf } from '../mime.ts'
 import { takeCitations } from '../shared/cited.ts'
+import { speakerOf } from '../speakers.ts'
 import { orderTree, repaired, type TreeNode } from '../tree.ts'
 
 const named = /^conversations(?:[-_]\d+)?\.json$/i
@@ -129,12 +130,8 @@ const handledFields = new Set(['message_id', 'id', 'parent_id', 'inserted_at', '
 function readMessage(id: string, raw: JsonObject): Message {
   const fragments = objects(raw['fragments'])
   const kinds = fragments.map((fragment) => text(fragment['type']))
-  const message = messageBy(
-    id,
-    null,
-    raw['role'],
-    kinds.includes('REQUEST') ? 'user' : kinds.length > 0 ? 'assistant' : undefined,
-  )
+  const shown = kinds.includes('REQUEST') ? 'user' : kinds.length > 0 ? 'assistant' : 'unknown'
+  const message = emptyMessage(id, null, raw['role'] ? speakerOf(raw['role']) : shown)
   put(message, 'time', time(raw['inserted_at']))
   if (message.role === 'assistant') put(message, 'model', text(raw['model']))
 

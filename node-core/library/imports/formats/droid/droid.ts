@@ -4,13 +4,14 @@ import { headText } from '../detect.ts'
 import { obj, str, text, time } from '../fields.ts'
 import type { Format } from '../format.ts'
 import { lineShapes } from '../heads.ts'
-import { projectAt, roleOf } from '../message-builders.ts'
+import { projectAt } from '../message-builders.ts'
 import { contentParts } from '../shared/content-parts.ts'
 import { recordsOf } from '../shared/file-format.ts'
 import { markInjected, separateInjected } from '../shared/injected.ts'
 import { buildMessage, linearConversation } from '../shared/linear.ts'
 import { markResults, sessionFormat } from '../shared/session-format.ts'
 import { kindsIn, noteUnknown } from '../shared/unknown.ts'
+import { speakerOf } from '../speakers.ts'
 
 const otherRecords = kindsIn('todo_state compaction_state session_end')
 
@@ -36,9 +37,9 @@ export const droid: Format = sessionFormat({
       }
       const { record } = found
       const raw = obj(record['message'])
-      const role = record['type'] === 'message' ? roleOf(raw?.['role']) : undefined
+      const role = record['type'] === 'message' ? speakerOf(raw?.['role']) : 'unknown'
       if (record['type'] === 'session_start') header = record
-      else if (!raw || !role) others.push(record)
+      else if (!raw || role === 'unknown') others.push(record)
       else {
         const facts = { id: text(record['id']), time: time(record['timestamp']), model: text(raw['modelId']) }
         const message = buildMessage(role, await contentParts(raw['content'], context), facts, raw)

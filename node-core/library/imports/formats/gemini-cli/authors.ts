@@ -4,7 +4,8 @@
  */
 import type { Conversation, Part } from '../../../../contract/content.ts'
 import { obj } from '../fields.ts'
-import { attributeTo, parsedJson } from '../message-builders.ts'
+import { parsedJson } from '../message-builders.ts'
+import { attributeTo } from '../speakers.ts'
 
 /** The result's own text when its content is in the parts that follow. */
 const placeholder = 'Tool execution succeeded.'

@@ -7,12 +7,12 @@ import type { Json, JsonObject, Message, Part } from '../../../../contract/conte
 import { arr, ident, obj, objects, str, text, time } from '../fields.ts'
 import type { Format, FormatContext } from '../format.ts'
 import { shapeOf } from '../heads.ts'
-import { roleOf } from '../message-builders.ts'
 import { contentParts, toolParts } from '../shared/content-parts.ts'
 import { allRecords, fileFormat } from '../shared/file-format.ts'
 import { markInjected, separateInjected } from '../shared/injected.ts'
 import { buildMessage, digestOf, endAt, linearConversation } from '../shared/linear.ts'
 import { kindsIn, noteUnknown } from '../shared/unknown.ts'
+import { speakerOrSystem } from '../speakers.ts'
 
 export const geminiCli: Format = fileFormat({
   source: 'gemini-cli',
@@ -146,6 +146,6 @@ async function readMessage(id: string, raw: JsonObject, context: FormatContext):
   parts.push(...withFilesJoined(await contentParts(raw['content'], context)))
   for (const call of objects(raw['toolCalls']))
     parts.push(...toolParts(call['name'], call['args']), ...(await contentParts(call['result'], context)))
-  const role = raw['type'] === 'gemini' ? 'assistant' : (roleOf(raw['type']) ?? 'system')
+  const role = raw['type'] === 'gemini' ? 'assistant' : speakerOrSystem(raw['type'])
   return buildMessage(role, parts, { id, time: time(raw['timestamp']), model: text(raw['model']) }, raw)
 }

@@ -3,13 +3,14 @@ import type { JsonObject, Message, Part, Role } from '../../../../contract/conte
 import { ident, obj, objects, str, text, time } from '../fields.ts'
 import type { Format, FormatContext } from '../format.ts'
 import { shapeOf } from '../heads.ts'
-import { projectAt, roleOf } from '../message-builders.ts'
+import { projectAt } from '../message-builders.ts'
 import { contentParts, outputText, toolParts } from '../shared/content-parts.ts'
 import { allRecords, fileFormat } from '../shared/file-format.ts'
 import { markInjected, separateInjected } from '../shared/injected.ts'
 import { buildMessage, linearConversation } from '../shared/linear.ts'
 import { foldSubagents } from '../shared/subagents.ts'
 import { noteUnknown } from '../shared/unknown.ts'
+import { speakerOf } from '../speakers.ts'
 
 /** Events that repeat a message, or hold settings and progress. */
 const otherEvent =
@@ -74,8 +75,8 @@ async function contentOf(type: string, data: JsonObject, context: FormatContext)
       ],
     ]
   if (type === 'assistant.reasoning') return ['assistant', [{ type: 'reasoning', text: str(data['content']) ?? '' }]]
-  const role = roleOf(/^(\w+)\.message$/.exec(type)?.[1])
-  if (!role) return undefined
+  const role = speakerOf(/^(\w+)\.message$/.exec(type)?.[1])
+  if (role === 'unknown') return undefined
   const thought = text(data['reasoningText'])
   const parts: Part[] = thought ? [{ type: 'reasoning', text: thought }] : []
   const calls = objects(data['toolRequests']).flatMap((call) => toolParts(call['name'], call['arguments']))

@@ -3,13 +3,14 @@ import type { Json, JsonObject, Message, Part } from '../../../../contract/conte
 import { fieldsOf, jsonIn } from '../../reading/database.ts'
 import { arr, obj, objects, str, text, time } from '../fields.ts'
 import type { Format, FormatContext } from '../format.ts'
-import { projectAt, roleOf } from '../message-builders.ts'
+import { projectAt } from '../message-builders.ts'
 import { contentParts, outputText, toolParts } from '../shared/content-parts.ts'
 import { brokenRow, databaseFormat } from '../shared/database-format.ts'
 import { markInjected, separateInjected } from '../shared/injected.ts'
 import { buildMessage, digestOf, linearConversation } from '../shared/linear.ts'
 import { withSubagents } from '../shared/subagents.ts'
 import { unknownMessage } from '../shared/unknown.ts'
+import { speakerOf } from '../speakers.ts'
 
 export const goose: Format = databaseFormat({
   source: 'goose',
@@ -52,11 +53,12 @@ async function readMessage(row: JsonObject, content: Json, context: FormatContex
   const at = time(row['created_timestamp'])
   // Compaction deletes and inserts a session's rows, so their numbers are no ids.
   const id = digestOf([at, row['role'], content])
-  const role = results ? 'tool' : roleOf(row['role'])
-  const message = buildMessage(role ?? 'system', role ? parts : unknownMessage({ role: row['role'] ?? null, content }), {
-    id,
-    time: at,
-  })
+  const role = results ? 'tool' : speakerOf(row['role'])
+  const facts = { id, time: at }
+  const message =
+    role === 'unknown'
+      ? buildMessage('system', unknownMessage({ role: row['role'] ?? null, content }), facts)
+      : buildMessage(role, parts, facts)
   if (obj(jsonIn(str(row['metadata_json'])))?.['userVisible'] === false) markInjected(message)
   return message
 }

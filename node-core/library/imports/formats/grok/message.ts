@@ -6,8 +6,9 @@ import { attachment } from '../embedded.ts'
 import { arr, ident, obj, objects, str, text, time, unmappedFields } from '../fields.ts'
 import type { ExportFile, FormatContext } from '../format.ts'
 import { keepLeftover } from '../leftover.ts'
-import { messageBy, parsedJson, put, putMicros } from '../message-builders.ts'
+import { emptyMessage, parsedJson, put, putMicros } from '../message-builders.ts'
 import { takeCitations } from '../shared/cited.ts'
+import { speakerOf } from '../speakers.ts'
 
 const responseFields = new Set([
   '_id',
@@ -38,7 +39,7 @@ export async function readResponse(
   const id = unique(objectId(raw['_id'] ?? raw['response_id']) ?? `response-${index}`)
   // Known senders are `human`, `assistant`, `ASSISTANT` and model names.
   const isModel = raw['sender'] === raw['model'] || /grok/i.test(text(raw['sender']) ?? '')
-  const message = messageBy(id, objectId(raw['parent_response_id']) ?? null, isModel ? 'assistant' : raw['sender'])
+  const message = emptyMessage(id, objectId(raw['parent_response_id']) ?? null, isModel ? 'assistant' : speakerOf(raw['sender']))
   put(message, 'time', bsonTime(raw['create_time']))
   put(message, 'model', text(raw['model']))
 

@@ -3,12 +3,13 @@ import type { JsonObject, Message } from '../../../../contract/content.ts'
 import { fieldsOf, jsonIn } from '../../reading/database.ts'
 import { obj, objects, str, text, time } from '../fields.ts'
 import type { Format, FormatContext } from '../format.ts'
-import { parsedJson, projectAt, roleOf } from '../message-builders.ts'
+import { parsedJson, projectAt } from '../message-builders.ts'
 import { contentParts } from '../shared/content-parts.ts'
 import { databaseFormat } from '../shared/database-format.ts'
 import { markInjected, separateInjected } from '../shared/injected.ts'
 import { buildMessage, digestOf, linearConversation } from '../shared/linear.ts'
 import { withSubagents } from '../shared/subagents.ts'
+import { speakerOrSystem } from '../speakers.ts'
 
 export const hermes: Format = databaseFormat({
   source: 'hermes',
@@ -81,7 +82,7 @@ const JSON_MARK = '\0json:'
 async function readMessage(row: JsonObject, context: FormatContext): Promise<Message> {
   const written = str(row['content']) ?? ''
   const content = written.startsWith(JSON_MARK) ? parsedJson(written.slice(JSON_MARK.length)) : written
-  const role = roleOf(row['role']) ?? 'system'
+  const role = speakerOrSystem(row['role'])
   const result = { type: 'tool_result', tool_use_id: row['tool_call_id'] ?? null, content }
   const parts = await contentParts(role === 'tool' ? result : content, context)
   const thought = text(row['reasoning']) ?? text(row['reasoning_content'])

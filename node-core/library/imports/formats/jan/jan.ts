@@ -9,7 +9,8 @@ import { arr, ident, num, obj, objects, str, text, time, unmappedFields } from '
 import type { ExportFile, ExportSource, Format, FormatContext, ImportItem } from '../format.ts'
 import { anyHead, candidates, fileStem, lineShapes, shapeOf } from '../heads.ts'
 import { keepLeftover } from '../leftover.ts'
-import { answerParts, chain, messageBy, parsedJson, put, uniqueIds } from '../message-builders.ts'
+import { answerParts, chain, emptyMessage, parsedJson, put, uniqueIds } from '../message-builders.ts'
+import { speakerOf } from '../speakers.ts'
 
 const isMessages = (head: string) => lineShapes(head, 3).some((shape) => shape.get('object') === 'thread.message')
 const isThread = (head: string) => {
@@ -114,7 +115,7 @@ const messageFields = new Set(['id', 'object', 'thread_id', 'role', 'content', '
 const handledFields = new Set(['id', 'object', 'thread_id', 'role', 'created_at', 'completed_at'])
 
 async function readMessage(raw: JsonObject, id: string, files: FilesByName, context: FormatContext): Promise<Message> {
-  const message = messageBy(id, null, raw['role'])
+  const message = emptyMessage(id, null, speakerOf(raw['role']))
   put(message, 'time', time(raw['created_at']))
   const updated = time(raw['completed_at'])
   if (updated !== message.time) put(message, 'updated', updated)

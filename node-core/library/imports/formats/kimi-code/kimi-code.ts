@@ -3,13 +3,14 @@ import type { Json, JsonObject, Message, Part } from '../../../../contract/conte
 import { arr, num, obj, str, text, time } from '../fields.ts'
 import type { ExportFile, Format, FormatContext } from '../format.ts'
 import { lineShapes } from '../heads.ts'
-import { parsedJson, projectAt, roleOf } from '../message-builders.ts'
+import { parsedJson, projectAt } from '../message-builders.ts'
 import { contentParts } from '../shared/content-parts.ts'
 import { recordsOf } from '../shared/file-format.ts'
 import { separateInjected } from '../shared/injected.ts'
 import { buildMessage, digestOf, endAt, linearConversation } from '../shared/linear.ts'
 import { sessionFormat } from '../shared/session-format.ts'
 import { noteUnknown } from '../shared/unknown.ts'
+import { speakerOrSystem } from '../speakers.ts'
 
 /** Only `context.*` events change the conversation. The others repeat it, or hold settings and usage. */
 const otherEvent =
@@ -102,7 +103,7 @@ async function contentOf(event: JsonObject, context: FormatContext): Promise<Pic
       const { role, origin, content } = obj(event['message']) ?? {}
       // Reminders, skills and subagents' tasks have the user's role too.
       const isOwn = (obj(origin)?.['kind'] ?? 'user') === 'user'
-      return { role: (isOwn && roleOf(role)) || 'system', parts: await partsOf(content, context) }
+      return { role: isOwn ? speakerOrSystem(role) : 'system', parts: await partsOf(content, context) }
     }
     case 'context.apply_compaction':
       return { role: 'system', parts: await partsOf(event['summary'], context) }

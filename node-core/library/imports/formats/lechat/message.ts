@@ -4,7 +4,8 @@ import { attachment } from '../embedded.ts'
 import { arr, ident, num, obj, objects, str, text, time, unmappedFields } from '../fields.ts'
 import type { ExportFile, FormatContext } from '../format.ts'
 import { keepLeftover } from '../leftover.ts'
-import { messageBy, parsedJson, put, putMicros } from '../message-builders.ts'
+import { emptyMessage, parsedJson, put, putMicros } from '../message-builders.ts'
+import { speakerOf } from '../speakers.ts'
 
 const messageFields = new Set([
   'id',
@@ -31,7 +32,7 @@ export async function readMessage(
   files: ReadonlyMap<string, ExportFile>,
   context: FormatContext,
 ): Promise<Message> {
-  const message = messageBy(id, parent, raw['role'])
+  const message = emptyMessage(id, parent, speakerOf(raw['role']))
   put(message, 'time', time(raw['createdAt']))
   const updated = time(raw['updatedAt'])
   if (updated !== message.time) put(message, 'updated', updated)

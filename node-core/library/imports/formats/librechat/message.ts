@@ -4,7 +4,8 @@ import { attachmentAt, type FilesByName } from '../embedded.ts'
 import { arr, ident, num, obj, objects, str, text, time, unmappedFields } from '../fields.ts'
 import type { FormatContext } from '../format.ts'
 import { keepLeftover } from '../leftover.ts'
-import { answerParts, attributeTo, messageBy, parsedJson, put, putMicros } from '../message-builders.ts'
+import { answerParts, emptyMessage, parsedJson, put, putMicros } from '../message-builders.ts'
+import { attributeTo } from '../speakers.ts'
 
 const messageFields = new Set([
   'messageId',
@@ -41,7 +42,11 @@ export async function readMessage(
   const person = raw['isCreatedByUser'] === true || (raw['isCreatedByUser'] === undefined && sender?.toLowerCase() === 'user')
   // The sender of an answer is the model's or the agent's name.
   const isAnswer = raw['isCreatedByUser'] === false || sender !== undefined
-  const message = messageBy(id, parent, person ? 'user' : sender?.toLowerCase() === 'system' ? 'system' : isAnswer && 'assistant')
+  const message = emptyMessage(
+    id,
+    parent,
+    person ? 'user' : sender?.toLowerCase() === 'system' ? 'system' : isAnswer ? 'assistant' : 'unknown',
+  )
   put(message, 'time', time(raw['createdAt']))
   const updated = time(raw['updatedAt'])
   if (updated !== message.time) put(message, 'updated', updated)

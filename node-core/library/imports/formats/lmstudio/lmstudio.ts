@@ -10,8 +10,9 @@ import { arr, bool, num, obj, objects, refOf, text, time, unmappedFields } from 
 import type { ExportFile, FormatContext } from '../format.ts'
 import { fileStem, shapeOf } from '../heads.ts'
 import { keepLeftover } from '../leftover.ts'
-import { messageBy, put } from '../message-builders.ts'
+import { emptyMessage, put } from '../message-builders.ts'
 import { jsonFormat } from '../shared/json-format.ts'
+import { speakerOf } from '../speakers.ts'
 import { versionParts } from './parts.ts'
 
 const isChat = (head: string) => {
@@ -83,7 +84,7 @@ async function readVersion(
   context: FormatContext,
 ): Promise<Message> {
   const raw = obj(version)
-  const message = messageBy(id, parent, raw?.['role'])
+  const message = emptyMessage(id, parent, speakerOf(raw?.['role']))
   if (!raw) {
     message.parts.push({ type: 'unknown', kind: 'version', raw: version })
     return message

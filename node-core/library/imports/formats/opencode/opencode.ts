@@ -4,11 +4,12 @@ import { attachmentAt } from '../embedded.ts'
 import { obj, objects, str, text, time } from '../fields.ts'
 import type { Format, FormatContext } from '../format.ts'
 import { shapeOf } from '../heads.ts'
-import { parsedJson, projectAt, roleOf } from '../message-builders.ts'
+import { parsedJson, projectAt } from '../message-builders.ts'
 import { contentParts } from '../shared/content-parts.ts'
 import { allRecords, fileFormat } from '../shared/file-format.ts'
 import { buildMessage, endAt, linearConversation } from '../shared/linear.ts'
 import { addUnknown, noteUnknown, unknownMessage } from '../shared/unknown.ts'
+import { speakerOf } from '../speakers.ts'
 import { readTypedMessage, toolRun } from './typed-messages.ts'
 
 export const opencode: Format = fileFormat({
@@ -114,9 +115,10 @@ async function readMessage(raw: JsonObject, context: FormatContext): Promise<Mes
     else if (part['synthetic'] === true && typed) continue
     else if (part['text'] !== '' && !bookkeeping.test(str(part['type']) ?? '')) parts.push(...(await contentParts(part, context)))
   }
+  const speaker = speakerOf(info['role'])
   return buildMessage(
-    (isUser && !typed) || info['summary'] === true ? 'system' : (roleOf(info['role']) ?? 'assistant'),
-    roleOf(info['role']) ? parts : unknownMessage(raw),
+    (isUser && !typed) || info['summary'] === true ? 'system' : speaker,
+    speaker === 'unknown' ? unknownMessage(raw) : parts,
     { id: text(info['id']), time: time(obj(info['time'])?.['created']), model: text(info['modelID']) },
     raw,
   )

@@ -4,7 +4,8 @@ import { attachmentAt, type FilesByName } from '../embedded.ts'
 import { arr, type Fields, ident, num, obj, objects, str, text, time, unmappedFields } from '../fields.ts'
 import type { FormatContext } from '../format.ts'
 import { keepLeftover } from '../leftover.ts'
-import { messageBy, parsedJson, put, roleOf } from '../message-builders.ts'
+import { emptyMessage, parsedJson, put } from '../message-builders.ts'
+import { markUnknownSpeaker, speakerOf } from '../speakers.ts'
 import { detailParts } from './details.ts'
 
 const messageFields = new Set([
@@ -28,8 +29,10 @@ const handledFields = new Set(['id', 'parentId', 'childrenIds', 'role', 'timesta
 
 export async function readMessage(raw: JsonObject, id: string, files: FilesByName, context: FormatContext): Promise<Message> {
   // Infer a missing role from assistant-only fields.
-  const role = roleOf(raw['role']) ?? (raw['model'] !== undefined || raw['done'] !== undefined ? 'assistant' : 'user')
-  const message = messageBy(id, null, raw['role'], role)
+  const shown = raw['model'] !== undefined || raw['done'] !== undefined ? 'assistant' : 'user'
+  const speaker = raw['role'] ? speakerOf(raw['role']) : shown
+  const message = speaker === 'unknown' ? markUnknownSpeaker(emptyMessage(id, null, shown)) : emptyMessage(id, null, speaker)
+  const { role } = message
   put(message, 'time', time(raw['timestamp']))
   if (role === 'assistant') put(message, 'model', text(raw['model']))
   const author = text(raw['modelName'])

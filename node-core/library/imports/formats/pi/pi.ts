@@ -3,12 +3,13 @@ import type { Conversation, JsonObject, Message, Part } from '../../../../contra
 import { arr, obj, str, text, time } from '../fields.ts'
 import type { Format, FormatContext } from '../format.ts'
 import { lineShapes } from '../heads.ts'
-import { projectAt, roleOf } from '../message-builders.ts'
+import { projectAt } from '../message-builders.ts'
 import { contentParts, toolParts } from '../shared/content-parts.ts'
 import { allRecords, fileFormat } from '../shared/file-format.ts'
 import { separateInjected } from '../shared/injected.ts'
 import { buildMessage, linearConversation } from '../shared/linear.ts'
 import { kindsIn, noteUnknown } from '../shared/unknown.ts'
+import { speakerOrSystem } from '../speakers.ts'
 
 /** Entries that hold settings, labels and extensions' state. */
 const otherEntries = kindsIn('model_change thinking_level_change session_info label custom custom_message')
@@ -96,7 +97,7 @@ async function readEntry(entry: JsonObject, context: FormatContext): Promise<Mes
         : await contentParts(asImage(block), context)),
     )
   }
-  return buildMessage(roleOf(raw['role']) ?? 'system', parts, facts, raw)
+  return buildMessage(speakerOrSystem(raw['role']), parts, facts, raw)
 }
 
 /** Rewrites pi's image block as Anthropic's. Other blocks pass through. */

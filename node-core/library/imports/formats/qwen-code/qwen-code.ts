@@ -5,9 +5,9 @@ import { arr, obj } from '../fields.ts'
 import type { Format } from '../format.ts'
 import { markResultLines } from '../gemini-cli/authors.ts'
 import { fileStem, lineShapes } from '../heads.ts'
-import { foldUnknownSpeaker } from '../message-builders.ts'
 import { asBlock } from '../shared/content-parts.ts'
 import { allRecords, fileFormat } from '../shared/file-format.ts'
+import { markUnknownSpeaker } from '../speakers.ts'
 
 export const qwenCode: Format = fileFormat({
   source: 'qwen-code',
@@ -24,7 +24,7 @@ export const qwenCode: Format = fileFormat({
     // A line of any other type was read as a prompt too.
     const others = new Set(lines.filter(({ type }) => type !== 'user').map(({ uuid }) => uuid))
     for (const message of conversation.messages)
-      if (message.role === 'user' && !message.folded && others.has(message.id)) foldUnknownSpeaker(message, undefined)
+      if (message.role === 'user' && !message.folded && others.has(message.id)) markUnknownSpeaker(message)
     // Earlier versions stored these sessions as Claude Code's. Those are repaired in place, keeping their notes and tags.
     if (!(await context.find?.('claude-code', conversation.key))) conversation.source = 'qwen-code'
     yield conversation

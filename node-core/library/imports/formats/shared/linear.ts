@@ -1,9 +1,10 @@
 /** Builds conversations from lists of messages. */
 
 import { hash } from 'node:crypto'
-import type { Conversation, JsonObject, Message, Part, Role, Source } from '../../../../contract/content.ts'
+import type { Conversation, JsonObject, Message, Part, Source } from '../../../../contract/content.ts'
 import { keepLeftover } from '../leftover.ts'
 import { chain, emptyMessage, put, uniqueIds } from '../message-builders.ts'
+import type { Speaker } from '../speakers.ts'
 
 type Optional<T> = { [K in keyof T]?: T[K] | undefined }
 const implied: ReadonlySet<string> = new Set(['role', 'type'])
@@ -13,12 +14,12 @@ export const digestOf = (content: unknown): string => hash('sha256', JSON.string
 
 /** Builds a message and preserves the values of `raw` that it does not hold. */
 export function buildMessage(
-  role: Role,
+  speaker: Speaker,
   parts: Part[],
   facts: Optional<Pick<Message, 'id' | 'time' | 'model' | 'author'>> = {},
   raw?: JsonObject,
 ): Message {
-  const message = { ...emptyMessage(facts.id ?? '', null, role), parts }
+  const message = Object.assign(emptyMessage(facts.id ?? '', null, speaker), { parts })
   put(message, 'time', facts.time)
   put(message, 'model', facts.model)
   put(message, 'author', facts.author)

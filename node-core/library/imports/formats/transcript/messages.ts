@@ -7,10 +7,11 @@ import { importReason } from '../../../../contract/library/import-reasons.ts'
 import { arr, ident, obj, objects, str, text, time, unmappedFields } from '../fields.ts'
 import type { Format, FormatContext } from '../format.ts'
 import { shapeOf } from '../heads.ts'
-import { foldThirdSpeakers, put, roleOf } from '../message-builders.ts'
+import { put } from '../message-builders.ts'
 import { contentParts, toolParts } from '../shared/content-parts.ts'
 import { fileFormat, recordsOf } from '../shared/file-format.ts'
 import { buildMessage, digestOf, linearConversation } from '../shared/linear.ts'
+import { guessAssistant, type Speaker, speakerOf } from '../speakers.ts'
 import { separateSteps } from './exporters.ts'
 
 const listFields = ['messages', 'conversations', 'conversation', 'contents', 'history', 'items']
@@ -31,7 +32,7 @@ const speakers = new Map<Json | undefined, Role>([
   ['prompt', 'user'],
   ['response', 'assistant'],
 ])
-const speakerOf = (name: Json | undefined): Role | undefined => roleOf(name) ?? speakers.get(str(name)?.toLowerCase())
+const speakerNamed = (name: Json | undefined): Speaker => speakers.get(str(name)?.toLowerCase()) ?? speakerOf(name)
 
 function speakerIn(raw: JsonObject): Json | undefined {
   const speaker = speakerFields.map((field) => raw[field]).find(Boolean)
@@ -51,7 +52,7 @@ export const plainMessages: Format = fileFormat({
       /^\s*[[{]/.test(head) &&
       prefixes.some(
         (at) =>
-          [...speakerFields, 'author.role'].some((field) => speakerOf(shape.get(at + field))) &&
+          [...speakerFields, 'author.role'].some((field) => speakerNamed(shape.get(at + field)) !== 'unknown') &&
           contentFields.some((field) => shape.has(at + field)),
       )
     )
@@ -99,12 +100,9 @@ async function readConversation(record: JsonObject, list: string, context: Forma
   return conversation
 }
 
-/** Messages whose speaker is no known role. */
-const named = new WeakSet<Message>()
-
 /** Sets apart what neither the user nor the assistant said. */
 function separateUnsaid(conversation: Conversation): void {
-  foldThirdSpeakers(conversation.messages, (message) => named.has(message))
+  guessAssistant(conversation.messages)
   // Browser exporters write the same Markdown into their JSON.
   separateSteps(conversation)
 }
@@ -125,21 +123,22 @@ const timeIn = (raw: JsonObject): number | undefined =>
 /** Roles that programs invent for their own records. Any other unknown role may be a character's name. */
 const notASpeaker = /^_|tool|function|think|reason|thought|system|summary/i
 
-export async function readMessage(raw: JsonObject, context: FormatContext): Promise<Message> {
+export async function readMessage(
+  raw: JsonObject,
+  context: FormatContext,
+  speaker: Speaker = speakerNamed(speakerIn(raw)),
+): Promise<Message> {
   const name = speakerIn(raw)
   const parts = await contentParts(contentFields.map((field) => raw[field]).find(Boolean), context)
   const thought = text(raw['reasoning_content'])
   if (thought) parts.unshift({ type: 'reasoning', text: thought })
   for (const call of objects(raw['tool_calls']))
     parts.push(...toolParts(obj(call['function'])?.['name'], obj(call['function'])?.['arguments']))
-  const role = speakerOf(name)
-  const message = buildMessage(
-    role ?? 'assistant',
-    parts,
-    { time: timeIn(raw), model: text(raw['model']), author: text(role ? raw['name'] : name) },
-    raw,
-  )
-  if (!role) named.add(message)
-  if (!role && notASpeaker.test(str(name) ?? '')) message.folded = true
+  const isNamed = speaker === 'unknown'
+  // These roles mark the model's own steps.
+  const isStep = isNamed && notASpeaker.test(str(name) ?? '')
+  const facts = { time: timeIn(raw), model: text(raw['model']), author: text(isNamed ? name : raw['name']) }
+  const message = buildMessage(isStep ? 'assistant' : speaker, parts, facts, raw)
+  if (isStep) message.folded = true
   return message
 }

@@ -6,13 +6,13 @@ import type { Json, JsonObject, Message, Part } from '../../../../contract/conte
 import { fieldsOf, jsonIn, type Row, zstdJsonIn } from '../../reading/database.ts'
 import { arr, obj, objects, str, text, time } from '../fields.ts'
 import type { Format, FormatContext } from '../format.ts'
-import { roleOf } from '../message-builders.ts'
 import { contentParts, outputText, toolParts } from '../shared/content-parts.ts'
 import { brokenRow, databaseFormat } from '../shared/database-format.ts'
 import { markInjected } from '../shared/injected.ts'
 import { buildMessage, linearConversation } from '../shared/linear.ts'
 import { withSubagents } from '../shared/subagents.ts'
 import { unknownMessage } from '../shared/unknown.ts'
+import { speakerOrSystem } from '../speakers.ts'
 
 export const zed: Format = databaseFormat({
   source: 'zed',
@@ -57,7 +57,7 @@ async function readMessage(raw: JsonObject, context: FormatContext): Promise<Mes
   for (const call of objects(body['tool_uses'])) parts.push(...toolParts(call['name'], call['input']))
   for (const result of objects(arr(body['tool_results']) ?? Object.values(obj(body['tool_results']) ?? {})))
     parts.push({ type: 'tool-result', text: resultText(result['content']), ...(result['is_error'] === true && { error: true }) })
-  const role = raw['User'] ? 'user' : raw['Agent'] ? 'assistant' : (roleOf(raw['role']) ?? 'system')
+  const role = raw['User'] ? 'user' : raw['Agent'] ? 'assistant' : speakerOrSystem(raw['role'])
   if (role === 'system' && parts.length === 0) parts.push(...unknownMessage(raw))
   const message = buildMessage(role, parts)
   if (raw['is_hidden'] === true) markInjected(message)
