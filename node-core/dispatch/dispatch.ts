@@ -126,6 +126,8 @@ export function createDispatch<Methods extends Record<string, Method>>(
       const account = accountOf(method, caller)
       const parsed = parseInput(method.input, input)
       const isRead = method.reads === 'library' && (method.capability ?? 'read') === 'read'
+      if (isRead && parsed['private'] === true && limitsOf(caller))
+        throw new VivimError('forbidden', 'Private conversations are closed to tokens and assistants.')
       // With `private: false`, the owner reads as a token does.
       const limits = limitsOf(caller) ?? (isRead && parsed['private'] === false ? {} : undefined)
       const scope = !limits ? everything : account && method.reads === 'library' ? scopeOf(account, limits) : noScope

@@ -132,6 +132,14 @@ describe('on a node', () => {
     })
   })
 
+  it.each([
+    ['conversations.list', {}],
+    ['search.find', { q: 'plan' }],
+    ['export.get', {}],
+  ])('%s refuses a token that asks for private conversations', async (name, input) => {
+    await expect(asToken(name, { ...input, private: true })).rejects.toMatchObject({ code: 'forbidden' })
+  })
+
   it('a tag on one message does not open its conversation', async () => {
     const conversation = sessions['stork plan']
     await ada.call('tags.add', { target: (await ada.call('conversations.units', { conversation })).items[0].id, tag: 'work' })

@@ -93,6 +93,10 @@ export function createContext(needs: {
   const place = placeOf(globals, folder, environment)
   const account = globals.account === undefined ? undefined : didType.parse(globals.account)
   let lastOpened: OpenStoreKeychain | undefined
+  async function withReadersSaid(node: NodeClient): Promise<NodeClient> {
+    if (terminal.interactive && !terminal.json) await (await import('./readers.ts')).sayUnchosenReadersOnce(context, node)
+    return node
+  }
   const context: Context = {
     terminal,
     signal,
@@ -111,13 +115,14 @@ export function createContext(needs: {
         },
         environment,
       ),
-    connect(wishes) {
+    async connect(wishes) {
       const config = context.config()
-      return connect(config, account, () => context.open(config, wishes))
+      return withReadersSaid(await connect(config, account, () => context.open(config, wishes)))
     },
     async read(wishes) {
       if (host) return inProcessClient({ dispatch: host.dispatch, close: async () => {} }, account)
-      return (await agentsNode(context.config(), account)) ?? (await context.connect(wishes))
+      const node = await agentsNode(context.config(), account)
+      return await (node ? withReadersSaid(node) : context.connect(wishes))
     },
     async keychain(config, { generate = false, recovering = false, unattended = false, typed, onDeriving } = {}) {
       const { dataDirectory, configDirectory, credentialsDirectory } = config

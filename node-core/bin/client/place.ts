@@ -32,6 +32,8 @@ export const signalFiles = (directory: string) => ({
   stop: join(directory, 'stop'),
   /** Written by the app's “Lock everything”. */
   locked: join(directory, 'locked'),
+  /** Exists once a terminal has said which assistants read everything although nobody chose that. */
+  saidReaders: join(directory, 'said-readers'),
   /** Names the process that is starting as the agents' node, so that other agents wait for it. */
   starting: join(directory, 'run', 'starting'),
   /** Why the last brief failed. */

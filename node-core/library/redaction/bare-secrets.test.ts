@@ -85,6 +85,7 @@ describe('a reply', () => {
     ['Should I hash the password with argon2?', 'bcrypt'],
     ['Do you need the password field on this form?', 'definitely'],
     ['Which commit broke it?', COMMIT],
+    ['I dont need the token for this', 'Right, only the Web3Login address'],
   ])('to “%s” keeps %j', async (question, reply) => {
     expect(await lastText(said('assistant', question), said('user', reply))).toBe(reply)
   })

@@ -52,7 +52,7 @@ const credential = String.raw`(?:${passwordWords}|\b(?:pin|secret|token|credenti
 const mentionsCredential = new RegExp(credential, 'i')
 /** The credential itself is asked for, and not a decision about it. */
 const requestsCredential = new RegExp(
-  String.raw`\b(?:what(?:['’]s| is| was| are)|provide|paste|enter|type|give me|send|share|tell me|need|wie lautet|quel est|cuál es)(?: [\w'’\`*.@-]+){0,5}? [\w\`*]{0,30}${credential}[\`*]*(?: ?[?:.,(]|$| (?:for|of|to|on|so|and|here|you|please|de|für)\b)|^\W*(?:\w+ )?${passwordWords} ?[?:]\W*$`,
+  String.raw`\b(?:what(?:['’]s| is| was| are)|provide|paste|enter|type|give me|send|share|tell me|(?<!(?:n['’]?t|not|no|longer) )need|wie lautet|quel est|cuál es)(?: [\w'’\`*.@-]+){0,5}? [\w\`*]{0,30}${credential}[\`*]*(?: ?[?:.,(]|$| (?:for|of|to|on|so|and|here|you|please|de|für)\b)|^\W*(?:\w+ )?${passwordWords} ?[?:]\W*$`,
   'i',
 )
 const replyLead = /^(?:(?:sure|ok(?:ay)?|yes)[,.]? )?(?:it['’]?s|it is|that['’]s|use|try|here(?: it is| you go)?)[:,]? /i

@@ -8,8 +8,8 @@ import { answerIn } from '../../../contract/library/speakers.ts'
 import { linkIn } from '../../../library/capture/share-links.ts'
 import { command } from '../../cli/arguments.ts'
 import { readInput } from '../../cli/imports/input.ts'
+import { offerPrivate } from '../../cli/imports/offer-private.ts'
 import { trackImport } from '../../cli/imports/progress.ts'
-import { offerPrivate } from '../../cli/imports/readers.ts'
 import { validators } from '../../cli/values/validators.ts'
 
 export const importCommand = command({

@@ -3,6 +3,7 @@
 import { listUpgradeCopies } from '../../../adapters/storage-sqlite/upgrade-copies.ts'
 import { command } from '../../cli/arguments.ts'
 import { bytes, duration, formatDateTime, oneLine, pluralize } from '../../cli/format.ts'
+import { describeReaders, listReaders } from '../../cli/readers.ts'
 import { describeUpgradeCopy } from '../../cli/upgrade-copies.ts'
 import { backgroundNames, describeFailures, readNodeState } from './node-state.ts'
 
@@ -26,6 +27,7 @@ export const statusCommand = command({
       return 0
     }
     const { account, imports, integrity } = status
+    const readers = await listReaders(node, signal)
     const line = (name: string, text: string) => terminal.print(`${name.padEnd(10)} ${text}`)
     line(
       'Node',
@@ -53,6 +55,7 @@ export const statusCommand = command({
         `${url}: ${trouble ? oneLine(trouble.text) : state}${lastSynced === null ? '' : `, synced at ${formatDateTime(lastSynced)}`}`,
       )
     line('Keys in', status.keychain)
+    for (const sentence of describeReaders(readers)) line('Readers', sentence)
     for (const failure of describeFailures(state)) line('Agents', failure)
     for (const copy of upgradeCopies) line('Note', describeUpgradeCopy(copy))
     for (const { text } of status.warnings) line('Note', oneLine(text))

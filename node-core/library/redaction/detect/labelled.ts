@@ -124,6 +124,8 @@ export const spanOf = ({ text, start }: Value): Span => ({ kind: 'secret', start
 /** Names of variables, and the labels of forms. */
 const isName = (value: string): boolean =>
   /^[\p{L}_ .:/-]+$/u.test(value) && (/^[A-Z]+(?:_[A-Z]+)+$/.test(value) || labelOf(value.replace(/[.:]+$/, '')) !== undefined)
+/** A public constant that names the purpose of a derived key, such as `notes-v1`. */
+const isVersioned = (value: string): boolean => /^["']?[a-z][a-z /_-]+[ /_-]v\d["']?$/i.test(value)
 const isSentence = (value: string): boolean => /^\p{Lu}[\p{L}'’]*(?: [\p{L}\d'’,]+)+[.!:?]?$|^\s|\s$/u.test(value)
 
 /** `isLiteral`: the syntax leaves no doubt that a bare word is a value, and not a variable or prose. */
@@ -148,7 +150,12 @@ function isSecret(label: Label, { text, quoted }: Value, isLiteral: boolean): bo
     )
   if (isSentence(text)) return false
   if (label === 'salt')
-    return text.length >= 6 && !isName(text) && (isLiteral || isRandom(text) || /^(?=.*\d)(?=.*[A-Z])[\w+/=]+$/.test(text))
+    return (
+      text.length >= 6 &&
+      !isName(text) &&
+      !isVersioned(text) &&
+      (isLiteral || isRandom(text) || /^(?=.*\d)(?=.*[A-Z])[\w+/=]+$/.test(text))
+    )
   if (label === 'token' && !/\s/.test(text) && text.length >= 8 && isPasswordLike(text)) return true
   if (label === 'password' && !/\s/.test(text) && isPasswordLike(text)) return true
   if (!isLiteral || isName(text)) return false
@@ -165,6 +172,8 @@ function valueAfter(text: string, start: number, end: number, label: Label): Val
     const joint = matchAt(pattern, text, end)?.[0]
     const value = joint === undefined ? undefined : valueAt(text, end + joint.length)
     if (!value || !joint || (form === 'quoted' && !value.quoted)) continue
+    // The next alternative of a regular expression.
+    if (joint === '|' && /\(\?[:=!]|\[\^|\/[gim]{1,3}$/.test(value.text)) return undefined
     const lead = before(text, start, 40)
     const isFlag =
       /^--?\w/.test(name) && /^[ =]$/.test(joint) && !value.text.startsWith('-') && /\d|[a-z]-[a-z]|^[a-z]{8,}$/.test(value.text)

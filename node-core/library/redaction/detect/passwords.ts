@@ -22,7 +22,9 @@ const lastString = /^["'`] ?(?:\)|\||, ?[{\d]|[\r\n\0]|$)/
 const naming =
   /(?:\b(?:for|(?<!salasana\w{0,2} )on|of|in|at|from|since|as|or|(?<=\d )and|user(?:name)?|host|server|database|db|version|account|role|ticket|branch|error|code|login)|\s--?[\w-]+|\w["']? ?[:=]|(?:create|put|set|add)) ?["'`]?$/i
 
-const exclamationOrMethod = /^[A-Za-z]+\d{1,2}!$|^(?:[A-Z][a-z]+\d{0,2})+#[a-z_][a-z_-]*(?:[A-Z][a-z]+)*\d{0,2}$/
+/** The last form is how bundlers number functions of one name. */
+const exclamationOrMethod =
+  /^[A-Za-z]+\d{1,2}!$|^(?:[A-Z][a-z]+\d{0,2})+#[a-z_][a-z_-]*(?:[A-Z][a-z]+)*\d{0,2}$|^[a-z]+(?:[A-Z][a-z]+)+\$\d$/
 
 /** Both cases, a digit and a symbol, as password rules demand. Outside quotes, most symbols are operators. */
 function isMixed(found: string, isString: boolean): boolean {

@@ -19,7 +19,7 @@ export const isPlaceholder = (value: string): boolean =>
 export const isUuid = (value: string): boolean => /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i.test(value)
 export const isHex = (value: string): boolean => /^(?:0x)?[\da-f]+$/i.test(value)
 export const isLocation = (value: string): boolean =>
-  /^(?:[a-z]{2,10}:\/\/|~?\.{0,2}\/[a-z._][\w.-]*(?:\/[\w.-]*)*$|[A-Z]:\\)|^[\w./-]+\.(?:pem|key|json|txt|ya?ml|env|crt|pub|[jt]sx?|py|md|pdf|png|jpe?g|csv|zip|gz|tfstate)$|^(?:SHA256|sha256|MD5):/.test(
+  /^(?:[a-z]{2,10}:\/\/|~?\.{0,2}\/[a-z._][\w.-]*(?:\/[\w.-]*)*$|[A-Z]:\\)|^[\w./-]+\.(?:pem|key|json|txt|ya?ml|env|crt|pub|[jt]sx?|py|md|pdf|png|jpe?g|csv|zip|gz|tfstate)$|^(?:SHA256|sha256|MD5):|^[a-z_-]+@\d{1,3}(?:\.\d{1,3}){3}$/.test(
     value,
   ) && !/^\/.*[A-Z].*\d/.test(value)
 
@@ -45,16 +45,22 @@ function isIdentifier(value: string): boolean {
   return words.length >= 3 && words.join('').length >= pieces.join('').length * 0.8
 }
 
+/** Parts of names that have many digits: a time in seconds or milliseconds, and an algorithm. */
+const numberInName = /(?<!\d)1[5-9]\d{8}(?:\d{3})?(?!\d)|^(?:[ex]d?25519|secp256[kr]1|sha256|base64)(?=[A-Z_])/
+/** The name of a setting, alone or with a word as its value, and an attribute in JSX. */
+const setting = /^(?=(?:\w+_)?[A-Z]{4,}(?![A-Z\d]))[A-Z][A-Z\d]*(?:_[A-Z][A-Z\d]*)+(?:=[a-z]*)?$|^[a-zA-Z]+=\{[a-zA-Z.]+\}$/
+
 /** Whether a value looks generated: varied, and not mostly made of pronounceable words as identifiers and paths are. */
 export function isRandom(whole: string): boolean {
   const value = whole.slice(0, 200)
   if (value.length < 10 || !/[a-z]/i.test(value)) return false
   if (isHex(value) || isUuid(value)) return /\d/.test(value) && entropy(value) > 2.2
-  if (/^[a-z]{2,}(?:[A-Z][a-z]+){2,}$/.test(value) && !/[^aeiouy]{5}/i.test(value)) return false
+  if (numberInName.test(value)) return isRandom(value.replace(numberInName, ''))
+  if (/^[a-z]{2,}(?:[A-Z][a-z]+){2,}$/.test(value) && !/[^aeiouy]{5}/i.test(value.replaceAll(/ll|[tcsg]h/g, 'l'))) return false
   if (/^[A-Z][a-z]*\d+(?:[A-Z][a-z]{2,}){2,}$/.test(value)) return false
-  if (isIdentifier(value) || /^[A-Z]+(?:_[A-Z]+)+=$/.test(value)) return false
+  if (isIdentifier(value) || /^[A-Z]+(?:_[A-Z]+)+=$/.test(value) || setting.test(value)) return false
   // Dated names, such as those of models, sessions and Go modules' versions.
-  if (/(?:^|\/)20\d\d-\d\d-\d\d\b|-20\d{6}-v\d$|^(?:\d+[.-])?20\d{12}-[\da-f]{12}\b/.test(value)) return false
+  if (/(?:^|[/-])20\d\d-\d\d-\d\d\b|-20\d{6}-v\d$|^(?:\d+[.-])?20\d{12}-[\da-f]{12}\b/.test(value)) return false
   if (/^(?:(?:[a-z]+|\d+|\w{1,3})[_.-]){2,}(?:[a-z]+|\d+)$/.test(value)) return false
   let inWords = 0
   for (const [word] of value.matchAll(/[A-Z]?[a-z]{3,}[_/.-]?|(?<![A-Za-z\d])[A-Z]{3,}(?:[_-]|$)/g))
@@ -73,12 +79,13 @@ export const isPasswordLike = (value: string): boolean =>
 
 /** Whether an unquoted value is an expression: a call, an index, a member or a type. */
 export const isCode = (value: string): boolean =>
-  /^[&*!(]?[A-Za-z_$][\w$]*(?:(?:\??\.|::|->)[A-Za-z_$][\w$]*)*(?:[([<](?:[\w.,:=[\]()<>*&$-]*|(?:\+\+\w+|\w+\+[+\d])\]|["'].*)|!)?$/.test(
+  /^[a-z_]+![[(]/.test(value) ||
+  (/^[&*!(]?[A-Za-z_$][\w$]*(?:(?:[?!]?\.|::|->)[A-Za-z_$][\w$]*)*(?:[([<](?:[\w.,:=[\]()<>*&$-]*|(?:\+\+\w+|\w+\+[+\d])\]|["'].*)|!)?$/.test(
     value,
   ) &&
-  /[.([<>:]|^[&*]|^[A-Z][A-Za-z]*\d+[A-Za-z]*(?:Key|Array|String|Hash)$/.test(value) &&
-  !/^[A-Z][a-z]+\.\w*\d{2}/.test(value) &&
-  !value.split(/\W/).some((part) => part.length > 15 && /\d/.test(part) && isRandom(part))
+    /[.([<>:]|^[&*]|^[A-Z][A-Za-z]*\d+[A-Za-z]*(?:Key|Array|String|Hash)$/.test(value) &&
+    !/^[A-Z][a-z]+\.\w*\d{2}/.test(value) &&
+    !value.split(/\W/).some((part) => part.length > 15 && /\d/.test(part) && isRandom(part)))
 
 /** The text in a base64 value, unless it is binary. */
 export function base64Text(value: string): string | undefined {
