@@ -1,7 +1,8 @@
-/** Every feature of the node, each after the ones it uses. The social ones and those before them have their own files. */
+/** The features that follow the library's, each after the ones it uses. Those of the network and the social ones have their own files. */
 
 import { decoded } from '../contract/method.ts'
 import { internalApi } from './internal-api.ts'
+import { libraryFeatures } from './library-features.ts'
 import { socialFeatures } from './social-features.ts'
 
 export const features = socialFeatures
@@ -16,64 +17,6 @@ export const features = socialFeatures
     hosted: ['tokens'],
     create: async (context, { hosting, devices }) =>
       (await import('../account/tokens/tokens.ts')).createTokens(context, { hosting, devices }),
-  })
-  .add('projects', {
-    hosted: [
-      'list',
-      'get',
-      'create',
-      'update',
-      'merge',
-      'move',
-      'set-private',
-      'questions',
-      'answer',
-      'activity',
-      'work',
-      'blame',
-    ].map((verb) => `projects.${verb}`),
-    async create(context, { library: { library, projects }, tokens, sharing, circles }) {
-      const { projectHandlers } = await import('../library/projects/handlers.ts')
-      return {
-        handlers: projectHandlers(context, {
-          ...projects,
-          library,
-          tokensOf: async (call) => decoded(await tokens.handlers['tokens.list']({}, call)).items,
-          sharesOf: async (call, conversations) =>
-            decoded(await sharing.handlers['shares.of-conversations']({ conversations }, call)).items.map(({ id, title }) => ({
-              id,
-              title,
-            })),
-          isMember: async (account, circle) => Boolean(await circles.roster(account, circle)),
-        }),
-      }
-    },
-  })
-  .add('sessions', {
-    async create(context, { library: { library, projects }, imports: { jobs } }) {
-      const findSession = (await import('../library/sessions/session-source.ts')).createSessionFinder(context, jobs)
-      return (await import('../library/sessions/sessions.ts')).createSessions(context, {
-        library,
-        findSession,
-        groups: projects.index.groups,
-      })
-    },
-  })
-  .add('assistant', {
-    hosted: ['assistant.activity'],
-    async create(context, { tokens, library: { library, projects, handlers }, imports, sessions, scopeOf, dispatch }) {
-      const { createAssistant } = await import('../assistants/tools/assistant.ts')
-      return createAssistant(context, {
-        tokens,
-        library,
-        sessions,
-        scopeOf,
-        groupsOf: projects.index.groups,
-        catchUp: imports.catchUp,
-        detailOf: handlers['conversations.get'],
-        apiOf: (account, limits) => internalApi(dispatch(), account, limits),
-      })
-    },
   })
   .add('team', {
     hosted: ['offers'],
@@ -151,11 +94,6 @@ export const features = socialFeatures
       ),
     }),
   })
-  .add('brief', {
-    create: async (_, { assistant }) => ({
-      handlers: (await import('../assistants/brief/brief.ts')).briefHandlers(assistant),
-    }),
-  })
   .add('agents', {
     async create(context, { dispatch }) {
       const { setupHandlers } = await import('../assistants/setup/handlers.ts')
@@ -193,5 +131,7 @@ export const features = socialFeatures
     create: async (_, { store, sync, devices }) => (await import('./renewal.ts')).createRenewalFeature(store, sync, devices),
   })
 
+export const declarations = [...libraryFeatures.declarations, ...features.declarations]
+
 /** The resources and methods that a hosted user may call. */
-export const hostedAccess: ReadonlySet<string> = new Set(features.declarations.flatMap(({ hosted = [] }) => hosted))
+export const hostedAccess: ReadonlySet<string> = new Set(declarations.flatMap(({ hosted = [] }) => hosted))

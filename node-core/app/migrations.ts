@@ -24,7 +24,7 @@ import type { Migration } from '../ports/storage.ts'
 import { federationMigration } from '../social/federation/tables.ts'
 import { messagesMigration } from '../social/messages/tables.ts'
 import { handlesMigration } from '../social/people/handles.ts'
-import { features } from './features.ts'
+import { declarations } from './features.ts'
 
 const firstTables = [
   logMigration,
@@ -57,7 +57,7 @@ const networkTables = [
 const storedValues = { tables: { 23: 'SELECT 1;' } }
 
 const declared = Map.groupBy(
-  [storedValues, ...features.declarations].flatMap(({ tables = {} }) => Object.entries(tables)),
+  [storedValues, ...declarations].flatMap(({ tables = {} }) => Object.entries(tables)),
   ([version]) => Number(version),
 )
 

@@ -1,61 +1,29 @@
-/** The first features: the library, the account's devices and the network. `features.ts` has the whole list. */
+/** The features of the account's devices and the network, which follow those of the library. `features.ts` has the whole list. */
 
 import type { NodeKey } from '../account/sessions/tokens.ts'
 import type { Proxies } from '../adapters/web/proxies.ts'
-import type { FeatureHooks } from '../base/feature.ts'
-import { smallBlobsMigration } from '../base/files/tables.ts'
 import type { ScopeOf } from '../contract/scope.ts'
-import type { Dispatch } from '../dispatch/dispatch.ts'
-import { outdatedMigration } from '../library/conversations/projection/outdated.ts'
-import { reindexMigration, replayMigration } from '../library/conversations/projection/upgrade.ts'
-import { importedSessionsMigration } from '../library/imports/tables.ts'
 import { lastingMigration, streamsMigration } from '../network/delivery/tables.ts'
 import { pickupMigration } from '../network/pickup/tables.ts'
-import type { Blobs } from '../ports/blobs.ts'
-import type { CleanupStack } from './cleanup.ts'
 import { featureList } from './feature-list.ts'
+import type { libraryFeatures } from './library-features.ts'
 import type { Outbound } from './network/outbound.ts'
 import type { NodeUrls } from './network/reachable-addresses.ts'
 import type { Accounts } from './storage/accounts.ts'
-import type { OpenedStore } from './storage/store.ts'
 
-/** The parts of the node that exist before any feature. */
-export interface Core {
-  readonly store: OpenedStore
-  /** Unlike the context's blobs, these are not counted against a quota. */
-  readonly blobs: Blobs
+type LibraryServices = Awaited<ReturnType<typeof libraryFeatures.create>>['services']
+
+/** The library's features, and the parts of the node that only the others need. */
+export interface Core extends Omit<LibraryServices, 'later'> {
   readonly nodeKey: NodeKey
   readonly accounts: Accounts
   readonly outbound: Outbound
   readonly proxies: Proxies
   readonly urls: NodeUrls
-  readonly closing: CleanupStack
-  readonly hooks: FeatureHooks[]
-  /** Usable once all features are created. */
-  dispatch(): Dispatch
-  /** Like `dispatch`. */
   readonly scopeOf: ScopeOf
 }
 
 export const networkFeatures = featureList<Core>()
-  .add('library', {
-    tables: { 19: smallBlobsMigration, 22: reindexMigration + replayMigration, 23: outdatedMigration },
-    hosted: ['conversations', 'messages', 'units', 'facets', 'library', 'tags', 'search', 'blobs', 'events'],
-    create: async (context, { store, blobs }) => (await import('./library.ts')).createLibraryFeature(store, blobs, context),
-  })
-  .add('imports', {
-    hosted: ['upload', 'upload-files', 'list', 'get', 'report', 'cancel', 'resume', 'undo', 'events'].map(
-      (verb) => `imports.${verb}`,
-    ),
-    tables: { 22: importedSessionsMigration },
-    create: async (_, { store, blobs, library }) => (await import('./imports.ts')).createImports(store, { blobs, library }),
-  })
-  .add('repair', {
-    async create(context, { library: { library } }) {
-      const { hooks, now } = (await import('../library/imports/repair.ts')).createRepair(context, library)
-      return { ...hooks, now }
-    },
-  })
   .add('peer', {
     create: async (context) => ({ host: (await import('./network/relay.ts')).createHost(context) }),
   })
@@ -79,19 +47,6 @@ export const networkFeatures = featureList<Core>()
       const deps = { store, imports, sync, devices, host: accounts, metrics }
       return { member: store.cluster && (await import('./cluster/cluster.ts')).createCluster(store.cluster, deps, closing) }
     },
-  })
-  .add('backups', {
-    hosted: ['backups.get'],
-    async create({ blobs, failed }, { store }) {
-      const { createBackups } = await import('../account/backup/handlers.ts')
-      const clustered = store.cluster !== undefined
-      const { handlers, close } = await createBackups(store, { clustered, blobs, onError: failed('backing up') })
-      return { handlers, stop: close }
-    },
-  })
-  .add('upgradeCopies', {
-    hosted: ['upgrade-copies.list'],
-    create: async (context) => (await import('./storage/upgrade-copies.ts')).createUpgradeCopies(context),
   })
   .add('delivery', {
     hosted: ['delivery.status', 'delivery.retry', 'delivery.set-home'],

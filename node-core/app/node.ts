@@ -3,52 +3,36 @@
  * in `app/` and `bin/`.
  */
 
-import type { IncomingMessage, ServerResponse } from 'node:http'
-import { openNodeKey } from '../account/sessions/node-key.ts'
-import type { Background } from '../adapters/storage-sqlite/holder.ts'
 import { createProxies } from '../adapters/web/proxies.ts'
 import { withProtectiveMethods } from '../base/allowance.ts'
-import type { FeatureContext, FeatureHooks, Listeners } from '../base/feature.ts'
+import type { FeatureContext, Listeners } from '../base/feature.ts'
 import type { Config } from '../config/config.ts'
 import { api } from '../contract/api/index.ts'
 import type { Did } from '../contract/ids.ts'
 import { capabilities } from '../contract/method.ts'
-import type { ScopeOf } from '../contract/scope.ts'
 import { signFor } from '../crypto/signing.ts'
 import { createDispatch, type Dispatch } from '../dispatch/dispatch.ts'
 import { publishLocalAddress, type SocketName, withdrawLocalAddress } from '../http/listeners/local.ts'
-import { createMetrics } from '../http/metrics.ts'
+import { createHttp, type Http } from '../http/server.ts'
 import { sweepStaged } from '../library/imports/staged.ts'
 import type { TransportHost } from '../network/delivery/index.ts'
 import { defaultAccountOf } from '../operations/admin/default-account.ts'
 import type { WorkPolicyState } from '../ports/work-policy.ts'
 import { bearerTokens } from './bearer-tokens.ts'
-import { createCleanupStack } from './cleanup.ts'
-import { createFeatureContext } from './feature-context.ts'
 import { features, hostedAccess } from './features.ts'
 import { finishSending } from './finish-sending.ts'
 import { markForegroundCalls } from './foreground-calls.ts'
 import { restrictHostedUsers } from './hosted-access.ts'
-import { migrations } from './migrations.ts'
+import { type LibraryNode, openLibraryNode, type Whole } from './library-node.ts'
+import type { LocalEndpoint } from './local-endpoint.ts'
 import { assertWritable, trackCalls } from './monitoring.ts'
 import { createOutbound, type OutboundAdapters } from './network/outbound.ts'
 import { watchProxy } from './network/proxy.ts'
 import type { NodeUrls } from './network/reachable-addresses.ts'
 import type { Core } from './network-features.ts'
-import { openSharedState } from './shared-state.ts'
-import { openAccountFiles } from './storage/account-files.ts'
-import { type Accounts, createAccounts } from './storage/accounts.ts'
 import { stagingDirectory } from './storage/files.ts'
 import { keychainEntries } from './storage/keychain-entries.ts'
-import { openStore, type StoreOptions } from './storage/store.ts'
-import { spawnWriter, type WaitingWriter } from './workers/spawn.ts'
-
-/** Sees each request on the local socket before the API does. Returns whether it answers the request. */
-export type LocalEndpoint = (
-  request: IncomingMessage,
-  response: ServerResponse,
-  node: { dispatch: Dispatch; config: Config; isClosing(): boolean },
-) => boolean
+import type { StoreOptions } from './storage/store.ts'
 
 /** Dependencies that differ between desktop, server and tests. */
 export interface NodeAdapters extends StoreOptions {
@@ -67,7 +51,7 @@ export interface VivimNode extends AsyncDisposable {
   listen(): Promise<{ url: string; local: string }>
   /** Instead of `listen`: starts the features without a server, for a node whose transports are in the same process. */
   start(listeners: Listeners): Promise<void>
-  /** Instead of `listen`: serves agents on a local socket of their own, and imports from watched folders. Uses no network. */
+  /** Instead of `listen`, for a command: serves agents on their socket, and imports from watched folders. Uses no network. */
   listenLocally(): Promise<void>
   /** URLs at which other machines can reach this node, best first. */
   readonly addresses: readonly string[]
@@ -94,170 +78,145 @@ export interface VivimNode extends AsyncDisposable {
   close(): Promise<void>
 }
 
-/** Loads the code of the server and of the writer thread while the caller waits for a local store's keys. */
-export function preloadNode({ dataDirectory }: Config, background: Background | undefined): WaitingWriter {
-  const writer = spawnWriter({ dataDirectory, shared: undefined, background, migrations })
-  // `createNode` imports it again, and reports a failure.
-  import('../http/server.ts').catch(() => {})
-  return writer
+/** Opens the store, or creates it with a first account. Errors: `keys-missing`, storage and keychain errors. */
+export async function createNode(config: Config, adapters: NodeAdapters): Promise<VivimNode> {
+  const completed = Promise.withResolvers<Whole>()
+  const library = await openLibraryNode(config, adapters, () => completed.promise)
+  try {
+    const { store, host } = library
+    const whole = await completeNode(library, adapters)
+    library.completed(whole)
+    completed.resolve(whole)
+    const staging = stagingDirectory(config.dataDirectory)
+    await (whole.cluster ? whole.cluster.sweepStaged(staging) : sweepStaged(store.reader, staging, store.opened, store.keysOf))
+    for (const account of store.opened) await host.start(account)
+    return whole.node
+  } catch (error) {
+    await library.closing.close()
+    throw error
+  }
 }
 
-/** Opens the store, or creates it with a first account. Errors: `keys-missing`, storage and keychain errors. */
-export async function createNode(config: Config, { page, endpoint, ...options }: NodeAdapters): Promise<VivimNode> {
-  const { logger } = options
-  const closing = createCleanupStack((error) => {
-    logger.error({ err: error }, 'closing')
-  })
+/** Creates the features that follow the library's. The caller starts the accounts. */
+export async function completeNode(library: LibraryNode, { page, endpoint, ...options }: NodeAdapters) {
+  const { store, host, hooks, closing, metrics, nodeKey, shared, context } = library
+  const { config, logger, reader, keyring, random, clock, workPolicy, first } = store
+  const { scopeOf } = library.services.scopes
   let address: string | null = null
-  let ready = false
+  let ready = true
   const close = (): Promise<void> => {
     ready = false
     return closing.close()
   }
-  try {
-    // The server's code loads while the writer thread starts.
-    const [store, { createHttp }] = await Promise.all([
-      openStore(config, migrations, options, closing),
-      import('../http/server.ts'),
-    ])
-    const { reader, keyring, keysOf, random, clock, workPolicy, opened, first } = store
-    const files = await openAccountFiles(store)
-    const { blobs } = files
-    const hooks: FeatureHooks[] = []
-    const host: Accounts = createAccounts({
-      store,
-      files,
-      hooks,
-      createLink: (did) => sessions.createLink(did, capabilities).link,
-      remote: (...task) => cluster?.callTask(...task),
+  const urls: NodeUrls = { local: () => address, host: () => services.devices.lan.host(), tunnel: () => services.tunnel.url() }
+  const proxies = createProxies(config)
+  const outbound = createOutbound(config, proxies, urls.local, options.outbound)
+  const core: Core = { ...library.services, nodeKey, accounts: host, outbound, proxies, urls, scopeOf, dispatch: () => dispatch }
+  const { services, ...created } = await features.create(context, core)
+  const handlers = withProtectiveMethods(api, { ...library.handlers, ...created.handlers })
+  const { devices, delivery, hosting, tokens } = services
+  const { sessions } = devices
+  const tls = devices.lan.tls()
+  const cluster = services.cluster.member
+
+  const guarded = cluster?.dispatch(handlers, scopeOf) ?? createDispatch(api, handlers, { scopeOf })
+  const dispatch: Dispatch = trackCalls(restrictHostedUsers(guarded, hosting, store, hostedAccess), store.operations)
+  const accounts = (): Did[] => keyring.accounts.map((account) => account.did)
+  const served = { dispatch: markForegroundCalls(dispatch), config, isClosing: () => !ready }
+  const openHttp = () =>
+    createHttp({
+      sessions: bearerTokens(sessions, tokens),
+      dispatch: served.dispatch,
+      accounts,
+      clock,
+      logger,
+      instance: nodeKey.did,
+      config: { ...config, tunnelUrl: urls.tunnel, ...(page ? { page } : {}) },
+      ...(tls ? { tls } : {}),
+      ...(cluster && { router: cluster.router }),
+      rateCounters: shared.rateCounters,
+      recordOf: devices.recordOf,
+      // Request keys live in one process's memory, so a cluster cannot offer them.
+      ...(!cluster && { signRequestKey: (key) => signFor('request-key', key, nodeKey.privateKey) }),
+      rootOf: devices.authorization.rootOf,
+      publicUrl: delivery.publicUrl,
+      describeInstance: delivery.describeInstance,
+      ready: () => ready && assertWritable(config.dataDirectory),
+      proxyLooksLocal: watchProxy(config, clock),
+      defaultAccount: () => defaultAccountOf(reader),
+      assertUnlocked: store.assertUnlocked,
+      live: hooks.flatMap(({ channels }) => channels ?? []),
+      routes: hooks.flatMap(({ routes }) => routes ?? []),
+      metrics,
     })
-    const metrics = createMetrics()
-    const nodeKey = await openNodeKey(store.keychain, first.device, random)
-    const shared = await openSharedState(store, closing)
-    const context = createFeatureContext(store, { blobs, host, instance: nodeKey, metrics: metrics.registry }, shared)
-    const urls: NodeUrls = { local: () => address, host: () => services.devices.lan.host(), tunnel: () => services.tunnel.url() }
-    const proxies = createProxies(config)
-    const outbound = createOutbound(config, proxies, urls.local, options.outbound)
-    const core: Core = {
-      store,
-      blobs,
-      nodeKey,
-      accounts: host,
-      outbound,
-      proxies,
-      urls,
-      closing,
-      hooks,
-      dispatch: () => dispatch,
-      scopeOf: (account, limits) => scopeOf(account, limits),
-    }
-    const { services, ...created } = await features.create(context, core)
-    const handlers = withProtectiveMethods(api, created.handlers)
-    const { devices, delivery, hosting, tokens } = services
-    const { sessions } = devices
-    const tls = devices.lan.tls()
-    const cluster = services.cluster.member
 
-    const scopeOf: ScopeOf = services.scopes.scopeOf
-    const guarded = cluster?.dispatch(handlers, scopeOf) ?? createDispatch(api, handlers, { scopeOf })
-    const dispatch: Dispatch = trackCalls(restrictHostedUsers(guarded, hosting, store, hostedAccess), store.operations)
-    const accounts = (): Did[] => keyring.accounts.map((account) => account.did)
-    const served = { dispatch: markForegroundCalls(dispatch), config, isClosing: () => !ready }
-    const openHttp = () =>
-      createHttp({
-        sessions: bearerTokens(sessions, tokens),
-        dispatch: served.dispatch,
-        accounts,
-        clock,
-        logger,
-        instance: nodeKey.did,
-        config: { ...config, tunnelUrl: urls.tunnel, ...(page ? { page } : {}) },
-        ...(tls ? { tls } : {}),
-        ...(cluster && { router: cluster.router }),
-        rateCounters: shared.rateCounters,
-        recordOf: devices.recordOf,
-        // Request keys live in one process's memory, so a cluster cannot offer them.
-        ...(!cluster && { signRequestKey: (key) => signFor('request-key', key, nodeKey.privateKey) }),
-        rootOf: devices.authorization.rootOf,
-        publicUrl: delivery.publicUrl,
-        describeInstance: delivery.describeInstance,
-        ready: () => ready && assertWritable(config.dataDirectory),
-        proxyLooksLocal: watchProxy(config, clock),
-        defaultAccount: () => defaultAccountOf(reader),
-        assertUnlocked: store.assertUnlocked,
-        live: hooks.flatMap(({ channels }) => channels ?? []),
-        routes: hooks.flatMap(({ routes }) => routes ?? []),
-        metrics,
-      })
-
-    const staging = stagingDirectory(config.dataDirectory)
-    await (cluster ? cluster.sweepStaged(staging) : sweepStaged(reader, staging, opened, keysOf))
-    for (const account of opened) await host.start(account)
-    ready = true
-    async function start(listeners: Listeners): Promise<void> {
-      for (const feature of hooks) await feature.start?.(listeners)
-    }
-    async function listenOn(http: Awaited<ReturnType<typeof openHttp>>, socket: SocketName): Promise<string> {
-      const local = await publishLocalAddress(config, random, socket)
-      closing.push(() => withdrawLocalAddress(config, socket))
-      await http.listenLocal(local, endpoint && ((request, response) => endpoint(request, response, served)))
-      return local
-    }
-    return {
-      dispatch,
-      context,
-      delivery,
-      get accounts() {
-        return accounts()
-      },
-      async listen() {
-        const http = await openHttp()
-        closing.push(() => http.close())
-        const { url } = await http.listen()
-        address = url
-        store.operations.logTo((fields, message) => logger.error(fields, message))
-        const local = await listenOn(http, 'node')
-        await cluster?.listen(delivery)
-        await start(http)
-        return { url, local }
-      },
-      start,
-      async listenLocally() {
-        for (const feature of hooks) feature.startOffline?.()
-        const http = await openHttp()
-        closing.push(() => http.close())
-        await listenOn(http, 'idle')
-      },
-      get addresses() {
-        return devices.reached().addresses
-      },
-      link: (account = first.did) => sessions.createLink(account, capabilities).link,
-      signInUrl: async (url, account = first.did) =>
-        cluster ? await cluster.signInUrl(url, account) : url + sessions.createLink(account, capabilities, true).link,
-      replaced: services.replacement.replaced,
-      acceptLink: (secret) => void sessions.createLink(first.did, capabilities, false, secret),
-      setWorkPolicy: workPolicy.set,
-      syncNow: workPolicy.requestPoll,
-      async settle() {
-        for (const feature of hooks) await feature.flush?.()
-      },
-      async idle() {
-        // Scheduled tasks start imports, and imports and syncs schedule tasks.
-        await store.scheduler.idle()
-        for (const feature of hooks) await feature.idle?.()
-        await store.scheduler.idle()
-      },
-      async keychainEntries() {
-        const rows = await reader.all<{ device: Did }>('SELECT device FROM account ORDER BY id')
-        return keychainEntries(rows.map(({ device }) => device))
-      },
-      // In a cluster, another process takes over the queue.
-      finishSending: async () => (cluster ? 0 : await finishSending(hooks, store.scheduler)),
-      close,
-      [Symbol.asyncDispose]: close,
-    }
-  } catch (error) {
-    await close()
-    throw error
+  async function start(listeners: Listeners): Promise<void> {
+    for (const feature of hooks) await feature.start?.(listeners)
   }
+  async function listenOn(http: Http, socket: SocketName): Promise<string> {
+    const local = await publishLocalAddress(config, random, socket)
+    closing.push(() => withdrawLocalAddress(config, socket))
+    await http.listenLocal(local, endpoint && ((request, response) => endpoint(request, response, served)))
+    return local
+  }
+  const node: VivimNode = {
+    dispatch,
+    context,
+    delivery,
+    get accounts() {
+      return accounts()
+    },
+    async listen() {
+      const http = await openHttp()
+      closing.push(() => http.close())
+      const { url } = await http.listen()
+      address = url
+      store.operations.logTo((fields, message) => logger.error(fields, message))
+      const local = await listenOn(http, 'node')
+      await cluster?.listen(delivery)
+      await start(http)
+      return { url, local }
+    },
+    start,
+    async listenLocally() {
+      for (const feature of hooks) feature.startOffline?.()
+      const http = await openHttp()
+      closing.push(() => http.close())
+      await listenOn(http, 'idle')
+    },
+    get addresses() {
+      return devices.reached().addresses
+    },
+    link: (account = first.did) => sessions.createLink(account, capabilities).link,
+    signInUrl: async (url, account = first.did) =>
+      cluster ? await cluster.signInUrl(url, account) : url + sessions.createLink(account, capabilities, true).link,
+    replaced: services.replacement.replaced,
+    acceptLink: (secret) => void sessions.createLink(first.did, capabilities, false, secret),
+    setWorkPolicy: workPolicy.set,
+    syncNow: workPolicy.requestPoll,
+    async settle() {
+      for (const feature of hooks) await feature.flush?.()
+    },
+    async idle() {
+      // Scheduled tasks start imports, and imports and syncs schedule tasks.
+      await store.scheduler.idle()
+      for (const feature of hooks) await feature.idle?.()
+      await store.scheduler.idle()
+    },
+    async keychainEntries() {
+      const rows = await reader.all<{ device: Did }>('SELECT device FROM account ORDER BY id')
+      return keychainEntries(rows.map(({ device }) => device))
+    },
+    // In a cluster, another process takes over the queue.
+    finishSending: async () => (cluster ? 0 : await finishSending(hooks, store.scheduler)),
+    close,
+    [Symbol.asyncDispose]: close,
+  }
+  const whole: Whole = {
+    dispatch,
+    features: services,
+    createLink: (did) => node.link(did),
+    remote: (...task) => cluster?.callTask(...task),
+  }
+  return { ...whole, node, cluster, openHttp }
 }

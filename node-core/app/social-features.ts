@@ -128,20 +128,14 @@ export const socialFeatures = networkFeatures
       })
     },
   })
-  .add('scopes', {
-    async create({ accountOf, records }, { store, library: { library, projects } }) {
-      const { createScopes } = await import('../library/projects/scopes.ts')
+  .add('postSources', {
+    async create({ records }) {
       const { shareSources } = await import('../social/sharing/by-conversation.ts')
       const { savedCopies } = await import('../social/feed/save.ts')
-      const scopeOf = createScopes({
-        library,
-        accountOf,
-        groupsOf: projects.index.groups,
-        generation: store.generation,
-        sharesOf: async (account) => [...(await shareSources(records(account))).values()],
-        savedCopiesOf: (account) => savedCopies(records(account)),
-      })
-      return { scopeOf }
+      return {
+        sharesOf: async (account: Did) => [...(await shareSources(records(account))).values()],
+        savedCopiesOf: (account: Did) => savedCopies(records(account)),
+      }
     },
   })
   .add('messages', {
@@ -188,11 +182,15 @@ export const socialFeatures = networkFeatures
   .add('socialSearch', {
     hosted: ['related'],
     tables: { 18: socialSearchMigration },
-    async create(context, { library, people, messages, feed }) {
+    async create(context, { library, librarySearch, people, messages, feed }) {
       const { createSocialSearch } = await import('../social/search/social-search.ts')
       const { contactSearchSource } = await import('../social/people/search.ts')
       const sources = [contactSearchSource(people), messages.searchSource, ...feed.searchSources]
-      return createSocialSearch(context, { sources, library: library.handlers, relatedInLibrary: library.related })
+      return createSocialSearch(context, {
+        sources,
+        searchLibrary: librarySearch.handlers['search.find'],
+        relatedInLibrary: library.related,
+      })
     },
   })
   .add('presence', {

@@ -58,7 +58,6 @@ export function createStatus(
         integrity,
         jobs: imports.jobs,
         instance: instance.did,
-        isOpen: keyring.has,
         find: store.accountOf,
         version: config.version,
         address: urls.local,

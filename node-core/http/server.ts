@@ -3,7 +3,6 @@
  * parses requests, then passes them to `dispatch`.
  */
 
-import { chmod } from 'node:fs/promises'
 import type { IncomingMessage, Server } from 'node:http'
 import type { Server as SecureServer } from 'node:https'
 import type { Socket } from 'node:net'
@@ -26,8 +25,7 @@ import { encryptedRoutes } from './encrypted/routes.ts'
 import type { After } from './events.ts'
 import { commonHeaders } from './headers.ts'
 import { createHosts, type Hosts, isEveryAddress, isLoopbackAddress, localHosts } from './hosts.ts'
-import { type Handler, listening, newServer, refuseMalformed } from './listeners/listener.ts'
-import { prepareLocal } from './listeners/local.ts'
+import { closeServers, type Handler, newLocalServer, newServer, refuseMalformed } from './listeners/listener.ts'
 import { createMainPort, type MainPort } from './listeners/main-port.ts'
 import { newPeerServer } from './listeners/peer-server.ts'
 import { createTunnelListener, type TunnelListener } from './listeners/tunnel-listener.ts'
@@ -115,6 +113,8 @@ export interface Http extends AsyncDisposable {
   rebind(host: string, tls: Tls | undefined): Promise<void>
   /** Also listens on the local socket ({@link localAddress}). `first` sees each request, and returns whether it answers it. */
   listenLocal(address: string, first?: (...call: Parameters<Handler>) => boolean): Promise<void>
+  /** Serves a request that arrived on a local socket of the caller's. */
+  readonly serveLocal: Handler
   /** Serves the sync routes on a libp2p stream. */
   acceptPeer(socket: Duplex): void
   /** Serves a tunnelled connection, which gets none of loopback's privileges. */
@@ -305,18 +305,14 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
     tls = next
     hosts = createHosts(port.number(), { ...config, host, certified, currentUrl })
   }
-  const close = async (grace = 2000) => {
+  const close = async (grace?: number) => {
     stopping.abort(new VivimError('unavailable'))
-    servers.push(...(port?.servers() ?? []))
-    const ports = port?.sharedPorts ?? []
-    const closed = [...ports, ...servers].map((server) => new Promise((resolve) => server.close(resolve)))
-    for (const server of servers) server.closeIdleConnections()
-    const cancelTimer = realAfter(grace, () => {
-      for (const server of [...servers, ...ports]) server.closeAllConnections()
-    })
-    await Promise.all(closed)
-    cancelTimer()
+    await closeServers([...(port?.sharedPorts ?? []), ...servers, ...(port?.servers() ?? [])], grace)
     await app.close()
+  }
+  const serveLocal: Handler = (request, response) => {
+    localSockets.add(request.socket)
+    app.routing(request, response)
   }
   return {
     metrics,
@@ -344,17 +340,12 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
       peerServer.emit('connection', socket)
     },
     acceptBrowser: (stream, peer) => void servePeerStream(inner, stream, peer),
+    serveLocal,
     async listenLocal(address, first) {
-      await prepareLocal(address)
-      const server = newServer(
-        (request, response) => first?.(request, response) || app.routing(request, response),
-        stopping.signal,
-      )
-      server.on('connection', (socket) => localSockets.add(socket))
-      server.on('clientError', refuseMalformed)
-      await listening(server, logger, address, () => server.listen(address))
+      const handler: Handler = (request, response) => first?.(request, response) || serveLocal(request, response)
+      const { server, listen } = newLocalServer(handler, stopping.signal, logger)
       servers.push(server)
-      if (!address.startsWith('\\\\')) await chmod(address, 0o600)
+      await listen(address)
     },
     close,
     [Symbol.asyncDispose]: () => close(),

@@ -5,6 +5,7 @@ import { copyFileSync, globSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { build as buildApp } from 'electron-vite'
 import { build, normalizePath } from 'vite'
+import { migrations } from '../../node-core/app/migrations.ts'
 import { allCommandsText, overviewText } from '../../node-core/bin/commands/overview.ts'
 import { mcpListing } from '../../node-core/bin/thin/mcp-listing.ts'
 import { styles } from '../../node-core/render/styles.ts'
@@ -39,12 +40,15 @@ const chunkOf = startupChunks({
     'commands/server/background',
     'commands/index',
   ].map((name) => source(`bin/${name}.ts`)),
-  node: source('app/node.ts'),
-  features: globSync('app/*features.ts', { cwd: join(root, 'node-core') }).map(source),
+  nodes: [
+    { node: source('app/agents-node.ts'), features: [source('app/library-features.ts')] },
+    { node: source('app/node.ts'), features: globSync('app/*features.ts', { cwd: join(root, 'node-core') }).map(source) },
+  ],
 })
 
 /** From source, these modules compute their text. The bundle holds the result. */
 const computedModules = new Map([
+  [source('app/migrations.ts'), `export const migrations = ${JSON.stringify(migrations)}`],
   [source('render/styles.ts'), `export const styles = ${JSON.stringify(styles)}`],
   [source('bin/thin/mcp-listing.ts'), `export const mcpListing = ${JSON.stringify(mcpListing)}`],
   [

@@ -32,6 +32,7 @@ export function spawnWriter(data: WriterData, entry = threadEntry('writer')): Wa
   const worker = new Worker(entry, {
     workerData: data,
     name: 'writer',
+    env: threadEnvironment(),
     resourceLimits: { maxYoungGenerationSizeMb: WRITER_YOUNG },
   })
   const closed = new Promise<number>((resolve) => {

@@ -2,7 +2,8 @@
 
 import { rm } from 'node:fs/promises'
 import type { Background } from '../../adapters/storage-sqlite/holder.ts'
-import type { LocalEndpoint, VivimNode } from '../../app/node.ts'
+import type { LocalEndpoint } from '../../app/local-endpoint.ts'
+import type { NodeAdapters, VivimNode } from '../../app/node.ts'
 import type { WaitingWriter } from '../../app/workers/spawn.ts'
 import { type Config, type Environment, readConfig, type Settings } from '../../config/config.ts'
 import { did as didType } from '../../contract/api/fields.ts'
@@ -14,6 +15,7 @@ import { agentsNode, connect } from '../client/connect.ts'
 import { type InProcessNode, inProcessClient } from '../client/in-process.ts'
 import { type Place, placeOf, signalFiles } from '../client/place.ts'
 import type { StoreKeychain } from '../secrets/store-keychain.ts'
+import { toolCallEndpoint } from './endpoint.ts'
 import { findPage, findVersion } from './installed.ts'
 import type { Globals } from './options.ts'
 import type { Terminal } from './terminal.ts'
@@ -67,9 +69,17 @@ export interface Context {
   open(config: Config, wishes?: OpenKeychainOptions): Promise<VivimNode>
   /** Like `open`, but also returns the keychain. */
   openWith(config: Config, wishes?: OpenKeychainOptions): Promise<{ node: VivimNode; keychain: StoreKeychain }>
+  /** Opens the agents' node in this process, and resolves once it listens. */
+  serveAgents(config: Config, wishes: OpenKeychainOptions): Promise<AsyncDisposable>
 }
 
-const loadNode = () => Promise.all([import('../../app/node.ts'), import('./log.ts')])
+type Create<Node> = (config: Config, adapters: NodeAdapters) => Promise<Node>
+const loadNode = async (): Promise<Create<VivimNode>> => (await import('../../app/node.ts')).createNode
+async function loadAgentsNode(): Promise<Create<AsyncDisposable>> {
+  const { startAgentsNode } = await import('../../app/agents-node.ts')
+  return (config, { endpoint, ...adapters }) =>
+    startAgentsNode(config, { ...adapters, endpoint: (...call) => endpoint?.(...call) || toolCallEndpoint(...call) })
+}
 
 export function createContext(needs: {
   terminal: Terminal
@@ -161,61 +171,74 @@ export function createContext(needs: {
     },
     async open(config, wishes) {
       if (config.databaseUrl === undefined) return (await context.openWith(config, wishes)).node
-      const [{ createNode }, { openLog }] = await loadNode()
+      const [createNode, { openLog }] = await Promise.all([loadNode(), import('./log.ts')])
       const page = findPage(folder)
       return await createNode(config, { logger: openLog(config), ...(page ? { page } : {}) })
     },
-    async openWith(config, wishes) {
-      const { refuseLostStore, storeState } = await import('../secrets/lost-store.ts')
-      const { applyStagedRestore } = await import('../../account/backup/staged-restore.ts')
-      const { copyGenerated } = await import('../secrets/generated.ts')
-      const { dataDirectory, configDirectory } = config
-      const aside = await applyStagedRestore(dataDirectory, (kept) => copyGenerated(configDirectory, dataDirectory, kept))
-      if (aside !== undefined) terminal.say(`The restored library is now active. The previous one is in ${aside}.`)
-      await refuseLostStore(dataDirectory)
-      const isNew = (await storeState(dataDirectory)) === 'new'
-      const earlierCopies = await describeUpgradeCopies(dataDirectory)
-      let preloading: Promise<WaitingWriter | undefined> | undefined
-      const onDeriving = (): void => {
-        // If the code fails to load, the second call throws.
-        preloading ??= loadNode()
-          .then(([{ preloadNode }]) => preloadNode(config, wishes?.background))
-          .catch(() => undefined)
-      }
-      try {
-        lastOpened = (wishes?.again && lastOpened) || (await context.keychain(config, { ...wishes, onDeriving }))
-        const isAutomatic = wishes?.background === 'agents' || wishes?.background === 'service'
-        await (await import('../client/before-opening.ts')).beforeOpening(config, isAutomatic)
-      } catch (error) {
-        await (await preloading)?.terminate()
-        throw error
-      }
-      const { keychain, remember } = lastOpened
-      const [{ createNode }, { openLog }] = await loadNode()
-      const page = findPage(folder)
-      const writer = await preloading
-      const files = signalFiles(dataDirectory)
-      const node = await createNode(config, {
-        ...(writer && { startWriter: (_data, onNews) => writer.open(onNews) }),
-        keychain,
-        background: wishes?.background,
-        logger: openLog(config, wishes?.background && files.log),
-        endpoint(...call) {
-          wishes?.onRequest?.()
-          return endpoint?.(...call) ?? false
-        },
-        outbound: { systemProxy: desktop?.systemProxy },
-        onStart: (what) => terminal.json || terminal.say(what),
-        ...(page ? { page } : {}),
-      })
-      await remember()
-      // The app's node starts only when the user has unlocked it.
-      if (desktop) await rm(files.locked, { force: true })
-      for (const line of await describeUpgradeCopies(dataDirectory))
-        if (!earlierCopies.includes(line) && !terminal.json) terminal.say(line)
-      if (isNew && terminal.interactive) terminal.say(`Created a new account in ${dataDirectory}.`)
-      return { node, keychain }
-    },
+    openWith: (config, wishes) => openLocal(loadNode, config, wishes),
+    serveAgents: async (config, wishes) => (await openLocal(loadAgentsNode, config, wishes)).node,
+  }
+
+  async function openLocal<Node>(
+    load: () => Promise<Create<Node>>,
+    config: Config,
+    wishes?: OpenKeychainOptions,
+  ): Promise<{ node: Node; keychain: StoreKeychain }> {
+    const { refuseLostStore, storeState } = await import('../secrets/lost-store.ts')
+    const { applyStagedRestore } = await import('../../account/backup/staged-restore.ts')
+    const { copyGenerated } = await import('../secrets/generated.ts')
+    const { dataDirectory, configDirectory } = config
+    const aside = await applyStagedRestore(dataDirectory, (kept) => copyGenerated(configDirectory, dataDirectory, kept))
+    if (aside !== undefined) terminal.say(`The restored library is now active. The previous one is in ${aside}.`)
+    await refuseLostStore(dataDirectory)
+    const isNew = (await storeState(dataDirectory)) === 'new'
+    const earlierCopies = await describeUpgradeCopies(dataDirectory)
+    let preloading: Promise<WaitingWriter | undefined> | undefined
+    const onDeriving = (): void => {
+      // If the code fails to load, the second call throws.
+      preloading ??= import('../../app/workers/preload.ts')
+        .then(({ preloadWriter }) => {
+          const writer = preloadWriter(dataDirectory, wishes?.background)
+          load().catch(() => {})
+          return writer
+        })
+        .catch(() => undefined)
+    }
+    // An agent is waiting.
+    if (wishes?.background === 'agents') onDeriving()
+    try {
+      lastOpened = (wishes?.again && lastOpened) || (await context.keychain(config, { ...wishes, onDeriving }))
+      const isAutomatic = wishes?.background === 'agents' || wishes?.background === 'service'
+      await (await import('../client/before-opening.ts')).beforeOpening(config, isAutomatic)
+    } catch (error) {
+      await (await preloading)?.terminate()
+      throw error
+    }
+    const { keychain, remember } = lastOpened
+    const [createNode, { openLog }] = await Promise.all([load(), import('./log.ts')])
+    const page = findPage(folder)
+    const writer = await preloading
+    const files = signalFiles(dataDirectory)
+    const node = await createNode(config, {
+      ...(writer && { startWriter: (_data, onNews) => writer.open(onNews) }),
+      keychain,
+      background: wishes?.background,
+      logger: openLog(config, wishes?.background && files.log),
+      endpoint(...call) {
+        wishes?.onRequest?.()
+        return endpoint?.(...call) ?? false
+      },
+      outbound: { systemProxy: desktop?.systemProxy },
+      onStart: (what) => terminal.json || terminal.say(what),
+      ...(page ? { page } : {}),
+    })
+    await remember()
+    // The app's node starts only when the user has unlocked it.
+    if (desktop) await rm(files.locked, { force: true })
+    for (const line of await describeUpgradeCopies(dataDirectory))
+      if (!earlierCopies.includes(line) && !terminal.json) terminal.say(line)
+    if (isNew && terminal.interactive) terminal.say(`Created a new account in ${dataDirectory}.`)
+    return { node, keychain }
   }
   return context
 }

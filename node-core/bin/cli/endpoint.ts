@@ -2,11 +2,15 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { Readable, Writable } from 'node:stream'
 import { z } from 'zod'
-import type { LocalEndpoint } from '../../app/node.ts'
+import type { LocalEndpoint } from '../../app/local-endpoint.ts'
+import { attempt } from '../../contract/attempt.ts'
 import { toProblem, VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
 import { readAtMost } from '../../util/bytes.ts'
-import type { InProcessNode } from '../client/in-process.ts'
+import type { InputOf } from '../client/client.ts'
+import { type InProcessNode, inProcessClient } from '../client/in-process.ts'
 import { COMMANDS_PATH, type CommandReply, type CommandRequest } from '../thin/forward.ts'
+import { TOOL_CALLS_PATH } from '../thin/mcp-calls.ts'
 import type { Streams } from './terminal.ts'
 
 const MAX_REQUEST_BYTES = 1 << 20
@@ -62,7 +66,8 @@ export async function runCollected(
 export function commandEndpoint(run: Run): LocalEndpoint {
   return (request, response, { dispatch, config: { version, dataDirectory }, isClosing }) => {
     if (request.url !== COMMANDS_PATH || request.method !== 'POST') return false
-    void answer(request, response, async (asked, signal) => {
+    void answer(request, response, async (body, signal) => {
+      const asked = commandRequest.parse(body)
       // Dates are read and printed in the process's time zone.
       if (asked.version !== version || (asked.args[0] !== 'recall' && asked.environment['TZ'] !== process.env['TZ']))
         throw new VivimError('conflict')
@@ -74,10 +79,25 @@ export function commandEndpoint(run: Run): LocalEndpoint {
   }
 }
 
+/** Answers `vivim mcp` as the API's route does, so that the agents' node need not load the HTTP server for it. */
+export const toolCallEndpoint: LocalEndpoint = (request, response, { dispatch, isClosing }) => {
+  const { url, method, headers } = request
+  // A token limits its caller, which only the API checks.
+  if (url !== TOOL_CALLS_PATH || method !== 'POST' || headers.authorization !== undefined) return false
+  // The client looks the account up, and the node validates the call.
+  const node = inProcessClient({ dispatch, close: async () => {} }, headers['vivim-account'] as Did | undefined)
+  void answer(request, response, (body, signal) =>
+    node.call('assistant.call', body as InputOf<'assistant.call'>, signal).catch((error: unknown) => {
+      throw isClosing() ? new VivimError('unavailable') : error
+    }),
+  )
+  return true
+}
+
 async function answer(
   request: IncomingMessage,
   response: ServerResponse,
-  work: (asked: CommandRequest, signal: AbortSignal) => Promise<CommandReply>,
+  work: (body: unknown, signal: AbortSignal) => Promise<object>,
 ): Promise<void> {
   const gone = new AbortController()
   response.once('close', () => gone.abort(new VivimError('cancelled')))
@@ -87,7 +107,7 @@ async function answer(
   }
   try {
     const body = await readAtMost(request, MAX_REQUEST_BYTES, () => new VivimError('too-large'))
-    reply(200, await work(commandRequest.parse(JSON.parse(body.toString())), gone.signal))
+    reply(200, await work(attempt(() => JSON.parse(body.toString())) ?? {}, gone.signal))
   } catch (error) {
     const problem = toProblem(error)
     reply(problem.status, problem)

@@ -1,5 +1,5 @@
 /** Parses a command line and runs its command. */
-import type { LocalEndpoint } from '../../app/node.ts'
+import type { LocalEndpoint } from '../../app/local-endpoint.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { loadCommands } from '../commands/load.ts'
 import { allCommandsText, overviewText } from '../commands/overview.ts'

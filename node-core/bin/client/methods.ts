@@ -1,4 +1,4 @@
-/** Looks up API methods. Building the schemas of all of them takes longer than a search, so those that read the library load alone. */
+/** Looks up API methods, and loads only as many schemas as that takes. */
 import type { Api } from '../../contract/api/index.ts'
 import { search } from '../../contract/api/library/search.ts'
 
@@ -6,9 +6,8 @@ import { search } from '../../contract/api/library/search.ts'
 let loaded: Partial<Api> = search
 
 export async function loadMethod<Name extends keyof Api>(name: Name): Promise<Api[Name]> {
-  const reading = async (): Promise<Partial<Api>> => (await import('../../contract/api/library/conversations.ts')).conversations
-  const recalling = async (): Promise<Partial<Api>> => (await import('../../contract/api/library/brief.ts')).brief
-  const method = loaded[name] ?? (await (name === 'agents.brief' ? recalling : reading)())[name]
+  if (!loaded[name]) loaded = { ...loaded, ...(await import('../../contract/api/agents-api.ts')).agentsApi }
+  const method = loaded[name]
   if (method) return method
   const { api } = await import('../../contract/api/index.ts')
   loaded = api

@@ -5,6 +5,8 @@ import type { Did } from '../../contract/ids.ts'
 import type { NodeClient } from '../client/client.ts'
 import type { Place } from '../client/place.ts'
 
+export const TOOL_CALLS_PATH = '/api/v1/assistant/calls'
+
 /** The one tool that the client's process serves, because only it knows the agent's folder. */
 export const SESSION_TOOL = 'draft_session_share'
 

@@ -12,7 +12,7 @@ import { knownFolder } from '../cli/working-folder.ts'
 import type { Place } from '../client/place.ts'
 import { reachNode, repeatIfLost } from '../client/start.ts'
 import { serveJsonRpc } from './json-rpc.ts'
-import { type McpOptions, SESSION_TOOL, type ToolCall } from './mcp-calls.ts'
+import { type McpOptions, SESSION_TOOL, TOOL_CALLS_PATH, type ToolCall } from './mcp-calls.ts'
 import { mcpListing } from './mcp-listing.ts'
 import { connectToNode, send } from './request.ts'
 import { hasStore, isCluster, usesNetwork } from './settings.ts'
@@ -73,7 +73,7 @@ async function callTool(given: McpOptions, call: ToolCall, signal: AbortSignal):
   if (open || circles.length > 0 || call.tool === SESSION_TOOL)
     return JSON.stringify(await (await import('./mcp-client.ts')).callWithClient(given, call, signal))
   return await send(await reachNode(place, signal), {
-    path: '/api/v1/assistant/calls',
+    path: TOOL_CALLS_PATH,
     body: { ...limits, ...call },
     account,
     signal,

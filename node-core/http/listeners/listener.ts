@@ -1,4 +1,5 @@
 /** Creates HTTP and HTTPS servers, and a port that serves both. */
+import { chmod } from 'node:fs/promises'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import { createServer as createSecureServer, type Server as SecureServer } from 'node:https'
 import { createServer as createNetServer, type Server as NetServer, type Socket } from 'node:net'
@@ -7,6 +8,7 @@ import { createSecureContext } from 'node:tls'
 import { toProblem, VivimError } from '../../contract/errors.ts'
 import type { Tls, TlsPair } from '../../ports/tls.ts'
 import { errorLogFields, type Logger, toVivimError } from '../problems.ts'
+import { prepareLocal } from './local.ts'
 
 export type Handler = (request: IncomingMessage, response: ServerResponse) => void
 
@@ -21,6 +23,32 @@ export function newServer(handler: Handler, stopping: AbortSignal): Server {
     if (stopping.aborted) response.setHeader('connection', 'close')
     handler(request, response)
   })
+}
+
+/** The server of a local socket ({@link localAddress}). `listen` fails with `cannot-listen` or `forbidden`. */
+export function newLocalServer(
+  handler: Handler,
+  stopping: AbortSignal,
+  logger: Logger,
+): { server: Server; listen(address: string): Promise<void> } {
+  const server = newServer(handler, stopping).on('clientError', refuseMalformed)
+  async function listen(address: string): Promise<void> {
+    await prepareLocal(address)
+    await listening(server, logger, address, () => server.listen(address))
+    if (!address.startsWith('\\\\')) await chmod(address, 0o600)
+  }
+  return { server, listen }
+}
+
+/** Gives running requests `grace` milliseconds to finish. */
+export async function closeServers(servers: readonly (Server | SecureServer | SharedPort)[], grace = 2000): Promise<void> {
+  const closed = servers.map((server) => new Promise((resolve) => server.close(resolve)))
+  for (const server of servers) if ('closeIdleConnections' in server) server.closeIdleConnections()
+  const timer = setTimeout(() => {
+    for (const server of servers) server.closeAllConnections()
+  }, grace).unref()
+  await Promise.all(closed)
+  clearTimeout(timer)
 }
 
 const tlsLimits = { minVersion: 'TLSv1.2' } as const

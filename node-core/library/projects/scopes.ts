@@ -9,15 +9,19 @@ import { type AccountRef, asOwner, foldedTag, type Library, rowsAt, summaryOf, t
 import type { Groups } from './group.ts'
 import type { Group } from './group-types.ts'
 
+/** The conversations that posts came from, or were saved as. */
+export interface PostSources {
+  /** The user's shares with their conversations, where those are known. */
+  sharesOf(account: Did): Promise<{ id: string; conversations: readonly string[] | undefined }[]>
+  savedCopiesOf(account: Did): Promise<{ post: string; conversation: ConversationId }[]>
+}
 interface ScopeDeps {
   library: Library
   accountOf(did: Did): AccountRef
   groupsOf(account: number): Promise<Groups>
   /** Increases with every commit. */
   generation(): number
-  /** The user's shares with their conversations, where those are known. */
-  sharesOf(account: Did): Promise<{ id: string; conversations: readonly string[] | undefined }[]>
-  savedCopiesOf(account: Did): Promise<{ post: string; conversation: ConversationId }[]>
+  posts(): Promise<PostSources>
 }
 
 const ROWS_PER_STEP = 200
@@ -45,7 +49,7 @@ function keepOnly(open: Uint8Array, locals: Iterable<number>): Uint8Array {
   return kept
 }
 
-export function createScopes({ library, accountOf, groupsOf, generation, sharesOf, savedCopiesOf }: ScopeDeps): ScopeOf {
+export function createScopes({ library, accountOf, groupsOf, generation, posts: postSources }: ScopeDeps): ScopeOf {
   const { reader, facets } = library
   const known = new WeakMap<Groups, { generation: number; byLimits: Map<string, Visible> }>()
 
@@ -72,6 +76,7 @@ export function createScopes({ library, accountOf, groupsOf, generation, sharesO
   }
 
   async function closedPostsOf(account: AccountRef, groups: Groups, open: Uint8Array): Promise<Set<string>> {
+    const { sharesOf, savedCopiesOf } = await postSources()
     const [shares, copies] = await Promise.all([sharesOf(account.did), savedCopiesOf(account.did)])
     const named = [
       ...shares.flatMap(({ conversations = [] }) => conversations),

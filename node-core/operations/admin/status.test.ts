@@ -29,7 +29,6 @@ it('returns an uptime of 5 seconds in the status after 5 seconds of running, eve
     clockTrouble: async () => undefined,
     commandOptions: () => '',
     host: { create: async () => account },
-    isOpen: () => true,
   })
   clock.advance(5000)
   clock.advance(-3_600_000)

@@ -21,8 +21,8 @@ import type { Clock } from '../../ports/clock.ts'
 import type { Keychain } from '../../ports/keychain.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
+import { nameIn, namePlace } from './account-list.ts'
 import { clockWarning } from './clock-warning.ts'
-import { defaultAccountOf } from './default-account.ts'
 
 export interface Integrity {
   state: 'sound' | 'checking' | 'damaged'
@@ -49,7 +49,6 @@ export interface StatusDeps {
   /** Accounts of the store whose keys are not in the keychain. */
   missing: readonly Did[]
   find(did: Did): OpenAccount
-  isOpen(did: Did): boolean
   /** Bytes of an account's staged files. */
   stagingBytes(account: number): Promise<number>
   accountDeps: AccountDeps
@@ -72,7 +71,9 @@ interface Row {
   recovery: Uint8Array
 }
 
-export function statusHandlers(parts: StatusDeps): Handlers<typeof accounts> & Pick<Handlers<typeof store>, 'storage.get'> {
+export function statusHandlers(
+  parts: StatusDeps,
+): Omit<Handlers<typeof accounts>, 'accounts.list'> & Pick<Handlers<typeof store>, 'storage.get'> {
   const { reader, clock, find, keychain } = parts
   const from = clock.monotonic()
   const rowOf = async (account: OpenAccount): Promise<Row> => {
@@ -80,9 +81,6 @@ export function statusHandlers(parts: StatusDeps): Handlers<typeof accounts> & P
     if (!row) throw new VivimError('not-found')
     return row
   }
-  const place = (account: number): string => `account/${account}/name`
-  const nameIn = (account: number, name: Uint8Array | null): string | null =>
-    name && Buffer.from(parts.keysOf(account).sealer.open(place(account), name)).toString()
   return {
     async 'status.get'(_, { account: did, capabilities, scope }) {
       const commandOptions = capabilities.includes('admin') ? parts.commandOptions(did) : ''
@@ -150,7 +148,7 @@ export function statusHandlers(parts: StatusDeps): Handlers<typeof accounts> & P
       if (!device) throw new VivimError('storage-corrupt', 'This device has no grant.')
       return {
         did,
-        name: nameIn(account.id, row.name),
+        name: nameIn(parts.keysOf, account.id, row.name),
         created: row.created,
         device,
         devices,
@@ -170,23 +168,10 @@ export function statusHandlers(parts: StatusDeps): Handlers<typeof accounts> & P
       await parts.writer.write([{ sql: 'UPDATE account SET quota = ? WHERE id = ?', parameters: [quota ?? 0, find(account).id] }])
       return {}
     },
-    async 'accounts.list'() {
-      const rows = await reader.all<{ id: number; did: Did; created: number; name: Uint8Array | null }>(
-        'SELECT id, did, created, name FROM account ORDER BY id',
-      )
-      return {
-        default: (await defaultAccountOf(reader)) ?? null,
-        items: rows.map(({ id, did, created, name }) => ({
-          did,
-          created,
-          name: parts.isOpen(did) ? nameIn(id, name) : null,
-        })),
-      }
-    },
     async 'accounts.create'({ name, phrase }) {
       const account = await parts.host.create(phrase)
       if (name !== undefined) {
-        const sealed = parts.keysOf(account.id).sealer.seal(place(account.id), Buffer.from(name))
+        const sealed = parts.keysOf(account.id).sealer.seal(namePlace(account.id), Buffer.from(name))
         await parts.writer.write([{ sql: 'UPDATE account SET name = ? WHERE id = ?', parameters: [sealed, account.id] }])
       }
       return { did: account.did, name: name ?? null, created: (await rowOf(account)).created }

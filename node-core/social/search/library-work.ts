@@ -9,7 +9,7 @@ import type { RemoveCredentials } from '../../ports/search-results.ts'
 import { findWork, splitWorkQuery, wordsOf } from '../../text/tools/work.ts'
 import type { Hit } from './find.ts'
 
-export type LibraryReads = Pick<Handlers<Api>, 'search.find' | 'conversations.units'>
+type LibraryReads = Pick<Handlers<Api>, 'search.find' | 'conversations.units'>
 type Find = Handler<Api['search.find']>
 type Unit = Output<Api['conversations.units']>['items'][number]
 

@@ -11,7 +11,6 @@ import { closedPosts, type Scope } from '../../contract/scope.ts'
 import { cachedRemoval } from '../../library/search/index.ts'
 import { findSocial, type Hit } from './find.ts'
 import { createIndexer, type Indexer } from './indexer.ts'
-import { type LibraryReads, withWorkConditions } from './library-work.ts'
 import { type RelatedInLibrary, relatedHandler } from './related.ts'
 import type { SearchSource } from './source.ts'
 import { withoutPosts } from './without-posts.ts'
@@ -81,17 +80,16 @@ export function createSocialSearch(
   context: ContextWith<'accounts' | 'onCommit' | 'scheduler' | 'storage'>,
   {
     sources,
-    library: reads,
+    searchLibrary,
     relatedInLibrary,
   }: {
     sources: readonly SearchSource[]
-    library: LibraryReads
+    searchLibrary: Handler<Find>
     relatedInLibrary: RelatedInLibrary
   },
 ): Feature<typeof search & typeof related> {
   const indexer = createIndexer(context, sources)
   const remove = cachedRemoval()
-  const searchLibrary = withWorkConditions(reads, remove)
 
   const visibleTo = async (scope: Scope): Promise<Indexer> => withoutPosts(indexer, sources, await closedPosts(scope))
 

@@ -7,7 +7,7 @@ import { text as readText } from 'node:stream/consumers'
 import { setTimeout as wait } from 'node:timers/promises'
 import { storeFiles } from '../../../adapters/storage-sqlite/files.ts'
 import type { Background } from '../../../adapters/storage-sqlite/holder.ts'
-import type { VivimNode } from '../../../app/node.ts'
+import type { Config } from '../../../config/config.ts'
 import { attempt } from '../../../contract/attempt.ts'
 import { HOUR, MINUTE } from '../../../contract/durations.ts'
 import { isVivimError, toProblem, VivimError } from '../../../contract/errors.ts'
@@ -25,6 +25,8 @@ import { storeState } from '../../secrets/lost-store.ts'
 
 /** The agents' node ends after this long without a request. */
 const IDLE_MS = 4 * HOUR
+/** With the heap limited, threads and modules start without their cached code. An agent's first calls start several. */
+const FIRST_CALLS_MS = 10_000
 /** Change notifications miss a folder that is moved, and some file systems have none. */
 const POLL_MS = 1000
 /** The store must stay free for this long, so that the process that asked for it gets it first. */
@@ -87,46 +89,53 @@ export async function runInBackground(context: Context, background: Background, 
     attempt(() => writeSync(1, text))
   }
 
-  async function serve(paired?: Extract<End, object>, port = paired?.port): Promise<End> {
+  const wishes = () => ({ background, unattended: true, ...(passphrase && { typed: passphraseBytes(passphrase) }) })
+  const reasonToEnd = (): End | false =>
+    isStopped() || !existsSync(files.running) ? 'stopped' : existsSync(files.wanted) && 'wanted'
+
+  function configWith(port?: string): Config {
     const config = context.config({ ...overrides, ...(port !== undefined && { port }) })
     if (config.databaseUrl !== undefined || !config.roles.includes('pds'))
       throw new VivimError('bad-request', 'Only a node with a library of its own runs in the background. Use “vivim serve”.')
+    return config
+  }
+
+  async function serveAgents(): Promise<End> {
     let usedAt = Date.now()
     const onRequest = (): void => {
       usedAt = Date.now()
     }
-    const typed = passphrase ? passphraseBytes(passphrase) : undefined
-    await using node = await context.open(config, { background, unattended: true, onRequest, ...(typed && { typed }) })
+    await using _node = await context.serveAgents(configWith(), { ...wishes(), onRequest })
+    hasServed = true
+    answer(READY)
+    using _limiting = setTimeout(limitHeap, FIRST_CALLS_MS)
+    using _resting = collectWhileIdle()
+    return await until<End>(context, () => (Date.now() - usedAt > IDLE_MS ? 'stopped' : reasonToEnd()))
+  }
+
+  async function serve(paired?: Extract<End, object>, port = paired?.port): Promise<End> {
+    const config = configWith(port)
+    await using node = await context.open(config, wishes())
     if (paired) node.acceptLink(paired.secret)
     try {
-      const url = await listen(node)
-      if (!hasServed) limitHeap({ usesMail: url !== undefined && config.mail === true })
+      const { url } = await node.listen()
+      await writeAddress(dataDirectory, url)
+      if (!hasServed) limitHeap({ usesMail: config.mail === true })
       hasServed = true
       answer(READY)
       using _resting = collectWhileIdle()
-      const isIdle = (): boolean => background === 'agents' && Date.now() - usedAt > IDLE_MS
-      const end = await until<End>(
-        context,
-        () => (isStopped() || isIdle() || !existsSync(files.running) ? 'stopped' : existsSync(files.wanted) && 'wanted'),
-        node.replaced.then((secret) => ({ secret, port: URL.parse(url ?? '')?.port || String(config.port) })),
-      )
-      if (end === 'stopped' && url) await node.finishSending()
+      const replaced = node.replaced.then((secret) => ({ secret, port: new URL(url).port || String(config.port) }))
+      const end = await until<End>(context, reasonToEnd, replaced)
+      if (end === 'stopped') await node.finishSending()
       return end
     } catch (error) {
       // Like the app, it takes any free port if another program has the configured one.
-      if (!isVivimError(error, 'cannot-listen') || background === 'agents' || (port ?? overrides.port) !== undefined) throw error
+      if (!isVivimError(error, 'cannot-listen') || (port ?? overrides.port) !== undefined) throw error
       await node.close()
     } finally {
-      if (background !== 'agents') await removeAddress(dataDirectory)
+      await removeAddress(dataDirectory)
     }
     return await serve(paired, '0')
-  }
-
-  async function listen(node: VivimNode): Promise<string | undefined> {
-    if (background === 'agents') return void (await node.listenLocally())
-    const { url } = await node.listen()
-    await writeAddress(dataDirectory, url)
-    return url
   }
 
   /** False if this node should end instead. */
@@ -150,7 +159,7 @@ export async function runInBackground(context: Context, background: Background, 
   let goesOn = background === 'service' ? await waitForStore(0) : !isStopped()
   for (let end: End | undefined; goesOn; ) {
     try {
-      end = await serve(typeof end === 'object' ? end : undefined)
+      end = background === 'agents' ? await serveAgents() : await serve(typeof end === 'object' ? end : undefined)
       goesOn = background !== 'agents' && end !== 'stopped' && (end !== 'wanted' || (await waitForStore(FREE_MS)))
     } catch (error) {
       const delay = isVivimError(error, 'store-locked') ? 0 : isVivimError(error, 'keychain-unavailable') && retries.shift()

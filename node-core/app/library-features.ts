@@ -1,0 +1,165 @@
+/**
+ * The first features: the library, and what agents ask of it. The agents' node starts with only these, so nothing that they load
+ * may load the network's or the social features' modules. `features.ts` has the others.
+ */
+
+import type { Tokens } from '../account/tokens/index.ts'
+import type { FeatureHooks } from '../base/feature.ts'
+import { smallBlobsMigration } from '../base/files/tables.ts'
+import type { Api } from '../contract/api/index.ts'
+import type { Did } from '../contract/ids.ts'
+import { decoded, type Handlers } from '../contract/method.ts'
+import type { Dispatch } from '../dispatch/dispatch.ts'
+import { outdatedMigration } from '../library/conversations/projection/outdated.ts'
+import { reindexMigration, replayMigration } from '../library/conversations/projection/upgrade.ts'
+import { importedSessionsMigration } from '../library/imports/tables.ts'
+import type { PostSources } from '../library/projects/scopes.ts'
+import type { Blobs } from '../ports/blobs.ts'
+import type { CleanupStack } from './cleanup.ts'
+import { featureList } from './feature-list.ts'
+import { internalApi } from './internal-api.ts'
+import type { OpenedStore } from './storage/store.ts'
+
+/** What the library's rarer work needs of the other features. */
+export interface LaterFeatures {
+  readonly tokens: Pick<Tokens, 'handlers' | 'verify'>
+  readonly sharing: { readonly handlers: Pick<Handlers<Api>, 'shares.of-conversations'> }
+  readonly circles: { roster(account: Did, circle: string): Promise<unknown> }
+  readonly postSources: PostSources
+}
+
+/** The parts of the node that exist before any feature. */
+export interface LibraryCore {
+  readonly store: OpenedStore
+  /** Unlike the context's blobs, these are not counted against a quota. */
+  readonly blobs: Blobs
+  readonly closing: CleanupStack
+  readonly hooks: FeatureHooks[]
+  /** Usable once the features are created. */
+  dispatch(): Dispatch
+  /** Like `dispatch`. It creates the other features if they do not exist yet. */
+  later(): Promise<LaterFeatures>
+}
+
+export const libraryFeatures = featureList<LibraryCore>()
+  .add('library', {
+    tables: { 19: smallBlobsMigration, 22: reindexMigration + replayMigration, 23: outdatedMigration },
+    hosted: ['conversations', 'messages', 'units', 'facets', 'library', 'tags', 'search', 'blobs', 'events'],
+    create: async (context, { store, blobs }) => (await import('./library.ts')).createLibraryFeature(store, blobs, context),
+  })
+  .add('imports', {
+    hosted: ['upload', 'upload-files', 'list', 'get', 'report', 'cancel', 'resume', 'undo', 'events'].map(
+      (verb) => `imports.${verb}`,
+    ),
+    tables: { 22: importedSessionsMigration },
+    create: async (_, { store, blobs, library }) => (await import('./imports.ts')).createImports(store, { blobs, library }),
+  })
+  .add('repair', {
+    async create(context, { library: { library } }) {
+      const { hooks, now } = (await import('../library/imports/repair.ts')).createRepair(context, library)
+      return { ...hooks, now }
+    },
+  })
+  .add('backups', {
+    hosted: ['backups.get'],
+    async create({ blobs, failed }, { store }) {
+      const { createBackups } = await import('../account/backup/handlers.ts')
+      const clustered = store.cluster !== undefined
+      const { handlers, close } = await createBackups(store, { clustered, blobs, onError: failed('backing up') })
+      return { handlers, stop: close }
+    },
+  })
+  .add('upgradeCopies', {
+    hosted: ['upgrade-copies.list'],
+    create: async (context) => (await import('./storage/upgrade-copies.ts')).createUpgradeCopies(context),
+  })
+  .add('scopes', {
+    async create({ accountOf }, { store, library: { library, projects }, later }) {
+      const { createScopes } = await import('../library/projects/scopes.ts')
+      const scopeOf = createScopes({
+        library,
+        accountOf,
+        groupsOf: projects.index.groups,
+        generation: store.generation,
+        posts: async () => (await later()).postSources,
+      })
+      return { scopeOf }
+    },
+  })
+  .add('projects', {
+    hosted: [
+      'list',
+      'get',
+      'create',
+      'update',
+      'merge',
+      'move',
+      'set-private',
+      'questions',
+      'answer',
+      'activity',
+      'work',
+      'blame',
+    ].map((verb) => `projects.${verb}`),
+    async create(context, { library: { library, projects }, later }) {
+      const { projectHandlers } = await import('../library/projects/handlers.ts')
+      return {
+        handlers: projectHandlers(context, {
+          ...projects,
+          library,
+          tokensOf: async (call) => decoded(await (await later()).tokens.handlers['tokens.list']({}, call)).items,
+          sharesOf: async (call, conversations) =>
+            decoded(await (await later()).sharing.handlers['shares.of-conversations']({ conversations }, call)).items.map(
+              ({ id, title }) => ({
+                id,
+                title,
+              }),
+            ),
+          isMember: async (account, circle) => Boolean(await (await later()).circles.roster(account, circle)),
+        }),
+      }
+    },
+  })
+  .add('sessions', {
+    async create(context, { library: { library, projects }, imports: { jobs } }) {
+      const findSession = (await import('../library/sessions/session-source.ts')).createSessionFinder(context, jobs)
+      return (await import('../library/sessions/sessions.ts')).createSessions(context, {
+        library,
+        findSession,
+        groups: projects.index.groups,
+      })
+    },
+  })
+  .add('assistant', {
+    hosted: ['assistant.activity'],
+    async create(context, { library: { library, projects, handlers }, imports, sessions, scopes: { scopeOf }, dispatch, later }) {
+      const { createAssistant } = await import('../assistants/tools/assistant.ts')
+      return createAssistant(context, {
+        tokens: { verify: async (...given) => (await later()).tokens.verify(...given) },
+        library,
+        sessions,
+        scopeOf,
+        groupsOf: projects.index.groups,
+        catchUp: imports.catchUp,
+        detailOf: handlers['conversations.get'],
+        apiOf: (account, limits) => internalApi(dispatch(), account, limits),
+      })
+    },
+  })
+  .add('brief', {
+    create: async (_, { assistant }) => ({
+      handlers: (await import('../assistants/brief/brief.ts')).briefHandlers(assistant),
+    }),
+  })
+  .add('librarySearch', {
+    async create(_, { library }) {
+      const { withWorkConditions } = await import('../social/search/library-work.ts')
+      const { cachedRemoval } = await import('../library/search/redacted.ts')
+      return { handlers: { 'search.find': withWorkConditions(library.handlers, cachedRemoval()) } }
+    },
+  })
+  .add('accountList', {
+    create: async (_, { store }) => ({
+      handlers: (await import('../operations/admin/account-list.ts')).accountListHandlers(store),
+    }),
+  })
