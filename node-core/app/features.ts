@@ -18,6 +18,18 @@ export const features = socialFeatures
     create: async (context, { hosting, devices }) =>
       (await import('../account/tokens/tokens.ts')).createTokens(context, { hosting, devices }),
   })
+  .add('connectors', {
+    // For the operator's other accounts. The feature itself refuses invited users.
+    hosted: ['connectors'],
+    create: async (context, { tokens, tunnel, hosting, outbound }) =>
+      (await import('../assistants/connectors/connectors.ts')).createConnectors(context, {
+        tokens,
+        tunnel,
+        hasPublicIpv4: outbound.hasPublicIpv4,
+        createClient: () => outbound.createClient(() => {}),
+        isHosted: async (account) => (await hosting.stateOf(account)).invited,
+      }),
+  })
   .add('team', {
     hosted: ['offers'],
     create: async (context, { library: { library, projects }, sessions, circles, sharing, feed }) =>

@@ -4,6 +4,7 @@
  */
 
 import type { Tokens } from '../account/tokens/index.ts'
+import type { Connectors } from '../assistants/connectors/index.ts'
 import type { FeatureHooks } from '../base/feature.ts'
 import { smallBlobsMigration } from '../base/files/tables.ts'
 import type { Api } from '../contract/api/index.ts'
@@ -23,6 +24,7 @@ import type { OpenedStore } from './storage/store.ts'
 /** What the library's rarer work needs of the other features. */
 export interface LaterFeatures {
   readonly tokens: Pick<Tokens, 'handlers' | 'verify'>
+  readonly connectors: Pick<Connectors, 'challengeAt'>
   readonly sharing: { readonly handlers: Pick<Handlers<Api>, 'shares.of-conversations'> }
   readonly circles: { roster(account: Did, circle: string): Promise<unknown> }
   readonly postSources: PostSources
@@ -136,6 +138,7 @@ export const libraryFeatures = featureList<LibraryCore>()
       const { createAssistant } = await import('../assistants/tools/assistant.ts')
       return createAssistant(context, {
         tokens: { verify: async (...given) => (await later()).tokens.verify(...given) },
+        connectors: { challengeAt: async (host) => (await later()).connectors.challengeAt(host) },
         library,
         sessions,
         scopeOf,

@@ -43,7 +43,7 @@ export function sendProblem(request: FastifyRequest, reply: FastifyReply, thrown
   }
   // Remove headers set for the response that failed.
   for (const name of ['content-length', 'content-disposition', 'etag', 'accept-ranges']) reply.removeHeader(name)
-  if (error.status === 401) reply.header('www-authenticate', 'Bearer')
+  if (error.status === 401 && !reply.hasHeader('www-authenticate')) reply.header('www-authenticate', 'Bearer')
   if ((error.status === 429 || error.status === 503) && !reply.hasHeader('retry-after')) reply.header('retry-after', '1')
   // Close the connection instead of draining an unread body.
   if (!request.raw.complete && announcesBody(request)) reply.header('connection', 'close')

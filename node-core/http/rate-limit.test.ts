@@ -1,6 +1,7 @@
 import fastify from 'fastify'
 import { expect, it } from 'vitest'
-import { clientKey, rateLimits } from './rate-limit.ts'
+import { clientKey } from '../util/client-key.ts'
+import { rateLimits } from './rate-limit.ts'
 
 it.each([
   ['192.0.2.1', '192.0.2.1'],

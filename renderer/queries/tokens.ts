@@ -1,7 +1,7 @@
 import { assistant, tokens } from '../../node-core/contract/api/tokens.ts'
 import { useRead, useReload, useWrite } from './api.ts'
 
-export const useTokens = () => useRead(tokens['tokens.list'], {}, { watch: true })
+export const useTokens = (watch = true) => useRead(tokens['tokens.list'], {}, { watch })
 
 export const useAssistantActivity = () => useRead(assistant['assistant.activity'], {}, { watch: true })
 

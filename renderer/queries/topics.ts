@@ -26,7 +26,7 @@ const socialTopics: Readonly<Record<RefreshTopic, readonly string[]>> = {
 const listed = new Set(Object.values(socialTopics).flat())
 const nodeResources = new Set([
   ...Object.values(logTopics).flat(),
-  ...'agents assistant backups first-run nodes pairings sessions tokens watched-folders'.split(' '),
+  ...'agents assistant backups connectors first-run nodes pairings sessions tokens watched-folders'.split(' '),
 ])
 /** The library's queries that show records: a conversation's project, and stars. */
 const groupedKeys: readonly QueryKey[] = [['conversations', 'list'], ['conversations', 'one'], ['facets'], ['stars']]

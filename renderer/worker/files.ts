@@ -10,7 +10,7 @@ export interface BuiltFile {
 export const pageFile = '/index.html'
 
 /** First path segments that belong to the node, not the UI. */
-const serverPrefixes = ['api', 'actor', 'healthz', 'readyz', 'metrics', '.well-known', 'ws', 'pds', 'link']
+const serverPrefixes = ['api', 'actor', 'healthz', 'readyz', 'metrics', '.well-known', 'oauth', 'ws', 'pds', 'link']
 
 /** The file that serves a request, or undefined to use the network. Matches only same-origin GETs, never API requests. */
 export function fileFor(

@@ -1,5 +1,6 @@
 /** Chooses the HTTP client, the DNS resolver and the proxies for traffic to other people's servers. */
 import { createMailNetwork } from '../../adapters/mail/mail-network.ts'
+import { isPublicAddress, isVpnPlaceholder } from '../../adapters/web/addresses.ts'
 import { systemResolver, txtLookup } from '../../adapters/web/dns.ts'
 import { createGuardedWeb, createRouter, type GuardedDeps } from '../../adapters/web/guarded.ts'
 import type { Proxies } from '../../adapters/web/proxies.ts'
@@ -17,6 +18,8 @@ export type OutboundAdapters = Partial<
 export interface Outbound extends DeliveryDeps {
   readonly proxies: Proxies
   readonly mail: MailNetwork
+  /** Undefined if DNS does not tell, or must not be asked. */
+  hasPublicIpv4(name: string): Promise<boolean | undefined>
   /** A client for the hub that models come from. Its redirects to other hosts must not lead to a private address. */
   hubClient(): ReturnType<typeof createGuardedWeb>
   /** A client that uses only Tor, on circuits that no other `circuit` name shares. */
@@ -49,6 +52,11 @@ export function createOutbound(
       }),
     // Tor cannot look up TXT records, and a direct query would reveal the name.
     txt: async (name) => (proxies.dialerFor(name) ? [] : await txt(name)),
+    async hasPublicIpv4(name) {
+      const addresses = proxies.dialerFor(name) ? [] : await common.names.addressesOf(name).catch(() => [])
+      if (addresses.length === 0 || addresses.some(isVpnPlaceholder)) return undefined
+      return addresses.some((address) => !address.includes(':') && isPublicAddress(address))
+    },
     createClient: (permit) =>
       createGuardedWeb({ ...common, proxies, permit, loopback: config.allowLoopbackPeers, isChosen: isConfigured }),
     hubClient: () =>

@@ -1,17 +1,18 @@
 /** Access for AI assistants: runs and logs MCP tool calls, and serves streamable HTTP at `/mcp`. */
 
-import type { FastifyRequest } from 'fastify'
+import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Tokens } from '../../account/tokens/index.ts'
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { conversations } from '../../contract/api/library/conversations.ts'
 import type { Access, AssistantActivity, assistant } from '../../contract/api/tokens.ts'
-import { toProblem, VivimError } from '../../contract/errors.ts'
+import { isVivimError, toProblem, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import { decoded, type Handler } from '../../contract/method.ts'
 import { type Limits, readWithin, type ScopeOf } from '../../contract/scope.ts'
 import { type Library, openPath, scoped } from '../../library/conversations/index.ts'
 import { type Groups, isSession } from '../../library/projects/index.ts'
+import { type Connectors, MCP_PATH } from '../connectors/index.ts'
 import type { ApiCall, CatchUp } from '../host.ts'
 import { withSwitchedCircles } from './circles.ts'
 import { NOT_CURRENT, type ToolResult } from './results.ts'
@@ -22,6 +23,7 @@ import { createTranscriptCache } from './transcript.ts'
 
 interface AssistantDeps {
   tokens: Pick<Tokens, 'verify'>
+  connectors: Pick<Connectors, 'challengeAt'>
   library: Library
   sessions: SessionReads
   groupsOf(account: number): Promise<Groups>
@@ -50,7 +52,7 @@ function conversationsReadIn({ conversation, items }: ToolResult): string[] {
 
 export function createAssistant(
   context: ContextWith<'clock' | 'config' | 'random' | 'storage'>,
-  { tokens, library, sessions, groupsOf, detailOf, scopeOf, catchUp, apiOf }: AssistantDeps,
+  { tokens, connectors, library, sessions, groupsOf, detailOf, scopeOf, catchUp, apiOf }: AssistantDeps,
 ): Assistant {
   const activity = createCache<AssistantActivity & { read?: string[] }>(context, {
     name: 'assistant.activity',
@@ -102,10 +104,16 @@ export function createAssistant(
     }
   }
 
-  function authenticate({ headers }: FastifyRequest): ReturnType<Tokens['verify']> {
+  async function authenticate({ headers, hostName }: FastifyRequest, reply: FastifyReply): ReturnType<Tokens['verify']> {
     const secret = /^Bearer (\S{1,200})$/i.exec(headers.authorization ?? '')?.[1]
-    if (!secret) throw new VivimError('unauthenticated', 'Send an API token as a bearer token.')
-    return tokens.verify(secret)
+    try {
+      if (!secret) throw new VivimError('unauthenticated', 'Send an API token as a bearer token.')
+      return await tokens.verify(secret, `https://${hostName}${MCP_PATH}`)
+    } catch (error) {
+      const challenge = isVivimError(error, 'unauthenticated') && (await connectors.challengeAt(hostName))
+      if (challenge) reply.header('www-authenticate', secret ? `${challenge}, error="invalid_token"` : challenge)
+      throw error
+    }
   }
 
   return {
@@ -133,14 +141,14 @@ export function createAssistant(
       // The endpoint is stateless: there is no session to delete and no stream to open.
       app.route({
         method: ['GET', 'DELETE'],
-        url: '/mcp',
+        url: MCP_PATH,
         handler(_request, reply) {
           reply.header('allow', 'POST')
           throw new VivimError('method-not-allowed')
         },
       })
-      app.post('/mcp', async (request) => {
-        const { account, token } = await authenticate(request)
+      app.post(MCP_PATH, async (request, reply) => {
+        const { account, token } = await authenticate(request, reply)
         if (token.scopes.includes('add')) throw new VivimError('forbidden', 'This token can only add conversations.')
         if (Array.isArray(request.body)) throw new VivimError('bad-request', 'Batches are not supported.')
         const [{ createMcpServer }, { WebStandardStreamableHTTPServerTransport: Transport }] = await Promise.all([

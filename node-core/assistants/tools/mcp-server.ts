@@ -31,12 +31,14 @@ export function createMcpServer(
   hasCircles: boolean,
   run: (tool: ToolName, input: Record<string, unknown>) => Promise<object>,
 ): McpServer {
-  const server = new McpServer({ name: 'vivim', version }, { instructions })
+  const server = new McpServer({ name: 'vivim', title: 'VIVIM', version }, { instructions })
   for (const name of assistantToolNames) {
-    const { scope, description, input: inputSchema } = toolDefinitions[name]
+    const { title, scope, description, input: inputSchema } = toolDefinitions[name]
     if (refusalOf(name, scopes, hasCircles)) continue
-    const annotations = { readOnlyHint: scope === 'read', destructiveHint: false, openWorldHint: false }
-    server.registerTool(name, { description, inputSchema, annotations }, (input: Record<string, unknown>) =>
+    const isRead = scope === 'read'
+    // Clients of protocol versions before 2025-06-18 look for the title among the hints.
+    const annotations = { title, readOnlyHint: isRead, idempotentHint: isRead, destructiveHint: false, openWorldHint: false }
+    server.registerTool(name, { title, description, inputSchema, annotations }, (input: Record<string, unknown>) =>
       toolReply(() => run(name, input)),
     )
   }

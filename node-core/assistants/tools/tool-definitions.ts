@@ -3,7 +3,7 @@
 import { z } from 'zod'
 import { conversationId, cursor, label, source, targetId, title, unitId } from '../../contract/api/fields.ts'
 import { blamedText } from '../../contract/api/library/sessions.ts'
-import { MAX_SNIPPET_LENGTH } from '../../contract/api/library/snippets.ts'
+import { MAX_SNIPPET_LENGTH, retoldMessages } from '../../contract/api/library/snippets.ts'
 import type { Access } from '../../contract/api/tokens.ts'
 import { postId } from '../../contract/social/post.ts'
 import { DATE_FORMS } from './days.ts'
@@ -30,6 +30,7 @@ const searchInput = z.strictObject({
 
 export const toolDefinitions = {
   search: {
+    title: 'Search your conversations',
     scope: 'read',
     description:
       'Searches the user’s sessions with every agent, their web chats and their notes. Gives the best passage of each conversation, and in `ended` how that turn ended. A session also has its `outcome`, and an error that was solved its `fix`. Pass `next` as `cursor` for more results.',
@@ -40,6 +41,7 @@ export const toolDefinitions = {
     }),
   },
   list_conversations: {
+    title: 'List your conversations',
     scope: 'read',
     description:
       'Lists the user’s conversations, newest first, each with the start of its last answer in `ended`. A session also has its `outcome`.',
@@ -52,6 +54,7 @@ export const toolDefinitions = {
     }),
   },
   read_conversation: {
+    title: 'Read a conversation',
     scope: 'read',
     description: 'Reads one page of a conversation, with its commands and edits. Pass `next` as `cursor` for the following page.',
     input: z.strictObject({
@@ -67,6 +70,7 @@ export const toolDefinitions = {
     }),
   },
   blame: {
+    title: 'Find who wrote a line',
     scope: 'read',
     description:
       'Finds the sessions that wrote lines of code, with the prompt and the agent’s explanation. Use it to learn why code is as it is.',
@@ -77,25 +81,34 @@ export const toolDefinitions = {
     }),
   },
   save_snippet: {
+    title: 'Save to VIVIM',
     scope: 'write',
-    description: 'Saves a text to the user’s private library.',
-    input: z.strictObject({ text: z.string().min(1).max(MAX_SNIPPET_LENGTH), title: title.optional() }),
+    description: 'Saves a chat or a text to the user’s private library. Give either `messages` or `text`.',
+    input: z.strictObject({
+      messages: retoldMessages.optional().describe('For “save this”: the exchange, word for word as far as you can.'),
+      text: z.string().min(1).max(MAX_SNIPPET_LENGTH).optional(),
+      title: title.optional(),
+    }),
   },
   draft_share: {
+    title: 'Draft a share',
     scope: 'write',
-    description: 'Drafts a share. Nothing is sent until the user picks an audience and confirms it in the app.',
+    description: 'Drafts a share. Nothing is sent until the user confirms it in VIVIM. To share this chat, save it first.',
     input: z.strictObject({
       items: z.array(targetId).min(1).max(200).describe('Ids of a conversation or of its units.'),
       comment: z.string().max(5000).optional(),
+      circle: label.optional().describe('The name of the circle that the user means, such as “family”.'),
     }),
   },
   search_shared: {
+    title: 'Search what was shared',
     scope: 'read',
     description:
       'Searches the conversations that people shared with the user’s circles, such as a team, and their replies. An error that they solved comes with its `fix`.',
     input: searchInput,
   },
   read_post: {
+    title: 'Read a shared conversation',
     scope: 'read',
     description: 'Reads one page of a shared conversation. Pass `next` as `cursor` for the following page.',
     input: z.strictObject({
@@ -107,6 +120,7 @@ export const toolDefinitions = {
     }),
   },
   list_replies: {
+    title: 'List replies',
     scope: 'read',
     description: 'Lists replies, such as review comments, newest first, with the passages that they quote.',
     input: z.strictObject({

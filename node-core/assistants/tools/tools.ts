@@ -8,11 +8,12 @@ import type { ApiCall } from '../host.ts'
 import type { CircleAccess } from './circles.ts'
 import { dayOf, timeOf } from './days.ts'
 import { pageOfTexts } from './paging.ts'
-import { FOREIGN, postIdOf, type ToolResult, type Tools } from './results.ts'
+import { FOREIGN, type ToolResult, type Tools } from './results.ts'
 import { createSessionTools, type SessionReads } from './session-tools.ts'
 import { createSharedTools } from './shared-tools.ts'
 import type { ToolInput } from './tool-definitions.ts'
 import { shortened, type TranscriptCache, transcriptOf } from './transcript.ts'
+import { createWritingTools } from './writing-tools.ts'
 
 /** `call`, `caller` and `openPath` have the assistant's scope. */
 export interface ToolDeps {
@@ -69,6 +70,7 @@ export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: st
       project,
       date: found.updated ? dayOf(found.updated) : undefined,
       ...(found.extra?.savedFrom ? FOREIGN : {}),
+      ...(found.extra?.retoldBy ? { retoldByAssistant: true } : {}),
     }
   }
 
@@ -115,6 +117,7 @@ export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: st
 
   return {
     ...createSharedTools(call, access),
+    ...createWritingTools(call, access),
 
     async search({ query, conversation: within, limit, cursor, ...given }) {
       const page = await call('search.find', {
@@ -196,17 +199,6 @@ export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: st
     async blame({ project, ...request }) {
       if (project) await checkProject(project)
       return await sessions.blame(project, request, describe)
-    },
-
-    async save_snippet(input) {
-      // The tag and `withSessions` keep the snippet within this assistant's limits, so that it can find and share it.
-      const within = { tags: access.tags.slice(0, 1), withSessions: access.reads === 'sessions' }
-      return { conversation: (await call('library.capture', { ...input, ...within, folder: access.folder })).id }
-    },
-
-    async draft_share({ items, comment }) {
-      const { id } = await call('shares.create', { items, comment, unchecked: [], draft: true })
-      return { draft: postIdOf(id), status: ownText`Not sent. Ask the user to review the draft among their shares in VIVIM.` }
     },
   }
 }

@@ -24,6 +24,7 @@ import { noteCommands } from './library/notes.ts'
 import { projectCommands } from './library/projects.ts'
 import { searchCommand } from './library/search.ts'
 import { setupCommand } from './library/setup.ts'
+import { setupConnectorCommand } from './library/setup-connector.ts'
 import { showCommand } from './library/show.ts'
 import { watchCommands } from './library/watch.ts'
 import { backupCommands } from './server/backup.ts'
@@ -96,7 +97,7 @@ export const topics: readonly Topic[] = [
       ...nodeCommands,
     ],
   },
-  { title: 'Other programs', commands: [...tokenCommands, mcpCommand, ...agentCommands] },
+  { title: 'Other programs', commands: [setupConnectorCommand, ...tokenCommands, mcpCommand, ...agentCommands] },
   {
     title: 'Network and server',
     commands: [

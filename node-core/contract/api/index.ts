@@ -5,6 +5,7 @@ import { auth } from './auth.ts'
 import { backups } from './backups.ts'
 import { computers } from './computers.ts'
 import { connection } from './connection.ts'
+import { connectors } from './connectors.ts'
 import { devices } from './devices.ts'
 import { firstRun } from './first-run.ts'
 import { hosting } from './hosting.ts'
@@ -123,6 +124,7 @@ export const api = {
   ...shareInvites,
   ...tokens,
   ...assistant,
+  ...connectors,
   ...capture,
   ...extensionPairing,
   ...agents,

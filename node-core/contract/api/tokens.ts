@@ -4,7 +4,7 @@ import { z } from 'zod'
 import { entityPattern } from '../ids.ts'
 import { defineMethods } from '../method.ts'
 import { circleId } from '../social/policy.ts'
-import { assistantReads, cursor, label, limitOf, nothing, pageOf, time, workingFolder } from './fields.ts'
+import { assistantReads, cursor, did, label, limitOf, nothing, pageOf, time, workingFolder } from './fields.ts'
 
 /** There is no admin scope: a token must not create credentials that outlive it. */
 export const tokenScopes = ['read', 'write', 'share'] as const
@@ -45,8 +45,16 @@ const access = z.object({
 })
 export type Access = z.output<typeof access>
 
-const apiToken = access
-  .extend({ id: tokenId, created: time, expires: time.nullable(), lastUsed: time.nullable() })
+const connector = z
+  .object({
+    client: z.string().describe('Its OAuth client id.'),
+    resource: z.string().describe('The only address at which it works.'),
+    device: did.optional().describe('The paired device that approved it, and with which it ends.'),
+  })
+  .describe('Present for an app that signed in by OAuth.')
+
+export const apiToken = access
+  .extend({ id: tokenId, created: time, expires: time.nullable(), lastUsed: time.nullable(), connector: connector.optional() })
   .meta({ id: 'ApiToken' })
 export type ApiToken = z.output<typeof apiToken>
 

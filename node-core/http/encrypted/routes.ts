@@ -11,8 +11,8 @@ import {
 import { byteReader, writeMessage } from '../../contract/http/framed-http.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Clock } from '../../ports/clock.ts'
+import { clientKey } from '../../util/client-key.ts'
 import { createRateLimiter } from '../../util/rate-limiter.ts'
-import { clientKey } from '../rate-limit.ts'
 import type { InnerServer } from './inner-server.ts'
 import { createRequestKeys } from './request-keys.ts'
 

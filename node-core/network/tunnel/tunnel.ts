@@ -26,6 +26,9 @@ interface TunnelDeps extends Pick<SupervisorDeps, 'load' | 'probe'> {
 export interface Tunnel extends Feature<typeof methods> {
   /** The public origin while the tunnel is turned on, also when it is reconnecting. */
   url(): string | undefined
+  status(): TunnelStatus
+  /** Requests any address, to see whether it leads to this node. */
+  readonly probe: TunnelDeps['probe']
   /** `silent`: the address or the provider's server does not answer. `failed`: any other problem. */
   health(): 'off' | 'unknown' | 'answers' | 'silent' | 'failed'
   /** Requests the address again. Never rejects. */
@@ -141,6 +144,8 @@ export function createTunnel({ config, clock, failed }: ContextWith<'clock' | 'c
 
   return {
     url: () => url,
+    status,
+    probe: deps.probe,
     health() {
       const { state, reachability, problem } = status()
       if (state === 'off') return 'off'

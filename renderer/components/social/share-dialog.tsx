@@ -77,7 +77,7 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
   // An edit sends only its changes. Naming the conversation again would add the messages written since it was shared.
   const [base, setBase] = useState<ShareSource>(share ? {} : { region: localRegion(), unchecked: [], ...initial })
   const isEdit = share !== undefined && share.state !== 'draft'
-  const policy: PolicyInput = draft.policy ?? (isEdit ? share.policy : circle ? { circles: [circle] } : {})
+  const policy: PolicyInput = draft.policy ?? (share ? share.policy : circle ? { circles: [circle] } : {})
   const { invite } = draft
   const isExposed = Boolean(policy.public || policy.link || invite)
   const hidesSecrets = isExposed && !(isEdit && (share.policy.public || share.policy.link))

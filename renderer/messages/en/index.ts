@@ -7,6 +7,7 @@ import capture from './capture.json' with { type: 'json' }
 import chat from './chat.json' with { type: 'json' }
 import commands from './commands.json' with { type: 'json' }
 import computer from './computer.json' with { type: 'json' }
+import connect from './connect.json' with { type: 'json' }
 import connection from './connection.json' with { type: 'json' }
 import delta from './delta.json' with { type: 'json' }
 import devices from './devices.json' with { type: 'json' }
@@ -54,6 +55,7 @@ export default {
   ...chat,
   ...commands,
   ...computer,
+  ...connect,
   ...connection,
   ...content,
   ...delta,

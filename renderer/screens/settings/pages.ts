@@ -7,6 +7,7 @@ import {
   MonitorSmartphone,
   Network,
   Palette,
+  Plug,
   ShieldCheck,
   SlidersHorizontal,
   UserRound,
@@ -24,6 +25,7 @@ export const pageIcons = {
   backup: Archive,
   storage: HardDrive,
   api: Bot,
+  connect: Plug,
   advanced: SlidersHorizontal,
 } as const satisfies Partial<Record<SectionId, LucideIcon>>
 export type PageId = keyof typeof pageIcons

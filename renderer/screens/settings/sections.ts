@@ -20,6 +20,7 @@ export const sections = {
   storage: { name: 'settings.storage' },
   status: { name: 'settings.status' },
   api: { name: 'tokens.title' },
+  connect: { name: 'connect.title' },
   hosting: { name: 'hosting.title' },
   advanced: { name: 'settings.advanced' },
 } as const satisfies Record<string, { name: MessageId }>

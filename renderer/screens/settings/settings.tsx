@@ -24,6 +24,7 @@ const screens: Readonly<Record<PageId, ComponentType>> = {
   devices: DevicesSection,
   network: lazy(() => import('../network/network.tsx')),
   api: TokensSection,
+  connect: lazy(() => import('./connect/connect.tsx')),
   privacy: PrivacySection,
   appearance: AppearanceSection,
   advanced: AdvancedSection,

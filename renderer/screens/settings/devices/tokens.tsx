@@ -50,14 +50,15 @@ export function TokensSection() {
   )
 }
 
-function TokenEntry({ token: { id, name, scopes, reads, tags, projects, circles, expires, lastUsed } }: { token: ApiToken }) {
+export function TokenEntry({ token, canRevoke = true }: { token: ApiToken; canRevoke?: boolean }) {
+  const { id, name, scopes, reads, tags, projects, circles, expires, lastUsed, connector } = token
   const text = useText()
   const intl = useIntl()
   const revoke = useRevokeToken()
   const [asking, setAsking] = useState(false)
   const limits = [...tags, ...useProjectNames(projects), ...useCircleNames(circles)]
   return (
-    <Entry name={name} actions={<Button onClick={() => setAsking(true)}>{text('tokens.revoke')}</Button>}>
+    <Entry name={name} actions={canRevoke && <Button onClick={() => setAsking(true)}>{text('tokens.revoke')}</Button>}>
       <EntryFact>
         {intl.formatList(
           scopes.map((scope) => text(`tokens.scope.${scope}`)),
@@ -78,6 +79,7 @@ function TokenEntry({ token: { id, name, scopes, reads, tags, projects, circles,
         )}
         {expires !== null && ` · ${text('tokens.until', { day: intl.formatDate(expires, { dateStyle: 'medium' }) })}`}
       </EntryFact>
+      {connector?.device && <EntryFact>{text('connect.device')}</EntryFact>}
       {asking && (
         <Confirm
           title={name}

@@ -1,0 +1,39 @@
+/** The MCP tools that write. They add to the user's library and drafts, and send nothing. */
+import type { Access } from '../../contract/api/tokens.ts'
+import { VivimError } from '../../contract/errors.ts'
+import { ownText } from '../../library/redaction/index.ts'
+import type { ApiCall } from '../host.ts'
+import { postIdOf, type Tools } from './results.ts'
+
+const folded = (name: string): string => name.normalize('NFKC').toLowerCase()
+
+export function createWritingTools(
+  call: ApiCall,
+  access: Access & { folder?: string | undefined },
+): Pick<Tools, 'draft_share' | 'save_snippet'> {
+  /** Undefined unless exactly one circle has the name. The assistant is not told, so it cannot find out the circles' names. */
+  async function circleNamed(name: string): Promise<string | undefined> {
+    const { items } = await call('circles.list', { limit: 200 })
+    const [first, second] = items.filter(
+      (one) => one.state === 'active' && one.can.includes('share') && folded(one.name) === folded(name),
+    )
+    return second ? undefined : first?.id
+  }
+
+  return {
+    async save_snippet({ messages, text, title }) {
+      // The tag and `withSessions` keep the snippet within this assistant's limits, so that it can find and share it.
+      const placing = { title, tags: access.tags.slice(0, 1), withSessions: access.reads === 'sessions', folder: access.folder }
+      if (text && !messages) return { conversation: (await call('library.capture', { text, ...placing })).id }
+      if (text || !messages) throw new VivimError('bad-request', 'Give either messages or text.')
+      return { conversation: (await call('library.save-retold', { messages, retoldBy: access.name, ...placing })).id }
+    },
+
+    async draft_share({ items, comment, circle: name }) {
+      const circle = name && (await circleNamed(name))
+      const audience = circle ? { policy: { circles: [circle] } } : {}
+      const { id } = await call('shares.create', { items, comment, ...audience, unchecked: [], draft: true })
+      return { draft: postIdOf(id), status: ownText`Not sent. Ask the user to review the draft among their shares in VIVIM.` }
+    },
+  }
+}

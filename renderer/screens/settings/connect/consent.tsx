@@ -1,0 +1,50 @@
+import { Dialog, DialogHeading } from '@ariakit/react'
+import { useState } from 'react'
+import type { ConnectorRequest } from '../../../../node-core/contract/api/connectors.ts'
+import type { AssistantReads } from '../../../../node-core/contract/api/fields.ts'
+import { useText } from '../../../app/language/language.tsx'
+import { ReadsChoice } from '../../../components/assistants/reads-choice.tsx'
+import { Button } from '../../../components/button.tsx'
+import { ErrorNotice } from '../../../components/notice.tsx'
+import dialog from '../../../components/overlays/dialog.module.css'
+import { useChangeConnectors } from '../../../queries/connectors.ts'
+import { Option } from '../../pair/option.tsx'
+import css from './connect.module.css'
+
+/** Asks whether an app gets access, and to what. */
+export function Consent(props: { number: string; request: ConnectorRequest; approved(): void; close(): void }) {
+  const { number, request, close } = props
+  const text = useText()
+  const [reads, setReads] = useState<AssistantReads>('sessions')
+  const [save, setSave] = useState(false)
+  const answer = useChangeConnectors('connectors.answer')
+  // The approval ends the ten minutes and so unmounts this dialog, after which `mutate` would call nothing back.
+  const approve = (): void => void answer.mutateAsync({ number, approve: true, reads, save }).then(props.approved, () => {})
+  return (
+    <Dialog open onClose={close} className={dialog.dialog} backdrop={<div className={dialog.backdrop} />}>
+      <DialogHeading className={dialog.heading}>{text('connect.ask')}</DialogHeading>
+      <dl className={css.request}>
+        <dt>{text('connect.ask.host')}</dt>
+        <dd>
+          <bdi>{request.local ? text('connect.ask.local', { host: request.host }) : request.host}</bdi>
+        </dd>
+        <dt>{text('connect.ask.name')}</dt>
+        <dd>
+          <bdi>{request.name}</bdi>
+        </dd>
+      </dl>
+      <p>{text('connect.ask.own')}</p>
+      <ReadsChoice value={reads} change={setReads} />
+      <Option label={text('connect.save')} more={text('connect.save.more')} checked={save} change={setSave} />
+      {answer.error && <ErrorNotice error={answer.error} />}
+      <div className={dialog.actions}>
+        <Button disabled={answer.isPending} onClick={() => answer.mutate({ number, approve: false }, { onSuccess: close })}>
+          {text('connect.refuse')}
+        </Button>
+        <Button kind="primary" disabled={answer.isPending} onClick={approve}>
+          {text('connect.allow')}
+        </Button>
+      </div>
+    </Dialog>
+  )
+}

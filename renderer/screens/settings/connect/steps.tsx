@@ -1,0 +1,77 @@
+import { useState } from 'react'
+import { useIntl } from 'react-intl'
+import { claudeLink, connectors } from '../../../../node-core/contract/api/connectors.ts'
+import { isVivimError } from '../../../../node-core/contract/errors.ts'
+import { useText } from '../../../app/language/language.tsx'
+import { Button } from '../../../components/button.tsx'
+import { CopyButton } from '../../../components/copy-button.tsx'
+import fields from '../../../components/forms/fields.module.css'
+import { handleSubmit } from '../../../components/forms/handle-submit.ts'
+import { ErrorNotice, Notice } from '../../../components/notice.tsx'
+import { HelpText } from '../../../components/parts.tsx'
+import { useWrite } from '../../../queries/api.ts'
+import css from './connect.module.css'
+import { Consent } from './consent.tsx'
+
+/** Japanese and Arabic keyboards type digits of their own. */
+const digitsIn = (typed: string): string =>
+  typed
+    .normalize('NFKC')
+    .replace(/[٠-٩۰-۹]/g, (digit) => String(digit.charCodeAt(0) % 16))
+    .replace(/\D/g, '')
+
+/** What to do during the ten minutes: add the address in the app, and enter the number that its page shows. */
+export function Steps({ url, until, approved }: { url: string; until: number; approved(): void }) {
+  const text = useText()
+  const intl = useIntl()
+  const [typed, setTyped] = useState('')
+  const find = useWrite(connectors['connectors.find'], { gcTime: 0 })
+  const number = digitsIn(typed)
+  function close(): void {
+    find.reset()
+    setTyped('')
+  }
+  return (
+    <>
+      <ol className={css.list}>
+        <li>
+          <p>{text('connect.step.add')}</p>
+          <div className={css.row}>
+            <code dir="ltr">{url}</code>
+            <CopyButton content={url} />
+          </div>
+          <a href={claudeLink(url)} target="_blank" rel="noopener noreferrer">
+            {text('connect.step.claude')}
+          </a>
+          <HelpText>{text('connect.step.chatgpt')}</HelpText>
+        </li>
+        <li>
+          <form autoComplete="off" onSubmit={handleSubmit(() => find.mutate({ number }))}>
+            <p>{text('connect.step.number')}</p>
+            <div className={css.row}>
+              <input
+                className={`${fields.field} ${css.number}`}
+                aria-label={text('connect.number')}
+                dir="ltr"
+                inputMode="numeric"
+                maxLength={12}
+                value={typed}
+                onChange={({ target }) => setTyped(target.value)}
+              />
+              <Button kind="primary" type="submit" disabled={number.length !== 8 || find.isPending}>
+                {text('address.continue')}
+              </Button>
+            </div>
+          </form>
+          {isVivimError(find.error, 'not-found') ? (
+            <Notice kind="danger">{text('connect.number.unknown')}</Notice>
+          ) : (
+            find.error && <ErrorNotice error={find.error} />
+          )}
+          <HelpText>{text('connect.until', { time: intl.formatTime(until) })}</HelpText>
+        </li>
+      </ol>
+      {find.data && <Consent number={find.variables.number} request={find.data} approved={approved} close={close} />}
+    </>
+  )
+}
