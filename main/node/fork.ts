@@ -1,6 +1,6 @@
 /** Starts the node in an Electron utility process. */
 import { utilityProcess } from 'electron'
-import { serveModelProcess } from './model-process.ts'
+import { serveHelperProcesses } from './helper-processes.ts'
 import type { Child } from './node-process.ts'
 import { createSafeWriter } from './safe-writer.ts'
 
@@ -19,7 +19,7 @@ export function forkNode(entry: string): Child {
   for (const stream of [child.stdout, child.stderr]) stream?.setEncoding('utf8').on('data', outlet)
   // An unhandled fatal V8 error would throw in the app. Drop it: `exit` follows, and its report contains the environment.
   child.on('error', () => undefined)
-  serveModelProcess(child, entry)
+  serveHelperProcesses(child, entry)
   return {
     post: (message) => child.postMessage(message),
     onMessage: (listener) => void child.on('message', listener),

@@ -14,7 +14,7 @@ import { createChecker, formatSelfTest, type PartResult, selfTestReport } from '
 import { createApp, type SystemServices } from '../app.ts'
 import { checkOsKeychain } from '../keys/self-test.ts'
 import { createLaunchQueue } from '../lifetime/launch-queue.ts'
-import { serveModelProcess } from '../node/model-process.ts'
+import { serveHelperProcesses } from '../node/helper-processes.ts'
 
 const POLL_MS = 100
 const MCP_REQUESTS = [
@@ -54,7 +54,7 @@ async function testInUtilityProcess(env: NodeJS.ProcessEnv, signal: AbortSignal)
   })
   child.on('error', () => undefined)
   child.stderr?.resume()
-  serveModelProcess(child, entry)
+  serveHelperProcesses(child, entry)
   const exited = new Promise<number>((resolve) => child.once('exit', resolve))
   signal.addEventListener('abort', () => child.kill())
   const lines = child.stdout && createInterface({ input: child.stdout })

@@ -2,7 +2,10 @@
 import { getCompileCacheDir } from 'node:module'
 import { dirname } from 'node:path'
 
-export function threadEnvironment(): NodeJS.ProcessEnv {
+export function compileCacheFolder(): string | undefined {
   const cache = getCompileCacheDir()
-  return cache ? { ...process.env, NODE_COMPILE_CACHE: dirname(cache) } : process.env
+  return cache && dirname(cache)
 }
+
+export const threadEnvironment = (cache = compileCacheFolder()): NodeJS.ProcessEnv =>
+  cache ? { ...process.env, NODE_COMPILE_CACHE: cache } : process.env

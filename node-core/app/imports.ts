@@ -17,7 +17,6 @@ import type { LibraryFeature } from './library.ts'
 import { openStaging } from './storage/files.ts'
 import type { StoreWith } from './storage/store.ts'
 import { createImporters } from './workers/importers.ts'
-import { recogniseFiles } from './workers/spawn.ts'
 
 export type Imports = ReturnType<typeof createImports>
 
@@ -97,7 +96,7 @@ export function createImports(
     workPolicy,
     scheduler,
     after: store.after,
-    recognise: recogniseFiles,
+    recognise: importers.recognise,
     free: () => freeBytes(dataDirectory),
     importing: () => jobCounts().some(({ running, waiting }) => running + waiting > 0),
     listen: changeWatcherFactory(config.platform === 'darwin' || config.platform === 'win32'),

@@ -3,7 +3,10 @@ import type { KeyObject } from 'node:crypto'
 import type { Did } from '../contract/ids.ts'
 import type { SealerKeys } from '../crypto/seal.ts'
 
-/** An account's keys. May be passed between threads but must never leave the process. */
+/**
+ * An account's keys. They may be passed between threads. Only those of `app/workers/import-keys.ts` leave the process: to its own
+ * import process, over their private channel, and never in arguments, the environment or a file.
+ */
 export interface OpenAccount {
   readonly id: number
   readonly did: Did

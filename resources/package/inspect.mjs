@@ -17,6 +17,7 @@ const entries = [
   'node/child.js',
   'node/writer.js',
   'node/importer.js',
+  'node/import-process.js',
   'node/search-thread.js',
   'node/model-process.js',
   'node/ort-wasm-simd-threaded.mjs',

@@ -21,7 +21,7 @@ const out = resolve(process.argv[2] ?? join(root, 'out'))
 /** The node's entry points: executables, worker threads and the name model's process. */
 const programs = [
   'bin/*.ts',
-  'app/workers/{writer,importer,recogniser}.ts',
+  'app/workers/{writer,importer,import-process}.ts',
   '**/*-thread.ts',
   'library/redaction/model/model-process.ts',
 ].map((pattern) => `node-core/${pattern}`)

@@ -131,6 +131,7 @@ const statements = {
   'it gets only its own account': ['node-core/account/backup/backup: contains only the signed-in account'],
   'Private content is padded': ['tests/security/padding: pads the encrypted messages'],
   'hold no content, handles, DIDs or client addresses': ['tests/e2e/private-journey: logs no content'],
+  "It never gets the device's signing key": ['node-core/app/workers/import-keys: but not the device’s signing key'],
   'Locked windows hold no session': ['node-core/bin/desktop/window-lock: ends the API session before confirming'],
   'without personal text': ['main/node/scrub: removes user text from a crash report'],
   'Fuses disable run-as-node': ['tests/security/electron-checklist: the Electron fuses disable'],

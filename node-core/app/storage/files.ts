@@ -19,7 +19,7 @@ export const stagingDirectory = (dataDirectory: string): string => join(dataDire
 /** In a cluster, only the process that holds an account can delete its blobs. */
 export async function openBlobs(
   dataDirectory: string,
-  find: (did: Did) => OpenAccount,
+  find: (did: Did) => Pick<OpenAccount, 'blobs' | 'names'>,
   random: RandomBytes,
   cluster?: { shared: SharedStore; primary: Reader },
 ): Promise<Blobs> {
@@ -35,7 +35,7 @@ export async function openBlobs(
 }
 
 /** Staged files are encrypted with the account's blob key, with their name as associated data. */
-export function openStaging(dataDirectory: string, account: OpenAccount, random: RandomBytes): Staging {
+export function openStaging(dataDirectory: string, account: Pick<OpenAccount, 'did' | 'blobs'>, random: RandomBytes): Staging {
   const place = (name: string): string => `staging/${account.did}/${name}`
   return createStaging(
     stagingDirectory(dataDirectory),

@@ -1,14 +1,14 @@
-/** Worker thread that does the heavy work of imports, one at a time. */
+/** Worker thread that does the heavy work of imports, one at a time. It also detects the formats of watched files. */
 
 import { stat } from 'node:fs/promises'
 import { basename } from 'node:path'
+import { serialize } from 'node:v8'
 import { type MessagePort, parentPort } from 'node:worker_threads'
-import { createKeyring } from '../../account/identity/keyring.ts'
 import { systemClock, systemRandom } from '../../adapters/clock.ts'
 import { ensureFree } from '../../adapters/storage-sqlite/free-disk.ts'
-import type { OpenAccount } from '../../base/accounts.ts'
 import type { Writer } from '../../base/writer.ts'
 import { VivimError } from '../../contract/errors.ts'
+import { AesSealer, keyedHash } from '../../crypto/seal.ts'
 import { sessionRecords } from '../../library/imports/incremental/store.ts'
 import { fileStore } from '../../library/imports/intake/file-store.ts'
 import { createIntake } from '../../library/imports/intake/intake.ts'
@@ -16,9 +16,12 @@ import type { StartImport } from '../../library/imports/job.ts'
 import { fileAccess } from '../../library/imports/reading/local.ts'
 import { type Input, openSource } from '../../library/imports/reading/source.ts'
 import { type RunProgress, type RunReport, runImport } from '../../library/imports/run.ts'
+import { recogniseEach } from '../../library/imports/watching/recognise.ts'
+import type { Appended } from '../../log/append.ts'
 import { collect } from '../../util/collect.ts'
 import { openReader, type SharedStore } from '../storage/database.ts'
 import { openBlobs, openStaging, readWholeBlob } from '../storage/files.ts'
+import { eraseKeys, type ImportKeys, openKeys } from './import-keys.ts'
 import { connect, expose } from './rpc.ts'
 
 export interface ImporterData {
@@ -26,7 +29,7 @@ export interface ImporterData {
   shared: SharedStore | undefined
   /** The node's version. */
   version: string
-  account: OpenAccount
+  keys: ImportKeys
   import: Uint8Array
   /** Local paths, selected files in one folder, or a staged upload with its original name. */
   input: StartImport['input']
@@ -35,29 +38,50 @@ export interface ImporterData {
 export type ImporterNotification =
   | { news: 'format'; format: string }
   | { news: 'progress'; progress: RunProgress }
-  | { news: 'seals'; seals: ReturnType<ReturnType<typeof createKeyring>['takeUsed']> }
+  | { news: 'seals'; seals: Parameters<Writer['countSeals']>[0] }
 export interface ImporterThread {
-  run(data: ImporterData, writer: MessagePort): Promise<RunReport>
+  run(data: ImporterData): Promise<RunReport>
   cancel(): Promise<void>
+  recognise: typeof recogniseEach
+}
+/** What the node passes on to its writer, for the account of the running import. */
+export interface ImporterHost extends Pick<Writer, 'write'> {
+  /** Takes the changes from `v8.serialize`, so that only the writer has to read them. */
+  append(changes: Uint8Array): Promise<Appended[]>
+  reserve(count: number): Promise<number>
 }
 
 /** The most bytes of disk that must be free beyond the export's own size. */
 const MARGIN = 64 * 1024 * 1024
 
-/** Smaller buffers are copied faster than they are transferred. */
-const MOVED_FROM = 16 * 1024
-
 const port = parentPort as MessagePort
+const host = connect<ImporterHost>(port, undefined, ([first]) =>
+  first instanceof Uint8Array ? [first.buffer as ArrayBuffer] : [],
+)
+const writer: Pick<Writer, 'append' | 'reserve'> = {
+  append: (_account, changes) => host.append(serialize(changes)),
+  reserve: (_account, count) => host.reserve(count),
+}
 let cancelling = new AbortController()
 const notify = (news: ImporterNotification): void => {
   port.postMessage(news)
 }
 
-async function run(data: ImporterData, writerPort: MessagePort): Promise<RunReport> {
+async function run(data: ImporterData): Promise<RunReport> {
   cancelling = new AbortController()
-  const { account, dataDirectory, shared, version } = data
-  const keyring = createKeyring(systemRandom)
-  keyring.open(account)
+  const { dataDirectory, shared, version } = data
+  const account = openKeys(data.keys)
+  eraseKeys(data.keys)
+  const sealers = { store: AesSealer.from(account.store, systemRandom), search: AesSealer.from(account.search, systemRandom) }
+  const counted = { store: 0, search: 0 }
+  function reportSeals(): void {
+    const used = (['store', 'search'] as const).map((kind) => {
+      const seals = sealers[kind].used - counted[kind]
+      counted[kind] += seals
+      return { account: account.id, kind, number: account[kind].current, seals }
+    })
+    notify({ news: 'seals', seals: used.filter(({ seals }) => seals > 0) })
+  }
   const staging = openStaging(dataDirectory, account, systemRandom)
   await using reader = await openReader(dataDirectory, shared)
   const blobs = await openBlobs(dataDirectory, () => account, systemRandom, shared && { shared, primary: reader })
@@ -66,9 +90,8 @@ async function run(data: ImporterData, writerPort: MessagePort): Promise<RunRepo
   // Stored data is compressed, so the input size is an upper bound. The margin covers the index and its merges.
   const size = source.files.reduce((sum, file) => sum + file.size, 0)
   await ensureFree(dataDirectory, size + Math.min(size, MARGIN))
-  const writer = connect<Writer>(writerPort, undefined, ([, changes]) => batchBuffers(changes))
-  const { write } = writer
-  const keys = keyring.keysOf(account.id)
+  const { write } = host
+  const keys = { sealer: sealers.store, keyed: keyedHash(account.names) }
   const files = fileStore({ account, blobs, reader, write, signal: cancelling.signal })
   const intake = createIntake({
     account,
@@ -76,7 +99,7 @@ async function run(data: ImporterData, writerPort: MessagePort): Promise<RunRepo
     reader,
     writer,
     keys,
-    searchSealer: keyring.searchSealer(account.id),
+    searchSealer: sealers.search,
     random: systemRandom,
     collect,
     readSpilled: (id) => readWholeBlob(blobs, account.did, id),
@@ -103,13 +126,12 @@ async function run(data: ImporterData, writerPort: MessagePort): Promise<RunRepo
       },
       onProgress: (progress) => {
         notify({ news: 'progress', progress })
-        notify({ news: 'seals', seals: keyring.takeUsed() })
+        reportSeals()
       },
     },
     cancelling.signal,
   ).finally(files.settle)
-  notify({ news: 'seals', seals: keyring.takeUsed() })
-  writerPort.close()
+  reportSeals()
   return report
 
   async function openInput(input: ImporterData['input']): Promise<Input[]> {
@@ -117,18 +139,6 @@ async function run(data: ImporterData, writerPort: MessagePort): Promise<RunRepo
     if (input.within === undefined) return await Promise.all(input.paths.map(openPath))
     return [{ kind: 'files', folder: input.within, paths: input.paths }]
   }
-}
-
-/** The large buffers of an append's batches. The importer never reads them again: after a conflict it encodes afresh. */
-function batchBuffers(changes: unknown): Set<ArrayBuffer> {
-  const buffers = new Set<ArrayBuffer>()
-  const visit = (value: unknown): void => {
-    if (value instanceof Uint8Array) {
-      if (value.length >= MOVED_FROM && value.length === value.buffer.byteLength) buffers.add(value.buffer as ArrayBuffer)
-    } else if (typeof value === 'object' && value !== null) for (const inner of Object.values(value)) visit(inner)
-  }
-  if (Array.isArray(changes)) visit(changes.filter((change) => 'encoded' in change))
-  return buffers
 }
 
 async function openPath(path: string): Promise<Input> {
@@ -140,6 +150,7 @@ async function openPath(path: string): Promise<Input> {
 
 expose(port, {
   run,
+  recognise: recogniseEach,
   cancel: async () => {
     cancelling.abort(new VivimError('cancelled'))
   },

@@ -1,104 +1,141 @@
-/** Runs each import in a thread of its own. The thread that read one watched session waits a while for its next change. */
-import { MessageChannel, Worker } from 'node:worker_threads'
-import { threadEnvironment } from '../../adapters/compile-cache.ts'
+/**
+ * Runs each import in a thread of its own, and a large one in a process, because the C allocator keeps what a thread has freed.
+ * The importer that read one watched session, or recognized files, waits a while for the next work.
+ */
+import { stat } from 'node:fs/promises'
+import { join } from 'node:path'
 import type { OpenAccount } from '../../base/accounts.ts'
 import { MINUTE } from '../../contract/durations.ts'
-import { VivimError } from '../../contract/errors.ts'
-import { importReason } from '../../contract/library/import-reasons.ts'
 import type { RunningImport, StartImport } from '../../library/imports/job.ts'
 import type { RunReport } from '../../library/imports/run.ts'
-import { threadEntry } from './entry.ts'
-import type { ImporterData, ImporterNotification, ImporterThread } from './importer.ts'
-import { connect } from './rpc.ts'
+import type { Recognised } from '../../library/imports/watching/rules.ts'
+import { collect } from '../../util/collect.ts'
+import { stagingDirectory } from '../storage/files.ts'
+import { eraseKeys, exportKeys } from './import-keys.ts'
+import type { ImporterData, ImporterHost, ImporterNotification } from './importer.ts'
+import { type ImporterHandle, importerInProcess, importerInThread } from './importer-handle.ts'
+import type { ImportKind } from './importer-worker.ts'
+import { expose } from './rpc.ts'
 import { isNotification } from './spawn.ts'
 import type { WriterThread } from './writer.ts'
 
-/** Heap limit in MB. Fits a large conversation; a runaway import kills only its own thread. */
-const HEAP = 512
-/** Young generation in MB. For an export, 24 is 5% slower and 48 uses 60 MB more. Sessions are no faster with more than 12. */
-const YOUNG = { export: 32, sessions: 12 }
+/** From this size on, an import gets a process. An export is usually compressed. */
+const LARGE_BYTES: Record<ImportKind, number> = { export: 4 << 20, sessions: 16 << 20 }
+/** A relayed batch leaves buffers but little heap, so V8 sees no reason to free them. */
+const COLLECTED_FROM_BYTES = 256 << 10
 const KEPT_MS = MINUTE
 /** A fork is read with the few threads that it inherits. More than that is a whole folder. */
 const MAX_UNCHANGED = 3
 
-interface Thread {
-  worker: Worker
-  importer: ImporterThread
-  crash?: Error
+interface Importer extends ImporterHandle {
+  /** The import that it runs, or ran last. */
+  run?: StartImport
 }
 export interface Importers {
   start(account: OpenAccount, run: StartImport): RunningImport
-  /** Ends the waiting thread, whose memory may hold an account's keys. */
+  /** Detects file formats in an importer, so that a malformed file cannot crash the node. */
+  recognise(folder: string, paths: readonly string[]): Promise<Recognised[]>
+  /** Ends the waiting importer, whose memory may hold an account's keys. */
   release(): Promise<void>
 }
 
-function startThread(input: StartImport['input']): Thread {
-  const isExport = 'staged' in input || input.paths.every((path) => /\.(?:zip|json)$/i.test(path))
-  const worker = new Worker(threadEntry('importer'), {
-    name: 'importer',
-    env: threadEnvironment(),
-    resourceLimits: { maxOldGenerationSizeMb: HEAP, maxYoungGenerationSizeMb: YOUNG[isExport ? 'export' : 'sessions'] },
-  })
-  const thread: Thread = { worker, importer: connect(worker, new Promise((resolve) => worker.once('exit', resolve))) }
-  worker.on('error', (error) => {
-    thread.crash = error
-  })
-  return thread
-}
+const kindOf = (input: StartImport['input']): ImportKind =>
+  'staged' in input || input.paths.every((path) => /\.(?:zip|json)$/i.test(path)) ? 'export' : 'sessions'
 
-const explained = (crash: Error): Error =>
-  'code' in crash && crash.code === 'ERR_WORKER_OUT_OF_MEMORY'
-    ? new VivimError('import-too-large', 'One conversation is larger than the memory set aside for imports.', {
-        cause: crash,
-        fault: { ref: '', reason: importReason('memory') },
-      })
-    : crash
+/** A folder counts as large. The import itself reports a missing file. */
+async function isLarge(dataDirectory: string, input: StartImport['input']): Promise<boolean> {
+  const [folder = '', paths] = 'staged' in input ? [stagingDirectory(dataDirectory), [input.staged]] : [input.within, input.paths]
+  let room = LARGE_BYTES[kindOf(input)]
+  for (const path of paths) {
+    const found = await stat(join(folder, path)).catch(() => undefined)
+    room -= found?.size ?? 0
+    if (room <= 0 || found?.isDirectory()) return true
+  }
+  return false
+}
 
 export function createImporters(
   node: Pick<ImporterData, 'dataDirectory' | 'shared' | 'version'>,
   writer: WriterThread,
 ): Importers {
-  let waiting: { thread: Thread; account: number; timer: NodeJS.Timeout } | undefined
+  let waiting: { importer: Importer; timer: NodeJS.Timeout } | undefined
 
-  function take(): Thread | undefined {
-    const { thread, timer } = waiting ?? {}
+  function take(): Importer | undefined {
+    const { importer, timer } = waiting ?? {}
     clearTimeout(timer)
     waiting = undefined
-    return thread
+    return importer
   }
-  const release = async (): Promise<void> => void (await take()?.worker.terminate())
+  const release = async (): Promise<void> => void (await take()?.end())
 
-  function start(account: OpenAccount, { import: id, input, answer, onFormat, onProgress }: StartImport): RunningImport {
-    const thread = (waiting?.account === account.id && !waiting.thread.crash && take()) || startThread(input)
-    const { worker, importer } = thread
-    const { port1, port2 } = new MessageChannel()
-    let isOver = false
-    function onMessage(message: unknown): void {
+  function serve(importer: Importer): Importer {
+    const account = (): number => importer.run?.account.id ?? 0
+    expose(importer.port, {
+      append: (changes) =>
+        writer.appendSerialized(account(), changes).finally(() => changes.length >= COLLECTED_FROM_BYTES && collect('young')),
+      reserve: (count) => writer.reserve(account(), count),
+      write: (queries) => writer.write(queries),
+    } satisfies ImporterHost)
+    importer.port.on('message', (message) => {
       if (!isNotification<ImporterNotification>(message)) return
-      if (message.news === 'format') onFormat(message.format)
-      else if (message.news === 'progress') onProgress(message.progress)
+      if (message.news === 'format') importer.run?.onFormat(message.format)
+      else if (message.news === 'progress') importer.run?.onProgress(message.progress)
       else if (message.seals.length > 0) writer.countSeals(message.seals).catch(() => {})
-    }
-    async function run(): Promise<RunReport> {
-      worker.on('message', onMessage)
-      try {
-        const [, report] = await Promise.all([
-          writer.connect(port1),
-          importer.run({ ...node, account, import: id, input, answer }, port2),
-        ])
-        const { imported, updated, unchanged } = report.conversations
-        if ('within' in input && imported + updated <= 1 && unchanged <= MAX_UNCHANGED)
-          waiting ??= { thread, account: account.id, timer: setTimeout(release, KEPT_MS) }
-        return report
-      } catch (error) {
-        throw thread.crash ? explained(thread.crash) : error
-      } finally {
-        isOver = true
-        worker.off('message', onMessage)
-        if (waiting?.thread !== thread) await worker.terminate()
-      }
-    }
-    return { done: run(), cancel: () => void (isOver || importer.cancel().catch(() => {})) }
+    })
+    return importer
   }
-  return { start, release }
+
+  /** `work` may ask to keep the importer. */
+  async function lend<T>(importer: Importer, work: (keep: () => void) => Promise<T>): Promise<T> {
+    try {
+      return await work(() => {
+        waiting ??= { importer, timer: setTimeout(release, KEPT_MS) }
+      })
+    } catch (error) {
+      throw importer.crash() ?? error
+    } finally {
+      if (waiting?.importer !== importer) await importer.end()
+    }
+  }
+
+  async function importerFor({ account, input }: StartImport): Promise<Importer> {
+    const needsProcess = await isLarge(node.dataDirectory, input)
+    const kept = take()
+    const isOwn = (kept?.run?.account.id ?? account.id) === account.id
+    if (kept && isOwn && !kept.crash() && (kept.isProcess || !needsProcess)) return kept
+    await kept?.end()
+    return serve((needsProcess ? importerInProcess : importerInThread)(kindOf(input)))
+  }
+
+  function start(account: OpenAccount, run: StartImport): RunningImport {
+    const { import: id, input, answer } = run
+    const chosen = importerFor(run)
+    let isOver = false
+    const done = chosen.then((importer) =>
+      lend(importer, async (keep): Promise<RunReport> => {
+        importer.run = run
+        const keys = exportKeys(account)
+        const running = importer.importer.run({ ...node, keys, import: id, input, answer })
+        eraseKeys(keys)
+        const report = await running.finally(() => {
+          isOver = true
+        })
+        const { imported, updated, unchanged } = report.conversations
+        if ('within' in input && imported + updated <= 1 && unchanged <= MAX_UNCHANGED) keep()
+        return report
+      }),
+    )
+    const cancel = (): Promise<unknown> => chosen.then(({ importer }) => (isOver ? undefined : importer.cancel()))
+    return { done, cancel: () => void cancel().catch(() => {}) }
+  }
+
+  function recognise(folder: string, paths: readonly string[]): Promise<Recognised[]> {
+    const importer = (!waiting?.importer.crash() && take()) || serve(importerInThread('sessions'))
+    return lend(importer, async (keep) => {
+      const found = await importer.importer.recognise(folder, paths)
+      keep()
+      return found
+    })
+  }
+  return { start, recognise, release }
 }

@@ -1,9 +1,11 @@
-/** RPC between this process's threads over a message port. Preserves `VivimError` codes. */
-import { MessagePort, type Worker } from 'node:worker_threads'
+/** RPC over a message port, between threads or with an import's process. Preserves `VivimError` codes. */
 import { type ErrorCode, isVivimError, VivimError } from '../../contract/errors.ts'
 import type { ImportFault } from '../../contract/library/import-reasons.ts'
 
-type Port = Pick<MessagePort | Worker, 'postMessage'> & { on(event: 'message', listener: (message: unknown) => void): unknown }
+export interface Port {
+  postMessage(message: unknown, moved?: ArrayBuffer[]): void
+  on(event: 'message', listener: (message: unknown) => void): unknown
+}
 // biome-ignore lint/suspicious/noExplicitAny: any function of promises; each side's interface types the calls
 type Methods = Record<string, (...args: any[]) => Promise<unknown>>
 
@@ -88,16 +90,10 @@ export function connect<T extends object>(
               }
               const call = next++
               open.set(call, { resolve, reject })
-              port.postMessage({ call, method: String(method), args } satisfies Call, [
-                ...portsIn(args),
-                ...(moved?.(args) ?? []),
-              ])
+              port.postMessage({ call, method: String(method), args } satisfies Call, [...(moved?.(args) ?? [])])
             }),
   })
 }
-
-/** Ports cannot be cloned. */
-const portsIn = (args: readonly unknown[]): MessagePort[] => args.filter((arg) => arg instanceof MessagePort)
 
 const failureOf = (error: unknown): Failure => ({
   code: isVivimError(error) ? error.code : null,

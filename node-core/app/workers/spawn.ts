@@ -1,10 +1,8 @@
-/** Starts the worker threads. */
+/** Starts the writer thread. */
 import { Worker } from 'node:worker_threads'
 import { threadEnvironment } from '../../adapters/compile-cache.ts'
 import { VivimError } from '../../contract/errors.ts'
-import type { Recognised } from '../../library/imports/watching/rules.ts'
 import { threadEntry } from './entry.ts'
-import type { RecogniserData, RecogniserThread } from './recogniser.ts'
 import { connect } from './rpc.ts'
 import type { WriterData, WriterNotification, WriterThread } from './writer.ts'
 
@@ -57,31 +55,6 @@ export function spawnWriter(data: WriterData, entry = threadEntry('writer')): Wa
     return { writer, closed, terminate }
   }
   return { open, terminate }
-}
-
-/** Heap limit for format detection in MB. Ample for entry names and file headers. */
-const RECOGNISER_HEAP = 256
-
-/** Detects file formats in a separate thread, so a malformed file cannot crash the node. */
-export async function recogniseFiles(folder: string, paths: readonly string[]): Promise<Recognised[]> {
-  const worker = new Worker(threadEntry('recogniser'), {
-    workerData: { folder, paths } satisfies RecogniserData,
-    name: 'recogniser',
-    env: threadEnvironment(),
-    resourceLimits: { maxOldGenerationSizeMb: RECOGNISER_HEAP },
-  })
-  const exited = new Promise<void>((resolve) => {
-    worker.once('exit', () => {
-      resolve()
-    })
-  })
-  // The worker's exit rejects the pending call.
-  worker.on('error', () => {})
-  try {
-    return await connect<RecogniserThread>(worker, exited).run()
-  } finally {
-    await worker.terminate()
-  }
 }
 
 export const isNotification = <N extends { news: string }>(message: unknown): message is N =>

@@ -1,4 +1,5 @@
 /** The writer thread: opens the store and serves calls from the other threads. */
+import { deserialize } from 'node:v8'
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads'
 import { systemClock, systemRandom } from '../../adapters/clock.ts'
 import type { Background } from '../../adapters/storage-sqlite/holder.ts'
@@ -125,11 +126,9 @@ const methods = {
   },
   mergeSearch: async (account: number, purge: boolean) => (await opened).mergeSearch(account, purge).finally(freeBuffers),
   resume: async () => resume(),
-  connect: async (other: MessagePort) => {
-    const writer = await opened
-    const append: Writer['append'] = (...args) => writer.append(...args).finally(freeBuffers)
-    expose(other, { ...writer, append })
-  },
+  /** `append` for an importer, whose changes come from `v8.serialize`. */
+  appendSerialized: async (account: number, changes: Uint8Array) =>
+    (await opened).append(account, deserialize(changes)).finally(freeBuffers),
 }
 export type WriterThread = Writer & typeof methods
 expose(

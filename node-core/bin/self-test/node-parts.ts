@@ -84,8 +84,9 @@ export async function checkNode(checker: Checker, folder: string, page: string |
   await check('import', ['node'], async (signal) => {
     const name = 'conversations.json'
     await writeFile(join(folder, name), sampleExport())
-    const { recogniseFiles } = await import('../../app/workers/spawn.ts')
-    const [recognised] = await recogniseFiles(folder, [name])
+    // The sample is too small to get a process by itself.
+    const { importer, end } = (await import('../../app/workers/importer-handle.ts')).importerInProcess('export')
+    const [recognised] = await importer.recognise(folder, [name]).finally(end)
     expect(recognised?.format === 'claude', 'The sample’s format was not recognized.')
     const run = { import: (await author.call('imports.open', { paths: [join(folder, name)] }, signal)).id }
     for await (const { event } of author.events('imports.events', run, signal)) if (event === 'done') break

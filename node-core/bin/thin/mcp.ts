@@ -1,5 +1,4 @@
 /** The MCP server of `vivim mcp`. It describes its tools by itself, and passes each call to the node. */
-import { setTimeout as wait } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { switchedCircles } from '../../assistants/tools/circles.ts'
 import { attempt } from '../../contract/attempt.ts'
@@ -16,9 +15,6 @@ import { type McpOptions, SESSION_TOOL, TOOL_CALLS_PATH, type ToolCall } from '.
 import { mcpListing } from './mcp-listing.ts'
 import { connectToNode, send } from './request.ts'
 import { hasStore, isCluster, usesNetwork } from './settings.ts'
-
-/** Codex leaves a slowly starting server out of its first request. */
-const CIRCLES_WAIT_MS = 500
 
 const sessionTool = {
   name: SESSION_TOOL,
@@ -51,21 +47,12 @@ export async function runThinMcp(place: Place, args: readonly string[], signal: 
   return await serveMcp({ place, write, client, limits, circles: [] }, { input: standardInput(), output: process.stdout }, signal)
 }
 
-/**
- * Whether a project's page may have opened its circle to assistants. Not every client asks for the tools a second time, or waits
- * for the store to open. So only a node that is already online is asked, and otherwise anyone who uses the network may have a
- * team. Each call checks the switch.
- */
-async function mayHaveSwitchedCircles({ place, account, limits }: McpOptions, signal: AbortSignal): Promise<boolean> {
-  if (limits.tags.length + limits.projects.length > 0) return false
-  async function ask(): Promise<boolean | undefined> {
-    const node = await connectToNode(place, ['node'])
-    const page = node && JSON.parse(await send(node, { path: '/api/v1/projects?private=false', account, signal }))
-    return page && switchedCircles(page.items).length > 0
-  }
-  // A failure is reported by the first tool call.
-  const answer = await Promise.race([ask().catch(() => undefined), wait(CIRCLES_WAIT_MS, undefined, { ref: false })])
-  return answer ?? usesNetwork(place)
+/** Whether a running node says that a project's page has opened its circle to assistants. A failure is reported by the first call. */
+async function hasSwitchedCircles({ place, account }: McpOptions, signal: AbortSignal): Promise<boolean> {
+  const node = await connectToNode(place, ['node'])
+  if (!node) return false
+  const page = JSON.parse(await send(node, { path: '/api/v1/projects?private=false', account, signal }))
+  return switchedCircles(page.items).length > 0
 }
 
 async function callTool(given: McpOptions, call: ToolCall, signal: AbortSignal): Promise<string> {
@@ -81,16 +68,27 @@ async function callTool(given: McpOptions, call: ToolCall, signal: AbortSignal):
 }
 
 export async function serveMcp(given: McpOptions, { input, output }: Omit<Streams, 'errors'>, stopping: AbortSignal): Promise<0> {
-  const { place, write, client = '', circles, open } = given
+  const { place, write, client = '', circles, limits, open } = given
   const { instructions, protocolVersions, sharedTools, clientsWithSessions } = mcpListing
   const ended = new AbortController()
   const signal = AbortSignal.any([stopping, ended.signal])
   const exclusive = createLock()
-  const listed = Promise.resolve(circles.length > 0 || mayHaveSwitchedCircles(given, signal)).then((hasCircles) =>
+  const isLimited = limits.tags.length + limits.projects.length > 0
+  // Codex leaves a slow server out of its first request, and not every client asks for the tools again. So anyone who uses the
+  // network may have a team. Each call checks the switch.
+  let mayShare = circles.length > 0 || (!isLimited && usesNetwork(place))
+  let isListed = false
+  const listed = () =>
     [...mcpListing.tools, ...(clientsWithSessions.includes(client) ? [sessionTool] : [])].filter(
-      ({ name, annotations }) => (write || annotations?.readOnlyHint) && (hasCircles || !sharedTools.includes(name)),
-    ),
-  )
+      ({ name, annotations }) => (write || annotations?.readOnlyHint) && (mayShare || !sharedTools.includes(name)),
+    )
+  /** A node can also be online by its command line, or as a server. */
+  async function askNode(): Promise<void> {
+    if (mayShare || isLimited || !(await hasSwitchedCircles(given, signal))) return
+    mayShare = true
+    if (isListed) output.write(`${JSON.stringify({ jsonrpc: '2.0', method: 'notifications/tools/list_changed' })}\n`)
+  }
+  const nodeAsked = askNode().catch(() => {})
   let name = 'vivim mcp'
   let isStarted = false
 
@@ -106,7 +104,8 @@ export async function serveMcp(given: McpOptions, { input, output }: Omit<Stream
 
   /** A failure is a result that the model can read, not a protocol error. */
   async function reply({ name: asked, arguments: input = {} }: Record<string, unknown>): Promise<object> {
-    const tool = (await listed).find((one) => one.name === asked)
+    if (sharedTools.includes(String(asked))) await nodeAsked
+    const tool = listed().find((one) => one.name === asked)
     try {
       if (!tool) throw new VivimError('not-found', `There is no tool “${String(asked).slice(0, 60)}”.`)
       const folder = tool.name === 'save_snippet' ? knownFolder() : undefined
@@ -130,17 +129,17 @@ export async function serveMcp(given: McpOptions, { input, output }: Omit<Stream
             .slice(0, 200) || name
         return {
           protocolVersion: protocolVersions.find((one) => one === protocolVersion) ?? protocolVersions[0],
-          capabilities: { tools: {} },
+          capabilities: { tools: { listChanged: true } },
           serverInfo: { name: 'vivim', version: findVersion(place.programFolder) },
           instructions,
         }
       },
       'ping': () => ({}),
-      async 'tools/list'() {
-        const tools = await listed
+      'tools/list'() {
+        isListed = true
         // The answer goes out first.
         setImmediate(startNodeOnce)
-        return { tools }
+        return { tools: listed() }
       },
       'tools/call': reply,
     },

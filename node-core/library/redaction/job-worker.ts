@@ -1,7 +1,7 @@
 /** A thread or process that does one job at a time. It starts on demand, and ends when it has been idle. */
 import { type ErrorCode, isVivimError, VivimError } from '../../contract/errors.ts'
 import { createLock } from '../../util/lock.ts'
-import { onJobs, type Runner, type RunnerEvents } from './runners.ts'
+import { onJobs, type Runner, type RunnerEvents } from '../../util/runners.ts'
 
 /** `crash` is an unexpected error, or the reason why no answer came. */
 type Answer<Result> = { result: Result } | { code: ErrorCode; detail: string | undefined } | { crash: unknown }

@@ -32,6 +32,6 @@ export const inlineWriter =
       onCommit: (account, contentOnly = false, records, midImport = false) =>
         notify({ news: 'commit', account, contentOnly, records, midImport }),
     })
-    const thread = { ...writer, ready: async () => {}, resume: async () => {}, connect: unsupported }
+    const thread = { ...writer, ready: async () => {}, resume: async () => {}, appendSerialized: unsupported }
     return { writer: thread, closed: Promise.resolve(0), terminate: writer.close }
   }

@@ -1,0 +1,60 @@
+/** The node's side of one importer, which runs in a thread or in a process of its own. */
+import { EventEmitter } from 'node:events'
+import { compileCacheFolder } from '../../adapters/compile-cache.ts'
+import { VivimError } from '../../contract/errors.ts'
+import { importReason } from '../../contract/library/import-reasons.ts'
+import { startProcess } from '../../util/runners.ts'
+import { threadEntry } from './entry.ts'
+import type { ImporterThread } from './importer.ts'
+import { type CrashNotification, type ImportKind, type ProcessStart, startImporterThread } from './importer-worker.ts'
+import { connect, type Port } from './rpc.ts'
+import { isNotification } from './spawn.ts'
+
+export interface ImporterHandle {
+  readonly isProcess: boolean
+  readonly port: Port
+  /** Its calls fail once it has ended. */
+  readonly importer: ImporterThread
+  /** Why it ended by itself, if it has. */
+  crash(): Error | undefined
+  end(): Promise<unknown>
+}
+
+const explained = (crash: Error): Error =>
+  'code' in crash && crash.code === 'ERR_WORKER_OUT_OF_MEMORY'
+    ? new VivimError('import-too-large', 'One conversation is larger than the memory set aside for imports.', {
+        cause: crash,
+        fault: { ref: '', reason: importReason('memory') },
+      })
+    : crash
+
+export function importerInThread(kind: ImportKind): ImporterHandle {
+  const worker = startImporterThread(kind)
+  let crash: Error | undefined
+  worker.on('error', (error: Error) => {
+    crash = explained(error)
+  })
+  const importer = connect<ImporterThread>(worker, new Promise((resolve) => worker.once('exit', resolve)))
+  return { isProcess: false, port: worker, importer, crash: () => crash, end: () => worker.terminate() }
+}
+
+export function importerInProcess(kind: ImportKind): ImporterHandle {
+  const messages = new EventEmitter()
+  const ended = Promise.withResolvers<void>()
+  let crash: Error | undefined
+  function onExit(cause: unknown): void {
+    crash ??= cause instanceof Error ? explained(cause) : new Error('The import’s process ended.')
+    ended.resolve()
+  }
+  const runner = startProcess('import-process', threadEntry('import-process'), {
+    onExit,
+    onAnswer(message) {
+      if (!isNotification<CrashNotification>(message) || message.news !== 'crash') messages.emit('message', message)
+      else onExit(Object.assign(new Error('The importer crashed.'), message))
+    },
+  })
+  runner.post({ kind, cache: compileCacheFolder() } satisfies ProcessStart)
+  const port: Port = { postMessage: (message: unknown) => void runner.post(message), on: (...listen) => messages.on(...listen) }
+  const end = (): Promise<unknown> => runner.end().finally(ended.resolve)
+  return { isProcess: true, port, importer: connect(port, ended.promise), crash: () => crash, end }
+}
