@@ -1,7 +1,9 @@
 /** Offline equivalents of the node's listing, filtering and facet counts. */
+
 import type { z } from 'zod'
 import type { conversations } from '../../node-core/contract/api/library/conversations.ts'
 import type { Cursor } from '../../node-core/contract/ids.ts'
+import { lastMessageOf } from '../../node-core/contract/library/last-message.ts'
 import type { Output } from '../../node-core/contract/method.ts'
 import type { Head } from './cache.ts'
 
@@ -22,7 +24,7 @@ export function matchesFilters(head: Head, filters: Filters): boolean {
     )
   )
     return false
-  if (from !== undefined && (head.updated ?? 0) < from) return false
+  if (from !== undefined && (lastMessageOf(head) ?? 0) < from) return false
   if (to !== undefined && (head.created ?? 0) >= to) return false
   if (filters.import !== undefined && !head.imports.includes(filters.import)) return false
   return (['archived', 'starred', 'inferred', 'private'] as const).every(
@@ -37,7 +39,8 @@ const folded = (name: string): string => name.normalize('NFKC').toLowerCase()
 export function listCached(heads: readonly Head[], input: z.output<List['input']>): Output<List> {
   const { order, cursor, limit, ...filters } = input
   const chosen = heads.filter((head) => head.kind === null && matchesFilters(head, filters))
-  chosen.sort((a, b) => (b[order] ?? 0) - (a[order] ?? 0) || (a.id < b.id ? 1 : -1))
+  const timeOf = (head: Head): number => (order === 'created' ? head.created : lastMessageOf(head)) ?? 0
+  chosen.sort((a, b) => timeOf(b) - timeOf(a) || (a.id < b.id ? 1 : -1))
   const from = offsetIn(cursor)
   return { items: chosen.slice(from, from + limit), next: from + limit < chosen.length ? cursorFor(from + limit) : null }
 }

@@ -1,6 +1,8 @@
 /** Offline search of titles, messages and notes. */
+
 import type { z } from 'zod'
 import type { search } from '../../node-core/contract/api/library/search.ts'
+import { lastMessageOf } from '../../node-core/contract/library/last-message.ts'
 import type { Output } from '../../node-core/contract/method.ts'
 import { type Head, type Note, type OfflineCache, standaloneKey, type Unit } from './cache.ts'
 import { findMatches, type Mark, type Query, queryOf, snippetOf } from './find.ts'
@@ -42,7 +44,7 @@ async function hitsIn(held: OfflineCache, head: Head, query: Query, { kind, role
       conversation,
       kind: 'title',
       role: null,
-      time: head.updated,
+      time: lastMessageOf(head),
       snippet: { text: head.title, marks: titleMarks },
       // Title matches count double.
       score: scoreOf(head.title, titleMarks) * 2,

@@ -1,6 +1,8 @@
 /** The MCP tools for the user's own library. They read within the assistant's scope, and answer through its filter. */
+
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { ConversationId, MessageId, UnitId } from '../../contract/ids.ts'
+import { lastMessageOf } from '../../contract/library/last-message.ts'
 import type { OpenPath, ScopedCall } from '../../library/conversations/index.ts'
 import { assistantFilter, ownText } from '../../library/redaction/index.ts'
 import { projectsMark, withoutRecalled } from '../../text/recalled.ts'
@@ -62,13 +64,14 @@ export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: st
     const opening = async () => (await openPath(conversation)).messages(0, TITLE_MESSAGES)
     const [title = null] = found.title ? await filter.excerpts([found.title], opening) : []
     const name = found.projectName ?? found.project
+    const time = lastMessageOf(found)
     const [project] = name ? await filter.texts([name]) : []
     return {
       conversation,
       title,
       source: found.source,
       project,
-      date: found.updated ? dayOf(found.updated) : undefined,
+      date: time ? dayOf(time) : undefined,
       ...(found.extra?.savedFrom ? FOREIGN : {}),
       ...(found.extra?.retoldBy ? { retoldByAssistant: true } : {}),
     }

@@ -6,6 +6,7 @@
 import type { z } from 'zod'
 import type { conversationSummary } from '../../../node-core/contract/api/library/conversations.ts'
 import type { ConversationId, Cursor } from '../../../node-core/contract/ids.ts'
+import { lastMessageOf } from '../../../node-core/contract/library/last-message.ts'
 
 export type Summary = z.output<typeof conversationSummary>
 export type Order = 'updated' | 'created'
@@ -17,6 +18,10 @@ export interface Listing extends Page {
   /** Page boundaries: the cursor that follows each page's last item. */
   readonly marks: ReadonlyMap<ConversationId, Cursor>
 }
+
+/** The time by which the node sorts. */
+export const timeIn = (summary: Summary, order: Order): number | null =>
+  order === 'created' ? summary.created : lastMessageOf(summary)
 
 export const newListing = ({ items, next }: Page): Listing => ({ items, next, marks: new Map() })
 
@@ -46,10 +51,10 @@ export function merged(listing: Listing, page: Page, from: number, order: Order)
   const rest = listing.items.slice(from)
   const shared = rest.findLastIndex(({ id }) => fresh.has(id))
   if (page.next === null || !last || shared === -1) return kept([...head, ...page.items], page.next, listing.marks)
-  const bound = last[order] ?? 0
+  const bound = timeIn(last, order) ?? 0
   const tail = rest.slice(0).filter((one, at) => {
     if (fresh.has(one.id)) return false
-    const time = one[order] ?? 0
+    const time = timeIn(one, order) ?? 0
     return time < bound || (time === bound && at > shared)
   })
   // If nothing follows the page, use its cursor.

@@ -22,12 +22,12 @@ export function ImportedConversations({ import: id }: { import: ImportId }) {
         {text('imports.brought.library')}
       </Link>
       <ul className={css.brought}>
-        {items.map(({ id: conversation, title, updated, created, messages }) => (
+        {items.map(({ id: conversation, title, updated, lastMessage = updated, created, messages }) => (
           <li key={conversation}>
             <Link href={`/c/${conversation}`}>
               <span dir="auto">{title ?? text('imports.untitled')}</span>
               <small>
-                <DotSeparated facts={[dateOf(updated ?? created), text('imports.messages', { count: messages })]} />
+                <DotSeparated facts={[dateOf(lastMessage ?? created), text('imports.messages', { count: messages })]} />
               </small>
             </Link>
           </li>

@@ -1,6 +1,8 @@
 /** List entries, built from conversations or title search hits. */
+
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import type { Summary } from '../../queries/library/conversations.ts'
+import { timeIn } from '../../queries/library/listing.ts'
 import type { Hit } from '../../queries/library/search.ts'
 import type { Dated } from './groups.ts'
 
@@ -18,7 +20,7 @@ export const entryOf = (summary: Summary, order: 'updated' | 'created'): Entry =
   id: summary.id,
   title: summary.title,
   source: summary.source,
-  time: summary[order],
+  time: timeIn(summary, order),
   marks: [],
   summary,
 })

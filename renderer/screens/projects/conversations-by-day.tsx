@@ -1,6 +1,7 @@
 import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
 import { conversations } from '../../../node-core/contract/api/library/conversations.ts'
+import { lastMessageOf } from '../../../node-core/contract/library/last-message.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { DotSeparated } from '../../components/dotted.tsx'
@@ -17,8 +18,9 @@ export function ConversationsByDay({ project }: { project: string }) {
   const { items, error, more } = usePages(conversations['conversations.list'], { project: [project], limit: 40 })
   if (!items) return <Pending error={error} />
   if (items.length === 0) return <Empty title={text('team.project.empty')}>{text('team.project.empty.text')}</Empty>
-  const days = Map.groupBy(items, ({ updated }) =>
-    updated === null ? text('team.project.undated') : intl.formatDate(updated, { dateStyle: 'full' }),
+  const dated = items.map((item) => ({ ...item, time: lastMessageOf(item) }))
+  const days = Map.groupBy(dated, ({ time }) =>
+    time === null ? text('team.project.undated') : intl.formatDate(time, { dateStyle: 'full' }),
   )
   return (
     <>
@@ -26,7 +28,7 @@ export function ConversationsByDay({ project }: { project: string }) {
         <section key={day}>
           <h2 className={css.heading}>{day}</h2>
           <ul className={css.list}>
-            {ofDay.map(({ id, title, source, messages, updated }) => (
+            {ofDay.map(({ id, title, source, messages, time }) => (
               <li key={id}>
                 <Link href={`/c/${id}`} className={css.row} data-conversation={id}>
                   <span dir="auto">{title ?? text('team.untitled')}</span>
@@ -34,7 +36,7 @@ export function ConversationsByDay({ project }: { project: string }) {
                   <small>
                     <DotSeparated
                       facts={[
-                        updated !== null && intl.formatTime(updated, { timeStyle: 'short' }),
+                        time !== null && intl.formatTime(time, { timeStyle: 'short' }),
                         sourceName(source, text),
                         text('library.messages', { count: messages }),
                       ]}

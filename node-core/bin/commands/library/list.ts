@@ -52,8 +52,8 @@ export const listCommand = command({
       terminal.printJson(page)
       return 0
     }
-    for (const { id, source, title, created, updated, messages, tags } of page.items) {
-      const time = (values.created ? created : updated) ?? created
+    for (const { id, source, title, created, updated, lastMessage = updated, messages, tags } of page.items) {
+      const time = (values.created ? created : lastMessage) ?? created
       const name = oneLine(title ?? 'Untitled')
       const facts = [pluralize(messages, 'message'), ...tags.map((tag) => `#${oneLine(tag)}`)].join(' ')
       const room = Math.max(20, terminal.width - 56)

@@ -38,6 +38,29 @@ it('returns no duplicate search results while the search index is being rebuilt 
   expect(totals.slice(2)).toEqual([100, 121])
 })
 
+it('sorts by the last message after an upgrade, and keeps the imported date', async () => {
+  await using store = await testStore()
+  const dated = (key: string, time: number, updated: number): Conversation => ({
+    source: 'chatgpt',
+    key,
+    title: key,
+    updated,
+    messages: [{ id: 'm', parent: null, role: 'user', time, parts: [{ type: 'text', text: 'fern' }] }],
+  })
+  await store.import([dated('renamed', 1000, 9000), dated('later', 2000, 2000)])
+  const listed = async () => (await store.call('conversations.list', {})).items
+  const expected = [
+    { title: 'later', updated: 2000 },
+    { title: 'renamed', updated: 9000, lastMessage: 1000 },
+  ]
+  expect(await listed()).toMatchObject(expected)
+
+  await store.writer.write([{ sql: 'UPDATE conversation SET updated = 9000 WHERE updated = 1000', parameters: [] }])
+  await migrate(store)
+  while (await store.writer.reindexSearch(store.account.id));
+  expect(await listed()).toMatchObject(expected)
+})
+
 it('schedules a database rebuild on upgrade when an imported conversation is in the event log but missing from the tables', async () => {
   await using store = await testStore()
   await store.import(chats.slice(0, 1))

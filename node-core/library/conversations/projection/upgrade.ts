@@ -2,13 +2,16 @@
  * Brings an older store's library up to date without taking it offline. Search documents are replaced a few conversations
  * at a time, newest first, and each step is one transaction, so every message stays searchable throughout.
  */
+
 import type { Message } from '../../../contract/content.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { documentRoles, type SearchDocument } from '../../../ports/documents.ts'
 import type { Transaction } from '../../../ports/storage.ts'
+import type { ConversationState } from '../rules.ts'
 import { loadState, rowAt } from '../store/load.ts'
 import { openNote, textIn } from '../store/notes.ts'
 import { states } from '../store/tables.ts'
+import { viewOf } from '../store/view.ts'
 import { visibleContributions } from '../store/visibility.ts'
 import type { LibraryDeps } from './apply-context.ts'
 import { spilledMessage } from './apply-contribution.ts'
@@ -36,7 +39,7 @@ INSERT INTO search_outdated SELECT account, id FROM conversation UNION SELECT ac
 
 ${replayMigration}`
 
-/** Marks every conversation for reindexing. */
+/** Marks every conversation for reindexing, which also derives its date again. */
 export const reindexMigration: string = `
 DELETE FROM search_outdated;
 INSERT INTO search_outdated SELECT account, id FROM conversation UNION SELECT account, conversation FROM note;
@@ -44,6 +47,8 @@ INSERT INTO search_outdated SELECT account, id FROM conversation UNION SELECT ac
 
 /** Limits per transaction, so that other writes do not wait long. */
 const STEP = { conversations: 50, characters: 512 * 1024 } as const
+
+const setDate = 'UPDATE conversation SET updated = ? WHERE account = ? AND id = ?'
 
 interface Owner {
   id: number
@@ -59,8 +64,10 @@ export async function reindexStep(library: LibraryDeps, tx: Transaction, account
   const batches: SearchDocument[][] = []
   let characters = 0
   for (const { conversation } of outdated) {
+    const state = await shownState(library, tx, account.id, conversation)
+    if (state) await tx.run(setDate, [viewOf(state).updated ?? 0, account.id, conversation])
     const documents = [
-      ...(await messageDocuments(library, tx, account, conversation)),
+      ...(state ? await messageDocuments(library, tx, account, conversation, state) : []),
       ...(await noteDocuments(library, tx, account.id, conversation)),
     ]
     await library.documents.remove(tx, account.id, conversation, 'all')
@@ -74,16 +81,24 @@ export async function reindexStep(library: LibraryDeps, tx: Transaction, account
 }
 
 /** A hidden conversation has none: it is indexed when it becomes visible again. */
+async function shownState(
+  { keysOf }: LibraryDeps,
+  tx: Transaction,
+  account: number,
+  local: number,
+): Promise<ConversationState | undefined> {
+  const row = await rowAt(tx, account, local)
+  return row?.state === states.shown ? await loadState(tx, account, keysOf(account), row) : undefined
+}
+
 async function messageDocuments(
   library: LibraryDeps,
   tx: Transaction,
   { id, did }: Owner,
   local: number,
+  state: ConversationState,
 ): Promise<SearchDocument[]> {
   const keys = library.keysOf(id)
-  const row = await rowAt(tx, id, local)
-  const state = row?.state === states.shown && (await loadState(tx, id, keys, row))
-  if (!state) return []
   const entries = Map.groupBy(state.entries, (entry) => entry.contribution)
   const messages = new Map<string, Message>()
   for (const { n, value } of await visibleContributions(tx, id, keys, local)) {

@@ -27,12 +27,14 @@ export function summaryOf(
   tags: readonly string[],
 ): Omit<Summary, keyof Membership> {
   const project = head.registers.project?.[0]
+  const updated = head.registers.updated?.[0] ?? row.updated
   return {
     id,
     source,
     title: head.title,
     created: row.created === 0 ? null : row.created,
-    updated: row.updated === 0 ? null : row.updated,
+    updated: updated === 0 ? null : updated,
+    ...(row.updated !== updated && { lastMessage: row.updated }),
     models: head.models,
     project: project ? (project.name ?? project.id) : null,
     // The user's spelling overrides the imported one.

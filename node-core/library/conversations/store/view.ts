@@ -6,6 +6,7 @@ import type { TreeEntry } from './tree-block.ts'
 export interface View {
   title: string | null
   created: number | null
+  /** The time of the last message, if the source gives it. */
   updated: number | null
   archived: boolean
   starred: boolean
@@ -39,12 +40,14 @@ export function viewOf(state: ConversationState): View {
     if (entry.hidden) hidden++
   }
   const created = imported('created') ?? oldest
+  // A document changes without new messages.
+  const hasLastTime = Boolean(leaf?.time) && imported('kind') === undefined
   const model = imported('model')
   if (models.size === 0 && model !== undefined) models.add(model)
   return {
     title: title ? title : null,
     created,
-    updated: imported('updated') ?? (newest > 0 ? newest : created),
+    updated: hasLastTime ? newest : (imported('updated') ?? (newest > 0 ? newest : created)),
     archived: edits.archived?.value ?? imported('archived') ?? false,
     starred: edits.starred?.value ?? imported('starred') ?? false,
     inferred: imported('inferred') ?? false,
