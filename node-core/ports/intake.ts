@@ -16,6 +16,11 @@ export interface PersonalRecord {
     created?: number
     updated?: number
   }[]
+  stars?: readonly (StarredPart & { rest: readonly StarredPart[]; time: number })[]
+}
+export interface StarredPart {
+  message: string
+  unit?: number
 }
 
 /** Import totals as counted by the store. */

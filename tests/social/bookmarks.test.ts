@@ -1,7 +1,9 @@
 /** Reading positions, visits, starred passages and the titles of sessions. */
+
 import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { buffer } from 'node:stream/consumers'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { DAY } from '../../node-core/contract/durations.ts'
 import type { ConversationId, UnitId } from '../../node-core/contract/ids.ts'
@@ -94,6 +96,21 @@ it('keeps a star in a backup', async () => {
   await using backup = await backUp(node)
   await backup.restore()
   expect((await node.call('stars.list', {})).items).toMatchObject([{ text: 'Answer 0.' }])
+})
+
+it('brings stars back from an export, once', async () => {
+  const conversation = await sessionOf('Fix the cart', 'Add a test').importInto(node)
+  await node.call('stars.add', { target: await unitAt(conversation, 1), rest: [await unitAt(conversation, 2)] })
+  clock.advance(DAY)
+  const { items } = await node.call('conversations.units', { conversation, at: 3, limit: 1 })
+  for (const { message } of items) await node.call('stars.add', { target: message })
+  const starsOf = async (one: SocialNode) => (await one.call('stars.list', {})).items.map(({ text, time }) => ({ text, time }))
+  const path = join(home, 'export.zip')
+  writeFileSync(path, await buffer((await node.client().download('export.get', {})).bytes))
+  const other = forTest(await socialNode())
+  for (const _ of [1, 2]) await importFile(other, path)
+  expect(await starsOf(other)).toEqual(await starsOf(node))
+  expect(await starsOf(other)).toMatchObject([{ text: 'Answer 1.' }, { text: 'Answer 0.\n\nAdd a test' }])
 })
 
 it('lists a starred message by what follows its tool calls', async () => {

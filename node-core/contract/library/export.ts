@@ -5,7 +5,9 @@
  * - `personal/NAME.json`: its {@link exportedPersonal}. `personal/notes.json` holds standalone notes.
  * - `blobs/<id>.<extension>`: files.
  */
+
 import { z } from 'zod'
+import { MAX_STARRED_PARTS } from '../api/library/bookmarks.ts'
 import { authors, type Json, type JsonObject, roles, sources } from '../content.ts'
 import { MAX_EDITABLE_LENGTH } from '../events.ts'
 import { blobPattern } from '../ids.ts'
@@ -112,7 +114,9 @@ export const exportedConversation = z.object({
   extra: jsonObject.exactOptional(),
 })
 
-/** The user's edits, tags and notes for a conversation. Without `conversation`, standalone notes. */
+const starredPart = z.object({ message: text, unit })
+
+/** The user's edits, tags, notes and stars for a conversation. Without `conversation`, standalone notes. */
 export const exportedPersonal = z.object({
   conversation: z.object({ source: z.enum(sources), key: text }).exactOptional(),
   /** Overrides of imported values. */
@@ -137,5 +141,7 @@ export const exportedPersonal = z.object({
       updated: millis.exactOptional(),
     }),
   ),
+  /** Starred answers and passages. `rest` holds a passage's other parts. Releases up to 0.5.0 ignore them. */
+  stars: z.array(starredPart.extend({ rest: z.array(starredPart).max(MAX_STARRED_PARTS), time: z.int().min(0) })).exactOptional(),
 })
 export type ExportedPersonal = z.output<typeof exportedPersonal>

@@ -1,32 +1,15 @@
-/** Starred answers and passages. A star holds only ids, so deleting a conversation leaves none of its text behind. */
+/** The methods for starred answers and passages. */
 
-import { z } from 'zod'
 import type { ContextWith } from '../../base/feature.ts'
-import { defineCollection } from '../../base/records/index.ts'
-import { messageId, unitId } from '../../contract/api/fields.ts'
 import type { stars } from '../../contract/api/library/bookmarks.ts'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
-import { type ConversationId, type MessageId, splitMessageId, splitUnitId, type UnitId, unitPattern } from '../../contract/ids.ts'
+import { splitMessageId } from '../../contract/ids.ts'
 import { withoutMarkers } from '../../contract/library/inline-markers.ts'
 import type { Handlers } from '../../contract/method.ts'
 import { hexOf } from '../../util/bytes.ts'
 import { type Library, scoped, unitsOf, type VisibleConversation } from '../conversations/index.ts'
 import { aboutOf, pageOfExisting } from './listing.ts'
-
-type PartId = MessageId | UnitId
-const part = z.union([messageId, unitId])
-const star = z.object({ target: part, rest: z.array(part), time: z.int() })
-
-const split = (id: PartId): { message: MessageId; index?: number } =>
-  unitPattern.test(id) ? splitUnitId(id as UnitId) : { message: id as MessageId }
-const conversationOf = (id: PartId): ConversationId => splitMessageId(split(id).message).conversation
-
-/** By target. */
-const starred = defineCollection<z.output<typeof star>>({
-  name: 'bookmarks.star',
-  schema: star,
-  group: ({ target }) => conversationOf(target),
-})
+import { conversationOf, type PartId, splitPartId, starred } from './star-records.ts'
 
 const excerpt = { characters: 400, parts: 8 }
 const steps: ReadonlySet<string> = new Set(['reasoning', 'tool-call', 'tool-result', 'unknown'])
@@ -44,7 +27,7 @@ export function starHandlers(
 ): Handlers<typeof stars> {
   /** Error: `not-found`. */
   async function textOf(shown: VisibleConversation, id: PartId): Promise<string> {
-    const { message, index } = split(id)
+    const { message, index } = splitPartId(id)
     const found = await library.message(await library.indexed(shown), hexOf(splitMessageId(message).message))
     const all = unitsOf(found.message)
     const units = index === undefined ? conclusionOf(all) : all.filter((unit) => unit.index === index)

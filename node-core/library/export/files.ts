@@ -189,12 +189,12 @@ This archive contains the data you exported from VIVIM.
 
 - \`conversations/\`: each conversation twice, as a Markdown page to read and as JSON with every branch and detail.
 - \`documents/\`: projects, memories and the like, in the same two forms.
-- \`personal/\`: your own titles, tags and notes, under the name of the conversation that they belong to.
+- \`personal/\`: your own titles, tags, notes and stars, under the name of the conversation that they belong to.
 - \`blobs/\`: pictures and other files. The pages link to them.
 - \`social/\`: your profile, people, circles, posts and replies, if you have a profile. Only a backup restores these.
 - \`vivim-export.json\`: what the archive holds, and what could not be read.
 
-Importing the archive into a VIVIM node restores these conversations, with your tags and notes.
+Importing the archive into a VIVIM node restores these conversations, with your tags, notes and stars.
 
 **It is not encrypted.** Anyone with the file can read it.
 `

@@ -1,12 +1,16 @@
 /** Reads conversations for export in small batches, skipping corrupt data. */
+import { recordReader } from '../../base/records/index.ts'
 import type { Conversation, Message } from '../../contract/content.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import type { EventTarget } from '../../contract/events.ts'
-import { toBase32 } from '../../contract/ids.ts'
+import { splitMessageId, toBase32 } from '../../contract/ids.ts'
 import type { ExportedPersonal } from '../../contract/library/export.ts'
 import { hexOf } from '../../util/bytes.ts'
+import { splitPartId, starred as starredPassages } from '../bookmarks/index.ts'
 import type { AccountRef, ConversationTree, Library, TreeEntry } from '../conversations/index.ts'
 import { loadStamps, openNote, taggingsIn, textIn } from '../conversations/index.ts'
+
+type Target = Pick<EventTarget, 'message' | 'unit'>
 
 /** Messages per batch. */
 const STEP = 32
@@ -103,7 +107,7 @@ export async function fieldsOf(
   }
 }
 
-/** The user's edits, tags and notes on a conversation, or undefined if there are none. */
+/** The user's edits, tags, notes and stars on a conversation, or undefined if there are none. */
 export async function personalOf(
   library: Library,
   tree: ConversationTree,
@@ -118,15 +122,15 @@ export async function personalOf(
   }
   const taggings = await taggingsIn(library, account, row.id)
   const written = await notesOf(library, account, row.id)
-  if (Object.keys(edits).length + taggings.length + written.length === 0) return undefined
+  const passages = await starsOf(library, tree)
+  if (Object.keys(edits).length + taggings.length + written.length + passages.length === 0) return undefined
 
-  const providerIds = await providerIdsOf(
-    tree,
-    messages,
-    [...taggings, ...written].map(({ target }) => target),
-  )
+  const providerIds = await providerIdsOf(tree, messages, [
+    ...[...taggings, ...written].map(({ target }) => target),
+    ...passages.flatMap(({ parts }) => parts),
+  ])
   /** Undefined if the target message no longer exists. */
-  const place = (target: EventTarget | null): { message?: string; unit?: number } | undefined => {
+  const place = (target: Target | null): { message?: string; unit?: number } | undefined => {
     if (!target?.message) return {}
     const message = providerIds.get(hexOf(target.message))
     return message === undefined ? undefined : { message, ...(target.unit !== undefined && { unit: target.unit }) }
@@ -139,8 +143,35 @@ export async function personalOf(
     const at = place(target)
     return at ? [{ ...at, ...note }] : []
   })
+  const stars = passages.flatMap(({ parts, time }) => {
+    const [first, ...rest] = parts.flatMap((part) => {
+      const at = place(part)
+      return at?.message === undefined ? [] : [{ ...at, message: at.message }]
+    })
+    return first ? [{ ...first, rest, time }] : []
+  })
   tags.sort((a, b) => order(`${a.message ?? ''}\0${a.unit ?? -1}\0${a.tag}`, `${b.message ?? ''}\0${b.unit ?? -1}\0${b.tag}`))
-  return { conversation: { source: tree.source, key: head.key }, ...(Object.keys(edits).length > 0 && { edits }), tags, notes }
+  return {
+    conversation: { source: tree.source, key: head.key },
+    ...(Object.keys(edits).length > 0 && { edits }),
+    tags,
+    notes,
+    ...(stars.length > 0 && { stars }),
+  }
+}
+
+/** A conversation's starred passages, the latest first. */
+async function starsOf(
+  { reader, keysOf }: Library,
+  { account, id }: ConversationTree,
+): Promise<{ parts: Target[]; time: number }[]> {
+  const records = recordReader({ reader, account: account.id, keys: () => keysOf(account.id) })
+  return (await records.all(starredPassages, id)).map(({ value: { target, rest, time } }) => ({
+    time,
+    parts: [target, ...rest]
+      .map(splitPartId)
+      .map(({ message, index }) => ({ message: splitMessageId(message).message, ...(index !== undefined && { unit: index }) })),
+  }))
 }
 
 /** Notes not attached to a conversation. */
@@ -175,7 +206,7 @@ async function notesOf(
 async function providerIdsOf(
   tree: ConversationTree,
   messages: MessageReader,
-  targets: readonly (EventTarget | null)[],
+  targets: readonly (Target | null)[],
 ): Promise<Map<string, string>> {
   const wanted = new Set(targets.flatMap((target) => (target?.message ? [hexOf(target.message)] : [])))
   const found = new Map<string, string>()

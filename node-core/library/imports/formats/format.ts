@@ -5,7 +5,7 @@ import type { ImportFault, ImportReason } from '../../../contract/library/import
 import type { UnknownShape } from '../../../contract/library/not-understood.ts'
 import type { SourceFacts } from '../../../contract/library/source-facts.ts'
 import type { SpeakerAnswer } from '../../../contract/library/speakers.ts'
-import type { ExistingThread, Intake } from '../../../ports/intake.ts'
+import type { ExistingThread, Intake, PersonalRecord } from '../../../ports/intake.ts'
 import type { FileVersion, Pieces } from '../reading/access.ts'
 
 /** A file of an export: an entry of an archive, a file of a folder, or the single file that was given. */
@@ -74,6 +74,7 @@ export interface ImportedAnnotations {
   tags: { message?: string; unit?: number; tag: string }[]
   /** `id` is the 26-character note id, used for deduplication. `created` and `updated` are Unix milliseconds. */
   notes: { id: string; message?: string; unit?: number; text: string; created?: number; updated?: number }[]
+  stars?: NonNullable<PersonalRecord['stars']>
 }
 
 export interface FormatContext {

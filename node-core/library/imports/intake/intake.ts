@@ -34,6 +34,7 @@ import {
   vouchesOf,
 } from './batch.ts'
 import { countItems, findExisting, findImported } from './reads.ts'
+import { restoreStars } from './stars.ts'
 import { createThreadLookup, findPrompted, findThread } from './thread-lookup.ts'
 
 export interface IntakeDeps {
@@ -188,6 +189,7 @@ export function createIntake(parts: IntakeDeps): Intake {
       await settle()
       const changes = await annotationChanges(parts, record)
       if (changes.length > 0) await writer.append(account.id, changes)
+      await restoreStars(parts, record)
     },
     holding: createThreadLookup(parts),
     find: (source, key) => findImported(reader, account, keys, source, key),

@@ -1,0 +1,2 @@
+/** Stars, for exports and imports. */
+export { type PartId, splitPartId, starred } from './star-records.ts'
