@@ -3,6 +3,7 @@
 import { FilePen, List } from 'lucide-react'
 import { Fragment, createElement as h, type ReactNode, use, useId, useMemo } from 'react'
 import type { MessageId, UnitId } from '../contract/ids.ts'
+import { assistantName } from '../contract/library/assistant-name.ts'
 import type { PostContent, PostUnit } from '../contract/social/post.ts'
 import { afterTitle } from '../text/after-title.ts'
 import { totalChanges } from '../text/tools/changes.ts'
@@ -204,13 +205,13 @@ function TurnView({
   main,
 }: { turn: Turn; model: string | undefined } & Pick<PostProps, 'file' | 'main'>): ReactNode {
   const text = useText()
-  const speaker = isSummaryUnit(units[0])
-    ? text('content.summary')
-    : (role === 'assistant' && (units[0].model ?? model)) || text(`content.speaker.${role}`)
+  const isSummary = isSummaryUnit(units[0])
+  const writer = role === 'assistant' && !isSummary ? (units[0].model ?? model) : undefined
+  const speaker = writer ? assistantName(writer) : text(isSummary ? 'content.summary' : `content.speaker.${role}`)
   const turn = h(
     'div',
     { id: units[0].id, className: role === 'user' ? 'v-turn v-prompt' : 'v-turn' },
-    h(main ? 'h2' : 'p', { className: 'v-speaker' }, speaker),
+    h(main ? 'h2' : 'p', { className: 'v-speaker', title: writer }, speaker),
     h(UnitList, { units, file }),
   )
   return h(Fragment, null, use(AnnotationsContext)?.before([units[0].index ?? -1]), turn)

@@ -2,6 +2,7 @@ import { EyeOff, Sparkles } from 'lucide-react'
 import { Link } from 'wouter'
 import type { FeedItem } from '../../../node-core/contract/api/social/feed.ts'
 import { posts } from '../../../node-core/contract/api/social/posts.ts'
+import { assistantName } from '../../../node-core/contract/library/assistant-name.ts'
 import { afterTitle } from '../../../node-core/text/after-title.ts'
 import { withChips } from '../../../node-core/view/hidden-detail.ts'
 import { useClient } from '../../app/client-context.tsx'
@@ -68,9 +69,9 @@ export function PostExcerpt({ post: { id, content, limited, updated } }: { post:
               {withChips(title || text('library.untitled'))}
             </span>
             {model && (
-              <span className={css.model}>
+              <span className={css.model} title={model}>
                 <Sparkles size={12} aria-hidden />
-                <bdi>{model}</bdi>
+                <bdi>{assistantName(model)}</bdi>
               </span>
             )}
           </span>

@@ -1,10 +1,12 @@
 /** Chooses the messages and paragraphs of a conversation that a share includes. */
+
 import { ListChecks } from 'lucide-react'
 import { useState } from 'react'
 import { conversations } from '../../../node-core/contract/api/library/conversations.ts'
 import type { SharePreview } from '../../../node-core/contract/api/social/share-preview.ts'
 import type { ShareSource } from '../../../node-core/contract/api/social/shares.ts'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
+import { assistantName } from '../../../node-core/contract/library/assistant-name.ts'
 import { isIncluded } from '../../../node-core/contract/social/share-choices.ts'
 import { summaryOf } from '../../../node-core/view/tools/summary.ts'
 import { type Text, useText } from '../../app/language/language.tsx'
@@ -60,7 +62,9 @@ function leftOutWords(unit: Unit, text: Text): string {
 
 /** The same label as in the preview and the post. */
 const speakerOf = ({ role, model }: Unit, text: Text): string =>
-  role === 'tool' ? text('library.role.tool') : (role === 'assistant' && model) || text(`content.speaker.${role}`)
+  role === 'tool'
+    ? text('library.role.tool')
+    : (role === 'assistant' && assistantName(model ?? '')) || text(`content.speaker.${role}`)
 
 const scrollIntoView = (list: HTMLElement | null): void => void list?.scrollIntoView({ block: 'nearest' })
 

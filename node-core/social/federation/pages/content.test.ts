@@ -43,7 +43,7 @@ it('makes a post’s own URL the first link in its HTML, even when the author’
 
 it('builds a shared conversation’s description from its question and answer, leaving out tool calls', () => {
   const units = [prompt('Why **tides**?'), { ...answer('{"a":1}'), kind: 'tool-call' as const }, answer('The Moon.')]
-  expect(summaryOf({ ...post, units, model: 'gpt-5' }, 'Ada').description).toBe('“Why tides?” gpt-5: The Moon.')
+  expect(summaryOf({ ...post, units, model: 'gpt-5' }, 'Ada').description).toBe('“Why tides?” ChatGPT: The Moon.')
 })
 
 it.each(['code', 'prose'] as const)('marks a code block that was cut, in a unit of kind %s', (kind) => {

@@ -1,4 +1,5 @@
 /** A post's text as shown in link previews and to other servers. */
+import { assistantName } from '../../../contract/library/assistant-name.ts'
 import type { PostUnit } from '../../../contract/social/post.ts'
 import { fenceFor } from '../../../text/html-to-markdown.ts'
 import { htmlToText } from '../markup/from-html.ts'
@@ -76,7 +77,9 @@ export function turnsOf(units: readonly PostUnit[], model = 'Assistant'): TurnVi
   let role: string | undefined
   for (const unit of units) {
     if (unit.attachment !== undefined) continue
-    const label = { user: 'Prompt', assistant: unit.model ?? model, system: 'System', tool: unit.name ?? 'Tool' }[unit.role]
+    const label = { user: 'Prompt', assistant: assistantName(unit.model ?? model), system: 'System', tool: unit.name ?? 'Tool' }[
+      unit.role
+    ]
     const before = unit.role === role && !unit.first ? turns.pop() : undefined
     const markdown = markdownOf(unit)
     turns.push(
@@ -119,7 +122,11 @@ export function summaryOf(post: PostView, author: string): { title: string; desc
   const [question, answer] = ['user', 'assistant'].map((who) =>
     plain(spoken(post).find(({ role, kind }) => role === who && kind === 'prose')?.text),
   )
-  const pieces = [plain(post.comment), question && `“${excerpt(question, 90)}”`, answer && `${post.model ?? 'Answer'}: ${answer}`]
+  const pieces = [
+    plain(post.comment),
+    question && `“${excerpt(question, 90)}”`,
+    answer && `${assistantName(post.model ?? 'Answer')}: ${answer}`,
+  ]
   return { title: post.title || untitled, description: excerpt(pieces.filter(Boolean).join(' '), 200) }
 }
 

@@ -1,10 +1,12 @@
 /** Everything that a share sends, with each find marked where it stands. */
+
 import { type KeyboardEvent, memo, type ReactNode, type SyntheticEvent, useMemo } from 'react'
 import { conversations } from '../../../../node-core/contract/api/library/conversations.ts'
 import type { MarkedText, SharePreview } from '../../../../node-core/contract/api/social/share-preview.ts'
 import type { ShareSource } from '../../../../node-core/contract/api/social/shares.ts'
 import { store } from '../../../../node-core/contract/api/store.ts'
 import { VivimError } from '../../../../node-core/contract/errors.ts'
+import { assistantName } from '../../../../node-core/contract/library/assistant-name.ts'
 import type { PostUnit } from '../../../../node-core/contract/social/post.ts'
 import { isSummaryUnit } from '../../../../node-core/text/tools/shared-summary.ts'
 import { KitContext } from '../../../../node-core/view/kit.ts'
@@ -125,10 +127,10 @@ const Content = memo(function Content({ preview: { content, files }, marked, pic
       {content.title && <div className="v-title">{show('title')}</div>}
       {turns.map(({ head, role, start, units }) => (
         <div key={start} className={role === 'user' ? 'v-turn v-prompt' : 'v-turn'}>
-          <p className="v-speaker">
+          <p className="v-speaker" title={role === 'assistant' ? (head.model ?? content.model) : undefined}>
             {isSummaryUnit(head)
               ? text('content.summary')
-              : (role === 'assistant' && (head.model ?? content.model)) || text(`content.speaker.${role}`)}
+              : (role === 'assistant' && assistantName(head.model ?? content.model ?? '')) || text(`content.speaker.${role}`)}
           </p>
           {units}
         </div>

@@ -3,6 +3,7 @@ import { lazy, type ReactNode, type Ref, Suspense } from 'react'
 import { FormattedDateTimeRange } from 'react-intl'
 import { Link } from 'wouter'
 import { agentSources, isAgentSession } from '../../../../node-core/contract/library/agent-sources.ts'
+import { lastMessageOf } from '../../../../node-core/contract/library/last-message.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { ErrorBoundary } from '../../../components/boundary.tsx'
 import { sourceName } from '../../../components/format/source-name.ts'
@@ -27,7 +28,7 @@ export function Head(props: {
 }) {
   const { conversation, editing, edit, titleRef, children } = props
   const text = useText()
-  const { source, models, projectId, projectName, archived, created, updated } = conversation
+  const { source, projectId, projectName, archived, created } = conversation
   const original = originalAddress(conversation)
   return (
     <header className={css.head}>
@@ -41,7 +42,6 @@ export function Head(props: {
       </div>
       <ul className={css.facts}>
         <li>{sourceName(source, text)}</li>
-        {models.length > 0 && <Models models={models} />}
         {projectId && (
           <li>
             <Link href={`/projects/${projectId}`}>
@@ -51,7 +51,7 @@ export function Head(props: {
         )}
         {created !== null && (
           <li>
-            <Span from={created} to={updated ?? created} />
+            <Span from={created} to={lastMessageOf(conversation) ?? created} />
           </li>
         )}
         {original && (
@@ -93,25 +93,6 @@ export function Head(props: {
       </ErrorBoundary>
       {children}
     </header>
-  )
-}
-
-/** Models to name before summarizing the rest as a count. */
-const named = 2
-
-function Models({ models }: { models: readonly string[] }) {
-  const text = useText()
-  const shown = models.slice(0, models.length > named + 1 ? named : models.length)
-  const more = models.length - shown.length
-  return (
-    <>
-      {shown.map((model) => (
-        <li key={model}>
-          <bdi>{model}</bdi>
-        </li>
-      ))}
-      {more > 0 && <li title={models.slice(named).join(', ')}>{text('reader.models.more', { count: more })}</li>}
-    </>
   )
 }
 

@@ -27,9 +27,9 @@ export function MessageHead({
   const { time, siblings, hidden } = head
   const sameDay = time !== undefined && before !== undefined && new Date(time).toDateString() === new Date(before).toDateString()
   return (
-    <div className={css.head}>
+    <div className={css.head} data-head>
       <div className={css.facts}>
-        <h2 className={css.name}>
+        <h2 className={css.name} title={head.model}>
           <bdi>{name}</bdi>
         </h2>
         {time !== undefined && (

@@ -1,5 +1,7 @@
 import { z } from 'zod'
 import { people } from '../../../../node-core/contract/api/social/people.ts'
+import type { Source } from '../../../../node-core/contract/content.ts'
+import { assistantName } from '../../../../node-core/contract/library/assistant-name.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { sourceName } from '../../../components/format/source-name.ts'
 import type { Conversation } from '../../../queries/library/conversation.ts'
@@ -17,14 +19,20 @@ function useAsker(extra: Conversation['extra']): string {
   return (saved.post && person?.name) || (saved.handle ? `@${saved.handle}` : text('reader.author'))
 }
 
-/** The speaker label: who asked, or the name of the model, tool or service. */
+/** These sources are not an assistant's name: they hold the answers of any model. */
+const modelHosts: ReadonlySet<Source> = new Set(['vivim', 'transcript', 'openwebui', 'librechat', 'lmstudio', 'jan', 'ai-studio'])
+
+/** The speaker label: who asked, or the name of the assistant or tool. */
 export function useSpeaker({ source, extra }: Pick<Conversation, 'source' | 'extra'>): (head: Unit) => string {
   const text = useText()
   const asker = useAsker(extra)
+  function assistantOf(model: string | undefined): string {
+    if (!modelHosts.has(source)) return sourceName(source, text)
+    return model ? assistantName(model) : text('library.role.assistant')
+  }
   return ({ role, author, model }) => {
     if (role === 'user') return author ?? asker
-    if (role === 'assistant')
-      return author ?? model ?? (source === 'transcript' ? text('library.role.assistant') : sourceName(source, text))
+    if (role === 'assistant') return author ?? assistantOf(model)
     return author ?? text(role === 'system' ? 'reader.system' : 'reader.tool')
   }
 }
