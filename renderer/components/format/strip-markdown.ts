@@ -16,7 +16,10 @@ const syntaxPatterns: readonly RegExp[] = [
   // The boxes of a task list
   /(?<=^[ \t]{0,8}[-*+] )\[[ xX]\] /gm,
   // Links and pictures
-  /!?\[([^[\]\n]{1,200})\]\([^()\s]{0,200}(?:[ \t]+"[^"\n]{0,200}")?\)/g,
+  /!?\[([^[\]\n]{1,200})\]\((?:[^()\s]|\([^()\s]{0,200}\)){0,2000}(?:[ \t]+"[^"\n]{0,200}")?\)/g,
+  // Links that the snippet's end or start cuts
+  /!?\[([^[\]\n]{1,200})\]\((?:http[^()\s]*)?$/g,
+  /(?<=^[^[\]\n]{0,200})\]\(http[^()\s]*\)/g,
   // Bold, strikethrough and emphasis at word boundaries
   /(?<![\p{L}\p{N}*~])(?:\*\*\*|\*\*|~~)(?=[\p{L}\p{N}"'“„«([`¿¡])/gu,
   /(?<=[\p{L}\p{N}"'”“»)\]`.,:;!?…%])(?:\*\*\*|\*\*|~~)(?![\p{L}\p{N}*~])/gu,
@@ -25,8 +28,8 @@ const syntaxPatterns: readonly RegExp[] = [
   /(?<!`)`([^`\n]{1,200})`(?!`)/g,
 ]
 
-/** A whole row of a table, or the end of one row and the start of the next. */
-const tableRow = /^[ \t]*\|.*\|[ \t]*$|\|[ \t]*\n[ \t]*\|/m
+/** A row of a table, of which the start or the end may be cut off, or the end of one row and the start of the next. */
+const tableRow = /^[ \t]*\|.*\|[ \t]*$|^\| .* \| | \| .* \|[ \t]*$|\|[ \t]*\n[ \t]*\|/m
 const cellBorder = /(?<=^|[ \t])\|(?=$|[ \t])/gm
 
 /** Strips syntax, preserving matched text and adjusting its ranges. */

@@ -14,6 +14,24 @@ it.each([
   expect(readable(text)).toBe(expected),
 )
 
+it.each([
+  ['| Day | Adult One | Adu', 'Day · Adult One · Adu'],
+  ['One | Adult Two |\n|---|---|\n', 'One · Adult Two ·\n'],
+  ['Bring:\n\n- a tent\n- two cups\n\n1. **Pack**\n2. Leave', 'Bring: a tent · two cups · Pack · Leave'],
+  ['* first', 'first'],
+  ['see [the page](https://example.org/a?b', 'see the page'],
+  ['page](https://example.org/a) says', 'page says'],
+  [`[Fern](https://example.org/Fern_(plant)?${'a'.repeat(300)}) grows`, 'Fern grows'],
+  ['at https://www.example.org/a/b?c=d, or not', 'at example.org, or not'],
+])('shows the snippet %j without table borders, list marks or addresses', (text, expected) =>
+  expect(readable(text)).toBe(expected),
+)
+
+it('keeps an address in which the search matched', () => {
+  const snippet = { text: 'at https://example.org/quince', marks: [[23, 29]] } as const
+  expect(readableSnippet(snippet, '')).toEqual(snippet)
+})
+
 it.each(['$5 or $6', 'echo "$first\\nand$second"', 'kill $$ now'])(
   'leaves the search snippet %j unchanged, since its dollar signs are not a formula',
   (text) => expect(readable(text)).toBe(text),

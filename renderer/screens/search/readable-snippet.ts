@@ -8,18 +8,32 @@ const command = /\\[a-z]{2}|[\^_]\{/i
 /** A formula that can be read without its dollar signs, such as `$n$`. */
 const simple = /^(\$\$?)([^$\\]+)\1$/
 
+/** A list item's mark, with the line break before it. */
+const listMark = /(?:^|\s*\n)[ \t]*(?:[-*+•]|\d{1,2}[.)])[ \t]+/g
+const address = /\bhttps?:\/\/(?:www\.)?([\w.:-]*\w)(?:[/?#](?:[^\s<>"'`]*[^\s<>"'`.,;:!?)\]])?)?/g
+
 export function replaced({ text, marks }: Snippet, from: number, to: number, insert: string): Snippet {
   const moved = (at: number): number => (at <= from ? at : Math.max(at, to) - to + from + insert.length)
   return { text: text.slice(0, from) + insert + text.slice(to), marks: marks.map(([start, end]) => [moved(start), moved(end)]) }
 }
 
-/** A snippet without Markdown syntax or formulas' source. A formula in which the search matched is kept as it is. */
+/** Replaces what `pattern` finds, except where the search matched. */
+function replacedAll(snippet: Snippet, pattern: RegExp, insert: (found: RegExpExecArray) => string): Snippet {
+  return [...snippet.text.matchAll(pattern)].reduceRight((readable, found) => {
+    const end = found.index + found[0].length
+    const isMatched = snippet.marks.some(([from, to]) => from < end && to > found.index)
+    return isMatched ? readable : replaced(readable, found.index, end, insert(found))
+  }, snippet)
+}
+
+/** A snippet without Markdown syntax, formulas' source or the paths of addresses. What the search matched is kept as it is. */
 export function readableSnippet(snippet: Snippet, placeholder: string): Snippet {
-  let readable = snippet
-  for (const { 0: source, index } of [...snippet.text.matchAll(formula)].reverse()) {
-    const end = index + source.length
-    if (snippet.marks.some(([from, to]) => from < end && to > index)) continue
-    readable = replaced(readable, index, end, command.test(source) ? placeholder : (simple.exec(source)?.[2]?.trim() ?? source))
-  }
-  return stripMarkdown(readable)
+  const spoken = replacedAll(snippet, formula, ([source]) =>
+    command.test(source) ? placeholder : (simple.exec(source)?.[2]?.trim() ?? source),
+  )
+  const plain = replacedAll(stripMarkdown(spoken), address, ([, host = '']) => host)
+  // A snippet is shown as one line, so items need something between them.
+  return replacedAll(plain, listMark, ({ index, input }) =>
+    index === 0 ? '' : /[:.!?]/.test(input[index - 1] ?? '') ? ' ' : ' · ',
+  )
 }
