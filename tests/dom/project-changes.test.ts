@@ -93,7 +93,7 @@ it('leads from the library to a project, which can be made private and merged', 
   await openApp(node, '/')
   await press('Projects')
   await user.click(await screen.findByRole('link', { name: 'diary' }))
-  await press('Name and rule')
+  await press('Edit project')
   await user.click(await screen.findByRole('radio', { name: /^Private/ }))
   await shows('can still read them with “vivim show”')
   await press('Save')

@@ -70,6 +70,13 @@ it.each([
   await screen.findByRole('heading', { name: part })
 })
 
+it('offers “Always relay calls” under Privacy', async () => {
+  await openApp(node, '/settings/privacy')
+  await user.click(await screen.findByRole('checkbox', { name: /Always relay calls/ }))
+  await expect.poll(async () => (await node.call('calls.settings', {})).relayOnly).toBe(true)
+  await node.call('calls.configure', { relayOnly: false })
+})
+
 it.each([
   ['Moderation', 'privacy', 'spam.example', () => node.call('domains.set', { domain: 'spam.example', rule: 'block' })],
   ['Hosting', 'advanced', 'Neighbour', () => node.call('hosting.create-invite', { note: 'Neighbour' })],

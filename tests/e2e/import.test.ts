@@ -66,7 +66,7 @@ describe('the first-run introduction', () => {
     expect(await axeFindings(page)).toEqual([])
     await button('Continue').focus()
     await page.keyboard.press('Enter')
-    await link('Import all your chats instead').press('Enter')
+    await link('Import all your chats').press('Enter')
     await heading('Import your chats').waitFor()
     await expect.poll(() => page.evaluate(() => document.activeElement?.textContent)).toBe('Import your chats')
     await button('ChatGPT').focus()

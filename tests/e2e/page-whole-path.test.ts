@@ -166,7 +166,7 @@ describe('importing, searching, annotating and exporting in the browser', () => 
       await page.goto(here.link)
       await heading(page, 'Welcome to VIVIM').waitFor()
       await method.press(button(page, 'Continue'))
-      await method.press(link(page, 'Import all your chats instead'))
+      await method.press(link(page, 'Import all your chats'))
       const progress = await watchProgress(page, basename(chatgpt.path))
       await choose(page, method, 'Choose files', [chatgpt.path, claude.path])
       await past(page, chatgpt.path).waitFor()

@@ -156,6 +156,27 @@ it('selects the whole message with the checkbox beside the speaker’s name', as
   await expect.poll(() => page.locator('[data-chosen="true"]').count()).toBe(2)
 })
 
+it('shows one checkbox at a time under the pointer', async () => {
+  const row = (await open('Trams')).locator('article[data-index="1"]')
+  const shown = () =>
+    row
+      .getByRole('checkbox')
+      .evaluateAll((boxes) => boxes.map(({ firstElementChild: box }) => box && getComputedStyle(box).opacity))
+  await row.getByRole('heading').hover()
+  await expect.poll(shown).toEqual(['1', '0'])
+  await row.locator('[data-unit]').hover()
+  await expect.poll(shown).toEqual(['0', '1'])
+})
+
+it('shows a selection’s buttons in one row, all of one width', async () => {
+  const page = await open()
+  await page.getByRole('button', { name: 'Select', exact: true }).click()
+  const boxes = []
+  for (const name of ['Archive', 'Move to a project', 'Make private', 'Export …', 'Delete'])
+    boxes.push(await page.getByRole('button', { name }).boundingBox())
+  expect(new Set(boxes.map((box) => box && `${box.y} ${Math.round(box.width)}`)).size).toBe(1)
+})
+
 it('exports the conversations that are selected in the list', async () => {
   const page = await open()
   await page.getByRole('button', { name: 'Select', exact: true }).click()

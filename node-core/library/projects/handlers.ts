@@ -53,7 +53,7 @@ const withoutInheritedRule = (groups: Groups, project: Group): [string, Settings
     .map(([id, settings]) => [id, { ...settings, rule: 'usual' }])
 
 export function projectHandlers(
-  context: ContextWith<'accountOf' | 'random' | 'reader' | 'records'>,
+  context: ContextWith<'accountOf' | 'clock' | 'random' | 'reader' | 'records'>,
   { index, library, home, finderFor, tokensOf, sharesOf, isMember }: ProjectDeps,
 ): Handlers<typeof projects> {
   const { reader, accountOf } = context
@@ -145,9 +145,11 @@ export function projectHandlers(
     async 'projects.list'(_, call) {
       const groups = await groupsOf(call.account)
       const all = await viewsOf(call, groups, [...groups.projects.values()])
+      // A new project is recent, however old the conversations are that were moved into it.
+      const recency = ({ id, updated }: Project): number => Math.max(updated ?? 0, groups.input.settings.get(id)?.createdAt ?? 0)
       const items = all
         .filter(({ id, conversations, rule }) => conversations > 0 || rule !== 'usual' || groups.input.settings.get(id)?.created)
-        .sort((a, b) => (b.updated ?? 0) - (a.updated ?? 0) || (a.id < b.id ? -1 : 1))
+        .sort((a, b) => recency(b) - recency(a) || (a.id < b.id ? -1 : 1))
       return { items, next: null }
     },
     async 'projects.get'(input, call) {
@@ -170,7 +172,8 @@ export function projectHandlers(
     },
     async 'projects.create'({ name }, { account }) {
       const id = toBase32(context.random(16))
-      await context.records(account).update((batch) => batch.add(projectSettings, id, { name, created: true, rule: 'usual' }))
+      const settings: Settings = { name, created: true, createdAt: context.clock.now(), rule: 'usual' }
+      await context.records(account).update((batch) => batch.add(projectSettings, id, settings))
       return { id, name, repositories: [], folders: [], services: [], rule: 'usual', conversations: 0, updated: null }
     },
     'projects.update': ({ project: id, name, rule, circle, assistantsSearchCircle, offersSummary, ...confirmation }, call) =>

@@ -11,6 +11,8 @@ const settings = z.object({
   /** The name when the record was made, for a computer that has none of the project's conversations. */
   foundName: z.string().optional(),
   created: z.literal(true).optional(),
+  /** When the user created it. Release 0.5.0 did not record it. */
+  createdAt: z.int().optional(),
   rule: z.enum(projectRules),
   circle: z.string().optional(),
   assistantsSearchCircle: z.boolean().optional(),

@@ -3,8 +3,10 @@ import { useIntl } from 'react-intl'
 import { type Role, roles } from '../../../node-core/contract/content.ts'
 import { useText } from '../../app/language/language.tsx'
 import { type Facets, useFacets } from '../../queries/library/facets.ts'
+import { useProjects } from '../../queries/library/projects.ts'
 import { sourceName } from '../format/source-name.ts'
 import { SearchField } from '../forms/search-field.tsx'
+import { distinctNames } from '../projects/names.ts'
 import css from './filters.module.css'
 import { archivedChoices, type Facet, type Filters, periods, toggled } from './filters.ts'
 import { Radios } from './radios.tsx'
@@ -19,7 +21,7 @@ interface Choice {
   readonly label: string
   readonly count?: number
 }
-/** Longer lists get a search field. */
+/** Longer lists get a search field, and show the rest on request. */
 const longList = 8
 
 /** All filters. Changes apply immediately. `messages` adds the role filter. */
@@ -53,7 +55,8 @@ function FacetSection({ facet, facets, filters, change }: FilterProps & { facet:
   const chosen: readonly string[] = filters[facet]
   const offered: readonly { value: string; id?: string; count: number }[] = facets?.[`${facet}s`] ?? []
   // Two projects can have one name.
-  const found = offered.map(({ value, id, count }) => ({ value: id ?? value, name: value, count }))
+  const names = new Map(distinctNames(useProjects().data ?? [], text))
+  const found = offered.map(({ value, id, count }) => ({ value: id ?? value, name: (id && names.get(id)) || value, count }))
   // Keep selected values that no longer exist, so they can be deselected.
   const missing = chosen
     .filter((value) => !found.some((one) => one.value === value))
@@ -91,14 +94,16 @@ function Checks(props: { name: string; choices: readonly Choice[]; chosen: reado
   const intl = useIntl()
   const [words, setWords] = useState('')
   const wanted = words.trim().toLocaleLowerCase()
-  const shown = props.choices.filter(({ label }) => label.toLocaleLowerCase().includes(wanted))
+  const [showsAll, setShowsAll] = useState(false)
+  const found = props.choices.filter(({ label }) => label.toLocaleLowerCase().includes(wanted))
+  const shown = found.filter(({ value }, at) => showsAll || at < longList || props.chosen.includes(value))
   return (
     <fieldset className={css.checks}>
       <legend className="visually-hidden">{props.name}</legend>
       {props.choices.length > longList && (
         <SearchField label={text('library.filter.find', { name: props.name })} value={words} change={setWords} />
       )}
-      <div className={css.scroll}>
+      <div>
         {shown.map(({ value, label, count }) => (
           <label key={value} className={css.check}>
             <input type="checkbox" checked={props.chosen.includes(value)} onChange={() => props.toggle(value)} />
@@ -108,6 +113,11 @@ function Checks(props: { name: string; choices: readonly Choice[]; chosen: reado
         ))}
         {shown.length === 0 && <p className={css.nothing}>{text('library.filter.nothing')}</p>}
       </div>
+      {shown.length < found.length && (
+        <button type="button" className={css.clear} onClick={() => setShowsAll(true)}>
+          {text('library.filter.all', { count: found.length })}
+        </button>
+      )}
     </fieldset>
   )
 }

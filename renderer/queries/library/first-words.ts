@@ -14,7 +14,7 @@ export function useTitle(id: ConversationId, title: string | null | undefined): 
 }
 
 /** The opening text of a conversation, or an empty string. */
-function useFirstWords(id: ConversationId, wanted: boolean) {
+export function useFirstWords(id: ConversationId, wanted: boolean) {
   const { call } = useClient()
   return useQuery({
     queryKey: ['units', 'first-words', id],

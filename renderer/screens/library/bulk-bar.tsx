@@ -1,4 +1,5 @@
 import { useMutation } from '@tanstack/react-query'
+import { Archive, ArchiveRestore, Download, FolderInput, Lock, LockOpen, type LucideIcon, Trash2 } from 'lucide-react'
 import { useState } from 'react'
 import { useLocation } from 'wouter'
 import { conversations } from '../../../node-core/contract/api/library/conversations.ts'
@@ -8,7 +9,7 @@ import { MAX_TAG_LENGTH } from '../../../node-core/contract/content.ts'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
-import { Button } from '../../components/button.tsx'
+import { Button, IconButton } from '../../components/button.tsx'
 import fields from '../../components/forms/fields.module.css'
 import { handleSubmit } from '../../components/forms/handle-submit.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
@@ -17,10 +18,11 @@ import { type ProjectAction, ProjectDialog } from '../../components/projects/pro
 import { saveFile } from '../../components/save-file.ts'
 import { LiveShares } from '../../components/social/live-shares.tsx'
 import { UpgradeCopy } from '../../components/upgrade-copy.tsx'
+import type { MessageId } from '../../messages/shape.ts'
 import { useReload } from '../../queries/api.ts'
 import { saveMarkdown } from '../reader/copy/save-markdown.ts'
+import css from './bulk-bar.module.css'
 import type { Entry } from './entries.ts'
-import css from './library.module.css'
 
 interface BulkBarProps {
   readonly selected: readonly Entry[]
@@ -69,6 +71,11 @@ export default function BulkBar({ selected, open, deselect, isSelectingAll, sele
   const disabled = isPending || isSelectingAll || saving.isPending || count === 0
   const archived = count === 0 || selected.some(({ summary }) => !summary?.archived)
   const isPrivate = count > 0 && selected.every(({ summary }) => summary?.private)
+  const action = (name: MessageId, Icon: LucideIcon, act: () => void) => (
+    <IconButton label={text(name)} disabled={disabled} onClick={act}>
+      <Icon size={18} strokeWidth={1.75} aria-hidden />
+    </IconButton>
+  )
   return (
     <div className={css.bulk}>
       <span role="status">
@@ -91,24 +98,17 @@ export default function BulkBar({ selected, open, deselect, isSelectingAll, sele
           {text('reader.tag.add')}
         </Button>
       </form>
-      <Button
-        disabled={disabled}
-        onClick={() => mutate((conversation) => call(conversations['conversations.edit'], { conversation, archived }))}
-      >
-        {text(archived ? 'library.archive' : 'library.unarchive')}
-      </Button>
-      <Button disabled={disabled} onClick={() => ask('move')}>
-        {text('projects.move')}
-      </Button>
-      <Button disabled={disabled} onClick={() => ask(isPrivate ? 'lift' : 'private')}>
-        {text(isPrivate ? 'projects.lift' : 'projects.private.make')}
-      </Button>
-      <Button disabled={disabled} onClick={() => saving.mutate()}>
-        {text('library.bulk.export')}
-      </Button>
-      <Button disabled={disabled} onClick={() => setConfirming(true)}>
-        {text('library.delete')}
-      </Button>
+      <div className={css.actions}>
+        {action(archived ? 'library.archive' : 'library.unarchive', archived ? Archive : ArchiveRestore, () =>
+          mutate((conversation) => call(conversations['conversations.edit'], { conversation, archived })),
+        )}
+        {action('projects.move', FolderInput, () => ask('move'))}
+        {isPrivate
+          ? action('projects.lift', LockOpen, () => ask('lift'))
+          : action('projects.private.make', Lock, () => ask('private'))}
+        {action('library.bulk.export', Download, () => saving.mutate())}
+        {action('library.delete', Trash2, () => setConfirming(true))}
+      </div>
       {error && <ErrorNotice error={error} />}
       {saving.error && <ErrorNotice error={saving.error} />}
       {asked && (

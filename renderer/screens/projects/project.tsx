@@ -68,7 +68,7 @@ function ProjectPage({ project }: { project: Project }) {
       {name === null && <NameRequest project={project} />}
       <PrivateQuestions about={project} />
       {rule === 'offer' && <WaitingOffers />}
-      {conversations > 0 && <Activity project={id} />}
+      {project.updated !== null && <Activity project={id} last={project.updated} />}
       <Tabs
         chosen={tab}
         choose={(next) => setSearch({ tab: next }, { replace: true })}

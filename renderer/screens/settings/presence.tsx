@@ -4,7 +4,6 @@ import { calls } from '../../../node-core/contract/api/social/calls.ts'
 import { circles } from '../../../node-core/contract/api/social/circles.ts'
 import { type ChosenStatus, chosenStatus, presence } from '../../../node-core/contract/api/social/presence.ts'
 import { useText } from '../../app/language/language.tsx'
-import { More, Rare } from '../../components/more.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { HelpText, PageSection } from '../../components/parts.tsx'
 import css from '../../components/realtime/realtime.module.css'
@@ -19,7 +18,7 @@ export function PresenceSection() {
   return (
     <Part id="presence" title={text('realtime.settings')}>
       <PresenceSettings />
-      <CallSettings />
+      <CallSetting name="enabled" />
     </Part>
   )
 }
@@ -82,26 +81,21 @@ function PresenceSettings() {
   )
 }
 
-function CallSettings() {
+/** Whether calls are received belongs to notifications, and whether they are relayed to privacy. */
+export function CallSetting({ name }: { name: 'enabled' | 'relayOnly' }) {
   const text = useText()
   const { value, change, error } = useEdits(useRead(calls['calls.settings'], {}).data)
   if (!value) return null
-  const option = (name: 'enabled' | 'relayOnly') => (
-    <Option
-      label={text(`realtime.calls.${name}`)}
-      more={text(`realtime.calls.${name}.help`)}
-      checked={value[name]}
-      change={(checked) => change({ [name]: checked }, (call) => call(calls['calls.configure'], { [name]: checked }))}
-    />
-  )
   return (
     <PageSection title={text('realtime.calls')}>
       {error && <ErrorNotice error={error} />}
       {value.available ? (
-        <More>
-          {option('enabled')}
-          <Rare shown={value.relayOnly}>{option('relayOnly')}</Rare>
-        </More>
+        <Option
+          label={text(`realtime.calls.${name}`)}
+          more={text(`realtime.calls.${name}.help`)}
+          checked={value[name]}
+          change={(checked) => change({ [name]: checked }, (call) => call(calls['calls.configure'], { [name]: checked }))}
+        />
       ) : (
         <Notice>{text('realtime.calls.unavailable')}</Notice>
       )}

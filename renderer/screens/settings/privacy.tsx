@@ -3,6 +3,7 @@ import { useText } from '../../app/language/language.tsx'
 import { Page } from '../../components/parts.tsx'
 import { NameModelSettings } from '../../components/social/name-model.tsx'
 import { ModerationSection } from './moderation.tsx'
+import { CallSetting } from './presence.tsx'
 import { RedactedWords } from './redacted-words.tsx'
 
 export function PrivacySection() {
@@ -11,6 +12,7 @@ export function PrivacySection() {
     <Page title={text('settings.privacy')} lead={<Link href="/help#help-privacy">{text('help.privacy')}</Link>}>
       <RedactedWords />
       <NameModelSettings />
+      <CallSetting name="relayOnly" />
       <ModerationSection />
     </Page>
   )

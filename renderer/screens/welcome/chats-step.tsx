@@ -1,3 +1,4 @@
+import type { ReactNode } from 'react'
 import { useText } from '../../app/language/language.tsx'
 import { ImportReaders } from '../../components/assistants/import-readers.tsx'
 import { DropArea } from '../../components/forms/drop-area.tsx'
@@ -10,11 +11,14 @@ import { WatchedFolders } from '../imports/watched-folders.tsx'
 import css from './welcome.module.css'
 
 /** Onboarding step: import chats or the sample. */
-export function ChatsStep() {
+export function ChatsStep({ children }: { children: ReactNode }) {
   const text = useText()
   return (
     <div className={css.content}>
-      <p className={css.lead}>{text('welcome.chats.text')}</p>
+      <div className={css.section}>
+        <p className={css.lead}>{text('welcome.chats.text')}</p>
+        {children}
+      </div>
       <KeepSessions />
       <div className={css.section}>
         <ImportReaders withLink={false} />

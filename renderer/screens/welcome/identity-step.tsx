@@ -1,3 +1,4 @@
+import { Library, Users } from 'lucide-react'
 import { useEffect, useState } from 'react'
 import { useLocation, useSearch } from 'wouter'
 import { invites } from '../../../node-core/contract/api/social/invites.ts'
@@ -71,7 +72,8 @@ export function IdentityStep({ next, finish }: Props) {
 
   return (
     <form className={css.first} onSubmit={handleSubmit(submit)}>
-      <p className={css.lead}>{text('welcome.identity.text')}</p>
+      {!hasInvite && <Purposes />}
+      <p className={hasInvite ? css.lead : undefined}>{text('welcome.identity.text')}</p>
       <div className={css.identity}>
         <Field
           label={text('social.profile.name')}
@@ -129,5 +131,24 @@ export function IdentityStep({ next, finish }: Props) {
         </Button>
       </div>
     </form>
+  )
+}
+
+/** The two things that VIVIM is for. */
+function Purposes() {
+  const text = useText()
+  return (
+    <ul className={css.purposes}>
+      <li>
+        <Library size={22} strokeWidth={1.75} aria-hidden />
+        <b>{text('welcome.keep')}</b>
+        {text('welcome.keep.text')}
+      </li>
+      <li>
+        <Users size={22} strokeWidth={1.75} aria-hidden />
+        <b>{text('welcome.share')}</b>
+        {text('welcome.share.text')}
+      </li>
+    </ul>
   )
 }

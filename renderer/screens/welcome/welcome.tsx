@@ -1,4 +1,6 @@
 /** The first run asks one thing on each screen: a name, any agents, a conversation, the recovery phrase and a backup folder. All are optional. */
+
+import { ClipboardPaste, Import } from 'lucide-react'
 import { lazy, type ReactNode, Suspense, useEffect, useRef, useState } from 'react'
 import { Link, useLocation, useSearch } from 'wouter'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
@@ -6,6 +8,7 @@ import { useText } from '../../app/language/language.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
 import { WhoReads } from '../../components/assistants/who-reads.tsx'
 import { Button } from '../../components/button.tsx'
+import { useLatch } from '../../components/hooks/use-latch.ts'
 import { Page } from '../../components/page.tsx'
 import type { MessageId } from '../../messages/shape.ts'
 import { useAccount } from '../../queries/account.ts'
@@ -48,6 +51,8 @@ export default function Welcome() {
   const title = useRef<HTMLHeadingElement>(null)
   const paste = useRef<HTMLDivElement>(null)
   const shown = useRef(step)
+  const hasAgents = useLatch(step === 'agents' || (plan && !isSetUp(plan)))
+  const steps: Step[] = ['name', ...(hasAgents ? ['agents' as const] : []), 'paste', 'phrase', 'backup']
 
   // Screen readers announce the step when its heading takes the focus.
   useEffect(() => {
@@ -86,9 +91,12 @@ export default function Welcome() {
   )
   return (
     <Page>
-      <h1 className={css.title} ref={title} tabIndex={-1}>
-        {text(titles[step])}
-      </h1>
+      <header className={css.head}>
+        <StepCount at={steps.indexOf(step === 'import' ? 'paste' : step)} count={isLoading ? undefined : steps.length} />
+        <h1 className={css.title} ref={title} tabIndex={-1}>
+          {text(titles[step])}
+        </h1>
+      </header>
       {step === 'name' && <IdentityStep next={() => void leaveName()} finish={finish} />}
       {step === 'agents' && (
         <div className={css.first}>
@@ -99,16 +107,16 @@ export default function Welcome() {
       {step === 'paste' && (
         <div ref={paste} className={css.first}>
           <PasteLead />
+          <Ways chosen={step} />
           <PasteAndShare kind="primary" saved={setPasted} />
-          <p>
-            <Link href={pathOf('import')}>{text('welcome.paste.all')}</Link>
-          </p>
           {buttons('name', 'phrase')}
         </div>
       )}
       {step === 'import' && (
         <>
-          <ChatsStep />
+          <ChatsStep>
+            <Ways chosen={step} />
+          </ChatsStep>
           {buttons('name', 'phrase', Boolean(runs?.length), false)}
         </>
       )}
@@ -142,6 +150,39 @@ export default function Welcome() {
         )}
       </Suspense>
     </Page>
+  )
+}
+
+/** `at` counts from 0. It keeps its place while `count` is not known. */
+function StepCount({ at, count }: { at: number; count: number | undefined }) {
+  const text = useText()
+  if (count === undefined) return <p className={css.count} />
+  return (
+    <p className={css.count}>
+      <span aria-hidden>
+        {Array.from({ length: count }, (_, n) => n).map((n) => (
+          <i key={n} data-reached={n <= at || undefined} />
+        ))}
+      </span>
+      {text('welcome.step', { step: at + 1, count })}
+    </p>
+  )
+}
+
+/** The two ways to bring in conversations. */
+function Ways({ chosen }: { chosen: Step }) {
+  const text = useText()
+  return (
+    <div className={css.ways}>
+      <Link href={pathOf('paste')} aria-current={chosen === 'paste' && 'step'}>
+        <ClipboardPaste size={20} strokeWidth={1.75} aria-hidden />
+        {text('welcome.paste.one')}
+      </Link>
+      <Link href={pathOf('import')} aria-current={chosen === 'import' && 'step'}>
+        <Import size={20} strokeWidth={1.75} aria-hidden />
+        {text('welcome.paste.all')}
+      </Link>
+    </div>
   )
 }
 

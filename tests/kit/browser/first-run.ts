@@ -7,7 +7,7 @@ const button = (page: Page, name: string) => page.getByRole('button', { name, ex
 export async function toImportStep(page: Page): Promise<void> {
   await button(page, 'Continue').click()
   const agents = page.getByRole('heading', { name: 'Let your assistants remember' })
-  const importAll = page.getByRole('link', { name: 'Import all your chats instead' })
+  const importAll = page.getByRole('link', { name: 'Import all your chats' })
   await agents.or(importAll).waitFor()
   if (await agents.isVisible()) await button(page, 'Skip for now').click()
   await importAll.click()

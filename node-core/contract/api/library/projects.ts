@@ -71,7 +71,7 @@ const confirmation = {
 export const projects = defineMethods({
   'projects.list': {
     http: 'GET /api/v1/projects',
-    summary: 'Lists all projects, the most recently active first.',
+    summary: 'Lists all projects, the most recently active or created first.',
     kind: 'json',
     callers: 'session',
     capability: 'read',

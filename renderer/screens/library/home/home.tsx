@@ -1,93 +1,127 @@
-import { Folder, Lock } from 'lucide-react'
-import { lazy, Suspense, useState } from 'react'
+import { Folder, Lock, Star } from 'lucide-react'
+import { lazy, Suspense } from 'react'
 import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
 import { projects as projectMethods } from '../../../../node-core/contract/api/library/projects.ts'
-import { HOUR } from '../../../../node-core/contract/durations.ts'
+import { MINUTE } from '../../../../node-core/contract/durations.ts'
+import { isAgentSession } from '../../../../node-core/contract/library/agent-sources.ts'
 import { useNow } from '../../../app/clock.tsx'
 import { useText } from '../../../app/language/language.tsx'
+import { DotSeparated } from '../../../components/dotted.tsx'
 import { formatWhen } from '../../../components/format/day.ts'
 import { sourceName } from '../../../components/format/source-name.ts'
+import { useLatch } from '../../../components/hooks/use-latch.ts'
 import { distinctNames } from '../../../components/projects/names.ts'
 import { useItems } from '../../../queries/api.ts'
 import { useNews, useRecentlyRead } from '../../../queries/library/bookmarks.ts'
 import { sampleName, useImports } from '../../../queries/library/imports.ts'
 import { useProjects } from '../../../queries/library/projects.ts'
 import { useStatus } from '../../../queries/status.ts'
+import { isFolded } from '../entries.ts'
 import { SampleOffer } from '../sample-offer.ts'
+import { AgentsWork, useSessions } from './agents-work.tsx'
+import { Chats, PastChats, useChats } from './chats.tsx'
 import css from './home.module.css'
 import { Section, TitleOf } from './section.tsx'
 import { StaleSources } from './stale-sources.tsx'
 import { StarredPassages, useStarredPassages } from './starred-passages.tsx'
 
-/** Its controls would add 20 KB to the first screen's script, and there is seldom a question. */
+// These would add to the first screen's script, and are often empty.
 const PrivateQuestions = lazy(() => import('../../../components/projects/private-questions.tsx'))
+const FromFriends = lazy(() => import('./from-friends.tsx'))
+const OfferedSessions = lazy(() => import('./offered-sessions.tsx'))
 
 const firstStars = 3
 
-/** What to come back to, shown when no conversation is open. A section that cannot be loaded is left out. */
+/**
+ * The day's page: what waits for the user and what their agents did, and beside it what to come back to. A section that is
+ * empty or cannot be loaded is left out.
+ */
 export function Home() {
   const text = useText()
   const intl = useIntl()
-  const now = useNow(HOUR)
+  const now = useNow(10 * MINUTE)
   const { data: status } = useStatus()
   const { runs } = useImports()
   const [read, news, starred, projects] = [useRecentlyRead(), useNews(), useStarredPassages(firstStars), useProjects()]
+  const sessions = useSessions()
   const { data: questions = [] } = useItems(projectMethods['projects.questions'], { fresh: true })
   // The sections appear together, so that none moves under the pointer.
-  const [isReady, setReady] = useState(false)
-  if (!isReady && [read, news, projects].every(({ data, error }) => data || error) && (starred.items || starred.error))
-    setReady(true)
+  const isReady = useLatch(
+    [read, news, projects].every(({ data, error }) => data || error) &&
+      [starred, sessions].every(({ items, error }) => items || error),
+  )
   if (!isReady) return null
+  const names = new Map(distinctNames(projects.data ?? [], text))
+  const unread = news.data?.items ?? []
+  const newChats = unread.filter(({ source }) => !isAgentSession(source))
   return (
     <div className={css.home} data-home>
-      <Suspense>{questions.length > 0 && <PrivateQuestions />}</Suspense>
-      <Section title={text('library.home.continue')} empty={text('library.home.continue.none')} first={3} layout="cards">
-        {read.data?.items.slice(0, 3).map((one) => (
-          <Link key={one.conversation} href={`/c/${one.conversation}`}>
-            <TitleOf {...one} />
-            <small>
-              {sourceName(one.source, text)} · {formatWhen(one.time, now, intl)}
-            </small>
-            <span className={css.progress}>
-              <span style={{ inlineSize: `${one.progress * 100}%` }} />
-            </span>
-          </Link>
-        ))}
-      </Section>
-      <Section title={text('library.home.new')} empty={text('library.home.new.none')} first={4} layout="rows">
-        {news.data?.items.map((one) => (
-          <Link key={one.conversation} href={`/c/${one.conversation}`}>
-            <TitleOf {...one} />
-            <small>
-              {sourceName(one.source, text)}
-              {one.time && ` · ${formatWhen(one.time, now, intl)}`}
-            </small>
-          </Link>
-        ))}
-      </Section>
-      <StarredPassages first={firstStars} empty={text('library.home.starred.none')} />
-      <Section title={text('library.views.projects')} first={8} layout="chips">
-        {distinctNames(projects.data ?? [], text).map(([id, name], at) => (
-          <Link key={id} href={`/projects/${id}`}>
-            {projects.data?.[at]?.rule === 'private' ? (
-              <Lock size={14} role="img" aria-label={text('projects.rule.private')} />
-            ) : (
-              <Folder size={14} aria-hidden />
-            )}
-            <bdi>{name}</bdi> <small>{intl.formatNumber(projects.data?.[at]?.conversations ?? 0)}</small>
-          </Link>
-        ))}
-      </Section>
-      <StaleSources now={now} />
-      {runs?.some(({ name }) => name === sampleName) && <SampleOffer offer={false} />}
-      <p className={css.foot}>
-        <span>
+      <header className={css.head}>
+        <p>{intl.formatDate(now, { weekday: 'long', day: 'numeric', month: 'long' })}</p>
+        <small>
           {status &&
             text('library.home.holds', { conversations: status.account.conversations, messages: status.account.messages })}
-        </span>
-        <span className={css.keys}>{text('library.home.keys')}</span>
-      </p>
+        </small>
+      </header>
+      <div className={css.columns}>
+        <div>
+          <Suspense>{questions.length > 0 && <PrivateQuestions />}</Suspense>
+          <Suspense>
+            <FromFriends />
+          </Suspense>
+          <Suspense>{projects.data?.some(({ rule }) => rule === 'offer') && <OfferedSessions />}</Suspense>
+          <AgentsWork now={now} unread={new Set(unread.map(({ conversation }) => conversation))} names={names} />
+          <Chats title={text('library.home.new')} chats={newChats} now={now} />
+          {(sessions.items ?? []).every(isFolded) && <PastChats now={now} shown={newChats} />}
+        </div>
+        <div>
+          <Section title={text('library.home.continue')} first={3} layout="cards">
+            {read.data?.items.slice(0, 3).map((one) => (
+              <Link key={one.conversation} href={`/c/${one.conversation}`}>
+                <TitleOf {...one} />
+                <small>
+                  <DotSeparated facts={[sourceName(one.source, text), formatWhen(one.time, now, intl)]} />
+                </small>
+                <span className={css.progress}>
+                  <span style={{ inlineSize: `${one.progress * 100}%` }} />
+                </span>
+              </Link>
+            ))}
+          </Section>
+          <StarredPassages first={firstStars} />
+          <StarredChats />
+          <Section title={text('library.views.projects')} first={8} layout="chips">
+            {projects.data?.map(({ id, rule, conversations }) => (
+              <Link key={id} href={`/projects/${id}`}>
+                {rule === 'private' ? (
+                  <Lock size={14} role="img" aria-label={text('projects.rule.private')} />
+                ) : (
+                  <Folder size={14} aria-hidden />
+                )}
+                <bdi className={css.title}>{names.get(id)}</bdi> <small>{intl.formatNumber(conversations)}</small>
+              </Link>
+            ))}
+          </Section>
+          <StaleSources now={now} />
+        </div>
+      </div>
+      {runs?.some(({ name }) => name === sampleName) && <SampleOffer offer={false} />}
+      <small className={css.keys}>{text('library.home.keys')}</small>
     </div>
+  )
+}
+
+function StarredChats() {
+  const text = useText()
+  return (
+    <Section title={text('library.home.starred.chats')} first={5} layout="chips">
+      {useChats({ starred: true, limit: 5 })?.map((one) => (
+        <Link key={one.conversation} href={`/c/${one.conversation}`}>
+          <Star size={14} fill="currentColor" aria-hidden />
+          <TitleOf {...one} />
+        </Link>
+      ))}
+    </Section>
   )
 }

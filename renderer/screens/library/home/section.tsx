@@ -1,4 +1,4 @@
-import { type ReactElement, useState } from 'react'
+import { type ReactElement, type ReactNode, useState } from 'react'
 import type { ConversationId } from '../../../../node-core/contract/ids.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
@@ -7,47 +7,60 @@ import css from './home.module.css'
 
 const STEP = 20
 
-/** A list on the home. It shows its `first` items, and more on request. Without items or an `empty` text, it is left out. */
-export function Section(props: {
-  title: string
-  empty?: string | undefined
+interface ListProps {
   first: number
-  layout: 'cards' | 'rows' | 'chips' | 'passages' | 'hints'
+  layout: 'cards' | 'rows' | 'chips' | 'passages' | 'hints' | 'groups'
   /** Loads more items. */
   more?: (() => void) | undefined
-  children: readonly ReactElement[] | undefined
-}) {
-  const { title, empty, first, layout, more, children: items } = props
+  children: readonly ReactElement[]
+}
+
+/** Shows its `first` items, and more on request. */
+export function ShortList({ first, layout, more, children: items }: ListProps) {
   const text = useText()
   const [shown, setShown] = useState(first)
-  if (!items || (items.length === 0 && !empty)) return null
-  function showMore(count: number): void {
+  function showMore(): void {
     setShown(shown + STEP)
-    if (shown + STEP > count) more?.()
+    if (shown + STEP > items.length) more?.()
   }
+  const left = items.length - shown
   return (
-    <section className={css.section} aria-label={title}>
-      <h2>{title}</h2>
-      {items.length === 0 ? (
-        <p>{empty}</p>
-      ) : (
-        <ul className={css[layout]}>
-          {items.slice(0, shown).map((item) => (
-            <li key={item.key}>{item}</li>
-          ))}
-        </ul>
-      )}
-      {(items.length > shown || more) && (
-        <Button kind="quiet" onClick={() => showMore(items.length)}>
-          {text('reader.outline.more')}
+    <>
+      <ul className={css[layout]}>
+        {items.slice(0, shown).map((item) => (
+          <li key={item.key}>{item}</li>
+        ))}
+      </ul>
+      {(left > 0 || more) && (
+        <Button kind="quiet" className={css.more} onClick={showMore}>
+          {more || left > STEP ? text('reader.outline.more') : text('library.home.more', { count: left })}
         </Button>
       )}
+    </>
+  )
+}
+
+/** A list on the home. Without items, it is left out. `action` stands beside its title. */
+export function Section({
+  title,
+  action,
+  children: items,
+  ...list
+}: Omit<ListProps, 'children'> & { title: string; action?: ReactNode; children: readonly ReactElement[] | undefined }) {
+  if (!items?.length) return null
+  return (
+    <section className={css.section} aria-label={title}>
+      <header>
+        <h2>{title}</h2>
+        {action}
+      </header>
+      <ShortList {...list}>{items}</ShortList>
     </section>
   )
 }
 
 export const TitleOf = ({ conversation, title }: { conversation: ConversationId; title: string | null }) => (
-  <span className={css.title} dir="auto">
-    {useTitle(conversation, title)}
+  <span className={css.title}>
+    <bdi>{useTitle(conversation, title)}</bdi>
   </span>
 )

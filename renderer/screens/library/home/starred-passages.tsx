@@ -12,7 +12,7 @@ import { Section, TitleOf } from './section.tsx'
 export const useStarredPassages = (limit: number) => usePages(stars['stars.list'], { limit })
 
 /** Starred answers and passages, each linked to its place. */
-export function StarredPassages({ first, empty }: { first: number; empty?: string }) {
+export function StarredPassages({ first }: { first: number }) {
   const text = useText()
   // Each excerpt opens a conversation, so the home loads only those that it shows.
   const [isExpanded, setExpanded] = useState(false)
@@ -21,7 +21,7 @@ export function StarredPassages({ first, empty }: { first: number; empty?: strin
   const items = pages.items ?? start.items
   const more = isExpanded ? pages.more : start.more && (() => setExpanded(true))
   return (
-    <Section title={text('library.home.starred')} empty={empty} first={first} layout="passages" more={more}>
+    <Section title={text('library.home.starred')} first={first} layout="passages" more={more}>
       {items?.map((one) => (
         <Link
           key={one.target}

@@ -1,0 +1,39 @@
+import { Link } from 'wouter'
+import { type Notification, notifications } from '../../../../node-core/contract/api/social/notifications.ts'
+import { withChips } from '../../../../node-core/view/hidden-detail.ts'
+import { useText } from '../../../app/language/language.tsx'
+import { plainText } from '../../../components/format/plain-text.ts'
+import { TimeAgo } from '../../../components/format/time-ago.tsx'
+import { useProfile, useRead } from '../../../queries/social.ts'
+import { pathOf } from '../../feed/notice-groups.ts'
+import css from './home.module.css'
+import { Section } from './section.tsx'
+
+/** These have something to read. */
+const kinds: ReadonlySet<Notification['kind']> = new Set(['reply', 'mention', 'quote', 'share'])
+
+/** Unread replies and posts. Showing them here marks nothing as read. */
+export default function FromFriends() {
+  const text = useText()
+  const list = notifications['notifications.list']
+  // The bell has asked for this count already.
+  const count = useRead(list, { limit: 1 }, { enabled: Boolean(useProfile().data?.profile) }).data?.unread ?? 0
+  const { data } = useRead(list, { limit: 50 }, { enabled: count > 0 })
+  const unread = count > 0 ? data?.items.filter(({ kind, read }) => !read && kinds.has(kind)) : []
+  const all = <Link href="/notifications">{text('library.home.friends.all')}</Link>
+  return (
+    <Section title={text('library.home.friends')} action={all} first={3} layout="rows">
+      {unread?.map((one) => (
+        <Link key={one.id} href={pathOf(one)}>
+          <span className={css.title}>{text(`social.notice.${one.kind}`, { name: one.from.name })}</span>
+          <small>
+            <TimeAgo time={one.written ?? one.time} />
+          </small>
+          <span className={css.excerpt} dir="auto">
+            {withChips(plainText(one.text, text('places.formula')))}
+          </span>
+        </Link>
+      ))}
+    </Section>
+  )
+}
