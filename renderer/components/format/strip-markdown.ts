@@ -13,6 +13,8 @@ const syntaxPatterns: readonly RegExp[] = [
   /^ {0,3}#{1,6}[ \t]+/gm,
   /^ {0,3}(?:>[ \t]?)+/gm,
   /^[ \t]*\|?(?:[ \t]*:?-+:?[ \t]*\|)+(?:[ \t]*:?-+:?)?[ \t]*\n?/gm,
+  // Rules
+  /^ {0,3}(?:-{3,}|\*{3,}|_{3,})[ \t]*$/gm,
   // The boxes of a task list
   /(?<=^[ \t]{0,8}[-*+] )\[[ xX]\] /gm,
   // Links and pictures

@@ -19,6 +19,7 @@ it.each([
   ['One | Adult Two |\n|---|---|\n', 'One · Adult Two ·\n'],
   ['Bring:\n\n- a tent\n- two cups\n\n1. **Pack**\n2. Leave', 'Bring: a tent · two cups · Pack · Leave'],
   ['* first', 'first'],
+  ['one\n\n---\n\ntwo', 'one\n\n\n\ntwo'],
   ['see [the page](https://example.org/a?b', 'see the page'],
   ['page](https://example.org/a) says', 'page says'],
   [`[Fern](https://example.org/Fern_(plant)?${'a'.repeat(300)}) grows`, 'Fern grows'],

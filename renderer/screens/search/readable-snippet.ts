@@ -9,7 +9,7 @@ const command = /\\[a-z]{2}|[\^_]\{/i
 const simple = /^(\$\$?)([^$\\]+)\1$/
 
 /** A list item's mark, with the line break before it. */
-const listMark = /(?:^|\s*\n)[ \t]*(?:[-*+•]|\d{1,2}[.)])[ \t]+/g
+const listMark = /(?:^|\s*\n)[ \t]*(?:[-*+•]|\d{1,2}[.)])(?:[ \t]+|$)/g
 const address = /\bhttps?:\/\/(?:www\.)?([\w.:-]*\w)(?:[/?#](?:[^\s<>"'`]*[^\s<>"'`.,;:!?)\]])?)?/g
 
 export function replaced({ text, marks }: Snippet, from: number, to: number, insert: string): Snippet {

@@ -88,8 +88,8 @@ function DayOfWork({ day: { start, projects }, now, unread, names }: Props & { d
             <h4>
               <Folder size={14} aria-hidden />
               {id ? (
-                <Link href={`/projects/${id}`}>
-                  <bdi>{names.get(id) ?? sessions[0]?.projectName ?? text('projects.unnamed')}</bdi>
+                <Link href={`/projects/${id}`} dir="auto">
+                  {names.get(id) ?? sessions[0]?.projectName ?? text('projects.unnamed')}
                 </Link>
               ) : (
                 text('library.home.agents.no-project')

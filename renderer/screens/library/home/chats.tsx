@@ -46,8 +46,8 @@ function ChatRow({ chat, now }: { chat: Chat; now: number }) {
       <small>
         <DotSeparated facts={[sourceName(chat.source, text), chat.time !== null && formatWhen(chat.time, now, intl)]} />
       </small>
-      <span className={css.line}>
-        <bdi>{readableSnippet({ text: question, marks: [] }, text('places.formula')).text}</bdi>
+      <span className={css.line} dir="auto">
+        {readableSnippet({ text: question, marks: [] }, text('places.formula')).text}
       </span>
     </Link>
   )
@@ -64,14 +64,17 @@ export function PastChats({ now, shown }: { now: number; shown: readonly Chat[] 
   const text = useText()
   const to = midnight(now, 364)
   const latest = useChats({ limit: 5 })
-  const old = useChats({ limit: 3, from: to - 30 * DAY, to })
+  const old = useChats({ limit: 10, from: to - 30 * DAY, to })
   if (!latest || !old) return null
   const top = shown.length > 0 ? shown : latest
-  const others = old.filter(({ conversation }) => !top.some((one) => one.conversation === conversation))
+  // The filter also finds chats that began then and went on later.
+  const others = old.filter(
+    ({ conversation, time }) => (time ?? to) < to && !top.some((one) => one.conversation === conversation),
+  )
   return (
     <>
       {shown.length === 0 && <Chats title={text('library.home.latest')} chats={latest} now={now} />}
-      <Chats title={text('library.home.year')} chats={others} now={now} />
+      <Chats title={text('library.home.year')} chats={others.slice(0, 3)} now={now} />
     </>
   )
 }

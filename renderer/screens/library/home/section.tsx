@@ -60,7 +60,7 @@ export function Section({
 }
 
 export const TitleOf = ({ conversation, title }: { conversation: ConversationId; title: string | null }) => (
-  <span className={css.title}>
-    <bdi>{useTitle(conversation, title)}</bdi>
+  <span className={css.title} dir="auto">
+    {useTitle(conversation, title)}
   </span>
 )
