@@ -3,6 +3,7 @@
 import { pageIds } from '../../renderer/screens/settings/pages.ts'
 import { appScenes } from './app-scenes.ts'
 import { deviceLanguageScenes, deviceScenes } from './device-scenes.ts'
+import { homeScenes } from './home-scenes.ts'
 import { importScenes } from './import-scenes.ts'
 import { languageScenes } from './language-scenes.ts'
 import { lockedScenes } from './locked-scenes.ts'
@@ -58,6 +59,7 @@ export const scenes: readonly Scene[] = [
     readingFont: 'serif',
   }),
   ...sampleScenes,
+  ...homeScenes,
   ...socialScenes,
   ...searchScenes,
   ...importScenes,

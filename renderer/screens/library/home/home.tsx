@@ -29,6 +29,7 @@ import { StarredPassages, useStarredPassages } from './starred-passages.tsx'
 // These would add to the first screen's script, and are often empty.
 const PrivateQuestions = lazy(() => import('../../../components/projects/private-questions.tsx'))
 const FromFriends = lazy(() => import('./from-friends.tsx'))
+const WaitingDrafts = lazy(() => import('../../../components/social/waiting-drafts.tsx'))
 const OfferedSessions = lazy(() => import('./offered-sessions.tsx'))
 
 const firstStars = 3
@@ -69,6 +70,7 @@ export function Home() {
           <Suspense>{questions.length > 0 && <PrivateQuestions />}</Suspense>
           <Suspense>
             <FromFriends />
+            <WaitingDrafts />
           </Suspense>
           <Suspense>{projects.data?.some(({ rule }) => rule === 'offer') && <OfferedSessions />}</Suspense>
           <AgentsWork now={now} unread={new Set(unread.map(({ conversation }) => conversation))} names={names} />
