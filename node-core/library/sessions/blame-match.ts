@@ -14,9 +14,15 @@ export interface Candidate<T> extends Written {
 }
 export type Verdict<T> = { source: T; path: string } | 'unknown' | 'common'
 
-/** The weight that a line and its matching neighbours need together. Another file, and each side that differs, multiply it. */
-const NEEDED = 21
-const OTHER_FILE = 3
+/** The weight that a line and its matching neighbours need together. The next three multiply it. */
+const NEEDED = 18
+const OTHER_NAME = 3
+/** Plans and notes quote code that is written elsewhere. */
+const OTHER_EXTENSION = 3
+/** By the number of sides on which the edit has another line than the file. */
+const DIFFERING_SIDES = [1, 3, 6]
+/** A line counts for more when its neighbours are given, because they can then speak against a match. */
+const AMONG_NEIGHBOURS = 1.5
 /** A line that was written in this many places is called common. */
 const COMMON = 3
 const MAX_PLACES = 100
@@ -74,6 +80,8 @@ export function sharedNames(a: string, b: string): number {
   return differs < 0 ? first.length : differs
 }
 
+const extensionOf = (path: string): string | undefined => /\.\w+$/.exec(path)?.[0]
+
 interface Wanted {
   tokens: string
   /** Its characters, divided among the places where it was written. */
@@ -118,11 +126,15 @@ export function attribute<T>(path: string, lines: readonly string[], candidates:
       .slice(line + 1)
       .filter((one) => one.tokens)
       .slice(0, NEIGHBOURS)
+    const own = above.length + below.length > 0 ? AMONG_NEIGHBOURS * weight : weight
     const matches = found.map(({ one, at, end, isWhole }) => {
       const sides = [extend(one.text, at, above, -1), extend(one.text, end, below, 1)]
       const support = sides.reduce((total, side) => total + side.weight, 0)
-      const doubt = (one.names === 0 ? OTHER_FILE : 1) * (1 + sides.filter(({ differs }) => differs).length)
-      return { one, support, isEnough: support + (isWhole || support > 0 ? weight : weight / 2) >= NEEDED * doubt }
+      const doubt =
+        (one.names === 0 ? OTHER_NAME : 1) *
+        (extensionOf(one.path) === extensionOf(path) ? 1 : OTHER_EXTENSION) *
+        (DIFFERING_SIDES[sides.filter(({ differs }) => differs).length] ?? 1)
+      return { one, support, isEnough: support + (isWhole || support > 0 ? own : own / 2) >= NEEDED * doubt }
     })
     const [best] = matches
       .filter(({ isEnough }) => isEnough)
