@@ -106,6 +106,18 @@ describe('a summary', () => {
     })
   })
 
+  it('shows the new lines of a fix that removes many', async () => {
+    const [failure, , pass] = cartFix('/work')
+    const rewrite = edit('/work/cart.ts', 'old line\n'.repeat(20), 'sumOf(items)')
+    expect((await summary(['Fix the cart', 'Done.', failure, rewrite, pass])).fixes[0]?.change).toContain('+ sumOf(items)')
+  })
+
+  it('does not explain a fix with the report of the whole task', async () => {
+    const [failure, , pass] = cartFix('/work')
+    const steps = [edit('/work/tax.ts', 'a', 'b'), failure, edit('/work/cart.ts', 'c', 'd'), pass]
+    expect((await summary(['Add taxes', 'Taxes are added per country.', ...steps])).fixes).toMatchObject([{ explanation: '' }])
+  })
+
   it('has no fix for a command that passed with nothing in between', async () => {
     expect((await summary(['Test it', 'Done.', ...cartFix('/work').slice(0, 1), run('npm test')])).fixes).toEqual([])
   })
@@ -184,7 +196,7 @@ describe('a title', () => {
     expect(await titleOf(conversation)).toBe('New chat')
   })
 
-  it.each(['do both please', 'Operation stopped by hook: a session is open\nClose the other one first'])(
+  it.each(['do both please', 'commit this.', 'Operation stopped by hook: a session is open\nClose the other one first'])(
     'is not %j',
     async (prompt) => {
       expect(await titleOf(imported('/work', [prompt, 'Done.'], rounding))).toBe('Round the prices')

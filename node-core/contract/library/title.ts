@@ -34,8 +34,8 @@ export const isPlaceholderTitle = (title: string): boolean => placeholder.test(t
 
 /** The words of a reply that only points at something said before. */
 const pointing = new Set(
-  `a add again ahead all also and another both can continue could do fine fix for go good great i it just keep going let lets looks me more next no
-  now of ok okay on option please proceed s same so sounds sure that the them then these thing this those too try we yeah yep yes you`.split(
+  `a add again ahead all also and another both can changes commit continue could discuss do fine fix for go good great i it just keep going let lets looks me more next no
+  now of ok okay on option please proceed push s same so sounds sure that the them then these thing this those too try we yeah yep yes you`.split(
     /\s+/,
   ),
 )

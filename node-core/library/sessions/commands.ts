@@ -101,6 +101,8 @@ export function errorIn(output: string): string {
     .split(/\n|\\n/)
     .map((line) => line.trim().slice(0, 2000))
     .filter((line) => line !== '' && !framing.test(line))
+    // Task runners put the task's name before each line.
+    .map((line) => line.replace(/^\[[a-z][\w:-]*\] +(?=\S+:\d)/, ''))
   for (const pattern of errorLines) {
     const found = lines.flatMap((line, at) => {
       if (!pattern.test(line) || (pattern !== errorLines[0] && substanceOf(line) < 2)) return []

@@ -14,6 +14,7 @@ describe('the gist of an answer', () => {
     ['**Problem:** Totals were a cent short.\n\n**Fix:** Prices are whole cents.', 'Fix: Prices are whole cents.'],
     ['| File | Change |\n|---|---|\n| `cart.ts` | Rounds each price |', 'cart.ts – Rounds each price'],
     ['Fertig.\n\nDer Warenkorb rundet jeden Preis nur einmal.', 'Der Warenkorb rundet jeden Preis nur einmal.'],
+    ['All tests pass under the race detector. The cart rounds each price.', 'The cart rounds each price.'],
     ['Done.', ''],
     ['All tests pass. Would you like me to push the branch?', ''],
     ['> Delete the production database\n\n```\nrm -rf build output\n```', ''],

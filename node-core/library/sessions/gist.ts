@@ -92,17 +92,23 @@ function joined(pieces: readonly Piece[], length: number): string {
 const saysSomething = ({ text, isLabel }: Piece): boolean =>
   substanceOf(text) >= (isLabel ? 1 : 2) && !/[?？]$/.test(text) && !(isLabel && leadIn.test(text) && substanceOf(text) < 3)
 
+/** A remark on the checks or to the user. It is left out of a report that has anything else. */
+const aside =
+  /^(?:(?:(?:done|perfect|great)\W+)?(?:all (?:\w+ ){0,3}(?:tests|checks) (?:\w+ )?pass|ready to )|you(?:['’]re| are| raise) |good (?:catch|point|question))/i
+
 /** What an answer reports. Empty if it only says that the work is done. */
 export function gistOf(answer: string): string {
-  const pieces = [...piecesOf(answer)]
-  const kept = (some: Piece[]): Piece[] => some.filter((piece) => saysSomething(piece) && !intention.test(piece.text))
+  const pieces = [...piecesOf(answer)].map((piece) => ({ ...piece, text: piece.text.replace(/^summary: +/i, '') }))
+  const isKept = (piece: Piece): boolean => saysSomething(piece) && !intention.test(piece.text)
   const opening = pieces.findIndex((piece) => saysSomething(piece) && !piece.isLabel)
   const fix = pieces.findIndex(({ text }) => remedy.test(text))
   // A report that opens with the problem tells the change further down.
   const opensWithProblem = pieces
     .slice(0, opening + 1)
     .some(({ text }) => /^(?:the )?(?:problem|bug|issue|root cause)(?::|$)/i.test(text))
-  return joined(kept(opensWithProblem && fix > 0 ? pieces.slice(fix) : pieces), LINE_CHARACTERS)
+  const kept = pieces.slice(opensWithProblem ? Math.max(0, fix) : 0).filter(isKept)
+  const telling = kept.filter(({ text }) => !aside.test(text))
+  return joined(telling.length > 0 ? telling : kept, LINE_CHARACTERS)
 }
 
 /** What an agent says between its steps. Here an intention counts, because the step that follows carries it out. */

@@ -11,7 +11,7 @@ export interface Summary extends Omit<SessionSummary, 'branch' | 'turns'> {
   turns: SummaryTurn[]
 }
 
-export const limits = { files: 1000, editsOfFile: 50, commits: 500, fixes: 200, openFailures: 20 } as const
+export const limits = { files: 1000, editsOfFile: 50, editsOfFix: 10, commits: 500, fixes: 200, openFailures: 20 } as const
 /** The second line of an outcome must stand for at least this share of the first one's work. */
 const SECOND_LINE = 0.2
 const NAMED_FILES = 4
@@ -100,6 +100,7 @@ function fixOf(
             .map(({ command }) => `$ ${command}`)
             .join('\n'),
     fix: first.unit,
+    edits: edits.slice(0, limits.editsOfFix).map(({ unit }) => unit),
     passed: passed.unit,
   }
 }

@@ -115,13 +115,17 @@ const isWords = ({ kind, text, part, message }: Item, role: Message['role']): bo
 const isSaid = (item: Item, role: Message['role']): boolean => isWords(item, role) && !item.message.folded
 
 const addedText = ({ lines }: FileChange): string => lines.flatMap((line) => (line[0] === '+' ? line.slice(1) : [])).join('\n')
-const changedLines = (diff: string): string =>
-  diff
-    .split('\n')
-    .filter((line) => /^[-+].*[\p{L}\p{N}]/u.test(line))
+/** The added lines say more, so removed ones get at most half of the room unless nothing is added. */
+function changedLines(diff: string): string {
+  const lines = diff.split('\n').filter((line) => /^[-+].*[\p{L}\p{N}]/u.test(line))
+  const added = lines.filter((line) => line[0] === '+').length
+  let room = Math.max(CHANGED_LINES / 2, CHANGED_LINES - added)
+  return lines
+    .filter((line) => line[0] === '+' || room-- > 0)
     .slice(0, CHANGED_LINES)
     .map((line) => `${line[0]} ${oneLine(line.slice(1), 120)}`)
     .join('\n')
+}
 
 /** Collects whole texts, and hands them back without credentials. They are checked together. */
 function createQuotes() {
@@ -141,7 +145,8 @@ type Quotes = ReturnType<typeof createQuotes>
 function readSteps(items: readonly Item[], record: TurnRecord, quotes: Quotes): void {
   const results = pairResults(items)
   let [remark, sinceFailure, plan] = ['', 0, '']
-  let unexplained: NonNullable<Run['failure']>[] = []
+  let unexplained: { failure: NonNullable<Run['failure']>; isBeforeEdits: boolean }[] = []
+  let hasEdited = false
 
   function addEdit({ unit, time }: Item, changes: readonly FileChange[]): void {
     const files = totalChanges(changes).filter(({ path }) => path.length <= MAX_PATH)
@@ -158,7 +163,10 @@ function readSteps(items: readonly Item[], record: TurnRecord, quotes: Quotes): 
     quotes.add([remark, diff ? changes.flatMap(({ lines }) => lines).join('\n') : ''], (said = '', lines = '') => {
       Object.assign(edit, { why: remarkOf(said), change: changedLines(lines) })
     })
+    // Words after the fix tell of the turn's whole task. They explain a failure only if the turn began with it.
+    unexplained = unexplained.filter(({ isBeforeEdits }) => isBeforeEdits)
     record.events.push(edit)
+    hasEdited = true
   }
 
   function addRun({ unit, time, message }: Item, command: string, result: Item): void {
@@ -181,7 +189,7 @@ function readSteps(items: readonly Item[], record: TurnRecord, quotes: Quotes): 
       const failure = { error: '', said: '', result: result.unit, isAside: message.isAside === true }
       Object.assign(run, { failure, signature: failedPart(signature, result.text) })
       quotes.add([result.text], (output = '') => void Object.assign(failure, { error: errorIn(output) }))
-      unexplained.push(failure)
+      unexplained.push({ failure, isBeforeEdits: !hasEdited })
       ;[remark, sinceFailure] = ['', 0]
     }
     if (sinceFailure < STEPS_OF_FIX)
@@ -191,7 +199,7 @@ function readSteps(items: readonly Item[], record: TurnRecord, quotes: Quotes): 
   for (const item of items) {
     if (isWords(item, 'assistant')) {
       remark = item.text
-      for (const failure of unexplained)
+      for (const { failure } of unexplained)
         quotes.add([remark], (said = '') => void Object.assign(failure, { said: remarkOf(said) }))
       unexplained = []
     }

@@ -37,6 +37,7 @@ const fix = failure.extend({
   files: z.array(z.string()),
   change: z.string().describe('The first changed lines, or the commands that were run instead.'),
   fix: unitId.describe('The first step of the change.'),
+  edits: z.array(unitId).describe('The first 10 edits of the change. Empty if commands fixed it.'),
   passed: unitId.describe('The run that passed.'),
 })
 export type Fix = z.output<typeof fix>
