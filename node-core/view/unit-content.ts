@@ -7,6 +7,7 @@ import { Code, Formula, useKit, useText } from './kit.ts'
 import { ExternalLink } from './markdown/elements.ts'
 import { Markdown } from './markdown/markdown.ts'
 import { formulaIn } from './markdown/parse.ts'
+import { SummaryBlock, summaryBlockOf } from './summary-block.ts'
 import { ToolCall, ToolResult, Value } from './tools/call.ts'
 import { firstLine } from './tools/summary.ts'
 import { isAwaited, type Unit } from './unit.ts'
@@ -32,8 +33,10 @@ function UnitBody({ unit, around, under, result, steps }: UnitContentProps): Rea
   const { Artifact = ArtifactSource, AgentSteps } = useKit()
   const { id, title } = unit
   switch (unit.kind) {
-    case 'code':
-      return h(Code, { code: unit.code ?? unit.text, language: unit.language, id })
+    case 'code': {
+      const block = summaryBlockOf(unit.name)
+      return block ? h(SummaryBlock, { unit, block }) : h(Code, { code: unit.code ?? unit.text, language: unit.language, id })
+    }
     case 'math':
       return h(Formula, { source: formulaIn(unit.text), display: true })
     case 'html':

@@ -19,3 +19,10 @@ function Line({ conversation }: { conversation: ConversationId }) {
     </span>
   )
 }
+
+/** An outcome that is already loaded, on up to two lines. */
+export const OutcomeText = ({ children }: { children: string }) => (
+  <p className={css.text} dir="auto">
+    {children}
+  </p>
+)

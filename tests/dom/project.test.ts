@@ -54,6 +54,27 @@ it('opens a file’s diff and an error’s fix from a session’s summary', asyn
   expect((await screen.findByRole('dialog', { name: 'npm test' })).textContent).toContain('must skip holes')
 })
 
+async function postWithSummary() {
+  const written = claudeSession(home)
+  written.turn('Fix the cart', 'The sum skips holes.', ...cartFix('/work'))
+  written.turn('And the footer?', 'It needs nothing.')
+  const { id: circle } = await node.call('circles.create', { name: 'Shop team' })
+  const items = [await written.importInto(node)]
+  return node.call('shares.create', { items, title: 'Basket', summary: true, policy: { circles: [circle] } })
+}
+
+it('leads a post’s card with the outcome of its summary', async () => {
+  await postWithSummary()
+  await openApp(node, '/feed')
+  await screen.findByRole('link', { name: /Basket.*The sum skips holes/ })
+})
+
+it('folds a post’s fix under its error', async () => {
+  await openApp(node, `/post/${(await postWithSummary()).id}`)
+  await user.click(await screen.findByText(cartError))
+  await shows('missingPriceInCents')
+})
+
 it('shows a session’s outcome on its project’s page', async () => {
   await openApp(node, `/projects/${(await session('Fix the cart', 'The sum skips holes.')).project}`)
   await screen.findByRole('link', { name: /Fix the cart.*The sum skips holes/ })

@@ -295,6 +295,10 @@ describe('a summary in a post', () => {
     for (const source of without) expect(await previewOf(source)).toMatch(/^(?!.*(?:payroll|salaries)).*src\/cart/is)
   })
 
+  it('does not count as a turn', async () => {
+    expect(await alice.call('shares.get', { share: post })).toMatchObject({ turns: 2 })
+  })
+
   it('stays out of a teammate’s brief', async () => {
     expect((await bob.call('agents.brief', { folder: bob.clone, circles: [circle] })).text).not.toContain('Skip holes')
   })

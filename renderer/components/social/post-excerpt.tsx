@@ -4,6 +4,7 @@ import type { FeedItem } from '../../../node-core/contract/api/social/feed.ts'
 import { posts } from '../../../node-core/contract/api/social/posts.ts'
 import { assistantName } from '../../../node-core/contract/library/assistant-name.ts'
 import { afterTitle } from '../../../node-core/text/after-title.ts'
+import { summaryNames } from '../../../node-core/text/tools/shared-summary.ts'
 import { withChips } from '../../../node-core/view/hidden-detail.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
@@ -16,7 +17,7 @@ import { useImage } from './use-image.ts'
 const commentLimits = { above: 180, alone: 400 }
 const MAX_PICTURES = 4
 
-/** The short form of a post: its comment, and the title, model, opening question and first picture of its conversation. */
+/** The short form of a post: its comment, and the title, model, outcome or opening question, and first picture of its conversation. */
 export function PostExcerpt({ post: { id, content, limited, updated } }: { post: FeedItem }) {
   const text = useText()
   const { title, comment, warning, model, units, attachments, quote } = content
@@ -30,6 +31,7 @@ export function PostExcerpt({ post: { id, content, limited, updated } }: { post:
       </Link>
     )
   const prose = units.filter((unit) => unit.kind === 'prose' && unit.text.trim())
+  const outcome = prose.find(({ name }) => name === summaryNames.outcome)?.text
   const opening = prose.find(({ role }) => role === 'user') ?? prose[0] ?? units[0]
   // The excerpt starts where the title ends.
   const excerpt =
@@ -76,7 +78,7 @@ export function PostExcerpt({ post: { id, content, limited, updated } }: { post:
             )}
           </span>
           <span className={css.excerpt} dir="auto">
-            {plain(excerpt)}
+            {plain(outcome ?? excerpt)}
           </span>
         </Link>
       )}

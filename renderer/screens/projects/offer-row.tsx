@@ -14,6 +14,7 @@ import { DotSeparated } from '../../components/dotted.tsx'
 import { formatWhen } from '../../components/format/day.ts'
 import { sourceName } from '../../components/format/source-name.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
+import { OutcomeText } from '../../components/outcome-line.tsx'
 import { Checkbox } from '../../components/social/controls.tsx'
 import { ReviewDialog } from '../../components/social/review/review-dialog.tsx'
 import { useFindsLine } from '../../components/social/review/review-line.tsx'
@@ -96,7 +97,7 @@ export function OfferRow({ offer, isNext, refusal, report, skip }: Props) {
         disabled={!isReady}
         onChange={({ target }) => setChoice({ isTicked: target.checked, after: refusal })}
       />
-      {offer.outcome?.[0] && <p dir="auto">{offer.outcome[0]}</p>}
+      {offer.outcome?.[0] && <OutcomeText>{offer.outcome[0]}</OutcomeText>}
       <p className={social.soft}>
         <DotSeparated
           facts={[

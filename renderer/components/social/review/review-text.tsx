@@ -10,6 +10,7 @@ import { assistantName } from '../../../../node-core/contract/library/assistant-
 import type { PostUnit } from '../../../../node-core/contract/social/post.ts'
 import { isSummaryUnit } from '../../../../node-core/text/tools/shared-summary.ts'
 import { KitContext } from '../../../../node-core/view/kit.ts'
+import { summaryBlockOf } from '../../../../node-core/view/summary-block.ts'
 import { useClient } from '../../../app/client-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import { appKit } from '../../content/kit.ts'
@@ -102,8 +103,10 @@ const Content = memo(function Content({ preview: { content, files }, marked, pic
     if (kind === 'attachment') return attachment(file ?? -1)
     const place = `units.${index}.text`
     const label = kind === 'tool-result' ? text('content.tool.result', { name: name ?? '' }) : name
+    const block = kind === 'code' && summaryBlockOf(name)
     return (
       <div key={place}>
+        {block && <p className="v-speaker">{text(block.label)}</p>}
         {ifMarked(`units.${index}.name`)}
         {show(`units.${index}.title`)}
         {folded.has(kind)

@@ -55,7 +55,7 @@ export default function SummaryCard({ conversation }: { conversation: Conversati
         </p>
       )}
       <dl className={css.lists}>
-        <Rows name={text('team.session.files')} items={files.toSorted((a, b) => b.added + b.removed - a.added - a.removed)}>
+        <Rows name={text('content.summary.files')} items={files.toSorted((a, b) => b.added + b.removed - a.added - a.removed)}>
           {(file) => (
             <>
               {opener(file, file.name.split(/[\\/]/).slice(-2).join('/'), file.name)}
@@ -63,7 +63,7 @@ export default function SummaryCard({ conversation }: { conversation: Conversati
             </>
           )}
         </Rows>
-        <Rows name={text('team.session.commits')} items={commits}>
+        <Rows name={text('content.summary.commits')} items={commits}>
           {({ hash, subject, unit }) => (
             <Link href={to(unit)}>
               <code>{hash.slice(0, 7)}</code> <bdi>{subject}</bdi>
@@ -75,19 +75,22 @@ export default function SummaryCard({ conversation }: { conversation: Conversati
         </Rows>
       </dl>
       {open && (
-        <Modal title={'edits' in open ? open.name : open.command} close={close}>
+        <Modal title={'path' in open ? open.name : open.command} close={close}>
           <KitContext value={appKit}>
             <div className={css.details}>
-              {'edits' in open ? (
-                open.edits.map((unit) => <Edit key={unit} unit={unit} path={open.path} />)
+              {'path' in open ? (
+                open.edits.map((unit) => <Edit key={unit} unit={unit} files={[open]} />)
               ) : (
                 <>
                   <pre dir="ltr">{open.error}</pre>
                   {open.explanation && <p dir="auto">{open.explanation}</p>}
-                  {open.files.length > 0 ? <Edit unit={open.fix} /> : <pre dir="ltr">{open.change}</pre>}
+                  {open.edits.length === 0 && <pre dir="ltr">{open.change}</pre>}
+                  {open.edits.map((unit) => (
+                    <Edit key={unit} unit={unit} files={files} />
+                  ))}
                 </>
               )}
-              <Link href={to('edits' in open ? (open.edits[0] as UnitId) : open.fix)} onClick={close}>
+              <Link href={to('path' in open ? (open.edits[0] as UnitId) : open.fix)} onClick={close}>
                 {text('team.session.go')}
               </Link>
             </div>
@@ -121,11 +124,13 @@ function Rows<T>({ name, items, children }: { name: string; items: readonly T[];
   )
 }
 
-/** The diffs of one call. With `path`, only that file's. */
-function Edit({ unit, path }: { unit: UnitId; path?: string }) {
+/** One call's diffs of `files`, under their names in the project. */
+function Edit({ unit, files }: { unit: UnitId; files: readonly File[] }) {
   const { data, error } = useRead(conversations['units.get'], { unit })
   if (!data) return <Pending error={error} />
   const step = stepOf(data)
-  const changes = step.kind === 'edit' ? step.changes.filter((change) => !path || change.path === path) : []
-  return changes.map((change) => <Change key={change.path} change={change} id={`${unit} ${change.path}`} />)
+  return (step.kind === 'edit' ? step.changes : []).map((change) => {
+    const file = files.find(({ path }) => path === change.path)
+    return file && <Change key={file.path} change={{ ...change, path: file.name }} id={`${unit} ${file.path}`} />
+  })
 }
