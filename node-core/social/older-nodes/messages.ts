@@ -1,4 +1,13 @@
-/** The messages and requests that only older nodes need. */
+/**
+ * The messages and requests that only nodes of release 0.2.0 and earlier need. These formats are permanent.
+ *
+ * A comparison starts with `reconcile.summary`, which sends a digest of the sender's marks. The reply is null if the digests are equal.
+ * Otherwise it has up to 1,000 marks: each shared circle's epoch, group's revision, chat's highest numbers and scope's root hash. A restored
+ * owner's mark for a circle is `held` until the members confirm its list, and a former member answers that by leaving again.
+ *
+ * An item's branch is the first three hex digits of the SHA-256 of its id. A branch's hash is the sum of its digests modulo 2⁴⁸, over the
+ * epochs that both accounts may see. One comparison fetches up to 100 pages of a scope.
+ */
 import { z } from 'zod'
 import { count } from '../../contract/api/fields.ts'
 import { chatId } from '../../contract/api/social/chats.ts'
@@ -44,11 +53,13 @@ export const fetchRequest = defineRequest(
   }),
 )
 
+/** The reply has the asker's own statements about follows and its profile. */
 export const relationsRequest = defineRequest('people.get-relations', 'person', z.object({}), keptRelations)
 
 const inCircle = { stream: ({ circle }: { circle: string }) => circle, urgent: true }
 /** Asks the owner for a complete update. */
 export const circleRefresh = defineMessage('circle.refresh', control.members, z.object({ circle: circleId }), inCircle)
+/** The reply has the owner's statement, with the circle's members, key and contact cards. */
 export const rosterRequest = defineRequest(
   'circle.get-roster',
   control.members,
@@ -66,6 +77,7 @@ export const keyOffered = defineMessage('circle.key', control.members, signedEpo
   optional: true,
 })
 
+/** The reply is the owner's signed roster. */
 export const chatRosterRequest = defineRequest(
   'chats.get-roster',
   control.members,
