@@ -1,4 +1,4 @@
-/** What differs on real desktops, as the stand-in imitates it. */
+/** Behaviour of Electron on macOS, Windows and Wayland, as the stand-in imitates it. The rules come from Electron's source and issues. */
 import { execFile } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'

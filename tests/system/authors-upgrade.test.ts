@@ -1,4 +1,4 @@
-/** What 0.5.0 stored of agents' sessions is repaired without their files. */
+/** Agents' sessions that 0.5.0 stored are repaired without their files. */
 import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, vi } from 'vitest'

@@ -5,7 +5,7 @@ import { isPublic } from './address-policy.ts'
 const MAX_BYTES = 3000
 const FIELD_OVERHEAD_BYTES = 4
 const TRANSPORTS = [/\/tcp\/\d+\/p2p\//, /\/quic-v1\/p2p\//, /\/wss?\/p2p\//]
-/** What a paired phone can dial. Its browser may allow only one of the two. */
+/** The transports that a paired phone can dial. Its browser may allow only one of the two. */
 const BROWSER_TRANSPORTS = [/^\/ip[46]\/.*\/webrtc-direct\/certhash\//, /^\/ip[46]\/.*\/webtransport\/certhash\//]
 /** Their certificate hashes make these addresses long, and a phone keeps four of each kind. */
 const MAX_BROWSER_RELAYS = 4

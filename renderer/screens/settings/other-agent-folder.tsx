@@ -10,7 +10,7 @@ import { useAgentsChanged } from '../../queries/agents.ts'
 import { useWrite } from '../../queries/api.ts'
 import css from './other-agent-folder.module.css'
 
-/** Adds an agent that VIVIM does not find by itself, such as one in WSL. */
+/** Adds an agent that VIVIM does not find automatically, such as one in WSL. */
 export function OtherAgentFolder() {
   const text = useText()
   const changed = useAgentsChanged()
