@@ -10,6 +10,13 @@ const shape = z.object({
   readingFont: z.enum(['sans', 'serif']).catch('sans'),
   /** How much of an agent's work the last share included: no tool calls, the calls, or their output too. */
   sharedSteps: z.enum(['none', 'calls', 'output']).catch('none'),
+  sidebarFolded: z.boolean().optional().catch(undefined),
+  projectsFolded: z.boolean().optional().catch(undefined),
+  /** How many rows the sidebar's projects and circles took, so that it can keep room for them while they load. */
+  projectRows: z.int().min(0).max(10).optional().catch(undefined),
+  circleRows: z.int().min(0).max(10).optional().catch(undefined),
+  /** Whether the user closed the outline that stands beside a conversation in a wide window. */
+  outlineClosed: z.boolean().optional().catch(undefined),
   /** Whether onboarding was completed or skipped. */
   welcomed: z.boolean().catch(false),
   /** Acknowledged devices, encoded by `known-devices.ts`. */

@@ -1,4 +1,4 @@
-import { useEffect, useId, useState } from 'react'
+import { useEffect, useId, useRef, useState } from 'react'
 import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
 import { related } from '../../node-core/contract/api/social/related.ts'
@@ -10,7 +10,7 @@ import { formatWhen } from './format/day.ts'
 import { sourceName } from './format/source-name.ts'
 import css from './related.module.css'
 
-/** The page loads first, and someone who only passes through starts no search. */
+/** Its place must be in view for this long, so that someone who only passes through starts no search. */
 const delayMs = 1000
 
 type RelatedProps = ({ conversation: ConversationId } | { post: string }) & { compact?: boolean }
@@ -22,14 +22,23 @@ export function Related({ compact, ...subject }: RelatedProps) {
   const now = useNow(60_000)
   const heading = useId()
   const [enabled, setEnabled] = useState(false)
+  const place = useRef<HTMLDivElement>(null)
   useEffect(() => {
-    const timer = setTimeout(() => setEnabled(true), delayMs)
-    return () => clearTimeout(timer)
+    let timer: ReturnType<typeof setTimeout> | undefined
+    const watch = new IntersectionObserver((entries) => {
+      clearTimeout(timer)
+      if (entries.at(-1)?.isIntersecting) timer = setTimeout(() => setEnabled(true), delayMs)
+    })
+    if (place.current) watch.observe(place.current)
+    return () => {
+      watch.disconnect()
+      clearTimeout(timer)
+    }
   }, [])
   const { data, error } = useRead(related['related.list'], subject, { enabled })
-  if (error || !data?.items.length) return null
+  if (error || !data?.items.length) return <div ref={place} />
   return (
-    <div className={css.related} data-compact={compact || undefined}>
+    <div ref={place} className={css.related} data-compact={compact || undefined}>
       <h2 id={heading}>{text('search.related')}</h2>
       <ul aria-labelledby={heading}>
         {data.items.map(({ conversation, post, title, time, words }) => {

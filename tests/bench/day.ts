@@ -47,7 +47,7 @@ async function goThroughDay(browser: Browser, node: Served, account: Account): P
   const link = new URL(await linkOf(node))
   await page.goto(`${link.origin}/help${link.hash}`)
   await page.getByRole('navigation').getByRole('link', { name: 'Library' }).first().click()
-  await page.locator('main a[href^="/c/"]').first().waitFor()
+  await page.locator('a[href^="/c/"]').first().waitFor()
   return new Map(await Array.fromAsync(actions(page, account)))
 }
 

@@ -45,7 +45,7 @@ const [size, imported, seed, rounds] = [values.size, values.import, values.seed,
 /** Notes when the first row of the library was on the screen, in milliseconds since 1970. */
 const watch = `{
   const look = () => {
-    if (!document.querySelector('main a[href^="/c/"]')) return requestAnimationFrame(look)
+    if (!document.querySelector('a[href^="/c/"]')) return requestAnimationFrame(look)
     requestAnimationFrame(() => { globalThis.__shown = performance.timeOrigin + performance.now() })
   }
   requestAnimationFrame(look)
@@ -113,7 +113,7 @@ async function started(): Promise<{ shown: number; browser: number }> {
   while (!(await app.drive.windows())[0]?.visible) await setTimeout(50)
   await setTimeout(2000)
   const page = await app.firstWindow()
-  await page.locator('main a[href^="/c/"]').first().waitFor()
+  await page.locator('a[href^="/c/"]').first().waitFor()
   const shown: number = await page.evaluate(() => Reflect.get(globalThis, '__shown'))
   return { shown: shown - startedAt, browser }
 }
@@ -122,7 +122,7 @@ async function started(): Promise<{ shown: number; browser: number }> {
 async function usedWhileImporting() {
   await using app = await launchApp({ headless: true, folder })
   const page = await app.firstWindow()
-  await page.locator('main a[href^="/c/"]').first().waitFor()
+  await page.locator('a[href^="/c/"]').first().waitFor()
   // The start is over by the time that a person has found their export.
   await setTimeout(2000)
   const run = async () => {
@@ -149,7 +149,7 @@ async function usedWhileImporting() {
  */
 async function idleUse(): Promise<{ share: number; resident: number; again: number } | undefined> {
   await using app = await launchApp({ headless: true, folder })
-  await (await app.firstWindow()).locator('main a[href^="/c/"]').first().waitFor()
+  await (await app.firstWindow()).locator('a[href^="/c/"]').first().waitFor()
   // Without a known tray, the app asks once whether to keep running without windows. The answer is yes.
   await app.drive.answerNextDialog({ response: 0, checkboxChecked: true })
   for (const { id } of await app.drive.windows()) await app.drive.closeWindow(id)
@@ -160,7 +160,7 @@ async function idleUse(): Promise<{ share: number; resident: number; again: numb
   await setTimeout(rest.during)
   const { resident } = memoryOf(pid)
   const share = (processorTime(pid) - before) / (rest.during / 1000)
-  await (await app.firstWindow()).locator('main a[href^="/c/"]').first().waitFor()
+  await (await app.firstWindow()).locator('a[href^="/c/"]').first().waitFor()
   const from = performance.now()
   await app.drive.clickTray(0, 'click')
   while (!(await app.drive.windows())[0]?.visible) await setTimeout(5)

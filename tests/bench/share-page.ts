@@ -55,7 +55,7 @@ await using browser = await launchChromium()
 const context = await browser.newContext()
 const signIn = await context.newPage()
 await signIn.goto(node.link)
-await signIn.locator('main a[href^="/c/"]').first().waitFor()
+await signIn.locator('a[href^="/c/"]').first().waitFor()
 await signIn.close()
 
 /** Milliseconds from the start of the navigation until `selector` is painted, and until the page has loaded. */

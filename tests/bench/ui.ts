@@ -8,11 +8,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { BrowserContext } from 'playwright-core'
 import { launchChromium } from '../kit/browser/chromium.ts'
+import { RELEASE_COMMIT } from '../kit/nodes/released-node.ts'
 import { hardExport } from '../screens/conversations.ts'
 import { signIn } from '../screens/sign-in.ts'
 import { generatedExport } from './kit/exports.ts'
 import { measureFeed, writePosts } from './kit/feed-page.ts'
-import { mebibytes, median, printFigures, rounded, say } from './kit/figures.ts'
+import { atRank, mebibytes, median, printFigures, rounded, say } from './kit/figures.ts'
+import { compareWithRelease } from './kit/frame-page.ts'
 import { measureHome } from './kit/home-page.ts'
 import { importInto } from './kit/importing.ts'
 import { readOptions } from './kit/options.ts'
@@ -42,9 +44,10 @@ const turns = 1670
 // `--feed` measures only the feed, `--phone` only the phone, `--project` only a project's page, and `--marks` only the share preview.
 // `--against PROGRAM` compares the feed with that of another checkout's built `out/node/vivim.js`.
 // `--home` measures only the library's home. With `--against`, it compares that instead of the feed.
+// `--release` compares opening, searching, scrolling, the home and a project's page with the last release.
 const { size, seed, rounds, has, scaled, textOf } = readOptions(
   { size: 100_000, seed: 1, rounds: 5 },
-  ['feed', 'phone', 'marks', 'project', 'home'],
+  ['feed', 'phone', 'marks', 'project', 'home', 'release'],
   ['against'],
 )
 /** An hour at a calm pace: one round of searching, reading and going back in twenty seconds. */
@@ -53,12 +56,30 @@ const POSTS = scaled(10_000, 500)
 const phoneTarget = 'with the node off, a kept post or chat opens no slower than with it on'
 const projectTarget = `a project with 1,000 sessions opens within ${targets.project}× the library’s time`
 const other = textOf('against')
-if (has('home')) await compareHomes(other)
+if (has('release')) await compareReleases()
+else if (has('home')) await compareHomes(other)
 else if (other) await compareFeeds(other)
 else if (has('marks')) await measureMarks()
 else if (has('phone')) await measurePhoneAlone()
 else if (has('project')) await measureProjectAlone()
 else await measureAll()
+
+async function compareReleases(): Promise<void> {
+  await using browser = await launchChromium()
+  const conversations = scaled(10_000, 500)
+  const rows = await compareWithRelease(browser, RELEASE_COMMIT, conversations, seed, rounds)
+  for (const { figure, ours, theirs, ratio } of rows) say(`${figure}: ${ours} ms against ${theirs} ms, ${ratio}×`)
+  printFigures({
+    name: 'ui',
+    size: conversations,
+    unit: 'the highest ratio, divided by its target',
+    ours: Math.max(...rows.map(({ ratio, target = Infinity }) => ratio / target)),
+    limit: null,
+    target: 'no ratio to the last release above its row’s target',
+    ok: rows.every(({ ratio, target = Infinity }) => ratio <= target),
+    details: { rows },
+  })
+}
 
 async function compareHomes(program: string | undefined): Promise<void> {
   await using browser = await launchChromium()
@@ -184,11 +205,6 @@ async function measureAll(): Promise<void> {
   } finally {
     await rm(folder, { recursive: true, force: true })
   }
-}
-
-function atRank(values: readonly number[], rank: number): number {
-  const sorted = [...values].sort((a, b) => a - b)
-  return sorted[Math.min(sorted.length - 1, Math.ceil(rank * sorted.length) - 1)] ?? Number.NaN
 }
 
 function feedDetails({ libraryMs, feedMs, heap, elements }: FeedFigures) {

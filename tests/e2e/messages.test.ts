@@ -149,7 +149,7 @@ it('fits a chat, the library and search results into the window below a warning 
   const { id } = await ada.call('chats.open', { who: bo.address })
   for (const [path, content] of [
     [`/messages/${id}`, field(ada)],
-    ['/', page.locator('main a[href^="/c/"]').first()],
+    ['/', page.locator('a[href^="/c/"]').first()],
     ['/search', page.locator('[data-results-for]')],
   ] as const) {
     await page.goto(node.origin + path)

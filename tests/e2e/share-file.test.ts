@@ -83,7 +83,7 @@ it('shows a subagent’s steps and an untruncated file path on a phone screen, b
   await using browser = await launchChromium()
   const page = await browser.newPage({ viewport: { width: 390, height: 844 } })
   await page.goto(node.link)
-  await page.locator('main a[href^="/c/"]').first().waitFor()
+  await page.locator('a[href^="/c/"]').first().waitFor()
   for (const address of [`${node.origin}/c/${id}`, url('session.html')]) {
     await page.goto(address)
     await page.locator('summary', { hasText: 'Sub-agent' }).click()

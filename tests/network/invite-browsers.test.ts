@@ -76,7 +76,7 @@ it('invites someone new to an imported conversation by a file, and reads their r
     await toImportStep(page)
     await importChats(page)
     await goTo(page, 'Library')
-    await page.locator('main a[href^="/c/"]').first().click()
+    await page.locator('a[href^="/c/"]').first().click()
     await press(page, 'Share')
     const dialog = page.getByRole('dialog')
     await dialog.getByRole('checkbox', { name: 'Someone new' }).check()

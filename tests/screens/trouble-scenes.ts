@@ -33,7 +33,7 @@ export const troubleScenes: readonly Scene[] = [
       // Content that is already open stays readable. The page's next request fails.
       await page.route('**/api/**', (route) => route.abort())
       await page.evaluate(() => window.dispatchEvent(new Event('online')))
-      await page.locator('main a[href^="/c/"]').nth(3).click()
+      await page.locator('a[href^="/c/"]').nth(3).click()
       await page.getByRole('alert').first().waitFor()
       await page.unroute('**/api/**')
     },

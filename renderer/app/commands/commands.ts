@@ -104,6 +104,7 @@ export interface Shortcut {
 
 export const shortcuts: readonly Shortcut[] = [
   { place: 'everywhere', name: 'commands.key.palette', keys: [['Mod', 'K'], ['/']] },
+  { place: 'everywhere', name: 'commands.key.sidebar', keys: [['Mod', 'B']] },
   { place: 'everywhere', name: 'commands.key.close', keys: [['Esc']] },
   { place: 'everywhere', name: 'commands.shortcuts', keys: [['?']] },
   { place: 'feed', name: 'commands.key.move', keys: [['↑'], ['↓'], ['j'], ['k']] },
@@ -118,6 +119,11 @@ export const shortcuts: readonly Shortcut[] = [
   { place: 'search', name: 'commands.key.results', keys: [['↓'], ['↑'], ['j'], ['k']] },
   { place: 'search', name: 'commands.key.hit', keys: [['Enter']] },
   { place: 'search', name: 'commands.key.field', keys: [['Esc']] },
+  { place: 'reader', name: 'reader.next', keys: [[']'], ['Alt', '↓']] },
+  { place: 'reader', name: 'reader.previous', keys: [['['], ['Alt', '↑']] },
+  { place: 'reader', name: 'reader.key.list', keys: [['Esc']] },
+  { place: 'reader', name: 'commands.key.star', keys: [['s']] },
+  { place: 'reader', name: 'commands.key.delete', keys: [['Delete']] },
   { place: 'reader', name: 'reader.key.move', keys: [['j'], ['k'], ['↓'], ['↑']] },
   { place: 'reader', name: 'reader.key.ends', keys: [['Home'], ['End']] },
   { place: 'reader', name: 'reader.key.choose', keys: [['x'], ['Space']] },

@@ -3,10 +3,11 @@ import { useEffect } from 'react'
 
 export interface ShortcutActions {
   readonly palette: () => void
+  readonly sidebar: () => void
 }
 
-/** Opens the palette on Ctrl/⌘ K, or on “/” outside text fields. */
-export function useShortcuts({ palette }: ShortcutActions): void {
+/** Opens the palette on Ctrl/⌘ K, or on “/” outside text fields. Ctrl/⌘ B folds the sidebar. */
+export function useShortcuts({ palette, sidebar }: ShortcutActions): void {
   useEffect(() => {
     const press = (event: KeyboardEvent) => {
       if (event.defaultPrevented || event.isComposing) return
@@ -14,11 +15,14 @@ export function useShortcuts({ palette }: ShortcutActions): void {
       if ((chord && event.key.toLowerCase() === 'k') || (event.key === '/' && !chord && !isTyping(event.target))) {
         event.preventDefault()
         palette()
+      } else if (chord && event.key.toLowerCase() === 'b') {
+        event.preventDefault()
+        sidebar()
       }
     }
     window.addEventListener('keydown', press)
     return () => window.removeEventListener('keydown', press)
-  }, [palette])
+  }, [palette, sidebar])
 }
 
 /** Whether the target is an input field. Looks inside shadow roots, whose events are retargeted to the host. */

@@ -1,10 +1,12 @@
-import { Bell, CircleDashed, LibraryBig, type LucideIcon, MessageCircle, Newspaper, Search, Users } from 'lucide-react'
-import { lazy, type ReactNode, Suspense, useState } from 'react'
+import { Bell, PanelLeft, Search } from 'lucide-react'
+import { lazy, type ReactNode, Suspense, useCallback, useState } from 'react'
 import { Link, useLocation } from 'wouter'
 import { ErrorBoundary } from '../../components/boundary.tsx'
+import { IconButton } from '../../components/button.tsx'
+import { useMedia } from '../../components/hooks/use-media.ts'
 import { useWindowKey } from '../../components/hooks/use-window-key.ts'
 import { Loading } from '../../components/loading.tsx'
-import type { MessageId } from '../../messages/shape.ts'
+import { useListOrigin } from '../../screens/library/list-origin.ts'
 import { useCommands } from '../commands/command-registry.ts'
 import { useShortcuts } from '../commands/shortcuts.ts'
 import { useText } from '../language/language.tsx'
@@ -15,11 +17,13 @@ import { ScreenBoundary } from './error-screens.tsx'
 import { isMac } from './is-mac.ts'
 import { ProfileMenu } from './profile-menu.tsx'
 import css from './shell.module.css'
+import { Sidebar } from './sidebar.tsx'
+import { narrowWindow, SidebarScroller } from './sidebar-context.ts'
 import { useIsStarting } from './start-page.ts'
 import { StatusButton } from './status-button.tsx'
 
 const UnreadBadge = lazy(() => import('./unread-badge.tsx'))
-const UnreadCount = lazy(() => import('./unread-count.tsx'))
+const PrefetchLinks = lazy(() => import('../../screens/reader/prefetch-links.tsx'))
 const LiveSocial = lazy(() => import('../live-social.tsx'))
 const DeliveryWarnings = lazy(() => import('./delivery-warnings.tsx'))
 const FollowingButton = lazy(() => import('./following-button.tsx'))
@@ -29,34 +33,18 @@ const ComingBack = lazy(() => import('./coming-back.tsx'))
 const ComputerAway = lazy(() => import('./computer-away.tsx'))
 const ShortcutsDialog = lazy(() => import('./shortcuts-dialog.tsx'))
 
-interface NavItem {
-  readonly to: string
-  readonly name: MessageId
-  readonly icon: LucideIcon
-  /** Whether a path belongs to this navigation item. */
-  readonly holds: (path: string) => boolean
-}
-
-const navItems: readonly NavItem[] = [
-  { to: '/feed', name: 'social.nav.feed', icon: Newspaper, holds: (path) => path === '/feed' || path.startsWith('/post/') },
-  {
-    to: '/',
-    name: 'app.library',
-    icon: LibraryBig,
-    holds: (path) => path === '/' || path === '/notes' || /^\/(?:c\/|import|overview|projects\/)/.test(path),
-  },
-  { to: '/messages', name: 'chat.title', icon: MessageCircle, holds: (path) => path.startsWith('/messages') },
-  { to: '/circles', name: 'social.nav.circles', icon: CircleDashed, holds: (path) => path.startsWith('/circles') },
-  { to: '/people', name: 'social.nav.people', icon: Users, holds: (path) => path.startsWith('/people') },
-]
-
 /** The layout around every screen: navigation, search and node status. */
 export function Shell({ children, openPalette }: { children: ReactNode; openPalette: () => void }) {
   const text = useText()
   const [path] = useLocation()
   const [isStarting, endStart] = useIsStarting(path)
-  const [{ hadFriends, saidReaders }] = usePreference()
-  useShortcuts({ palette: openPalette })
+  const [{ hadFriends, saidReaders, sidebarFolded }, prefer] = usePreference()
+  const isNarrow = useMedia(narrowWindow)
+  const isFolded = sidebarFolded === true && !isNarrow
+  const [scroller, setScroller] = useState<HTMLElement | null>(null)
+  const fold = useCallback(() => prefer({ sidebarFolded: !sidebarFolded }), [prefer, sidebarFolded])
+  useListOrigin()
+  useShortcuts({ palette: openPalette, sidebar: fold })
   useCommands({ palette: openPalette })
   const [showsKeys, setShowsKeys] = useState(false)
   useWindowKey('?', () => setShowsKeys(true))
@@ -64,15 +52,27 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
   const [settled, setSettled] = useState(false)
   usePreload(async () => setSettled(true), 0)
   return (
-    <div className={css.shell}>
+    <div className={css.shell} data-folded={isFolded || undefined}>
       <a className={css.skip} href="#main">
         {text('app.skip')}
       </a>
       <header className={css.bar}>
-        <Link href="/" className={css.brand} aria-label={text('app.home')}>
-          <img src="/icon.svg" alt="" width="24" height="24" />
-          <span>VIVIM</span>
-        </Link>
+        <div className={css.corner}>
+          {!isNarrow && (
+            <IconButton
+              label={text(isFolded ? 'app.sidebar.show' : 'app.sidebar.hide')}
+              aria-controls="sidebar"
+              aria-keyshortcuts="Control+B Meta+B"
+              onClick={fold}
+            >
+              <PanelLeft size={18} strokeWidth={1.75} aria-hidden />
+            </IconButton>
+          )}
+          <Link href="/" className={css.brand} aria-label={text('app.home')}>
+            <img src="/icon.svg" alt="" width="24" height="24" />
+            <span>VIVIM</span>
+          </Link>
+        </div>
         <button type="button" className={css.find} onClick={openPalette} aria-keyshortcuts="Control+K Meta+K">
           <Search size={16} aria-hidden />
           <span>{text('app.find')}</span>
@@ -94,25 +94,12 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
       </header>
       <ErrorBoundary fallback={null}>
         <Suspense>{settled && <LiveSocial />}</Suspense>
+        <Suspense>{settled && <PrefetchLinks />}</Suspense>
       </ErrorBoundary>
       <ErrorBoundary fallback={null}>
         <Suspense>{showsKeys && <ShortcutsDialog close={() => setShowsKeys(false)} />}</Suspense>
       </ErrorBoundary>
-      <nav className={css.rail} aria-label={text('app.places')}>
-        {navItems.map(({ to, name, icon: Icon, holds }) => (
-          <Link key={to} href={to} className={css.place} aria-current={holds(path) ? 'page' : undefined}>
-            <Icon size={20} strokeWidth={1.75} aria-hidden />
-            <span>{text(name)}</span>
-            {(to === '/feed' || to === '/messages') && settled && (
-              <ErrorBoundary fallback={null}>
-                <Suspense>
-                  <UnreadCount place={to} />
-                </Suspense>
-              </ErrorBoundary>
-            )}
-          </Link>
-        ))}
-      </nav>
+      <Sidebar settled={settled} isFolded={isFolded} scroller={isNarrow ? undefined : setScroller} />
       <main id="main" className={css.main} tabIndex={-1}>
         <ErrorBoundary fallback={null}>
           <Suspense>
@@ -126,7 +113,9 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
           <Suspense>{((isStarting && hadFriends) || settled) && <ComingBack isStarting={isStarting} end={endStart} />}</Suspense>
         </ErrorBoundary>
         <ScreenBoundary>
-          <Suspense fallback={<Loading />}>{children}</Suspense>
+          <SidebarScroller value={scroller}>
+            <Suspense fallback={<Loading />}>{children}</Suspense>
+          </SidebarScroller>
         </ScreenBoundary>
       </main>
     </div>

@@ -1,15 +1,24 @@
-import { keepPreviousData, type QueryClient, useIsFetching, useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
-import { useCallback, useEffect, useRef, useState } from 'react'
+import {
+  keepPreviousData,
+  type QueryClient,
+  queryOptions,
+  useIsFetching,
+  useMutation,
+  useQuery,
+  useQueryClient,
+} from '@tanstack/react-query'
+import { useCallback, useRef, useState } from 'react'
 import { conversations } from '../../../node-core/contract/api/library/conversations.ts'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { useClient } from '../../app/client-context.tsx'
-import type { Call } from '../../client.ts'
+import type { Call, Client } from '../../client.ts'
 import type { filterInput } from '../../components/filters/filters.ts'
 import { appended, edited, type Listing, merged, newListing, type Order, overlaps, pageAround, type Summary } from './listing.ts'
 
 export type { Order, Summary }
+
 /** Filter input for `conversations.list`. */
-export type ListInput = ReturnType<typeof filterInput>
+type ListInput = ReturnType<typeof filterInput>
 
 const pageSize = 200
 /** A little over one screenful, so the first page loads quickly. */
@@ -43,16 +52,6 @@ function listOptions(call: Call, queries: QueryClient, input: ListInput, order: 
     // Keep loaded pages for an hour, for when the user returns.
     gcTime: 3_600_000,
   }
-}
-
-/** Starts a list's first load, so that the node answers while the list's pane renders. */
-export function usePrefetchConversations(input: ListInput, order: Order): void {
-  const { call } = useClient()
-  const queries = useQueryClient()
-  const [options] = useState(() => listOptions(call, queries, input, order, () => 0))
-  useEffect(() => {
-    if (!queries.getQueryState(options.queryKey)) void queries.prefetchQuery(options)
-  }, [queries, options])
 }
 
 /** Lists conversations. On invalidation, refetches only the first page and the page at the `visible` index. */
@@ -129,14 +128,14 @@ async function load(
 export const useListPending = (): boolean =>
   useIsFetching({ queryKey: listKey, predicate: ({ state }) => state.status === 'pending' }) > 0
 
-/** Fetches one conversation's summary. */
-export function useSummary(id: ConversationId) {
-  const { call } = useClient()
-  return useQuery({
+export const summaryOptions = ({ call }: Client, id: ConversationId) =>
+  queryOptions({
     queryKey: ['conversations', 'one', id],
     queryFn: ({ signal }) => call(conversations['conversations.get'], { conversation: id }, signal),
   })
-}
+
+/** Fetches one conversation's summary. */
+export const useSummary = (id: ConversationId) => useQuery(summaryOptions(useClient(), id))
 
 /** Looks up a summary in the query cache. */
 export function cachedSummary(queries: QueryClient, id: ConversationId): Summary | undefined {

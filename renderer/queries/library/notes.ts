@@ -1,4 +1,4 @@
-import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+import { queryOptions, useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useRef } from 'react'
 import { notes } from '../../../node-core/contract/api/library/notes.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
@@ -7,6 +7,7 @@ import type { Input, Output } from '../../../node-core/contract/method.ts'
 import { listAll } from '../../all-items.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useRandom } from '../../app/random-context.tsx'
+import type { Client } from '../../client.ts'
 import { usePages } from '../api.ts'
 
 export type Note = Output<(typeof notes)['notes.get']>
@@ -15,14 +16,14 @@ export type Target = ConversationId | MessageId | UnitId
 
 const keyOf = (conversation: ConversationId) => ['notes', conversation] as const
 
-/** Notes on a conversation and its contents, most recently changed first. */
-export function useNotes(conversation: ConversationId) {
-  const { call } = useClient()
-  return useQuery({
+export const notesOptions = ({ call }: Client, conversation: ConversationId) =>
+  queryOptions({
     queryKey: keyOf(conversation),
     queryFn: ({ signal }) => listAll(call, notes['notes.list'], { target: conversation, limit: 200 }, signal),
   })
-}
+
+/** Notes on a conversation and its contents, most recently changed first. */
+export const useNotes = (conversation: ConversationId) => useQuery(notesOptions(useClient(), conversation))
 
 /** All notes, paginated, most recently changed first. */
 export const useAllNotes = () => usePages(notes['notes.list'], {})

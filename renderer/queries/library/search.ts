@@ -18,6 +18,8 @@ export type SearchInput = Omit<z.input<(typeof find)['input']>, 'cursor' | 'limi
 export const maxQueryLength = MAX_PASTED
 /** How Ctrl K and the search screen both ask the library. */
 export const byConversation = { nearest: true, perConversation: true } as const
+/** The search screen and the list beside the reader ask alike, so that they share their pages. */
+export const hitsPerPage = 30
 /** A conversation's other matches are shown up to this many. */
 const maxPassages = 200
 

@@ -19,6 +19,16 @@ export const pageSize = 40
 /** Concurrent page requests when loading a range. */
 const maxConcurrent = 4
 
+/** Units to prefetch on each side of the viewport. */
+const prefetchUnits = 16
+
+/** Pages covering `first` to `last` inclusive, plus the prefetch margin. */
+export function pagesAround(first: number, last: number, total = Number.POSITIVE_INFINITY): number[] {
+  const from = Math.floor(Math.max(0, first - prefetchUnits) / pageSize)
+  const to = Math.floor(Math.max(0, Math.min(total - 1, last + prefetchUnits)) / pageSize)
+  return Array.from({ length: Math.max(to - from, 0) + 1 }, (_, n) => from + n)
+}
+
 const input = ({ conversation, leaf }: UnitPath) => ({ conversation, ...(leaf ? { leaf } : {}) })
 const keyOf = ({ conversation, leaf }: UnitPath, page: number) => ['units', conversation, leaf ?? null, page] as const
 const pageOptions = ({ call }: Client, path: UnitPath, page: number) =>

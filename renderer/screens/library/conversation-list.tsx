@@ -1,7 +1,8 @@
-import { Fragment, type ReactNode, type RefObject, useEffect, useImperativeHandle, useMemo, useRef, useState } from 'react'
+import { Fragment, useEffect, useImperativeHandle, useMemo, useRef, useState } from 'react'
 import { useIntl } from 'react-intl'
 import { type CacheSnapshot, type CustomItemComponentProps, Virtualizer, type VirtualizerHandle } from 'virtua'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
+import { useNow } from '../../app/clock.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { recentMap } from '../../app/recent-map.ts'
 import { useDeferredRows } from '../../components/deferred.tsx'
@@ -9,13 +10,19 @@ import { useRowFocus } from '../../components/hooks/use-row-focus.ts'
 import type { Entry } from './entries.ts'
 import { firstDayOf, type Row, rowsOf } from './groups.ts'
 import css from './library.module.css'
+import { useList } from './list.tsx'
 import { ConversationRow } from './row.tsx'
 import { useSpanName } from './span-name.ts'
+import { useListEdges } from './use-list-edges.ts'
 
 /** In-memory scroll positions by list name. */
 const scrollPositions = recentMap<{ offset: number; cache: CacheSnapshot; rows: number }>(20)
 /** Load more when this many rows remain. */
-const prefetchRows = 60
+const prefetchRows = 20
+/** A row's usual height in pixels. */
+const rowHeight = 52
+/** The height of the date that stays above the rows. */
+const stuckHeight = 28
 
 export interface ListHandle {
   /** Moves focus into the list. */
@@ -26,35 +33,33 @@ export interface ListHandle {
 
 interface ListProps {
   readonly entries: readonly Entry[]
-  /** Identifies the list for scroll restoration. */
-  readonly name: string
-  /** Whether to group entries by date. */
-  readonly grouped: boolean
+  readonly scroller: HTMLElement
   readonly heading: 'h2' | 'h3'
-  readonly now: number
   readonly open: ConversationId | undefined
   readonly active: ConversationId | undefined
   readonly setActive: (id: ConversationId) => void
-  readonly loadMore: () => Promise<boolean>
   /** Handles a row shortcut and returns whether it did. */
   readonly press: (key: string, entry: Entry) => boolean
   readonly selection: ReadonlySet<ConversationId> | undefined
   readonly onSelect: (id: ConversationId, on: boolean) => void
-  readonly onTag: (tag: string) => void
+  readonly onTag: ((tag: string) => void) | undefined
   readonly onMenu: (entry: Entry, button: HTMLElement) => void
   /** Called on moving up from the first row. */
   readonly leave: () => void
-  readonly handle: RefObject<ListHandle | null>
-  readonly foot: ReactNode
 }
 
 /** A virtualized conversation list with date headings and keyboard navigation. */
 export function ConversationList(props: ListProps) {
-  const { entries, name, grouped, now, active, setActive, loadMore, heading: Heading } = props
+  const { entries, scroller, open, active, setActive, heading: Heading } = props
+  const { name, isFound, loadMore, isLoadingMore, handle } = useList()
+  const grouped = !isFound
+  const now = useNow(60_000)
   const { locale } = useIntl()
   const text = useText()
   const spanName = useSpanName(now)
-  const scroller = useRef<HTMLDivElement>(null)
+  const list = useRef<HTMLDivElement>(null)
+  const scrollRef = useRef(scroller)
+  const edges = useListEdges(list, scroller)
   const virtual = useRef<VirtualizerHandle>(null)
   const [top, setTop] = useState(0)
   const rows = useMemo(
@@ -72,37 +77,53 @@ export function ConversationList(props: ListProps) {
     if (row?.kind === 'item' && row.item.id === active) lastAt.current = row.at
   }, [rows, activeRow, active])
 
-  // Restore the scroll position, or start a different list at the top.
+  // Restore the scroll position, or start a different list at its top.
   const shownName = useRef<string>(undefined)
   useEffect(() => {
-    if (shownName.current === name) return
-    const offset = scrollPositions.get(name)?.offset ?? 0
-    // A newly mounted list is already at the top.
-    if (offset > 0 || shownName.current !== undefined) virtual.current?.scrollTo(offset)
+    if (shownName.current === name || edges.start === 0) return
+    scroller.scrollTop = scrollPositions.get(name)?.offset ?? Math.min(scroller.scrollTop, edges.start - edges.head)
     shownName.current = name
-  }, [name])
+  }, [name, scroller, edges])
+
+  /** Scrolls as little as possible. The virtualizer's own `nearest` would leave the row behind the pane's head or foot. */
+  const reveal = (id: ConversationId) => {
+    const [row, view] = [rowOf.get(id), virtual.current]
+    if (row === undefined || !view) return
+    // Keep the first row's heading visible.
+    const at = row <= 1 ? 0 : row
+    const above = edges.head + (grouped && at > 0 ? stuckHeight : 0)
+    const topOf = (index: number) => edges.start + view.getItemOffset(index) - scroller.scrollTop
+    if (topOf(at) < above) view.scrollToIndex(at, { offset: -above })
+    else if (topOf(row) + view.getItemSize(row) > scroller.clientHeight - edges.foot)
+      view.scrollToIndex(row, { align: 'end', offset: edges.foot })
+  }
+  const isOpenListed = open !== undefined && rowOf.has(open) && edges.start > 0
+  // biome-ignore lint/correctness/useExhaustiveDependencies: runs when another conversation is open.
+  useEffect(() => {
+    if (!isOpenListed) return
+    if (open !== active) setActive(open)
+    reveal(open)
+  }, [open, isOpenListed])
 
   const onScroll = (offset: number) => {
-    const handle = virtual.current
-    if (!handle) return
-    scrollPositions.set(name, { offset, cache: handle.cache, rows: rows.length })
-    setTop(handle.findItemIndex(offset))
-    if (handle.findItemIndex(offset + handle.viewportSize) > rows.length - prefetchRows) void loadMore()
+    const view = virtual.current
+    if (!view) return
+    scrollPositions.set(name, { offset, cache: view.cache, rows: rows.length })
+    setTop(view.findItemIndex(offset + edges.head))
+    if (view.findItemIndex(offset + view.viewportSize) > rows.length - prefetchRows) void loadMore()
   }
-  const { moveTo, openEarly } = useRowFocus(scroller)
+  const { moveTo, openEarly } = useRowFocus(list)
   const { room, fill } = useDeferredRows()
   const goTo = (entry: Entry | undefined) => {
     if (!entry) return
     // Render now, since the next key may target this row.
     fill()
     setActive(entry.id)
-    const at = rowOf.get(entry.id)
-    // Keep the first row's heading visible.
-    if (at !== undefined) virtual.current?.scrollToIndex(at <= 1 ? 0 : at, { align: 'nearest' })
+    reveal(entry.id)
     moveTo(`[data-conversation="${entry.id}"]`)
   }
 
-  useImperativeHandle(props.handle, () => ({
+  useImperativeHandle(handle, () => ({
     enter: () => goTo(entries.find(({ id }) => id === current)),
     visible: () => {
       const row = rows[Math.min(top + 1, rows.length - 1)]
@@ -142,51 +163,50 @@ export function ConversationList(props: ListProps) {
   const head = grouped ? rows.slice(0, top + 1).findLast((row) => row.kind === 'heading') : undefined
   const place = scrollPositions.get(name)
   return (
-    <div className={css.list}>
+    // biome-ignore lint/a11y/noStaticElementInteractions: handles key events from child links.
+    <div className={css.list} ref={list} tabIndex={-1} onKeyDown={onKeyDown}>
       {head?.kind === 'heading' && top > 0 && (
-        <div className={css.stuck} aria-hidden>
-          {spanName(head.span)}
+        <div className={css.stuck} style={{ insetBlockStart: edges.head }} aria-hidden>
+          <div>{spanName(head.span)}</div>
         </div>
       )}
-      {/* biome-ignore lint/a11y/noStaticElementInteractions: handles key events from child links. */}
-      <div className={css.scroll} ref={scroller} tabIndex={-1} onKeyDown={onKeyDown}>
-        <Virtualizer
-          ref={virtual}
-          scrollRef={scroller}
-          as={List}
-          item={Item}
-          data={rows}
-          itemSize={62}
-          keepMounted={activeRow >= 0 ? [activeRow] : []}
-          onScroll={onScroll}
-          {...(place?.rows === rows.length && shownName.current === undefined && { cache: place.cache })}
-        >
-          {(row, at) =>
-            row.kind === 'heading' ? (
-              <Heading key={`${row.span.of}${row.span.of === 'month' ? row.span.month : ''}`} className={css.group}>
-                {spanName(row.span)}
-              </Heading>
-            ) : room ? (
-              <Fragment key={row.item.id}>{room(virtual.current?.getItemSize(at))}</Fragment>
-            ) : (
-              <ConversationRow
-                key={row.item.id}
-                entry={row.item}
-                now={now}
-                grouped={grouped}
-                open={row.item.id === props.open}
-                active={row.item.id === current}
-                onActive={setActive}
-                onMenu={props.onMenu}
-                selected={props.selection?.has(row.item.id)}
-                onSelect={props.onSelect}
-                onTag={props.onTag}
-              />
-            )
-          }
-        </Virtualizer>
-        {props.foot}
-      </div>
+      <Virtualizer
+        ref={virtual}
+        scrollRef={scrollRef}
+        as={List}
+        item={Item}
+        data={rows}
+        itemSize={rowHeight}
+        startMargin={edges.start}
+        keepMounted={activeRow >= 0 ? [activeRow] : []}
+        onScroll={onScroll}
+        {...(place?.rows === rows.length && shownName.current === undefined && { cache: place.cache })}
+      >
+        {(row, at) =>
+          row.kind === 'heading' ? (
+            <Heading key={`${row.span.of}${row.span.of === 'month' ? row.span.month : ''}`} className={css.group}>
+              {spanName(row.span)}
+            </Heading>
+          ) : room ? (
+            <Fragment key={row.item.id}>{room(virtual.current?.getItemSize(at))}</Fragment>
+          ) : (
+            <ConversationRow
+              key={row.item.id}
+              entry={row.item}
+              now={now}
+              grouped={grouped}
+              open={row.item.id === open}
+              active={row.item.id === current}
+              onActive={setActive}
+              onMenu={props.onMenu}
+              selected={props.selection?.has(row.item.id)}
+              onSelect={props.onSelect}
+              onTag={props.onTag}
+            />
+          )
+        }
+      </Virtualizer>
+      {isLoadingMore && <p className={css.foot}>{text('app.loading')}</p>}
       <p className="visually-hidden" role="status">
         {end > 0 ? text('library.at-end', { count: entries.length }) : ''}
       </p>
@@ -195,7 +215,8 @@ export function ConversationList(props: ListProps) {
 }
 
 /** Rows per viewport. */
-const pageOf = (virtual: VirtualizerHandle | null): number => Math.max(1, Math.floor((virtual?.viewportSize ?? 600) / 62) - 1)
+const pageOf = (virtual: VirtualizerHandle | null): number =>
+  Math.max(1, Math.floor((virtual?.viewportSize ?? 600) / rowHeight) - 1)
 
 const List = ({ ref, ...rest }: React.ComponentProps<'div'>) => (
   <ul {...(rest as object)} ref={ref as never} className={css.rows} />

@@ -1,23 +1,28 @@
-/** List entries, built from conversations or title search hits. */
-
+/** List entries, built from conversations or search hits. */
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import type { Summary } from '../../queries/library/conversations.ts'
 import { timeIn } from '../../queries/library/listing.ts'
 import type { Hit } from '../../queries/library/search.ts'
+import { addressOf, type HitGroup } from '../search/hit-groups.ts'
 import type { Dated } from './groups.ts'
 
 export interface Entry extends Dated {
   readonly id: ConversationId
+  readonly href: string
   readonly title: string | null
   readonly source: Summary['source']
   /** Match ranges in the title. */
   readonly marks: readonly (readonly [number, number])[]
   /** Undefined for a search hit until its conversation loads. */
   readonly summary: Summary | undefined
+  /** For a search's result: its best passage, and the words that matched. */
+  readonly snippet?: Hit['snippet'] | undefined
+  readonly matched?: readonly string[]
 }
 
 export const entryOf = (summary: Summary, order: 'updated' | 'created'): Entry => ({
   id: summary.id,
+  href: `/c/${summary.id}`,
   title: summary.title,
   source: summary.source,
   time: timeIn(summary, order),
@@ -29,7 +34,24 @@ export const entryOf = (summary: Summary, order: 'updated' | 'created'): Entry =
 export function entryOfHit({ conversation, snippet, time, kind }: Hit): Entry | undefined {
   if (!conversation || kind !== 'title') return undefined
   // Long titles are truncated, and the ranges refer to the truncated text.
-  return { ...conversation, title: snippet.text, time, marks: snippet.marks, summary: undefined }
+  return { ...conversation, href: `/c/${conversation.id}`, title: snippet.text, time, marks: snippet.marks, summary: undefined }
+}
+
+/** Undefined for a note that belongs to no conversation. */
+export function entryOfGroup({ conversation, title, hits: [hit], also, time }: HitGroup): Entry | undefined {
+  const href = addressOf(conversation, hit)
+  if (!conversation || !href) return undefined
+  const snippets = [title ?? [], hit?.snippet ?? [], also.map(({ snippet }) => snippet)].flat()
+  return {
+    ...conversation,
+    href,
+    title: title?.text ?? conversation.title,
+    marks: title?.marks ?? [],
+    time,
+    summary: undefined,
+    snippet: hit?.snippet,
+    matched: snippets.flatMap(({ text, marks }) => marks.map(([from, to]) => text.slice(from, to))),
+  }
 }
 
 /** Empty test sessions and subagents are folded away, unless the user has marked them. */

@@ -1,12 +1,12 @@
-import { useEffect } from 'react'
+import { use, useEffect, useLayoutEffect, useState } from 'react'
+import { createPortal } from 'react-dom'
 import { Link, Redirect, useLocation } from 'wouter'
 import { conversationId } from '../../../node-core/contract/api/fields.ts'
 import { useText } from '../../app/language/language.tsx'
-import { lazyComponent } from '../../app/lazy-component.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
 import { usePreload } from '../../app/preload.ts'
 import { ScreenBoundary } from '../../app/shell/error-screens.tsx'
-import { BackLink } from '../../components/back-link.tsx'
+import { narrowWindow, SidebarScroller } from '../../app/shell/sidebar-context.ts'
 import buttons from '../../components/button.module.css'
 import { Deferred } from '../../components/deferred.tsx'
 import { Empty } from '../../components/empty.tsx'
@@ -16,22 +16,25 @@ import { Loading } from '../../components/loading.tsx'
 import { preloadConfirm } from '../../components/overlays/confirm.tsx'
 import { useImports } from '../../queries/library/imports.ts'
 import { useArrivingLibrary, useStatus } from '../../queries/status.ts'
+import { lazyReader as reader } from '../reader/reader-part.ts'
 import { preloadMenu } from './actions.tsx'
 import { EmptyLibrary } from './empty-states.tsx'
 import { Home } from './home/home.tsx'
 import { HomeStrip } from './home/home-strip.tsx'
 import css from './library.module.css'
-import { ListPane, ListPrefetch } from './list-pane.tsx'
+import { ListProvider } from './list.tsx'
+import { OriginLink } from './list-head.tsx'
+import { ListPane } from './list-pane.tsx'
+import { Views } from './views.tsx'
 
 /** Idle time before preloading, in milliseconds. */
 const preloadDelayMs = 150
-const reader = lazyComponent(() => import('../reader/reader.tsx'))
 const preloadComponents = async () => {
   await reader.begin()
   await Promise.all([preloadFilters(), preloadMenu(), preloadConfirm()])
 }
 
-/** The conversation list beside the reader. Phones show one at a time. */
+/** The home or the reader, with the list in the sidebar. In a narrow window, the list is a page of its own. */
 export function Library({ conversation }: { conversation?: string | undefined }) {
   const text = useText()
   const [{ welcomed }, prefer] = usePreference()
@@ -41,9 +44,15 @@ export function Library({ conversation }: { conversation?: string | undefined })
   const address = conversationId.safeParse(conversation)
   const open = address.success ? address.data : undefined
   // Where only one pane fits, the home has an address of its own.
-  const isNarrow = useMedia('(max-width: 60rem)')
+  const isNarrow = useMedia(narrowWindow)
   const isOverview = useLocation()[0] === '/overview' && isNarrow
   const beside = conversation !== undefined || isOverview
+  const sidebar = use(SidebarScroller)
+  const [page, setPage] = useState<HTMLElement | null>(null)
+  // From here on, keys are no longer for the list. The reader takes the focus once it has its text.
+  useLayoutEffect(() => {
+    if (open) document.getElementById('main')?.focus({ preventScroll: true })
+  }, [open])
   useArrivingLibrary()
   usePreload(preloadComponents, preloadDelayMs)
   // A user with conversations needs no onboarding. Record that to skip the check next time.
@@ -66,53 +75,68 @@ export function Library({ conversation }: { conversation?: string | undefined })
   }
   const back = (
     <div className={css.back}>
-      <BackLink to="/" name={text('app.library')} />
+      <OriginLink />
     </div>
   )
+  const scroller = isNarrow ? page : sidebar
+  const list = scroller && (
+    <Deferred meanwhile={<div data-deferred />}>
+      <ListPane open={open} scroller={scroller} isPage={isNarrow} held={!empty}>
+        {isNarrow && !empty && <HomeStrip />}
+        {isNarrow && <Views compact />}
+      </ListPane>
+    </Deferred>
+  )
   return (
-    <div className={css.library} data-full-height data-open={beside || undefined}>
-      <div className={css.side}>
-        <Deferred meanwhile={<ListPrefetch />}>
-          <ListPane open={open} beside={beside} held={!empty} top={isNarrow && !beside && !empty && <HomeStrip />} />
-        </Deferred>
-      </div>
-      <div className={css.reading}>
-        {isOverview && back}
-        {isOverview && <h1 className="visually-hidden">{text('library.home')}</h1>}
-        {/* The home renders nothing until it has its data, so deferring it would only delay its requests. */}
-        {conversation === undefined && (isOverview || !isNarrow) && <Home />}
-        <Deferred>
-          {open ? (
-            <div className={css.reader}>
-              <ScreenBoundary>
-                <reader.Part key={open} conversation={open} leading={back} meanwhile={<Loading />} />
-              </ScreenBoundary>
-            </div>
-          ) : (
-            conversation !== undefined && (
-              <>
-                {back}
-                <h1 className="visually-hidden">{text('reader')}</h1>
-                <Empty
-                  title={text('reader.gone.title')}
-                  actions={
-                    <>
-                      <Link href="/search" className={[buttons['button'], buttons['plain']].join(' ')}>
-                        {text('library.nothing.search')}
-                      </Link>
-                      <Link href="/import" className={[buttons['button'], buttons['plain']].join(' ')}>
-                        {text('reader.gone.imports')}
-                      </Link>
-                    </>
-                  }
-                >
-                  {text('reader.gone.text')}
-                </Empty>
-              </>
-            )
+    <ListProvider open={open}>
+      <div className={css.library} data-full-height data-open={beside || undefined}>
+        {isNarrow ? (
+          <div ref={setPage} className={css.side} data-scroller>
+            {list}
+          </div>
+        ) : (
+          sidebar && createPortal(list, sidebar)
+        )}
+        <div className={css.reading}>
+          {isOverview && back}
+          {conversation === undefined && (isOverview || !isNarrow) && (
+            <h1 className="visually-hidden">{text(isOverview ? 'library.home' : 'app.library')}</h1>
           )}
-        </Deferred>
+          {/* The home renders nothing until it has its data, so deferring it would only delay its requests. */}
+          {conversation === undefined && (isOverview || !isNarrow) && <Home />}
+          <Deferred>
+            {open ? (
+              <div className={css.reader}>
+                <ScreenBoundary>
+                  <reader.Part key={open} conversation={open} leading={back} meanwhile={<Loading />} />
+                </ScreenBoundary>
+              </div>
+            ) : (
+              conversation !== undefined && (
+                <>
+                  {back}
+                  <h1 className="visually-hidden">{text('reader')}</h1>
+                  <Empty
+                    title={text('reader.gone.title')}
+                    actions={
+                      <>
+                        <Link href="/search" className={[buttons['button'], buttons['plain']].join(' ')}>
+                          {text('library.nothing.search')}
+                        </Link>
+                        <Link href="/import" className={[buttons['button'], buttons['plain']].join(' ')}>
+                          {text('reader.gone.imports')}
+                        </Link>
+                      </>
+                    }
+                  >
+                    {text('reader.gone.text')}
+                  </Empty>
+                </>
+              )
+            )}
+          </Deferred>
+        </div>
       </div>
-    </div>
+    </ListProvider>
   )
 }

@@ -6,10 +6,12 @@ import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { useText } from '../../app/language/language.tsx'
 import { formatWhen } from '../../components/format/day.ts'
 import { sourceName } from '../../components/format/source-name.ts'
+import type { Snippet } from '../../components/format/strip-markdown.ts'
 import { Highlighted } from '../../components/highlighted.tsx'
 import { OutcomeLine } from '../../components/outcome-line.tsx'
 import { useSummary } from '../../queries/library/conversations.ts'
 import { useTitle } from '../../queries/library/first-words.ts'
+import { readableSnippet, replaced } from '../search/readable-snippet.ts'
 import type { Entry } from './entries.ts'
 import css from './library.module.css'
 
@@ -26,20 +28,26 @@ export interface RowProps {
   /** Undefined outside selection mode. */
   readonly selected: boolean | undefined
   readonly onSelect: (id: ConversationId, on: boolean) => void
-  readonly onTag: (tag: string) => void
+  readonly onTag: ((tag: string) => void) | undefined
   readonly onMenu: (entry: Entry, button: HTMLElement) => void
 }
 
 /** One conversation in the list. */
 export const ConversationRow = memo(function ConversationRow(props: RowProps) {
   // Even a disabled query doubles a row's cost, so only rows without a summary use one.
-  return props.entry.summary ? <Row {...props} /> : <FoundRow {...props} />
+  return props.entry.summary || props.entry.matched ? <Row {...props} /> : <FoundRow {...props} />
 })
 
-/** Fetches the summary for a search hit. */
+/** Fetches the summary for a hit in a title. */
 function FoundRow(props: RowProps) {
   const { data: summary } = useSummary(props.entry.id)
   return <Row {...props} entry={{ ...props.entry, summary }} />
+}
+
+/** A row has room for few words, so they start shortly before the first match. */
+function fromFirstMark(snippet: Snippet): Snippet {
+  const space = snippet.text.lastIndexOf(' ', (snippet.marks[0]?.[0] ?? 0) - 16)
+  return space > 0 ? replaced(snippet, 0, space + 1, '… ') : snippet
 }
 
 const FirstWords = ({ id }: { id: ConversationId }) => useTitle(id, null)
@@ -53,7 +61,7 @@ function Row({ entry, now, grouped, open, active, onActive, onMenu, selected, on
   return (
     <>
       <Link
-        href={`/c/${entry.id}`}
+        href={entry.href}
         className={css.row}
         data-conversation={entry.id}
         tabIndex={active ? 0 : -1}
@@ -68,7 +76,10 @@ function Row({ entry, now, grouped, open, active, onActive, onMenu, selected, on
         onClick={(event) => {
           const tag = (event.target as Element).getAttribute('data-tag')
           if (selecting) onSelect(entry.id, !selected)
-          else if (tag) onTag(tag)
+          else if (tag && onTag) onTag(tag)
+          // No navigation follows that would hand the keys to the reader.
+          else if (open && !event.ctrlKey && !event.metaKey && !event.shiftKey)
+            document.querySelector<HTMLElement>('[data-text]')?.focus()
           else return
           event.preventDefault()
         }}
@@ -82,7 +93,13 @@ function Row({ entry, now, grouped, open, active, onActive, onMenu, selected, on
             {formatWhen(entry.time, now, intl, !grouped)}
           </time>
         )}
-        <OutcomeLine conversation={entry.id} source={entry.source} />
+        {entry.snippet ? (
+          <span className={css.snippet} dir="auto">
+            <Highlighted {...fromFirstMark(readableSnippet(entry.snippet, text('places.formula')))} />
+          </span>
+        ) : (
+          <OutcomeLine conversation={entry.id} source={entry.source} />
+        )}
         <span className={css.facts}>
           <span>{sourceName(entry.source, text)}</span>
           {summary && <span>{text('library.messages', { count: summary.messages })}</span>}

@@ -1,67 +1,87 @@
-import { Folder, NotebookPen, Star, Tag } from 'lucide-react'
-import { useState } from 'react'
-import { Link } from 'wouter'
+import { ChevronDown, Folder, type LucideIcon, NotebookPen, Star, Tag } from 'lucide-react'
+import { type ReactNode, useState } from 'react'
+import { Link, useLocation } from 'wouter'
 import { useText } from '../../app/language/language.tsx'
 import { lazyComponent } from '../../app/lazy-component.tsx'
-import { type Filters, toggled } from '../../components/filters/filters.ts'
+import { usePreference } from '../../app/preferences-context.tsx'
+import { type Filters, libraryDefaults, toggled } from '../../components/filters/filters.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { useFacets } from '../../queries/library/facets.ts'
+import { presetLibrary, useLibraryState } from './library-state.ts'
+import { ProjectLinks } from './project-links.tsx'
+import { Room } from './view-links.tsx'
 import css from './views.module.css'
 
-const ProjectLinks = lazyComponent(() => import('./project-links.tsx')).Part
+const CircleLinks = lazyComponent(() => import('./circle-links.tsx')).Part
 /** The filter menu can search the rest. */
-const maxValues = 50
-const groups = [
-  ['tag', 'tags', Tag],
-  ['project', 'projects', Folder],
-] as const
+const maxTags = 50
 
-/** Sidebar shortcuts to starred conversations, notes, tags and projects. */
-export function Views({ filters, change }: { filters: Filters; change: (next: Filters) => void }) {
+/** Starred conversations, notes, tags, projects and circles. They are a column in the sidebar, and `compact` above the list. */
+export function Views({ compact = false, settled = false }: { compact?: boolean; settled?: boolean }) {
   const text = useText()
-  const [open, setOpen] = useState<'tag' | 'project'>()
-  const { data, error } = useFacets(open === 'tag')
-  const values = data?.tags
+  const [path, go] = useLocation()
+  const [{ projectsFolded }, prefer] = usePreference()
+  const [state, change] = useLibraryState()
+  const [open, setOpen] = useState<'tags' | 'projects'>()
+  const toggle = (group: 'tags' | 'projects') => setOpen(open === group ? undefined : group)
+  const showsList = path === '/' || path.startsWith('/c/')
+  const filters = showsList ? state.filters : libraryDefaults
+  function filter(next: Filters): void {
+    if (showsList) {
+      change({ filters: next })
+      return
+    }
+    presetLibrary(next)
+    go('/')
+  }
+  return (
+    <div className={css.views} data-compact={compact || undefined}>
+      <button type="button" aria-pressed={filters.starred} onClick={() => filter({ ...filters, starred: !filters.starred })}>
+        <Star size={16} strokeWidth={1.75} aria-hidden />
+        {text('library.filter.starred')}
+      </button>
+      <Link href="/notes" aria-current={path === '/notes' ? 'page' : undefined}>
+        <NotebookPen size={16} strokeWidth={1.75} aria-hidden />
+        {text('notes.title')}
+      </Link>
+      <Group name={text('library.views.tags')} icon={Tag} isOpen={open === 'tags'} toggle={() => toggle('tags')}>
+        <Tags chosen={filters.tag} toggle={(tag) => filter(toggled(filters, 'tag', tag))} />
+      </Group>
+      <Group
+        name={text('library.views.projects')}
+        icon={Folder}
+        isOpen={compact ? open === 'projects' : !projectsFolded}
+        toggle={() => (compact ? toggle('projects') : prefer({ projectsFolded: !projectsFolded }))}
+      >
+        <ProjectLinks compact={compact} />
+      </Group>
+      {!compact && (settled ? <CircleLinks meanwhile={<Room of="circleRows" />} /> : <Room of="circleRows" />)}
+    </div>
+  )
+}
+
+function Group(props: { name: string; icon: LucideIcon; isOpen: boolean; toggle: () => void; children: ReactNode }) {
+  const { name, icon: Icon, isOpen, toggle, children } = props
   return (
     <>
-      <div className={css.views}>
-        <button type="button" aria-pressed={filters.starred} onClick={() => change({ ...filters, starred: !filters.starred })}>
-          <Star size={14} aria-hidden />
-          {text('library.filter.starred')}
-        </button>
-        <Link href="/notes">
-          <NotebookPen size={14} aria-hidden />
-          {text('notes.title')}
-        </Link>
-        {groups.map(([facet, name, Icon]) => (
-          <button
-            key={facet}
-            type="button"
-            aria-expanded={open === facet}
-            onClick={() => setOpen(open === facet ? undefined : facet)}
-          >
-            <Icon size={14} aria-hidden />
-            {text(`library.views.${name}`)}
-          </button>
-        ))}
-      </div>
-      {open === 'project' && <ProjectLinks />}
-      {open === 'tag' && error && <ErrorNotice error={error} />}
-      {open === 'tag' && values && (
-        <div className={css.values}>
-          {values.length === 0 && text('library.views.none')}
-          {values.slice(0, maxValues).map(({ value }) => (
-            <button
-              key={value}
-              type="button"
-              aria-pressed={filters[open].includes(value)}
-              onClick={() => change(toggled(filters, open, value))}
-            >
-              <bdi>{value}</bdi>
-            </button>
-          ))}
-        </div>
-      )}
+      <button type="button" aria-expanded={isOpen} onClick={toggle}>
+        <Icon size={16} strokeWidth={1.75} aria-hidden />
+        {name}
+        <ChevronDown className={css.arrow} size={14} aria-hidden />
+      </button>
+      {isOpen && <div className={css.values}>{children}</div>}
     </>
   )
+}
+
+function Tags({ chosen, toggle }: { chosen: readonly string[]; toggle: (tag: string) => void }) {
+  const text = useText()
+  const { data, error } = useFacets()
+  if (!data) return error && <ErrorNotice error={error} />
+  if (data.tags.length === 0) return <p>{text('library.views.none')}</p>
+  return data.tags.slice(0, maxTags).map(({ value }) => (
+    <button key={value} type="button" aria-pressed={chosen.includes(value)} onClick={() => toggle(value)}>
+      <bdi>{value}</bdi>
+    </button>
+  ))
 }

@@ -36,6 +36,8 @@ export function Feed(props: {
   virtual: RefObject<VirtualizerHandle | null>
   scroller: RefObject<HTMLDivElement | null>
   head: ReactNode
+  /** Whether Related follows the text, because it does not stand beside it. */
+  hasRelated: boolean
   total: number
   busy: boolean
   cache: CacheSnapshot | undefined
@@ -58,9 +60,15 @@ export function Feed(props: {
   useLayoutEffect(() => {
     const element = above.current
     if (!element) return
-    const measure = () => setMargin(element.offsetHeight)
-    measure()
-    const watch = new ResizeObserver(measure)
+    let height = element.offsetHeight
+    setMargin(height)
+    const watch = new ResizeObserver(() => {
+      // What is being read stays in place when the head grows out of view, as it does with a new note.
+      const box = element.parentElement
+      if (box && box.scrollTop > height) box.scrollTop += element.offsetHeight - height
+      height = element.offsetHeight
+      setMargin(height)
+    })
     watch.observe(element)
     return () => watch.disconnect()
   }, [])
@@ -72,6 +80,7 @@ export function Feed(props: {
       // biome-ignore lint/a11y/noNoninteractiveTabindex: scrollable regions must be focusable
       tabIndex={0}
       role="group"
+      data-text
       aria-label={text('reader.feed')}
       onKeyDown={onKeyDown}
     >
@@ -99,9 +108,7 @@ export function Feed(props: {
           </Virtualizer>
         )}
       </Busy>
-      <div className={css.below}>
-        <Related conversation={conversation} />
-      </div>
+      <div className={css.below}>{props.hasRelated && <Related conversation={conversation} />}</div>
     </div>
   )
 }

@@ -10,6 +10,7 @@ import { useClient } from '../../app/client-context.tsx'
 import { useRead } from '../../queries/api.ts'
 import type { Unit } from '../../queries/library/units.ts'
 import { keyOf } from '../../queries/topics.ts'
+import { useAfterText } from './after-text.ts'
 import { isSourceOf } from './shared-text.ts'
 
 /** A reply, and the text of its unit as that was shared. */
@@ -21,7 +22,8 @@ const combine = (results: readonly { data?: Placed[] | undefined }[]): Placed[] 
 
 export function FriendsReplies({ conversation, children }: { conversation: ConversationId; children: ReactNode }) {
   const { call } = useClient()
-  const found = useRead(shares['shares.of-conversations'], { conversations: [conversation] }).data?.items ?? []
+  const found =
+    useRead(shares['shares.of-conversations'], { conversations: [conversation] }, { enabled: useAfterText() }).data?.items ?? []
   const placed = useQueries({
     queries: found.slice(0, MAX_SHARES).map(({ id }) => ({
       queryKey: [...keyOf(feed['feed.thread']), 'passages', id],

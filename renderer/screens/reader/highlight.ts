@@ -23,13 +23,16 @@ function textNodesOf(element: Element): { text: string; nodes: { node: Text; sta
 }
 
 /** The ranges of a query within an element. */
-export function rangesIn(element: Element, query: string): Range[] {
+export const rangesIn = (element: Element, query: string): Range[] => rangesOf(element, (text) => matchRanges(text, query))
+
+/** The ranges of the places that `find` gives for an element's text. */
+export function rangesOf(element: Element, find: (text: string) => [from: number, to: number][]): Range[] {
   const { text, nodes } = textNodesOf(element)
   const pointAt = (place: number, end: boolean) => {
     const one = nodes.findLast(({ start, node }) => (end ? start < place : start <= place) && place <= start + node.length)
     return one && ([one.node, place - one.start] as const)
   }
-  return matchRanges(text, query).flatMap(([from, to]) => {
+  return find(text).flatMap(([from, to]) => {
     const first = pointAt(from, false)
     const last = pointAt(to, true)
     if (!first || !last) return []

@@ -2,33 +2,39 @@ import { Dialog, DialogDismiss, DialogHeading, Tab, TabList, TabPanel, TabProvid
 import { X } from 'lucide-react'
 import { type RefObject, useRef, useState } from 'react'
 import { useText } from '../../app/language/language.tsx'
+import { usePreference } from '../../app/preferences-context.tsx'
 import buttons from '../../components/button.module.css'
 import { Related } from '../../components/related.tsx'
 import type { OutlineEntry } from '../../queries/library/conversation.ts'
 import type { Target } from '../../queries/library/notes.ts'
 import type { UnitPath } from '../../queries/library/units.ts'
+import { useAfterText } from './after-text.ts'
 import { NoteList } from './note-list.tsx'
 import { Outline } from './outline.tsx'
 import css from './panel.module.css'
 import type { TopIndex } from './transcript/top-index.ts'
 import { useWidth } from './use-width.ts'
 
-/** Minimum pane width for a side panel, in rem. */
+/** The reader's width in rem from which the panel can stand beside the text, and from which it does so unasked. */
 const minSideWidthRem = 50
+const roomyWidthRem = 58
 let lastTab = 'outline'
 let lastOpen = false
 
 /** Panel state. The side panel stays open across conversations; the overlay closes on selection. */
 export function usePanel(frame: RefObject<HTMLElement | null>) {
-  const beside = useWidth(frame) >= minSideWidthRem
+  const width = useWidth(frame)
+  const [{ outlineClosed }, prefer] = usePreference()
   const [open, setOpen] = useState(lastOpen)
   const [over, setOver] = useState(false)
+  if (width >= roomyWidthRem)
+    return { open: !outlineClosed, beside: true, toggle: () => prefer({ outlineClosed: !outlineClosed }) }
+  if (width < minSideWidthRem) return { open: over, beside: false, toggle: () => setOver(!over) }
   const toggle = () => {
-    if (!beside) return setOver(!over)
     lastOpen = !open
     setOpen(lastOpen)
   }
-  return { open: beside ? open : over, beside, toggle }
+  return { open, beside: true, toggle }
 }
 
 /** Outline and notes, as a side panel or an overlay. */
@@ -44,6 +50,7 @@ export function Panel(props: {
   const text = useText()
   const [tab, setTab] = useState(lastTab)
   const sheet = !panel.beside
+  const isAfterText = useAfterText()
   const left = useRef(false)
   const away =
     <T,>(then: (what: T) => void) =>
@@ -78,8 +85,8 @@ export function Panel(props: {
       <TabPanel tabId={tab} className={css.content} focusable={false}>
         {tab === 'outline' ? (
           <>
-            <Related conversation={path.conversation} compact />
             <Outline conversation={path.conversation} leaf={path.leaf} top={top} go={away(go)} />
+            <Related conversation={path.conversation} compact />
           </>
         ) : (
           <NoteList go={away(goTo)} />
@@ -90,7 +97,7 @@ export function Panel(props: {
   if (!sheet)
     return (
       <aside className={css.panel} aria-label={text('reader.panel')}>
-        {inside}
+        {isAfterText && inside}
       </aside>
     )
   return (

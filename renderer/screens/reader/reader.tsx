@@ -1,18 +1,20 @@
-import { type ReactNode, useEffect, useRef, useState } from 'react'
+import { type ReactNode, startTransition, useCallback, useEffect, useLayoutEffect, useRef, useState } from 'react'
 import { Link } from 'wouter'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { warmUpParser } from '../../../node-core/view/markdown/parse.ts'
 import { useText } from '../../app/language/language.tsx'
 import buttons from '../../components/button.module.css'
-import { Deferred } from '../../components/deferred.tsx'
 import { Empty } from '../../components/empty.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { useSummary } from '../../queries/library/conversations.ts'
 import { usePreparedPreview } from '../../queries/prepared-preview.ts'
+import { AfterText } from './after-text.ts'
 import { Announcer } from './announce.tsx'
 import { ReaderConversationProvider } from './conversation-context.ts'
 import { FriendsReplies } from './friends-replies.tsx'
+import { NeighbourKeys } from './neighbours.tsx'
+import { usePrefetch } from './prefetch.ts'
 import css from './reader.module.css'
 import { currentEntryKey, positionOf, positionOfEntry } from './transcript/positions.ts'
 import { Skeleton } from './transcript/skeleton.tsx'
@@ -26,18 +28,26 @@ setTimeout(warmUpParser)
 
 /** The conversation reader. `leading` starts the toolbar, usually with a back link. */
 export default function Reader({ conversation, leading }: { conversation: ConversationId; leading?: ReactNode }) {
+  const prefetch = usePrefetch()
+  // The text is asked for first, and together with what is needed to place it.
+  useLayoutEffect(() => prefetch(location.pathname + location.search), [prefetch])
+  const [isAfterText, setAfterText] = useState(false)
+  const shown = useCallback(() => startTransition(() => setAfterText(true)), [])
   return (
     <ReaderConversationProvider key={conversation} value={conversation}>
-      <Announcer>
-        <FriendsReplies conversation={conversation}>
-          <Opened conversation={conversation} leading={leading} />
-        </FriendsReplies>
-      </Announcer>
+      <AfterText value={isAfterText}>
+        <NeighbourKeys open={conversation} />
+        <Announcer>
+          <FriendsReplies conversation={conversation}>
+            <Opened conversation={conversation} leading={leading} shown={shown} />
+          </FriendsReplies>
+        </Announcer>
+      </AfterText>
     </ReaderConversationProvider>
   )
 }
 
-function Opened({ conversation, leading }: { conversation: ConversationId; leading: ReactNode }) {
+function Opened({ conversation, leading, shown }: { conversation: ConversationId; leading: ReactNode; shown: () => void }) {
   const text = useText()
   const { data, error, refetch } = useSummary(conversation)
   const { leaf, unit, setLeaf } = useReaderUrl(conversation)
@@ -91,20 +101,18 @@ function Opened({ conversation, leading }: { conversation: ConversationId; leadi
       </Frame>
     )
   const placed = unit === undefined ? stored !== undefined && !storedLeaf : left !== undefined || goal !== undefined
-  const skeleton = <Skeleton leading={leading} title={data?.title ?? undefined} />
-  if (!data || !(placed || opened.current)) return skeleton
+  if (!data || !(placed || opened.current)) return <Skeleton leading={leading} title={data?.title ?? undefined} />
   opened.current = true
   return (
-    <Deferred meanwhile={skeleton}>
-      <Transcript
-        conversation={data}
-        leaf={leaf}
-        position={left ?? (unit === undefined ? (positionOf(path) ?? stored ?? undefined) : undefined)}
-        goal={goal}
-        setLeaf={setLeaf}
-        leading={leading}
-      />
-    </Deferred>
+    <Transcript
+      conversation={data}
+      leaf={leaf}
+      position={left ?? (unit === undefined ? (positionOf(path) ?? stored ?? undefined) : undefined)}
+      goal={goal}
+      setLeaf={setLeaf}
+      leading={leading}
+      shown={shown}
+    />
   )
 }
 

@@ -7,6 +7,7 @@ import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { errorText } from '../../components/notice.tsx'
 import { useReload } from '../../queries/api.ts'
+import { useAfterText } from './after-text.ts'
 import { useAnnounce } from './announce.tsx'
 
 type PartId = MessageId | UnitId
@@ -30,6 +31,7 @@ export function useStars(conversation: ConversationId): Stars {
     queryKey: ['stars', conversation],
     queryFn: ({ signal }) => listAll(call, stars['stars.list'], { conversation, limit: 200 }, signal),
     select: byPart,
+    enabled: useAfterText(),
   })
   const has = (part: PartId): boolean => data?.has(part) === true
   async function toggle(parts: readonly PartId[]): Promise<void> {

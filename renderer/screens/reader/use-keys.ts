@@ -13,6 +13,8 @@ export interface TranscriptKeys {
   edit(): void
   /** Clears the selection and returns whether there was one. */
   clear(): boolean
+  /** Goes back to the list. */
+  leave(): void
 }
 
 /** Handles keys when a unit or the scroller has focus. */
@@ -32,6 +34,7 @@ export function onTranscriptKey(event: KeyboardEvent<HTMLElement>, keys: Transcr
   if (!plain) return
   if (event.key === 'Escape') {
     if (keys.clear()) done()
+    else if (own && !event.repeat) keys.leave()
     return
   }
   if (!own) return

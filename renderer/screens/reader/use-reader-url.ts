@@ -2,14 +2,20 @@ import { useCallback } from 'react'
 import { useLocation, useSearchParams } from 'wouter'
 import { type ConversationId, type MessageId, messagePattern, type UnitId, unitPattern } from '../../../node-core/contract/ids.ts'
 
-/** Reads the branch and target unit from the URL, ignoring invalid values. */
+/** The branch and the unit that an address names, ignoring invalid values. */
+export function placeIn(conversation: ConversationId, search: URLSearchParams) {
+  const leaf = search.get('leaf') ?? ''
+  const unit = search.get('unit') ?? ''
+  return {
+    leaf: isMessage(leaf) && leaf.startsWith(conversation) ? leaf : undefined,
+    unit: isUnit(unit) && unit.startsWith(conversation) ? unit : undefined,
+  }
+}
+
 export function useReaderUrl(conversation: ConversationId) {
   const [, navigate] = useLocation()
   const [search] = useSearchParams()
-  const wantedLeaf = search.get('leaf') ?? ''
-  const wantedUnit = search.get('unit') ?? ''
-  const leaf = isMessage(wantedLeaf) && wantedLeaf.startsWith(conversation) ? wantedLeaf : undefined
-  const unit = isUnit(wantedUnit) && wantedUnit.startsWith(conversation) ? wantedUnit : undefined
+  const { leaf, unit } = placeIn(conversation, search)
   /** Switches branch without adding a history entry. */
   const setLeaf = useCallback(
     (message: MessageId | undefined, at?: UnitId) =>

@@ -1,12 +1,13 @@
 import { expect, it } from 'vitest'
-import { commands } from '../../app/commands/commands.ts'
 import english from '../../messages/en/index.ts'
 import { matchCommands } from './match-commands.ts'
-import type { PaletteCommand as Command } from './palette-commands.ts'
+import { type PaletteCommand as Command, commandsIn } from './palette-commands.ts'
+
+const commands = commandsIn((id) => english[id], english, false)
 
 const match = (typed: string) => {
   const idsOf = (some: readonly Command[]) => some.map(({ id }) => id)
-  const { named, others } = matchCommands(commands, typed, (id) => english[id])
+  const { named, others } = matchCommands(commands, typed)
   return { named: idsOf(named), others: idsOf(others) }
 }
 
@@ -17,4 +18,25 @@ it('returns commands whose name starts with the query separately from those that
   expect(match('deutsch')).toEqual({ named: [], others: ['language'] })
   expect(match('qqq')).toEqual({ named: [], others: [] })
   expect(match('').others).toContain('import')
+})
+
+it('puts the dark theme first for “dark mode”', () => {
+  expect(match('dark mode').named).toEqual(['dark'])
+})
+
+it.each([
+  ['text size', 'settings-appearance'],
+  ['serif', 'settings-appearance'],
+  ['relay calls', 'settings-privacy'],
+  ['spelling', 'settings-computer'],
+])('finds the section of Settings for “%s”', (typed, id) => {
+  expect(Object.values(match(typed)).flat()).toContain(id)
+})
+
+it.each([
+  ['node', 'vivim-node'],
+  ['cafe', 'Café'],
+  ['旅行', '京都旅行'],
+])('finds “%s” in the name “%s”', (typed, name) => {
+  expect(matchCommands([{ id: 'one', name, group: 'project', act: () => {} }], typed).named).toHaveLength(1)
 })

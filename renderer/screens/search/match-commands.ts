@@ -1,21 +1,42 @@
 /** Matches commands against palette input. */
-
-import type { Text } from '../../app/language/language.tsx'
 import type { PaletteCommand as Command } from './palette-commands.ts'
 
-const mostNamed = 3
+const mostNamed = 4
 const mostOthers = 6
+/** In scripts without spaces, a word can start anywhere. */
+const unspaced = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}]/u
 
-/** `named`: word-prefix matches on the name. `others`: keyword matches, or defaults for empty input. */
-export function matchCommands(all: readonly Command[], typed: string, text: Text): { named: Command[]; others: Command[] } {
+/** `label` is the setting that matched, if the command's own words did not. */
+export type Match = Command & { readonly label?: string }
+
+const wordsOf = (text: string): string[] =>
+  text
+    .normalize('NFD')
+    .replace(/\p{Mn}/gu, '')
+    .toLowerCase()
+    .match(/[\p{L}\p{N}]+/gu) ?? []
+
+/** `named`: matches by name, which come before conversations. `others`: matches by other words, or defaults for empty input. */
+export function matchCommands(all: readonly Command[], typed: string): { named: Match[]; others: Match[] } {
   if (typed === '') return { named: [], others: all.filter(({ first }) => first) }
   const wanted = wordsOf(typed)
-  const begin = (name: string) => wanted.every((word) => wordsOf(name).some((one) => one.startsWith(word)))
-  const named = all.filter(({ name }) => begin(text(name)))
-  const others = all.filter(
-    (one) => !named.includes(one) && one.words !== undefined && begin(`${text(one.name)} ${text(one.words)}`),
-  )
-  return { named: named.slice(0, mostNamed), others: [...named.slice(mostNamed), ...others].slice(0, mostOthers) }
+  if (wanted.length === 0) return { named: [], others: [] }
+  function countIn(text: string): number {
+    const words = wordsOf(text)
+    return wanted.filter((word) => words.some((one) => (unspaced.test(word) ? one.includes(word) : one.startsWith(word)))).length
+  }
+  const hasAll = (text: string): boolean => countIn(text) === wanted.length
+  const [byName, partlyByName, byWords, byLabel]: [Match[], Match[], Match[], Match[]] = [[], [], [], []]
+  for (const command of all) {
+    const { name, words = '', labels = [] } = command
+    if (hasAll(name)) byName.push(command)
+    else if (hasAll(`${name} ${words}`)) (countIn(name) > 0 ? partlyByName : byWords).push(command)
+    else {
+      const label = labels.find(hasAll)
+      if (label)
+        (wanted.length > 1 && wordsOf(label).length <= wanted.length + 1 ? partlyByName : byLabel).push({ ...command, label })
+    }
+  }
+  const named = [...byName, ...partlyByName]
+  return { named: named.slice(0, mostNamed), others: [...named.slice(mostNamed), ...byWords, ...byLabel].slice(0, mostOthers) }
 }
-
-const wordsOf = (words: string): string[] => words.toLocaleLowerCase().split(/\s+/).filter(Boolean)

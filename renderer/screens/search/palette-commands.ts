@@ -1,8 +1,26 @@
-import { type Command, commands } from '../../app/commands/commands.ts'
+import { useMemo } from 'react'
+import { useIntl } from 'react-intl'
+import { appCommands, type Command, commands } from '../../app/commands/commands.ts'
+import { useHost } from '../../app/host-context.tsx'
+import type { Text } from '../../app/language/language.tsx'
+import { distinctNames } from '../../components/projects/names.ts'
 import type { MessageId } from '../../messages/shape.ts'
+import { useJoinedCircles } from '../../queries/circles.ts'
+import { useProjects } from '../../queries/library/projects.ts'
+import { labelsOf } from '../settings/labels.ts'
+import { isSection } from '../settings/sections.ts'
 
+/** A command, project or circle, with its words in the user's language. */
+export interface PaletteCommand extends Pick<Command, 'first' | 'act'> {
+  readonly id: string
+  readonly name: string
+  readonly group: Command['group'] | 'project' | 'circle'
+  readonly words?: string
+  /** For a section of Settings: the names of its settings. */
+  readonly labels?: readonly string[]
+}
 /** Unlike a menu command, a palette command needs no id from the shared command table. */
-export type PaletteCommand = Omit<Command, 'id'> & { readonly id: string }
+type OwnCommand = Omit<Command, 'id'> & { readonly id: string }
 
 const keywords = new Map<string, MessageId>(
   (['keys', 'devices', 'sessions', 'api', 'storage', 'privacy', 'moderation'] as const).map((id) => [
@@ -11,7 +29,7 @@ const keywords = new Map<string, MessageId>(
   ]),
 )
 
-export const paletteCommands: readonly PaletteCommand[] = [
+const own: readonly OwnCommand[] = [
   ...commands.map((command) => ({ words: keywords.get(command.id) ?? command.name, ...command })),
   {
     id: 'extension',
@@ -28,7 +46,7 @@ export const paletteCommands: readonly PaletteCommand[] = [
     act: ({ go }) => go('/settings/network'),
   },
   ...(['feed', 'circles', 'people', 'shares', 'network', 'notifications'] as const).map(
-    (id): PaletteCommand => ({
+    (id): OwnCommand => ({
       id,
       name: `social.nav.${id}`,
       words: `commands.${id}.words`,
@@ -37,3 +55,33 @@ export const paletteCommands: readonly PaletteCommand[] = [
     }),
   ),
 ]
+
+export function commandsIn(text: Text, messages: Readonly<Record<string, unknown>>, isApp: boolean): PaletteCommand[] {
+  return [...own, ...(isApp ? appCommands : [])].map(({ name, words, ...command }) => {
+    const section = command.id.replace('settings-', '')
+    const labels = command.group === 'settings' && isSection(section) ? labelsOf(section, messages) : []
+    return { ...command, name: text(name), words: words ? text(words) : '', labels }
+  })
+}
+
+/** Everything that the palette finds without asking the node to search. */
+export function usePaletteCommands(): PaletteCommand[] {
+  const intl = useIntl()
+  const isApp = useHost().offers('commands.do')
+  const { data: projects } = useProjects()
+  const circles = useJoinedCircles()
+  return useMemo(() => {
+    const text: Text = (id, values) => intl.formatMessage({ id }, values)
+    return [
+      ...commandsIn(text, intl.messages, isApp),
+      ...distinctNames(projects ?? [], text).map(([id, name], at): PaletteCommand => {
+        const remotes = projects?.[at]?.repositories.map(({ remote }) => remote?.split('/').slice(-2).join(' ')) ?? []
+        const words = [text('commands.group.project'), ...remotes].join(' ')
+        return { id, name, words, group: 'project', act: ({ go }) => go(`/projects/${id}`) }
+      }),
+      ...(circles ?? []).map(({ id, name }): PaletteCommand => {
+        return { id, name, words: text('commands.group.circle'), group: 'circle', act: ({ go }) => go(`/circles/${id}`) }
+      }),
+    ]
+  }, [intl, isApp, projects, circles])
+}

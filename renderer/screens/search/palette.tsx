@@ -11,7 +11,9 @@ import {
 import {
   AppWindow,
   ArrowRight,
+  CircleDashed,
   CornerDownLeft,
+  Folder,
   type LucideIcon,
   MessageSquareText,
   Search,
@@ -26,7 +28,6 @@ import { useLocation } from 'wouter'
 import type { SocialHit } from '../../../node-core/contract/api/library/search.ts'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { useNow } from '../../app/clock.tsx'
-import { appCommands } from '../../app/commands/commands.ts'
 import { takeBufferedKeys } from '../../app/commands/key-buffer.ts'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language/language.tsx'
@@ -34,16 +35,18 @@ import { usePreference } from '../../app/preferences-context.tsx'
 import { formatWhen } from '../../components/format/day.ts'
 import { sourceName } from '../../components/format/source-name.ts'
 import { Highlighted } from '../../components/highlighted.tsx'
+import { useRested } from '../../components/hooks/use-rested.ts'
 import { useThrottled } from '../../components/hooks/use-throttled.ts'
 import dialog from '../../components/overlays/dialog.module.css'
 import { useRecentlyRead } from '../../queries/library/bookmarks.ts'
 import { useSummary } from '../../queries/library/conversations.ts'
 import { useTitle } from '../../queries/library/first-words.ts'
 import { byConversation, type Hit, maxQueryLength, useHits, useWarmUpSearch } from '../../queries/library/search.ts'
+import { type Origin, openFrom } from '../library/list-origin.ts'
 import { addressOf, groupHits, type HitGroup } from './hit-groups.ts'
-import { matchCommands } from './match-commands.ts'
+import { type Match, matchCommands } from './match-commands.ts'
 import css from './palette.module.css'
-import { type PaletteCommand as Command, paletteCommands as commands } from './palette-commands.ts'
+import { type PaletteCommand as Command, usePaletteCommands } from './palette-commands.ts'
 import { setPendingQuery } from './pending-query.ts'
 import { readableSnippet } from './readable-snippet.ts'
 import { rememberSearch } from './recent.ts'
@@ -67,7 +70,9 @@ export default function Palette({ close }: { close: () => void }) {
   const asked = useThrottled(words.trim(), throttleMs)
   const warmUp = useWarmUpSearch()
   const hits = useHits({ q: asked, ...byConversation }, maxResults)
-  const socialHits = useHits({ q: /(^|\s)-?tag:/i.test(asked) ? '' : asked, in: 'social' }, maxSocialResults)
+  // A keystroke runs one search. That of posts and people waits for a pause.
+  const rested = useRested(asked)
+  const socialHits = useHits({ q: /(^|\s)-?tag:/i.test(rested) ? '' : rested, in: 'social' }, maxSocialResults)
   const recent = useRecentlyRead().data?.items.map(({ conversation }) => conversation) ?? []
   const typed = words.trim()
   const found = useMemo(
@@ -83,12 +88,14 @@ export default function Palette({ close }: { close: () => void }) {
       : (socialHits.data?.pages[0]?.items.flatMap(({ social, kind, snippet, time }) =>
           social ? { social, kind, snippet, time } : [],
         ) ?? [])
-  const { named, others } = useMemo(
-    () => matchCommands(host.offers('commands.do') ? [...commands, ...appCommands] : commands, typed, text),
-    [host, typed, text],
-  )
+  const commands = usePaletteCommands()
+  const { named, others } = useMemo(() => matchCommands(commands, typed), [commands, typed])
 
-  const leaveTo = (address: string) => {
+  // An opened conversation takes the focus itself.
+  const isReading = useRef(false)
+  const leaveTo = (address: string, origin: Origin = null) => {
+    isReading.current = address.startsWith('/c/')
+    openFrom(origin)
     store.hide()
     go(address)
   }
@@ -103,7 +110,7 @@ export default function Palette({ close }: { close: () => void }) {
   }
   const openFound = ({ conversation, hits: [hit] }: HitGroup) => {
     rememberSearch(typed)
-    leaveTo(addressOf(conversation, hit) ?? '/')
+    leaveTo(addressOf(conversation, hit) ?? '/', { kind: 'search', input: { q: asked, order: 'rank', ...byConversation } })
   }
   const openSocial = (social: SocialHit) => {
     rememberSearch(typed)
@@ -112,7 +119,9 @@ export default function Palette({ close }: { close: () => void }) {
 
   // Enter opens the first result, so defer it while the results are stale.
   const needed = exact.length > 0 ? [hits] : [hits, socialHits]
-  const awaited = typed !== '' && (asked !== typed || needed.some((one) => one.isPlaceholderData || one.isLoading))
+  const awaited =
+    typed !== '' &&
+    ((exact.length > 0 ? asked : rested) !== typed || needed.some((one) => one.isPlaceholderData || one.isLoading))
   const owed = useRef(false)
   const chosen = useRef(false)
   const type = (next: string) => {
@@ -151,6 +160,7 @@ export default function Palette({ close }: { close: () => void }) {
   return (
     <Dialog
       store={store}
+      autoFocusOnHide={() => !isReading.current}
       aria-label={text('search.palette')}
       className={css.palette}
       backdrop={<div className={dialog['backdrop']} />}
@@ -240,15 +250,19 @@ const icons: Readonly<Record<Command['group'], LucideIcon>> = {
   look: SunMoon,
   settings: Settings,
   app: AppWindow,
+  project: Folder,
+  circle: CircleDashed,
 }
 
-function CommandItem({ command, run }: { command: Command; run: (command: Command) => void }) {
+function CommandItem({ command, run }: { command: Match; run: (command: Command) => void }) {
   const text = useText()
   const Icon = icons[command.group]
   return (
     <Item icon={<Icon size={16} strokeWidth={1.75} aria-hidden />} act={() => run(command)}>
-      <span className={css.name}>{text(command.name)}</span>
-      <small>{text(`commands.group.${command.group}`)}</small>
+      <span className={css.name}>
+        <bdi>{command.label ?? command.name}</bdi>
+      </span>
+      <small>{[text(`commands.group.${command.group}`), ...(command.label ? [command.name] : [])].join(' · ')}</small>
     </Item>
   )
 }

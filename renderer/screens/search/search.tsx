@@ -7,9 +7,11 @@ import { FilterButton } from '../../components/filters/filter-button.tsx'
 import { FilterChips } from '../../components/filters/filter-chips.tsx'
 import { countFilters, type Filters, filterInput, searchDefaults } from '../../components/filters/filters.ts'
 import { SearchField } from '../../components/forms/search-field.tsx'
+import { useRested } from '../../components/hooks/use-rested.ts'
 import { useThrottled } from '../../components/hooks/use-throttled.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
-import { byConversation, maxQueryLength, useHits, useWarmUpSearch } from '../../queries/library/search.ts'
+import { byConversation, hitsPerPage, maxQueryLength, useHits, useWarmUpSearch } from '../../queries/library/search.ts'
+import { currentEntry, openFrom } from '../library/list-origin.ts'
 import { Corrections } from './corrections.tsx'
 import { NoHits } from './no-hits.tsx'
 import { onPendingQuery, takePendingQuery } from './pending-query.ts'
@@ -21,7 +23,6 @@ import { SocialResults } from './social-results.tsx'
 
 /** Search throttle in milliseconds. */
 const throttleMs = 50
-const pageSize = 30
 /** Larger totals are shown as estimates. */
 const maxExactCount = 200
 const hour = 3_600_000
@@ -71,8 +72,12 @@ export default function Search() {
   const inSocial =
     !/(^|\s)-?tag:\S/i.test(asked) && (!inLibrary || (scope === 'all' && countFilters(filters, searchDefaults) === 0))
   const ofLibrary = { q: inLibrary ? asked : '', order, ...byConversation, ...input }
-  const hits = useHits(ofLibrary, pageSize)
-  const others = useHits({ q: inSocial ? asked : '', order, in: inLibrary ? 'social' : scope }, pageSize)
+  const hits = useHits(ofLibrary, hitsPerPage)
+  // A keystroke runs one search. Beside the library's, that of posts and people waits for a pause.
+  const rested = useRested(asked)
+  const socialWords = inLibrary ? rested : asked
+  const others = useHits({ q: inSocial ? socialWords : '', order, in: inLibrary ? 'social' : scope }, hitsPerPage)
+  const isSocialDue = inSocial && socialWords !== asked
   // A browser that is offline answers from its copy of the library, whatever the scope.
   const social = others.data?.pages.flatMap(({ items }) => items.filter((hit) => hit.social)) ?? []
   const found = useMemo(() => hits.data?.pages.flatMap(({ items }) => items) ?? [], [hits.data])
@@ -208,7 +213,7 @@ export default function Search() {
           <div className={css.column}>{socialResults}</div>
         </div>
       )}
-      {asking && !error && hits.data && !others.isPending && found.length + social.length === 0 && (
+      {asking && !error && hits.data && !others.isPending && !isSocialDue && found.length + social.length === 0 && (
         <NoHits
           words={asked}
           stale={hits.isPlaceholderData}
@@ -224,13 +229,16 @@ export default function Search() {
           nearest={hits.data?.pages[0]?.nearest === true}
           more={hasNextPage ? more : undefined}
           loading={isFetchingNextPage}
-          opened={() => rememberSearch(words)}
+          opened={() => {
+            rememberSearch(words)
+            openFrom({ kind: 'search', input: ofLibrary, entry: currentEntry() })
+          }}
           leave={() => (socialLinks().at(-1) ?? field.current)?.focus()}
           before={socialResults}
         />
       )}
       <span className="visually-hidden" role="status">
-        {asking && hits.data && total === 0 && !hits.isFetching && !others.isFetching
+        {asking && hits.data && total === 0 && !hits.isFetching && !others.isFetching && !isSocialDue
           ? intl.formatMessage({ id: 'search.none' })
           : ''}
       </span>

@@ -8,7 +8,7 @@ export interface LongTask {
   readonly milliseconds: number
 }
 
-const row = 'main a[href^="/c/"]'
+const row = 'a[href^="/c/"]'
 /** Words that generated exports have. */
 const queries = ['what about', 'they would', 'more than', 'which one']
 
@@ -16,7 +16,7 @@ const queries = ['what about', 'they would', 'more than', 'which one']
 const doings: Readonly<Record<string, (page: Page, round: number) => Promise<void>>> = {
   async 'following the import'(page) {
     await click(page, 'nav a[href="/"]')
-    await click(page, 'main a[href="/import"]')
+    await click(page, 'a[href="/import"]')
     await middleOf(page, 'main:has(input[type=file])')
     await setTimeout(3000)
   },

@@ -13,7 +13,7 @@ import { quiet } from './stored.ts'
 
 const ids = z.object({ items: z.array(z.object({ id: z.string() })) })
 /** The list's rows, and the home's sections. Up to 0.4.0, the last of those to load is the list of sources. */
-const opened = 'main:has([data-conversation]) :is([data-home], dl[class*="sources"])'
+const opened = 'body:has([data-conversation]) :is([data-home], dl[class*="sources"])'
 const NEW = 20
 
 async function addChats(node: Served, folder: string, from: number, to: number): Promise<void> {

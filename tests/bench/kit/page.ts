@@ -18,7 +18,7 @@ export async function findConversation(node: Served, word: string): Promise<{ id
 }
 
 /** A row that can be opened: the library is usable when one is painted. */
-const row = 'main a[href^="/c/"]'
+const row = 'a[href^="/c/"]'
 /** A unit of the reader with something in it. */
 const unit = '[data-unit]'
 
@@ -167,6 +167,7 @@ export async function scrolling(
   context: BrowserContext,
   origin: string,
   conversation: string,
+  steps = 400,
 ): Promise<{ frames: number; tasks: number[] }> {
   const page = await context.newPage()
   await page.goto(`${origin}/c/${conversation}`)
@@ -176,7 +177,7 @@ export async function scrolling(
   await page.mouse.move((box?.x ?? 700) + 50, 450)
   const cdp = await context.newCDPSession(page)
   const events = await traced(cdp, async () => {
-    for (let step = 0; step < 400; step++) {
+    for (let step = 0; step < steps; step++) {
       await page.mouse.wheel(0, 240)
       await page.waitForTimeout(16)
     }

@@ -50,7 +50,7 @@ export async function measureTaps(browser: Browser): Promise<{ shown: number[]; 
   await quiet(node)
   const page = await context.newPage()
   await page.goto(node.origin)
-  await page.locator('main a[href^="/c/"]').first().click()
+  await page.locator('a[href^="/c/"]').first().click()
   await page.getByRole('button', { name: 'Share', exact: true }).first().click()
   await page.getByRole('checkbox', { name: 'Public' }).check()
   const share = page.getByRole('dialog').locator('button:enabled', { hasText: /^Share$/ })

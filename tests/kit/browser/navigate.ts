@@ -5,7 +5,7 @@ export async function goTo(page: Page, name: string): Promise<void> {
   const link = { name: new RegExp(`^${name}`) }
   if (name === 'Import' || name === 'Network') {
     await goTo(page, name === 'Import' ? 'Library' : 'Settings')
-    await page.getByRole('main').getByRole('link', link).first().click()
+    await page.getByRole('region', { name: 'Conversations' }).or(page.getByRole('main')).getByRole('link', link).first().click()
   } else if (['Your profile', 'My shares', 'Search', 'Settings', 'Help'].includes(name)) {
     await page.getByRole('button', { name: 'Profile and settings' }).click()
     await page.getByRole('banner').getByRole('link', link).click()

@@ -52,7 +52,9 @@ function addLayout(window: DOMWindow): void {
       disconnect = (): void => this.#targets.clear()
     }
   const rectOf = (element: Element): DOMRect => {
-    const scrolls = element.matches('main, [style*="overflow"]') || element.querySelector(':scope > [style*="overflow-anchor"]')
+    const scrolls =
+      element.matches('main, [data-scroller], [style*="overflow"]') ||
+      element.querySelector(':scope > [style*="overflow-anchor"]')
     return new window.DOMRect(0, 0, size.width, scrolls ? size.height : size.row)
   }
   Object.assign(window, {

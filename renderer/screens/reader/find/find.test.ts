@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { MessageId, UnitId } from '../../../../node-core/contract/ids.ts'
 import type { Unit } from '../../../queries/library/units.ts'
-import { folded, matchesIn, matchRanges } from './find.ts'
+import { folded, matchesIn, matchRanges, searchedPattern } from './find.ts'
 
 const unit = (text: string, more: Partial<Unit> = {}): Unit => ({
   id: 'm-0' as UnitId,
@@ -50,4 +50,14 @@ describe('find in conversation', () => {
       }),
     )
   })
+})
+
+it.each([
+  ['bread to', [], 'To toast breads, go to Tom', ['To', 'breads', 'to']],
+  ['"rye flour" OR spelt -wheat tag:food', [], 'rye, wheat, rye  flour or spelt food', ['rye  flour', 'spelt']],
+  ['sourdogh', ['Sourdough'], 'A sourdough', ['sourdough']],
+  ['c++ (a|b', [], 'In C++, a or a|b', ['C', 'a|b']],
+  ['京都', [], '明日は京都へ', ['京都']],
+])('highlights what the search “%s” asked for', (query, matched, text, words) => {
+  expect(text.match(new RegExp(searchedPattern(query, matched) ?? '', 'giu'))).toEqual(words)
 })

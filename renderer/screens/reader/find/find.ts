@@ -77,3 +77,24 @@ export function matchRanges(text: string, query: string): [number, number][] {
     found.push([places[at] ?? 0, places[at + wanted.length] ?? text.length])
   return found
 }
+
+/** Scripts that put no spaces between words. */
+const unspaced = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}\p{sc=Hangul}]/u
+const letter = String.raw`[\p{L}\p{N}\p{M}]`
+/** A shorter word, such as “to”, would highlight half of the text as the start of others. */
+const minPrefix = 4
+
+/**
+ * The source of a pattern for what a query asks for: its phrases, its words and their longer forms, but not what it excludes.
+ * `matched` adds the spellings that the node found, such as corrected ones.
+ */
+export function searchedPattern(query: string, matched: readonly string[]): string | undefined {
+  const typed = (query.match(/-?"[^"]*"?|\S+/g) ?? []).filter((term) => !/^(?:-|tag:|OR$)/.test(term))
+  const terms = [...typed, ...matched].flatMap((term) => {
+    const words = term.match(new RegExp(`${letter}+`, 'gu'))?.join(String.raw`[^\p{L}\p{N}]+`)
+    if (!words || unspaced.test(words)) return words ?? []
+    const isPrefix = term.endsWith('*') || (!term.startsWith('"') && term.length >= minPrefix)
+    return `(?<!${letter})${words}${isPrefix ? `${letter}*` : `(?!${letter})`}`
+  })
+  return terms.length === 0 ? undefined : [...new Set(terms)].sort((a, b) => b.length - a.length).join('|')
+}

@@ -29,6 +29,7 @@ import { useCommands } from '../../../app/commands/command-registry.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { isMac } from '../../../app/shell/is-mac.ts'
 import { useFocusFallback } from '../../../components/hooks/use-focus-fallback.ts'
+import { useWindowKey } from '../../../components/hooks/use-window-key.ts'
 import { errorText } from '../../../components/notice.tsx'
 import { Confirm } from '../../../components/overlays/confirm.tsx'
 import { type ProjectAction, ProjectDialog } from '../../../components/projects/project-dialog.tsx'
@@ -39,6 +40,7 @@ import { useRead } from '../../../queries/api.ts'
 import { type Conversation, useDeleteConversation, useEditConversation } from '../../../queries/library/conversation.ts'
 import { useTitle } from '../../../queries/library/first-words.ts'
 import { useRowActions } from '../actions.ts'
+import { useAfterText } from '../after-text.ts'
 import { useAnnounce } from '../announce.tsx'
 import type { Copying } from '../copy/use-copy.tsx'
 import { Details } from '../details.tsx'
@@ -80,7 +82,7 @@ export function ConversationMenu(props: {
     const download = (signal: AbortSignal) => client.download(store['export.get'], { conversation: [id] }, signal)
     saveFile(fileName(title, 'zip'), download, { signal: new AbortController().signal }).catch(refused)
   }
-  const hasOtherComputer = !!useRead(computers['computers.list'], {}).data?.items.length
+  const hasOtherComputer = !!useRead(computers['computers.list'], {}, { enabled: useAfterText() }).data?.items.length
   const send = (): void =>
     void client.call(computers['computers.send'], { conversation: id }).then(
       ({ to }) => announce(text('reader.sending', { names: to.map(({ name }) => name).join(', ') })),
@@ -98,6 +100,11 @@ export function ConversationMenu(props: {
     'delete': () => setDialog('delete'),
   }
   useCommands(acts)
+  useWindowKey('s', () => {
+    acts.star()
+    announce(text(starred ? 'library.told.unstarred' : 'library.told.starred'))
+  })
+  useWindowKey('Delete', acts.delete)
   return (
     <div className={css.whole} {...kept}>
       <ActionMenu

@@ -8,6 +8,7 @@ import { ShareButton } from '../../../components/social/share-button.tsx'
 import { type Conversation, useEditConversation } from '../../../queries/library/conversation.ts'
 import { useTitle } from '../../../queries/library/first-words.ts'
 import type { Target } from '../../../queries/library/notes.ts'
+import { NeighbourButtons } from '../neighbours.tsx'
 import css from './toolbar.module.css'
 
 /** The reader's fixed toolbar. */
@@ -32,6 +33,9 @@ export function Toolbar(props: {
   return (
     <div className={css.toolbar} role="toolbar" aria-label={text('reader.toolbar')}>
       {leading}
+      <span className={css.neighbours}>
+        <NeighbourButtons open={conversation.id} />
+      </span>
       <span className={css.title} dir="auto" aria-hidden data-shown={titled}>
         {useTitle(conversation.id, conversation.title)}
       </span>

@@ -15,6 +15,7 @@ export function transcriptKeys(options: {
   jump: ReturnType<typeof useJump>
   actions: RowActions
   top: () => number
+  leave: () => void
 }): TranscriptKeys {
   const { units, rows, total, choosing, jump, actions, top } = options
   const { current } = jump
@@ -25,6 +26,7 @@ export function transcriptKeys(options: {
   }
   return {
     underWay: jump.underWay,
+    leave: options.leave,
     move: (step, extend) => {
       const to = next(step)
       if (to === undefined) return

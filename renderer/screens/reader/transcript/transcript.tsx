@@ -12,10 +12,14 @@ import { RowActionsProvider } from '../actions.ts'
 import { useCopy } from '../copy/use-copy.tsx'
 import { Feed } from '../feed.tsx'
 import { FindBar } from '../find/find-bar.tsx'
+import { SearchedWords } from '../find/searched-words.tsx'
 import { useFindBar } from '../find/use-find-bar.ts'
 import { ConversationMenu } from '../header/conversation-menu.tsx'
+import { TagField } from '../header/tag-field.tsx'
 import { Toolbar } from '../header/toolbar.tsx'
 import type { SelectedUnit } from '../markdown-text.ts'
+import { BackToList } from '../neighbours.tsx'
+import { NoteField } from '../note-field.tsx'
 import { Panel, usePanel } from '../panel.tsx'
 import { BrowserPrint } from '../print/browser-print.tsx'
 import { PrintView } from '../print/print-view.tsx'
@@ -40,6 +44,8 @@ import { useRowActionsOf } from './use-row-actions.ts'
 import { useScrollPosition } from './use-scroll-position.ts'
 import type { Start } from './use-start.ts'
 
+/** Time for the rows to be measured and painted. */
+const afterTextMs = 100
 const noMessages: ReadonlySet<MessageId> = new Set()
 
 /** A loaded conversation. `position` is the saved scroll position, and `goal` a unit to jump to. */
@@ -50,6 +56,8 @@ export function Transcript(props: {
   goal: Start | undefined
   setLeaf: (leaf: MessageId | undefined, at?: UnitId) => void
   leading: ReactNode
+  /** Called once the text has been painted, or has failed to load. */
+  shown: () => void
 }) {
   const { conversation, leaf, goal, setLeaf, leading } = props
   const text = useText()
@@ -57,6 +65,7 @@ export function Transcript(props: {
   const virtual = useRef<VirtualizerHandle>(null)
   const scroller = useRef<HTMLDivElement>(null)
   const frame = useRef<HTMLElement>(null)
+  const backToList = useRef<() => void>(null)
   const [top] = useState(createTopIndex)
   const topNow = useCallback(() => top.index, [top])
   const [position] = useState(props.position)
@@ -99,7 +108,7 @@ export function Transcript(props: {
     pages: place.pages,
     choosing,
     jump,
-    scrollTop,
+    scroller,
     setLeaf,
     setOpened,
   })
@@ -107,7 +116,7 @@ export function Transcript(props: {
   const hereUnit = current === undefined ? undefined : units.at(current)
   const here = hereUnit && current !== undefined ? { unit: hereUnit, index: current } : undefined
   const chosen = useSelectionActions({ conversation, choosing, actions, here, copying, shown })
-  const keys = transcriptKeys({ units, rows, total, choosing, jump, actions, top: topNow })
+  const keys = transcriptKeys({ units, rows, total, choosing, jump, actions, top: topNow, leave: () => backToList.current?.() })
 
   const [editing, setEditing] = useState(false)
   const [printing, setPrinting] = useState<'print' | 'pdf'>()
@@ -136,6 +145,17 @@ export function Transcript(props: {
     reveal(splitUnitId(goalUnit).message)
     void go(goalIndex, { focus: true, mark: true })
   }, [goalUnit, goalIndex, ready, go, reveal])
+
+  const { shown: onShown } = props
+  const isLoaded = ready || units.error !== null
+  useEffect(() => {
+    if (!isLoaded) return
+    const timer = setTimeout(onShown, afterTextMs)
+    return () => clearTimeout(timer)
+  }, [isLoaded, onShown])
+  useEffect(() => {
+    if (document.activeElement?.matches('body, main')) scroller.current?.focus({ preventScroll: true })
+  }, [])
 
   const returned = useRef(false)
   useEffect(() => {
@@ -179,7 +199,19 @@ export function Transcript(props: {
           }
         />
         {finding.open && <FindBar finding={finding.find} close={finding.close} />}
+        {!finding.open && <SearchedWords open={conversation.id} scroller={scroller} />}
+        <BackToList ref={backToList} />
+        {editor?.floats && (
+          <div className={css.writing}>
+            {editor.editor.kind === 'tag' ? (
+              <TagField targets={[conversation.id]} />
+            ) : (
+              <NoteField target={conversation.id} focusKey={editor} />
+            )}
+          </div>
+        )}
         <Feed
+          hasRelated={!(panel.open && panel.beside)}
           virtual={virtual}
           scroller={scroller}
           total={total}
@@ -195,7 +227,7 @@ export function Transcript(props: {
               units={units}
               total={units.total ?? known}
               annotations={annotations}
-              editor={editor?.editor}
+              editor={editor?.floats ? undefined : editor?.editor}
               editing={editing}
               edit={setEditing}
               goneUnit={goal !== undefined && goal.index === undefined}

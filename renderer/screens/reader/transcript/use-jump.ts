@@ -3,8 +3,7 @@ import { type RefObject, useCallback, useEffect, useLayoutEffect, useRef, useSta
 import type { VirtualizerHandle } from 'virtua'
 import { useClient } from '../../../app/client-context.tsx'
 import { isTyping } from '../../../app/commands/shortcuts.ts'
-import { loadPages, type UnitPath } from '../../../queries/library/units.ts'
-import { pagesAround } from './use-scroll-position.ts'
+import { loadPages, pagesAround, type UnitPath } from '../../../queries/library/units.ts'
 
 export interface JumpOptions {
   /** Moves focus to the unit. */

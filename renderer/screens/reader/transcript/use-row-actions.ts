@@ -1,5 +1,5 @@
 import { useQueryClient } from '@tanstack/react-query'
-import { type Dispatch, type SetStateAction, useLayoutEffect, useRef, useState } from 'react'
+import { type Dispatch, type RefObject, type SetStateAction, useLayoutEffect, useRef, useState } from 'react'
 import { type MessageId, splitUnitId, type UnitId } from '../../../../node-core/contract/ids.ts'
 import { useClient } from '../../../app/client-context.tsx'
 import { useDrafts } from '../../../app/drafts-context.tsx'
@@ -42,14 +42,14 @@ export interface RowActionDeps {
   pages: readonly number[]
   choosing: SelectionState
   jump: ReturnType<typeof useJump>
-  scrollTop: () => void
+  scroller: RefObject<HTMLElement | null>
   setLeaf: (leaf: MessageId | undefined, at?: UnitId) => void
   setOpened: Dispatch<SetStateAction<ReadonlySet<MessageId>>>
 }
 
 /** Implements row actions and tracks the open editor. */
 export function useRowActionsOf(parts: RowActionDeps) {
-  const { conversation, copying, stars, path, units, total, pages, choosing, jump, scrollTop, setLeaf, setOpened } = parts
+  const { conversation, copying, stars, path, units, total, pages, choosing, jump, scroller, setLeaf, setOpened } = parts
   const text = useText()
   const client = useClient()
   const host = useHost()
@@ -57,7 +57,8 @@ export function useRowActionsOf(parts: RowActionDeps) {
   const announce = useAnnounce()
   const setTag = useSetTag(conversation.id)
   const begin = useBeginEdit(conversation.id)
-  const [editor, setEditor] = useState<{ editor: Editor; index: number | undefined }>()
+  // A new note or tag on the whole conversation `floats` over the text if the head is out of view.
+  const [editor, setEditor] = useState<{ editor: Editor; index: number | undefined; floats?: boolean }>()
   /** The last leaf viewed under each message, restored on switching back. */
   const left = useRef(new Map<MessageId, MessageId>())
   const refused = (error: unknown) => announce(errorText(error, text))
@@ -80,8 +81,8 @@ export function useRowActionsOf(parts: RowActionDeps) {
   const edit = (next: Editor, failed = refused) => {
     const { target } = next
     if (target === conversation.id) {
-      scrollTop()
-      return setEditor({ editor: next, index: undefined })
+      const isNew = next.kind === 'tag' || !next.note
+      return setEditor({ editor: next, index: undefined, floats: isNew && (scroller.current?.scrollTop ?? 0) > 0 })
     }
     fetchUnitIndex(client, path, unitOf(target)).then((index) => {
       setEditor({ editor: next, index })
@@ -96,7 +97,7 @@ export function useRowActionsOf(parts: RowActionDeps) {
   }
   /** Jumps to a note's target, switching branch if needed. */
   const goTo = (target: Target) => {
-    if (target === conversation.id) return scrollTop()
+    if (target === conversation.id) return scroller.current?.scrollTo({ top: 0 })
     const unit = unitOf(target)
     fetchUnitIndex(client, path, unit).then(
       (index) => jump.go(index, { focus: true, mark: true }),
@@ -146,6 +147,7 @@ export function useRowActionsOf(parts: RowActionDeps) {
       const index = editor?.index
       setEditor(undefined)
       if (index !== undefined && returns) jump.focus(index)
+      else if (editor?.floats && returns) scroller.current?.focus({ preventScroll: true })
     },
     copyMessage: (index) => copying.units(messageAt(index)),
     copyAnswer: (index) => copying.units(readAnswer(client.call, path, index)),

@@ -1,13 +1,11 @@
 import { type RefObject, useCallback, useEffect, useLayoutEffect, useRef, useState } from 'react'
 import type { VirtualizerHandle } from 'virtua'
 import { useSearchParams } from 'wouter'
-import { pageSize, type UnitPath } from '../../../queries/library/units.ts'
+import { pagesAround, type UnitPath } from '../../../queries/library/units.ts'
 import { currentEntryKey, type Position, savePosition, scrollAnchor } from './positions.ts'
 import { useStorePosition } from './stored-position.ts'
 import type { TopIndex } from './top-index.ts'
 
-/** Units to prefetch on each side of the viewport. */
-const prefetchUnits = 16
 /** Debounce loading after jumps of more than this many screens, as when dragging the scrollbar. */
 const jumpScreens = 1.5
 const debounceMs = 80
@@ -17,13 +15,6 @@ const storeAfterMs = 400
 const glanceUnits = 20
 /** Pixel offset used to determine the top unit. */
 const edge = 72
-
-/** Pages covering `first` to `last` inclusive, plus the prefetch margin. */
-export function pagesAround(first: number, last: number, total = Number.POSITIVE_INFINITY): number[] {
-  const from = Math.floor(Math.max(0, first - prefetchUnits) / pageSize)
-  const to = Math.floor(Math.max(0, Math.min(total - 1, last + prefetchUnits)) / pageSize)
-  return Array.from({ length: Math.max(to - from, 0) + 1 }, (_, n) => from + n)
-}
 
 /** Tracks scrolling to load pages, update the top unit and save the position. */
 export function useScrollPosition(options: {

@@ -1,8 +1,9 @@
 // biome-ignore lint/style/noRestrictedImports: combines several requests.
-import { useQuery } from '@tanstack/react-query'
+import { queryOptions, useQuery } from '@tanstack/react-query'
 import { isVivimError } from '../../../../node-core/contract/errors.ts'
 import { type MessageId, splitUnitId, type UnitId } from '../../../../node-core/contract/ids.ts'
 import { useClient } from '../../../app/client-context.tsx'
+import type { Client } from '../../../client.ts'
 import { fetchUnitIndex, type UnitPath } from '../../../queries/library/units.ts'
 
 export interface Start {
@@ -14,9 +15,8 @@ export interface Start {
 }
 
 /** Locates the unit named in the URL, checking other branches if needed. */
-export function useStart(path: UnitPath, unit: UnitId | undefined) {
-  const client = useClient()
-  return useQuery({
+export const startOptions = (client: Client, path: UnitPath, unit: UnitId | undefined) =>
+  queryOptions({
     queryKey: ['units', path.conversation, path.leaf ?? null, 'start', unit ?? null],
     queryFn: async ({ signal }): Promise<Start | null> => {
       if (!unit) return null
@@ -32,6 +32,6 @@ export function useStart(path: UnitPath, unit: UnitId | undefined) {
     },
     enabled: unit !== undefined,
     staleTime: Number.POSITIVE_INFINITY,
-    gcTime: 0,
   })
-}
+
+export const useStart = (path: UnitPath, unit: UnitId | undefined) => useQuery(startOptions(useClient(), path, unit))

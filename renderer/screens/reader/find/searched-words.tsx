@@ -1,0 +1,35 @@
+import { type RefObject, useEffect } from 'react'
+import type { ConversationId } from '../../../../node-core/contract/ids.ts'
+import { useList } from '../../library/list.tsx'
+import { rangesOf } from '../highlight.ts'
+import { searchedPattern } from './find.ts'
+
+const name = 'searched'
+
+/** Highlights the words of the search that the conversation was opened from. */
+export function SearchedWords({ open, scroller }: { open: ConversationId; scroller: RefObject<HTMLElement | null> }) {
+  const { origin, entries } = useList()
+  const entry = origin?.kind === 'search' ? entries?.find(({ id }) => id === open) : undefined
+  const source = entry && origin?.kind === 'search' ? searchedPattern(origin.input.q, entry.matched ?? []) : undefined
+  useEffect(() => {
+    const box = scroller.current
+    if (!box || !source || !('highlights' in CSS)) return
+    const pattern = new RegExp(source, 'giu')
+    const places = (text: string) =>
+      [...text.matchAll(pattern)].map(({ index, 0: word }): [number, number] => [index, index + word.length])
+    const paint = () => {
+      const ranges = [...box.querySelectorAll('h1, [data-unit]')].flatMap((part) => rangesOf(part, places))
+      const highlight = new Highlight()
+      for (const range of ranges) highlight.add(range)
+      CSS.highlights.set(name, highlight)
+    }
+    const watch = new MutationObserver(paint)
+    watch.observe(box, { childList: true, subtree: true, characterData: true })
+    paint()
+    return () => {
+      watch.disconnect()
+      CSS.highlights.delete(name)
+    }
+  }, [scroller, source])
+  return null
+}
