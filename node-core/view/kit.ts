@@ -5,6 +5,7 @@
 import { type ComponentType, createContext, createElement as h, type ReactNode, use } from 'react'
 import { useIntl } from 'react-intl'
 import type { Run } from './code/runs.ts'
+import type { parseMarkdown } from './markdown/parse.ts'
 import type english from './messages/en.json'
 import type { Unit } from './unit.ts'
 
@@ -44,6 +45,8 @@ export interface Kit {
   readonly Guard: ComponentType<{ fallback: ReactNode; children?: ReactNode }>
   /** Overrides the length above which Markdown is shown unparsed. */
   readonly longestMarkdown?: number
+  /** Replaces the parser, with one that keeps its results. */
+  readonly parse?: typeof parseMarkdown
   useHighlight(code: string, language: string | undefined): readonly Run[] | undefined
   /** A fold's state. Without a setter, closed folds are rendered too, so that they open without script. */
   useOpen(id: string, initial: boolean): readonly [boolean, ((open: boolean) => void)?]

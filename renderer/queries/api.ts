@@ -24,15 +24,19 @@ interface ReadOptions {
   fresh?: boolean
 }
 
+export const readOptions = <M extends Method>({ call }: Client, method: M, input: z.input<M['input']>) => ({
+  queryKey: [...keyOf(method), input],
+  queryFn: ({ signal }: { signal: AbortSignal }) => call(method, input, signal),
+})
+
 export function useRead<M extends Method>(
   method: M,
   input: z.input<M['input']>,
   { enabled = true, watch, fresh }: ReadOptions = {},
 ) {
-  const { call } = useClient()
+  const { queryKey, queryFn } = readOptions(useClient(), method, input)
   const queries = useQueryClient()
   const live = useLive()
-  const queryKey = [...keyOf(method), input]
   const watched = watch && enabled ? JSON.stringify(queryKey) : undefined
   // biome-ignore lint/correctness/useExhaustiveDependencies: `watched` is the serialized key.
   useEffect(() => {
@@ -48,7 +52,7 @@ export function useRead<M extends Method>(
   }, [watched, live, queries])
   return useQuery({
     queryKey,
-    queryFn: ({ signal }) => call(method, input, signal),
+    queryFn,
     enabled,
     refetchOnMount: watch || fresh ? 'always' : true,
   })

@@ -13,7 +13,7 @@ import { hardExport } from '../screens/conversations.ts'
 import { signIn } from '../screens/sign-in.ts'
 import { generatedExport } from './kit/exports.ts'
 import { measureFeed, writePosts } from './kit/feed-page.ts'
-import { atRank, mebibytes, median, printFigures, rounded, say } from './kit/figures.ts'
+import { mebibytes, median, percentile, printFigures, rounded, say } from './kit/figures.ts'
 import { compareWithRelease } from './kit/frame-page.ts'
 import { measureHome } from './kit/home-page.ts'
 import { importInto } from './kit/importing.ts'
@@ -120,7 +120,7 @@ async function measureProjectAlone(): Promise<void> {
 async function measureMarks(): Promise<void> {
   await using browser = await launchChromium()
   const { shown, confirmed, marks } = await measureTaps(browser)
-  const tap = atRank(shown, 0.95)
+  const tap = percentile(shown, 0.95)
   printFigures({
     name: 'ui',
     size: marks,
@@ -228,9 +228,9 @@ async function measureLibrary(context: BrowserContext, node: Served, messages: n
   const project = await projectFigures()
 
   const usable = median(load.map((one) => one.usable))
-  const keystroke = atRank(typed, 0.95)
+  const keystroke = percentile(typed, 0.95)
   const opening = median(opened)
-  const task = atRank(scrolled.tasks, 0.95)
+  const task = percentile(scrolled.tasks, 0.95)
   const ok = [
     usable <= targets.usable,
     keystroke <= targets.keystroke,

@@ -20,15 +20,15 @@ export interface MarkdownProps {
 
 /** Renders Markdown as React elements. The input is never interpreted as HTML. */
 export const Markdown = memo(function Markdown({ text: written, id, around, citations, under, hashtags }: MarkdownProps) {
-  const { longestMarkdown } = useKit()
+  const { longestMarkdown, parse = parseMarkdown } = useKit()
   const text = useMemo(() => markCitations(written, citations), [written, citations])
   const whole = citations?.filter((one) => one.end === undefined) ?? []
   const content = useMemo(() => {
     const definitions = around && refers(text) ? around.map((unit) => definitionsIn(unit.text)).join('\n\n') : ''
     const appended = [definitions, missingNotes(text, definitions)].filter(Boolean).join('\n\n')
-    const tree = parseMarkdown(text, appended, longestMarkdown)
+    const tree = parse(text, appended, longestMarkdown)
     return tree ? renderTree(tree, { source: text, id, citations, under, hashtags }) : undefined
-  }, [text, id, around, citations, under, hashtags, longestMarkdown])
+  }, [text, id, around, citations, under, hashtags, longestMarkdown, parse])
   return h(
     'div',
     { className: 'v-markdown' },

@@ -6,10 +6,11 @@ import { AgentSteps } from './agent-steps.tsx'
 import { Artifact } from './artifact/artifact.tsx'
 import { Attachment } from './attachment/attachment.tsx'
 import { appKit } from './kit.ts'
+import { parseOnce } from './markdown/parsed.ts'
 
 /** Artifact previews need a session. */
 export const sessionKit: Kit = { ...appKit, Artifact }
-const libraryKit: Kit = { ...sessionKit, AgentSteps }
+const libraryKit: Kit = { ...sessionKit, AgentSteps, parse: parseOnce }
 
 /** A unit of the library. */
 export const UnitContent = memo(function UnitContent(props: UnitContentProps) {

@@ -88,11 +88,6 @@ function Row({ entry, now, grouped, open, active, onActive, onMenu, selected, on
         <span className={css.title} data-untitled={!title || undefined} dir="auto">
           {title ? <Highlighted text={title} marks={entry.marks} /> : <FirstWords id={entry.id} />}
         </span>
-        {entry.time !== null && (
-          <time className={css.when} dateTime={new Date(entry.time).toISOString()}>
-            {formatWhen(entry.time, now, intl, !grouped)}
-          </time>
-        )}
         {entry.snippet ? (
           <span className={css.snippet} dir="auto">
             <Highlighted {...fromFirstMark(readableSnippet(entry.snippet, text('places.formula')))} />
@@ -126,6 +121,11 @@ function Row({ entry, now, grouped, open, active, onActive, onMenu, selected, on
             <Star size={14} strokeWidth={1.75} fill="currentColor" role="img" aria-label={text('library.is-starred')} />
           )}
         </span>
+        {entry.time !== null && (
+          <time className={css.when} dateTime={new Date(entry.time).toISOString()}>
+            {formatWhen(entry.time, now, intl, !grouped)}
+          </time>
+        )}
       </Link>
       <button
         type="button"

@@ -10,8 +10,8 @@ import {
 } from 'react'
 import { type CacheSnapshot, type CustomContainerComponentProps, Virtualizer, type VirtualizerHandle } from 'virtua'
 import { useText } from '../../app/language/language.tsx'
-import { useDeferredRows } from '../../components/deferred.tsx'
 import { Related } from '../../components/related.tsx'
+import { useAfterText } from './after-text.ts'
 import { useReaderConversation } from './conversation-context.ts'
 import css from './reader.module.css'
 
@@ -42,21 +42,16 @@ export function Feed(props: {
   busy: boolean
   cache: CacheSnapshot | undefined
   keep: readonly number[]
-  /** The initial unit index, or -1 for the header. */
-  opensAt: number
   onScroll: (offset: number) => void
   onKeyDown: ComponentProps<'div'>['onKeyDown']
   children: (index: number) => ReactNode
 }) {
-  const { virtual, scroller, head, total, busy, cache, keep, opensAt, onScroll, onKeyDown, children } = props
+  const { virtual, scroller, head, total, busy, cache, keep, onScroll, onKeyDown, children } = props
   const text = useText()
   const conversation = useReaderConversation()
+  const isAfterText = useAfterText()
   const above = useRef<HTMLDivElement>(null)
   const [margin, setMargin] = useState(0)
-  const { room } = useDeferredRows()
-  // Deferring rows below the initial position cannot shift it, except near the end of the list.
-  const nearEnd = opensAt >= 0 && (total - opensAt) * usualHeight < innerHeight
-  const canWait = (index: number) => !nearEnd && index > opensAt && !keep.includes(index)
   useLayoutEffect(() => {
     const element = above.current
     if (!element) return
@@ -96,13 +91,14 @@ export function Feed(props: {
             data={{ length: total }}
             itemSize={usualHeight}
             startMargin={margin}
+            bufferSize={isAfterText ? 200 : 0}
             keepMounted={keep}
             onScroll={onScroll}
             {...(cache ? { cache } : {})}
           >
             {(_: unknown, index: number) => (
               <div key={index} className={css.place}>
-                {room && canWait(index) ? room(virtual.current?.getItemSize(index)) : children(index)}
+                {children(index)}
               </div>
             )}
           </Virtualizer>

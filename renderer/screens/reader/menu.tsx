@@ -1,6 +1,6 @@
 import { MenuButton, MenuItem, MenuItemCheckbox, MenuProvider, MenuSeparator } from '@ariakit/react'
 import { Check, Ellipsis, type LucideIcon } from 'lucide-react'
-import type { ReactNode, Ref } from 'react'
+import { type ReactNode, type RefObject, useEffect, useRef, useState } from 'react'
 import buttons from '../../components/button.module.css'
 import css from '../../components/overlays/menu.module.css'
 import { PopupMenu } from '../../components/overlays/popup-menu.tsx'
@@ -15,20 +15,50 @@ export interface Action {
   readonly act: () => void
 }
 
-/** An overflow menu with separators between `groups`. */
+/** An overflow menu with separators between `groups`. Each message has one, so it is a plain button until its first press. */
 export function ActionMenu(props: {
   label: string
   groups: readonly (readonly Action[])[]
   quiet?: boolean
   /** The button. */
-  ref?: Ref<HTMLButtonElement>
+  ref?: RefObject<HTMLButtonElement | null>
 }) {
-  const { label, groups, quiet, ref } = props
+  const { label, groups, quiet } = props
+  const own = useRef<HTMLButtonElement>(null)
+  const ref = props.ref ?? own
+  // `detail` tells a key from a pointer, which decides where the menu puts the focus.
+  const [press, setPress] = useState<{ detail: number }>()
+  useEffect(() => {
+    if (!press) return
+    ref.current?.focus({ preventScroll: true })
+    ref.current?.dispatchEvent(new MouseEvent('click', { bubbles: true, cancelable: true, ...press }))
+  }, [press, ref])
+  const button = {
+    ref,
+    'className': buttons['icon'],
+    'aria-label': label,
+    'title': label,
+    'data-quiet': quiet,
+    'children': <Ellipsis size={18} strokeWidth={1.75} aria-hidden />,
+  }
+  if (!press)
+    return (
+      <button
+        {...button}
+        type="button"
+        aria-haspopup="menu"
+        aria-expanded={false}
+        onClick={({ detail }) => setPress({ detail })}
+        onKeyDown={(event) => {
+          if (event.key !== 'ArrowDown' || event.altKey) return
+          event.preventDefault()
+          setPress({ detail: 0 })
+        }}
+      />
+    )
   return (
     <MenuProvider placement="bottom-end">
-      <MenuButton ref={ref} className={buttons['icon']} aria-label={label} title={label} data-quiet={quiet}>
-        <Ellipsis size={18} strokeWidth={1.75} aria-hidden />
-      </MenuButton>
+      <MenuButton {...button} />
       <PopupMenu>
         {groups.map((group, at) => (
           <Group key={group[0]?.name ?? at} first={at === 0}>

@@ -11,7 +11,9 @@ import { isForPage } from '../../components/hooks/use-window-key.ts'
 import { useList } from '../library/list.tsx'
 import { useOriginPage } from '../library/list-head.tsx'
 import { useAfterText } from './after-text.ts'
-import { usePrefetch } from './prefetch.ts'
+import { useQueryClient } from '@tanstack/react-query'
+import { useClient } from '../../app/client-context.tsx'
+import { prefetch } from './prefetch.ts'
 
 /** The entries before and after the open conversation in its list. */
 function useNeighbours(open: ConversationId) {
@@ -28,11 +30,12 @@ function useNeighbours(open: ConversationId) {
 export function NeighbourKeys({ open }: { open: ConversationId }) {
   const [, go] = useLocation()
   const neighbours = useNeighbours(open)
-  const prefetch = usePrefetch()
+  const client = useClient()
+  const queries = useQueryClient()
   const next = useAfterText() ? neighbours?.next : undefined
   useEffect(() => {
-    if (next) prefetch(next)
-  }, [next, prefetch])
+    if (next) prefetch(queries, client, next)
+  }, [next, queries, client])
   const press = useEffectEvent((event: KeyboardEvent) => {
     // Some keyboards type brackets with AltGr or Option.
     const isBracket = !event.metaKey && (!event.ctrlKey || event.altKey)

@@ -1,20 +1,22 @@
 import { useEffect } from 'react'
-import { usePrefetch } from './prefetch.ts'
+import { useQueryClient } from '@tanstack/react-query'
+import { useClient } from '../../app/client-context.tsx'
 import { lazyReader } from './reader-part.ts'
 
 /** A pointer or a key that only passes over a link asks for nothing. */
-const restMs = 60
+const restMs = 40
 
 /** Prefetches the conversation of any link that the pointer or the focus rests on. Posts are left alone: a read can use up a view. */
 export default function PrefetchLinks() {
-  const prefetch = usePrefetch()
+  const client = useClient()
+  const queries = useQueryClient()
   useEffect(() => {
     const abort = new AbortController()
     let timer: ReturnType<typeof setTimeout> | undefined
     let last: string | null | undefined
     function load(address: string): void {
-      prefetch(address)
-      lazyReader.begin().catch(() => {})
+      const asking = import('./prefetch.ts').then(({ prefetch }) => prefetch(queries, client, address))
+      void Promise.allSettled([asking, lazyReader.begin()])
     }
     function reached({ type, target }: Event): void {
       const link = target instanceof Element ? target.closest('a[href^="/c/"]:not([role="checkbox"])') : null
@@ -22,7 +24,7 @@ export default function PrefetchLinks() {
       if (address === last) return
       last = address
       clearTimeout(timer)
-      if (address) timer = setTimeout(load, type === 'focusin' ? 2 * restMs : restMs, address)
+      if (address) timer = setTimeout(load, type === 'focusin' ? 3 * restMs : restMs, address)
     }
     for (const type of ['pointerover', 'focusin'])
       document.addEventListener(type, reached, { passive: true, signal: abort.signal })
@@ -30,6 +32,6 @@ export default function PrefetchLinks() {
       abort.abort()
       clearTimeout(timer)
     }
-  }, [prefetch])
+  }, [queries, client])
   return null
 }

@@ -1,8 +1,12 @@
 /** Asks for what the reader shows first. These are all reads, so nothing counts as opened. */
-import { useQueryClient } from '@tanstack/react-query'
-import { useCallback } from 'react'
+import type { QueryClient } from '@tanstack/react-query'
 import { conversationId } from '../../../node-core/contract/api/fields.ts'
-import { useClient } from '../../app/client-context.tsx'
+import { sessions } from '../../../node-core/contract/api/library/sessions.ts'
+import type { MessageId } from '../../../node-core/contract/ids.ts'
+import { isAgentSession } from '../../../node-core/contract/library/agent-sources.ts'
+import type { Client } from '../../client.ts'
+import { parseAhead } from '../../components/content/markdown/parsed.ts'
+import { readOptions } from '../../queries/api.ts'
 import { summaryOptions } from '../../queries/library/conversations.ts'
 import { notesOptions } from '../../queries/library/notes.ts'
 import { loadPages, pagesAround } from '../../queries/library/units.ts'
@@ -11,29 +15,35 @@ import { storedPositionOptions } from './transcript/stored-position.ts'
 import { startOptions } from './transcript/use-start.ts'
 import { placeIn } from './use-reader-url.ts'
 
-/** Returns a function that takes an address. It ignores any that is not a conversation's, and leaves errors to the reader. */
-export function usePrefetch(): (address: string) => void {
-  const client = useClient()
-  const queries = useQueryClient()
-  return useCallback(
-    (address) => {
-      const [, id, search] = /^\/c\/([^/?#]+)\/?(?:\?([^#]*))?/.exec(address) ?? []
-      const conversation = conversationId.safeParse(id).data
-      if (!conversation) return
-      const { leaf, unit } = placeIn(conversation, new URLSearchParams(search))
-      const path = { conversation, leaf }
-      const textAt = (place: { index?: number | null | undefined; leaf?: typeof leaf | null } | null | undefined) =>
-        loadPages(queries, client, { conversation, leaf: place?.leaf ?? leaf }, pagesAround(place?.index ?? 0, place?.index ?? 0))
-      const known = positionOf(path)
-      void Promise.allSettled([
-        // Most conversations open at their start, so that text does not wait for the stored position.
-        unit ? queries.fetchQuery(startOptions(client, path, unit)).then(textAt) : textAt(known),
-        queries.prefetchQuery(summaryOptions(client, conversation)),
-        !unit && !leaf && !known && queries.fetchQuery(storedPositionOptions(client, conversation)).then(textAt),
-        // The user's edits are notes, and replace parts of the text.
-        queries.prefetchQuery(notesOptions(client, conversation)),
-      ])
-    },
-    [client, queries],
-  )
+type Place = { readonly index?: number | null | undefined; readonly leaf?: MessageId | null | undefined } | null | undefined
+const screenful = 16
+
+/** Ignores any address that is not a conversation's, and leaves errors for the reader to show. */
+export function prefetch(queries: QueryClient, client: Client, address: string): void {
+  const [, id, search] = /^\/c\/([^/?#]+)\/?(?:\?([^#]*))?/.exec(address) ?? []
+  const conversation = conversationId.safeParse(id).data
+  if (!conversation) return
+  const { leaf, unit } = placeIn(conversation, new URLSearchParams(search))
+  const path = { conversation, leaf }
+  const known = positionOf(path)
+  const textAt = async (place: Place): Promise<void> => {
+    const index = Math.max(0, place?.index ?? 0)
+    const pages = await loadPages(queries, client, { conversation, leaf: place?.leaf ?? leaf }, pagesAround(index, index))
+    const from = index - (pages[0]?.offset ?? 0)
+    parseAhead(pages.flatMap(({ items }) => items).slice(from, from + screenful))
+  }
+  // A session's head has its summary, which would otherwise push the text down when it arrives.
+  const head = async (): Promise<void> => {
+    if (!isAgentSession((await queries.fetchQuery(summaryOptions(client, conversation))).source)) return
+    void queries.prefetchQuery(readOptions(client, sessions['conversations.summary'], { conversation }))
+    void queries.prefetchQuery(readOptions(client, sessions['conversations.work'], { conversation }))
+  }
+  void Promise.allSettled([
+    // Most conversations open at their start, so that text does not wait for the stored position.
+    unit ? queries.fetchQuery(startOptions(client, path, unit)).then(textAt) : textAt(known),
+    head(),
+    !unit && !leaf && !known && queries.fetchQuery(storedPositionOptions(client, conversation)).then((at) => at && textAt(at)),
+    // The user's edits are notes, and replace parts of the text.
+    queries.prefetchQuery(notesOptions(client, conversation)),
+  ])
 }

@@ -14,7 +14,9 @@ import { Announcer } from './announce.tsx'
 import { ReaderConversationProvider } from './conversation-context.ts'
 import { FriendsReplies } from './friends-replies.tsx'
 import { NeighbourKeys } from './neighbours.tsx'
-import { usePrefetch } from './prefetch.ts'
+import { useQueryClient } from '@tanstack/react-query'
+import { useClient } from '../../app/client-context.tsx'
+import { prefetch } from './prefetch.ts'
 import css from './reader.module.css'
 import { currentEntryKey, positionOf, positionOfEntry } from './transcript/positions.ts'
 import { Skeleton } from './transcript/skeleton.tsx'
@@ -28,9 +30,10 @@ setTimeout(warmUpParser)
 
 /** The conversation reader. `leading` starts the toolbar, usually with a back link. */
 export default function Reader({ conversation, leading }: { conversation: ConversationId; leading?: ReactNode }) {
-  const prefetch = usePrefetch()
+  const client = useClient()
+  const queries = useQueryClient()
   // The text is asked for first, and together with what is needed to place it.
-  useLayoutEffect(() => prefetch(location.pathname + location.search), [prefetch])
+  useLayoutEffect(() => prefetch(queries, client, location.pathname + location.search), [queries, client])
   const [isAfterText, setAfterText] = useState(false)
   const shown = useCallback(() => startTransition(() => setAfterText(true)), [])
   return (

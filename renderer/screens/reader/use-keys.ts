@@ -34,6 +34,7 @@ export function onTranscriptKey(event: KeyboardEvent<HTMLElement>, keys: Transcr
   if (!plain) return
   if (event.key === 'Escape') {
     if (keys.clear()) done()
+    else if (document.getSelection()?.isCollapsed === false) document.getSelection()?.removeAllRanges()
     else if (own && !event.repeat) keys.leave()
     return
   }

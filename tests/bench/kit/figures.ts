@@ -63,9 +63,3 @@ export async function timed<T>(work: () => Promise<T> | T): Promise<{ millisecon
   const result = await work()
   return { milliseconds: performance.now() - started, result }
 }
-
-/** The value that a share of `rank` of the values does not exceed. */
-export function atRank(values: readonly number[], rank: number): number {
-  const sorted = [...values].sort((a, b) => a - b)
-  return sorted[Math.min(sorted.length - 1, Math.ceil(rank * sorted.length) - 1)] ?? Number.NaN
-}

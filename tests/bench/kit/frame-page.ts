@@ -9,7 +9,7 @@ import { builtProgram } from '../../kit/nodes/released-node.ts'
 import { claudeSession } from '../../kit/social/sessions.ts'
 import { signIn } from '../../screens/sign-in.ts'
 import { benchFolder, exists, generatedExport, runFolder } from './exports.ts'
-import { atRank, median, rounded, say } from './figures.ts'
+import { median, percentile, rounded, say } from './figures.ts'
 import { importInto } from './importing.ts'
 import { keystrokes, loads, scrolling } from './page.ts'
 import { program, type Served, serve } from './served.ts'
@@ -168,7 +168,7 @@ export async function compareWithRelease(browser: Browser, commit: string, conve
     }
   }
   return (Object.keys(targets) as Figure[]).map((figure) => {
-    const of = ({ samples }: typeof ours) => (figure.endsWith('p95') ? atRank(samples[figure], 0.95) : median(samples[figure]))
+    const of = ({ samples }: typeof ours) => (figure.endsWith('p95') ? percentile(samples[figure], 0.95) : median(samples[figure]))
     return {
       figure,
       ours: rounded(of(ours)),

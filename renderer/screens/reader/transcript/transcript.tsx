@@ -5,6 +5,7 @@ import { useCommands } from '../../../app/commands/command-registry.ts'
 import { useEntryState } from '../../../app/entry-state.ts'
 import { useHost } from '../../../app/host-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
+import { parseAhead } from '../../../components/content/markdown/parsed.ts'
 import type { Conversation } from '../../../queries/library/conversation.ts'
 import type { Unit } from '../../../queries/library/units.ts'
 import { useUnits } from '../../../queries/library/units.ts'
@@ -46,6 +47,8 @@ import type { Start } from './use-start.ts'
 
 /** Time for the rows to be measured and painted. */
 const afterTextMs = 100
+/** How many of the loaded units from the top one on are parsed before they are scrolled to. */
+const parsedAhead = 80
 const noMessages: ReadonlySet<MessageId> = new Set()
 
 /** A loaded conversation. `position` is the saved scroll position, and `goal` a unit to jump to. */
@@ -74,6 +77,11 @@ export function Transcript(props: {
   const units = useUnits(path, place.pages)
   if (units.total !== undefined && units.total !== known) setKnown(units.total)
   const total = units.total ?? known ?? 0
+
+  useEffect(() => {
+    const ahead = Array.from({ length: parsedAhead }, (_, n) => units.at(top.index + n) ?? [])
+    parseAhead(ahead.flat())
+  }, [units, top])
 
   const [opened, setOpened] = useState(noMessages)
   const [showHidden, setShowHidden] = useEntryState(`hidden ${conversation.id}`, false)
@@ -218,7 +226,6 @@ export function Transcript(props: {
           busy={units.total === undefined}
           cache={position && position.total === total ? position.cache : undefined}
           keep={[current, editor?.index].filter((index) => index !== undefined)}
-          opensAt={goalIndex ?? position?.index ?? -1}
           onScroll={place.onScroll}
           onKeyDown={(event) => onTranscriptKey(event, keys)}
           head={
