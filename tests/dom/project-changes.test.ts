@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { beforeEach, expect, it } from 'vitest'
 import { forTest, testFolder } from '../kit/cleanup.ts'
-import { fill, hides, openApp, openSetting, press, screen, shows, user, waitFor } from '../kit/dom/app.ts'
+import { fill, hides, openApp, openSetting, press, screen, shows, user, waitFor, within } from '../kit/dom/app.ts'
 import { importSessions, makeRepository, put, titlesByProject } from '../kit/nodes/projects.ts'
 import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
 
@@ -17,6 +17,7 @@ beforeEach(async () => {
 })
 
 const dialog = () => screen.findByRole('dialog')
+const sidebar = () => screen.findByRole('region', { name: 'Sidebar' })
 const choose = async (label: string, option: string) =>
   user.selectOptions(await screen.findByRole('combobox', { name: label }), option)
 
@@ -25,7 +26,7 @@ it('moves the selected conversations into a new project', async () => {
   await press('Select')
   await press('Select all')
   await press('Move to a project')
-  await press('New project')
+  await press('New project', await dialog())
   await fill(screen.findByRole('textbox', { name: 'Name' }), 'Thesis')
   await press('Create')
   await press('Move')
@@ -91,8 +92,7 @@ it('says that a move into a repository’s project opens a chat to assistants', 
 
 it('leads from the library to a project, which can be made private and merged', async () => {
   await openApp(node, '/')
-  await press('Projects')
-  await user.click(await screen.findByRole('link', { name: 'diary' }))
+  await user.click(await within(await sidebar()).findByRole('link', { name: 'diary' }))
   await press('Edit project')
   await user.click(await screen.findByRole('radio', { name: /^Private/ }))
   await shows('can still read them with “vivim show”')
@@ -117,8 +117,7 @@ it('asks for the name of a ChatGPT project', async () => {
   await node.call('imports.open', { paths: [put(join(home, 'conversations.json'), JSON.stringify([chat]))] })
   await node.node.idle()
   await openApp(node, '/')
-  await press('Projects')
-  await user.click(await screen.findByRole('link', { name: 'Unnamed ChatGPT project' }))
+  await user.click(await within(await sidebar()).findByRole('link', { name: 'Unnamed ChatGPT project' }))
   await fill(screen.findByRole('textbox', { name: /What is it called/ }), 'Garden')
   await press('Save')
   await screen.findByRole('heading', { level: 1, name: 'Garden' })

@@ -4,6 +4,7 @@ import {
   queryOptions,
   useIsFetching,
   useMutation,
+  usePrefetchQuery,
   useQuery,
   useQueryClient,
 } from '@tanstack/react-query'
@@ -61,6 +62,8 @@ export function useConversations(input: ListInput, order: Order, visible: () => 
   const options = listOptions(call, queries, input, order, visible)
   const key = options.queryKey
   const name = JSON.stringify(key)
+  // This asks while rendering, and so before the effects of whatever stands beside the list.
+  usePrefetchQuery(options)
   const query = useQuery({ ...options, placeholderData: keepPreviousData })
   const [more, setMore] = useState<{ name: string; error: Error | null; busy: boolean }>({ name, error: null, busy: false })
   const running = useRef<{ name: string; promise: Promise<boolean> }>(undefined)

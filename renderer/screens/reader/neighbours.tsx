@@ -1,7 +1,9 @@
+import { useQueryClient } from '@tanstack/react-query'
 import { ChevronDown, ChevronUp } from 'lucide-react'
 import { type Ref, useEffect, useEffectEvent, useImperativeHandle } from 'react'
 import { useLocation } from 'wouter'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
+import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
 import { narrowWindow } from '../../app/shell/sidebar-context.ts'
@@ -11,8 +13,6 @@ import { isForPage } from '../../components/hooks/use-window-key.ts'
 import { useList } from '../library/list.tsx'
 import { useOriginPage } from '../library/list-head.tsx'
 import { useAfterText } from './after-text.ts'
-import { useQueryClient } from '@tanstack/react-query'
-import { useClient } from '../../app/client-context.tsx'
 import { prefetch } from './prefetch.ts'
 
 /** The entries before and after the open conversation in its list. */

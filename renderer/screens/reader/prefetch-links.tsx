@@ -1,5 +1,5 @@
-import { useEffect } from 'react'
 import { useQueryClient } from '@tanstack/react-query'
+import { useEffect } from 'react'
 import { useClient } from '../../app/client-context.tsx'
 import { lazyReader } from './reader-part.ts'
 

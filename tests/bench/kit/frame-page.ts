@@ -168,7 +168,8 @@ export async function compareWithRelease(browser: Browser, commit: string, conve
     }
   }
   return (Object.keys(targets) as Figure[]).map((figure) => {
-    const of = ({ samples }: typeof ours) => (figure.endsWith('p95') ? percentile(samples[figure], 0.95) : median(samples[figure]))
+    const of = ({ samples }: typeof ours) =>
+      figure.endsWith('p95') ? percentile(samples[figure], 0.95) : median(samples[figure])
     return {
       figure,
       ours: rounded(of(ours)),

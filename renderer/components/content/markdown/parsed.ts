@@ -21,7 +21,9 @@ let waiting: string[] = []
 /** The units of the latest call come first. */
 export function parseAhead(units: readonly Unit[]): void {
   if (typeof requestIdleCallback === 'undefined') return
-  const texts = units.flatMap(({ kind, text }) => (markdownKinds.has(kind) && text.length <= longestKept && !trees.has(text) ? text : []))
+  const texts = units.flatMap(({ kind, text }) =>
+    markdownKinds.has(kind) && text.length <= longestKept && !trees.has(text) ? text : [],
+  )
   if (waiting.length === 0 && texts.length > 0) requestIdleCallback(work)
   waiting = [...texts, ...waiting].slice(0, maxWaiting)
 }
