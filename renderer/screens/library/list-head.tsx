@@ -29,11 +29,12 @@ export function LibraryHead({ isPage, isSelecting, toggleSelecting, field, child
   const text = useText()
   const [{ filters, order, words }, change] = useLibraryState()
   const { entries, handle } = useList()
+  const Title = useLocation()[0] === '/' && isPage ? 'h1' : 'h2'
   const warmUp = useWarmUpSearch('library')
   return (
     <>
       <div className={css.titles}>
-        {isPage ? <h1 className={css.name}>{text('app.library')}</h1> : <h2 className={css.label}>{text('library.list')}</h2>}
+        <Title className={isPage ? css.name : css.label}>{text(isPage ? 'app.library' : 'library.list')}</Title>
         <span className={css.tools}>
           <Link href="/import" className={`${buttons['button']} ${buttons['quiet']}`}>
             {text('app.import')}
