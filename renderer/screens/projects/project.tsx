@@ -51,19 +51,21 @@ export default function ProjectScreen({ id }: { id: string }) {
 
 function ProjectPage({ project }: { project: Project }) {
   const text = useText()
-  const { id, name, repositories, conversations, rule, circle } = project
+  const { id, name, repositories, folders, conversations, rule, circle } = project
   const [search, setSearch] = useSearchParams()
   const tab = tabs.find((one) => one === search.get('tab')) ?? 'conversations'
   const unread = useRead(team['feed.unread-of-project'], { project: id }, { enabled: Boolean(circle), fresh: true }).data?.posts
-  const remotes = new Set(repositories.map(({ remote }) => remote))
+  const places = new Set(
+    repositories.length > 0 ? repositories.map(({ remote, folder }) => remote ?? folder) : folders.slice(0, 1),
+  )
   return (
     <>
       <header className={`${social.row} ${css.head}`}>
         <h1 dir="auto">{projectName(project, text)}</h1>
         <ProjectControls project={project} />
       </header>
-      <p className={social.soft}>
-        <DotSeparated facts={[text('team.project.count', { count: conversations }), ...remotes]} />
+      <p className={`${social.soft} ${css.facts}`}>
+        <DotSeparated facts={[text('team.project.count', { count: conversations }), ...places]} />
       </p>
       {name === null && <NameRequest project={project} />}
       <PrivateQuestions about={project} />
