@@ -15,11 +15,14 @@ import { outdatedMigration } from '../library/conversations/projection/outdated.
 import { reindexMigration, replayMigration } from '../library/conversations/projection/upgrade.ts'
 import { importedSessionsMigration } from '../library/imports/tables.ts'
 import type { PostSources } from '../library/projects/scopes.ts'
+import { conversationVectorsMigration } from '../library/search/meaning/tables.ts'
 import type { Blobs } from '../ports/blobs.ts'
+import type { LocalModel } from '../ports/local-model.ts'
 import type { CleanupStack } from './cleanup.ts'
 import { featureList } from './feature-list.ts'
 import { internalApi } from './internal-api.ts'
 import type { OpenedStore } from './storage/store.ts'
+import { threadEntry } from './workers/entry.ts'
 
 /** What the library's rarer work needs of the other features. */
 export interface LaterFeatures {
@@ -35,6 +38,8 @@ export interface LibraryCore {
   readonly store: OpenedStore
   /** Unlike the context's blobs, these are not counted against a quota. */
   readonly blobs: Blobs
+  /** Replaces the installed model. */
+  readonly searchModel?: LocalModel<Int8Array> | undefined
   readonly closing: CleanupStack
   readonly hooks: FeatureHooks[]
   /** Usable once the features are created. */
@@ -154,11 +159,24 @@ export const libraryFeatures = featureList<LibraryCore>()
       handlers: (await import('../assistants/brief/brief.ts')).briefHandlers(assistant),
     }),
   })
+  .add('localModels', {
+    async create({ config }) {
+      const { createInstallations } = await import('../library/models/installation.ts')
+      return createInstallations(config, threadEntry('model-process'))
+    },
+  })
+  .add('meaning', {
+    tables: { 24: conversationVectorsMigration },
+    async create(context, { store: { workPolicy }, library, localModels, searchModel }) {
+      const { createMeaningFeature } = await import('./meaning.ts')
+      return createMeaningFeature(context, { model: searchModel ?? localModels.search, library, workPolicy })
+    },
+  })
   .add('librarySearch', {
-    async create(_, { library }) {
+    async create(_, { library, meaning }) {
       const { withWorkConditions } = await import('../social/search/library-work.ts')
       const { cachedRemoval } = await import('../library/search/redacted.ts')
-      return { handlers: { 'search.find': withWorkConditions(library.handlers, cachedRemoval()) } }
+      return { handlers: { 'search.find': meaning.extend(withWorkConditions(library.handlers, cachedRemoval())) } }
     },
   })
   .add('accountList', {

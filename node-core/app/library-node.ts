@@ -35,7 +35,11 @@ function isForLibrary(name: string, input: unknown): boolean {
  * Opens the store, or creates it with a first account. The caller starts the accounts.
  * `complete` creates the other features, once, and returns when they serve. Errors: `keys-missing`, storage and keychain errors.
  */
-export async function openLibraryNode(config: Config, options: StoreOptions, complete: () => Promise<Whole>) {
+export async function openLibraryNode(
+  config: Config,
+  options: StoreOptions & Pick<LibraryCore, 'searchModel'>,
+  complete: () => Promise<Whole>,
+) {
   const closing = createCleanupStack((error) => options.logger.error({ err: error }, 'closing'))
   try {
     const store = await openStore(config, migrations, options, closing)
@@ -60,6 +64,7 @@ export async function openLibraryNode(config: Config, options: StoreOptions, com
     const core: LibraryCore = {
       store,
       blobs,
+      searchModel: options.searchModel,
       closing,
       hooks,
       dispatch: () => dispatch,

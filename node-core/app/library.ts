@@ -4,7 +4,7 @@ import { rotateKeys } from '../account/identity/rotate.ts'
 import type { AccountHost, OpenAccount } from '../base/accounts.ts'
 import type { search } from '../contract/api/library/search.ts'
 import type { ConversationId, Did } from '../contract/ids.ts'
-import type { Handlers } from '../contract/method.ts'
+import type { Handlers, Input } from '../contract/method.ts'
 import { changeStream } from '../library/conversations/changes.ts'
 import { facetLookup } from '../library/conversations/facets/facet-index.ts'
 import { blobHandlers } from '../library/conversations/files/handlers.ts'
@@ -12,7 +12,7 @@ import { libraryHandlers } from '../library/conversations/handlers.ts'
 import { createLibrary, type Library } from '../library/conversations/reading/read.ts'
 import { type ScopedCall, scoped } from '../library/conversations/reading/scoped.ts'
 import { snippetHandlers } from '../library/conversations/snippets.ts'
-import type { RelatedInput } from '../library/search/index.ts'
+import type { RelatedInput, Vector } from '../library/search/index.ts'
 import { doctorHandlers } from '../operations/admin/doctor.ts'
 import type { Blobs } from '../ports/blobs.ts'
 import { createLock } from '../util/lock.ts'
@@ -107,12 +107,23 @@ export async function createLibraryFeature(
     })
   /** Closed accounts that may still have entries in the caches. */
   const closed = new Set<number>()
+  let vectorChanges = 0
+  const revision = (): string => `${generation()}/${vectorChanges}`
   return {
     library,
     projects,
     tasks: [projects],
     remake,
     countSeals,
+    vectorsChanged: (): void => void vectorChanges++,
+    async closeTo(
+      call: ScopedCall & { signal: AbortSignal },
+      query: Vector,
+      { in: _, ...input }: Input<(typeof search)['search.find']>,
+    ) {
+      const asked = { ...input, open: await openFor(call, input), close: { query, revision: revision() } }
+      return (await searcher.find(accountOf(call.account), asked, call.signal)).items
+    },
     async related(call: ScopedCall, input: Omit<RelatedInput, 'open'>, signal: AbortSignal) {
       const open = await openFor(call, 'conversation' in input.subject ? input.subject : {})
       return await searcher.related(accountOf(call.account), { ...input, open }, signal)

@@ -23,6 +23,7 @@ import { features, hostedAccess } from './features.ts'
 import { finishSending } from './finish-sending.ts'
 import { markForegroundCalls } from './foreground-calls.ts'
 import { restrictHostedUsers } from './hosted-access.ts'
+import type { LibraryCore } from './library-features.ts'
 import { type LibraryNode, openLibraryNode, type Whole } from './library-node.ts'
 import type { LocalEndpoint } from './local-endpoint.ts'
 import { assertWritable, trackCalls } from './monitoring.ts'
@@ -35,7 +36,7 @@ import { keychainEntries } from './storage/keychain-entries.ts'
 import type { StoreOptions } from './storage/store.ts'
 
 /** Dependencies that differ between desktop, server and tests. */
-export interface NodeAdapters extends StoreOptions {
+export interface NodeAdapters extends StoreOptions, Pick<LibraryCore, 'searchModel'> {
   /** Directory of the built UI. */
   page?: string
   outbound?: OutboundAdapters

@@ -3,7 +3,7 @@
 import type { Did } from '../contract/ids.ts'
 import { deletedActorsMigration } from '../social/federation/tables.ts'
 import { reconcileMigration } from '../social/reconcile/tables.ts'
-import { socialSearchMigration } from '../social/search/tables.ts'
+import { postVectorsMigration, socialSearchMigration } from '../social/search/tables.ts'
 import { networkFeatures } from './network-features.ts'
 
 export const socialFeatures = networkFeatures
@@ -77,8 +77,14 @@ export const socialFeatures = networkFeatures
   })
   .add('models', {
     hosted: ['models.list'],
-    create: async (context, { hosting, outbound }) =>
-      (await import('../library/redaction/model/models.ts')).createModels(context, { hosting, openWeb: outbound.hubClient }),
+    async create(context, { hosting, outbound, localModels: installations, meaning }) {
+      const { createModels } = await import('../library/models/models.ts')
+      const { createNameReader } = await import('../library/redaction/model/reader.ts')
+      return {
+        ...createModels(context, { hosting, openWeb: outbound.hubClient, installations, onSearchChange: meaning.modelChanged }),
+        readNames: createNameReader(context, installations.names),
+      }
+    },
   })
   .add('sharing', {
     hosted: ['shares', 'posts', 'consents'],
@@ -181,7 +187,7 @@ export const socialFeatures = networkFeatures
   })
   .add('socialSearch', {
     hosted: ['related'],
-    tables: { 18: socialSearchMigration },
+    tables: { 18: socialSearchMigration, 24: postVectorsMigration },
     async create(context, { library, librarySearch, people, messages, feed }) {
       const { createSocialSearch } = await import('../social/search/social-search.ts')
       const { contactSearchSource } = await import('../social/people/search.ts')
@@ -191,6 +197,13 @@ export const socialFeatures = networkFeatures
         searchLibrary: librarySearch.handlers['search.find'],
         relatedInLibrary: library.related,
       })
+    },
+  })
+  .add('postsByMeaning', {
+    async create(context, { meaning, socialSearch: { handlers, indexer } }) {
+      indexer.onPosts(meaning.wake)
+      meaning.addSource(async () => (await import('../social/search/post-vectors.ts')).postVectors(context, indexer))
+      return { handlers: { 'search.find': meaning.extend(handlers['search.find']) } }
     },
   })
   .add('presence', {

@@ -37,9 +37,9 @@ export const catalogue = {
   ),
   'app-not-installed': entry(409, 'VIVIM runs from a temporary place. Move it to Applications, and open it there.'),
   // the name model
-  'model-damaged': entry(422, 'A file of the name model failed its check, and was not used.'),
-  'model-unreachable': entry(502, 'The name model could not be downloaded. Another attempt resumes the download.', true),
-  'model-failed': entry(500, 'The name model failed.', true),
+  'model-damaged': entry(422, 'A file of the model failed its check, and was not used.'),
+  'model-unreachable': entry(502, 'The model could not be downloaded. Another attempt resumes the download.', true),
+  'model-failed': entry(500, 'The model failed.', true),
   'names-unread': entry(422, 'Nothing was sent, because names that are to be hidden may have been missed.'),
   // capturing
   'site-changed': entry(422, 'No conversation was found in the site’s reply. The site may have changed. Nothing was saved.'),

@@ -16,6 +16,9 @@ export interface MatchFilter {
   inferred?: boolean | undefined
   import?: ImportId | undefined
   conversation?: ConversationId | undefined
+  /** For a search of whole conversations. The index filters messages by date itself. */
+  from?: number | undefined
+  to?: number | undefined
 }
 /** Returns the texts without their credentials. They are read together. `bare` are secrets that only their conversation shows. */
 export type RemoveCredentials = (texts: readonly string[], bare?: readonly string[]) => Promise<string[]>

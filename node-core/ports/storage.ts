@@ -86,3 +86,9 @@ export interface StatementResult {
   /** The rows of a SELECT or a RETURNING clause. */
   readonly rows: readonly Record<string, Value>[]
 }
+
+/**
+ * The tables that no copy of the store holds. Ratchet secrets would keep old messages readable, and a restore would reuse their
+ * keys. Vectors reveal their text, and are made again.
+ */
+export const neverCopied: readonly string[] = ['mls_session', 'conversation_vector', 'record_vector', 'cached_vector']

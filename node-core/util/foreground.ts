@@ -70,7 +70,8 @@ export function createForeground() {
       for (const resume of waiting) resume()
       return await wait(delayMs + (waiting.size > 0 ? MAX_WAIT_MS : 0)).finally(() => needingBacklog--)
     },
-
+    /** Whether a person is waiting, or was a moment ago. */
+    isBusy: (): boolean => running > 0 || settling.isSet(),
     hasBacklog: backlog.isSet,
   }
 }

@@ -14,7 +14,19 @@ type Hit = Output<Find>['items'][number]
 
 /** One page of hits, the best or the newest first. */
 export async function searchCached(held: OfflineCache, input: Input): Promise<Output<Find>> {
-  const { q, prefix, nearest: _nearest, perConversation: _grouped, order, cursor, limit, kind, role, ...filters } = input
+  const {
+    q,
+    prefix,
+    nearest: _nearest,
+    meaning: _meaning,
+    perConversation: _grouped,
+    order,
+    cursor,
+    limit,
+    kind,
+    role,
+    ...filters
+  } = input
   const query = queryOf(q, prefix)
   const hits: Hit[] = []
   for (const head of await held.heads()) {

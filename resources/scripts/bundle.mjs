@@ -18,13 +18,10 @@ import { bundleWorker } from './bundle-worker.mjs'
 const root = resolve(import.meta.dirname, '../..')
 const out = resolve(process.argv[2] ?? join(root, 'out'))
 
-/** The node's entry points: executables, worker threads and the name model's process. */
-const programs = [
-  'bin/*.ts',
-  'app/workers/{writer,importer,import-process}.ts',
-  '**/*-thread.ts',
-  'library/redaction/model/model-process.ts',
-].map((pattern) => `node-core/${pattern}`)
+/** The node's entry points: executables, worker threads and the models' process. */
+const programs = ['bin/*.ts', 'app/workers/{writer,importer,import-process,model-process}.ts', '**/*-thread.ts'].map(
+  (pattern) => `node-core/${pattern}`,
+)
 const input = Object.fromEntries(
   globSync(programs, { cwd: root, exclude: ['**/*.test.ts'] }).map((path) => [basename(path, '.ts'), join(root, path)]),
 )

@@ -50,10 +50,10 @@ from_conda kubernetes-server kube-apiserver
 from_conda kubernetes-client kubectl
 from_conda docker-compose docker-compose
 
-# Downloads the revision of the name model that the product pins. An interrupted download resumes.
-name_model() {
-  folder=/opt/vivim-tools/name-model
-  path=$(sed -n "s/^export const HUB_PATH = '\(.*\)'$/\1/p" "$(dirname "$0")/../../node-core/library/redaction/model/files.ts")
+# Downloads the revision of a model that the product pins. An interrupted download resumes.
+model() {
+  folder=/opt/vivim-tools/$1
+  path=$(sed -n "s|^ *hubPath: '\(/$2/.*\)',$|\1|p" "$(dirname "$0")/../../node-core/library/models/files.ts")
   $as_root mkdir -p "$folder"
   for file in tokenizer.json model.safetensors; do
     [ ! -e "$folder/$file" ] || continue
@@ -80,7 +80,8 @@ done
 if [ -z "$missing" ]; then
   echo 'All system packages for the tests are installed.'
   delta_chat_core
-  name_model
+  model name-model dslim
+  model search-model ibm-granite
   exit 0
 fi
 
@@ -111,4 +112,5 @@ if [ -d /run/systemd/system ]; then
   done
 fi
 delta_chat_core
-name_model
+model name-model dslim
+model search-model ibm-granite

@@ -6,9 +6,9 @@ import { axeFindings } from '../kit/browser/axe.ts'
 import { launchChromium } from '../kit/browser/chromium.ts'
 import { press, socialUser } from '../kit/browser/social-browser.ts'
 import { testFolder } from '../kit/cleanup.ts'
+import { mockHub, publishedModels } from '../kit/models.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
-import { mockHub, publishedModel } from '../kit/redaction/name-model.ts'
 import { requires } from '../kit/requires.ts'
 import { claudeSession } from '../kit/social/sessions.ts'
 
@@ -25,7 +25,7 @@ it(
     await requires(test, 'chromium')
     await requires(test, 'name-model')
     await using cleanup = new AsyncDisposableStack()
-    const hub = cleanup.use(await mockHub(publishedModel))
+    const hub = cleanup.use(await mockHub(publishedModels.names))
     const browser = cleanup.adopt(await launchChromium(), (one) => one.close())
     const { call, node, page, address } = await socialUser(cleanup, browser, 'ada', { modelsHub: hub.url }, newMachine)
     const bo = cleanup.use(await socialNode({ handle: 'bo' }))
@@ -70,7 +70,7 @@ it(
     await requires(test, 'name-model')
     await using machine = await newMachine()
     const models = async (...words: string[]) => (await machine.done(['models', ...words, '--json'])).json()
-    expect(await models('install', 'names', '--from', publishedModel)).toMatchObject({ state: 'installed' })
+    expect(await models('install', 'names', '--from', publishedModels.names)).toMatchObject({ state: 'installed' })
     const home = testFolder()
     await using ada = await socialNode({ handle: 'ada', home, settings: { modelsDir: join(machine.data, 'models') } })
     const session = claudeSession(home)
@@ -84,7 +84,7 @@ it(
     expect(nameModel && nameModel.total - nameModel.read).toBe(turn.length)
 
     await models('remove', 'names')
-    expect(await models('list')).toMatchObject({ items: [{ id: 'names', state: 'absent' }] })
+    expect(await models('list')).toMatchObject({ items: [{ id: 'names', state: 'absent' }, { id: 'search' }] })
     await ada.call('shares.update', { share })
     const sent = textOf(await ada.call('posts.open', { post: share }))
     expect(sent).toContain('Only [redacted name')

@@ -9,12 +9,12 @@ import { chromiumMissing } from './browser/chromium.ts'
 import { screenMissing } from './browser/windowed.ts'
 import { excuse } from './counts-reporter.ts'
 import { desktopMissing } from './desktop/desktop.ts'
+import { modelMissing } from './models.ts'
 import { kuboProgram } from './network/internet.ts'
 import { networkMissing } from './network/network.ts'
 import { releaseMissing } from './nodes/released-node.ts'
 import { terminalMissing } from './nodes/terminal.ts'
 import { deltaChatCore, findProgram } from './programs.ts'
-import { nameModelMissing } from './redaction/name-model.ts'
 
 const has = (program: string): boolean => !spawnSync(program, ['--version'], { stdio: 'ignore' }).error
 
@@ -46,7 +46,8 @@ const requirements = {
   'mail': async () => mailMissing(),
   'delta-chat': async () => mailMissing() ?? (deltaChatCore() ? undefined : 'no Delta Chat core on this machine'),
   'kubo': async () => (has(kuboProgram) ? undefined : 'no kubo on this machine'),
-  'name-model': nameModelMissing,
+  'name-model': () => modelMissing('names'),
+  'search-model': () => modelMissing('search'),
   'release': async () => releaseMissing(),
   'terminal': async () => terminalMissing(),
   'posix': async () => (process.platform === 'win32' ? 'tests POSIX permissions and signals' : undefined),

@@ -35,6 +35,7 @@ export const slow: readonly string[] = [
   'tests/social/demo.test.ts',
   'tests/social/federation-taking-back.test.ts',
   'tests/social/feed-cache.test.ts',
+  'tests/social/meaning.test.ts',
   'tests/social/post-states.test.ts',
   'tests/social/projects.test.ts',
   'tests/social/quota.test.ts',

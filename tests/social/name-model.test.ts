@@ -7,14 +7,15 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { createGuardedWeb } from '../../node-core/adapters/web/guarded.ts'
 import { textOf } from '../../node-core/contract/social/post.ts'
-import { download } from '../../node-core/library/redaction/model/download.ts'
-import { graph, vocabulary } from '../../node-core/library/redaction/model/files.ts'
+import { download } from '../../node-core/library/models/download.ts'
+import { modelFiles } from '../../node-core/library/models/files.ts'
 import { testFolder } from '../kit/cleanup.ts'
+import { mockHub } from '../kit/models.ts'
 import { loopbackOnly, type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
-import { mockHub } from '../kit/redaction/name-model.ts'
 import { circleOf } from '../kit/social/feed.ts'
 import { claudeSession } from '../kit/social/sessions.ts'
 
+const { graph, vocabulary } = modelFiles.names.installed
 const slowly = { timeout: 30_000 }
 const modelOf = async (node: SocialNode) => (await node.call('models.list', {})).items[0]
 async function installError(node: SocialNode, from?: string) {

@@ -2,12 +2,9 @@
 import { open, rm } from 'node:fs/promises'
 import Database from 'better-sqlite3'
 import { VivimError } from '../../contract/errors.ts'
-import type { Migration, Value } from '../../ports/storage.ts'
+import { type Migration, neverCopied, type Value } from '../../ports/storage.ts'
 import { applicationId } from '../storage-sqlite/open.ts'
 import type { PostgresReader } from './reader.ts'
-
-/** Ratchet secrets. A copy would keep old messages readable, and a restore would reuse their keys. */
-const NEVER_COPIED = 'mls_session'
 
 /** Errors: `bad-request` if `path` exists, `cancelled`. */
 export async function copyToSqlite(
@@ -28,10 +25,8 @@ export async function copyToSqlite(
     copy.pragma('auto_vacuum = INCREMENTAL')
     copy.exec('BEGIN')
     for (const migration of migrations) if ('sql' in migration) copy.exec(migration.sql)
-    for (const table of copy
-      .prepare("SELECT name FROM sqlite_schema WHERE type = 'table' AND name <> ?")
-      .pluck()
-      .all(NEVER_COPIED)) {
+    for (const table of copy.prepare<[], string>("SELECT name FROM sqlite_schema WHERE type = 'table'").pluck().all()) {
+      if (neverCopied.includes(table)) continue
       // Generated columns are not listed.
       const columns = copy.prepare('SELECT name FROM pragma_table_info(?)').pluck().all(table)
       const insert = copy.prepare(`INSERT INTO ${table} (${columns.join()}) VALUES (${columns.map(() => '?').join()})`)

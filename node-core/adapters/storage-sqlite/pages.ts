@@ -1,6 +1,7 @@
 /** Page-level database copy. */
 import Database from 'better-sqlite3'
 import { VivimError } from '../../contract/errors.ts'
+import { neverCopied } from '../../ports/storage.ts'
 import type { Connection } from './connection.ts'
 
 /** Pages (8 MiB) copied between cancellation points. */
@@ -25,9 +26,9 @@ export async function copyInto(connection: Connection, path: string): Promise<vo
     copy.pragma('synchronous = FULL')
     copy.pragma('fullfsync = ON')
     copy.pragma('journal_mode = DELETE')
-    // Ratchet secrets must not outlive their use, so no copy keeps them.
     copy.pragma('secure_delete = ON')
-    if (copy.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'mls_session'").get()) copy.exec('DELETE FROM mls_session')
+    for (const table of neverCopied)
+      if (copy.prepare('SELECT 1 FROM sqlite_schema WHERE name = ?').get(table)) copy.exec(`DELETE FROM ${table}`)
     if (copy.pragma('quick_check(1)', { simple: true }) !== 'ok')
       throw new VivimError('storage-corrupt', 'The copy failed its integrity check.')
   } finally {

@@ -10,6 +10,7 @@ import { createLibrary } from '../../library/conversations/reading/read.ts'
 import { createHitResolver } from '../../library/conversations/reading/search-results.ts'
 import { createFind, type FindInput, type FindOutput } from '../../library/search/find.ts'
 import { createSearchIndexes } from '../../library/search/indexes.ts'
+import { createStoredVectors } from '../../library/search/meaning/stored.ts'
 import { createFindRelated, type RelatedInput, type RelatedOutput } from '../../library/search/related/related.ts'
 import { collect } from '../../util/collect.ts'
 import { openReader, type SharedStore } from '../storage/database.ts'
@@ -58,7 +59,8 @@ const library = createLibrary({
 })
 const indexes = createSearchIndexes(reader, keyring.searchSealer, CACHE_BYTES.index)
 let newest = 0
-const deps = { indexOf: indexes.of, texts: createHitResolver(library, host, keyring.get, () => newest) }
+const vectors = createStoredVectors(reader, keyring.keysOf)
+const deps = { indexOf: indexes.of, vectors, texts: createHitResolver(library, host, keyring.get, () => newest) }
 const running = new Map<number, AbortController>()
 
 function cancellable<In, Out>(work: (account: number, input: In, signal: AbortSignal) => Promise<Out>) {
@@ -77,6 +79,7 @@ function cancellable<In, Out>(work: (account: number, input: In, signal: AbortSi
 async function release(): Promise<void> {
   library.release()
   indexes.release()
+  vectors.release()
 }
 
 expose(port, {
@@ -86,6 +89,7 @@ expose(port, {
   },
   async forget(account) {
     keyring.close(account)
+    vectors.release()
     indexes.forget(account)
   },
   find: cancellable(createFind(deps)),

@@ -20,7 +20,7 @@ import type { ApiCall } from '../host.ts'
 import type { CircleAccess } from './circles.ts'
 import type { IsoDate } from './days.ts'
 import { pageOfTexts } from './paging.ts'
-import { FOREIGN, postIdOf, type ToolResult, type Tools } from './results.ts'
+import { FOREIGN, meaningNoteOf, postIdOf, type ToolResult, type Tools } from './results.ts'
 import type { SharedToolName } from './tool-definitions.ts'
 
 /** `list_replies` looks at this many of the user's newest shares. */
@@ -86,18 +86,18 @@ export function createSharedTools(call: ApiCall, access: CircleAccess): Pick<Too
   return {
     async search_shared({ query, limit, cursor }) {
       const scope = { in: 'posts', circle: circles, reusable: true, withoutSecrets: !access.showSecrets } as const
-      const page = await call('search.find', { q: query, prefix: false, nearest: true, limit, cursor, ...scope })
+      const page = await call('search.find', { q: query, prefix: false, nearest: true, meaning: true, limit, cursor, ...scope })
       const items: ToolResult[] = []
-      for (const { social, kind, snippet, nearest } of page.items) {
+      for (const { social, kind, snippet, nearest, meaning } of page.items) {
         if (!social?.post) continue
         const [title, text] = (await filter.texts([social.title ?? '', snippet.text])).map(plain)
         const author = await authorOf(social.person, social.own === true, filter)
         const fix = kind === 'post' ? await fixOf(social.post, query).catch(ignoreErrors('not-found')) : undefined
-        items.push({ post: postIdOf(social.post), title, kind, ...author, text, fix, nearest })
+        items.push({ post: postIdOf(social.post), title, kind, ...author, text, fix, nearest, meaning })
       }
       const note = page.nearest &&
         items.length > 0 && { note: ownText`Nothing has all the words. These are the nearest matches.` }
-      return { ...note, items, next: page.next }
+      return { ...note, ...meaningNoteOf(page), items, next: page.next }
     },
 
     async read_post({ post: id, cursor }) {

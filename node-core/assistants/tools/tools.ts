@@ -10,7 +10,7 @@ import type { ApiCall } from '../host.ts'
 import type { CircleAccess } from './circles.ts'
 import { dayOf, timeOf } from './days.ts'
 import { pageOfTexts } from './paging.ts'
-import { FOREIGN, type ToolResult, type Tools } from './results.ts'
+import { FOREIGN, meaningNoteOf, type ToolResult, type Tools } from './results.ts'
 import { createSessionTools, type SessionReads } from './session-tools.ts'
 import { createSharedTools } from './shared-tools.ts'
 import type { ToolInput } from './tool-definitions.ts'
@@ -127,6 +127,7 @@ export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: st
         q: query,
         prefix: false,
         nearest: true,
+        meaning: true,
         conversation: within,
         perConversation: !within,
         withoutSecrets: !access.showSecrets,
@@ -135,7 +136,7 @@ export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: st
         ...(await filtersOf(given)),
       })
       const items: ToolResult[] = []
-      for (const { conversation, kind, message, unit, role, time, snippet, nearest, corrected: typos } of page.items) {
+      for (const { conversation, kind, message, unit, role, time, snippet, nearest, meaning, corrected: typos } of page.items) {
         const about = conversation ? await describe(conversation.id).catch(ignoreErrors('not-found')) : {}
         if (!about) continue
         const excerpts = conversation
@@ -147,11 +148,11 @@ export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: st
         const fix = conversation && (await sessions.fixAt(conversation, message, query))
         const solved = fix && items.filter((item) => item['fix']).length >= FIXES_PER_PAGE ? { fixUnit: fix.fixUnit } : fix
         const date = time ? { date: dayOf(time) } : {}
-        items.push({ ...about, kind, unit, role, ...date, ...excerpts, outcome, ...solved, link, nearest, corrected })
+        items.push({ ...about, kind, unit, role, ...date, ...excerpts, outcome, ...solved, link, nearest, meaning, corrected })
       }
       const lacking = ownText`${within ? 'No single message' : 'Nothing'} has all the words. These are the nearest matches.`
       const note = page.nearest && items.length > 0 && { note: lacking }
-      const result = { ...note, closed, items, next: page.next }
+      const result = { ...note, ...meaningNoteOf(page), closed, items, next: page.next }
       return limit ? result : fitted(result)
     },
 

@@ -4,6 +4,7 @@ import { homedir, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { systemRandom } from '../../adapters/clock.ts'
 import { checkOsKeychain } from '../../adapters/keychain-os/self-test.ts'
+import { threadEntry } from '../../app/workers/entry.ts'
 import { attempt } from '../../contract/attempt.ts'
 import { createChecker, type SelfTestReport } from '../../contract/self-test.ts'
 import { findPage, findVersion } from '../cli/installed.ts'
@@ -25,7 +26,9 @@ export async function selfTest(program: string, signal: AbortSignal): Promise<Se
       await rm(folder, { recursive: true, force: true, maxRetries: 5 })
     }
   await checker.check('mail encryption', [], async () => (await import('../../adapters/mail/self-test.ts')).checkMailEncryption())
-  await checker.check('ONNX Runtime', [], async () => (await import('../../library/redaction/index.ts')).checkModelRuntime())
+  await checker.check('ONNX Runtime', [], async () =>
+    (await import('../../library/models/installation.ts')).checkModelRuntime(threadEntry('model-process')),
+  )
   const transports = () => import('../../adapters/libp2p/self-test.ts')
   await checker.check('QUIC', [], async (limit) => (await transports()).checkQuic(limit))
   await checker.check('WebRTC', [], async (limit) => (await transports()).checkWebRtc(limit))

@@ -7,8 +7,10 @@ import { count, nothing, pageOf } from './fields.ts'
 /** How much prose of one share the name model reads. */
 export const MAX_MODEL_CHARACTERS = 200_000
 
-const id = z.enum(['names'])
-const failure = z.object({ code: z.string(), text: z.string() })
+export const modelIds = ['names', 'search'] as const
+export type ModelId = (typeof modelIds)[number]
+const id = z.enum(modelIds)
+export const failure = z.object({ code: z.string(), text: z.string() })
 
 export const modelWait = z
   .enum(['wait', 'step', 'skip'])
@@ -61,7 +63,9 @@ export const models = defineMethods({
     summary: 'Lists the local models, installed or not, with the progress of an installation.',
     reads: 'nothing',
     input: z.strictObject({}),
-    output: pageOf(model.extend({ mayInstall: z.boolean(), offered: z.boolean().describe('Whether previews offer it.') })),
+    output: pageOf(
+      model.extend({ mayInstall: z.boolean(), offered: z.boolean().describe('Whether previews or searches offer it.') }),
+    ),
   },
   'models.install': {
     ...method,
@@ -84,7 +88,7 @@ export const models = defineMethods({
   'models.decline': {
     ...method,
     http: 'POST /api/v1/models/{model}/decline',
-    summary: 'Stops previews from offering a model.',
+    summary: 'Stops previews or searches from offering a model.',
     input: one,
     output: nothing,
   },

@@ -1,5 +1,5 @@
 /** Worker thread that removes credentials from long texts. */
-import { answerJobs } from './job-worker.ts'
+import { answerJobs } from '../../util/job-worker.ts'
 import { withoutCredentials } from './without-credentials.ts'
 
 answerJobs(withoutCredentials)

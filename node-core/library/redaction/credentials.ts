@@ -1,7 +1,7 @@
 /** Removes credentials from what an assistant gets. Paths, names and addresses stay, because an agent needs them. */
 import { VivimError } from '../../contract/errors.ts'
+import { createJobWorker } from '../../util/job-worker.ts'
 import { startThread } from '../../util/runners.ts'
-import { createJobWorker } from './job-worker.ts'
 import type { Texts } from './without-credentials.ts'
 
 /** Texts up to this length hold up the caller's thread for less time than starting another takes. */

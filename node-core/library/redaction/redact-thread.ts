@@ -1,5 +1,5 @@
 /** Worker thread that redacts one share at a time. */
-import { answerJobs } from './job-worker.ts'
+import { answerJobs } from '../../util/job-worker.ts'
 import { redact } from './redact.ts'
 import type { Job } from './redactor.ts'
 

@@ -2,10 +2,10 @@
 import { LRUCache } from 'lru-cache'
 import { VivimError } from '../../contract/errors.ts'
 import { postLimits } from '../../contract/social/post.ts'
+import { createJobWorker } from '../../util/job-worker.ts'
 import { startThread } from '../../util/runners.ts'
 import type { Scans } from './detect/blocks.ts'
 import type { Field } from './field.ts'
-import { createJobWorker } from './job-worker.ts'
 import type { Redacted, RedactOptions } from './redact.ts'
 
 export interface Job {

@@ -4,13 +4,15 @@ import { setImmediate } from 'node:timers/promises'
 import type { search } from '../../contract/api/library/search.ts'
 import { roles } from '../../contract/content.ts'
 import type { Input, Output } from '../../contract/method.ts'
-import type { Visible } from '../../contract/scope.ts'
+import { isOpen, type Visible } from '../../contract/scope.ts'
 import { documentRoles } from '../../ports/documents.ts'
 import type { MatchedDocument, MatchSource, RemoveCredentials } from '../../ports/search-results.ts'
 import { cursorOf, invalidCursor, parseCursor } from './cursor.ts'
 import { type Asked, type List, type Listed, listConversations, listMessages } from './lists.ts'
 import type { Hit, SearchIndex, SearchOptions } from './matching/search.ts'
 import type { ReadTexts } from './matching/secrets.ts'
+import { closeTo, MAX_CLOSE, type Vector } from './meaning/closeness.ts'
+import type { StoredVectors } from './meaning/stored.ts'
 import { bareSecretsOf, cachedRemoval } from './redacted.ts'
 import { conversationFilter, tagHits, withDerivedTitles } from './tags.ts'
 import { languageOf } from './text/languages.ts'
@@ -22,9 +24,14 @@ import { REMOVED } from './text/visible.ts'
 export interface FindDeps {
   indexOf(account: number): SearchIndex
   texts: MatchSource
+  vectors: StoredVectors
 }
 
-export type FindInput = Input<(typeof search)['search.find']> & Pick<Visible, 'open'>
+export type FindInput = Input<(typeof search)['search.find']> &
+  Pick<Visible, 'open'> & {
+    /** Finds the conversations that are close to this vector, instead of those with the words. */
+    close?: { query: Vector; revision: string }
+  }
 export type FindOutput = Output<(typeof search)['search.find']>
 /** `account` is the local id. */
 export type Find = (account: number, input: FindInput, signal: AbortSignal) => Promise<FindOutput>
@@ -42,7 +49,7 @@ async function redactedText(document: MatchedDocument, remove: RemoveCredentials
   return parts ? parts.textFrom(redacted) : (redacted[0] ?? '')
 }
 
-export function createFind({ indexOf, texts }: FindDeps): Find {
+export function createFind({ indexOf, texts, vectors }: FindDeps): Find {
   const remove = cachedRemoval()
   async function withoutCredentials(document: MatchedDocument): Promise<MatchedDocument> {
     const { conversation } = document
@@ -68,7 +75,13 @@ export function createFind({ indexOf, texts }: FindDeps): Find {
       return read
     }
 
-  async function viewsOf(account: number, hits: readonly Listed[], withoutSecrets: boolean, signal: AbortSignal) {
+  async function viewsOf(
+    account: number,
+    hits: readonly Listed[],
+    withoutSecrets: boolean,
+    signal: AbortSignal,
+    isScoreSafe = !withoutSecrets,
+  ) {
     const items: FindOutput['items'] = []
     for (let first = 0; first < hits.length; first += HITS_PER_BATCH) {
       if (first > 0) await setImmediate(undefined, { signal })
@@ -89,8 +102,8 @@ export function createFind({ indexOf, texts }: FindDeps): Find {
           ...(others.length > 0 && {
             also: others.map((other) => passageOf(other, query)).map(({ corrected: _, ...rest }) => rest),
           }),
-          // Both are computed from more documents than were read.
-          ...(withoutSecrets ? { score: 0 } : { score, ...(passages && { passages }) }),
+          // By words, both are computed from more documents than were read.
+          ...(isScoreSafe ? { score, ...(passages && { passages }) } : { score: 0 }),
           ...(nearest && { nearest }),
         })
       }
@@ -98,9 +111,34 @@ export function createFind({ indexOf, texts }: FindDeps): Find {
     return items
   }
 
+  /** Only the scope decides what is close. The filters choose among the result. */
+  async function closeHits(
+    account: number,
+    { query, revision }: NonNullable<FindInput['close']>,
+    open: Visible['open'],
+    isWanted: SearchOptions['conversation'],
+  ) {
+    const isShown = await texts.allowed(account, {})
+    const visible = (await vectors.of(account, revision)).filter(
+      ({ conversation }) => isOpen({ open }, conversation) && (isShown?.(conversation) ?? true),
+    )
+    return closeTo(query, visible)
+      .filter(({ item }) => isWanted?.(item.conversation) ?? true)
+      .slice(0, MAX_CLOSE)
+      .map(({ item: { conversation, message }, closeness }): Listed => {
+        const place = message ?? { ordinal: 0, role: documentRoles.tags }
+        return { conversation, ...place, time: 0, score: closeness, query: { required: [], excluded: [] } }
+      })
+  }
+
   return async (account, input, signal) => {
-    const { q, prefix, nearest = false, perConversation, withoutSecrets = false, cursor, limit, open, ...filters } = input
+    const { q, prefix, nearest = false, perConversation, withoutSecrets = false, cursor, limit, open, close, ...filters } = input
     const { kind, role, model, from, to, order, ...others } = filters
+    if (close) {
+      const isWanted = await conversationFilter(texts, account, { ...others, model, from, to }, parseQuery(q), open)
+      const items = await viewsOf(account, await closeHits(account, close, open, isWanted), withoutSecrets, signal, true)
+      return { items, next: null, total: items.length }
+    }
     const wanted = wantedRoles(kind, role)
     const index = indexOf(account)
     const typed = parseQuery(q, { lastIsPrefix: prefix, forms: true })

@@ -1,5 +1,8 @@
 /** The search feature's interface for other features. */
 export { type DocumentBatches, documentBatches } from './document-index.ts'
+export { closeTo, MAX_CLOSE, type Vector, vectorOf } from './meaning/closeness.ts'
+export { embeddedText, type SearchedSource } from './meaning/source.ts'
+export { openVector } from './meaning/stored.ts'
 export { cachedRemoval } from './redacted.ts'
 export { endsOf, type RelatedInput, type RelatedOutput } from './related/related.ts'
 export { commonLanguage, languageOf } from './text/languages.ts'

@@ -40,7 +40,7 @@ interface Scored extends Candidate {
 }
 
 /** The documents within the input's dates and circles. */
-async function candidatesOf(account: Did, groups: Map<string, Indexed>[], input: Input<Find>): Promise<Candidate[]> {
+export async function candidatesOf(account: Did, groups: Map<string, Indexed>[], input: Input<Find>): Promise<Candidate[]> {
   const { from = 0, to = Infinity, circle, reusable = false } = input
   const allowed = new Map<SearchSource, Set<string>>()
   const candidates: Candidate[] = []
@@ -57,7 +57,7 @@ async function candidatesOf(account: Did, groups: Map<string, Indexed>[], input:
 /** A document's terms outside credentials. */
 const visibleTerms = new WeakMap<Indexed, string>()
 
-const bareIn = async (account: Did, { part, id }: Indexed): Promise<string[]> =>
+export const bareIn = async (account: Did, { part, id }: Indexed): Promise<string[]> =>
   bareSecrets((await part.source.units?.(account, id)) ?? [])
 
 /** Takes the words inside credentials from each candidate that the query reaches. */

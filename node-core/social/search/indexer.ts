@@ -32,11 +32,13 @@ export function createIndexer(
     createIndexPart(context, source, 'record'),
     ...(source.cached ? [createIndexPart(context, source, 'cached')] : []),
   ])
+  const ofPosts: ((account: Did) => void)[] = []
   let started = false
   const isOpen = (account: Did): boolean => !tasks.signal.aborted && context.accounts().some(({ did }) => did === account)
 
   function remember(account: Did, documents: readonly Indexed[]): void {
     for (const document of documents) loaded.peek(account)?.get(document.part)?.set(document.id, document)
+    if (documents.some(({ part }) => part.source.kind === 'post')) for (const listener of ofPosts) listener(account)
   }
 
   /** Returns whether the part is complete after at most `steps` steps. */
@@ -107,6 +109,9 @@ export function createIndexer(
 
   return {
     hooks,
+    parts,
+    /** Calls `listener` after new posts were indexed. */
+    onPosts: (listener: (account: Did) => void): void => void ofPosts.push(listener),
     /** The documents of these kinds by id, including the latest ones. Some may have been deleted since they were loaded. */
     async documents(account: Did, kinds: readonly SearchSource['kind'][]) {
       const groups: Map<string, Indexed>[] = []

@@ -41,7 +41,7 @@ const commonFields = new Set([
   'perConversation',
   'withoutSecrets',
 ])
-const hasLibraryFilter = (input: Input<Find>): boolean =>
+export const hasLibraryFilter = (input: Input<Find>): boolean =>
   /(^|\s)tag:\S/i.test(input.q) ||
   Object.entries(input).some(([field, value]) => value !== undefined && !commonFields.has(field)) ||
   input.private === true
@@ -87,7 +87,7 @@ export function createSocialSearch(
     searchLibrary: Handler<Find>
     relatedInLibrary: RelatedInLibrary
   },
-): Feature<typeof search & typeof related> {
+): Feature<typeof search & typeof related> & { indexer: Indexer } {
   const indexer = createIndexer(context, sources)
   const remove = cachedRemoval()
 
@@ -151,5 +151,6 @@ export function createSocialSearch(
   return {
     handlers: { 'search.find': find, 'related.list': relatedHandler(visibleTo, relatedInLibrary) },
     tasks: [indexer.hooks],
+    indexer,
   }
 }

@@ -35,6 +35,11 @@ interface SourceRow {
 }
 export interface IndexPart {
   readonly source: SearchSource
+  /** The table of the values, and its key column. */
+  readonly table: 'record' | 'cached'
+  readonly key: 'chunk' | 'name'
+  /** Decrypts a row of the index. Undefined if it is damaged. */
+  documentOf(account: Did, row: { key: RowKey; terms: Uint8Array }): Indexed | undefined
   /** How many values have no index row. */
   missing(account: Did): Promise<number>
   /** Indexes some of `missing` values, the newest up to the sort value `from`. `next` continues; undefined at the end. */
@@ -109,6 +114,12 @@ export function createIndexPart(context: ContextWith<'storage'>, source: SearchS
 
   const part: IndexPart = {
     source,
+    table,
+    key,
+    documentOf(account, { key: row, terms }) {
+      const opened = open<Pick<Indexed, 'id' | 'time' | 'terms'>>(account, 'terms', terms)
+      return opened && { part, row, ...opened }
+    },
     async missing(account) {
       const count = (from: string) => `(SELECT count(*) FROM ${from} WHERE account = ? AND collection = ?)`
       const sql = `SELECT ${count(table)} - ${count(`${table}_text`)} AS missing`
@@ -141,10 +152,7 @@ export function createIndexPart(context: ContextWith<'storage'>, source: SearchS
            ${after ? `AND (sort, ${key}) < (?, ?)` : ''} ORDER BY sort DESC, ${key} DESC LIMIT ${ROWS_PER_LOAD}`,
           [...scope(account), ...(after ?? [])],
         )
-        yield rows.flatMap(({ key: row, terms }) => {
-          const opened = open<Pick<Indexed, 'id' | 'time' | 'terms'>>(account, 'terms', terms)
-          return opened ? { part, row, ...opened } : []
-        })
+        yield rows.flatMap((row) => part.documentOf(account, row) ?? [])
         const last = rows[ROWS_PER_LOAD - 1]
         if (!last) return
         after = [last.sort, last.key]

@@ -29,3 +29,22 @@ CREATE TABLE cached_text (
 ) STRICT;
 CREATE INDEX cached_text_by_sort ON cached_text (account, collection, sort, name);
 `
+
+/** The vectors of posts. Like those of conversations, they are encrypted, deleted with their post, and in no copy of the store. */
+export const postVectorsMigration = `
+CREATE TABLE record_vector (
+  account INTEGER NOT NULL,
+  chunk INTEGER NOT NULL,
+  sealed BLOB NOT NULL,
+  PRIMARY KEY (account, chunk),
+  FOREIGN KEY (account, chunk) REFERENCES record (account, chunk) ON DELETE CASCADE
+) STRICT;
+
+CREATE TABLE cached_vector (
+  account INTEGER NOT NULL,
+  name BLOB NOT NULL,
+  sealed BLOB NOT NULL,
+  PRIMARY KEY (account, name),
+  FOREIGN KEY (account, name) REFERENCES cached (account, name) ON DELETE CASCADE
+) STRICT;
+`

@@ -6,8 +6,8 @@ import { z } from 'zod'
 export interface Dialogues {
   /** One for each session, in a format that the node imports. */
   conversations: { id: string; title: string; messages: { role: 'user' | 'assistant'; content: string }[] }[]
-  /** `answeredIn` holds titles. */
-  questions: { text: string; answeredIn: string[] }[]
+  /** `answeredIn` holds ids. */
+  questions: { text: string; answeredIn: string[]; kind?: string }[]
 }
 
 /** LoCoMo's questions that have no answer. */

@@ -5,8 +5,9 @@ import { setTimeout } from 'node:timers/promises'
 import { socketClient } from '../../../node-core/bin/client/socket.ts'
 import { changeSettings } from '../../../node-core/config/change-settings.ts'
 import type { ModelWait } from '../../../node-core/contract/api/models.ts'
-import { graph, readChecked, vocabulary } from '../../../node-core/library/redaction/model/files.ts'
-import { loadModel } from '../../../node-core/library/redaction/model/inference.ts'
+import { modelFiles, readChecked } from '../../../node-core/library/models/files.ts'
+import { openGraph } from '../../../node-core/library/models/runtime.ts'
+import { loadNameModel } from '../../../node-core/library/redaction/model/inference.ts'
 import { passagesOf } from '../../../node-core/library/redaction/prose.ts'
 import { newMachine } from '../../kit/nodes/machine.ts'
 import { socketOf } from '../../kit/nodes/socket-path.ts'
@@ -57,7 +58,8 @@ export async function measureNameModel(modelsDir: string, rounds: number) {
   await using cleanup = new AsyncDisposableStack()
   const [plain, withModel] = [await startNode(cleanup), await startNode(cleanup, modelsDir)]
   const folder = join(modelsDir, 'names')
-  const infer = await loadModel(await readChecked(folder, graph), await readChecked(folder, vocabulary))
+  const { graph, vocabulary } = modelFiles.names.installed
+  const infer = await loadNameModel(await openGraph(await readChecked(folder, graph)), await readChecked(folder, vocabulary))
   const quick: number[] = []
   const whole: number[] = []
   for (let round = 0; round <= rounds; round++) {

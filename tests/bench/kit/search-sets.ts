@@ -4,9 +4,10 @@ import { basename, join } from 'node:path'
 import { z } from 'zod'
 import { type Dialogues, readDialogues } from './dialogues.ts'
 import remembered from './remembered-queries.json' with { type: 'json' }
+import { readArchivedChats, vagueQuestions } from './vague-set.ts'
 
 export interface SearchSet extends Dialogues {
-  /** Whether the node imports the folder itself. `conversations` then serve only the baselines, and `answeredIn` holds keys. */
+  /** Whether the node imports the folder itself. `conversations` then serve only the baselines. */
   isSessions?: boolean
 }
 
@@ -15,27 +16,39 @@ export async function readSearchSet(folder: string): Promise<SearchSet> {
   const files = (await readdir(folder, { recursive: true })).sort().map((name) => join(folder, name))
   const sessions = files.filter((file) => file.endsWith('.jsonl'))
   const chats = files.find((file) => /^sharegpt.*\.json$/i.test(basename(file)))
+  const archived = files.filter((file) => file.endsWith('.md'))
+  if (chats && archived.length > 0) return await readVague(chats, archived)
   return sessions.length > 0 ? await readErrors(sessions) : chats ? await readChats(chats) : await readDialogues(folder)
 }
 
 const CHATS = 2000
+const VAGUE_CHATS = 500
 const chatPiece = z.object({ id: z.string(), conversations: z.array(z.object({ from: z.string(), value: z.string() })) })
 
-/** ShareGPT splits a long chat into pieces with the ids `ID_0`, `ID_14` and so on. The queries are model-written. */
-async function readChats(file: string): Promise<SearchSet> {
+/** ShareGPT splits a long chat into pieces with the ids `ID_0`, `ID_14` and so on. Its chats have no titles. */
+async function readShareGpt(file: string): Promise<SearchSet['conversations']> {
   const pieces = z.array(chatPiece).parse(JSON.parse(await readFile(file, 'utf8')))
-  const chats = [...Map.groupBy(pieces, ({ id }) => id.replace(/_\d+$/, ''))].slice(0, CHATS)
+  return [...Map.groupBy(pieces, ({ id }) => id.replace(/_\d+$/, ''))].map(([id, ofChat]) => ({
+    id,
+    title: '',
+    messages: ofChat
+      .flatMap(({ conversations }) => conversations)
+      .map(({ from, value }) => ({ role: from === 'human' ? 'user' : 'assistant', content: value })),
+  }))
+}
+
+/** The queries are model-written. A title of one unknown word gives search no hint. */
+async function readChats(file: string): Promise<SearchSet> {
   const titleOf = (id: string): string => `xc${Buffer.from(id).toString('hex')}x`
   return {
-    conversations: chats.map(([id, ofChat]) => ({
-      id: titleOf(id),
-      title: titleOf(id),
-      messages: ofChat
-        .flatMap(({ conversations }) => conversations)
-        .map(({ from, value }) => ({ role: from === 'human' ? 'user' : 'assistant', content: value })),
-    })),
-    questions: Object.entries(remembered).map(([id, text]) => ({ text, answeredIn: [titleOf(id)] })),
+    conversations: (await readShareGpt(file)).slice(0, CHATS).map((chat) => ({ ...chat, title: titleOf(chat.id) })),
+    questions: Object.entries(remembered).map(([id, text]) => ({ text, answeredIn: [id] })),
   }
+}
+
+async function readVague(chats: string, archived: readonly string[]): Promise<SearchSet> {
+  const conversations = [...(await readShareGpt(chats)).slice(CHATS, CHATS + VAGUE_CHATS), ...(await readArchivedChats(archived))]
+  return { conversations, questions: vagueQuestions(conversations) }
 }
 
 const wordings: ((error: string) => string)[] = [

@@ -28,6 +28,7 @@ export interface SocialOptions {
   /** An existing data directory to open instead of a temporary one. It is not deleted. */
   store?: string
   startWriter?: NodeAdapters['startWriter']
+  searchModel?: NodeAdapters['searchModel']
   /** Fills the data directory before the first start. */
   prepare?(data: string, keychain: Keychain): Promise<unknown>
   /** Opens a keychain in the prepared data directory, to use instead of the one in memory. */
@@ -47,6 +48,7 @@ export async function socialNode({
   home,
   store,
   startWriter,
+  searchModel,
   prepare,
   keychain: openKeychain,
 }: SocialOptions = {}) {
@@ -74,6 +76,7 @@ export async function socialNode({
     const opened = await createNode(config, {
       keychain,
       logger,
+      searchModel,
       ...(clock && { clock }),
       ...(startWriter && { startWriter }),
       outbound: { ...offline, ...outbound },

@@ -36,6 +36,7 @@ import { noteHandlers } from '../../../node-core/library/notes/handlers.ts'
 import { createProjectIndex } from '../../../node-core/library/projects/project-index.ts'
 import { createFind } from '../../../node-core/library/search/find.ts'
 import { searchIndex } from '../../../node-core/library/search/matching/search.ts'
+import { createStoredVectors } from '../../../node-core/library/search/meaning/stored.ts'
 import { BlockCache } from '../../../node-core/library/search/segments/cache.ts'
 import type { Blobs } from '../../../node-core/ports/blobs.ts'
 import type { RandomBytes } from '../../../node-core/ports/clock.ts'
@@ -119,7 +120,7 @@ export async function testStore({ replicaOf, ...given }: TestStoreOptions = {}) 
     account: account.id,
     cache: new BlockCache(1 << 20),
   })
-  const find = createFind({ indexOf: () => index, texts })
+  const find = createFind({ indexOf: () => index, texts, vectors: createStoredVectors(storage, keyring.keysOf) })
   const dispatch = createDispatch(
     methods,
     {

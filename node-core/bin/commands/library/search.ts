@@ -1,6 +1,7 @@
 /** `vivim search`: finds messages, titles and notes. */
 
-import { correctionsIn, search, searchScopes } from '../../../contract/api/library/search.ts'
+import { correctionsIn, type MeaningStatus, search, searchScopes } from '../../../contract/api/library/search.ts'
+import { errorOf } from '../../../contract/errors.ts'
 import { parseInput } from '../../../dispatch/dispatch.ts'
 import { MAX_PASTED } from '../../../text/long-query.ts'
 import { command } from '../../cli/arguments.ts'
@@ -43,7 +44,7 @@ export const searchCommand = command({
       summary: 'only messages of user, assistant, system or tool',
     },
     'conversation': { type: 'string', value: 'ID', takes: validators.conversation, summary: 'only in this conversation' },
-    'all-words': { type: 'boolean', summary: 'leaves out the nearest matches, which have only some of the words' },
+    'all-words': { type: 'boolean', summary: 'leaves out the nearest matches, and those by meaning' },
     'newest': { type: 'boolean', summary: 'sorts by date instead of relevance' },
     'limit': { type: 'string', value: 'N', takes: validators.amount, summary: 'maximum results (default: 20)' },
     'cursor': {
@@ -84,6 +85,8 @@ export const searchCommand = command({
     const most = amountOf(values.limit, 20)
     await using node = await context.read()
     const circle = values.circle === undefined ? undefined : [await findCircle(node, values.circle, signal)]
+    const loose = !values['all-words']
+    let meaning: MeaningStatus | undefined
     let total = 0
     let indexing: true | undefined
     let nearest: true | undefined
@@ -93,30 +96,36 @@ export const searchCommand = command({
         // Prefix matching is only for search-as-you-type.
         const answer = await node.call(
           'search.find',
-          { ...rest, circle, q, prefix: false, nearest: !values['all-words'], limit, cursor },
+          { ...rest, circle, q, prefix: false, nearest: loose, meaning: loose, limit, cursor },
           signal,
         )
         total = answer.total
-        indexing = answer.indexing
+        indexing ??= answer.indexing
+        meaning ??= answer.meaning
         nearest = answer.nearest
         return answer
       },
       from,
     )
-    if (terminal.json) terminal.printJson({ ...page, total, nearest, indexing })
+    if (terminal.json) terminal.printJson({ ...page, total, nearest, indexing, meaning })
     else {
       if (nearest) terminal.say('No single message has all the words. Showing the nearest matches.')
-      if (indexing) terminal.say('Older posts and messages are still being indexed.')
+      const aboutMeaning = noteOn(meaning, total === 0 || nearest === true)
+      if (aboutMeaning) terminal.say(aboutMeaning)
+      if (indexing && !aboutMeaning) terminal.say('Older posts and messages are still being indexed.')
       for (const { typed, found } of correctionsIn(page.items))
         terminal.say(`“${oneLine(typed)}” also matched a similar spelling: ${oneLine(found.join(', '))}.`)
-      const counted = page.items.filter((hit) => nearest || !hit.nearest).length
+      const counted = page.items.filter((hit) => (hit.nearest ? nearest : !hit.meaning)).length
+      const firstLoose = nearest || total === 0 ? -1 : page.items.findIndex((hit) => hit.nearest ?? hit.meaning)
       for (const [at, hit] of page.items.entries()) {
-        if (at === counted) terminal.print(terminal.bold('Nearest matches:'))
+        if (at === firstLoose) terminal.print(terminal.bold('Nearest matches:'))
         for (const line of linesOf(hit, terminal)) terminal.print(line)
       }
       terminal.say(
         total === 0
-          ? 'Nothing was found.'
+          ? page.items.length > 0
+            ? 'Nothing has these words.'
+            : 'Nothing was found.'
           : `${pluralize(counted, 'hit')} of ${total}.${page.items.some(({ social }) => social) ? '' : ' “vivim show ID” shows one.'}`,
       )
     }
@@ -124,7 +133,20 @@ export const searchCommand = command({
   },
 })
 
-function linesOf({ conversation, kind, message, unit, note, role, time, snippet, social }: Hit, look: Terminal): string[] {
+function noteOn(meaning: MeaningStatus | undefined, lacksWords: boolean): string | undefined {
+  const { state, done = 0, total, error } = meaning ?? {}
+  if (error) return `Searched by words only. ${errorOf(error).message} “vivim models install search” repairs a damaged model.`
+  if (state === 'absent')
+    return lacksWords ? '“vivim models install search” adds matches by meaning, in any language.' : undefined
+  const progress = total === undefined ? '' : ` (${done} of ${total})`
+  if (state === 'paused') return `Indexing by meaning is paused${progress}.`
+  return state === 'indexing' ? `Still indexing by meaning${progress}.` : undefined
+}
+
+function linesOf(
+  { conversation, kind, message, unit, note, role, time, snippet, social, meaning }: Hit,
+  look: Terminal,
+): string[] {
   const title = social
     ? oneLine(social.title ?? social.person.name)
     : conversation
@@ -135,6 +157,7 @@ function linesOf({ conversation, kind, message, unit, note, role, time, snippet,
     social && `@${oneLine(social.person.handle)}`,
     kind === 'message' ? role : kind,
     time === null ? null : day(time),
+    meaning && 'by meaning',
   ].filter(Boolean)
   return [
     `${look.bold(title)}  ${look.dim(facts.join(' · '))}`,

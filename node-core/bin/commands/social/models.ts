@@ -1,7 +1,7 @@
-/** `vivim models`: the local model that finds names in a share. */
+/** `vivim models`: the local models, which find names in a share and search by meaning. */
 import { resolve } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import type { Model } from '../../../contract/api/models.ts'
+import { type Model, type ModelId, modelIds } from '../../../contract/api/models.ts'
 import { errorOf, throwIfCancelled, VivimError } from '../../../contract/errors.ts'
 import { type Command, command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
@@ -13,32 +13,40 @@ const POLL_MS = 200
 
 interface Models extends AsyncDisposable {
   list(): Promise<Model[]>
-  install(from: string | undefined): Promise<unknown>
-  remove(): Promise<unknown>
+  install(model: ModelId, from: string | undefined): Promise<unknown>
+  remove(model: ModelId): Promise<unknown>
+}
+
+function modelNamed(name = ''): ModelId {
+  const model = modelIds.find((id) => id === name)
+  if (model) return model
+  throw new VivimError('bad-request', `There is no model “${truncate(oneLine(name), 40)}”. Choose “names” or “search”.`)
 }
 
 /** A running node does the work, with its own folder and Tor. Otherwise no store is opened, so no passphrase is needed. */
-async function openModels(context: Context, model = 'names'): Promise<Models> {
-  if (model !== 'names')
-    throw new VivimError('bad-request', `There is no model “${truncate(oneLine(model), 40)}”. The only one is “names”.`)
+async function openModels(context: Context): Promise<Models> {
   const { signal } = context
   const config = context.config()
   const node = await runningNode(config)
   if (node)
     return {
       list: async () => (await node.call('models.list', {}, signal)).items,
-      install: (from) => node.call('models.install', { model, from }, signal),
-      remove: () => node.call('models.remove', { model }, signal),
+      install: (model, from) => node.call('models.install', { model, from }, signal),
+      remove: (model) => node.call('models.remove', { model }, signal),
       [Symbol.asyncDispose]: () => node[Symbol.asyncDispose](),
     }
-  const { createInstallation } = await import('../../../library/redaction/model/installation.ts')
+  const { createInstallations } = await import('../../../library/models/installation.ts')
   const { createOutbound } = await import('../../../app/network/outbound.ts')
   const { createProxies } = await import('../../../adapters/web/proxies.ts')
-  const { status, install, remove, stop } = createInstallation(
-    config,
-    createOutbound(config, createProxies(config), () => null).hubClient,
-  )
-  return { list: async () => [await status()], install: async (from) => install(from), remove, [Symbol.asyncDispose]: stop }
+  const { threadEntry } = await import('../../../app/workers/entry.ts')
+  const { hubClient } = createOutbound(config, createProxies(config), () => null)
+  const models = createInstallations(config, threadEntry('model-process'))
+  return {
+    list: models.list,
+    install: async (model, from) => models[model].install(from ?? hubClient),
+    remove: (model) => models[model].remove(),
+    [Symbol.asyncDispose]: models.stop,
+  }
 }
 
 const megabytes = (bytes: number): string => `${Math.round(bytes / 1e6)} MB`
@@ -51,13 +59,13 @@ function describe(model: Model): string {
     installed: `installed (${megabytes(model.diskBytes)})`,
     damaged: `damaged (repair it with “vivim models install ${model.id}”)`,
   }
-  return `${model.id}  ${states[model.state]}`
+  return `${model.id.padEnd(6)}  ${states[model.state]}`
 }
 
 export const modelCommands: readonly Command[] = [
   command({
     name: 'models install',
-    summary: 'installs the model that finds more names in a share, on this computer',
+    summary: 'installs a model on this computer: names or search',
     words: 'MODEL',
     least: 1,
     options: {
@@ -68,15 +76,20 @@ export const modelCommands: readonly Command[] = [
         summary: 'takes the files from a folder, without a download',
       },
     },
-    examples: [['models install names', 'downloads 261 MB, or resumes that']],
+    examples: [
+      ['models install names', 'finds more names in a share; downloads 261 MB, or resumes that'],
+      ['models install search', 'searches by meaning, in any language; 220 MB'],
+    ],
     more: 'No text leaves the computer. VIVIM_MODELS_DIR names the folder for models, which all accounts share.',
     async run({ words: [name], values: { from }, context }) {
       const { terminal, signal } = context
-      await using models = await openModels(context, name)
-      await models.install(from === undefined ? undefined : resolve(from))
+      const id = modelNamed(name)
+      await using models = await openModels(context)
+      const status = async () => (await models.list()).find((one) => one.id === id)
+      await models.install(id, from === undefined ? undefined : resolve(from))
       const progress = terminal.progress()
-      let [model] = await models.list()
-      for (; model?.state === 'installing' && !signal.aborted; [model] = await models.list()) {
+      let model = await status()
+      for (; model?.state === 'installing' && !signal.aborted; model = await status()) {
         const { receivedBytes: done, downloadBytes: total } = model
         const isDownloading = done > 0 && done < total
         progress.show(
@@ -91,6 +104,7 @@ export const modelCommands: readonly Command[] = [
       if (model?.error) throw errorOf(model.error)
       if (model?.state !== 'installed') throw new VivimError('cancelled')
       terminal.report(model, describe(model))
+      if (id === 'search') terminal.say('VIVIM indexes the library while it runs, the newest conversations first.')
       return 0
     },
   }),
@@ -113,8 +127,9 @@ export const modelCommands: readonly Command[] = [
     least: 1,
     examples: [['models remove names', '']],
     async run({ words: [name], context }) {
-      await using models = await openModels(context, name)
-      await models.remove()
+      const id = modelNamed(name)
+      await using models = await openModels(context)
+      await models.remove(id)
       context.terminal.report({}, 'Removed.')
       return 0
     },

@@ -20,6 +20,7 @@ import {
   time,
   unitId,
 } from '../fields.ts'
+import { failure } from '../models.ts'
 
 const kinds = ['message', 'title', 'note'] as const
 export const searchScopes = ['library', 'posts', 'messages', 'people', 'social', 'all'] as const
@@ -71,12 +72,26 @@ const hit = z
     passages: count.optional().describe('With `perConversation`: how many messages and notes match.'),
     score: z.number(),
     nearest: z.literal(true).optional().describe('Present if the hit has only some of the words.'),
+    meaning: z
+      .literal(true)
+      .optional()
+      .describe('Present for a match by meaning. Without `nearest`, it was not found by its words.'),
     corrected: z
       .array(z.object({ typed: z.string(), found: z.string() }))
       .optional()
       .describe('The words that matched only as typos.'),
   })
   .meta({ id: 'SearchHit' })
+
+const meaningStatus = z.object({
+  state: z
+    .enum(['absent', 'indexing', 'paused', 'ready', 'failed'])
+    .describe('`absent`: the search model is not installed. `paused`: indexing waits, as on battery.'),
+  done: count.optional(),
+  total: count.optional().describe('With `done`: the progress of indexing, in conversations and posts.'),
+  error: failure.optional(),
+})
+export type MeaningStatus = z.output<typeof meaningStatus>
 
 /** At most this many nearest matches follow the exact hits. */
 export const NEAREST_AFTER_EXACT = 10
@@ -122,6 +137,12 @@ export const search = defineMethods({
         ),
       prefix: z.boolean().default(true).describe('Treat the last word as a prefix, for search as you type.'),
       nearest: z.boolean().optional().describe('After the hits that have all the words, return what has some of them.'),
+      meaning: z
+        .boolean()
+        .optional()
+        .describe(
+          'Adds up to five conversations or posts with a close meaning to the first page. Hits with all the words keep their places.',
+        ),
       perConversation: z
         .boolean()
         .optional()
@@ -146,9 +167,15 @@ export const search = defineMethods({
     }),
     output: pageOf(hit).extend({
       total: count.describe(
-        'The number of matches; estimated when large. Nearest matches count only if nothing has all the words.',
+        'The number of matches; estimated when large. Nearest matches count only if nothing has all the words, and matches by meaning never.',
       ),
-      indexing: z.literal(true).optional().describe('Present while older posts or messages are still being indexed.'),
+      indexing: z
+        .literal(true)
+        .optional()
+        .describe('Present while older posts or messages, or with `meaning` conversations, are still being indexed.'),
+      meaning: meaningStatus
+        .optional()
+        .describe('With `meaning`, on the first page, unless the search asks for exact words or places.'),
       nearest: z.literal(true).optional().describe('Present if the hits have only some of the words.'),
     }),
     errors: [],

@@ -77,6 +77,7 @@ async function updateAfterErase(context: ApplyContext, row: StoredRow): Promise<
   await releaseBlobs(context, row.id, new Set(values.flatMap((value) => [...blobsIn(value)])))
   await tx.run(dropItems, [account, row.id])
   await tx.run('DELETE FROM imported_session WHERE account = ? AND conversation = ?', [account, row.id])
+  await tx.run('DELETE FROM conversation_vector WHERE account = ? AND conversation = ?', [account, row.id])
   if (row.state === states.shown) return
   // Reset hidden state so that no erased content lingers. It is recomputed if it becomes visible again.
   const before = await loadState(tx, account, keys, row)

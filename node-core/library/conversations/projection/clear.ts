@@ -29,6 +29,7 @@ type ClearContext = Pick<ApplyContext, 'tx' | 'event' | 'keys' | 'documents'>
 /** Per-conversation tables, other than `conversation` and `facet`. */
 const conversationTables = [
   'conversation_tree',
+  'conversation_vector',
   'contribution',
   'vouch',
   'import_item',

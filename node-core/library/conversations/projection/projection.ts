@@ -26,6 +26,7 @@ import { writePrepared } from './write.ts'
 const tables = [
   'conversation',
   'conversation_tree',
+  'conversation_vector',
   'contribution',
   'vouch',
   'import_item',

@@ -1,10 +1,8 @@
 /** Runs the model on a passage, and scores each word as part of a person's or an organization's name. */
 
 import { Tokenizer } from '@huggingface/tokenizers'
-import * as onnx from 'onnxruntime-web'
 import { fold, type Lexicon, lexiconFor, rarelyNames } from '../people/lexicon.ts'
 import { isUsedAsName } from '../people/name-forms.ts'
-import { elementTypes, writeOnnx } from './onnx.ts'
 
 /** A word's position in its passage, and two probabilities in percent. */
 export type ScoredWord = [start: number, end: number, person: number, organization: number]
@@ -32,31 +30,17 @@ function recased(word: string, standsAsName: () => boolean, { english, givenName
   return isWord ? lower : lower.charAt(0).toUpperCase() + lower.slice(1)
 }
 
-function openSession(graph: Uint8Array): Promise<onnx.InferenceSession> {
-  onnx.env.wasm.numThreads = 1
-  return onnx.InferenceSession.create(graph, { logSeverityLevel: 3 })
-}
-
-/** Runs a graph that converts one number. It throws if ONNX Runtime or its WebAssembly file is missing or broken. */
-export async function checkRuntime(): Promise<void> {
-  const session = await openSession(writeOnnx(({ input, apply }) => apply('Cast', [input('ids')], { to: elementTypes.float })))
-  const [output] = Object.values(await session.run({ ids: new onnx.Tensor(Int32Array.of(7)) }))
-  if (output?.data[0] !== 7) throw new Error('ONNX Runtime gave a wrong result.')
-}
-
-/** Both files must have passed their check. */
-export async function loadModel(graph: Uint8Array, vocabulary: Buffer): Promise<(passage: string) => Promise<ScoredWord[]>> {
-  const session = await openSession(graph)
+/** Gives the function that reads a passage. `run` runs the model's graph. */
+export async function loadNameModel(
+  run: (inputs: Record<string, Int32Array>) => Promise<Float32Array>,
+  vocabulary: Buffer,
+): Promise<(passage: string) => Promise<ScoredWord[]>> {
   const tokenizer = new Tokenizer(JSON.parse(vocabulary.toString()), {})
   const lexicon = await lexiconFor(true)
 
   async function probabilitiesOf(ids: readonly number[]): Promise<Float32Array> {
     const all = Int32Array.of(FIRST_TOKEN, ...ids, LAST_TOKEN)
-    const [output] = Object.values(
-      await session.run({ ids: new onnx.Tensor(all), positions: new onnx.Tensor(all.map((_, at) => at)) }),
-    )
-    if (!(output?.data instanceof Float32Array)) throw new TypeError('the model gave no probabilities')
-    return output.data.subarray(LABELS)
+    return (await run({ ids: all, positions: all.map((_, at) => at) })).subarray(LABELS)
   }
 
   return async (passage) => {

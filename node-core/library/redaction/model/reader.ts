@@ -5,12 +5,12 @@ import type { ContextWith } from '../../../base/feature.ts'
 import { MAX_MODEL_CHARACTERS, type ModelProgress, type ModelWait } from '../../../contract/api/models.ts'
 import { isVivimError, throwIfCancelled } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
+import type { LocalModel } from '../../../ports/local-model.ts'
 import { createLocks } from '../../../util/lock.ts'
 import type { Field } from '../field.ts'
 import type { ScoredPassage } from '../people/model-names.ts'
 import { languagesOf, passagesOf } from '../prose.ts'
 import type { ScoredWord } from './inference.ts'
-import type { Installation } from './installation.ts'
 
 const STEP_MS = 2500
 
@@ -35,10 +35,7 @@ function englishPassages(fields: readonly Field[]): { passages: string[]; total:
 
 const keyOf = (passage: string): string => hash('sha256', passage, 'base64')
 
-export function createNameReader(
-  context: ContextWith<'clock' | 'storage'>,
-  model: Pick<Installation, 'isInstalled' | 'read'>,
-): ReadNames {
+export function createNameReader(context: ContextWith<'clock' | 'storage'>, model: LocalModel<ScoredWord[]>): ReadNames {
   const { clock } = context
   // Only positions and scores are stored, so a deleted conversation leaves no name here.
   const cache = createCache<ScoredWord[]>(context, {
@@ -52,7 +49,7 @@ export function createNameReader(
     locks(account, async () => {
       const known = await cache.get(account, keyOf(passage))
       if (known) return known
-      const words = await model.read(passage)
+      const words = await model.run(passage)
       await cache.put(account, keyOf(passage), words)
       return words
     })

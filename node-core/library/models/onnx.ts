@@ -35,17 +35,18 @@ const valueInfo = (name: string, type: number): Uint8Array => message([1, name],
 
 /** Each method returns the name of the value that it adds. */
 export interface Graph {
-  input(name: string): string
+  /** Holds 32-bit integers by default. */
+  input(name: string, type?: number): string
   constant(values: Values, shape?: readonly number[]): string
   apply(operator: string, inputs: readonly string[], attributes?: Record<string, Attribute>): string
 }
 
-/** The inputs are 32-bit integers. `build` returns the only output, which holds floats. */
+/** `build` returns the only output, which holds floats. */
 export function writeOnnx(build: (graph: Graph) => string): Uint8Array {
   const fields: Field[] = []
   const output = build({
-    input(name) {
-      fields.push([11, valueInfo(name, elementTypes.int32)])
+    input(name, type = elementTypes.int32) {
+      fields.push([11, valueInfo(name, type)])
       return name
     },
     constant(values, shape = [values.length]) {

@@ -1,18 +1,19 @@
-/** The name model's published files, and a hub on loopback that serves files as Hugging Face does. */
+/** The models' published files, and a hub on loopback that serves files as Hugging Face does. */
 import { once } from 'node:events'
 import { createReadStream } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { basename, join } from 'node:path'
 import { pipeline } from 'node:stream'
-import { sizeOf, vocabulary, weights } from '../../../node-core/library/redaction/model/files.ts'
+import type { ModelId } from '../../node-core/contract/api/models.ts'
+import { modelFiles, sizeOf } from '../../node-core/library/models/files.ts'
 
 /** `resources/scripts/ci-debian.sh` downloads the files. The product checks their hashes when a test installs them. */
-export const publishedModel = '/opt/vivim-tools/name-model'
+export const publishedModels = { names: '/opt/vivim-tools/name-model', search: '/opt/vivim-tools/search-model' }
 
-export async function nameModelMissing(): Promise<string | undefined> {
-  for (const file of [vocabulary, weights])
-    if ((await sizeOf(publishedModel, file)) !== file.bytes) return `the name model's ${file.name} is not in ${publishedModel}`
+export async function modelMissing(model: ModelId): Promise<string | undefined> {
+  for (const file of Object.values(modelFiles[model].published))
+    if ((await sizeOf(publishedModels[model], file)) !== file.bytes) return `${file.name} is not in ${publishedModels[model]}`
   return undefined
 }
 

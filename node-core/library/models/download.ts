@@ -2,9 +2,9 @@
 import { constants, open, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { backoff, type RetryDelays } from '../../../contract/backoff.ts'
-import { isVivimError, throwIfCancelled, VivimError } from '../../../contract/errors.ts'
-import type { HttpClient } from '../../../ports/web.ts'
+import { backoff, type RetryDelays } from '../../contract/backoff.ts'
+import { isVivimError, throwIfCancelled, VivimError } from '../../contract/errors.ts'
+import type { HttpClient } from '../../ports/web.ts'
 import { isIntact, type PinnedFile, wrongFile } from './files.ts'
 
 const RANGE_BYTES = 4 * 1024 * 1024

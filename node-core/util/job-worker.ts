@@ -1,7 +1,7 @@
 /** A thread or process that does one job at a time. It starts on demand, and ends when it has been idle. */
-import { type ErrorCode, isVivimError, VivimError } from '../../contract/errors.ts'
-import { createLock } from '../../util/lock.ts'
-import { onJobs, type Runner, type RunnerEvents } from '../../util/runners.ts'
+import { type ErrorCode, isVivimError, VivimError } from '../contract/errors.ts'
+import { createLock } from './lock.ts'
+import { onJobs, type Runner, type RunnerEvents } from './runners.ts'
 
 /** `crash` is an unexpected error, or the reason why no answer came. */
 type Answer<Result> = { result: Result } | { code: ErrorCode; detail: string | undefined } | { crash: unknown }
@@ -15,7 +15,8 @@ export interface JobWorker<Job, Result> {
   run(job: Job, timeLimit?: number): Promise<Result>
   /** Ends the worker after the jobs that were given so far. */
   end(): Promise<void>
-  isRunning(): boolean
+  /** Identifies the running worker. Undefined if none runs. */
+  current(): unknown
 }
 
 /** `failure` makes the error for a job that crashes, is killed or takes too long. The next job then starts a new worker. */
@@ -71,7 +72,7 @@ export function createJobWorker<Job, Result>(
       return answer.result
     },
     end: () => exclusive(end),
-    isRunning: () => runner !== undefined,
+    current: () => runner,
   }
 }
 
