@@ -27,6 +27,10 @@ const page = z.object({
   meaning: z.object({ state: z.string() }).optional(),
 })
 
+const idInSet = z
+  .object({ key: z.string(), extra: z.object({ id: z.string().optional() }).nullish() })
+  .transform(({ key, extra }) => extra?.id ?? key)
+
 /** Returns the hits, best first, by the id that their conversation has in the set. */
 type Found = { id: string; meaning?: boolean | undefined }
 type Engine = (question: string) => Promise<Found[]> | Found[]
@@ -92,7 +96,7 @@ const vivim =
     const query = new URLSearchParams({ q, prefix: 'false', nearest: 'true', limit: String(HITS), ...more })
     const { items } = page.parse(await read(`search?${query}`))
     for (const { id } of items.map(({ conversation }) => conversation))
-      if (!keys.has(id)) keys.set(id, z.object({ key: z.string() }).parse(await read(`conversations/${id}`)).key)
+      if (!keys.has(id)) keys.set(id, idInSet.parse(await read(`conversations/${id}`)))
     return items.map(({ conversation: { id }, meaning }) => ({ id: keys.get(id) ?? id, meaning }))
   }
 /** Waits for the vectors. False without the model. */

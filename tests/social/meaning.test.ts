@@ -44,7 +44,7 @@ it('lists a chat in another language after the hits with all the words, and leav
   expect(page.items[1]?.snippet).toEqual({ text: 'Mi coche tiembla al frenar', marks: [] })
   expect(await node.titles('volcano')).toEqual([])
   expect(await node.titles('car tag:home')).toEqual(['Vibración'])
-  for (const q of ['"car shaking"', 'car -tiembla', 'car*', 'car OR lorry', 'car -tag:home'])
+  for (const q of ['"car was shaking"', 'car -tiembla', 'car*', 'car OR lorry', 'car -tag:home'])
     expect(await node.titles(q), q).toEqual(['Film'])
   for (const more of [{ meaning: false }, { role: ['user' as const] }, { order: 'newest' as const }, { limit: 1 }])
     expect(await node.titles('car', more)).toEqual(['Film'])

@@ -20,7 +20,7 @@ const exported = z.object({
 export async function readArchivedChats(files: readonly string[]): Promise<Conversation[]> {
   const conversations: Conversation[] = []
   for (const file of files) {
-    const [, json] = /^```json\n(.*)^```/ms.exec(await readFile(file, 'utf8')) ?? []
+    const [, json] = /^```json\r?\n(.*)^```/ms.exec(await readFile(file, 'utf8')) ?? []
     if (!json) continue
     const { conversation_id: id, title, mapping } = exported.parse(JSON.parse(json))
     const messages = Object.values(mapping).flatMap(({ message: one }): Conversation['messages'] => {

@@ -32,13 +32,22 @@ export function vectorOf(bytes: Uint8Array | Int8Array): Vector {
 
 export const cosineOf = (a: Vector, b: Vector): number => dot(a.values, b.values) / (a.length * b.length)
 
+/** Reads the lower half, so that many matches do not hide each other. 16% of a normal distribution lie a deviation below its median. */
+function usualIn(cosines: Float32Array): { mean: number; deviation: number } {
+  const sorted = cosines.toSorted()
+  const [low = 0, median = 0] = [0.16, 0.5].map((part) => sorted[Math.floor(part * sorted.length)])
+  const weight = sorted.length / (sorted.length + TYPICAL.count)
+  return {
+    mean: weight * median + (1 - weight) * TYPICAL.mean,
+    deviation: weight * (median - low) + (1 - weight) * TYPICAL.deviation,
+  }
+}
+
 /** The items that are close to `query`, the closest first. Every item affects the result, so pass only those of the caller's scope. */
 export function closeTo<T extends { vector: Vector }>(query: Vector, items: readonly T[]): Close<T>[] {
-  const cosines = items.map(({ vector }) => cosineOf(query, vector))
-  const count = items.length + TYPICAL.count
-  const mean = cosines.reduce((sum, cosine) => sum + cosine, TYPICAL.count * TYPICAL.mean) / count
-  const squares = cosines.reduce((sum, cosine) => sum + (cosine - mean) ** 2, TYPICAL.count * TYPICAL.deviation ** 2)
-  const deviation = Math.sqrt(squares / count)
+  const cosines = new Float32Array(items.length)
+  for (const [at, { vector }] of items.entries()) cosines[at] = cosineOf(query, vector)
+  const { mean, deviation } = usualIn(cosines)
   const least = Math.max(MIN_COSINE, mean + MIN_CLOSENESS * deviation)
   const close: Close<T>[] = []
   for (const [at, cosine] of cosines.entries())
