@@ -10,6 +10,7 @@ import { attempt } from '../../node-core/contract/attempt.ts'
 import { type Machine, newMachine } from '../kit/nodes/machine.ts'
 import { longPoll } from '../kit/nodes/paired-nodes.ts'
 import { userOn } from '../kit/nodes/process-node.ts'
+import { atTerminal } from '../kit/nodes/terminal.ts'
 import { leaveOut, requires } from '../kit/requires.ts'
 import { startMcp, writeAgentSession } from '../kit/services/agent-history.ts'
 
@@ -126,6 +127,55 @@ it('takes a passphrase from a pipe', slow, async (context) => {
   const child = execFile('sh', ['-c', 'cat "$0" | "$@"', machine.passphraseFile, ...line], { env: machine.environment })
   expect((await once(child, 'close'))[0]).toBe(0)
   expect((await holderOf(machine))?.background).toBe('user')
+})
+
+it('needs the passphrase at “vivim start” once the user has typed one, as they were warned', slow, async (context) => {
+  await requires(context, 'terminal')
+  await using machine = await newMachine({ bare: true })
+  const plain = { passphraseFile: null }
+  const typing = (words: string[], ...answers: [string, string][]) =>
+    atTerminal(machine.line(words, plain), machine.environment, answers)
+  const passphrase = 'walnuts ripen in October'
+  addSession(machine, 'Count the walnuts')
+  await machine.done(['setup', '--yes'], plain)
+  const changed = await typing(['account', 'passphrase'], ['New passphrase: ', passphrase], ['Repeat passphrase: ', passphrase])
+  expect(changed).toEqual({ code: 0, screen: expect.stringMatching(/recall will need “vivim start”.*New passphrase/s) })
+
+  await using mcp = await startMcp(machine, machine.line(['mcp'], plain))
+  await expect(mcp.call('list_conversations')).rejects.toThrow(/passphrase/)
+  const started = await typing(['start', '--port', '0'], ['Passphrase: ', 'hazelnuts'], ['Passphrase: ', passphrase])
+  expect(started).toEqual({ code: 0, screen: expect.not.stringContaining('nuts') })
+  expect(await mcp.call('list_conversations')).toContain('walnuts')
+  const { pid } = (await holderOf(machine)) ?? {}
+  for (const file of ['cmdline', 'environ']) expect(readFileSync(`/proc/${pid}/${file}`, 'utf8')).not.toContain(passphrase)
+})
+
+it('answers an agent from the library alone, and loads the other features when a call needs them', slow, async () => {
+  await using machine = await machineWithSession()
+  const loaded = join(machine.folder, 'loaded')
+  const hooks = `import { appendFileSync as add } from 'node:fs'; import { registerHooks } from 'node:module'
+registerHooks({ load: (url, context, next) => (add(${JSON.stringify(loaded)}, url + '\\n'), next(url, context)) })`
+  const [node = '', ...words] = machine.line(['serve', '--background', 'agents'])
+  const child = execFile(node, ['--import', `data:text/javascript,${encodeURIComponent(hooks)}`, ...words], {
+    env: machine.environment,
+  })
+  child.stdin?.end()
+  await once(child.stdout ?? child, 'data')
+  const hasLoaded = (code: string): boolean =>
+    readFileSync(loaded, 'utf8')
+      .split('\n')
+      .some((url) => url.startsWith('file:') && readFileSync(new URL(url), 'utf8').includes(code))
+  const others = ['function fastify(', 'function createDelivery(', 'function createFeed(']
+
+  await using mcp = await startMcp(machine, machine.line(['mcp', '--write']))
+  await expect.poll(() => mcp.call('search', { query: 'walnuts' }), longPoll).toContain('Count the walnuts')
+  expect((await machine.done(['recall'])).stdout).toContain('walnuts')
+  const [{ id }] = (await machine.done(['list', '--json'])).json().items
+  expect(others.filter(hasLoaded)).toEqual([])
+
+  expect(await mcp.call('draft_share', { items: [id] })).toContain('Not sent')
+  expect((await machine.done(['status', '--json'])).json()).toMatchObject({ background: 'agents' })
+  expect([others.filter(hasLoaded), (await holderOf(machine))?.pid]).toEqual([others, child.pid])
 })
 
 it('receives a friend’s post after “vivim start”, which “vivim open” signs a browser in to', slow, async () => {

@@ -7,6 +7,7 @@ import { expect, it } from 'vitest'
 import { readHolder } from '../../node-core/adapters/storage-sqlite/holder.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { longPoll } from '../kit/nodes/paired-nodes.ts'
+import { atTerminal } from '../kit/nodes/terminal.ts'
 import { leaveOut, requires, requiresPrograms } from '../kit/requires.ts'
 
 const INSIDE = `mount -t tmpfs none /run && mkdir -p /run/systemd/system && mount -t cgroup2 none /sys/fs/cgroup && ip link set lo up &&
@@ -27,6 +28,7 @@ it('keeps VIVIM on through a crash, another node and a new sign-in, until it is 
   timeout: 300_000,
 }, async (context) => {
   await requires(context, 'network')
+  await requires(context, 'terminal')
   requiresPrograms(context, 'systemctl')
   const group = newControlGroup() ?? leaveOut(context, 'no control group can be made here')
   await using cleanup = new AsyncDisposableStack()
@@ -86,6 +88,17 @@ it('keeps VIVIM on through a crash, another node and a new sign-in, until it is 
   await machine.done(['stop'])
   await expect.poll(() => unit('ActiveState'), longPoll).toBe('inactive')
   await machine.done(['setup', '--at-login'])
+
+  await machine.done(['setup', '--at-login', '--undo'])
+  mkdirSync(join(home, '.codex'))
+  const answering = (keepOn: string) =>
+    atTerminal(inside(machine.line(['setup', '--reads', 'all'])), env, [
+      ['Keep VIVIM on?', keepOn],
+      ['Make these changes?', 'y'],
+    ])
+  expect([(await answering('')).code, unit('MainPID')]).toEqual([0, '0'])
+  expect((await answering('y')).screen).toContain('VIVIM is on')
+  await servingProcess()
 
   await machine.done(['setup', '--undo'])
   expect([unit('MainPID'), globSync('.config/systemd/**/vivim*', { cwd: home }), await readHolder(machine.data)]).toEqual([

@@ -31,6 +31,7 @@ const listedItem = z.object({
   project: optionalText,
   date: optionalText,
   fromSomeoneElse: flag,
+  continued: flag,
   outcome: optionalText,
   branch: optionalText,
   unfinished: flag,
@@ -83,14 +84,14 @@ async function newPosts(call: ApiCall, project: Project, { tags, projects, circl
   return isNamed || isSwitchedOn ? (await call('feed.unread-of-project', { project: id })).posts : 0
 }
 
-/** `isContinued`: a continued session can have the title or the first words of someone else's post. */
-function lineOf(listed: Listed, isContinued: boolean): string {
+/** A continued session can have the title or the first words of someone else's post. */
+function lineOf(listed: Listed): string {
   const { conversation, title, source, date = 'undated', branch, unfinished, failing } = listed
   const outcome = !listed.trivial && !listed.mayQuoteOthers && listed.outcome
   const named = title ? quoted(title, outcome ? lengths.titleBeforeOutcome : lengths.title) : '(untitled)'
   return [
     `- ${date} ${source}`,
-    isContinued ? '(continues another conversation)' : named,
+    listed.continued ? '(continues another conversation)' : named,
     outcome && `did ${quoted(outcome, lengths.outcome)}`,
     branch && `on ${quoted(branch, lengths.branch)}`,
     unfinished && '(stopped midway)',
@@ -127,13 +128,11 @@ async function writeBrief({ apiOf, run, catchUp }: Assistant, account: Did, requ
   const all = (await newestOf(call, listTool, project.id)).filter(({ fromSomeoneElse }) => !fromSomeoneElse)
   const isNamed = session?.compacted && all.some(({ conversation }) => conversation === running)
 
-  const lines: { source: string; text: string }[] = []
   const others = all.filter(({ conversation }) => conversation !== running)
-  for (const listed of byRelevance(others, await currentBranch(request.folder))) {
-    const { conversation, source } = listed
-    const isContinued = (await call('conversations.get', { conversation })).extra?.['continuedFrom'] !== undefined
-    lines.push({ source, text: lineOf(listed, isContinued) })
-  }
+  const lines = byRelevance(others, await currentBranch(request.folder)).map((listed) => ({
+    source: listed.source,
+    text: lineOf(listed),
+  }))
   const posts = await newPosts(call, project, request)
   if (lines.length === 0 && !isNamed && posts === 0) return empty
 

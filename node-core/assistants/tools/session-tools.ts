@@ -11,7 +11,7 @@ import type { ApiCall } from '../host.ts'
 import { dayOf } from './days.ts'
 import type { ToolResult } from './results.ts'
 
-export type SessionReads = Pick<Sessions, 'blame' | 'checked' | 'factsOf' | 'knownFactsOf' | 'summaryOf'>
+export type SessionReads = Pick<Sessions, 'blame' | 'checked' | 'checkedNames' | 'factsOf' | 'knownFactsOf' | 'summaryOf'>
 interface Deps {
   call: ApiCall
   caller: ScopedCall

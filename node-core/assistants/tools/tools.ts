@@ -58,14 +58,19 @@ export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: st
   const sessions = createSessionTools(deps, filter)
   const closed = access.reads === 'sessions' ? WEB_CHATS_CLOSED : undefined
 
-  /** Error: `not-found`. */
-  async function describe(conversation: ConversationId) {
+  /** `forBrief` stores the checked names, so that a new node's first brief need not load the filter's rules. Error: `not-found`. */
+  async function describe(conversation: ConversationId, forBrief = false) {
     const found = await call('conversations.get', { conversation })
     const opening = async () => (await openPath(conversation)).messages(0, TITLE_MESSAGES)
-    const [title = null] = found.title ? await filter.excerpts([found.title], opening) : []
-    const name = found.projectName ?? found.project
+    const [given, name] = [found.title ?? '', found.projectName ?? found.project ?? '']
+    const check = async () => [
+      ...(given ? await filter.excerpts([given], opening) : [ownText``]),
+      ...(name ? await filter.texts([name]) : [ownText``]),
+    ]
+    const isKept = forBrief && !access.showSecrets
+    const names = await (isKept ? deps.sessions.checkedNames(deps.caller, conversation, [given, name], check) : check())
+    const [title, project] = [names[0] || null, names[1] || undefined]
     const time = lastMessageOf(found)
-    const [project] = name ? await filter.texts([name]) : []
     return {
       conversation,
       title,
@@ -73,6 +78,7 @@ export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: st
       project,
       date: time ? dayOf(time) : undefined,
       ...(found.extra?.savedFrom ? FOREIGN : {}),
+      ...(forBrief && found.extra?.continuedFrom !== undefined ? { continued: true } : {}),
       ...(found.extra?.retoldBy ? { retoldByAssistant: true } : {}),
     }
   }
@@ -160,7 +166,7 @@ export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: st
       const page = await call('conversations.list', { ...(await filtersOf(given)), limit: limit ?? 10, cursor })
       const items: ToolResult[] = []
       for (const listed of page.items) {
-        const about = await describe(listed.id).catch(ignoreErrors('not-found'))
+        const about = await describe(listed.id, outcomesOnly).catch(ignoreErrors('not-found'))
         if (!about) continue
         const ended = titlesOnly || outcomesOnly ? undefined : (await excerptsOf(listed.id, undefined)).ended
         items.push({ ...about, ...(!titlesOnly && (await sessions.outcomeOf(listed))), ended })

@@ -29,6 +29,8 @@ import type { FindSession } from './session-source.ts'
 import type { Summary } from './summary.ts'
 import { tokensOf } from './usage.ts'
 
+type Check = () => Promise<AssistantText[]>
+
 interface SessionsDeps {
   library: Library
   findSession: FindSession
@@ -42,6 +44,8 @@ export interface Sessions extends Feature<typeof sessions> {
   summaryOf(call: ScopedCall, conversation: ConversationId): Promise<Summary>
   /** Passes the lines of a session's outcome through the assistant's filter, and keeps the result until the session changes. */
   checked(call: ScopedCall, conversation: ConversationId, lines: readonly string[]): Promise<AssistantText[]>
+  /** Like `checked`, for the title and the project's name. `check` is the caller's use of the filter. */
+  checkedNames(call: ScopedCall, conversation: ConversationId, names: readonly string[], check: Check): Promise<AssistantText[]>
   /** Without a project, it looks in all. */
   blame(call: ScopedCall, project: string | undefined, request: BlameRequest, readable?: Readable): Promise<Blame>
 }
@@ -72,16 +76,27 @@ export function createSessions(
     return summaryFrom(await cache.of(shown, 'turns'), shown.head.registers.project?.[0]?.id)
   }
 
-  async function checked(call: ScopedCall, id: ConversationId, lines: readonly string[]): Promise<AssistantText[]> {
+  /** The stored texts of `keys`, or else those of `check`, which are then stored. */
+  async function keptOr(call: ScopedCall, id: ConversationId, keys: readonly string[], check: Check): Promise<AssistantText[]> {
     const shown = await find(call, id)
     const [known] = await cache.known(call.account, [shown.row], 'checked')
-    const kept = lines.flatMap((line) => known?.get(line) ?? [])
-    if (kept.length === lines.length) return kept
-    const source = async () => (await openPath(library, scoped(accountOf, call), id)).messages()
-    const made = await assistantFilter({}).excerpts(lines, source)
-    await cache.keepChecked(shown, new Map(made.map((text, at) => [lines[at] ?? '', text])))
+    const kept = keys.flatMap((key) => known?.get(key) ?? [])
+    if (kept.length === keys.length) return kept
+    const made = await check()
+    await cache.keepChecked(shown, new Map([...(known ?? []), ...made.map((text, at) => [keys[at] ?? '', text] as const)]))
     return made
   }
+  const checked: Sessions['checked'] = (call, id, lines) =>
+    keptOr(call, id, lines, () =>
+      assistantFilter({}).excerpts(lines, async () => (await openPath(library, scoped(accountOf, call), id)).messages()),
+    )
+  const checkedNames: Sessions['checkedNames'] = (call, id, names, check) =>
+    keptOr(
+      call,
+      id,
+      names.map((name, at) => `\0${at}${name}`),
+      check,
+    )
 
   /** Newest first. */
   async function rowsOf(account: ScopedAccount, project: string | undefined): Promise<Row[]> {
@@ -149,6 +164,7 @@ export function createSessions(
     knownFactsOf: async (call, id) => (await cache.known(call.account, [(await find(call, id)).row], 'facts'))[0],
     summaryOf,
     checked,
+    checkedNames,
     blame,
     openAccount: cache.sweep,
     handlers: {

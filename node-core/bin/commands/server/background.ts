@@ -4,7 +4,6 @@
  */
 import { closeSync, existsSync, readdirSync, readFileSync, rmSync, watch, writeSync } from 'node:fs'
 import { text as readText } from 'node:stream/consumers'
-import { setTimeout as wait } from 'node:timers/promises'
 import { storeFiles } from '../../../adapters/storage-sqlite/files.ts'
 import type { Background } from '../../../adapters/storage-sqlite/holder.ts'
 import type { Config } from '../../../config/config.ts'
@@ -69,13 +68,21 @@ function closeInherited(): void {
   }
 }
 
-export async function runInBackground(context: Context, background: Background, overrides: SettingOverrides): Promise<ExitCode> {
+/** What the node does to its own process. */
+const ownProcess = { closeInherited, limitHeap, tellStarter: (text: string): unknown => attempt(() => writeSync(1, text)) }
+
+export async function runInBackground(
+  context: Context,
+  background: Background,
+  overrides: SettingOverrides,
+  own = ownProcess,
+): Promise<ExitCode> {
   const { terminal, signal, dataDirectory } = context
   const files = { ...storeFiles(dataDirectory), ...signalFiles(dataDirectory) }
   const log = openLog({ logRequests: false }, files.log)
   process.on('uncaughtExceptionMonitor', (error) => log.error({ err: error }, 'crashed'))
   if (background === 'service') rmSync(files.stop, { force: true })
-  else closeInherited()
+  else own.closeInherited()
   const passphrase = background === 'service' ? '' : await readText(terminal.streams.input)
   const isStopped = (): boolean => signal.aborted || existsSync(files.stop)
   let isAnswered = background === 'service'
@@ -86,7 +93,7 @@ export async function runInBackground(context: Context, background: Background, 
     if (isAnswered) return
     isAnswered = true
     if (background === 'agents') rmSync(files.starting, { force: true })
-    attempt(() => writeSync(1, text))
+    own.tellStarter(text)
   }
 
   const wishes = () => ({ background, unattended: true, ...(passphrase && { typed: passphraseBytes(passphrase) }) })
@@ -108,7 +115,7 @@ export async function runInBackground(context: Context, background: Background, 
     await using _node = await context.serveAgents(configWith(), { ...wishes(), onRequest })
     hasServed = true
     answer(READY)
-    using _limiting = setTimeout(limitHeap, FIRST_CALLS_MS)
+    setTimeout(own.limitHeap, FIRST_CALLS_MS).unref()
     using _resting = collectWhileIdle()
     return await until<End>(context, () => (Date.now() - usedAt > IDLE_MS ? 'stopped' : reasonToEnd()))
   }
@@ -120,7 +127,7 @@ export async function runInBackground(context: Context, background: Background, 
     try {
       const { url } = await node.listen()
       await writeAddress(dataDirectory, url)
-      if (!hasServed) limitHeap({ usesMail: config.mail === true })
+      if (!hasServed) own.limitHeap({ usesMail: config.mail === true })
       hasServed = true
       answer(READY)
       using _resting = collectWhileIdle()
@@ -152,7 +159,10 @@ export async function runInBackground(context: Context, background: Background, 
   }
 
   async function pause(milliseconds: number): Promise<void> {
-    await until(context, isStopped, wait(milliseconds, true, { ref: false }))
+    const { promise, resolve } = Promise.withResolvers<boolean>()
+    const timer = setTimeout(resolve, milliseconds, true)
+    await until(context, isStopped, promise)
+    clearTimeout(timer)
   }
 
   const retries = [...KEYCHAIN_RETRIES_MS]
