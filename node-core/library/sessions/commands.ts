@@ -30,7 +30,7 @@ const checkWords: Record<Check, RegExp> = {
 const checks = Object.keys(checkWords) as Check[]
 /** Commands that only look or move around. Their failure is an answer, and not a fault. */
 const looking =
-  /^(?:cd|ls|cat|echo|printf|head|tail|grep|rg|find|which|wc|sed|awk|sleep|pwd|test|\[|true|diff|export|for|do|done|if|then|fi)(?: |$)/
+  /^(?:cd|ls|cat|echo|printf|head|tail|grep|rg|find|which|wc|sed|awk|sleep|pwd|test|\[|true|diff|export|for|do|done|if|then|fi|git (?:diff|log|show|status|blame))(?: |$)/
 
 /** Without here-documents, pipes and redirections. */
 const simpleCommands = (command: string): string[] =>

@@ -53,6 +53,8 @@ describe('a command', () => {
     ['git commit -m "Fix the test"', 'npm test', false],
   ])('%j repeats %j: %j', (later, failed, expected) => expect(repeats(signatureOf(later), signatureOf(failed))).toBe(expected))
 
+  it('that only looks at the repository is no step', () => expect(signatureOf('git diff main --name-only').steps).toEqual([]))
+
   it('has the telling lines of its output as its error', () => {
     const output = 'Exit code 1\nTraceback (most recent call last):\n  File "a.py", line 1\n\x1b[31mKeyError: \'price\'\x1b[0m'
     expect(errorIn(output)).toBe("KeyError: 'price'")
