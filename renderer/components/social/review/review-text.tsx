@@ -106,7 +106,7 @@ const Content = memo(function Content({ preview: { content, files }, marked, pic
     const block = kind === 'code' && summaryBlockOf(name)
     return (
       <div key={place}>
-        {block && <p className="v-speaker">{text(block.label)}</p>}
+        {block && <p className={css.blockLabel}>{text(block.label)}</p>}
         {ifMarked(`units.${index}.name`)}
         {show(`units.${index}.title`)}
         {folded.has(kind)
