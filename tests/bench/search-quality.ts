@@ -13,6 +13,7 @@ import { join, resolve } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import Database from 'better-sqlite3'
 import { z } from 'zod'
+import { digestOf } from '../../node-core/library/imports/formats/shared/linear.ts'
 import { runFolder } from './kit/exports.ts'
 import { printFigures, rounded } from './kit/figures.ts'
 import { importInto } from './kit/importing.ts'
@@ -26,10 +27,6 @@ const page = z.object({
   items: z.array(z.object({ conversation: z.object({ id: z.string() }), meaning: z.boolean().optional() })),
   meaning: z.object({ state: z.string() }).optional(),
 })
-
-const idInSet = z
-  .object({ key: z.string(), extra: z.object({ id: z.string().optional() }).nullish() })
-  .transform(({ key, extra }) => extra?.id ?? key)
 
 /** Returns the hits, best first, by the id that their conversation has in the set. */
 type Found = { id: string; meaning?: boolean | undefined }
@@ -89,6 +86,9 @@ if (!isImported) {
 }
 
 const read = async (path: string): Promise<unknown> => JSON.parse((await node.local('GET', `/api/v1/${path}`)).body.toString())
+/** A session's key is its id. A chat's key has the digest of its id after a slash. */
+const byDigest = new Map(conversations.map(({ id }) => [digestOf(id), id]))
+const idOf = (key: string): string => byDigest.get(key.split('/')[1] ?? '') ?? key
 const keys = new Map<string, string>()
 const vivim =
   (more: Record<string, string>): Engine =>
@@ -96,7 +96,7 @@ const vivim =
     const query = new URLSearchParams({ q, prefix: 'false', nearest: 'true', limit: String(HITS), ...more })
     const { items } = page.parse(await read(`search?${query}`))
     for (const { id } of items.map(({ conversation }) => conversation))
-      if (!keys.has(id)) keys.set(id, idInSet.parse(await read(`conversations/${id}`)))
+      if (!keys.has(id)) keys.set(id, idOf(z.object({ key: z.string() }).parse(await read(`conversations/${id}`)).key))
     return items.map(({ conversation: { id }, meaning }) => ({ id: keys.get(id) ?? id, meaning }))
   }
 /** Waits for the vectors. False without the model. */

@@ -1,6 +1,7 @@
 /** Real chats in English and Korean, and model-written queries that lack their words. */
 import { readFile } from 'node:fs/promises'
 import { z } from 'zod'
+import { attempt } from '../../../node-core/contract/attempt.ts'
 import type { Dialogues } from './dialogues.ts'
 import queries from './vague-queries.json' with { type: 'json' }
 
@@ -21,8 +22,10 @@ export async function readArchivedChats(files: readonly string[]): Promise<Conve
   const conversations: Conversation[] = []
   for (const file of files) {
     const [, json] = /^```json\r?\n(.*)^```/ms.exec(await readFile(file, 'utf8')) ?? []
-    if (!json) continue
-    const { conversation_id: id, title, mapping } = exported.parse(JSON.parse(json))
+    // Its owner's removal of a token broke one file.
+    const chat = json && attempt(() => exported.parse(JSON.parse(json)))
+    if (!chat) continue
+    const { conversation_id: id, title, mapping } = chat
     const messages = Object.values(mapping).flatMap(({ message: one }): Conversation['messages'] => {
       const content = one?.content.parts.filter((part) => typeof part === 'string').join('\n')
       const role = one?.author.role
