@@ -46,6 +46,23 @@ describe('a fresh installation', () => {
     expect(await readdir(empty.data).catch(() => [])).not.toContain('store.db')
   })
 
+  it('takes its identity from “serve --phrase-file” at the first start only', async () => {
+    await using container = await warmMachine({ bare: true })
+    const did = (await old.done(['account', 'list', '--json'])).json().items[0].did
+    for (const file of [words, words, join(container.folder, 'removed')]) {
+      await using node = await container.serve(['--phrase-file', file])
+      expect((await signIn(node.link)).account).toBe(did)
+      expect((await socketClient(socketOf(container), undefined).call('devices.list', {})).items).toHaveLength(1)
+    }
+  })
+
+  it('is not served if its account is not that of “--phrase-file”', async () => {
+    await using other = await warmMachine({ bare: true })
+    await other.done(['status'])
+    const { code, stderr } = await other.vivim(['serve', '--port', '0', '--phrase-file', words])
+    expect([code, stderr]).toEqual([1, expect.stringContaining('another account')])
+  })
+
   it('becomes a new device of the account when given the recovery phrase, and has all data after a sync', async () => {
     const did = (await old.done(['account', 'list', '--json'])).json().items[0].did
     const recovered = await empty.done(['account', 'recover', '--phrase-file', words, '--json'])

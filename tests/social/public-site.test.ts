@@ -97,6 +97,16 @@ describe('posts', () => {
     await alice.call('shares.revoke', { share: id })
   })
 
+  it('links a public post to a signed policy with its permissions', async () => {
+    const id = await publish('Open', { policy: { public: true, permissions: { save: false } } })
+    const { aiChatUnit } = JSON.parse(await read(`${me}/posts/${id}`))
+    const text = await read(aiChatUnit.sharingPolicy)
+    const allowed = Object.keys(aiChatUnit.permissions).filter((action) => aiChatUnit.permissions[action])
+    expect(JSON.parse(text)).toMatchObject({ id: aiChatUnit.sharingPolicy, proof: { type: 'DataIntegrityProof' } })
+    expect(JSON.parse(text)['vivim:allows'].sort()).toEqual(allowed.sort())
+    expect(allowed).not.toContain('save')
+  })
+
   it('publishes no link share, direct share, draft or revoked share on the public site', async () => {
     const revoked = await publish('Hidden')
     const lists = ['/@alice', '/public', '/outbox', '/feed', `${me}/outbox?page=first`, `${me}/feed.atom`]
@@ -104,7 +114,8 @@ describe('posts', () => {
     await alice.call('shares.revoke', { share: revoked })
     const others = [{ policy: { link: true } }, { policy: { people: [carol.address] } }, { draft: true }]
     for (const id of [revoked, ...(await Promise.all(others.map((fields) => publish('Hidden', fields))))])
-      for (const path of [`/acu/${id}`, `/@alice/${id}`, `${me}/posts/${id}`]) expect((await get(path)).status).toBe(404)
+      for (const path of [`/acu/${id}`, `/@alice/${id}`, `${me}/posts/${id}`, `${me}/posts/${id}/policy`])
+        expect((await get(path)).status).toBe(404)
     for (const path of lists) expect(await read(path)).not.toContain('Hidden')
     expect((await get('/inbox')).status).toBe(401)
     expect((await get('/feed', { accept: 'text/html' })).headers.get('content-type')).not.toContain(ACTIVITY_JSON)

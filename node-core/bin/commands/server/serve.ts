@@ -69,6 +69,12 @@ export const serveCommand = command({
       summary: 'internal: how agents and “vivim start” run the node',
     },
     'open': { type: 'boolean', summary: 'opens the link in the browser' },
+    'phrase-file': {
+      type: 'string',
+      value: 'FILE',
+      takes: validators.file,
+      summary: 'a recovery phrase, whose account an empty data directory gets',
+    },
     'generate-passphrase': {
       type: 'boolean',
       summary: 'generates and stores a passphrase if there is no keychain or terminal',
@@ -99,6 +105,13 @@ export const serveCommand = command({
       ...(values['public-name'].length > 0 ? { names: values['public-name'] } : {}),
     }
     const background = values.service ? 'service' : backgrounds.find((one) => one === values.background)
+    const phraseFile = values['phrase-file']
+    if (phraseFile !== undefined) {
+      const { databaseUrl, roles } = context.config(overrides)
+      if (background || databaseUrl !== undefined || roles.includes('edge') || !roles.includes('pds'))
+        throw new VivimError('bad-request', '--phrase-file is for a single node with an account, in the foreground.')
+      await (await import('./serve-identity.ts')).takeIdentity(context, phraseFile, values['generate-passphrase'])
+    }
     if (background) return await (await import('./background.ts')).runInBackground(context, background, overrides)
     const config = context.config(overrides)
     if (config.roles.includes('edge')) return await serveEdge(context, config)
@@ -108,7 +121,12 @@ export const serveCommand = command({
     let restart = await serveNode(context, config, values)
     while (restart) {
       const next = context.config({ ...overrides, port: restart.port })
-      restart = await serveNode({ ...context, account: undefined }, next, { ...values, open: false }, restart.secret)
+      restart = await serveNode(
+        { ...context, account: undefined },
+        next,
+        { ...values, 'open': false, 'phrase-file': undefined },
+        restart.secret,
+      )
     }
     return 0
   },
@@ -118,11 +136,13 @@ export const serveCommand = command({
 async function serveNode(
   context: Context,
   config: Config,
-  values: Record<'generate-passphrase' | 'no-link' | 'open', boolean>,
+  values: Record<'generate-passphrase' | 'no-link' | 'open', boolean> & { 'phrase-file'?: string | undefined },
   promisedLink?: string,
 ): Promise<{ port: string; secret: string } | undefined> {
   const { terminal, signal } = context
   await using node = await context.open(config, { generate: values['generate-passphrase'], again: promisedLink !== undefined })
+  if (values['phrase-file'] !== undefined)
+    await (await import('./serve-identity.ts')).requireIdentity(context, values['phrase-file'], inProcessClient(node, undefined))
   if (promisedLink) node.acceptLink(promisedLink)
   if (config.allowLoopbackPeers)
     terminal.say(

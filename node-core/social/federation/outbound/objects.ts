@@ -1,5 +1,6 @@
 /** Actors, Notes and Create activities, the same whether delivered or fetched. */
 
+import { actions } from '../../../contract/social/policy.ts'
 import { isImage } from '../../../render/job.ts'
 import type { ReplyBody } from '../../feed/index.ts'
 import { postIdOf } from '../../sharing/index.ts'
@@ -146,6 +147,19 @@ async function note(
   }
 }
 
+const policyUrl = (post: string): string => `${post}/policy`
+
+/** The target of a unit's `sharingPolicy`: the actions that a public post allows, and its end. */
+export const policyDocument = (url: string, author: Author, { permissions, expires }: OwnPost): Document => ({
+  'id': policyUrl(url),
+  'type': 'vivim:SharingPolicy',
+  'attributedTo': author.view.actor,
+  'context': url,
+  'audience': PUBLIC,
+  ...(expires !== undefined && { endTime: isoTime(expires) }),
+  'vivim:allows': actions.filter((action) => permissions[action]),
+})
+
 export async function postNote(deps: BridgeDeps, author: Author, post: OwnPost): Promise<Document> {
   const view = await postView(deps, author, post)
   const rules = Object.entries(policyRules).map(([name, action]) => {
@@ -178,6 +192,7 @@ export async function postNote(deps: BridgeDeps, author: Author, post: OwnPost):
   const unit = {
     type: 'AIChatUnit',
     author: author.account,
+    sharingPolicy: policyUrl(view.id),
     ...(title && { title: excerpt(title, 200) }),
     ...(model && { model }),
   }

@@ -1,7 +1,7 @@
 /** ActivityPub documents. None needs a signature, so servers that require signed fetches can always get our keys. */
 import type { BridgeDeps } from '../deps.ts'
 import { found, urlOfPost } from '../local.ts'
-import { actorDocument, createActivity, postNote, proved, replyNote, withContext } from '../outbound/objects.ts'
+import { actorDocument, createActivity, policyDocument, postNote, proved, replyNote, withContext } from '../outbound/objects.ts'
 import { approvalOf, authorizationDocument } from '../quotes.ts'
 import type { Readers } from '../readers.ts'
 import { actorUrl, objectUrl } from '../urls.ts'
@@ -21,6 +21,7 @@ type Names =
   | 'note'
   | 'creation'
   | 'replies'
+  | 'policy'
   | 'quoteAuthorization'
   | 'unit'
   | 'nodeOutbox'
@@ -129,6 +130,13 @@ export function documentEndpoints(deps: BridgeDeps, render: RenderCache, readers
         items: (await Promise.all(shown.map((reply) => urlOfPost(deps, account, reply, 'replies')))).filter(Boolean),
       }
       return json(withContext(query.has('page') ? first : { id: collection, type: 'Collection', first }))
+    },
+    async policy({ params, host }) {
+      const current = await authorOf(deps, params)
+      const author = (await authorAt(deps, current, host)) ?? current
+      const post = found(await deps.sharing.publicPost(author.account, validId(params.id)))
+      const document = await proved(deps, author, policyDocument(objectUrl(author.view.actor, 'posts', post.id), author, post))
+      return cacheable(ACTIVITY_JSON, JSON.stringify(document), lifetime(clock.now(), [post]))
     },
     async quoteAuthorization({ params, host }) {
       const current = await authorOf(deps, params)

@@ -17,6 +17,7 @@ const paths = {
   note: ['/actor/:did/posts/:id', '/actor/:did/replies/:id'],
   creation: ['/actor/:did/posts/:id/activity', '/actor/:did/replies/:id/activity'],
   replies: ['/actor/:did/posts/:id/replies'],
+  policy: ['/actor/:did/posts/:id/policy'],
   file: ['/actor/:did/posts/:id/files/:index'],
   // A wildcard, because the token is longer than a parameter may be.
   quoteAuthorization: ['/actor/:did/posts/:id/quotes/*'],
