@@ -1,4 +1,4 @@
-/** What the user's agents did: their sessions by day and project, each with its outcome. */
+/** The agents' sessions by day and project, each with its outcome. */
 import { Folder } from 'lucide-react'
 import { useEffect, useState } from 'react'
 import { useIntl } from 'react-intl'
