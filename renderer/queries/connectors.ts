@@ -1,7 +1,7 @@
 import { useQueryClient } from '@tanstack/react-query'
 import { useEffect } from 'react'
 import { connectors } from '../../node-core/contract/api/connectors.ts'
-import { useRead, useReload, useWrite } from './api.ts'
+import { useRead, useWrite } from './api.ts'
 import { keyOf } from './topics.ts'
 import { useTunnel } from './web-address.ts'
 
@@ -21,9 +21,7 @@ export function useConnectorAddress() {
 /** For the methods that change the status. */
 export function useChangeConnectors<Name extends 'connectors.answer' | 'connectors.open' | 'connectors.turn-off'>(name: Name) {
   const queries = useQueryClient()
-  const reloadTokens = useReload('tokens')
   return useWrite(connectors[name], {
-    onSuccess: () =>
-      Promise.all([queries.invalidateQueries({ queryKey: keyOf(connectors['connectors.status']) }), reloadTokens()]),
+    onSuccess: (status) => void queries.setQueriesData<unknown>({ queryKey: keyOf(connectors['connectors.status']) }, status),
   })
 }

@@ -9,8 +9,9 @@ import { Client } from '@modelcontextprotocol/sdk/client/index.js'
 import { StdioClientTransport } from '@modelcontextprotocol/sdk/client/stdio.js'
 import { StreamableHTTPClientTransport } from '@modelcontextprotocol/sdk/client/streamableHttp.js'
 import type { Transport } from '@modelcontextprotocol/sdk/shared/transport.js'
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { WebSocket } from 'ws'
+import { type ConnectorNode, connectorNode, ORIGIN } from '../kit/nodes/connector-node.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { settled, socialNode } from '../kit/nodes/social-node.ts'
 
@@ -125,31 +126,43 @@ it('“vivim mcp” answers a search over stdio, but refuses to save a snippet',
   await machine.done(['token', 'revoke', 'cli'])
 })
 
-it.each(['server-initialize', 'ping', 'tools-list', 'dns-rebinding-protection'])(
-  'passes the MCP conformance scenario %s',
-  async (scenario) => {
-    const { token } = await node.call('tokens.create', { name: scenario, scopes: ['write'] })
-    // The suite cannot send a token. This proxy adds one, and replaces only its own address in the headers.
-    const proxy = createServer((incoming, response) => {
-      const headers = { ...JSON.parse(JSON.stringify(incoming.headers).replaceAll(own, node.host)), ...bearer(token) }
-      incoming.pipe(
-        request(`${node.url}/mcp`, { method: incoming.method, headers }, (answer) =>
-          answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers)),
-        ),
-      )
-    })
-    await once(proxy.listen(0, '127.0.0.1'), 'listening')
-    onTestFinished(() => void proxy.close())
-    const own = `127.0.0.1:${(proxy.address() as AddressInfo).port}`
-    const suite = join(import.meta.dirname, '../../node_modules/@modelcontextprotocol/conformance/dist/index.js')
-    const { stdout } = await promisify(execFile)(process.execPath, [
-      suite,
-      'server',
-      '--url',
-      `http://${own}/mcp`,
-      '--scenario',
-      scenario,
-    ])
-    expect(stdout).toMatch(/Passed: ([1-9])\/\1, 0 failed/)
-  },
-)
+describe.each(['a pasted token', 'an OAuth grant'])('with %s, the server', (kind) => {
+  let world: ConnectorNode
+  let token: string
+  beforeAll(async () => {
+    world = await connectorNode()
+    token = kind.includes('OAuth')
+      ? (await world.signIn({ save: true })).access_token
+      : (await world.node.call('tokens.create', { name: 'suite', scopes: ['write'] })).token
+  })
+  afterAll(() => world[Symbol.asyncDispose]())
+
+  it.each(['server-initialize', 'ping', 'tools-list', 'dns-rebinding-protection'])(
+    'passes the MCP conformance scenario %s',
+    async (scenario) => {
+      // The suite cannot send a token. This proxy adds one, and replaces only its own address in the headers.
+      const proxy = createServer((incoming, response) => {
+        const sent = JSON.stringify(incoming.headers).replaceAll(`http://${own}`, ORIGIN).replaceAll(own, new URL(ORIGIN).host)
+        const headers = { ...JSON.parse(sent), ...bearer(token) }
+        incoming.pipe(
+          request(`${world.node.url}/mcp`, { method: incoming.method, headers }, (answer) =>
+            answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers)),
+          ),
+        )
+      })
+      await once(proxy.listen(0, '127.0.0.1'), 'listening')
+      onTestFinished(() => void proxy.close())
+      const own = `127.0.0.1:${(proxy.address() as AddressInfo).port}`
+      const suite = join(import.meta.dirname, '../../node_modules/@modelcontextprotocol/conformance/dist/index.js')
+      const { stdout } = await promisify(execFile)(process.execPath, [
+        suite,
+        'server',
+        '--url',
+        `http://${own}/mcp`,
+        '--scenario',
+        scenario,
+      ])
+      expect(stdout).toMatch(/Passed: ([1-9])\/\1, 0 failed/)
+    },
+  )
+})

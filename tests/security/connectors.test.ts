@@ -1,7 +1,5 @@
 /** Sign-in to `/mcp` by OAuth: the providers' apps as mocks, and everything that must be refused. */
 import { UnauthorizedError } from '@modelcontextprotocol/sdk/client/auth.js'
-import { Client } from '@modelcontextprotocol/sdk/client/index.js'
-import { StreamableHTTPClientTransport } from '@modelcontextprotocol/sdk/client/streamableHttp.js'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { ATTEMPTS_PER_MINUTE } from '../../node-core/assistants/connectors/authorization-server.ts'
 import { oauthPaths } from '../../node-core/assistants/connectors/paths.ts'
@@ -11,6 +9,7 @@ import { type ConnectorNode, connectorNode, ORIGIN, RESOURCE } from '../kit/node
 import { httpCaller, redeem, signUp } from '../kit/nodes/hosting.ts'
 import { signIn } from '../kit/nodes/plain-http.ts'
 import { clientDocuments } from '../kit/services/client-documents.ts'
+import { mockApp } from '../kit/services/mock-app.ts'
 import { plainDevice } from '../kit/sync/plain-device.ts'
 
 const clock = fakeClock(Date.now())
@@ -46,33 +45,11 @@ describe('an app on the SDK’s OAuth client', () => {
     ['ChatGPT (chatgpt.com)', clientDocuments.ChatGPT],
     ['Editor (127.0.0.1)', registered],
   ])('signs in as %s, recalls, refreshes, saves and drafts, and is refused after revocation', async (name, document) => {
-    const kept = {}
-    const keep = (key) => (value) => void Object.assign(kept, { [key]: value })
-    const authProvider = {
-      redirectUrl: document.redirect_uris[0],
-      clientMetadataUrl: document.client_id,
-      clientMetadata: document,
-      clientInformation: () => kept.client,
-      tokens: () => kept.tokens,
-      codeVerifier: () => kept.verifier,
-      saveClientInformation: keep('client'),
-      saveTokens: keep('tokens'),
-      saveCodeVerifier: keep('verifier'),
-      redirectToAuthorization: keep('url'),
-      invalidateCredentials: () => keep('tokens')(undefined),
-    }
-    const transport = () => new StreamableHTTPClientTransport(new URL(RESOURCE), { authProvider, fetch: world.viaProxy })
-    const client = new Client({ name: 'mock', version: '1' })
-    const tool = async (tool, input) => JSON.parse((await client.callTool({ name: tool, arguments: input })).content[0].text)
+    const { client, tool, tokens, signIn } = mockApp(document, RESOURCE, world.viaProxy)
     const family = await call('circles.create', { name: `Family of ${name}` })
-
     await call('connectors.open', {})
-    const first = transport()
-    await expect(client.connect(first)).rejects.toThrow(UnauthorizedError)
-    const back = await world.approve(kept.url, { save: true })
+    const back = await signIn((url) => world.approve(url, { save: true }))
     expect([back.origin + back.pathname, back.searchParams.get('iss')]).toEqual([document.redirect_uris[0], ORIGIN])
-    await first.finishAuth(back.searchParams.get('code'))
-    await client.connect(transport())
 
     const { tools } = await client.listTools()
     expect(tools.filter(({ title }) => !title)).toEqual([])
@@ -80,14 +57,14 @@ describe('an app on the SDK’s OAuth client', () => {
     expect(writing.map((one) => one.name)).toEqual(['save_snippet', 'draft_share'])
     expect((await tool('search', { query: 'heron' })).items).toMatchObject([{ text: expect.stringContaining('linker') }])
 
-    const before = kept.tokens
+    const before = tokens()
     clock.advance(16 * MINUTE)
     const messages = [
       { role: 'user', text: 'How long does rye rise?' },
       { role: 'assistant', text: 'About twelve hours.' },
     ]
     const { conversation } = await tool('save_snippet', { messages })
-    expect(kept.tokens.refresh_token).not.toBe(before.refresh_token)
+    expect(tokens().refresh_token).not.toBe(before.refresh_token)
     expect(await call('conversations.get', { conversation })).toMatchObject({
       title: messages[0].text,
       extra: { retoldBy: name },

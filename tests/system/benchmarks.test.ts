@@ -23,6 +23,7 @@ const setups: Record<string, { size?: number; args?: string[]; needs?: Requireme
   'capture': { needs: ['chromium'] },
   'chat-catch-up': { size: 200 },
   'cluster': { programs: postgresPrograms },
+  'connector': { size: 3 },
   'conversation': { size: 1000 },
   'day': { size: 100, needs: ['chromium', 'mail', 'network'] },
   'desktop-start': { size: LIBRARY, args: ['--import', '20000'], needs: ['desktop'] },

@@ -18,6 +18,30 @@ const textOf = async (conversation: string) => {
   return items.map(({ role, parts }) => ({ role, parts }))
 }
 
+describe('a chat that an assistant retold', () => {
+  const save = (...texts: string[]) =>
+    store.call('library.save-retold', {
+      retoldBy: 'Claude',
+      messages: texts.map((text, at) => ({ role: at % 2 ? 'assistant' : 'user', text })),
+    })
+
+  it('keeps its order and its mark after a rebuild', async () => {
+    const texts = Array.from({ length: 12 }, (_, at) => `Line ${at}`)
+    const { id: conversation } = await save(...texts)
+    await store.rebuild()
+    expect((await textOf(conversation)).map(({ parts }) => parts[0].text)).toEqual([expect.stringContaining('Retold'), ...texts])
+    expect(await store.call('conversations.get', { conversation })).toMatchObject({ extra: { retoldBy: 'Claude' }, imports: [] })
+    const { items } = await store.call('conversations.units', { conversation })
+    expect(new Set(items.map(({ writtenBy }) => writtenBy))).toEqual(new Set(['model']))
+  })
+
+  it('is refused only above the length of a snippet, in any script', async () => {
+    const full = Array.from({ length: 200 }, () => '語'.repeat(MAX_SNIPPET_LENGTH / 200))
+    expect(await save(...full)).toMatchObject({ messages: 201 })
+    await expect(save('x'.repeat(MAX_SNIPPET_LENGTH), 'x')).rejects.toMatchObject({ code: 'too-large' })
+  })
+})
+
 describe('a text snippet that the user saves to the library', () => {
   it('is stored as a one-message conversation that can be searched, tagged, listed and deleted', async () => {
     const text = 'The shuttle needs **new bobbins** before Friday.\n'

@@ -31,7 +31,7 @@ export async function publicWeb(internet: Internet, domains: Record<string, Host
     ...['openssl', 'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-subj', '/CN=test'],
     ...[
       '-addext',
-      'subjectAltName=DNS:ca.test,DNS:social.test,DNS:proxy.test,DNS:login.tailscale.com,DNS:*.tail0000.ts.net,DNS:*.trycloudflare.com',
+      'subjectAltName=DNS:ca.test,DNS:social.test,DNS:proxy.test,DNS:login.tailscale.com,DNS:*.tail0000.ts.net,DNS:*.trycloudflare.com,DNS:claude.ai,DNS:chatgpt.com',
       '-keyout',
       key,
       '-out',

@@ -4,6 +4,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import type { TestContext } from 'vitest'
+import type { Host } from '../network/internet.ts'
 import { newMachine } from '../nodes/machine.ts'
 import { type ProcessNode, userOn } from '../nodes/process-node.ts'
 import { findProgram } from '../programs.ts'
@@ -84,20 +85,29 @@ export async function agentUser(handle: string): Promise<ProcessNode> {
 interface Place {
   machine: { folder: string }
   cwd?: string
+  /** A host of a test's internet, with its certificate authorities, instead of an empty namespace. */
+  host?: Pick<Host, 'place'>
 }
 
+function isolated({ machine: { folder }, host }: Place, line: readonly string[]): string[] {
+  const clean = ['env', '-i', ...variables, `HOME=${join(folder, 'home')}`, `TMPDIR=${join(folder, 'tmp')}`]
+  return host
+    ? host.place([...clean, 'NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt', 'BROWSER=true', ...line])
+    : ['unshare', '--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh', ...clean, ...line]
+}
+const pathOf = (program: Program): string => findProgram(commands[program][0]) ?? ''
+
+/** The command line for a program's work that needs no model. */
+export const agentLine = (place: Place, program: Program, ...args: string[]): string[] =>
+  isolated(place, [pathOf(program), ...args])
+
 /** Runs a program in the machine's folder or in `cwd`, and returns the requests that the model got. `answer` is the mock model's script. */
-export async function runAgent(
-  { machine: { folder }, cwd = folder }: Place,
-  program: Program,
-  answer: string,
-  ...args: string[]
-) {
-  const log = join(folder, 'requests.json')
-  const own = [`HOME=${join(folder, 'home')}`, `TMPDIR=${join(folder, 'tmp')}`]
+export async function runAgent(place: Place, program: Program, answer: string, ...args: string[]) {
+  const { machine, cwd = machine.folder } = place
+  const log = join(machine.folder, 'requests.json')
   const model = [process.execPath, join(import.meta.dirname, 'mock-model.child.ts'), log, answer]
-  const isolated = ['--net', 'sh', '-c', 'ip link set lo up && exec env -i "$@"', 'sh', ...variables, ...own]
-  await promisify(execFile)('unshare', [...isolated, ...model, findProgram(commands[program][0]) ?? '', ...args], { cwd })
+  const [command = '', ...words] = isolated(place, [...model, pathOf(program), ...args])
+  await promisify(execFile)(command, words, { cwd })
   return JSON.parse(await readFile(log, 'utf8'))
 }
 

@@ -23,6 +23,15 @@ export const clientDocuments = {
     token_endpoint_auth_signing_alg: 'RS256',
     jwks_uri: 'https://chatgpt.com/oauth/jwks.json',
   },
+  'Codex': {
+    ...common,
+    client_id: 'https://chatgpt.com/oauth/codex/client.json',
+    client_name: 'Codex',
+    application_type: 'native',
+    redirect_uris: ['http://127.0.0.1/callback', 'http://localhost/callback'],
+    token_endpoint_auth_method: 'none',
+    token_endpoint_auth_methods_supported: ['none'],
+  },
   'Claude Code': {
     ...common,
     client_id: 'https://claude.ai/oauth/claude-code-client-metadata',

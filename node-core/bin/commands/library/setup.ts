@@ -187,6 +187,7 @@ async function setUpAll(context: Context, choices: Choices): Promise<ExitCode> {
     if (unwritten.length > 0) terminal.print(BY_HAND)
     for (const problem of problems) terminal.print(`${terminal.bold('!!')}  ${oneLine(problem)}`)
     if (added.length > 0) terminal.say(`Added to ${added.map(nameOf).join(', ')}. Restart them. “vivim setup --undo” removes it.`)
+    terminal.say('Claude’s and ChatGPT’s own apps can connect too: “vivim setup connector”.')
     if (isNew) terminal.say('Write down your recovery phrase: “vivim account phrase” shows it.')
   }
   sayNextSteps(context, added, notes)
@@ -211,6 +212,7 @@ export const setupCommand = command({
     ['setup codex', 'only adds VIVIM to Codex'],
     ['setup codex --reads sessions', 'keeps your web chats from it'],
     ['setup --at-login', 'only installs the service; with --yes, after the rest'],
+    ['setup connector', 'connects Claude’s or ChatGPT’s own app instead'],
     ['setup --undo', 'removes everything but your library'],
   ],
   more: `PROGRAM is one of ${setupTargets.join(', ')}. “command” installs only the vivim command. Exit code 3: something was left out.`,

@@ -12,7 +12,7 @@ import { useTokens } from '../../../queries/tokens.ts'
 import { useWebAddressDialog } from '../../network/web-address/use-dialog.tsx'
 import { TokenEntry } from '../devices/tokens.tsx'
 import css from './connect.module.css'
-import { Steps } from './steps.tsx'
+import { Steps, takeLostFocus } from './steps.tsx'
 
 /** Lets the providers' own apps sign in to MCP. */
 export default function ConnectSection() {
@@ -32,7 +32,7 @@ export default function ConnectSection() {
             </Notice>
           )}
           {address.url ? (
-            <Start status={status} url={address.url} readers={address.readers} />
+            <Start key={String(status.on)} status={status} url={address.url} readers={address.readers} />
           ) : (
             <Actions>{button(text('address.get'), 'primary')}</Actions>
           )}
@@ -53,6 +53,8 @@ export default function ConnectSection() {
 function Start({ status, url, readers }: { status: ConnectorStatus; url: string } & Pick<ConnectorAddress, 'readers'>) {
   const text = useText()
   const open = useChangeConnectors('connectors.open')
+  const [hasWaited, setWaited] = useState(false)
+  if (status.openUntil !== null && !hasWaited) setWaited(true)
   /** The connections from before the approval. A new one proves that the app has finished. */
   const [earlier, setEarlier] = useState<readonly string[]>()
   if (status.openUntil !== null)
@@ -60,8 +62,8 @@ function Start({ status, url, readers }: { status: ConnectorStatus; url: string 
   const added = earlier && status.connections.find(({ id }) => !earlier.includes(id))
   return (
     <>
-      <div role="status" className={css.outcome}>
-        {(earlier || open.isSuccess) && (
+      <div role="status" className={css.outcome} tabIndex={-1} ref={hasWaited ? takeLostFocus : undefined}>
+        {hasWaited && (
           <Notice>
             <p>{added ? text('connect.done', { name: added.name }) : text(earlier ? 'connect.approved' : 'connect.over')}</p>
           </Notice>
@@ -78,7 +80,7 @@ function Start({ status, url, readers }: { status: ConnectorStatus; url: string 
           disabled={open.isPending}
           onClick={() => open.mutate({}, { onSuccess: () => setEarlier(undefined) })}
         >
-          {text('connect.start')}
+          {text(status.connections.length > 0 ? 'connect.another' : 'connect.start')}
         </Button>
       </Actions>
       {open.error && <ErrorNotice error={open.error} />}

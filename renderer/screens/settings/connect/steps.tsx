@@ -20,6 +20,11 @@ const digitsIn = (typed: string): string =>
     .replace(/[٠-٩۰-۹]/g, (digit) => String(digit.charCodeAt(0) % 16))
     .replace(/\D/g, '')
 
+/** Each stage removes the button that had the focus. */
+export function takeLostFocus(element: HTMLElement | null): void {
+  if (document.activeElement === document.body) element?.focus()
+}
+
 /** What to do during the ten minutes: add the address in the app, and enter the number that its page shows. */
 export function Steps({ url, until, approved }: { url: string; until: number; approved(): void }) {
   const text = useText()
@@ -33,7 +38,7 @@ export function Steps({ url, until, approved }: { url: string; until: number; ap
   }
   return (
     <>
-      <ol className={css.list}>
+      <ol className={css.list} tabIndex={-1} ref={takeLostFocus}>
         <li>
           <p>{text('connect.step.add')}</p>
           <div className={css.row}>
