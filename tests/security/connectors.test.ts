@@ -48,14 +48,16 @@ describe('an app on the SDK’s OAuth client', () => {
     const { client, tool, tokens, signIn } = mockApp(document, RESOURCE, world.viaProxy)
     const family = await call('circles.create', { name: `Family of ${name}` })
     await call('connectors.open', {})
-    const back = await signIn((url) => world.approve(url, { save: true }))
+    const back = await signIn((url) => world.approve(url, { save: true, reads: 'all' }))
     expect([back.origin + back.pathname, back.searchParams.get('iss')]).toEqual([document.redirect_uris[0], ORIGIN])
 
     const { tools } = await client.listTools()
     expect(tools.filter(({ title }) => !title)).toEqual([])
     const writing = tools.filter(({ annotations }) => !annotations.readOnlyHint)
     expect(writing.map((one) => one.name)).toEqual(['save_snippet', 'draft_share'])
-    expect((await tool('search', { query: 'heron' })).items).toMatchObject([{ text: expect.stringContaining('linker') }])
+    expect((await tool('search', { query: 'heron' })).items).toContainEqual(
+      expect.objectContaining({ text: expect.stringContaining('linker') }),
+    )
 
     const before = tokens()
     clock.advance(16 * MINUTE)
@@ -81,7 +83,7 @@ describe('an app on the SDK’s OAuth client', () => {
     expect((await call('assistant.activity', {})).items).toContainEqual(expect.objectContaining({ client: name, subject: draft }))
 
     const [grant] = (await call('tokens.list', {})).items
-    expect(grant).toMatchObject({ name, scopes: ['read', 'write'], reads: 'sessions', connector: { resource: RESOURCE } })
+    expect(grant).toMatchObject({ name, scopes: ['read', 'write'], reads: 'all', connector: { resource: RESOURCE } })
     expect(Object.keys(grant)).not.toContain('grant')
     await call('tokens.revoke', { token: grant.id })
     await expect(tool('search', { query: 'heron' })).rejects.toThrow(UnauthorizedError)
@@ -338,6 +340,23 @@ describe('a grant', () => {
     const { access_token } = await world.redeem(await world.approve(world.authorizeUrl({ scope: 'read write share admin' })))
     expect(await (await world.callTool(access_token)).text()).toMatch(/^(?!.*diary).*linker/)
     expect((await (await world.callTool(access_token, 'save_snippet', { text: 'x' })).json()).result.isError).toBe(true)
+  })
+
+  it('that reads only sessions can draft what it saved, which stays closed to coding agents', async () => {
+    const [own, other] = [await world.signIn({ save: true }), await world.signIn({ save: true })]
+    async function tool({ access_token }, name: string, input: object) {
+      const { result } = await (await world.callTool(access_token, name, input)).json()
+      return result.isError ? 'refused' : JSON.parse(result.content[0].text)
+    }
+    const { conversation } = await tool(own, 'save_snippet', { messages: [{ role: 'user', text: 'A stork for grandma' }] })
+    const search = { name: 'agent', reads: 'sessions', tool: 'search', input: { query: 'stork' } }
+    expect(await call('assistant.call', search)).toMatchObject({ items: [] })
+    const diary = (await call('library.capture', { text: 'Another page of my diary' })).id
+    expect(await tool(own, 'draft_share', { items: [conversation, diary] })).toBe('refused')
+    expect(await tool(other, 'draft_share', { items: [conversation] })).toBe('refused')
+    expect(await tool(own, 'draft_share', { items: [conversation] })).toHaveProperty('draft')
+    await call('projects.set-private', { conversations: [conversation], private: true })
+    expect(await tool(own, 'draft_share', { items: [conversation] })).toBe('refused')
   })
 
   it('ends when the phone that approved it is revoked', async () => {

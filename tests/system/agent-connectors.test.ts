@@ -184,7 +184,9 @@ it('lets the real Claude Code and Codex sign in, recall, refresh and save, and r
     const { credentials, flags } = agents[program]
     await world.start()
     // Claude Code signs in only at a terminal.
-    const line = agentLine(place, program, 'mcp', 'login', 'vivim').map(shellWord).join(' ')
+    const line = agentLine(place, program, 'mcp', 'login', 'vivim')
+      .map((word) => shellWord(word, 'linux'))
+      .join(' ')
     const child = spawn('script', ['-qefc', `stty cols 2000; exec ${line}`, '/dev/null'], {
       cwd: machine.folder,
       timeout: 200_000,

@@ -1,6 +1,7 @@
 /** Access for AI assistants: runs and logs MCP tool calls, and serves streamable HTTP at `/mcp`. */
 
 import type { FastifyReply, FastifyRequest } from 'fastify'
+import { LRUCache } from 'lru-cache'
 import type { Tokens } from '../../account/tokens/index.ts'
 import { createCache } from '../../base/cache/index.ts'
 import type { ContextWith, Feature } from '../../base/feature.ts'
@@ -12,6 +13,7 @@ import { decoded, type Handler } from '../../contract/method.ts'
 import { type Limits, readWithin, type ScopeOf } from '../../contract/scope.ts'
 import { type Library, openPath, scoped } from '../../library/conversations/index.ts'
 import { type Groups, isSession } from '../../library/projects/index.ts'
+import { entryLimit } from '../../util/lru-limit.ts'
 import { type Connectors, MCP_PATH } from '../connectors/index.ts'
 import type { ApiCall, CatchUp } from '../host.ts'
 import { withSwitchedCircles } from './circles.ts'
@@ -20,6 +22,7 @@ import type { SessionReads } from './session-tools.ts'
 import { isSharedTool, refusalOf, type ToolName, toolDefinitions } from './tool-definitions.ts'
 import { createTools, type ToolDeps } from './tools.ts'
 import { createTranscriptCache } from './transcript.ts'
+import type { ConnectorSaves } from './writing-tools.ts'
 
 interface AssistantDeps {
   tokens: Pick<Tokens, 'verify'>
@@ -62,7 +65,14 @@ export function createAssistant(
   })
 
   const transcripts = createTranscriptCache()
-  const depsOf = (account: Did, limits: Limits): ToolDeps => ({
+  const recentSaves = new LRUCache<string, true>(entryLimit(1000))
+  const savesOf = (account: Did, grant: string): ConnectorSaves => ({
+    add: (conversation) => void recentSaves.set(`${grant}/${conversation}`, true),
+    has: (conversation) => recentSaves.has(`${grant}/${conversation}`),
+    call: apiOf(account, {}),
+  })
+  const depsOf = (account: Did, limits: Limits, grant: string | undefined): ToolDeps => ({
+    connectorSaves: grant ? savesOf(account, grant) : undefined,
     call: apiOf(account, limits),
     openPath: (conversation, through) =>
       openPath(library, scoped(context.accountOf, { account, scope: scopeOf(account, limits) }), conversation, through),
@@ -72,7 +82,13 @@ export function createAssistant(
     now: () => context.clock.now(),
   })
 
-  async function run(account: Did, given: Access, tool: ToolName, input: Record<string, unknown>): Promise<ToolResult> {
+  async function run(
+    account: Did,
+    given: Access,
+    tool: ToolName,
+    input: Record<string, unknown>,
+    grant?: string,
+  ): Promise<ToolResult> {
     const log = (subject: unknown, error: string | null, read: string[] = []): Promise<void> => {
       const id = toBase32(context.random(16))
       const entry = {
@@ -94,7 +110,7 @@ export function createAssistant(
       if (!parsed.success) throw new VivimError('bad-request', 'The input does not match the tool’s schema.')
       const isCurrent = isSharedTool(tool) || toolDefinitions[tool].scope !== 'read' || (await catchUp(account))
       // The cast is safe: the schema and the tool were looked up by the same name.
-      const work = () => createTools(depsOf(account, access), access)[tool](parsed.data as never)
+      const work = () => createTools(depsOf(account, access, grant), access)[tool](parsed.data as never)
       const result = await (toolDefinitions[tool].scope === 'read' ? readWithin(scopeOf(account, access), work) : work())
       await log(input.query ?? input.path ?? result.conversation ?? result.draft ?? input.post, null, conversationsReadIn(result))
       return isCurrent ? result : { ...result, notCurrent: NOT_CURRENT }
@@ -157,7 +173,7 @@ export function createAssistant(
         ])
         const { circles } = await withSwitchedCircles(apiOf(account, token), token)
         const server = createMcpServer(context.config.version, token.scopes, !!circles?.length, (tool, input) =>
-          run(account, token, tool, input),
+          run(account, token, tool, input, token.connector && token.id),
         )
         const transport = new Transport({ enableJsonResponse: true })
         await server.connect(transport)

@@ -15,7 +15,7 @@ import { createSessionTools, type SessionReads } from './session-tools.ts'
 import { createSharedTools } from './shared-tools.ts'
 import type { ToolInput } from './tool-definitions.ts'
 import { shortened, type TranscriptCache, transcriptOf } from './transcript.ts'
-import { createWritingTools } from './writing-tools.ts'
+import { type ConnectorSaves, createWritingTools } from './writing-tools.ts'
 
 /** `call`, `caller` and `openPath` have the assistant's scope. */
 export interface ToolDeps {
@@ -24,6 +24,8 @@ export interface ToolDeps {
   sessions: SessionReads
   caller: ScopedCall
   transcripts: TranscriptCache
+  /** Only for an app that signed in by OAuth. */
+  connectorSaves: ConnectorSaves | undefined
   now(): number
 }
 
@@ -126,7 +128,7 @@ export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: st
 
   return {
     ...createSharedTools(call, access),
-    ...createWritingTools(call, access),
+    ...createWritingTools(deps, access),
 
     async search({ query, conversation: within, limit, cursor, ...given }) {
       const page = await call('search.find', {

@@ -7,8 +7,21 @@ import { postIdOf, type Tools } from './results.ts'
 
 const folded = (name: string): string => name.normalize('NFKC').toLowerCase()
 
+/**
+ * What a connector saves is a web chat, which must not become open to the assistants that read only coding sessions. That can
+ * close it to the connector too, so it may draft a share of what it has recently saved without being able to read it.
+ */
+export interface ConnectorSaves {
+  add(conversation: string): void
+  has(conversation: string): boolean
+  /** Reads everything that is not private. */
+  call: ApiCall
+}
+
+const conversationOf = (item: string): string => item.split('-', 1)[0] ?? ''
+
 export function createWritingTools(
-  call: ApiCall,
+  { call, connectorSaves: saves }: { call: ApiCall; connectorSaves: ConnectorSaves | undefined },
   access: Access & { folder?: string | undefined },
 ): Pick<Tools, 'draft_share' | 'save_snippet'> {
   /** Undefined unless exactly one circle has the name. The assistant is not told, so it cannot find out the circles' names. */
@@ -23,16 +36,21 @@ export function createWritingTools(
   return {
     async save_snippet({ messages, text, title }) {
       // The tag and `withSessions` keep the snippet within this assistant's limits, so that it can find and share it.
-      const placing = { title, tags: access.tags.slice(0, 1), withSessions: access.reads === 'sessions', folder: access.folder }
-      if (text && !messages) return { conversation: (await call('library.capture', { text, ...placing })).id }
-      if (text || !messages) throw new VivimError('bad-request', 'Give either messages or text.')
-      return { conversation: (await call('library.save-retold', { messages, retoldBy: access.name, ...placing })).id }
+      const withSessions = access.reads === 'sessions' && !saves
+      const placing = { title, tags: access.tags.slice(0, 1), withSessions, folder: access.folder }
+      if (!text === !messages) throw new VivimError('bad-request', 'Give either messages or text.')
+      const { id } = await (messages
+        ? call('library.save-retold', { messages, retoldBy: access.name, ...placing })
+        : call('library.capture', { text: text ?? '', ...placing }))
+      saves?.add(id)
+      return { conversation: id }
     },
 
     async draft_share({ items, comment, circle: name }) {
       const circle = name && (await circleNamed(name))
       const audience = circle ? { policy: { circles: [circle] } } : {}
-      const { id } = await call('shares.create', { items, comment, ...audience, unchecked: [], draft: true })
+      const caller = saves && items.every((item) => saves.has(conversationOf(item))) ? saves.call : call
+      const { id } = await caller('shares.create', { items, comment, ...audience, unchecked: [], draft: true })
       return { draft: postIdOf(id), status: ownText`Not sent. Ask the user to review the draft among their shares in VIVIM.` }
     },
   }
