@@ -46,7 +46,7 @@ it('says that an app is connected only once it has used its code', async () => {
   await screen.findByText(/^Claude \(claude.ai\) is connected/)
   expect((await world.node.call('tokens.list', {})).items).toMatchObject([{ reads: 'all', scopes: ['read'] }])
   await press('Turn off')
-  await press('Turn off', within(await screen.findByRole('dialog')))
+  await press('Turn off', within(await screen.findByRole('alertdialog')))
   await waitFor(() => expect(screen.queryByText('Connected apps')).toBeNull())
   expect(screen.queryByText(/^Approved. Go back/)).toBeNull()
   expect((await world.node.call('tokens.list', {})).items).toEqual([])

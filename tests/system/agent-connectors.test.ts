@@ -195,7 +195,7 @@ it('lets the real Claude Code and Codex sign in, recall, refresh and save, and r
     let output = ''
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (output += text))
     await eventually(() => output).toMatch(/oauth\/authorize\S+\s/)
-    const address = /https:\S+oauth\/authorize[\w%&=+.?*~-]+/.exec(output)?.[0] ?? ''
+    const address = /https:\/\/[\w.]+\/oauth\/authorize[!-~]+/.exec(output)?.[0] ?? ''
     await world.allow(await world.openPage(address), 'A program on the device')
     expect((await ended)[0], output).toBe(0)
     const [grant] = (await ada.call('tokens.list', {})).items
