@@ -56,8 +56,11 @@ export function createFactsCache(context: ContextWith<'clock' | 'scheduler' | 's
     limits: () => ({ items: 400_000, bytes: 512 * 1024 * 1024 }),
   })
   const inTurn = createLocks()
-  /** By account and row: the outdated rows that a sweep has kept, with the version at which it last checked them. */
-  const outdated = new Map<number, Map<string, Pick<Row, 'id' | 'held'> & { key: string; checkedAt: number }>>()
+  /**
+   * By account and stamp: the content that rows came from, and the version at which a sweep last found it intact. This spares a sweep
+   * decrypting the turns of a long session.
+   */
+  const extents = new Map<number, Map<number, Pick<Row, 'id' | 'held'> & { checkedAt?: number }>>()
 
   const heldBy = (account: number, id: number, upTo?: number): Promise<Held> => visibleExtent(context.reader, account, id, upTo)
 
@@ -67,26 +70,28 @@ export function createFactsCache(context: ContextWith<'clock' | 'scheduler' | 's
     const current = new Map(
       (await context.reader.all<Versioned>(sql, [account, states.shown])).map((row) => [row.id % IDS, stampOf(row)]),
     )
-    const before = outdated.get(account)
+    const before = extents.get(account)
     const kept: NonNullable<typeof before> = new Map()
     for (let cursor: string | undefined, more = true; more; ) {
       const page = await cache.scan(did, { cursor, limit: ROWS_PER_STEP })
-      for (const { sort, cursor: name, open } of page.rows) {
+      for (const { sort, open } of page.rows) {
         const now = current.get(sort % IDS)
-        if (now === sort) continue
-        const seen = before?.get(name)
-        const row = seen ? undefined : open()
-        const stale =
-          seen ?? (row && { id: row.id, held: row.held, key: keyOf(row.id, parts.find((part) => row[part]) ?? 'facts') })
-        if (!stale) continue
-        const { id, held, key } = stale
-        const hasOnlyGrown = now && held && (seen?.checkedAt === now || (await heldBy(account, id, held.last)).sum === held.sum)
-        if (hasOnlyGrown) kept.set(name, { id, held, key, checkedAt: now })
-        else await cache.delete(did, key)
+        const seen = kept.get(sort) ?? before?.get(sort)
+        if (now === sort) {
+          if (seen) kept.set(sort, seen)
+          continue
+        }
+        const { id = 0, held } = seen ?? open() ?? {}
+        if (now && held && (seen?.checkedAt === now || (await heldBy(account, id, held.last)).sum === held.sum)) {
+          kept.set(sort, { id, held, checkedAt: now })
+          continue
+        }
+        const row = open()
+        if (row) await cache.delete(did, keyOf(row.id, parts.find((part) => row[part]) ?? 'facts'))
       }
       ;[cursor, more] = [page.rows.at(-1)?.cursor, page.more]
     }
-    outdated.set(account, kept)
+    extents.set(account, kept)
   }
   const sweep = (account: AccountRef): void => tasks.soon(account.did, SWEEP_DELAY_MS, () => eraseStale(account))
 
@@ -110,6 +115,7 @@ export function createFactsCache(context: ContextWith<'clock' | 'scheduler' | 's
           ...(held && { held }),
           [part]: made[part],
         })
+    if (held) extents.set(account.id, (extents.get(account.id) ?? new Map()).set(stampOf({ id, version }), { id, held }))
     // It may have been deleted while it was read.
     const sql = 'SELECT id FROM conversation WHERE account = ? AND id = ? AND version = ? AND state = ?'
     if (!(await context.reader.get(sql, [account.id, id, version, states.shown]))) sweep(account)
