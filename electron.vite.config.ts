@@ -2,8 +2,8 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import react from '@vitejs/plugin-react'
 import { defineConfig } from 'electron-vite'
-import { pack } from './renderer/messages/packed.ts'
 import { natives } from './resources/package/product.mjs'
+import { splitMessages } from './resources/scripts/split-messages.mjs'
 import { withoutNodeCrypto } from './resources/scripts/without-node-crypto.mjs'
 
 const root = import.meta.dirname
@@ -68,22 +68,6 @@ const withoutFilePatterns = {
       : undefined,
 }
 
-/** A catalogue is a quarter of the first screen's script. */
-const packedMessages = {
-  name: 'packed-messages',
-  apply: 'build' as const,
-  enforce: 'pre' as const,
-  load(id: string): string | undefined {
-    const language = /\/renderer\/messages\/(\w+)\/index\.ts$/.exec(id)?.[1]
-    if (!language) return undefined
-    const folder = join(root, 'renderer/messages', language)
-    const own = readdirSync(folder).filter((name) => name.endsWith('.json'))
-    const files = [join(root, `node-core/view/messages/${language}.json`), ...own.sort().map((name) => join(folder, name))]
-    const messages = Object.assign({}, ...files.map((file) => JSON.parse(readFileSync(file, 'utf8'))))
-    return `import { unpack } from '../packed.ts'\nexport default unpack(...${JSON.stringify(pack(messages))})`
-  },
-}
-
 // `npm run build` puts all of it into one folder; see resources/scripts/bundle.mjs for the node itself.
 export default defineConfig({
   main: {
@@ -118,7 +102,7 @@ export default defineConfig({
       withoutApiDocs,
       withoutJsonSchema,
       withoutFilePatterns,
-      packedMessages,
+      splitMessages,
       react(),
       smallestFonts,
       liveArtifactPage,

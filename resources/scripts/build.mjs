@@ -21,6 +21,7 @@ const tools = [
   'scripts/bundle.mjs',
   'scripts/bundle-chunks.mjs',
   'scripts/bundle-worker.mjs',
+  'scripts/split-messages.mjs',
   'scripts/bundle-extension.mjs',
   'package/product.mjs',
   'site/addresses.mjs',

@@ -1,5 +1,5 @@
 import { Folder, Lock, Star } from 'lucide-react'
-import { lazy, Suspense } from 'react'
+import { lazy, Suspense, useState } from 'react'
 import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
 import { projects as projectMethods } from '../../../../node-core/contract/api/library/projects.ts'
@@ -7,6 +7,7 @@ import { MINUTE } from '../../../../node-core/contract/durations.ts'
 import { isAgentSession } from '../../../../node-core/contract/library/agent-sources.ts'
 import { useNow } from '../../../app/clock.tsx'
 import { useText } from '../../../app/language/language.tsx'
+import { usePreload } from '../../../app/preload.ts'
 import { DotSeparated } from '../../../components/dotted.tsx'
 import { formatWhen } from '../../../components/format/day.ts'
 import { sourceName } from '../../../components/format/source-name.ts'
@@ -52,6 +53,8 @@ export function Home() {
     [read, news, projects].every(({ data, error }) => data || error) &&
       [starred, sessions].every(({ items, error }) => items || error),
   )
+  const [isSettled, setSettled] = useState(false)
+  usePreload(async () => setSettled(true), 0)
   if (!isReady) return null
   const names = new Map(distinctNames(projects.data ?? [], text))
   const unread = news.data?.items ?? []
@@ -69,8 +72,8 @@ export function Home() {
         <div>
           <Suspense>{questions.length > 0 && <PrivateQuestions />}</Suspense>
           <Suspense>
-            <FromFriends />
-            <WaitingDrafts />
+            {isSettled && <FromFriends />}
+            {isSettled && <WaitingDrafts />}
           </Suspense>
           <Suspense>{projects.data?.some(({ rule }) => rule === 'offer') && <OfferedSessions />}</Suspense>
           <AgentsWork now={now} unread={new Set(unread.map(({ conversation }) => conversation))} names={names} />
