@@ -72,3 +72,16 @@ it('shows a friend’s post beside a conversation on its subject, and that conve
   await shows(subjects.feeding)
   await shows('Flat bread', await screen.findByRole('list', { name: 'Related' }))
 })
+
+it.each([
+  ['project', 'kitchen', 'New kitchen'],
+  ['circle', 'club', 'Book club'],
+])('opens a %s from Ctrl K by any word of its name', async (_, typed, name) => {
+  await node.call('projects.create', { name: 'New kitchen' })
+  await node.call('circles.create', { name: 'Book club' })
+  await openApp(node, '/notes')
+  await user.keyboard('{Control>}k{/Control}')
+  await fill(screen.findByRole('combobox', { name: 'Search or type a command' }), typed)
+  await user.click(await screen.findByRole('option', { name: new RegExp(`^${name}`) }))
+  await screen.findByRole('heading', { level: 1, name })
+})

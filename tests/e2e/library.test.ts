@@ -197,7 +197,7 @@ describe('the library', () => {
 
   it('passes the axe accessibility checks', async () => {
     const page = await open()
-    await page.getByText('Starred passages').waitFor()
+    await page.locator('[data-home]').waitFor()
     expect(await axeFindings(page)).toEqual([])
     await page.getByRole('button', { name: 'Filter', exact: true }).click()
     await page

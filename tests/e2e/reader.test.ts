@@ -148,12 +148,10 @@ describe('the conversation reader', () => {
   it('passes the axe accessibility checks with the outline panel open and a content block selected', async () => {
     await open('bread')
     await withText('Rye takes more').waitFor()
-    await button('Outline and notes').click()
     await page.getByRole('tab', { name: 'Outline' }).waitFor()
     await withText('Rye takes more').hover()
     await withText('Rye takes more').getByRole('checkbox', { name: 'Select part' }).click()
     expect(await axeFindings(page)).toEqual([])
-    await button('Outline and notes').click()
   })
 })
 
@@ -199,7 +197,6 @@ describe('navigation in the conversation reader', () => {
 
   it('highlights the visible question in the outline, and jumps to a question that is clicked there', async () => {
     await open('long')
-    await button('Outline and notes').click()
     const outline = page.getByRole('tabpanel', { name: 'Outline' })
     await eventually(() => outline.locator('[aria-current]').textContent(), 'Question 0')
     await scrollTo(0.5)
@@ -210,7 +207,6 @@ describe('navigation in the conversation reader', () => {
     await outline.getByRole('button', { name: chosen, exact: true }).click()
     await eventually(async () => (await focusedText()).includes(chosen), true)
     await eventually(() => outline.locator('[aria-current]').textContent(), chosen)
-    await button('Outline and notes').click()
   })
 
   it('keeps the header’s height unchanged while the content at a new scroll position is loading', async () => {

@@ -1,6 +1,7 @@
 /** Actions on a conversation. The sample contains everything that the reader can show. */
 
 import type { Page } from 'playwright-core'
+import { showOutline } from '../kit/browser/outline.ts'
 import { focusRow } from '../kit/browser/phone.ts'
 import { at, type Scene, talk } from './scene.ts'
 
@@ -20,7 +21,7 @@ export const sampleScenes: readonly Scene[] = [
   sampled('reader-tools', 'Why does my loop skip items?', () => Promise.resolve()),
   sampled('reader-formula', 'How long until savings double?', () => Promise.resolve()),
   sampled('reader-notes', lisbon, async (page) => {
-    await page.getByRole('button', { name: 'Outline and notes' }).click()
+    await showOutline(page)
     await page.getByRole('tab', { name: /^Notes/ }).click()
   }),
   sampled('reader-selected', lisbon, async (page) => {
@@ -86,7 +87,7 @@ export const sampleScenes: readonly Scene[] = [
     await page.getByText('Not found').waitFor()
   }),
   sampled('reader-outline', lisbon, async (page) => {
-    await page.getByRole('button', { name: 'Outline and notes' }).click()
+    await showOutline(page)
     await page.getByRole('tab', { name: 'Outline' }).click()
   }),
   sampled('reader-note', lisbon, async (page) => {

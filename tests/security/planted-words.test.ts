@@ -333,12 +333,7 @@ async function usedByAPerson(page: Page, link: string): Promise<void> {
   await written()
   await page.keyboard.press('Escape')
   await page.getByRole('navigation').getByRole('link', { name: 'Library' }).click()
-  await page
-    .getByRole('main')
-    .getByRole('searchbox')
-    .or(page.getByRole('main').getByRole('combobox'))
-    .first()
-    .fill(word('edited-title'))
+  await page.getByRole('searchbox', { name: 'Filter by title' }).fill(word('edited-title'))
   await page.locator('[data-conversation]', { hasText: word('edited-title') }).click()
   await page.locator('[data-unit]').first().waitFor()
   await written()

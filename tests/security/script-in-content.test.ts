@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
 import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { showOutline } from '../kit/browser/outline.ts'
 import { pushRoute } from '../kit/browser/push-route.ts'
 import { hostileFormats, hostileLine, hostileText, writeHostileExport } from '../kit/exports/hostile.ts'
 import { zipOf } from '../kit/exports/zip.ts'
@@ -246,7 +247,7 @@ it('runs no script from imported content, notes or tags in the conversation view
   await page.goto(`${node.origin}/c/${id}`)
   const article = page.getByRole('article').first()
   await article.waitFor()
-  await page.getByRole('button', { name: 'Outline and notes' }).click()
+  await showOutline(page)
   await page.getByRole('tab', { name: 'Outline' }).click()
   await page.getByRole('tab', { name: /^Notes/ }).click()
   await page.getByRole('tabpanel').getByText('onerror=').first().waitFor()
