@@ -5,12 +5,11 @@ import { globSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { pack } from '../../renderer/messages/packed.ts'
 
-const renderer = join(import.meta.dirname, '../../renderer')
 const catalogue = /\/renderer\/messages\/(\w+)\/index\.ts(\?rest)?$/
 const componentImport = /(?<!typeof )\bimport\('[^']+\.tsx'\)/g
 
 /** The source of what can run before a component is loaded on demand: the entry with its imports, and all that is no component. */
-function firstSources() {
+function firstSources(/** @type {string} */ renderer) {
   const paths = new Set([join(renderer, 'main.tsx')])
   for (const path of paths)
     for (const [, target = ''] of readFileSync(path, 'utf8').matchAll(
@@ -22,8 +21,8 @@ function firstSources() {
 }
 
 /** Whether that source names a message: in full, or by the start of a template. */
-function firstMessages() {
-  const source = firstSources()
+function firstMessages(/** @type {string} */ renderer) {
+  const source = firstSources(renderer)
   const ids = new Set([...source.matchAll(/['"]([a-z-]+(?:\.[\w-]+)*)['"]/g)].map(([, id]) => id))
   const starts = [...source.matchAll(/`([a-z-]+\.[\w.-]*)\$\{/g)].map(([, start = '']) => start)
   return (/** @type {string} */ id) => ids.has(id) || starts.some((start) => id.startsWith(start))
@@ -40,7 +39,8 @@ export const splitMessages = /** @type {const} */ ({
   load(id) {
     const [, language, rest] = catalogue.exec(id) ?? []
     if (!language) return undefined
-    isFirst ??= firstMessages()
+    const renderer = join(dirname(id), '../..')
+    isFirst ??= firstMessages(renderer)
     const files = [
       `../node-core/view/messages/${language}.json`,
       ...globSync(`messages/${language}/*.json`, { cwd: renderer }).sort(),
