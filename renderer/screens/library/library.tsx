@@ -51,7 +51,11 @@ export function Library({ conversation }: { conversation?: string | undefined })
   const [page, setPage] = useState<HTMLElement | null>(null)
   // From here on, keys are no longer for the list. The reader takes the focus once it has its text.
   useLayoutEffect(() => {
-    if (open) document.getElementById('main')?.focus({ preventScroll: true })
+    if (!open) return
+    const main = document.getElementById('main')
+    main?.focus({ preventScroll: true })
+    // The next screen restores its own focus only if nothing has it.
+    return () => main?.blur()
   }, [open])
   useArrivingLibrary()
   usePreload(preloadComponents, preloadDelayMs)

@@ -141,19 +141,19 @@ async function measureOpenings(context: BrowserContext, node: Served, samples: S
 
 export async function compareWithRelease(browser: Browser, commit: string, conversations: number, seed: number, rounds: number) {
   await using cleanup = new AsyncDisposableStack()
-  const released = await builtProgram(commit)
+  const released = await builtProgram(commit, { withPage: true })
   const folders = await preparedFolders(commit, released, conversations, seed)
   async function start(folder: string, built: string) {
     const node = cleanup.adopt(await serve(folder, [], undefined, built), (one) => one.stop())
     const context = cleanup.use(await browser.newContext({ viewport: { width: 1280, height: 800 } }))
-    await signIn(node, await context.newPage())
     await quiet(node)
+    await signIn(node, await context.newPage())
     const sessions = await node.get('/api/v1/conversations?source=claude-code&limit=1')
     const [long] = sessionList.parse(JSON.parse(sessions.body.toString())).items
     const samples = Object.fromEntries(Object.keys(targets).map((figure) => [figure, [] as number[]])) as Samples
     return { node, context, long, samples }
   }
-  const [ours, theirs] = await Promise.all([start(folders.ours, program), start(folders.theirs, released)])
+  const [ours, theirs] = [await start(folders.ours, program), await start(folders.theirs, released)]
   for (let round = 1; round <= rounds; round++) {
     say(`Round ${round} …`)
     for (const { node, context, long, samples } of round % 2 ? [ours, theirs] : [theirs, ours]) {

@@ -27,8 +27,8 @@ export function releaseMissing(): string | undefined {
   return `this clone lacks the release commit ${RELEASE_COMMIT} (try git fetch --unshallow)`
 }
 
-async function build(commit: string): Promise<void> {
-  const [cached, program] = [folderOf(commit), programOf(commit)]
+async function build(commit: string, name: string): Promise<void> {
+  const [cached, program] = [folderOf(name), programOf(name)]
   if (existsSync(program)) return
   await mkdir(join(cached, '..'), { recursive: true })
   // Vite treats sources under `node_modules` as dependencies, so they are unpacked elsewhere.
@@ -40,7 +40,7 @@ async function build(commit: string): Promise<void> {
     await symlink(join(root, 'node_modules'), join(source, 'node_modules'), 'junction')
     // A peer needs neither the desktop shell nor the UI, which take most of the build time.
     const script = join(source, 'resources/scripts/bundle.mjs')
-    await writeFile(script, (await readFile(script, 'utf8')).replace(/^await (buildApp|bundleWorker|bundleExtension)\(.*$/gm, ''))
+    if (name === commit) await writeFile(script, (await readFile(script, 'utf8')).replace(/^await (buildApp|bundleWorker|bundleExtension)\(.*$/gm, ''))
     await run(process.execPath, [script, join(fresh, 'out')], { cwd: source })
     await copyFile(join(source, 'package.json'), join(fresh, 'package.json'))
     await rename(fresh, cached).catch((error: unknown) => {
@@ -54,11 +54,12 @@ async function build(commit: string): Promise<void> {
 
 const building = new Map<string, Promise<void>>()
 
-/** The path of a commit's `vivim` command, which is built on first use. */
-export async function builtProgram(commit: string): Promise<string> {
-  if (!building.has(commit)) building.set(commit, build(commit))
-  await building.get(commit)
-  return programOf(commit)
+/** The path of a commit's `vivim` command, which is built on first use. It serves the UI only `withPage`. */
+export async function builtProgram(commit: string, { withPage = false } = {}): Promise<string> {
+  const name = withPage ? `${commit}-page` : commit
+  if (!building.has(name)) building.set(name, build(commit, name))
+  await building.get(name)
+  return programOf(name)
 }
 
 /** A machine whose `vivim` command is the release. It has no UI. Call `requires(context, 'release')` first. */
