@@ -9,9 +9,8 @@ export function lazyComponent<Props extends object>(
 ): { readonly Part: ComponentType<Props & { meanwhile?: ReactNode }>; readonly begin: () => Promise<unknown> } {
   let loaded: ComponentType<Props> | undefined
   const begin = async () => {
-    const module = await load()
-    loaded = module.default
-    return module
+    loaded ??= (await load()).default
+    return loaded
   }
   // biome-ignore lint/correctness/noComponentHookFactories: called once at module level, like `lazy`
   function Part(props: Props & { meanwhile?: ReactNode }) {
@@ -22,7 +21,7 @@ export function lazyComponent<Props extends object>(
       if (Here) return
       let gone = false
       begin().then(
-        (module) => gone || setHere(() => module.default),
+        (Loaded) => gone || setHere(() => Loaded),
         (error: unknown) => gone || setFailed({ error }),
       )
       return () => {

@@ -7,8 +7,8 @@ const pending = { predicate: ({ state }: Query) => state.status === 'pending' }
 const isDeferred = (): boolean => document.querySelector('[data-deferred]') !== null
 
 /**
- * Calls `begin` after `moment` ms without pending queries, so preloading never delays the first data. May call it more than
- * once. It watches the queries without rendering, because its callers hold whole screens.
+ * Calls `begin` after `moment` ms without pending queries, so preloading never delays the first data. It tries again only
+ * after a failure. It watches the queries without rendering, because its callers hold whole screens.
  */
 export function usePreload(begin: () => Promise<unknown>, moment: number): void {
   const queries = useQueryClient()
@@ -26,7 +26,7 @@ export function usePreload(begin: () => Promise<unknown>, moment: number): void 
       const wasDeferred = isDeferred()
       frame = requestAnimationFrame(() => {
         // Load errors surface when the code is actually used.
-        frame = requestAnimationFrame(() => (wasDeferred || isDeferred() ? start() : void begin().catch(() => {})))
+        frame = requestAnimationFrame(() => (wasDeferred || isDeferred() ? start() : void begin().then(unsubscribe, () => {})))
       })
     }
     function check(): void {

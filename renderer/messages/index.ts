@@ -20,10 +20,12 @@ const load: Readonly<Record<Exclude<Language, 'pseudo'>, () => Promise<Catalogue
 
 let current: Promise<Catalogue> | undefined
 let needsAll = false
+const whole = new WeakSet<Messages>()
 
 /** Adds to the same object, which the page already holds. */
 async function completed({ default: messages, rest }: Catalogue): Promise<Messages> {
-  return rest ? Object.assign(messages, (await rest()).default) : messages
+  if (rest && !whole.has(messages)) whole.add(Object.assign(messages, (await rest()).default))
+  return messages
 }
 
 export async function loadMessages(language: Language): Promise<Messages> {

@@ -43,7 +43,7 @@ it('scrolls a search hit near the top of the screen when a long answer follows t
   await delaySlices(page, 300)
   await hit.click()
   await page.getByText('A long answer.').waitFor()
-  await expect.poll(async () => (await page.getByText('And the quince?').boundingBox())?.y).toBeLessThan(220)
+  await expect.poll(async () => (await page.getByRole('feed').getByText('And the quince?').boundingBox())?.y).toBeLessThan(220)
 })
 
 it('shows none of the previous query’s results while a new query is loading, after the search field was cleared', async () => {

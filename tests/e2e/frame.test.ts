@@ -1,7 +1,7 @@
 /** The window's frame: the sidebar, the list that follows what is read, the keys, prefetching, and layouts under strain. */
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
-import { beforeEach, expect, it } from 'vitest'
+import { beforeEach, expect, it, vi } from 'vitest'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { launchChromium } from '../kit/browser/chromium.ts'
 import { press, type SocialUser, socialUser } from '../kit/browser/social-browser.ts'
@@ -36,7 +36,7 @@ setUpWith('chromium', async (cleanup) => {
   }))
   await ada.call('imports.open', { paths: [put(join(ada.machine.folder, 'conversations.json'), JSON.stringify(conversations))] })
   const listed = async () => (await ada.call('conversations.list', {})).items
-  await expect.poll(listed, { timeout: 60_000 }).toHaveLength(conversations.length)
+  await vi.waitUntil(async () => (await listed()).length === conversations.length, { timeout: 60_000, interval: 200 })
   for (const { title, id } of await listed()) ids.set(title, id)
 })
 beforeEach(() => page.setViewportSize({ width: 1280, height: 800 }))
@@ -164,7 +164,7 @@ it('keeps the reading position when a note on the whole conversation is added', 
   await page.getByRole('menuitem', { name: 'Add a note' }).click()
   await page.getByRole('textbox', { name: 'Your note' }).fill('Read again in spring')
   await press(page, 'Save')
-  await page.locator('[data-head]').getByText('Read again in spring').waitFor()
+  await page.locator('[data-text] > [data-head]').getByText('Read again in spring').waitFor()
   await expect.poll(async () => Math.abs(((await entry.boundingBox())?.y ?? 0) - (before?.y ?? 0))).toBeLessThan(2)
 })
 

@@ -212,7 +212,7 @@ describe('navigation in the conversation reader', () => {
   it('keeps the header’s height unchanged while the content at a new scroll position is loading', async () => {
     await open('long')
     await withText('Question 0').waitFor()
-    const head = page.locator('[data-head]')
+    const head = page.locator('[data-text] > [data-head]')
     const height = (await head.boundingBox())?.height
     const release = await delayRequests(page, /\/units\?/)
     await scrollTo(0.6)
@@ -394,7 +394,7 @@ describe('selected content blocks', () => {
     expect(download.suggestedFilename()).toBe('About bread.md')
     const bytes = await (await download.createReadStream()).toArray()
     expect(Buffer.concat(bytes).toString()).toBe(
-      '# About bread\n\n**You**\n\nWhy does my dough collapse?\n\n**model-a**\n\n# First\n\nLower the **hydration**.\n',
+      '# About bread\n\n**You**\n\nWhy does my dough collapse?\n\n**ChatGPT**\n\n# First\n\nLower the **hydration**.\n',
     )
   })
 })

@@ -40,6 +40,13 @@ async function open(name?: string, width = 1280): Promise<Page> {
   if (name) {
     await page.locator('[data-conversation]', { hasText: name }).click()
     await page.locator('[data-unit]').first().waitFor()
+    // It opens where the test before left it.
+    await expect
+      .poll(async () => {
+        await page.locator('[data-text]').evaluate((box) => box.scrollTo(0, 0))
+        return await page.locator('article[data-index="0"]').isVisible()
+      })
+      .toBe(true)
   }
   return page
 }

@@ -1,9 +1,10 @@
-import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+import { queryOptions, useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { notes } from '../../../node-core/contract/api/library/notes.ts'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import type { Output } from '../../../node-core/contract/method.ts'
 import { listAll } from '../../all-items.ts'
 import { useClient } from '../../app/client-context.tsx'
+import type { Client } from '../../client.ts'
 import { useReload } from '../api.ts'
 import { useFacets } from './facets.ts'
 import type { Target } from './notes.ts'
@@ -13,13 +14,13 @@ export type Tag = Output<(typeof notes)['tags.add']>
 const keyOf = (conversation: ConversationId) => ['tags', conversation] as const
 
 /** The user's tags on a conversation, its messages and its units. */
-export function useTags(conversation: ConversationId) {
-  const { call } = useClient()
-  return useQuery({
+export const tagsOptions = ({ call }: Client, conversation: ConversationId) =>
+  queryOptions({
     queryKey: keyOf(conversation),
     queryFn: ({ signal }) => listAll(call, notes['tags.list'], { target: conversation, within: true, limit: 200 }, signal),
   })
-}
+
+export const useTags = (conversation: ConversationId) => useQuery(tagsOptions(useClient(), conversation))
 
 /** Tag suggestions, most frequent first. */
 export const useTagNames = () => ({ data: useFacets().data?.tags.map(({ value }) => value) })

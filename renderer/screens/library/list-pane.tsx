@@ -112,7 +112,12 @@ export function ListPane({ open, scroller, isPage, held, children }: ListPanePro
     }
   }, [entries, error, minor.count, hasMore, isLoading, isSelectingAll, loadMore, selection])
   return (
-    <section className={css.pane} aria-label={text('library.list')} data-origin={origin?.kind} data-selecting={selection !== undefined || undefined}>
+    <section
+      className={css.pane}
+      aria-label={text('library.list')}
+      data-origin={origin?.kind}
+      data-selecting={selection !== undefined || undefined}
+    >
       <header className={css.head}>
         {origin ? (
           <h2 className={css.label}>

@@ -1,5 +1,6 @@
 import { Lock, Plus } from 'lucide-react'
-import { useState } from 'react'
+import { useMemo, useState } from 'react'
+import { useIntl } from 'react-intl'
 import { useLocation } from 'wouter'
 import { useText } from '../../app/language/language.tsx'
 import { lazyComponent } from '../../app/lazy-component.tsx'
@@ -21,11 +22,13 @@ export function ProjectLinks({ compact }: { compact: boolean }) {
   const [isCreating, setCreating] = useState(false)
   const [showsAll, setShowsAll] = useState(compact)
   useKeptRows('projectRows', data && Math.min(data.length, firstProjects + 1))
+  const intl = useIntl()
+  const names = useMemo(() => distinctNames(data ?? [], (id, values) => intl.formatMessage({ id }, values)), [data, intl])
   if (!data) return compact && error ? <ErrorNotice error={error} /> : <Room of="projectRows" />
   const hasMore = !compact && data.length > firstProjects + 1
   return (
     <>
-      {distinctNames(data, text).map(
+      {names.map(
         ([id, name], at) =>
           (showsAll || !hasMore || at < firstProjects || path === `/projects/${id}`) && (
             <ViewLink

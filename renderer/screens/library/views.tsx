@@ -1,5 +1,5 @@
 import { ChevronDown, Folder, type LucideIcon, NotebookPen, Star, Tag } from 'lucide-react'
-import { type ReactNode, useState } from 'react'
+import { memo, type ReactNode, useState } from 'react'
 import { Link, useLocation } from 'wouter'
 import { useText } from '../../app/language/language.tsx'
 import { lazyComponent } from '../../app/lazy-component.tsx'
@@ -17,7 +17,7 @@ const CircleLinks = lazyComponent(() => import('./circle-links.tsx')).Part
 const maxTags = 50
 
 /** Starred conversations, notes, tags, projects and circles. They are a column in the sidebar, and `compact` above the list. */
-export function Views({ compact = false, settled = false }: { compact?: boolean; settled?: boolean }) {
+export const Views = memo(function Views({ compact = false, settled = false }: { compact?: boolean; settled?: boolean }) {
   const text = useText()
   const [path, go] = useLocation()
   const [{ projectsFolded }, prefer] = usePreference()
@@ -58,7 +58,7 @@ export function Views({ compact = false, settled = false }: { compact?: boolean;
       {!compact && (settled ? <CircleLinks meanwhile={<Room of="circleRows" />} /> : <Room of="circleRows" />)}
     </div>
   )
-}
+})
 
 function Group(props: { name: string; icon: LucideIcon; isOpen: boolean; toggle: () => void; children: ReactNode }) {
   const { name, icon: Icon, isOpen, toggle, children } = props

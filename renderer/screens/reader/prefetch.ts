@@ -9,6 +9,7 @@ import { parseAhead } from '../../components/content/markdown/parsed.ts'
 import { readOptions } from '../../queries/api.ts'
 import { summaryOptions } from '../../queries/library/conversations.ts'
 import { notesOptions } from '../../queries/library/notes.ts'
+import { tagsOptions } from '../../queries/library/tags.ts'
 import { loadPages, pagesAround } from '../../queries/library/units.ts'
 import { positionOf } from './transcript/positions.ts'
 import { storedPositionOptions } from './transcript/stored-position.ts'
@@ -43,7 +44,8 @@ export function prefetch(queries: QueryClient, client: Client, address: string):
     unit ? queries.fetchQuery(startOptions(client, path, unit)).then(textAt) : textAt(known),
     head(),
     !unit && !leaf && !known && queries.fetchQuery(storedPositionOptions(client, conversation)).then((at) => at && textAt(at)),
-    // The user's edits are notes, and replace parts of the text.
+    // Notes and tags take room in the text, and the user's edits are notes too.
     queries.prefetchQuery(notesOptions(client, conversation)),
+    queries.prefetchQuery(tagsOptions(client, conversation)),
   ])
 }

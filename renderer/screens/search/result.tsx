@@ -1,3 +1,4 @@
+import { memo } from 'react'
 import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
 import { useText } from '../../app/language/language.tsx'
@@ -28,25 +29,7 @@ export function Result({ line, at, isPartial, now, active, expanded, expand, onF
   const { conversation } = found
   const more = found.passages - 1 - found.also.length
   const address = addressOf(conversation, hit)
-  const body = (
-    <>
-      {first && (
-        <span className={css.title} dir="auto">
-          {found.title ? (
-            <Highlighted text={found.title.text} marks={found.title.marks} />
-          ) : (
-            (conversation?.title ?? text(conversation ? 'library.untitled' : 'search.note-alone'))
-          )}
-        </span>
-      )}
-      <Facts line={line} now={now} isPartial={isPartial} />
-      {[hit ?? [], first && !expanded ? found.also : []].flat().map(({ message, note, snippet }) => (
-        <span key={message ?? note} className={css.snippet} dir="auto">
-          <Highlighted {...readableSnippet(snippet, text('places.formula'))} />
-        </span>
-      ))}
-    </>
-  )
+  const body = <Body line={line} now={now} isPartial={isPartial} expanded={expanded} />
   const focus = { 'data-line': at, 'tabIndex': active ? 0 : -1, onFocus }
   return (
     <article data-first={first || undefined}>
@@ -74,6 +57,37 @@ export function Result({ line, at, isPartial, now, active, expanded, expand, onF
     </article>
   )
 }
+
+/** The results before stay on the screen while the user types, and must cost nothing then. */
+const Body = memo(function Body({
+  line,
+  now,
+  isPartial,
+  expanded,
+}: Pick<ResultProps, 'line' | 'now' | 'isPartial' | 'expanded'>) {
+  const text = useText()
+  const { found, hit, first } = line
+  const { conversation } = found
+  return (
+    <>
+      {first && (
+        <span className={css.title} dir="auto">
+          {found.title ? (
+            <Highlighted text={found.title.text} marks={found.title.marks} />
+          ) : (
+            (conversation?.title ?? text(conversation ? 'library.untitled' : 'search.note-alone'))
+          )}
+        </span>
+      )}
+      <Facts line={line} now={now} isPartial={isPartial} />
+      {[hit ?? [], first && !expanded ? found.also : []].flat().map(({ message, note, snippet }) => (
+        <span key={message ?? note} className={css.snippet} dir="auto">
+          <Highlighted {...readableSnippet(snippet, text('places.formula'))} />
+        </span>
+      ))}
+    </>
+  )
+})
 
 function Facts({ line: { found, hit, first }, now, isPartial }: Pick<ResultProps, 'line' | 'now' | 'isPartial'>) {
   const text = useText()

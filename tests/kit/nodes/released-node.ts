@@ -40,7 +40,11 @@ async function build(commit: string, name: string): Promise<void> {
     await symlink(join(root, 'node_modules'), join(source, 'node_modules'), 'junction')
     // A peer needs neither the desktop shell nor the UI, which take most of the build time.
     const script = join(source, 'resources/scripts/bundle.mjs')
-    if (name === commit) await writeFile(script, (await readFile(script, 'utf8')).replace(/^await (buildApp|bundleWorker|bundleExtension)\(.*$/gm, ''))
+    if (name === commit)
+      await writeFile(
+        script,
+        (await readFile(script, 'utf8')).replace(/^await (buildApp|bundleWorker|bundleExtension)\(.*$/gm, ''),
+      )
     await run(process.execPath, [script, join(fresh, 'out')], { cwd: source })
     await copyFile(join(source, 'package.json'), join(fresh, 'package.json'))
     await rename(fresh, cached).catch((error: unknown) => {

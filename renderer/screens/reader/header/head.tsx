@@ -8,6 +8,7 @@ import { useText } from '../../../app/language/language.tsx'
 import { ErrorBoundary } from '../../../components/boundary.tsx'
 import { sourceName } from '../../../components/format/source-name.ts'
 import type { Conversation } from '../../../queries/library/conversation.ts'
+import { useAfterText } from '../after-text.ts'
 import { ContinuedFrom } from './continued-from.tsx'
 import css from './head.module.css'
 import { originalAddress } from './original-address.ts'
@@ -29,6 +30,7 @@ export function Head(props: {
   const { conversation, editing, edit, titleRef, children } = props
   const text = useText()
   const { source, projectId, projectName, archived, created } = conversation
+  const isAfterText = useAfterText()
   const original = originalAddress(conversation)
   return (
     <header className={css.head}>
@@ -87,9 +89,7 @@ export function Head(props: {
         </ErrorBoundary>
       )}
       <ErrorBoundary fallback={null}>
-        <Suspense>
-          <EarlierShares conversation={conversation.id} />
-        </Suspense>
+        <Suspense>{isAfterText && <EarlierShares conversation={conversation.id} />}</Suspense>
       </ErrorBoundary>
       {children}
     </header>

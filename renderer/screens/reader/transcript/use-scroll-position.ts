@@ -2,6 +2,7 @@ import { type RefObject, useCallback, useEffect, useLayoutEffect, useRef, useSta
 import type { VirtualizerHandle } from 'virtua'
 import { useSearchParams } from 'wouter'
 import { pagesAround, type UnitPath } from '../../../queries/library/units.ts'
+import { useAfterText } from '../after-text.ts'
 import { currentEntryKey, type Position, savePosition, scrollAnchor } from './positions.ts'
 import { useStorePosition } from './stored-position.ts'
 import type { TopIndex } from './top-index.ts'
@@ -81,7 +82,10 @@ export function useScrollPosition(options: {
   const [search] = useSearchParams()
   const glanceAt = useRef(search.has('starred') ? start : undefined)
   const store = useStorePosition()
-  useEffect(() => store({ conversation }), [store, conversation])
+  const isAfterText = useAfterText()
+  useEffect(() => {
+    if (isAfterText) store({ conversation })
+  }, [isAfterText, store, conversation])
   useLayoutEffect(() => {
     if (!ready) return
     const entry = currentEntryKey({ conversation, leaf })
