@@ -170,7 +170,7 @@ it('keeps the reading position when a note on the whole conversation is added', 
 
 it('shows a table of six columns whole beside the sidebar and the outline at 1,280 px', async () => {
   await open(`/c/${ids.get('Meals')}`)
-  await page.getByRole('tabpanel', { name: 'Outline' }).getByText('Plan my week').waitFor()
+  await page.getByRole('tabpanel', { name: 'Outline' }).getByRole('button', { name: 'Plan my week' }).waitFor()
   expect(await page.locator('.v-table').evaluate((box) => box.scrollWidth - box.clientWidth)).toBe(0)
 })
 

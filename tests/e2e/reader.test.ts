@@ -198,15 +198,15 @@ describe('navigation in the conversation reader', () => {
   it('highlights the visible question in the outline, and jumps to a question that is clicked there', async () => {
     await open('long')
     const outline = page.getByRole('tabpanel', { name: 'Outline' })
-    await eventually(() => outline.locator('[aria-current]').textContent(), 'Question 0')
+    await eventually(() => outline.locator('[aria-current]').getAttribute('aria-label'), 'Question 0')
     await scrollTo(0.5)
-    await expect.poll(() => outline.locator('[aria-current]').textContent()).toMatch(/^Question (3|4)\d\d$/)
+    await expect.poll(() => outline.locator('[aria-current]').getAttribute('aria-label')).toMatch(/^Question (3|4)\d\d$/)
     // The outline is longer than its list: the one after the next stands in it, even where what is read still moves a bit.
-    const here = (await outline.locator('[aria-current]').textContent()) ?? ''
+    const here = (await outline.locator('[aria-current]').getAttribute('aria-label')) ?? ''
     const chosen = `Question ${Number(here.replace('Question ', '')) + 2}`
     await outline.getByRole('button', { name: chosen, exact: true }).click()
     await eventually(async () => (await focusedText()).includes(chosen), true)
-    await eventually(() => outline.locator('[aria-current]').textContent(), chosen)
+    await eventually(() => outline.locator('[aria-current]').getAttribute('aria-label'), chosen)
   })
 
   it('keeps the header’s height unchanged while the content at a new scroll position is loading', async () => {

@@ -47,9 +47,10 @@ export function Outline(props: {
               paddingInlineStart: `calc(var(--space-3) * ${entry.kind === 'question' ? 1 : 2 + entry.level - shallowest})`,
             }}
             aria-current={at === current ? 'location' : undefined}
+            aria-label={entry.text}
             onClick={() => go(entry)}
           >
-            <span dir="auto">{entry.text}</span>
+            <span data-words={entry.text} />
           </button>
         )}
       </VList>
