@@ -6,7 +6,7 @@ import { Button } from '../../components/button.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { type OutlineEntry, useOutline } from '../../queries/library/conversation.ts'
 import css from './outline.module.css'
-import { type TopIndex, useTopIndex } from './transcript/top-index.ts'
+import { type TopIndex, useRestedTopIndex } from './transcript/top-index.ts'
 
 /** An outline of questions and headings that marks the current position. */
 export function Outline(props: {
@@ -19,11 +19,10 @@ export function Outline(props: {
   const text = useText()
   const { items, error, refetch, more, loadingMore } = useOutline(conversation, leaf)
   const entries = useMemo(() => items ?? [], [items])
-  const current = useTopIndex(top, (index) =>
-    Math.max(
-      0,
-      entries.findLastIndex((entry) => entry.index <= index),
-    ),
+  const index = useRestedTopIndex(top)
+  const current = Math.max(
+    0,
+    entries.findLastIndex((entry) => entry.index <= index),
   )
   const list = useRef<VListHandle>(null)
   useEffect(() => {

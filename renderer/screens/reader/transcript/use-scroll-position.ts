@@ -39,7 +39,8 @@ export function useScrollPosition(options: {
     const { scrollOffset, viewportSize } = at
     top.set(at.findItemIndex(scrollOffset + edge))
     const wanted = pagesAround(at.findItemIndex(scrollOffset), at.findItemIndex(scrollOffset + viewportSize), total)
-    setPages((before) => (before.join() === wanted.join() ? before : wanted))
+    // A page that has left the view may stay, so that the transcript renders again only for a new one.
+    setPages((before) => (wanted.every((page) => before.includes(page)) ? before : wanted))
   }, [virtual, top, total])
 
   const onScroll = useCallback(
