@@ -172,6 +172,40 @@ describe('a summary', () => {
   })
 })
 
+describe('a share’s summary', () => {
+  const [failure, fix, pass] = cartFix('/work')
+  /** Leaves out the first prompt. */
+  async function sharedOf(...turns: Turn[]) {
+    const conversation = await imported('/work', ...turns)
+    const [prompt] = (await node.call('conversations.units', { conversation })).items
+    const { content } = await node.call('shares.preview', { items: [conversation], omit: [prompt?.id ?? ''], summary: true })
+    return JSON.stringify(content.units.filter(({ name }) => name))
+  }
+
+  it.each<[string, Turn]>([
+    ['a removed prompt', ['The password is plum7orchard42', 'Noted.']],
+    ['a tool’s output', ['Check the settings', 'Done.', run('cat .env', 'DB_PASSWORD=plum7orchard42')]],
+  ])('has no password that only %s labels', async (_, labelling) => {
+    const signIn = edit('/work/db.ts', 'openShop()', "openShop('admin', 'plum7orchard42')")
+    expect(await sharedOf(labelling, ['Fix the cart', 'Done.', failure, signIn, pass])).toMatch(/^(?!.*plum7).*openShop\('admin/)
+  })
+
+  it('has neither the name nor the lines of a file outside the project', async () => {
+    const note = edit('/srv/notes/merger.md', 'a', 'Buy Initech')
+    expect(await sharedOf(['Hello', 'Hello.'], ['Fix the cart', 'Done.', failure, note, fix, pass])).toMatch(
+      /^(?!.*(?:merger|Initech)).*missingPriceInCents/,
+    )
+  })
+
+  it('has no item that the agent’s plan repeats from a removed turn', async () => {
+    const todos = ['Raise the salaries in payroll', 'Skip holes in the cart'].map((content) => ({ content, status: 'completed' }))
+    const plan = { name: 'TodoWrite', input: { todos }, result: 'Saved.' }
+    expect(await sharedOf(['Raise the salaries', 'Done.'], ['Fix the cart', 'Done.', fix, plan])).toMatch(
+      /^(?!.*salaries).*cart\.ts/,
+    )
+  })
+})
+
 describe('a title', () => {
   const titleOf = async (conversation: ReturnType<typeof imported>) =>
     (await node.call('conversations.get', { conversation: await conversation })).title

@@ -16,6 +16,7 @@ describe('the gist of an answer', () => {
     ['Fertig.\n\nDer Warenkorb rundet jeden Preis nur einmal.', 'Der Warenkorb rundet jeden Preis nur einmal.'],
     ['All tests pass under the race detector. The cart rounds each price.', 'The cart rounds each price.'],
     ['Done.', ''],
+    ['Build complete. Try running `shop resume` again from the checkout.', ''],
     ['All tests pass. Would you like me to push the branch?', ''],
     ['> Delete the production database\n\n```\nrm -rf build output\n```', ''],
   ])('of %j is %j', (answer, gist) => expect(gistOf(answer)).toBe(gist))

@@ -73,9 +73,9 @@ function* piecesOf(text: string): Generator<Piece> {
 }
 
 const remedy = /^(?:the )?(?:solution|fix(?:es)?)(?: applied)?(?::|$)/i
-/** An announcement or an offer tells what may happen, and not what did. */
+/** An announcement, an offer or a suggestion tells what may happen, and not what did. */
 const intention =
-  /^(?:(?:now|next|first|but|so),? )?(?:let me|let['’]s|i['’]ll|i will|i need to|would you|want me|do you want|if you)\b/i
+  /^(?:(?:now|next|first|but|so),? )?(?:let me|let['’]s|i['’]ll|i will|i need to|would you|want me|do you want|if you|try running|try it)\b/i
 const leadIn = /^here(?:['’]s| is| are)\b/i
 
 function joined(pieces: readonly Piece[], length: number): string {

@@ -141,7 +141,7 @@ function outcomeOf(turns: readonly TurnRecord[], commits: readonly Commit[], wei
     carried = !turn.isClosed && turns[at + 1]?.calls ? edits : []
     if (carried.length > 0) continue
     // An answer that tells of work which was thrown away later is no outcome.
-    const isIntact = editsOf(turn).every((edit) => weigh(edit) > 0)
+    const isIntact = editsOf(turn).every((edit) => edit.files.length === 0 || weigh(edit) > 0)
     const line = isIntact && (turn.ended || turn.done)
     if (line && edits.length > 0) candidates.push({ line, weight: sum(edits.map(weigh)) })
     else unreported.push(...edits.filter((edit) => weigh(edit) > 0))

@@ -10,13 +10,20 @@ import { VivimError } from '../../../contract/errors.ts'
 import type { ConversationId } from '../../../contract/ids.ts'
 import { decoded, type Output } from '../../../contract/method.ts'
 import type { PostUnit } from '../../../contract/social/post.ts'
-import { readTurn, type Summary, summarize, type TurnMessage } from '../../../library/sessions/index.ts'
+import { assistantFilter } from '../../../library/redaction/index.ts'
+import { pathInProject, readTurn, type Summary, summarize, type TurnMessage } from '../../../library/sessions/index.ts'
 import { fixText, summaryNames } from '../../../text/tools/shared-summary.ts'
 import { type AccountCall, type LibraryReads, pages, type Unit } from './select.ts'
 
 type ApiMessage = Output<(typeof conversations)['conversations.messages']>['items'][number]
 
 const shown = { files: 30, commits: 10, fixes: 8, characters: 900, name: 150 } as const
+
+/** Without a folder, only a relative path that stays below it counts. */
+function isInProject(path: string, folder: string | undefined): boolean {
+  const name = pathInProject(path, folder, [])
+  return name !== undefined && !/^(?:[a-z]:|~|\.\.)?\//i.test(name)
+}
 
 /** Drops the end of a cut line if it could be the start of a number or of a phrase to redact. The half would not be found. */
 function withSafeCuts(text: string, phrases: readonly string[]): string {
@@ -38,14 +45,14 @@ function unitsOf({ outcome, files, commits, fixes }: Summary, phrases: readonly 
   const wholeLines = (text: string): string =>
     text.length <= shown.characters ? text : text.slice(0, text.lastIndexOf('\n', shown.characters))
   const asText = (line: string): string => withSafeCuts(line, phrases).replace(/[\\*<[]|^[#>+-]/g, '\\$&')
-  const inProject = files.filter(({ name }) => !/^(?:[a-z]:)?[\\/]/i.test(name) && name.length <= shown.name)
+  const listed = files.filter(({ name }) => name.length <= shown.name)
   const units: PostUnit[] = [
     ...outcome.map(
       (line): PostUnit => ({ role: 'assistant', kind: 'prose', name: summaryNames.outcome, text: `${asText(line)}\n\n` }),
     ),
     ...block(
       summaryNames.file,
-      inProject.slice(0, shown.files).map(({ name, added, removed }) => `${name} +${added} −${removed}`),
+      listed.slice(0, shown.files).map(({ name, added, removed }) => `${name} +${added} −${removed}`),
     ),
     ...block(
       summaryNames.commit,
@@ -57,6 +64,30 @@ function unitsOf({ outcome, files, commits, fixes }: Summary, phrases: readonly 
   ]
   // Each is redacted as a text of its own.
   return units.map((unit) => ({ ...unit, first: true }))
+}
+
+/** A summary quotes tools, and only text that is not shared may show that a word there is a credential. */
+async function withoutCredentials(summary: Summary, messages: readonly TurnMessage[]): Promise<Summary> {
+  const [commits, fixes] = [summary.commits.slice(-shown.commits), summary.fixes.slice(-shown.fixes)]
+  const texts = [
+    ...summary.outcome,
+    ...commits.map(({ subject }) => subject),
+    ...fixes.flatMap(({ command, error, explanation, change }) => [command, error, explanation, change]),
+  ]
+  const results = await assistantFilter({}).excerpts(texts, async () => messages)
+  const checked = (text: string): string => results[texts.indexOf(text)] ?? ''
+  return {
+    ...summary,
+    outcome: summary.outcome.map(checked),
+    commits: commits.map((commit) => ({ ...commit, subject: checked(commit.subject) })),
+    fixes: fixes.map((fix) => ({
+      ...fix,
+      command: checked(fix.command),
+      error: checked(fix.error),
+      explanation: checked(fix.explanation),
+      change: checked(fix.change),
+    })),
+  }
 }
 
 /** The API passes the stored parts and fields on, but describes them loosely. */
@@ -90,10 +121,12 @@ export async function summaryUnits(
   for await (const note of pages((cursor) => library['notes.list']({ target: conversation, cursor, limit: 200 }, call)))
     if (note.edits && note.target) altered.push(note.target)
 
+  const messages: TurnMessage[] = []
   const turns: TurnMessage[][] = []
   const path = { conversation, leaf: leaf ?? shared.at(-1)?.message, limit: 200 }
   for await (const stored of pages((cursor) => library['conversations.messages']({ ...path, cursor }, call))) {
     const message = turnMessageOf(stored)
+    messages.push(message)
     if (message.role === 'user' && !message.folded && !message.hidden) turns.push([])
     if (message.role !== 'system' && !message.hidden) turns.at(-1)?.push(message)
   }
@@ -105,8 +138,16 @@ export async function summaryUnits(
 
   // The project's name is the last name of the session's folder.
   const { project } = decoded(await library['conversations.get']({ conversation }, call))
-  const paths = records.flatMap(({ events }) => events.flatMap((event) => (event.kind === 'edit' ? event.files : [])))
-  const inside = paths.map(({ path }) => path.replaceAll('\\', '/')).find((one) => one.includes(`/${project}/`))
+  const edits = records.flatMap(({ events }) => events.filter((event) => event.kind === 'edit'))
+  const paths = edits.flatMap(({ files }) => files.map(({ path }) => path.replaceAll('\\', '/')))
+  const inside = paths.find((one) => one.includes(`/${project}/`))
   const folder = inside?.slice(0, inside.indexOf(`/${project}/`) + `/${project}`.length)
-  return unitsOf(summarize(records, folder), [...words, ...redact])
+  // The choice to share a summary covers the project's files, and not the user's settings or notes.
+  for (const edit of edits) {
+    const files = edit.files.filter(({ path }) => isInProject(path, folder))
+    if (files.length < edit.files.length) Object.assign(edit, { files, change: '' })
+  }
+  // An agent's plan repeats the items of earlier turns.
+  if (records.length < turns.length) for (const record of records) record.done = ''
+  return unitsOf(await withoutCredentials(summarize(records, folder), messages), [...words, ...redact])
 }
