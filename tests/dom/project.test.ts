@@ -48,7 +48,7 @@ it('opens a file’s diff and an error’s fix from a session’s summary', asyn
   const card = await screen.findByRole('region', { name: 'Summary' })
   await press('src/cart.ts', card)
   const diff = await screen.findByRole('dialog', { name: 'src/cart.ts' })
-  await expect.poll(() => diff.textContent).toContain('missingPriceInCents')
+  await expect.poll(() => diff.textContent).toMatch(/Show in the session.*missingPriceInCents/s)
   await user.click(within(diff).getByRole('link', { name: 'Show in the session' }))
   await press(cartError, await screen.findByRole('region', { name: 'Summary' }))
   expect((await screen.findByRole('dialog', { name: 'npm test' })).textContent).toContain('must skip holes')

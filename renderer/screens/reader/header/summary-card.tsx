@@ -78,6 +78,10 @@ export default function SummaryCard({ conversation }: { conversation: Conversati
         <Modal title={'path' in open ? open.name : open.command} close={close}>
           <KitContext value={appKit}>
             <div className={css.details}>
+              {/* The dialog focuses this link. Below long diffs, it would scroll the title out of view. */}
+              <Link href={to('path' in open ? (open.edits[0] as UnitId) : open.fix)} onClick={close}>
+                {text('team.session.go')}
+              </Link>
               {'path' in open ? (
                 open.edits.map((unit) => <Edit key={unit} unit={unit} files={[open]} />)
               ) : (
@@ -90,9 +94,6 @@ export default function SummaryCard({ conversation }: { conversation: Conversati
                   ))}
                 </>
               )}
-              <Link href={to('path' in open ? (open.edits[0] as UnitId) : open.fix)} onClick={close}>
-                {text('team.session.go')}
-              </Link>
             </div>
           </KitContext>
         </Modal>
