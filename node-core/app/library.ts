@@ -124,9 +124,9 @@ export async function createLibraryFeature(
       const asked = { ...input, open: await openFor(call, input), close: { query, revision: revision() } }
       return (await searcher.find(accountOf(call.account), asked, call.signal)).items
     },
-    async related(call: ScopedCall, input: Omit<RelatedInput, 'open'>, signal: AbortSignal) {
+    async related(call: ScopedCall, input: Omit<RelatedInput, 'open' | 'revision'>, signal: AbortSignal, byMeaning: boolean) {
       const open = await openFor(call, 'conversation' in input.subject ? input.subject : {})
-      return await searcher.related(accountOf(call.account), { ...input, open }, signal)
+      return await searcher.related(accountOf(call.account), { ...input, open, revision: byMeaning ? revision() : undefined }, signal)
     },
     handlers: {
       ...libraryHandlers({ library, accountOf, append, generation, pageBytes: CACHE_BYTES.pages }),

@@ -52,6 +52,7 @@ export function createMeaningFeature(
   })
 
   return {
+    isInstalled: () => model.isInstalled(),
     wake,
     start,
     startOffline: start,

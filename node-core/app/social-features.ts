@@ -188,14 +188,14 @@ export const socialFeatures = networkFeatures
   .add('socialSearch', {
     hosted: ['related'],
     tables: { 18: socialSearchMigration, 24: postVectorsMigration },
-    async create(context, { library, librarySearch, people, messages, feed }) {
+    async create(context, { library, librarySearch, meaning, people, messages, feed }) {
       const { createSocialSearch } = await import('../social/search/social-search.ts')
       const { contactSearchSource } = await import('../social/people/search.ts')
       const sources = [contactSearchSource(people), messages.searchSource, ...feed.searchSources]
       return createSocialSearch(context, {
         sources,
         searchLibrary: librarySearch.handlers['search.find'],
-        relatedInLibrary: library.related,
+        relatedInLibrary: async (...asked) => await library.related(...asked, await meaning.isInstalled()),
       })
     },
   })

@@ -2,25 +2,17 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { useEffect, useState } from 'react'
 import type { z } from 'zod'
-import { type ModelProgress, models } from '../../node-core/contract/api/models.ts'
+import type { ModelProgress } from '../../node-core/contract/api/models.ts'
 import type { SharePreview } from '../../node-core/contract/api/social/share-preview.ts'
 import type { shareUpdates } from '../../node-core/contract/api/social/share-updates.ts'
 import type { shares } from '../../node-core/contract/api/social/shares.ts'
 import { useClient } from '../app/client-context.tsx'
-import { useItems } from './api.ts'
+import { type ListedModel, useModel } from './models.ts'
 
 type PreviewMethod = (typeof shares)['shares.preview'] | (typeof shareUpdates)['shares.preview-update']
 
-/** Follows an installation while it lasts. */
-export function useNameModel(enabled = true) {
-  const [watch, setWatch] = useState(false)
-  const model = useItems(models['models.list'], { enabled, watch, fresh: true }).data?.[0]
-  if (watch !== (model?.state === 'installing')) setWatch(!watch)
-  return enabled ? model : undefined
-}
-
 export interface NameSearch {
-  model: ReturnType<typeof useNameModel>
+  model: ListedModel | undefined
   progress: ModelProgress | undefined
   isUnfinished: boolean
   /** The user chose to share without the rest of the model's finds. */
@@ -42,7 +34,7 @@ export function usePreview<M extends PreviewMethod>(name: string, method: M, inp
     placeholderData: keepPreviousData,
   })
   const progress = (data as SharePreview | undefined)?.nameModel
-  const model = useNameModel(progress !== undefined)
+  const model = useModel('names', progress !== undefined)
   const isSettled = enabled && isSuccess && !isPlaceholderData && !isFetching
   const continues = isSettled && !isSkipped && progress?.state === 'reading'
   useEffect(() => {

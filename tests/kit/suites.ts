@@ -96,6 +96,7 @@ export const kept: readonly string[] = [
   'e2e/notes',
   'e2e/pairing',
   'e2e/redaction',
+  'e2e/search-model',
   'e2e/sharing',
   'e2e/tokens-and-mcp',
   'e2e/whole-path',

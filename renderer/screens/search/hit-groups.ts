@@ -1,5 +1,6 @@
 /** Groups hits by conversation, in order of first appearance. */
 import type { Hit } from '../../queries/library/search.ts'
+import { socialAddressOf } from './social-address.ts'
 
 type Marks = Hit['snippet']['marks']
 type Passage = NonNullable<Hit['also']>[number]
@@ -19,13 +20,16 @@ export interface HitGroup {
   readonly time: number | null
   /** Present if the conversation lacks a word. */
   readonly nearest?: true | undefined
+  readonly meaning?: true | undefined
+  /** Present for a post, which is in this list only as a match by meaning. */
+  readonly social?: Hit['social']
 }
 
 /** The node gives one hit for each conversation. Its other passages, and all hits of an offline search, come singly. */
 export function groupHits(hits: readonly Hit[]): HitGroup[] {
-  const byKey = Map.groupBy(hits, ({ conversation, note }) => conversation?.id ?? `note ${note}`)
+  const byKey = Map.groupBy(hits, ({ conversation, social, note }) => conversation?.id ?? social?.id ?? `note ${note}`)
   return [...byKey].map(([key, all]) => {
-    const { conversation = null, time = null, nearest, also = [], passages = 0 } = all[0] ?? {}
+    const { conversation = null, time = null, nearest, meaning, social, also = [], passages = 0 } = all[0] ?? {}
     const texts = all.filter(({ kind }) => kind !== 'title')
     const distinct = texts.filter((hit, at) => texts.findIndex((other) => keyOf(other) === keyOf(hit)) === at)
     return {
@@ -37,6 +41,8 @@ export function groupHits(hits: readonly Hit[]): HitGroup[] {
       passages: passages || distinct.length,
       time,
       nearest,
+      meaning,
+      social,
     }
   })
 }
@@ -46,7 +52,7 @@ export const keyOf = ({ message, note, unit }: Hit): string => message ?? note ?
 
 /** A hit's URL. Undefined for standalone notes, which have no page. */
 export function addressOf(conversation: Hit['conversation'], hit: Hit | undefined): string | undefined {
-  if (!conversation) return undefined
+  if (!conversation) return hit?.social && socialAddressOf(hit.social)
   return hit?.unit ? `/c/${conversation.id}?unit=${encodeURIComponent(hit.unit)}` : `/c/${conversation.id}`
 }
 

@@ -41,10 +41,12 @@ import dialog from '../../components/overlays/dialog.module.css'
 import { useRecentlyRead } from '../../queries/library/bookmarks.ts'
 import { useSummary } from '../../queries/library/conversations.ts'
 import { useTitle } from '../../queries/library/first-words.ts'
+import { useByMeaning } from '../../queries/library/meaning.ts'
 import { byConversation, type Hit, maxQueryLength, useHits, useWarmUpSearch } from '../../queries/library/search.ts'
 import { type Origin, openFrom } from '../library/list-origin.ts'
 import { addressOf, groupHits, type HitGroup } from './hit-groups.ts'
 import { type Match, matchCommands } from './match-commands.ts'
+import { MeaningStatus } from './meaning-status.tsx'
 import css from './palette.module.css'
 import { type PaletteCommand as Command, usePaletteCommands } from './palette-commands.ts'
 import { setPendingQuery } from './pending-query.ts'
@@ -75,13 +77,13 @@ export default function Palette({ close }: { close: () => void }) {
   const socialHits = useHits({ q: /(^|\s)-?tag:/i.test(rested) ? '' : rested, in: 'social' }, maxSocialResults)
   const recent = useRecentlyRead().data?.items.map(({ conversation }) => conversation) ?? []
   const typed = words.trim()
-  const found = useMemo(
-    () => (typed === '' ? [] : groupHits(hits.data?.pages[0]?.items ?? []).filter(({ conversation }) => conversation)),
-    [hits.data, typed],
-  )
+  const byWords = useMemo(() => (typed === '' ? [] : (hits.data?.pages[0]?.items ?? [])), [hits.data, typed])
+  const meaning = useByMeaning({ q: typed && asked, ...byConversation, in: 'all' }, rested === asked, byWords, maxResults)
   // Conversations that lack a word come after the posts and commands that have them all.
   const isNearest = hits.data?.pages[0]?.nearest === true
-  const exact = isNearest ? [] : found
+  const groupsOf = (some: readonly Hit[]) => groupHits(some).filter(({ conversation, social }) => conversation ?? social)
+  const exact = isNearest ? [] : groupsOf(meaning.first)
+  const loose = groupsOf([...(isNearest ? meaning.first : []), ...meaning.rest]).slice(0, maxResults)
   const socialFound =
     typed === ''
       ? []
@@ -121,7 +123,9 @@ export default function Palette({ close }: { close: () => void }) {
   const needed = exact.length > 0 ? [hits] : [hits, socialHits]
   const awaited =
     typed !== '' &&
-    ((exact.length > 0 ? asked : rested) !== typed || needed.some((one) => one.isPlaceholderData || one.isLoading))
+    ((exact.length > 0 ? asked : rested) !== typed ||
+      (exact.length === 0 && meaning.isPending) ||
+      needed.some((one) => one.isPlaceholderData || one.isLoading))
   const owed = useRef(false)
   const chosen = useRef(false)
   const type = (next: string) => {
@@ -151,12 +155,13 @@ export default function Palette({ close }: { close: () => void }) {
     else if (exact[0]) openFound(exact[0])
     else if (socialFound[0]) openSocial(socialFound[0].social)
     else if (others[0]) run(others[0])
-    else if (found[0]) openFound(found[0])
+    else if (loose[0]) openFound(loose[0])
     else everywhere()
   }, [awaited])
-  const foundItems = found.map((one) => (
-    <FoundItem key={one.key} found={one} isPartial={Boolean(one.nearest) && !isNearest} open={() => openFound(one)} />
-  ))
+  const itemsOf = (found: HitGroup[], isPartial: boolean) =>
+    found.map((one) => (
+      <FoundItem key={one.key} found={one} isPartial={isPartial && Boolean(one.nearest)} open={() => openFound(one)} />
+    ))
   return (
     <Dialog
       store={store}
@@ -203,7 +208,7 @@ export default function Palette({ close }: { close: () => void }) {
             ))}
           </Group>
           <Group name={text('search.palette.hits')} shown={exact.length > 0}>
-            {foundItems}
+            {itemsOf(exact, true)}
           </Group>
           <Group name={text('search.social')} shown={socialFound.length > 0 && !hits.isLoading}>
             {socialFound.map((hit) => (
@@ -215,15 +220,23 @@ export default function Palette({ close }: { close: () => void }) {
               <CommandItem key={command.id} command={command} run={run} />
             ))}
           </Group>
-          <Group name={text('search.nearest.heading')} shown={isNearest && found.length > 0}>
-            {foundItems}
+          <Group name={text('search.nearest.heading')} shown={loose.length > 0}>
+            {itemsOf(loose, false)}
           </Group>
           {typed !== '' && (
             <Item icon={<CornerDownLeft size={16} strokeWidth={1.75} aria-hidden />} act={everywhere}>
               <span className={css.name}>{text('search.palette.everywhere', { words: typed })}</span>
             </Item>
           )}
+          {meaning.model?.offered && typed !== '' && !awaited && exact.length + named.length + socialFound.length === 0 && (
+            <Item icon={<Search size={16} strokeWidth={1.75} aria-hidden />} act={everywhere}>
+              <span className={css.name}>{text('search.meaning.offer')}</span>
+            </Item>
+          )}
         </ComboboxList>
+        <p className={css.status}>
+          <MeaningStatus meaning={meaning} />
+        </p>
       </ComboboxProvider>
     </Dialog>
   )
@@ -316,13 +329,21 @@ function SocialItem({ social: { title, person }, kind, snippet, time, open }: So
 /** `isPartial`: whether to say that the conversation lacks a word. */
 type FoundItemProps = { found: HitGroup; isPartial: boolean; open: () => void }
 
-function FoundItem({ found: { conversation, title, hits, also, time }, isPartial, open }: FoundItemProps) {
+function FoundItem({ found: { conversation, title, hits, also, time, meaning, social }, isPartial, open }: FoundItemProps) {
   const text = useText()
-  const facts = [isPartial && text('search.partial'), conversation && sourceName(conversation.source, text)]
+  const facts = [
+    meaning ? text('search.meaning') : isPartial && text('search.partial'),
+    social?.person.name,
+    conversation && sourceName(conversation.source, text),
+  ]
   return (
     <Item icon={<MessageSquareText size={16} strokeWidth={1.75} aria-hidden />} act={open}>
       <span className={css.name} dir="auto">
-        {title ? <Highlighted {...title} /> : (conversation?.title ?? text('library.untitled'))}
+        {title ? (
+          <Highlighted {...title} />
+        ) : (
+          (conversation?.title ?? social?.title ?? text(social ? 'search.kind.post' : 'library.untitled'))
+        )}
       </span>
       <Facts name={facts.filter(Boolean).join(' · ')} time={time} />
       {[...hits.slice(0, 1), ...also.slice(0, 1)].map(({ message, note, snippet }) => (

@@ -75,7 +75,7 @@ const Body = memo(function Body({
           {found.title ? (
             <Highlighted text={found.title.text} marks={found.title.marks} />
           ) : (
-            (conversation?.title ?? text(conversation ? 'library.untitled' : 'search.note-alone'))
+            (conversation?.title ?? found.social?.title ?? found.social?.person.name ?? text(conversation ? 'library.untitled' : 'search.note-alone'))
           )}
         </span>
       )}
@@ -94,7 +94,8 @@ function Facts({ line: { found, hit, first }, now, isPartial }: Pick<ResultProps
   const intl = useIntl()
   const time = hit ? hit.time : found.time
   const facts = [
-    first && isPartial ? text('search.partial') : undefined,
+    first && found.meaning ? text('search.meaning') : first && isPartial && text('search.partial'),
+    found.social && text('search.related.by', { name: found.social.person.name }),
     first && found.conversation ? sourceName(found.conversation.source, text) : undefined,
     hit?.kind === 'note' && found.conversation ? text('search.note') : undefined,
     hit?.role ? text(`library.role.${hit.role}`) : undefined,
@@ -103,7 +104,7 @@ function Facts({ line: { found, hit, first }, now, isPartial }: Pick<ResultProps
   return (
     <span className={css.facts}>
       {facts.filter(Boolean).map((fact) => (
-        <span key={fact}>{fact}</span>
+        <span key={String(fact)}>{fact}</span>
       ))}
     </span>
   )

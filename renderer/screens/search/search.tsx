@@ -9,10 +9,13 @@ import { countFilters, type Filters, filterInput, searchDefaults } from '../../c
 import { SearchField } from '../../components/forms/search-field.tsx'
 import { useRested } from '../../components/hooks/use-rested.ts'
 import { useThrottled } from '../../components/hooks/use-throttled.ts'
-import { ErrorNotice } from '../../components/notice.tsx'
+import { ErrorNotice, Notice } from '../../components/notice.tsx'
+import { ModelInstallation } from '../../components/social/model-installation.tsx'
+import { useByMeaning } from '../../queries/library/meaning.ts'
 import { byConversation, hitsPerPage, maxQueryLength, useHits, useWarmUpSearch } from '../../queries/library/search.ts'
 import { currentEntry, openFrom } from '../library/list-origin.ts'
 import { Corrections } from './corrections.tsx'
+import { MeaningStatus } from './meaning-status.tsx'
 import { NoHits } from './no-hits.tsx'
 import { onPendingQuery, takePendingQuery } from './pending-query.ts'
 import { rememberSearch } from './recent.ts'
@@ -79,9 +82,14 @@ export default function Search() {
   const others = useHits({ q: inSocial ? socialWords : '', order, in: inLibrary ? 'social' : scope }, hitsPerPage)
   const isSocialDue = inSocial && socialWords !== asked
   // A browser that is offline answers from its copy of the library, whatever the scope.
-  const social = others.data?.pages.flatMap(({ items }) => items.filter((hit) => hit.social)) ?? []
-  const found = useMemo(() => hits.data?.pages.flatMap(({ items }) => items) ?? [], [hits.data])
-  const total = (hits.data?.pages[0]?.total ?? 0) + (social.length > 0 ? (others.data?.pages[0]?.total ?? 0) : 0)
+  const posts = useMemo(() => others.data?.pages.flatMap(({ items }) => items.filter((hit) => hit.social)) ?? [], [others.data])
+  const byWords = useMemo(() => hits.data?.pages.flatMap(({ items }) => items) ?? [], [hits.data])
+  const everywhere = inLibrary ? { ...ofLibrary, ...(inSocial && { in: 'all' as const }) } : { q: asked, order, in: scope }
+  const meaning = useByMeaning(everywhere, rested === asked, inLibrary ? byWords : posts, hitsPerPage)
+  const listed = useMemo(() => [...meaning.first, ...meaning.rest], [meaning.first, meaning.rest])
+  const [found, social] = inLibrary ? [listed, posts] : [byWords, listed]
+  const lacksWords = hits.data && !hits.isPlaceholderData && posts.length === 0 && byWords.every(({ nearest }) => nearest)
+  const total = (hits.data?.pages[0]?.total ?? 0) + (posts.length > 0 ? (others.data?.pages[0]?.total ?? 0) : 0)
   const error = inLibrary ? hits.error : others.error
   const asking = asked !== '' && words.trim() !== ''
   const { fetchNextPage, hasNextPage, isFetchingNextPage } = hits
@@ -213,21 +221,27 @@ export default function Search() {
           <div className={css.column}>{socialResults}</div>
         </div>
       )}
-      {asking && !error && hits.data && !others.isPending && !isSocialDue && found.length + social.length === 0 && (
-        <NoHits
-          words={asked}
-          stale={hits.isPlaceholderData}
-          filters={inLibrary ? countFilters(filters, searchDefaults) : 0}
-          clear={() => setFilters(searchDefaults)}
-        />
-      )}
+      {asking &&
+        !error &&
+        hits.data &&
+        !others.isPending &&
+        !isSocialDue &&
+        !meaning.isPending &&
+        found.length + social.length === 0 && (
+          <NoHits
+            words={asked}
+            stale={hits.isPlaceholderData}
+            filters={inLibrary ? countFilters(filters, searchDefaults) : 0}
+            clear={() => setFilters(searchDefaults)}
+          />
+        )}
       {asking && !hits.error && found.length > 0 && (
         <Results
           ref={results}
           hits={found}
           input={ofLibrary}
           nearest={hits.data?.pages[0]?.nearest === true}
-          more={hasNextPage ? more : undefined}
+          more={hasNextPage && !meaning.isPending ? more : undefined}
           loading={isFetchingNextPage}
           opened={() => {
             rememberSearch(words)
@@ -237,8 +251,31 @@ export default function Search() {
           before={socialResults}
         />
       )}
+        {asking &&
+          meaning.model &&
+          (meaning.model.state === 'installing' || (meaning.model.offered && inLibrary && lacksWords)) && (
+            <div className={css.head}><Notice kind="note">
+              <ModelInstallation model={meaning.model} isOffer />
+            </Notice></div>
+          )}
+      {asking && (
+        <p className={css.meaning}>
+          <MeaningStatus meaning={meaning} />
+          {meaning.again && (
+            <button type="button" className={css.expand} onClick={meaning.again}>
+              {text('search.meaning.again')}
+            </button>
+          )}
+        </p>
+      )}
       <span className="visually-hidden" role="status">
-        {asking && hits.data && total === 0 && !hits.isFetching && !others.isFetching && !isSocialDue
+        {asking &&
+        hits.data &&
+        total + listed.length === 0 &&
+        !meaning.isPending &&
+        !hits.isFetching &&
+        !others.isFetching &&
+        !isSocialDue
           ? intl.formatMessage({ id: 'search.none' })
           : ''}
       </span>

@@ -33,10 +33,11 @@ export function SocialResults({ hits, opened, leave }: SocialResultsProps) {
   }
   return (
     <ul className={css.list} aria-label={text('search.social')} data-social>
-      {hits.map(({ social, kind, time, snippet }) => {
+      {hits.map(({ social, kind, time, snippet, meaning }) => {
         if (!social || kind === 'message' || kind === 'title' || kind === 'note') return null
         const { id, person, title } = social
         const facts = [
+          meaning && text('search.meaning'),
           text(`search.kind.${kind}`),
           title && title !== person.name && person.name,
           time && formatWhen(time, now, intl),

@@ -1,7 +1,7 @@
 import { Link } from 'wouter'
 import { useText } from '../../app/language/language.tsx'
 import { Page } from '../../components/parts.tsx'
-import { NameModelSettings } from '../../components/social/name-model.tsx'
+import { ModelSettings } from '../../components/social/model-installation.tsx'
 import { ModerationSection } from './moderation.tsx'
 import { CallSetting } from './presence.tsx'
 import { RedactedWords } from './redacted-words.tsx'
@@ -11,7 +11,8 @@ export function PrivacySection() {
   return (
     <Page title={text('settings.privacy')} lead={<Link href="/help#help-privacy">{text('help.privacy')}</Link>}>
       <RedactedWords />
-      <NameModelSettings />
+      <ModelSettings id="names" />
+      <ModelSettings id="search" />
       <CallSetting name="relayOnly" />
       <ModerationSection />
     </Page>

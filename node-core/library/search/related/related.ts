@@ -1,4 +1,4 @@
-/** Finds the conversations on the same subject as a conversation or a text. The index names candidates, and their texts decide. */
+/** Finds the conversations on the same subject as a conversation or a text. The index and the vectors name candidates, and their texts decide. */
 
 import { setImmediate } from 'node:timers/promises'
 import { MAX_RELATED } from '../../../contract/api/social/related.ts'
@@ -8,13 +8,16 @@ import { isOpen, type Visible } from '../../../contract/scope.ts'
 import { documentRoles } from '../../../ports/documents.ts'
 import type { MatchedDocument } from '../../../ports/search-results.ts'
 import type { FindDeps } from '../find.ts'
+import { cosineOf } from '../meaning/closeness.ts'
 import type { Clause } from '../text/query.ts'
-import { isCopy, type Profile, profileOf, type Similarity, similarityOf } from './similarity.ts'
+import { isCopy, MIN_COSINE, type Profile, profileOf, type Similarity, similarityOf } from './similarity.ts'
 
 export interface RelatedInput extends Pick<Visible, 'open'> {
   subject: { conversation: ConversationId } | { text: string }
   /** Texts to compare with the subject, instead of the library. */
   texts?: readonly string[]
+  /** That of the vectors. Undefined without the search model. */
+  revision?: string | undefined
 }
 export interface RelatedOutput {
   /** The subject's most telling words, with their weights. */
@@ -29,7 +32,8 @@ export type FindRelated = (account: number, input: RelatedInput, signal: AbortSi
 /** Tool output says what an agent read, not what the conversation is about. */
 const talk = new Set([roles.indexOf('user'), roles.indexOf('assistant'), documentRoles.title])
 const WORDS_ASKED = 12
-const CANDIDATES = 8
+/** Candidates by words alone, and by words and by meaning each if the subject has a vector. */
+const CANDIDATES = { alone: 8, each: 4 }
 /** A long conversation is judged by its first and last messages, and a long text by its two ends. */
 const MESSAGES_READ = 60
 const CHARACTERS_READ = 60_000
@@ -37,8 +41,8 @@ const CHARACTERS_READ = 60_000
 export const endsOf = (text: string): string =>
   text.length <= CHARACTERS_READ ? text : `${text.slice(0, CHARACTERS_READ / 2)}\n${text.slice(-CHARACTERS_READ / 2)}`
 
-export function createFindRelated({ indexOf, texts }: FindDeps): FindRelated {
-  return async (account, { subject, open, texts: others }, signal) => {
+export function createFindRelated({ indexOf, texts, vectors }: FindDeps): FindRelated {
+  return async (account, { subject, open, texts: others, revision }, signal) => {
     const index = indexOf(account)
     const language = await index.language()
     async function profile(text: string): Promise<Profile> {
@@ -65,11 +69,17 @@ export function createFindRelated({ indexOf, texts }: FindDeps): FindRelated {
       .slice(0, WORDS_ASKED)
       .map(({ word }): Clause => ({ kind: 'word', term: word, prefix: false, typos: 0 }))
     const conversation = (id: number): boolean => id > 0 && isOpen({ open }, id) && !isSubject(id) && (allowed?.(id) ?? true)
-    const options = { limit: CANDIDATES, partial: CANDIDATES, orNearest: true, roles: talk, conversation }
+    const stored = revision ? await vectors.of(account, revision) : []
+    const ownVector = stored.find((one) => isSubject(one.conversation))?.vector
+    const cosines = new Map(ownVector && stored.filter((one) => conversation(one.conversation)).map((one) => [one.conversation, cosineOf(ownVector, one.vector)]))
+    const limit = ownVector ? CANDIDATES.each : CANDIDATES.alone
+    const byMeaning = [...cosines].filter(([, cosine]) => cosine >= MIN_COSINE).sort((a, b) => b[1] - a[1])
+    const options = { limit, partial: limit, orNearest: true, roles: talk, conversation }
+    const byWords = (await index.conversations({ required, excluded: [] }, options, signal)).hits.map((hit) => hit.conversation)
     const chosen: Profile[] = []
-    for (const hit of (await index.conversations({ required, excluded: [] }, options, signal)).hits) {
-      const { last, profile: other } = await read((id) => id === hit.conversation)
-      const similarity = similarityOf(own, other)
+    for (const candidate of new Set([...byMeaning.slice(0, limit).map(([id]) => id), ...byWords])) {
+      const { last, profile: other } = await read((id) => id === candidate)
+      const similarity = similarityOf(own, other, cosines.get(candidate))
       if (!similarity || !last?.conversation || chosen.some((earlier) => isCopy(earlier, other))) continue
       chosen.push(other)
       found.conversations.push({ ...similarity, conversation: last.conversation, time: last.time })

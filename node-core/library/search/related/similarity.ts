@@ -26,6 +26,7 @@ const MIN_SCORE = 0.3
 /** Two texts with fewer telling words in common share a name or a phrase, not a subject. */
 const MIN_SHARED = 4
 /** A text with fewer words, such as “Please continue”, has no subject. */
+export const MIN_COSINE = 0.8
 const MIN_WORDS = 10
 const RUN_LENGTH = 8
 /** A text repeats another if it has this part of the shorter one's runs of words. */
@@ -54,6 +55,8 @@ export async function profileOf(text: string, ofLibrary: Language | undefined, r
     (await commonLanguage((marker) => counts.get(marker) ?? 0)) ?? languageOf({ required: [], excluded: [] }, ofLibrary)
   const stems = new Map<string, { word: string; count: number }>()
   for (const [word, count] of [...counts].sort((a, b) => b[1] - a[1])) {
+    // Stemming is the costly part, and the rarer words would not be weighed.
+    if (stems.size === 2 * WORDS_WEIGHED) break
     if (!isWord.test(word) || isStopWord(word, language)) continue
     const stem = languageOfTerm(word, language)?.stem(word) ?? word
     const known = stems.get(stem)
@@ -76,7 +79,7 @@ export function isCopy({ runs: one }: Profile, { runs: other }: Profile): boolea
 }
 
 /** Undefined for a weak match and for a copy. */
-export function similarityOf(subject: Profile, other: Profile): Similarity | undefined {
+export function similarityOf(subject: Profile, other: Profile, cosine?: number): Similarity | undefined {
   const shared = [...subject.words]
     .map(([stem, { word, weight }]) => ({ word, part: weight * (other.words.get(stem)?.weight ?? 0) }))
     .filter(({ part }) => part > 0)
