@@ -126,7 +126,11 @@ export async function createLibraryFeature(
     },
     async related(call: ScopedCall, input: Omit<RelatedInput, 'open' | 'revision'>, signal: AbortSignal, byMeaning: boolean) {
       const open = await openFor(call, 'conversation' in input.subject ? input.subject : {})
-      return await searcher.related(accountOf(call.account), { ...input, open, revision: byMeaning ? revision() : undefined }, signal)
+      return await searcher.related(
+        accountOf(call.account),
+        { ...input, open, revision: byMeaning ? revision() : undefined },
+        signal,
+      )
     },
     handlers: {
       ...libraryHandlers({ library, accountOf, append, generation, pageBytes: CACHE_BYTES.pages }),

@@ -11,8 +11,8 @@ import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { z } from 'zod'
 import { loadSearchModel } from '../../node-core/library/models/embedding.ts'
-import { socialNode } from '../kit/nodes/social-node.ts'
 import { openQuickKeychain } from '../kit/nodes/quick-keychain.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
 import { benchFolder, exists, generatedExport } from './kit/exports.ts'
 import { mebibytes, median, printFigures, rounded, say, timed } from './kit/figures.ts'
 import { readOptions } from './kit/options.ts'
@@ -46,7 +46,11 @@ async function prepare(modelsDir: string): Promise<void> {
   const searchModel = { isInstalled: async () => true, run: async () => vectors[count++ % vectors.length] ?? new Int8Array() }
   const store = join(fresh, 'data')
   {
-    await using filling = await socialNode({ store, searchModel, keychain: () => openQuickKeychain(store, 'correct horse battery staple') })
+    await using filling = await socialNode({
+      store,
+      searchModel,
+      keychain: () => openQuickKeychain(store, 'correct horse battery staple'),
+    })
     await filling.node.idle()
   }
   await rename(fresh, folder)

@@ -19,7 +19,9 @@ const chats = {
   'Rust lifetimes': 'Why does the borrow checker reject this function?',
 }
 
-it('installs the model from a search, and finds a Spanish chat in English until the model is damaged', { timeout: 420_000 }, async (test) => {
+it('installs the model from a search, and finds a Spanish chat in English until the model is damaged', {
+  timeout: 420_000,
+}, async (test) => {
   await requires(test, 'chromium')
   await requires(test, 'search-model')
   await using cleanup = new AsyncDisposableStack()

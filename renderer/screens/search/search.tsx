@@ -251,13 +251,15 @@ export default function Search() {
           before={socialResults}
         />
       )}
-        {asking &&
-          meaning.model &&
-          (meaning.model.state === 'installing' || (meaning.model.offered && inLibrary && lacksWords)) && (
-            <div className={css.head}><Notice kind="note">
+      {asking &&
+        meaning.model &&
+        (meaning.model.state === 'installing' || (meaning.model.offered && inLibrary && lacksWords)) && (
+          <div className={css.head}>
+            <Notice kind="note">
               <ModelInstallation model={meaning.model} isOffer />
-            </Notice></div>
-          )}
+            </Notice>
+          </div>
+        )}
       {asking && (
         <p className={css.meaning}>
           <MeaningStatus meaning={meaning} />

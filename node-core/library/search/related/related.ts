@@ -71,7 +71,10 @@ export function createFindRelated({ indexOf, texts, vectors }: FindDeps): FindRe
     const conversation = (id: number): boolean => id > 0 && isOpen({ open }, id) && !isSubject(id) && (allowed?.(id) ?? true)
     const stored = revision ? await vectors.of(account, revision) : []
     const ownVector = stored.find((one) => isSubject(one.conversation))?.vector
-    const cosines = new Map(ownVector && stored.filter((one) => conversation(one.conversation)).map((one) => [one.conversation, cosineOf(ownVector, one.vector)]))
+    const cosines = new Map(
+      ownVector &&
+        stored.filter((one) => conversation(one.conversation)).map((one) => [one.conversation, cosineOf(ownVector, one.vector)]),
+    )
     const limit = ownVector ? CANDIDATES.each : CANDIDATES.alone
     const byMeaning = [...cosines].filter(([, cosine]) => cosine >= MIN_COSINE).sort((a, b) => b[1] - a[1])
     const options = { limit, partial: limit, orNearest: true, roles: talk, conversation }
