@@ -176,7 +176,8 @@ export const libraryFeatures = featureList<LibraryCore>()
     async create(_, { library, meaning }) {
       const { withWorkConditions } = await import('../social/search/library-work.ts')
       const { cachedRemoval } = await import('../library/search/redacted.ts')
-      return { handlers: { 'search.find': meaning.extend(withWorkConditions(library.handlers, cachedRemoval())) } }
+      const byWords = withWorkConditions(library.handlers, cachedRemoval())
+      return { byWords, handlers: { 'search.find': meaning.extend(byWords) } }
     },
   })
   .add('accountList', {

@@ -194,7 +194,7 @@ export const socialFeatures = networkFeatures
       const sources = [contactSearchSource(people), messages.searchSource, ...feed.searchSources]
       return createSocialSearch(context, {
         sources,
-        searchLibrary: librarySearch.handlers['search.find'],
+        searchLibrary: librarySearch.byWords,
         relatedInLibrary: async (...asked) => await library.related(...asked, await meaning.isInstalled()),
       })
     },

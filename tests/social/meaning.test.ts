@@ -52,6 +52,18 @@ it('lists a chat in another language after the hits with all the words, and leav
   expect((await node.find(`vehicle ${'x1 '.repeat(3400)}`)).items[0]?.meaning).toBe(true)
 })
 
+it('puts a match by meaning after the nearest matches with most of the words, and before the others', async () => {
+  await using node = await nodeWithModel()
+  await node.add('Motor', 'El coche suena')
+  await node.add('Most', 'A noisy, rattling fan')
+  await node.add('Some', 'A noisy street')
+  await node.node.idle()
+  for (const perConversation of [true, false]) {
+    expect(await node.titles('noisy rattling vehicle', { perConversation })).toEqual(['Most', 'Motor', 'Some'])
+    expect(JSON.stringify(await node.find('noisy rattling vehicle', { perConversation }))).not.toContain('isStrong')
+  }
+})
+
 it('lists every hit once when matches by meaning take places on the first page', async () => {
   await using node = await nodeWithModel()
   for (let n = 0; n < 6; n++) await node.add(`Other ${n}`, `Something is noisy, number ${n}`)

@@ -4,14 +4,15 @@ import { setImmediate } from 'node:timers/promises'
 import type { search } from '../../contract/api/library/search.ts'
 import { roles } from '../../contract/content.ts'
 import type { Input, Output } from '../../contract/method.ts'
-import { isOpen, type Visible } from '../../contract/scope.ts'
+import type { Visible } from '../../contract/scope.ts'
 import { documentRoles } from '../../ports/documents.ts'
 import type { MatchedDocument, MatchSource, RemoveCredentials } from '../../ports/search-results.ts'
 import { cursorOf, invalidCursor, parseCursor } from './cursor.ts'
-import { type Asked, type List, type Listed, listConversations, listMessages } from './lists.ts'
+import { type Asked, hasMostWords, type List, type Listed, listConversations, listMessages } from './lists.ts'
 import type { Hit, SearchIndex, SearchOptions } from './matching/search.ts'
 import type { ReadTexts } from './matching/secrets.ts'
 import { closeTo, MAX_CLOSE, type Vector } from './meaning/closeness.ts'
+import type { Hit as FusedHit } from './meaning/source.ts'
 import type { StoredVectors } from './meaning/stored.ts'
 import { bareSecretsOf, cachedRemoval } from './redacted.ts'
 import { conversationFilter, tagHits, withDerivedTitles } from './tags.ts'
@@ -82,7 +83,7 @@ export function createFind({ indexOf, texts, vectors }: FindDeps): Find {
     signal: AbortSignal,
     isScoreSafe = !withoutSecrets,
   ) {
-    const items: FindOutput['items'] = []
+    const items: FusedHit[] = []
     for (let first = 0; first < hits.length; first += HITS_PER_BATCH) {
       if (first > 0) await setImmediate(undefined, { signal })
       const batch = hits.slice(first, first + HITS_PER_BATCH)
@@ -105,38 +106,45 @@ export function createFind({ indexOf, texts, vectors }: FindDeps): Find {
           // By words, both are computed from more documents than were read.
           ...(isScoreSafe ? { score, ...(passages && { passages }) } : { score: 0 }),
           ...(nearest && { nearest }),
+          ...(hit.isStrong && { isStrong: true }),
         })
       }
     }
     return items
   }
 
-  /** Only the scope decides what is close. The filters choose among the result. */
   async function closeHits(
     account: number,
     { query, revision }: NonNullable<FindInput['close']>,
-    open: Visible['open'],
     isWanted: SearchOptions['conversation'],
   ) {
-    const isShown = await texts.allowed(account, {})
-    const visible = (await vectors.of(account, revision)).filter(
-      ({ conversation }) => isOpen({ open }, conversation) && (isShown?.(conversation) ?? true),
-    )
-    return closeTo(query, visible)
-      .filter(({ item }) => isWanted?.(item.conversation) ?? true)
+    const all = await vectors.of(account, revision)
+    return closeTo(query, isWanted ? all.filter(({ conversation }) => isWanted(conversation)) : all)
       .slice(0, MAX_CLOSE)
-      .map(({ item: { conversation, message }, closeness }): Listed => {
+      .map(({ item: { conversation, message }, cosine }): Listed => {
         const place = message ?? { ordinal: 0, role: documentRoles.tags }
-        return { conversation, ...place, time: 0, score: closeness, query: { required: [], excluded: [] } }
+        return { conversation, ...place, time: 0, score: cosine, query: { required: [], excluded: [] } }
       })
   }
 
   return async (account, input, signal) => {
-    const { q, prefix, nearest = false, perConversation, withoutSecrets = false, cursor, limit, open, close, ...filters } = input
+    const {
+      q,
+      prefix,
+      nearest = false,
+      perConversation,
+      withoutSecrets = false,
+      cursor,
+      limit,
+      open,
+      close,
+      meaning,
+      ...filters
+    } = input
     const { kind, role, model, from, to, order, ...others } = filters
     if (close) {
       const isWanted = await conversationFilter(texts, account, { ...others, model, from, to }, parseQuery(q), open)
-      const items = await viewsOf(account, await closeHits(account, close, open, isWanted), withoutSecrets, signal, true)
+      const items = await viewsOf(account, await closeHits(account, close, isWanted), withoutSecrets, signal, true)
       return { items, next: null, total: items.length }
     }
     const wanted = wantedRoles(kind, role)
@@ -178,8 +186,14 @@ export function createFind({ indexOf, texts, vectors }: FindDeps): Find {
       ? await listConversations(asked)
       : await listMessages(asked, skipped === undefined ? position : undefined)
     const next = skipped === undefined || list.next === undefined ? list.next : options.limit
+    const hits = list.hits.slice(skipped)
     return {
-      items: await viewsOf(account, list.hits.slice(skipped), withoutSecrets, signal),
+      items: await viewsOf(
+        account,
+        meaning ? hits.map((hit) => ({ ...hit, isStrong: hasMostWords(hit) })) : hits,
+        withoutSecrets,
+        signal,
+      ),
       next: next === undefined ? null : cursorOf(next),
       total: list.total,
       ...(list.nearest && { nearest: true }),

@@ -3,7 +3,7 @@ import { NEAREST_AFTER_EXACT } from '../../contract/api/library/search.ts'
 import type { Position } from './cursor.ts'
 import { byRank } from './matching/score.ts'
 import type { Hit, SearchIndex, SearchOptions } from './matching/search.ts'
-import type { Query } from './text/query.ts'
+import { type Clause, isIdeograph, type Query } from './text/query.ts'
 
 export interface Asked {
   index: SearchIndex
@@ -23,6 +23,7 @@ export interface Listed extends Hit {
   nearest?: boolean
   also?: Hit[]
   passages?: number
+  isStrong?: boolean
 }
 export interface List {
   hits: Listed[]
@@ -34,6 +35,16 @@ export interface List {
 
 /** A search with more exact hits than this gets no nearest matches. */
 const MAX_EXACT_HITS = 500
+
+/** A script without spaces is searched as pairs of characters, of which a word has about two. */
+const wordsIn = (clauses: readonly Clause[]): number =>
+  clauses.reduce((sum, clause) => sum + (clause.kind === 'word' && isIdeograph([...clause.term][0] ?? '') ? 0.5 : 1), 0)
+
+/** Whether a nearest match has three of the words, or more than half. It is then more often right than a match by meaning. */
+export function hasMostWords({ query: { required }, clauses = 0 }: Listed): boolean {
+  const found = wordsIn(required.filter((_, at) => clauses & (1 << at)))
+  return found >= 3 || found > wordsIn(required) / 2
+}
 
 /** A note that stands on its own has conversation 0. */
 const groupOf = ({ conversation, ordinal }: Hit): number => conversation || -1 - ordinal
@@ -52,7 +63,8 @@ export async function listMessages(asked: Asked, position?: Position): Promise<L
   const question = asked.nearest && total <= MAX_EXACT_HITS && (await asked.question())
   if (!question) return { hits, next: undefined, total }
   const shown = await index.withoutUnusedTypos(question, options)
-  const asNearest = ({ conversation, ordinal, role, time, score }: Hit): Listed => ({
+  const asNearest = ({ conversation, ordinal, role, time, score, clauses = 0 }: Hit): Listed => ({
+    clauses,
     conversation,
     ordinal,
     role,

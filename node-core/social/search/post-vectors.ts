@@ -109,7 +109,7 @@ export function postVectors({ accountOf, keysOf, reader, writer }: ContextWith<'
         return vector && !closed.has(document.id) ? { document, vector } : []
       })
       const hits: Hit[] = []
-      for (const { item, closeness } of closeTo(query, posts)) {
+      for (const { item, cosine } of closeTo(query, posts)) {
         const { part, id, time } = item.document
         const [text, social] = [await part.text(account, item.document), await part.source.view(account, id)]
         if (!text || !social) continue
@@ -118,7 +118,7 @@ export function postVectors({ accountOf, keysOf, reader, writer }: ContextWith<'
           ? await removeCredentials(own, await bareIn(account, item.document))
           : own
         const start = snippet(shown.slice(0, CHARACTERS_CHECKED), { required: [], excluded: [] })
-        const about = { conversation: null, kind: 'post', role: null, time: time || null, score: closeness } as const
+        const about = { conversation: null, kind: 'post', role: null, time: time || null, score: cosine } as const
         if (
           hits.push({ ...about, social: { ...social, title: title || null }, snippet: { text: start.text, marks: [] } }) ===
           MAX_CLOSE

@@ -30,6 +30,7 @@ const commonFields = new Set([
   'in',
   'prefix',
   'nearest',
+  'meaning',
   'from',
   'to',
   'order',

@@ -72,7 +72,7 @@ export async function entriesOf(ranked: readonly RankedConversation[], clauses: 
     const { shown, count } = await shownOf(one, clauses)
     places.push(placeOf(one.best), ...shown.map(placeOf))
     const [best, ...also] = await Promise.all(shown.map((passage) => hitAt(placeOf(passage), total(one))))
-    entries.push({ ...best!, complete: hasAll(one, clauses), also, passages: count })
+    entries.push({ ...best!, clauses: one.clauses, complete: hasAll(one, clauses), also, passages: count })
   }
   return { entries, places, complete: complete.length, listed: listed.length }
 }

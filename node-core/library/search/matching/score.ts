@@ -16,6 +16,8 @@ export interface Hit {
   /** Seconds since 1970. */
   time: number
   score: number
+  /** For a nearest match: bit `c` is set if its conversation matches clause `c`. */
+  clauses?: number
 }
 
 /** Inverse document frequency of each clause, and of the exact word for prefix clauses. */

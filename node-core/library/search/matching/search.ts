@@ -163,9 +163,13 @@ async function searchMessages(search: Search): Promise<SearchResult> {
   const { hits, total } = await confirmed(search, async (most) => {
     const scored = await scoreMessages(search)
     // Only its best message gets a conversation's score, which keeps one conversation from filling the page.
-    if (nearest && order !== 'newest')
-      for (const { best, score } of await rankConversations(search, scored)) best.of.scores[best.at]! += score
+    const ranked = nearest && order !== 'newest' ? await rankConversations(search, scored) : []
+    for (const { best, score } of ranked) best.of.scores[best.at]! += score
     const best = await bestOf(scored, most, after)
+    for (const { hit } of best) {
+      const clauses = ranked.find(({ id }) => id === hit.conversation)?.clauses
+      if (clauses) hit.clauses = clauses
+    }
     const matches = scored.reduce((sum, { candidates }) => sum + candidates.count, 0)
     return { hits: best.slice(0, limit + 1).map(({ hit }) => hit), places: best, total: matches }
   })

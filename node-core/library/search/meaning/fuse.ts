@@ -4,25 +4,26 @@ import type { Hit } from './source.ts'
 /** A post or a conversation. Notes, messages and people have no vector. */
 export const subjectOf = ({ conversation, social }: Hit): string | undefined => conversation?.id ?? social?.post
 
+/** The hits up to the last one with all or most of the words keep their places. */
+export const keptOf = (words: readonly Hit[]): Hit[] =>
+  words.slice(0, words.findLastIndex(({ nearest, isStrong }) => !nearest || isStrong) + 1)
+
 /**
- * Hits with all the words keep their places. The other places go to the nearest matches and to `close`, whose scores are their
- * closeness. `left` has the indexes of the `words` that no longer fit.
+ * After the hits that are kept, the matches in `close` and the weaker hits
+ * alternate. `left` has the indexes of the `words` that no longer fit.
  */
 export function fuse(words: readonly Hit[], close: readonly Hit[], limit: number): { items: Hit[]; left: number[] } {
-  const complete = new Set(words.filter(({ nearest }) => !nearest).map(subjectOf))
+  const kept = keptOf(words)
+  const listed = new Set(kept.map(subjectOf))
   const matches = close
-    .filter((hit) => !complete.has(subjectOf(hit)))
-    .map((hit): Hit => {
-      const byWords = words.find((other) => subjectOf(other) === subjectOf(hit))
-      return { ...(byWords ?? hit), meaning: true }
-    })
+    .filter((hit) => !listed.has(subjectOf(hit)))
+    .slice(0, Math.ceil((limit - kept.length) / (words.length > kept.length ? 2 : 1)))
+    .map((hit): Hit => ({ ...(words.find((other) => subjectOf(other) === subjectOf(hit)) ?? hit), meaning: true }))
   const promoted = new Set(matches.map(subjectOf))
-  const others = [...matches, ...words.filter((hit) => hit.nearest && !promoted.has(subjectOf(hit)))]
-  const items: Hit[] = []
-  for (let at = 0; at < limit; at++) {
-    const word = words[at]
-    const next = word && !word.nearest ? word : others.shift()
-    if (next) items.push(next)
+  const weaker = words.slice(kept.length).filter((hit) => !promoted.has(subjectOf(hit)))
+  const all = [...kept, ...matches.flatMap((match, at) => [match, weaker[at] ?? []].flat()), ...weaker.slice(matches.length)]
+  return {
+    items: all.slice(0, limit).map(({ isStrong: _, ...hit }) => hit),
+    left: all.slice(limit).map((hit) => words.indexOf(hit)),
   }
-  return { items, left: others.map((hit) => words.indexOf(hit)).filter((at) => at >= 0) }
 }

@@ -9,7 +9,8 @@ export type Find = Handler<Method>
 export type Call = Parameters<Find>[1]
 export type Asked = Input<Method>
 export type Page = Output<Method>
-export type Hit = Page['items'][number]
+/** With the input `meaning`, the library marks the nearest matches that have most of the words. The mark is not passed on. */
+export type Hit = Page['items'][number] & { isStrong?: boolean }
 
 export interface VectorSource {
   /** How many items of the caller's scope there are, and how many of them were never indexed. */
@@ -21,7 +22,7 @@ export interface VectorSource {
 
 export interface SearchedSource extends VectorSource {
   isSearched(input: Asked): boolean
-  /** The closest first. A hit's score is its closeness. */
+  /** The closest first. A hit's score is its cosine. */
   closeTo(call: Call, query: Vector, input: Asked): Promise<Hit[]>
   /** Drops what is in memory. */
   forget?(account: Did): void

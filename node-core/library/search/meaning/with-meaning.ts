@@ -7,7 +7,7 @@ import type { Cursor } from '../../../contract/ids.ts'
 import { decoded } from '../../../contract/method.ts'
 import { invalidCursor } from '../cursor.ts'
 import { MAX_CLOSE } from './closeness.ts'
-import { fuse, subjectOf } from './fuse.ts'
+import { fuse, keptOf, subjectOf } from './fuse.ts'
 import { statusOfFailure } from './indexer.ts'
 import type { Asked, Call, Find, Hit, Page } from './source.ts'
 
@@ -57,7 +57,7 @@ function positionOf(cursor: Cursor): Position {
   }
 }
 
-type Words = (paging: Partial<Pick<Asked, 'cursor' | 'limit'>>) => Promise<Page>
+type Words = (paging: Partial<Pick<Asked, 'cursor' | 'limit' | 'meaning'>>) => Promise<Page>
 
 async function laterPage(words: Words, limit: number, at: Position): Promise<Page> {
   if (at.left.length > 0 || !at.after) {
@@ -80,11 +80,11 @@ export function withMeaning({ close, status }: MeaningDeps): (byWords: Find, inp
     // The model works beside the search by words, and is awaited only if that leaves room.
     const finding = close(call, gist, input)
     finding.catch(() => {})
-    const [page, known] = await Promise.all([words({}), status(call, input)])
+    const [page, known] = await Promise.all([words({ meaning: true }), status(call, input)])
     let meaning = known
     let found: Hit[] = []
     try {
-      if (page.items.length < limit || page.items.some(({ nearest }) => nearest)) found = await finding
+      if (keptOf(page.items).length < limit) found = await finding
     } catch (error) {
       throwIfCancelled(call.signal)
       if (!isVivimError(error)) throw error
