@@ -75,7 +75,10 @@ const Body = memo(function Body({
           {found.title ? (
             <Highlighted text={found.title.text} marks={found.title.marks} />
           ) : (
-            (conversation?.title ?? found.social?.title ?? found.social?.person.name ?? text(conversation ? 'library.untitled' : 'search.note-alone'))
+            (conversation?.title ??
+            found.social?.title ??
+            found.social?.person.name ??
+            text(conversation ? 'library.untitled' : 'search.note-alone'))
           )}
         </span>
       )}
