@@ -27,6 +27,7 @@ interface StatusDeps {
     | 'operations'
     | 'reader'
     | 'started'
+    | 'startedMonotonic'
     | 'writer'
   >
   blobs: Blobs
@@ -55,6 +56,7 @@ export function createStatus(
         missing,
         accountDeps,
         started,
+        startedMonotonic: store.startedMonotonic,
         integrity,
         jobs: imports.jobs,
         instance: instance.did,

@@ -61,6 +61,7 @@ export async function openStore(
   closing: CleanupStack,
 ) {
   const started = clock.now()
+  const startedMonotonic = clock.monotonic()
   const wakeups = createWakeups()
   const listeners: CommitListener[] = []
   const ofForks: ((account: number) => void)[] = []
@@ -150,6 +151,7 @@ export async function openStore(
     random,
     after,
     started,
+    startedMonotonic,
     writer,
     append,
     accept,

@@ -4,9 +4,11 @@ import { accounts } from '../../contract/api/account.ts'
 import { everything } from '../../contract/scope.ts'
 import { statusHandlers } from './status.ts'
 
-it('returns an uptime of 5 seconds in the status after 5 seconds of running, even if the clock is set back an hour', async () => {
+it('counts the uptime from before the status feature was created, even if the clock is set back an hour', async () => {
   await using store = await testStore()
   const { account, clock } = store
+  const [started, startedMonotonic] = [clock.now(), clock.monotonic()]
+  clock.advance(2000)
   const handlers = statusHandlers({
     clock,
     reader: store.reader,
@@ -20,7 +22,8 @@ it('returns an uptime of 5 seconds in the status after 5 seconds of running, eve
     version: '1',
     instance: account.device,
     reach: 'machine',
-    started: clock.now(),
+    started,
+    startedMonotonic,
     address: () => null,
     jobs: { counts: () => ({ running: 0, waiting: 0 }) },
     integrity: () => ({ state: 'sound', checked: null, problems: [] }),
@@ -30,7 +33,7 @@ it('returns an uptime of 5 seconds in the status after 5 seconds of running, eve
     commandOptions: () => '',
     host: { create: async () => account },
   })
-  clock.advance(5000)
+  clock.advance(3000)
   clock.advance(-3_600_000)
   const call = {
     caller: 'local',

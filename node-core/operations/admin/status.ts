@@ -38,6 +38,8 @@ export interface StatusDeps {
   /** Options that point a `vivim` command at this node and account. */
   commandOptions(account: Did): string
   started: number
+  /** The same moment on the monotonic clock. The agents' node creates these handlers much later. */
+  startedMonotonic: number
   clock: Clock
   reader: Reader
   writer: Pick<Writer, 'facts' | 'write'>
@@ -75,7 +77,6 @@ export function statusHandlers(
   parts: StatusDeps,
 ): Omit<Handlers<typeof accounts>, 'accounts.list'> & Pick<Handlers<typeof store>, 'storage.get'> {
   const { reader, clock, find, keychain } = parts
-  const from = clock.monotonic()
   const rowOf = async (account: OpenAccount): Promise<Row> => {
     const row = await reader.get<Row>(selectAccount, [account.id])
     if (!row) throw new VivimError('not-found')
@@ -121,7 +122,7 @@ export function statusHandlers(
         address: parts.address(),
         reach: parts.reach,
         started: parts.started,
-        uptime: (clock.monotonic() - from) / 1000,
+        uptime: (clock.monotonic() - parts.startedMonotonic) / 1000,
         account: {
           did,
           conversations: counts?.conversations ?? 0,
