@@ -13,10 +13,16 @@ import { openLibraryNode, type Whole } from './library-node.ts'
 import type { NodeAdapters } from './node.ts'
 import { stagingDirectory } from './storage/files.ts'
 
+export interface AgentsNode extends AsyncDisposable {
+  /** Resolves if the other features fail to load, as after a rebuild. They cannot be created twice, so close the node. */
+  readonly failed: Promise<void>
+}
+
 /** Resolves once it listens on the agents' socket. Errors: those of `createNode`, `cannot-listen`. */
-export async function startAgentsNode(config: Config, adapters: NodeAdapters): Promise<AsyncDisposable> {
+export async function startAgentsNode(config: Config, adapters: NodeAdapters): Promise<AgentsNode> {
   const { endpoint, logger } = adapters
   const stopping = new AbortController()
+  const failure = Promise.withResolvers<void>()
   let completing: Promise<Whole & { http: Http }> | undefined
   const library = await openLibraryNode(config, adapters, complete)
   const { store, host, hooks, closing, dispatch } = library
@@ -34,6 +40,7 @@ export async function startAgentsNode(config: Config, adapters: NodeAdapters): P
     if (!completing && stopping.signal.aborted) return Promise.reject(new VivimError('unavailable', 'The node is stopping.'))
     completing ??= addFeatures().catch((error: unknown) => {
       logger.error({ err: error }, 'loading the other features')
+      failure.resolve()
       throw error
     })
     return completing
@@ -67,5 +74,5 @@ export async function startAgentsNode(config: Config, adapters: NodeAdapters): P
     await close()
     throw error
   }
-  return { [Symbol.asyncDispose]: close }
+  return { failed: failure.promise, [Symbol.asyncDispose]: close }
 }

@@ -2,6 +2,7 @@
 
 import { rm } from 'node:fs/promises'
 import type { Background } from '../../adapters/storage-sqlite/holder.ts'
+import type { AgentsNode } from '../../app/agents-node.ts'
 import type { LocalEndpoint } from '../../app/local-endpoint.ts'
 import type { NodeAdapters, VivimNode } from '../../app/node.ts'
 import type { WaitingWriter } from '../../app/workers/spawn.ts'
@@ -70,12 +71,12 @@ export interface Context {
   /** Like `open`, but also returns the keychain. */
   openWith(config: Config, wishes?: OpenKeychainOptions): Promise<{ node: VivimNode; keychain: StoreKeychain }>
   /** Opens the agents' node in this process, and resolves once it listens. */
-  serveAgents(config: Config, wishes: OpenKeychainOptions): Promise<AsyncDisposable>
+  serveAgents(config: Config, wishes: OpenKeychainOptions): Promise<AgentsNode>
 }
 
 type Create<Node> = (config: Config, adapters: NodeAdapters) => Promise<Node>
 const loadNode = async (): Promise<Create<VivimNode>> => (await import('../../app/node.ts')).createNode
-async function loadAgentsNode(): Promise<Create<AsyncDisposable>> {
+async function loadAgentsNode(): Promise<Create<AgentsNode>> {
   const { startAgentsNode } = await import('../../app/agents-node.ts')
   return (config, { endpoint, ...adapters }) =>
     startAgentsNode(config, { ...adapters, endpoint: (...call) => endpoint?.(...call) || toolCallEndpoint(...call) })

@@ -22,6 +22,7 @@ function start(background: Background, refusals = 0) {
   const files = storeFiles(dataDirectory)
   writeFileSync(files.store, 'a library')
   const stopping = new AbortController()
+  const failure = Promise.withResolvers<void>()
   const seen = { tries: [] as number[], said: '', isServing: false, code: undefined as number | undefined, request() {} }
   async function open(_config: unknown, { onRequest = () => {} }: OpenKeychainOptions) {
     if (seen.tries.push(Date.now()) <= refusals) throw new VivimError('keychain-unavailable', 'It is locked.')
@@ -29,6 +30,7 @@ function start(background: Background, refusals = 0) {
     Object.assign(seen, { isServing: true, request: onRequest })
     return {
       listen: async () => ({ url: 'http://127.0.0.1:1' }),
+      failed: failure.promise,
       replaced: new Promise(() => {}),
       finishSending: async () => 0,
       [Symbol.asyncDispose]: async () => Object.assign(seen, { isServing: false }),
@@ -49,7 +51,7 @@ function start(background: Background, refusals = 0) {
     stopping.abort()
     await ended
   }
-  return { seen, stop }
+  return { seen, stop, fail: failure.resolve }
 }
 
 /** Lets real files be read between the fake seconds. */
@@ -74,6 +76,14 @@ it('ends the agents’ node four hours after its last request', async () => {
   await skip(4 * HOUR - MINUTE)
   expect(seen.isServing).toBe(true)
   await skip(MINUTE)
+  expect(seen).toMatchObject({ isServing: false, code: 0, tries: [expect.any(Number)] })
+})
+
+it('ends the agents’ node when its other features fail to load', async () => {
+  const { seen, fail } = start('agents')
+  await passUntil(() => seen.isServing)
+  fail()
+  await passUntil(() => seen.code !== undefined)
   expect(seen).toMatchObject({ isServing: false, code: 0, tries: [expect.any(Number)] })
 })
 

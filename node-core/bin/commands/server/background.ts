@@ -112,12 +112,13 @@ export async function runInBackground(
     const onRequest = (): void => {
       usedAt = Date.now()
     }
-    await using _node = await context.serveAgents(configWith(), { ...wishes(), onRequest })
+    await using node = await context.serveAgents(configWith(), { ...wishes(), onRequest })
     hasServed = true
     answer(READY)
     setTimeout(own.limitHeap, FIRST_CALLS_MS).unref()
     using _resting = collectWhileIdle()
-    return await until<End>(context, () => (Date.now() - usedAt > IDLE_MS ? 'stopped' : reasonToEnd()))
+    const failed = node.failed.then((): End => 'stopped')
+    return await until<End>(context, () => (Date.now() - usedAt > IDLE_MS ? 'stopped' : reasonToEnd()), failed)
   }
 
   async function serve(paired?: Extract<End, object>, port = paired?.port): Promise<End> {
