@@ -17,6 +17,7 @@ import {
   cpuOf,
   diskBytes,
   type Follower,
+  residentWithChildren,
   runCommand,
   type Session,
   searchCost,
@@ -63,10 +64,15 @@ async function start(name: string) {
       JSON.parse((await node.get(`/api/v1/search?q=${word}&prefix=false`)).body.toString()).total > 0,
     async importAll() {
       const before = cpuOf(node.pid)
-      const { cpu } = await vivim('import', ...paths)
+      // The import has a process of its own, so the peak is that of their sum.
+      let peak = 0
+      const sampling = setInterval(() => {
+        peak = Math.max(peak, residentWithChildren(node.pid))
+      }, 100)
+      const { cpu } = await vivim('import', ...paths).finally(() => clearInterval(sampling))
       await untilQuiet(node.pid)
       await setTimeout(SETTLING_MS - 3000)
-      return { cpu: cpu + cpuOf(node.pid) - before, peak: node.memory().most }
+      return { cpu: cpu + cpuOf(node.pid) - before, peak: Math.max(peak, node.memory().most) }
     },
     async watch() {
       for (const path of paths) await vivim('watch', 'add', path)

@@ -1,8 +1,8 @@
 /**
  * What agents wait for and what the node costs, on `--size` megabytes of generated sessions, or of those in the folder `--sessions`.
- * Each round times a brief that must start the node, as after a reboot but with the files in the system's cache. After `--idle`
- * seconds it measures the node's memory, a brief, and an MCP search beside the API's. The two searches share their transport and
- * words, and both return five hits. Linux only.
+ * A node that has served an agent waits for `--idle` seconds. Then come its memory, a brief, and an MCP search beside the API's. The
+ * two searches share their transport and words, and both return five hits. Last, each round times a brief that must start the node,
+ * as after a reboot but with the files in the system's cache. Linux only.
  */
 import { execFileSync, spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
@@ -21,7 +21,7 @@ import { fillHome } from './kit/sessions.ts'
 
 const QUERIES = 30
 
-const { size, seed, rounds, textOf } = readOptions({ size: 500, seed: 1, rounds: 3 }, [], ['sessions', 'idle'])
+const { size, seed, rounds, textOf } = readOptions({ size: 500, seed: 1, rounds: 7 }, [], ['sessions', 'idle'])
 const idleSeconds = Number(textOf('idle') ?? 300)
 await using machine = await newMachine({ bare: true })
 const home = join(machine.folder, 'home')
@@ -48,37 +48,46 @@ function brief(): void {
 const bare = spawn(process.execPath, ['-e', 'process.stdin.resume()'])
 await using _bare = { [Symbol.asyncDispose]: () => ended(bare) }
 
+await stopBackground(machine.data)
+// No brief has summarized these sessions yet.
+await measure('unreadBriefMs', brief)
+await stopBackground(machine.data)
+brief()
+const pid = (await liveHolder(machine.data))?.pid ?? 0
+await using mcp = await startMcp(machine, machine.line(['mcp'], plain))
+await mcp.call('search', { query: 'database' })
+say(`Waiting for ${idleSeconds} seconds …`)
+// The node collects its garbage in the first half.
+await setTimeout(idleSeconds * 500)
+const before = cpuOf(pid)
+await setTimeout(idleSeconds * 500)
+note('idleCpuPercent', ((cpuOf(pid) - before) * 200) / idleSeconds)
+for (const [name, of] of Object.entries({ nodeMegabytes: pid, mcpMegabytes: mcp.pid, bareMegabytes: bare.pid ?? 0 }))
+  note(name, memoryOf(of).resident / 1e6)
+
+const measureBare = () => measure('bareMs', () => run(`'${process.execPath}' -e ''`))
+await measureBare()
+await measure('briefMs', brief)
+await measure('searchAfterIdleMs', () => mcp.call('search', { query: 'database' }))
+for (let round = 0; round < rounds; round++) await measure('laterBriefMs', brief)
+
+const { items } = await call('conversations.list', { limit: 200 })
+const words = new Set(items.flatMap(({ title }) => title?.match(/\b[a-z]{6,}\b/g) ?? []))
+for (const [at, query] of [...words].slice(0, QUERIES).entries()) {
+  const pair = [
+    () => measure('mcpSearchMs', () => call('assistant.call', { name: 'bench', tool: 'search', input: { query } })),
+    () => measure('apiSearchMs', () => call('search.find', { q: query, prefix: false, nearest: true, limit: 5 })),
+  ]
+  // The second of a pair finds the caches warm, so they take turns.
+  for (const search of at % 2 ? pair : pair.toReversed()) await search()
+}
+
 for (let round = 0; round < rounds; round++) {
   await stopBackground(machine.data)
+  await measureBare()
+  await measureBare()
   await measure('firstBriefMs', brief)
-  const pid = (await liveHolder(machine.data))?.pid ?? 0
-  note('firstBriefNodeCpuMs', cpuOf(pid) * 1000)
-  await using mcp = await startMcp(machine, machine.line(['mcp'], plain))
-  await mcp.call('search', { query: 'database' })
-  say(`Round ${round + 1}: waiting for ${idleSeconds} seconds …`)
-  // The node collects its garbage in the first half.
-  await setTimeout(idleSeconds * 500)
-  const before = cpuOf(pid)
-  await setTimeout(idleSeconds * 500)
-  note('idleCpuPercent', ((cpuOf(pid) - before) * 200) / idleSeconds)
-  for (const [name, of] of Object.entries({ nodeMegabytes: pid, mcpMegabytes: mcp.pid, bareMegabytes: bare.pid ?? 0 }))
-    note(name, memoryOf(of).resident / 1e6)
-
-  await measure('briefMs', brief)
-  for (let count = 0; count < 5; count++) await measure('bareMs', () => run(`'${process.execPath}' -e ''`))
-  await measure('searchAfterIdleMs', () => call('search.find', { q: 'database' }))
-
-  const { items } = await call('conversations.list', { limit: 200 })
-  const words = [...new Set(items.flatMap(({ title }) => title?.match(/\b[a-z]{6,}\b/g) ?? []))]
-  const queries = words.toSpliced(0, (round * QUERIES) % Math.max(1, words.length - QUERIES)).slice(0, QUERIES)
-  for (const [at, query] of queries.entries()) {
-    const pair = [
-      () => measure('mcpSearchMs', () => call('assistant.call', { name: 'bench', tool: 'search', input: { query } })),
-      () => measure('apiSearchMs', () => call('search.find', { q: query, prefix: false, nearest: true, limit: 5 })),
-    ]
-    // The second of a pair finds the caches warm, so they take turns.
-    for (const search of at % 2 ? pair : pair.toReversed()) await search()
-  }
+  note('firstBriefNodeCpuMs', cpuOf((await liveHolder(machine.data))?.pid ?? 0) * 1000)
 }
 
 const of = (name: string): number => median(samples.get(name) ?? [])

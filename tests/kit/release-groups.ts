@@ -31,7 +31,7 @@ export const releaseGroups = {
   'system': {
     tests: /^(system|package)\//,
     sources:
-      /^(package-lock\.json|resources\/(deploy|package|scripts)\/|node-core\/(bin|config|http|operations|app\/(restore|storage))\/)/,
+      /^(package-lock\.json|resources\/(deploy|package|scripts)\/|node-core\/(bin|config|http|operations|app\/(restore|storage|workers))\/)/,
   },
   'desktop': {
     tests: /^(desktop|electron)\//,

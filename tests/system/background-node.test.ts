@@ -7,6 +7,7 @@ import { expect, it } from 'vitest'
 import { signalFiles } from '../../node-core/bin/client/place.ts'
 import { liveHolder } from '../../node-core/bin/client/stop.ts'
 import { attempt } from '../../node-core/contract/attempt.ts'
+import { launchChromium } from '../kit/browser/chromium.ts'
 import { type Machine, newMachine } from '../kit/nodes/machine.ts'
 import { longPoll } from '../kit/nodes/paired-nodes.ts'
 import { userOn } from '../kit/nodes/process-node.ts'
@@ -152,6 +153,9 @@ it('needs the passphrase at “vivim start” once the user has typed one, as th
 
 it('answers an agent from the library alone, and loads the other features when a call needs them', slow, async () => {
   await using machine = await machineWithSession()
+  await machine.done(['setup', 'claude-code', '--yes'])
+  await machine.done(['stop'])
+  rmSync(signalFiles(machine.data).stop)
   const loaded = join(machine.folder, 'loaded')
   const hooks = `import { appendFileSync as add } from 'node:fs'; import { registerHooks } from 'node:module'
 registerHooks({ load: (url, context, next) => (add(${JSON.stringify(loaded)}, url + '\\n'), next(url, context)) })`
@@ -169,7 +173,8 @@ registerHooks({ load: (url, context, next) => (add(${JSON.stringify(loaded)}, ur
 
   await using mcp = await startMcp(machine, machine.line(['mcp', '--write']))
   await expect.poll(() => mcp.call('search', { query: 'walnuts' }), longPoll).toContain('Count the walnuts')
-  expect((await machine.done(['recall'])).stdout).toContain('walnuts')
+  const input = JSON.stringify({ cwd: machine.folder })
+  expect((await machine.done(['recall', '--hook', 'claude-code'], { input })).stdout).toContain('walnuts')
   const [{ id }] = (await machine.done(['list', '--json'])).json().items
   expect(others.filter(hasLoaded)).toEqual([])
 
@@ -178,7 +183,8 @@ registerHooks({ load: (url, context, next) => (add(${JSON.stringify(loaded)}, ur
   expect([others.filter(hasLoaded), (await holderOf(machine))?.pid]).toEqual([others, child.pid])
 })
 
-it('receives a friend’s post after “vivim start”, which “vivim open” signs a browser in to', slow, async () => {
+it('receives a friend’s post after “vivim start”, which “vivim open” shows in a browser', slow, async (context) => {
+  await requires(context, 'chromium')
   await using ada = await userOn(await newMachine(), 'ada', undefined, { allowLoopbackPeers: true })
   await using bo = await userOn(await newMachine(), 'bo')
   await bo.call('people.follow', { who: await ada.invite() })
@@ -194,6 +200,11 @@ it('receives a friend’s post after “vivim start”, which “vivim open” s
   await expect.poll(async () => (await machine.done(['feed'])).stdout, longPoll).toContain('Apples')
   const { link, started: again } = (await machine.done(['open', '--json'])).json()
   expect([link.startsWith(`${bo.origin}/#link=`), again]).toEqual([true, false])
+  await using browser = await launchChromium()
+  const page = await browser.newPage()
+  await page.goto(link)
+  await page.locator('a[href="/feed"]').first().click()
+  await page.getByRole('main').getByText('Apples are ripe.').first().waitFor()
   expect((await machine.done(['stop', '--json'])).json()).toEqual({ stopped: true })
   expect(await holderOf(machine)).toBeUndefined()
 })

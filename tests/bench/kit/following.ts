@@ -36,6 +36,15 @@ export function cpuOf(pid: number, only?: 'children'): number {
   return fields.slice(only ? 13 : 11, 15).reduce((sum, ticks) => sum + Number(ticks), 0) / 100
 }
 
+/** Bytes of a process and its running children. Each counts the pages that they share. */
+export function residentWithChildren(pid: number): number {
+  const parentOf = (other: number) => attempt(() => readFileSync(`/proc/${other}/stat`, 'utf8').split(') ')[1]?.split(' ')[1])
+  const children = readdirSync('/proc')
+    .map(Number)
+    .filter((other) => other && parentOf(other) === String(pid))
+  return [pid, ...children].reduce((sum, one) => sum + (attempt(() => memoryOf(one).resident) || 0), 0)
+}
+
 export const diskBytes = (folder: string): number =>
   readdirSync(folder, { recursive: true, encoding: 'utf8' }).reduce(
     (sum, path) => sum + statSync(join(folder, path)).blocks * 512,
