@@ -19,7 +19,8 @@ async function enter(number: string): Promise<void> {
 
 it('leads to getting a web address if the node has none', async () => {
   await using node = await socialNode()
-  await openApp(node, '/settings/connect')
+  await openApp(node, '/settings/api')
+  await press('Connect Claude or ChatGPT')
   await screen.findByText(/needs a lasting web address first/)
   expect(screen.queryByRole('button', { name: 'Start' })).toBeNull()
   await press('Get a web address')

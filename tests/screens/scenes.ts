@@ -66,7 +66,7 @@ export const scenes: readonly Scene[] = [
   ...noteScenes,
   screen('not-found', 'full', '/c/01JABCDEFGHJKMNPQRSTVWXYZ0'),
   screen('settings', 'full', '/settings'),
-  ...pageIds.map((section) => whole(screen(`settings-${section}`, 'full', `/settings/${section}`))),
+  ...[...pageIds, 'connect'].map((section) => whole(screen(`settings-${section}`, 'full', `/settings/${section}`))),
   screen('settings-larger', 'full', '/settings/keys', { textSize: 'larger' }),
   acted('settings-export', 'sample', '/settings/storage', async (page) => {
     await page.getByRole('heading', { name: 'Export your data' }).scrollIntoViewIfNeeded()

@@ -16,6 +16,7 @@ import { eventually, relayOn } from '../kit/network/peers.ts'
 import { curl, publicWeb, run } from '../kit/network/public-web.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
 import { userOn } from '../kit/nodes/process-node.ts'
+import { atTerminal } from '../kit/nodes/terminal.ts'
 import { requires, requiresPrograms } from '../kit/requires.ts'
 import { writeAgentSession } from '../kit/services/agent-history.ts'
 import { agentLine, ask, configureMockModel, requiresPrograms as requiresAgents } from '../kit/services/agent-programs.ts'
@@ -83,7 +84,8 @@ async function startWorld() {
     device: web.connected(device),
     /** Starts the ten minutes on the phone. */
     async start(): Promise<void> {
-      await phone.goto(`${url}/settings/connect`)
+      await phone.goto(`${url}/settings/api`)
+      await phone.getByRole('button', { name: 'Connect Claude or ChatGPT' }).click()
       await phone.getByText('Nobody between the provider and this computer').waitFor()
       await phone.getByRole('button', { name: /^(Start|Connect another app)$/ }).click()
       await phone.getByText(`${url}/mcp`).waitFor()
@@ -122,6 +124,7 @@ it('lets mocks of Claude and ChatGPT sign in, with consent and a draft’s confi
 
   for (const name of ['Claude', 'ChatGPT'] as const) {
     const app = mockApp(clientDocuments[name], `${url}/mcp`, fetchOn(world.device))
+    let terminal: ReturnType<typeof atTerminal> | undefined
     if (name === 'Claude') await world.start()
     const back = await app.signIn(async (address) => {
       const page = await world.openPage(address.href)
@@ -135,12 +138,22 @@ it('lets mocks of Claude and ChatGPT sign in, with consent and a draft’s confi
       await page.getByText(number).waitFor()
       expect(await axeFindings(page)).toEqual([])
       if (name === 'Claude') await world.allow(page, 'claude.ai')
-      else void ada.machine.vivim(['setup', 'connector', number, '--save', '--yes'])
+      else {
+        expect((await ada.machine.vivim(['setup', 'connector', number])).stderr).toContain('would go to chatgpt.com')
+        terminal = atTerminal(ada.machine.line(['setup', 'connector']), ada.machine.environment, [
+          ['Number: ', '12'],
+          ['Number: ', number],
+          ['coding sessions?', 'y'],
+          ['web chats', 'n'],
+          ['save chats', 'y'],
+        ])
+      }
       await page.waitForURL((next) => next.origin !== url)
       return new URL(page.url())
     })
     expect(back.origin + back.pathname).toBe(clientDocuments[name].redirect_uris[0])
     if (name === 'Claude') await phone.getByText('Claude (claude.ai) is connected.').waitFor()
+    else expect(await terminal).toMatchObject({ code: 0, screen: expect.stringContaining('(chatgpt.com) is connected') })
 
     expect((await app.tool('search', { query: 'heron' })).items).toMatchObject([{ source: 'codex' }])
     const { refresh_token } = Object.assign(app.tokens(), { access_token: 'expired' })
@@ -194,8 +207,8 @@ it('lets the real Claude Code and Codex sign in, recall, refresh and save, and r
     const ended = once(child, 'exit')
     let output = ''
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (output += text))
-    await eventually(() => output).toMatch(/oauth\/authorize\S+\s/)
-    const address = /https:\/\/[\w.]+\/oauth\/authorize[!-~]+/.exec(output)?.[0] ?? ''
+    await eventually(() => output).toMatch(/oauth\/authorize\S+\s|Error/)
+    const address = /https:\/\/[\w.]+\/oauth\/authorize[!-~]+/.exec(output)?.[0] ?? expect.unreachable(output)
     await world.allow(await world.openPage(address), 'A program on the device')
     expect((await ended)[0], output).toBe(0)
     const [grant] = (await ada.call('tokens.list', {})).items

@@ -7,7 +7,6 @@ import {
   MonitorSmartphone,
   Network,
   Palette,
-  Plug,
   ShieldCheck,
   SlidersHorizontal,
   UserRound,
@@ -25,7 +24,6 @@ export const pageIcons = {
   backup: Archive,
   storage: HardDrive,
   api: Bot,
-  connect: Plug,
   advanced: SlidersHorizontal,
 } as const satisfies Partial<Record<SectionId, LucideIcon>>
 export type PageId = keyof typeof pageIcons
@@ -40,6 +38,7 @@ const pageOfPart: Readonly<Record<Exclude<SectionId, PageId>, PageId>> = {
   computer: 'devices',
   moderation: 'privacy',
   keys: 'backup',
+  connect: 'api',
   status: 'advanced',
   hosting: 'advanced',
 }

@@ -24,11 +24,13 @@ const screens: Readonly<Record<PageId, ComponentType>> = {
   devices: DevicesSection,
   network: lazy(() => import('../network/network.tsx')),
   api: TokensSection,
-  connect: lazy(() => import('./connect/connect.tsx')),
   privacy: PrivacySection,
   appearance: AppearanceSection,
   advanced: AdvancedSection,
 }
+
+/** Its steps need a screen of their own. The list marks the page that links to it. */
+const ConnectSection = lazy(() => import('./connect/connect.tsx'))
 
 /** The settings screen. Phones show either the list or one page. */
 export default function Settings({ section }: { section: string | undefined }) {
@@ -54,7 +56,7 @@ export default function Settings({ section }: { section: string | undefined }) {
         {list}
       </SectionsAlone>
     )
-  const Section = screens[shown]
+  const Section = chosen === 'connect' ? ConnectSection : screens[shown]
   return (
     <Sections>
       {narrow ? <BackLink to="/settings" name={text('app.settings')} /> : list}

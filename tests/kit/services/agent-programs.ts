@@ -89,10 +89,12 @@ interface Place {
   host?: Pick<Host, 'place'>
 }
 
+const authorities = ['NODE_EXTRA_CA_CERTS', 'CODEX_CA_CERTIFICATE'].map((name) => `${name}=/etc/ssl/certs/ca-certificates.crt`)
+
 function isolated({ machine: { folder }, host }: Place, line: readonly string[]): string[] {
   const clean = ['env', '-i', ...variables, `HOME=${join(folder, 'home')}`, `TMPDIR=${join(folder, 'tmp')}`]
   return host
-    ? host.place([...clean, 'NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt', 'BROWSER=true', ...line])
+    ? host.place([...clean, ...authorities, 'BROWSER=true', ...line])
     : ['unshare', '--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh', ...clean, ...line]
 }
 const pathOf = (program: Program): string => findProgram(commands[program][0]) ?? ''

@@ -1,5 +1,6 @@
 import { useState } from 'react'
 import { useIntl } from 'react-intl'
+import { useLocation } from 'wouter'
 import type { ApiToken } from '../../../../node-core/contract/api/tokens.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
@@ -18,9 +19,13 @@ import { useProjectNames } from './token-projects.tsx'
 export function TokensSection() {
   const text = useText()
   const { data, error } = useTokens()
+  const [, navigate] = useLocation()
   const [creating, setCreating] = useState(false)
   return (
     <Page title={text('tokens.title')} lead={text('tokens.lead')}>
+      <Actions>
+        <Button onClick={() => navigate('/settings/connect')}>{text('connect.title')}</Button>
+      </Actions>
       {data ? (
         <>
           <AgentSetups />
