@@ -8,7 +8,7 @@ const PER_ROUND = 200
 const WARM_UP = 50
 
 // The library is small, so that the work of a tool does not hide that of the check.
-const { size, rounds } = readOptions({ size: 20, rounds: 3 })
+const { size, rounds } = readOptions({ size: 20, seed: 1, rounds: 3 })
 await using world = await connectorNode()
 const { call } = world.node
 for (let number = 0; number < size; number++) await call('library.capture', { text: `Note ${number} about a heron` })

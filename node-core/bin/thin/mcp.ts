@@ -18,6 +18,7 @@ import { hasStore, isCluster, usesNetwork } from './settings.ts'
 
 const sessionTool = {
   name: SESSION_TOOL,
+  title: 'Draft a share of this session',
   description: 'Saves this session to the user’s library and drafts a share of it. Nothing is sent until the user confirms it.',
   inputSchema: { type: 'object', properties: {} },
   annotations: { readOnlyHint: false, destructiveHint: false, openWorldHint: false },

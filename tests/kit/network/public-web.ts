@@ -51,7 +51,11 @@ export async function publicWeb(internet: Internet, domains: Record<string, Host
     return { ...host, place: (line) => host.place(wrap(line)), start: (line, env) => host.start(wrap(line), env) }
   }
 
-  const records = Object.entries({ ...domains, 'ca.test': services }).map(([name, host]) => `--address=/${name}/${host.address}`)
+  // With `--local`, a query for IPv6 gets an empty answer. musl's resolver gives up on “no such name”.
+  const records = Object.entries({ ...domains, 'ca.test': services }).flatMap(([name, host]) => [
+    `--address=/${name}/${host.address}`,
+    `--local=/${name}/`,
+  ])
   services.start(['dnsmasq', '--no-daemon', '--conf-file=/dev/null', '--no-resolv', '--no-hosts', '--local=/#/', ...records])
   const pebble = { listenAddress: ':443', managementListenAddress: ':15000', certificate: cert, privateKey: key, tlsPort: 443 }
   await writeFile(path('pebble.json'), JSON.stringify({ pebble }))
