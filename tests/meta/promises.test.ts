@@ -34,6 +34,7 @@ const defences = {
     'tests/social/assistant-tools: is not shared, even with everything included',
     'node-core/library/search/secrets: gives an assistant the same answer for a right and a wrong guess at a credential',
     'node-core/library/redaction/bare-secrets: is removed where the conversation repeats it',
+    'tests/social/meaning: gives the model no credential',
     'tests/social/search: gives an assistant the same answer for a right and a wrong guess at a credential in a post',
   ],
   'An assistant or token, and Private': [
@@ -43,6 +44,7 @@ const defences = {
     'tests/security/private-work: becomes private when it grows by a /cd, and stays so after a restart',
     'tests/security/private-work: is private if it continues a conversation that became private',
     'tests/security/private: gives a token nothing private',
+    'tests/social/meaning: as if closed conversations did not exist',
     'tests/security/scope: is refused if it does not declare what it reads',
     'tests/security/scope: is told the same whether or not a web chat',
     'node-core/bin/commands/library/projects: lifts Private only after a yes in a terminal',

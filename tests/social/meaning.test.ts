@@ -10,6 +10,7 @@ import { testFolder } from '../kit/cleanup.ts'
 import { type SocialOptions, settled, socialNode } from '../kit/nodes/social-node.ts'
 import { follow, publish } from '../kit/social/feed.ts'
 import { claudeSession } from '../kit/social/sessions.ts'
+import { subjects } from '../kit/social/subjects.ts'
 import { standInModel } from '../kit/stand-in-model.ts'
 
 async function nodeWithModel(options: SocialOptions = {}) {
@@ -109,6 +110,11 @@ it('indexes the newest first, waits on battery, and embeds again only what has c
   await node.node.idle()
   expect(node.model.texts).toEqual(['Impuestos\nExplain this step by step'])
   expect(await node.titles('levy')).toEqual(['Impuestos'])
+
+  old.turn('Go on', `The coche is repaired. ${'It runs well. '.repeat(9)}`)
+  await old.importInto(node)
+  await node.node.idle()
+  expect(await node.titles('vehicle')).toEqual(['Impuestos'])
 })
 
 it('keeps search by words working when the model is absent or fails', async () => {
@@ -126,6 +132,24 @@ it('keeps search by words working when the model is absent or fails', async () =
   await node.find('baking')
   await node.node.idle()
   expect(await node.find('pan')).toMatchObject({ items: [{ meaning: true }], meaning: { state: 'ready' } })
+})
+
+it('suggests a related conversation with few words in common only if the meaning agrees', async () => {
+  await using node = await nodeWithModel()
+  const conversation = await node.add('Squeal', subjects.brakes)
+  await node.add(
+    'Workshop',
+    'The mechanic replaced pads and discs on our vehicle yesterday, charged four hundred euros, and promised silence.',
+  )
+  await node.add(
+    'Office',
+    'Order writing pads and blank discs for the accounting department, along with staplers, envelopes, toner and folders.',
+  )
+  await node.node.idle()
+  const titles = async () => (await node.call('related.list', { conversation })).items.map(({ title }) => title)
+  expect(await titles()).toEqual(['Workshop'])
+  node.model.installed = false
+  expect(await titles()).toEqual([])
 })
 
 it('gives the model no credential', async () => {

@@ -23,7 +23,7 @@ export { type OpenPath, openPath, type PathMessage } from './reading/open-path.t
 export { nearestPlace, type Place, placeAt } from './reading/places.ts'
 export type { AccountRef, ConversationTree, Library, VisibleConversation } from './reading/read.ts'
 export { asOwner, type ScopedAccount, type ScopedCall, scoped, whereOpen } from './reading/scoped.ts'
-export { isSubagent } from './reading/session-labels.ts'
+export { agentSources, isSubagent } from './reading/session-labels.ts'
 export { idOfEntry, summaryOf } from './reading/views.ts'
 export type { ConversationState } from './rules.ts'
 export { findRow, headOf, loadStamps, loadState, rowAt, rowColumns, rowsAt, type StoredRow, sourceOf } from './store/load.ts'

@@ -1,11 +1,13 @@
-/** Gives each conversation one vector, of its title and its first prompt. */
+/** Gives each conversation one vector, of its title, its first prompt and, for a session, its last report. */
 import { hash } from 'node:crypto'
 import type { ContextWith } from '../../../base/feature.ts'
 import { type Message, roles } from '../../../contract/content.ts'
 import { isVivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { isPlaceholderTitle, subjectOf } from '../../../contract/library/title.ts'
+import { withoutRecalled } from '../../../text/recalled.ts'
 import {
+  agentSources,
   asOwner,
   type Library,
   promptsIn,
@@ -22,6 +24,9 @@ import { cellOf, sealVector, type VectorCell } from './stored.ts'
 const FIRST_MESSAGES = 16
 /** The start of a longer prompt is checked for credentials with this much after it. */
 const PROMPT_CHARACTERS = 4000
+/** A session often begins with “fix the comments”, so its last long answer takes the room after this much of the prompt. */
+const SESSION_PROMPT_CHARACTERS = 130
+const REPORT_CHARACTERS = 120
 /** A short batch lets a conversation that has just arrived go before the old ones. */
 const BATCH = 20
 
@@ -39,6 +44,13 @@ function openingIn(messages: readonly Message[]): { text: string; message: Messa
   return undefined
 }
 
+const lastReportIn = (messages: readonly Message[]): string =>
+  messages
+    .flatMap(({ role, folded, hidden, parts }) => (role === 'assistant' && !folded && !hidden ? withoutRecalled(parts) : []))
+    .flatMap((part) => (part.type === 'text' && (part.author ?? 'model') === 'model' ? part.text : []))
+    .findLast(({ length }) => length > REPORT_CHARACTERS)
+    ?.slice(0, PROMPT_CHARACTERS) ?? ''
+
 async function openingOf(library: Library, shown: VisibleConversation): Promise<Pick<VectorCell, 'message'> & { text: string }> {
   const tree = await library.indexed(shown)
   const path = tree.index.path()
@@ -49,8 +61,12 @@ async function openingOf(library: Library, shown: VisibleConversation): Promise<
   const title = shown.head.title ?? ''
   const isRepeated = isPlaceholderTitle(title) || text.startsWith(title.replace(/…$/, ''))
   const entry = message && entries[found.indexOf(message)]
+  const isSession = agentSources.includes(shown.source)
+  const last = isSession ? await library.messages(tree, path.slice(Math.max(0, path.length - FIRST_MESSAGES), path.length)) : []
+  const texts = [isRepeated ? '' : title, text, lastReportIn(last)]
+  const [heading = '', prompt = '', report = ''] = await assistantFilter({}).excerpts(texts, async () => [...messages, ...last])
   return {
-    text: embeddedText(await assistantFilter({}).excerpts([isRepeated ? '' : title, text], async () => messages)),
+    text: embeddedText([heading, report ? prompt.slice(0, SESSION_PROMPT_CHARACTERS) : prompt, report.replace(/[*`#]/g, '')]),
     message: entry ? { ordinal: entry.ordinal, role: roles.indexOf(entry.role) } : null,
   }
 }

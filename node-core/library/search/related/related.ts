@@ -10,7 +10,7 @@ import type { MatchedDocument } from '../../../ports/search-results.ts'
 import type { FindDeps } from '../find.ts'
 import { cosineOf } from '../meaning/closeness.ts'
 import type { Clause } from '../text/query.ts'
-import { isCopy, MIN_COSINE, type Profile, profileOf, type Similarity, similarityOf } from './similarity.ts'
+import { isCopy, type Profile, profileOf, type Similarity, similarityOf } from './similarity.ts'
 
 export interface RelatedInput extends Pick<Visible, 'open'> {
   subject: { conversation: ConversationId } | { text: string }
@@ -34,6 +34,8 @@ const talk = new Set([roles.indexOf('user'), roles.indexOf('assistant'), documen
 const WORDS_ASKED = 12
 /** Candidates by words alone, and by words and by meaning each if the subject has a vector. */
 const CANDIDATES = { alone: 8, each: 4 }
+/** A candidate with a lower cosine is seldom related, and is not read. */
+const MIN_COSINE = { byMeaning: 0.83, byWords: 0.75 }
 /** A long conversation is judged by its first and last messages, and a long text by its two ends. */
 const MESSAGES_READ = 60
 const CHARACTERS_READ = 60_000
@@ -76,13 +78,15 @@ export function createFindRelated({ indexOf, texts, vectors }: FindDeps): FindRe
         stored.filter((one) => conversation(one.conversation)).map((one) => [one.conversation, cosineOf(ownVector, one.vector)]),
     )
     const limit = ownVector ? CANDIDATES.each : CANDIDATES.alone
-    const byMeaning = [...cosines].filter(([, cosine]) => cosine >= MIN_COSINE).sort((a, b) => b[1] - a[1])
+    const byMeaning = [...cosines].filter(([, cosine]) => cosine >= MIN_COSINE.byMeaning).sort((a, b) => b[1] - a[1])
     const options = { limit, partial: limit, orNearest: true, roles: talk, conversation }
     const byWords = (await index.conversations({ required, excluded: [] }, options, signal)).hits.map((hit) => hit.conversation)
     const chosen: Profile[] = []
     for (const candidate of new Set([...byMeaning.slice(0, limit).map(([id]) => id), ...byWords])) {
+      const cosine = cosines.get(candidate)
+      if (cosine !== undefined && cosine < MIN_COSINE.byWords) continue
       const { last, profile: other } = await read((id) => id === candidate)
-      const similarity = similarityOf(own, other, cosines.get(candidate))
+      const similarity = similarityOf(own, other, cosine)
       if (!similarity || !last?.conversation || chosen.some((earlier) => isCopy(earlier, other))) continue
       chosen.push(other)
       found.conversations.push({ ...similarity, conversation: last.conversation, time: last.time })

@@ -10,7 +10,7 @@ export interface Profile {
   runs: Set<number>
 }
 export interface Similarity {
-  /** The cosine of the two profiles. */
+  /** The cosine of the two profiles, adjusted by that of the vectors. */
   score: number
   /** The words that add most to it. */
   words: string[]
@@ -24,9 +24,11 @@ const WORDS_KEPT = 40
 const WORDS_SHOWN = 3
 const MIN_SCORE = 0.3
 /** Two texts with fewer telling words in common share a name or a phrase, not a subject. */
-const MIN_SHARED = 4
+const MIN_SHARED = { alone: 4, withVectors: 2 }
+/** The vectors' cosine adds to the score above this value, and takes from it below. So words and meaning must agree, or one be strong. */
+const NEUTRAL_COSINE = 0.79
+const COSINE_WEIGHT = 2.5
 /** A text with fewer words, such as “Please continue”, has no subject. */
-export const MIN_COSINE = 0.8
 const MIN_WORDS = 10
 const RUN_LENGTH = 8
 /** A text repeats another if it has this part of the shorter one's runs of words. */
@@ -84,8 +86,9 @@ export function similarityOf(subject: Profile, other: Profile, cosine?: number):
     .map(([stem, { word, weight }]) => ({ word, part: weight * (other.words.get(stem)?.weight ?? 0) }))
     .filter(({ part }) => part > 0)
     .sort((a, b) => b.part - a.part)
-  const score = shared.reduce((sum, { part }) => sum + part, 0)
+  const score = shared.reduce((sum, { part }) => sum + part, COSINE_WEIGHT * ((cosine ?? NEUTRAL_COSINE) - NEUTRAL_COSINE))
   if (Math.min(subject.words.size, other.words.size) < MIN_WORDS) return undefined
-  if (score < MIN_SCORE || shared.length < MIN_SHARED || isCopy(subject, other)) return undefined
+  if (score < MIN_SCORE || shared.length < MIN_SHARED[cosine === undefined ? 'alone' : 'withVectors'] || isCopy(subject, other))
+    return undefined
   return { score, words: shared.slice(0, WORDS_SHOWN).map(({ word }) => word) }
 }
