@@ -359,6 +359,15 @@ describe('a grant', () => {
     expect(await tool(own, 'draft_share', { items: [conversation] })).toBe('refused')
   })
 
+  it('saves plain text as retold, not as the user’s own writing', async () => {
+    const { access_token } = await world.signIn({ save: true })
+    const { result } = await (await world.callTool(access_token, 'save_snippet', { text: 'Me: Does rye rise?' })).json()
+    const { conversation } = JSON.parse(result.content[0].text)
+    expect(await call('conversations.get', { conversation })).toMatchObject({ extra: { retoldBy: 'Claude (claude.ai)' } })
+    const { items } = await call('conversations.units', { conversation })
+    expect(items.map(({ writtenBy }) => writtenBy)).toEqual(['model', 'model'])
+  })
+
   it('ends when the phone that approved it is revoked', async () => {
     const phone = plainDevice(await signIn(world.node.url + world.node.node.link()))
     const { pairing, code } = await call('pairings.create', {})

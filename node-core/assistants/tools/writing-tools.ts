@@ -39,8 +39,10 @@ export function createWritingTools(
       const withSessions = access.reads === 'sessions' && !saves
       const placing = { title, tags: access.tags.slice(0, 1), withSessions, folder: access.folder }
       if (!text === !messages) throw new VivimError('bad-request', 'Give either messages or text.')
-      const { id } = await (messages
-        ? call('library.save-retold', { messages, retoldBy: access.name, ...placing })
+      // An app may put the whole exchange in `text`, which must not pass for the user's own writing.
+      const retold = saves && text ? [{ role: 'assistant' as const, text }] : messages
+      const { id } = await (retold
+        ? call('library.save-retold', { messages: retold, retoldBy: access.name, ...placing })
         : call('library.capture', { text: text ?? '', ...placing }))
       saves?.add(id)
       return { conversation: id }
