@@ -52,7 +52,7 @@ async function startWorld() {
   writeAgentSession(join(machine.folder, 'home'), 'codex', '/code/heron', PROMPT)
   await machine.done(['import', join(machine.folder, 'home/.codex/sessions')])
 
-  expect((await machine.vivim(['setup', 'connector'])).stderr).toContain('vivim tunnel up')
+  expect((await machine.vivim(['setup', 'connector'])).stderr).toMatch(/^vivim: The apps call .*vivim tunnel up/m)
   const { url }: { url: string } = (await machine.done(['tunnel', 'up', 'relay', '--relay', relay.address, '--json'])).json()
   const device = internet.publicHost()
   await eventually(() => curl(web.connected(device), clientDocuments.Claude.client_id)).toContain('auth_callback')

@@ -29,7 +29,7 @@ const READERS: Record<NonNullable<ConnectorAddress['readers']>, string> = {
   nobody: 'Nobody between them can read it.',
   server: 'The operator of the SSH server can read it too.',
   cloudflare: 'Cloudflare can read it too.',
-  proxy: 'So can any proxy or CDN that ends TLS in front of this node.',
+  proxy: 'Any proxy or CDN that ends TLS in front of this node can read it too.',
 }
 const FINISH_MS = 30_000
 
@@ -38,7 +38,7 @@ const digitsIn = (text: string): string => text.replace(/\D/g, '')
 async function start({ terminal, signal }: Context, node: NodeClient): Promise<void> {
   const address = await node.call('connectors.address', {}, signal)
   const { url, problem, readers } = address
-  if (!url || !readers) throw new VivimError('conflict', PROBLEMS[problem ?? 'none'])
+  if (!url || !readers) throw new VivimError('bad-request', PROBLEMS[problem ?? 'none'])
   const { openUntil } = await node.call('connectors.open', {}, signal)
   if (terminal.json) return terminal.printJson({ ...address, openUntil })
   if (problem) terminal.say(`${terminal.bold('!!')}  ${PROBLEMS[problem]}`)
