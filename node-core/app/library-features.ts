@@ -51,7 +51,7 @@ export interface LibraryCore {
 export const libraryFeatures = featureList<LibraryCore>()
   .add('library', {
     tables: { 19: smallBlobsMigration, 22: reindexMigration + replayMigration, 23: outdatedMigration, 24: reindexMigration },
-    hosted: ['conversations', 'messages', 'units', 'facets', 'library', 'tags', 'search', 'blobs', 'events'],
+    hosted: ['conversations', 'messages', 'units', 'facets', 'library.capture', 'tags', 'search', 'blobs', 'events'],
     create: async (context, { store, blobs }) => (await import('./library.ts')).createLibraryFeature(store, blobs, context),
   })
   .add('imports', {
