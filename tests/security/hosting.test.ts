@@ -114,10 +114,13 @@ describe('a user on someone else’s node', () => {
     const [operator, user] = [await redeem(node.url, node.node.link()), await newUser()]
     const model = 'names'
     for (const name of ['models.install', 'models.remove'] as const)
-      await expect(user.call(name, { model }), name).rejects.toMatchObject(failure('forbidden'))
-    expect((await user.call('models.list', {})).items).toMatchObject([{ state: 'absent', mayInstall: false, offered: false }])
+      for (const id of [model, 'search'] as const)
+        await expect(user.call(name, { model: id }), name).rejects.toMatchObject(failure('forbidden'))
+    expect((await user.call('models.list', {})).items).toMatchObject(
+      Array(2).fill({ state: 'absent', mayInstall: false, offered: false }),
+    )
 
-    expect((await operator.call('models.list', {})).items).toMatchObject([{ mayInstall: true, offered: true }])
+    expect((await operator.call('models.list', {})).items).toMatchObject(Array(2).fill({ mayInstall: true, offered: true }))
     await expect(operator.call('models.install', { model, from: node.data })).rejects.toMatchObject(failure('forbidden'))
     expect(await operator.call('models.install', { model })).toMatchObject({ state: 'installing' })
     await operator.call('models.remove', { model })

@@ -116,6 +116,7 @@ export const searchCommand = command({
       for (const { typed, found } of correctionsIn(page.items))
         terminal.say(`“${oneLine(typed)}” also matched a similar spelling: ${oneLine(found.join(', '))}.`)
       const counted = page.items.filter((hit) => (hit.nearest ? nearest : !hit.meaning)).length
+      const added = page.items.filter((hit) => hit.meaning && !hit.nearest).length
       const firstLoose = nearest || total === 0 ? -1 : page.items.findIndex((hit) => hit.nearest ?? hit.meaning)
       for (const [at, hit] of page.items.entries()) {
         if (at === firstLoose) terminal.print(terminal.bold('Nearest matches:'))
@@ -126,7 +127,7 @@ export const searchCommand = command({
           ? page.items.length > 0
             ? 'Nothing has these words.'
             : 'Nothing was found.'
-          : `${pluralize(counted, 'hit')} of ${total}.${page.items.some(({ social }) => social) ? '' : ' “vivim show ID” shows one.'}`,
+          : `${pluralize(counted, 'hit')} of ${total}${added > 0 ? `, and ${added} by meaning` : ''}.${page.items.some(({ social }) => social) ? '' : ' “vivim show ID” shows one.'}`,
       )
     }
     return 0

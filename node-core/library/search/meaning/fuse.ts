@@ -4,9 +4,12 @@ import type { Hit } from './source.ts'
 /** A post or a conversation. Notes, messages and people have no vector. */
 export const subjectOf = ({ conversation, social }: Hit): string | undefined => conversation?.id ?? social?.post
 
+/** Long conversations have most of the words by chance, so such hits keep only the first places. */
+const STRONG_PLACES = 4
+
 /** The hits up to the last one with all or most of the words keep their places. */
 export const keptOf = (words: readonly Hit[]): Hit[] =>
-  words.slice(0, words.findLastIndex(({ nearest, isStrong }) => !nearest || isStrong) + 1)
+  words.slice(0, words.findLastIndex(({ nearest, isStrong }, at) => !nearest || (isStrong && at < STRONG_PLACES)) + 1)
 
 /**
  * After the hits that are kept, the matches in `close` and the weaker hits
