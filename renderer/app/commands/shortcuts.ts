@@ -15,7 +15,7 @@ export function useShortcuts({ palette, sidebar }: ShortcutActions): void {
       if ((chord && event.key.toLowerCase() === 'k') || (event.key === '/' && !chord && !isTyping(event.target))) {
         event.preventDefault()
         palette()
-      } else if (chord && event.key.toLowerCase() === 'b') {
+      } else if (chord && event.key.toLowerCase() === 'b' && !isTyping(event.target)) {
         event.preventDefault()
         sidebar()
       }

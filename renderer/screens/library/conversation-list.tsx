@@ -24,13 +24,6 @@ const rowHeight = 52
 /** The height of the date that stays above the rows. */
 const stuckHeight = 28
 
-export interface ListHandle {
-  /** Moves focus into the list. */
-  enter(): void
-  /** The index of the first visible entry. */
-  visible(): number
-}
-
 interface ListProps {
   readonly entries: readonly Entry[]
   readonly scroller: HTMLElement

@@ -8,7 +8,6 @@ import { useThrottled } from '../../components/hooks/use-throttled.ts'
 import { useConversations } from '../../queries/library/conversations.ts'
 import { hitsPerPage, useHits } from '../../queries/library/search.ts'
 import { groupHits } from '../search/hit-groups.ts'
-import type { ListHandle } from './conversation-list.tsx'
 import { type Entry, entryOf, entryOfGroup, entryOfHit, isFolded } from './entries.ts'
 import { useLibraryState } from './library-state.ts'
 import { type Origin, useListOrigin } from './list-origin.ts'
@@ -16,6 +15,13 @@ import { type Origin, useListOrigin } from './list-origin.ts'
 const minute = 60_000
 /** Search throttle in milliseconds. */
 const throttleMs = 50
+
+interface ListHandle {
+  /** Moves focus into the list. */
+  enter(): void
+  /** The index of the first visible entry. */
+  visible(): number
+}
 
 interface List {
   readonly origin: Origin
