@@ -42,7 +42,7 @@ setUpWith('chromium', async (cleanup) => {
 beforeEach(() => page.setViewportSize({ width: 1280, height: 800 }))
 
 const list = () => page.getByRole('region', { name: 'Conversations' })
-const row = (title: string) => list().locator(`[data-conversation="${ids.get(title)}"]`)
+const row = (title: string) => page.locator(`[data-conversation="${ids.get(title)}"]`)
 const listedIds = () =>
   list()
     .locator('[data-conversation]')
