@@ -51,11 +51,7 @@ export function Library({ conversation }: { conversation?: string | undefined })
   const [page, setPage] = useState<HTMLElement | null>(null)
   // From here on, keys are no longer for the list. The reader takes the focus once it has its text.
   useLayoutEffect(() => {
-    if (!open) return
-    const main = document.getElementById('main')
-    main?.focus({ preventScroll: true })
-    // The next screen restores its own focus only if nothing has it.
-    return () => main?.blur()
+    if (open && document.activeElement instanceof HTMLElement) document.activeElement.blur()
   }, [open])
   useArrivingLibrary()
   usePreload(preloadComponents, preloadDelayMs)
