@@ -148,6 +148,8 @@ export function Transcript(props: {
   const { go } = jump
   const goalUnit = goal?.unit
   const goalIndex = goal?.index
+  // Near the end, the goal can scroll to the top only once the row after it has been measured.
+  const afterGoal = goalIndex !== undefined && goalIndex + 1 < total ? goalIndex + 1 : undefined
   useEffect(() => {
     if (goalUnit === undefined || goalIndex === undefined || !ready) return
     reveal(splitUnitId(goalUnit).message)
@@ -225,7 +227,7 @@ export function Transcript(props: {
           total={total}
           busy={units.total === undefined}
           cache={position && position.total === total ? position.cache : undefined}
-          keep={[current, editor?.index].filter((index) => index !== undefined)}
+          keep={[current, editor?.index, afterGoal].filter((index) => index !== undefined)}
           onScroll={place.onScroll}
           onKeyDown={(event) => onTranscriptKey(event, keys)}
           head={
