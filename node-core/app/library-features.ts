@@ -24,7 +24,7 @@ import { internalApi } from './internal-api.ts'
 import type { OpenedStore } from './storage/store.ts'
 import { threadEntry } from './workers/entry.ts'
 
-/** What the library's rarer work needs of the other features. */
+/** The parts of other features that the library's rarer calls need. */
 export interface LaterFeatures {
   readonly tokens: Pick<Tokens, 'handlers' | 'verify'>
   readonly connectors: Pick<Connectors, 'challengeAt'>

@@ -18,7 +18,7 @@ import { openAccountFiles } from './storage/account-files.ts'
 import { type AccountsDeps, createAccounts } from './storage/accounts.ts'
 import { openStore, type StoreOptions } from './storage/store.ts'
 
-/** What the first half needs of the whole node. */
+/** The parts of the whole node that its first half needs. */
 export interface Whole extends Pick<AccountsDeps, 'createLink' | 'remote'> {
   readonly dispatch: Dispatch
   readonly features: LaterFeatures

@@ -5,7 +5,7 @@
 import { VivimError } from './errors.ts'
 import type { Did } from './ids.ts'
 
-/** What the user opened to a token or an assistant. Private conversations are closed under any limits. */
+/** The limits that the user has set for a token or an assistant. Private conversations are closed under any limits. */
 export interface Limits {
   readonly reads?: 'sessions' | 'all' | undefined
   readonly tags?: readonly string[]

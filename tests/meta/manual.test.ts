@@ -39,15 +39,18 @@ it('lists every page in the index of its folder', () => {
 })
 
 it('lists every command (run this file with -u to write the page)', async () => {
-  const cell = (text: string) => text.trim().replaceAll('|', '\\|')
-  const sections = topics.map(({ title, commands }) => {
-    const head = ['Command', 'What it does']
-    const rows = commands.map(({ name, words, summary }) => [`\`${cell(`vivim ${name} ${words}`)}\``, cell(summary)])
-    // Aligned as the formatter does it.
-    const widths = head.map((_, at) => Math.max(...[head, ...rows].map((row) => row[at].length)))
-    const line = (row: string[]) => `| ${row.map((text, at) => text.padEnd(widths[at])).join(' | ')} |`
-    return [`## ${title}`, '', ...[head, widths.map((width) => '-'.repeat(width)), ...rows].map(line), ''].join('\n')
+  const all = topics.flatMap(({ title, commands }) => commands.map((command) => ({ ...command, title })))
+  const entries = [...Map.groupBy(all, ({ name }) => name.split(' ')[0])].map(([word, group]) => {
+    const main = group.find(({ name }) => name === word)
+    const others = group.filter((command) => command !== main).map(({ name }) => `\`${name.slice(word.length + 1)}\``)
+    const usage = `\`${`vivim ${word} ${main?.words ?? ''}`.trim()}\``
+    const described = main ? `${usage} ${main.summary}.` : usage
+    const subcommands = others.length > 0 ? ` ${main ? 'Subcommands:' : 'takes'} ${others.join(', ')}.` : ''
+    return { title: (main ?? group[0]).title, line: `- ${described}${subcommands}` }
   })
+  const sections = topics.map(({ title }) =>
+    [`## ${title}`, '', ...entries.filter((entry) => entry.title === title).map(({ line }) => line), ''].join('\n'),
+  )
   const [introduction] = read('docs/reference/commands.md').split('\n## ')
   await expect([introduction, ...sections].join('\n')).toMatchFileSnapshot(join(root, 'docs/reference/commands.md'))
 })

@@ -1,4 +1,4 @@
-/** What a session did, for the API and for assistants, and which turn wrote a line. */
+/** A session's summary, for the API and for assistants, and which turn wrote a line. */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

@@ -23,7 +23,7 @@ export function writeGrantSecret({ kind, grant, expires, nonce, parent }: GrantS
   return `${signed}_${toBase32(createHmac('sha256', key).update(signed).digest())}`
 }
 
-/** What a text claims to be. Check that with {@link isSignedWith}. */
+/** The unverified claims of a text. Check them with {@link isSignedWith}. */
 export function readGrantSecret(text: string): GrantSecret | undefined {
   const [, kind, grant, expires = '', nonce = '', parent = ''] = pattern.exec(text) ?? []
   return grant ? { kind: kind as GrantSecret['kind'], grant, expires: Number.parseInt(expires, 36), nonce, parent } : undefined
@@ -32,6 +32,6 @@ export function readGrantSecret(text: string): GrantSecret | undefined {
 export const isSignedWith = (text: string, claims: GrantSecret, key: Uint8Array): boolean =>
   isSameSecret(text, writeGrantSecret(claims, key))
 
-/** What a grant's row has in place of a token's hash. No text has this hash, because 0xff is not UTF-8. */
+/** A grant's row stores this in place of a token's hash. No text has this hash, because 0xff is not UTF-8. */
 export const grantDigest = (grant: string): Uint8Array =>
   hash('sha256', Buffer.concat([Uint8Array.of(0xff), Buffer.from(grant)]), 'buffer')

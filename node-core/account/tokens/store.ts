@@ -5,7 +5,7 @@ import type { ApiToken } from '../../contract/api/tokens.ts'
 import type { Did } from '../../contract/ids.ts'
 import { openCell, sealCell } from '../../log/cells.ts'
 
-/** What only the node may know of a grant. */
+/** The parts of a grant that only the node may know. */
 export interface GrantState {
   /** Signs its access and refresh tokens. */
   key: Uint8Array

@@ -15,7 +15,7 @@ export interface ImporterHandle {
   readonly port: Port
   /** Its calls fail once it has ended. */
   readonly importer: ImporterThread
-  /** Why it ended by itself, if it has. */
+  /** The reason, if it has ended without being asked to. */
   crash(): Error | undefined
   end(): Promise<unknown>
 }

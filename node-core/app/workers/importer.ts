@@ -44,7 +44,7 @@ export interface ImporterThread {
   cancel(): Promise<void>
   recognise: typeof recogniseEach
 }
-/** What the node passes on to its writer, for the account of the running import. */
+/** The calls that the node passes on to its writer, for the account of the running import. */
 export interface ImporterHost extends Pick<Writer, 'write'> {
   /** Takes the changes from `v8.serialize`, so that only the writer has to read them. */
   append(changes: Uint8Array): Promise<Appended[]>

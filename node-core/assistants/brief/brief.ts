@@ -23,7 +23,7 @@ type ListTool = (input: Record<string, unknown>) => Promise<ToolResult>
 
 const flag = z.boolean().optional()
 const optionalText = z.string().optional()
-/** What the brief uses of an item of `list_conversations`. */
+/** The fields of a `list_conversations` item that the brief uses. */
 const listedItem = z.object({
   conversation: conversationId,
   title: z.string().nullable(),

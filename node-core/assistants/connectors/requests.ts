@@ -17,7 +17,7 @@ const OPEN_MS = 10 * MINUTE
 const ANSWER_MS = 5 * MINUTE
 export const MAX_WAITING = 2000
 
-/** What an app asked for. Its code is bound to all of it. */
+/** An app's authorization request. Its code is bound to all of it. */
 export interface Authorization extends ConnectorRequest {
   readonly client: string
   readonly redirect: string

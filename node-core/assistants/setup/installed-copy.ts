@@ -194,7 +194,7 @@ export async function installCopy(host: AgentHost, isGoingBack = false): Promise
   }
 }
 
-/** What setup has put into the installation's folder, with the launcher first. */
+/** The files that setup has put into the installation's folder, with the launcher first. */
 export async function installedPaths(host: AgentHost): Promise<string[]> {
   const { installation } = host.agentFolders
   const copies = (await namesIn(installation).catch(() => [])).filter((name) => COPY_NAME.test(name))

@@ -23,7 +23,7 @@ function pathOf(header: unknown): string[] {
   return first ? [first[0], ...pathOf(first[1])] : []
 }
 
-/** Splits valid TOML. A statement is the fewest lines that parse by themselves, so a line inside a value is never a header. */
+/** Splits valid TOML. A statement is the fewest lines that parse alone, so a line inside a value is never a header. */
 export function tablesOf(text: string): Table[] {
   const tables: Table[] = [{ path: [], statements: [] }]
   let statement = ''

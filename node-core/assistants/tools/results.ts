@@ -1,4 +1,4 @@
-/** What a tool may answer: numbers, ids, fixed names, and text that has passed the assistant's filter. */
+/** The values that a tool may return: numbers, ids, fixed names, and text that has passed the assistant's filter. */
 import type { MeaningStatus } from '../../contract/api/library/search.ts'
 import type { Role, Source } from '../../contract/content.ts'
 import { VivimError } from '../../contract/errors.ts'

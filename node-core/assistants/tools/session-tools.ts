@@ -1,4 +1,4 @@
-/** What the tools say of a session's summary: its outcome, its turns, the fix of an error, and who wrote a line. */
+/** A session's summary as the tools return it: its outcome, its turns, the fix of an error, and who wrote a line. */
 import type { Source } from '../../contract/content.ts'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import { type ConversationId, type MessageId, splitUnitId, type UnitId } from '../../contract/ids.ts'

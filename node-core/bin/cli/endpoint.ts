@@ -25,7 +25,7 @@ const commandRequest = z.object({
   columns: z.int().min(0).optional(),
 })
 
-/** What a command line runs with, instead of this process's own. */
+/** The client's surroundings, which a command line uses instead of this process's. */
 export interface Surroundings {
   readonly streams: Streams
   readonly environment: CommandRequest['environment']

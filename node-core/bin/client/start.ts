@@ -8,7 +8,7 @@ import { isVivimError, throwIfCancelled, VivimError } from '../../contract/error
 import { type Connection, connectToNode, problemIn } from '../thin/request.ts'
 import { nodeEnvironment, type Place, signalFiles } from './place.ts'
 
-/** What a new node writes to its starter once it listens. If it fails, it writes a problem document instead. */
+/** A new node writes this to its starter once it listens. If it fails, it writes a problem document instead. */
 export const READY = 'ready'
 
 const POLL_MS = 40

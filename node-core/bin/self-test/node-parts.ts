@@ -84,7 +84,7 @@ export async function checkNode(checker: Checker, folder: string, page: string |
   await check('import', ['node'], async (signal) => {
     const name = 'conversations.json'
     await writeFile(join(folder, name), sampleExport())
-    // The sample is too small to get a process by itself.
+    // The sample is too small to get its own process otherwise.
     const { importer, end } = (await import('../../app/workers/importer-handle.ts')).importerInProcess('export')
     const [recognised] = await importer.recognise(folder, [name]).finally(end)
     expect(recognised?.format === 'claude', 'The sample’s format was not recognized.')

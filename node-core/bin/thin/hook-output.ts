@@ -1,4 +1,4 @@
-/** What a hook prints, in the form that its program reads. */
+/** A hook's output, in the form that its program reads. */
 import { briefMarks } from '../../text/recalled.ts'
 
 /** Counted from the start of the process. The entries that setup writes give the hook ten seconds. */

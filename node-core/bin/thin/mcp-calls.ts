@@ -1,4 +1,4 @@
-/** What the MCP server passes to the node. */
+/** The calls that the MCP server passes to the node. */
 import type { AssistantReads } from '../../contract/api/fields.ts'
 import type { Access } from '../../contract/api/tokens.ts'
 import type { Did } from '../../contract/ids.ts'

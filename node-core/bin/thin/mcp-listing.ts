@@ -1,4 +1,4 @@
-/** What `vivim mcp` says about itself, taken from the server that the node runs at `/mcp`. The bundle holds the result as data. */
+/** The description and tool list of `vivim mcp`, taken from the server that the node runs at `/mcp`. The bundle holds the result as data. */
 import { Client } from '@modelcontextprotocol/sdk/client/index.js'
 import { InMemoryTransport } from '@modelcontextprotocol/sdk/inMemory.js'
 import { SUPPORTED_PROTOCOL_VERSIONS } from '@modelcontextprotocol/sdk/types.js'

@@ -1,4 +1,4 @@
-/** The MCP server of `vivim mcp`. It describes its tools by itself, and passes each call to the node. */
+/** The MCP server of `vivim mcp`. It lists its tools without the node, and passes each call to the node. */
 import { parseArgs } from 'node:util'
 import { switchedCircles } from '../../assistants/tools/circles.ts'
 import { attempt } from '../../contract/attempt.ts'

@@ -1,4 +1,4 @@
-/** What a thin client must know about the store before it reaches a node. */
+/** The settings that a thin client needs before it reaches a node. */
 import { readFileSync, statSync } from 'node:fs'
 import { storeFiles } from '../../adapters/storage-sqlite/files.ts'
 import { settingsFile } from '../../config/folders.ts'

@@ -27,7 +27,7 @@ const lookAround = /^!? ?(?:(?:ls|ll|pwd|whoami|git (?:status|diff|log))(?: -[\w
 /** Whether a prompt only greets, tries the program out, or tells it to continue. */
 export const isSmallTalk = (line: string): boolean => !/\p{L}/u.test(line) || smallTalk.test(line) || lookAround.test(line)
 
-/** What services call every conversation until it is named. */
+/** The placeholders that services use until a conversation is named. */
 const placeholder =
   /^(?:new (?:chat|conversation|session|thread|task)(?: - \d{4}-[\d:.TZ-]+| \(?\d+\)?)?|untitled(?: (?:chat|conversation|session))?|neuer chat|neue unterhaltung|nuevo chat|nueva conversación|nouveau chat|nouvelle (?:conversation|discussion)|novo chat|nova conversa|nuova chat|новый чат|新しいチャット|新对话|新聊天|새 채팅|(?:دردشة|محادثة) جديدة)$/i
 export const isPlaceholderTitle = (title: string): boolean => placeholder.test(title.trim())

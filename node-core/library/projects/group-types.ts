@@ -1,4 +1,4 @@
-/** What the grouping into projects takes and gives. */
+/** The input and output of the grouping into projects. */
 import type { Project } from '../../contract/api/library/projects.ts'
 import type { Source } from '../../contract/content.ts'
 import type { ConversationId, Did } from '../../contract/ids.ts'

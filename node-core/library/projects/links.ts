@@ -1,4 +1,4 @@
-/** What ties a conversation to other folders and conversations than its project's, in the form that the grouping compares. */
+/** A conversation's links to folders and conversations outside its project, in the form that the grouping compares. */
 import type { Source } from '../../contract/content.ts'
 import { type ConversationId, type Did, entityPattern, toBase32 } from '../../contract/ids.ts'
 import type { Origins } from '../../contract/library/origins.ts'

@@ -10,7 +10,7 @@ export interface Match {
   /** Set if it is only probable: the folder or the remote to ask the user about. */
   doubt?: string
 }
-/** What the grouping knows about folders. */
+/** The grouping's facts about folders. */
 export interface Places {
   projects: readonly Group[]
   repositories: ReadonlyMap<string, Repository>

@@ -18,7 +18,7 @@ const MAX_OUTPUT = 4000
 const MAX_REPLY = 200
 const MAX_QUESTION = 600
 
-/** What agent programs and shells write around a command's output. */
+/** The text that agent programs and shells write around a command's output. */
 const framing = new RegExp(
   String.raw`<system-reminder>[^]*?</system-reminder>|<command>[^]*?</command>|</?[a-z_-]{3,30}>|^\`{3}\w*$|^(?:Output|Stdout|Content):|^ *\d{1,6}(?:[\t→]|[:|] )|^${anyOf(
     String.raw`Exit\s[Cc]ode Wall\stime Duration Chunk\sID Process\s(?:exited|Group) Original\stoken Total\soutput Command(?:\soutput)?: Directory:

@@ -13,6 +13,6 @@ export interface Field {
   isCode?: boolean | undefined
   /** Who wrote it. Default: `user`. */
   voice?: Voice | undefined
-  /** Its place in the conversation. Stand-ins are numbered in this order, so that later messages do not change them. */
+  /** Its place in the conversation. Stand-ins are numbered in this order, so that later messages do not change them. The exception is an old health or money detail that counts only once a later message says whose it is. */
   order?: number | undefined
 }

@@ -12,7 +12,7 @@ import { filesOf, limits, type Summary, summarize } from './summary.ts'
 import { type Origin, readTurn, type TurnMessage, type TurnRecord } from './turn.ts'
 import { createUsageReader, rootThreadOf, type Usage, type UsageState, valueAt } from './usage.ts'
 
-/** What lists and a project's page need. Files, commits and usage count all branches. */
+/** The totals that lists and a project's page need. Files, commits and usage count all branches. */
 export interface SessionFacts extends Outcome {
   /** The working folder, as the transcript gives it. */
   folder: string | undefined

@@ -96,7 +96,7 @@ const saysSomething = ({ text, isLabel }: Piece): boolean =>
 const aside =
   /^(?:(?:(?:done|perfect|great)\W+)?(?:all (?:\w+ ){0,3}(?:tests|checks) (?:\w+ )?pass|ready to )|you(?:['’]re| are| raise) |good (?:catch|point|question))/i
 
-/** What an answer reports. Empty if it only says that the work is done. */
+/** The sentences in which an answer reports its result. Empty if it only says that the work is done. */
 export function gistOf(answer: string): string {
   const pieces = [...piecesOf(answer)].map((piece) => ({ ...piece, text: piece.text.replace(/^summary: +/i, '') }))
   const isKept = (piece: Piece): boolean => saysSomething(piece) && !intention.test(piece.text)
@@ -111,10 +111,10 @@ export function gistOf(answer: string): string {
   return joined(telling.length > 0 ? telling : kept, LINE_CHARACTERS)
 }
 
-/** What an agent says between its steps. Here an intention counts, because the step that follows carries it out. */
+/** The main sentences of an agent's remark between its steps. Here an intention counts, because the step that follows carries it out. */
 export const remarkOf = (text: string): string => joined([...piecesOf(text)].filter(saysSomething), 1.5 * LINE_CHARACTERS)
 
-/** What a prompt asks for. */
+/** The sentences that state a prompt's request. */
 export function requestOf(prompt: string): string {
   const start = prompt.slice(0, READ_CHARACTERS)
   const subject = subjectOf(start) ?? ''

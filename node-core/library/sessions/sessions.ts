@@ -1,4 +1,4 @@
-/** What agents did: the summary of a session, its sums for a project, and the turn that wrote a line. */
+/** Reports agents' work: the summary of a session, its sums for a project, and the turn that wrote a line. */
 
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import { type Blame, RUNNING_MS, type sessions } from '../../contract/api/library/sessions.ts'

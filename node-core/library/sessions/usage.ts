@@ -76,7 +76,7 @@ export function rootThreadOf(key: string, extra: unknown): unknown {
   return valueAt(extra, 'rootThread') ?? valueAt(copied, 'payload', 'id') ?? valueAt(extra, 'forked_from_id') ?? key
 }
 
-/** What a reader carries from one turn to the next. */
+/** The state that a reader carries from one turn to the next. */
 export interface UsageState {
   /** Codex's running totals and model, for the main thread and each subagent. */
   threads: Map<string, { totals: number[]; model: string | undefined }>

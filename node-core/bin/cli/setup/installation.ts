@@ -34,7 +34,7 @@ export const installLines = (config: Config): string[] =>
     ? [`Copy VIVIM to ${config.agentFolders.installation}, and install the vivim command in ${config.agentFolders.commands}.`]
     : []
 
-/** What to do so that `vivim` starts the script at `path`, if it does not. */
+/** Advice for the user if `vivim` does not start the script at `path`. */
 export function pathAdvice(path: string, env: NodeJS.ProcessEnv, platform: NodeJS.Platform): string | undefined {
   const folder = dirname(path)
   // `npm run` and `npx` add these for one command.

@@ -1,4 +1,4 @@
-/** What `vivim setup` asks and says. */
+/** The questions and messages of `vivim setup`. */
 import type { SetupOptions } from '../../../assistants/setup/setup.ts'
 import { assistantReads } from '../../../contract/api/fields.ts'
 import { agentNames, type Setup, type SetupPlan } from '../../../contract/api/library/agents.ts'

@@ -1,4 +1,4 @@
-/** What a share would send, and what was found and redacted in it. */
+/** A share's preview: its content, finds and redactions. */
 import { z } from 'zod'
 import { notUnderstood } from '../../library/not-understood.ts'
 import { person } from '../../social/person.ts'

@@ -98,7 +98,7 @@ function unescapeAny(found: string): string {
 export const decodePaths = (text: string): Decoded =>
   decode(text, [{ start: 0, end: text.length }], pathEscapes, (found) => (/^[\\`^] $/.test(found) ? ' ' : unescapeAny(found)))
 
-/** What `cat -n`, `grep -n`, a diff and the agents' own tools put before a line of a file. */
+/** The prefix that `cat -n`, `grep -n`, a diff and the agents' own tools put before a line of a file. */
 const lineNumber = /(?<=[\n\0])(?: {0,6}L?\d{1,6}(?:[\t→]|[:|-])|[\w./-]{0,200}[./]\w{1,40}[:-]\d{1,6}[:-]|\+(?= ))/g
 
 export const withoutLineNumbers = (text: string): Decoded => decode(text, [{ start: 0, end: text.length }], lineNumber, () => '')

@@ -264,7 +264,7 @@ function inInsertions(text: string): Span[] {
   return spans
 }
 
-/** What follows `PASS` in a test's report. A password is all that follows its label, and is no test's name. */
+/** The text that follows `PASS` in a test's report. A password is all that follows its label, and is no test's name. */
 const testReport =
   /^\|FAIL|^ \(|^[:\]]?[ \t]+(?:(?:[Tt]est|Benchmark|Example|Fuzz)(?:[A-Z_]|s?\/)|\S+ (?:\(\d|[a-z]+ )|\S+\.[a-z]{1,4}\b)/
 

@@ -5,7 +5,7 @@ import { anyOf } from './spans.ts'
 const program = (names: string): RegExp => new RegExp(String.raw`^${anyOf(names)}(?![\w-])`, 'i')
 const git = (commands: string): string => String.raw`(?:git|jj|hg)(?:\s-[cCR]\s\S+|\s--\S+)*\s${anyOf(commands)}`
 
-/** What these print does not depend on what is piped into them. */
+/** The output of these commands does not depend on their input. */
 const printsPublic = program(String.raw`
   ${git(String.raw`rev-parse rev-list log reflog merge-base hash-object commit-tree write-tree patch-id ls-remote ls-files ls-tree describe
     branch tag id stash\screate symbolic-ref show-ref for-each-ref diff\s.*--name-only show\s.*--(?:format|pretty|name-only)`)}

@@ -1,4 +1,4 @@
-/** What a session did, above its transcript. A file opens its diffs, a commit its place, and an error its fix. */
+/** A session's summary, above its transcript. A file opens its diffs, a commit its place, and an error its fix. */
 import { type ReactNode, useState } from 'react'
 import { Link } from 'wouter'
 import { conversations } from '../../../../node-core/contract/api/library/conversations.ts'

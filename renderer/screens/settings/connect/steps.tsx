@@ -25,7 +25,7 @@ export function takeLostFocus(element: HTMLElement | null): void {
   if (document.activeElement === document.body) element?.focus()
 }
 
-/** What to do during the ten minutes: add the address in the app, and enter the number that its page shows. */
+/** The steps to take during the ten minutes: add the address in the app, and enter the number that its page shows. */
 export function Steps({ url, until, approved }: { url: string; until: number; approved(): void }) {
   const text = useText()
   const intl = useIntl()

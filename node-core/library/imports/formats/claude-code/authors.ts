@@ -1,4 +1,4 @@
-/** What Claude Code records about who wrote a message. */
+/** Reads who wrote a message from Claude Code's records. */
 import type { Conversation, JsonObject, Message } from '../../../../contract/content.ts'
 import { obj, text } from '../fields.ts'
 import type { Prompts } from '../shared/injected.ts'

@@ -1,4 +1,4 @@
-/** What Codex records about who wrote a message. */
+/** Reads who wrote a message from Codex's records. */
 import type { Conversation, JsonObject, Message } from '../../../../contract/content.ts'
 import { withoutInjected } from '../../../../text/injected.ts'
 import { obj, objects, text } from '../fields.ts'
@@ -52,7 +52,7 @@ function markPictures({ messages }: Conversation): void {
   }
 }
 
-/** What the person asked to have reviewed, if the message is followed by the start of a review. */
+/** The subject of the person's request for a review, if the message is followed by the start of a review. */
 function reviewAfter({ extra }: Pick<Message, 'extra'>): string | undefined {
   for (const line of objects(extra?.['lines'])) {
     const payload = obj(line['payload']) ?? {}
