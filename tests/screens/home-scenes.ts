@@ -53,6 +53,7 @@ export const homeScenes: readonly Scene[] = [
       await stage.once('home', () => fillHome(stage))
       await at(page, stage, '/overview')
       await page.locator('[data-home]').getByText('survives a locked screen').waitFor()
+      await page.getByRole('region', { name: 'From your friends' }).waitFor()
     },
   },
 ]
