@@ -161,6 +161,20 @@ it('gives the model no credential', async () => {
   expect(node.model.texts.join()).not.toMatch(/ghp_|aB3dE|Tr0ub/)
 })
 
+it('embeds an opening again without a password that a much later message labels', async () => {
+  const home = testFolder()
+  await using node = await nodeWithModel({ home })
+  const session = claudeSession(home)
+  session.turn('My car app rejects Tr0ub4dor77 today', 'That is odd.')
+  await session.importInto(node)
+  await node.node.idle()
+  for (let n = 0; n < 20; n++) session.turn(n === 10 ? 'I typed password: Tr0ub4dor77' : 'Go on', 'Yes.')
+  await session.importInto(node)
+  await node.node.idle()
+  expect(node.model.texts.at(-1)).toContain('My car app rejects')
+  expect(node.model.texts.at(-1)).not.toContain('Tr0ub')
+})
+
 it('ranks for an assistant as if closed conversations did not exist', async () => {
   await using node = await nodeWithModel()
   await node.add('Open', 'Mi coche', ['open'])

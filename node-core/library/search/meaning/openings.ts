@@ -22,6 +22,8 @@ import { embeddedText, type VectorSource } from './source.ts'
 import { cellOf, sealVector, type VectorCell } from './stored.ts'
 
 const FIRST_MESSAGES = 16
+/** A password in the opening may get its label much later. The limit keeps a long session cheap to read after each turn. */
+const MESSAGES_CHECKED = 300
 /** The start of a longer prompt is checked for credentials with this much after it. */
 const PROMPT_CHARACTERS = 4000
 /** A session often begins with “fix the comments”, so its last long answer takes the room after this much of the prompt. */
@@ -64,7 +66,8 @@ async function openingOf(library: Library, shown: VisibleConversation): Promise<
   const isSession = agentSources.includes(shown.source)
   const last = isSession ? await library.messages(tree, path.slice(Math.max(0, path.length - FIRST_MESSAGES), path.length)) : []
   const texts = [isRepeated ? '' : title, text, lastReportIn(last)]
-  const [heading = '', prompt = '', report = ''] = await assistantFilter({}).excerpts(texts, async () => [...messages, ...last])
+  const checked = async () => [...(await library.messages(tree, path.slice(0, Math.min(MESSAGES_CHECKED, path.length)))), ...last]
+  const [heading = '', prompt = '', report = ''] = await assistantFilter({}).excerpts(texts, checked)
   return {
     text: embeddedText([heading, report ? prompt.slice(0, SESSION_PROMPT_CHARACTERS) : prompt, report.replace(/[*`#]/g, '')]),
     message: entry ? { ordinal: entry.ordinal, role: roles.indexOf(entry.role) } : null,
