@@ -5,8 +5,8 @@ import { ignoreErrors } from '../../contract/errors.ts'
 import { namesByReach, type Reach, type Reader, readersOf } from '../../contract/library/readers.ts'
 import type { NodeClient } from '../client/client.ts'
 import { signalFiles } from '../client/place.ts'
-import type { Context } from './context.ts'
 import { oneLine } from './format.ts'
+import type { Terminal } from './terminal.ts'
 
 const reachTexts: Readonly<Record<Reach, string>> = {
   all: 'everything that is not private, including web chats',
@@ -29,7 +29,7 @@ export const describeReaders = (readers: readonly Reader[]): string[] =>
 
 /** Names those that read everything although nobody chose that. If it fails, the command goes on, and the next one tries again. */
 export async function sayUnchosenReadersOnce(
-  { terminal, signal, dataDirectory }: Pick<Context, 'terminal' | 'signal' | 'dataDirectory'>,
+  { terminal, signal, dataDirectory }: { terminal: Terminal; signal: AbortSignal; dataDirectory: string },
   node: NodeClient,
 ): Promise<void> {
   const { saidReaders } = signalFiles(dataDirectory)
