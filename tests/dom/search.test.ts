@@ -85,3 +85,23 @@ it.each([
   await user.click(await screen.findByRole('option', { name: new RegExp(`^${name}`) }))
   await screen.findByRole('heading', { level: 1, name })
 })
+
+it('says that it is loading until the first results arrive', async () => {
+  const searched = Promise.withResolvers<void>()
+  await openApp(node, '/search', {
+    intercept: (route, send) => (route.includes('Trastevere') ? searched.promise.then(send) : send()),
+  })
+  await fill(screen.findByRole('searchbox'), 'Trastevere')
+  await shows('Loading …')
+  searched.resolve()
+  await shows('1 result')
+  await hides('Loading …')
+})
+
+it('gives the two groups of commands in Ctrl K different headings', async () => {
+  await openApp(node, '/notes')
+  await user.keyboard('{Control>}k{/Control}')
+  await fill(screen.findByRole('combobox', { name: 'Search or type a command' }), 'dark mode')
+  await within(await screen.findByRole('group', { name: 'More commands' })).findByRole('option', { name: /^Light theme/ })
+  expect(screen.getByRole('group', { name: 'Commands' }).textContent).toContain('Dark theme')
+})

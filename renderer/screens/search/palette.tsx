@@ -215,7 +215,7 @@ export default function Palette({ close }: { close: () => void }) {
               <SocialItem key={hit.social.id} {...hit} open={() => openSocial(hit.social)} />
             ))}
           </Group>
-          <Group name={text('search.palette.commands')} shown={others.length > 0}>
+          <Group name={text(named.length > 0 ? 'search.palette.more' : 'search.palette.commands')} shown={others.length > 0}>
             {others.map((command) => (
               <CommandItem key={command.id} command={command} run={run} />
             ))}

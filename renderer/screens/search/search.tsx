@@ -9,6 +9,7 @@ import { countFilters, type Filters, filterInput, searchDefaults } from '../../c
 import { SearchField } from '../../components/forms/search-field.tsx'
 import { useRested } from '../../components/hooks/use-rested.ts'
 import { useThrottled } from '../../components/hooks/use-throttled.ts'
+import { Loading } from '../../components/loading.tsx'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { ModelInstallation } from '../../components/social/model-installation.tsx'
 import { useByMeaning } from '../../queries/library/meaning.ts'
@@ -211,6 +212,7 @@ export default function Search() {
           }}
         />
       )}
+      {asking && (inLibrary ? hits : others).isLoading && <Loading />}
       {asking && error && (
         <div className={css.column}>
           <ErrorNotice error={error} again={() => void (inLibrary ? hits : others).refetch()} />
