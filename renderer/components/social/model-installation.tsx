@@ -22,7 +22,7 @@ export function ModelInstallation({ model, isOffer = false }: { model: ListedMod
   )
   return (
     <div className={css.stack}>
-      <p>{text(`${titles[id]}.${state}`, values)}</p>
+      <p>{text(id === 'names' ? `redaction.model.${state}` : `search.model.${state}`, values)}</p>
       {state === 'installing' && (
         <Progress label={text(titles[id])} part={receivedBytes < downloadBytes ? receivedBytes / downloadBytes : undefined} />
       )}

@@ -212,7 +212,6 @@ export const setupCommand = command({
     ['setup codex', 'only adds VIVIM to Codex'],
     ['setup codex --reads sessions', 'keeps your web chats from it'],
     ['setup --at-login', 'only installs the service; with --yes, after the rest'],
-    ['setup connector', 'connects Claude’s or ChatGPT’s own app instead'],
     ['setup --undo', 'removes it all; your library and connected apps stay'],
   ],
   more: `PROGRAM is one of ${setupTargets.join(', ')}. “command” installs only the vivim command. Exit code 3: something was left out.`,
