@@ -111,7 +111,6 @@ export const searchCommand = command({
     else {
       if (nearest) terminal.say('No single message has all the words. Showing the nearest matches.')
       const aboutMeaning = noteOn(meaning, total === 0 || nearest === true)
-      if (aboutMeaning) terminal.say(aboutMeaning)
       if (indexing && !aboutMeaning) terminal.say('Older posts and messages are still being indexed.')
       for (const { typed, found } of correctionsIn(page.items))
         terminal.say(`“${oneLine(typed)}” also matched a similar spelling: ${oneLine(found.join(', '))}.`)
@@ -129,6 +128,7 @@ export const searchCommand = command({
             : 'Nothing was found.'
           : `${pluralize(counted, 'hit')} of ${total}${added > 0 ? `, and ${added} by meaning` : ''}.${page.items.some(({ social }) => social) ? '' : ' “vivim show ID” shows one.'}`,
       )
+      if (aboutMeaning) terminal.say(aboutMeaning)
     }
     return 0
   },
