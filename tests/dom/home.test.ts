@@ -135,7 +135,7 @@ it('says in the filter how many projects are not shown', async () => {
   await importSessions()
   await openApp(node)
   await press(/^Filter/)
-  await press('Show all 10')
+  await press('Show all 10', await screen.findByRole('dialog'))
   expect(screen.getAllByRole('checkbox', { name: /^app/ })).toHaveLength(10)
 })
 

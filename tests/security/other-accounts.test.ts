@@ -37,7 +37,7 @@ const otherFields = new Set(
   above rest recall showSecrets perConversation withoutSecrets
   accept budget discoverable helpFriends indexable language portMapping program publicStun unchanged withInvite withName words
   into lift preview private projectLimit assistantsSearchCircle reads programs folders offersSummary summary question before withSessions
-  approve number messages retoldBy
+  approve number messages retoldBy meaning
   approved notices phone assistant document ask
   stream subscription route input place pictures site stopped discardProfile
   automatic extent refresh replace reusable hidePersonal hideSecrets since written me open toolOutput unchecked
