@@ -24,7 +24,7 @@ export function serveHelperProcesses(node: UtilityProcess, nodeEntry: string): v
     const child = utilityProcess.fork(entry, [], { serviceName: serviceNames[program], stdio: 'ignore' })
     // An unhandled fatal V8 error would throw in the app. `exit` follows it.
     child.on('error', () => undefined)
-    // The node has this priority too: Linux does not favour the foreground window by itself.
+    // The node has this priority too: Linux does not favour the foreground window automatically.
     if (process.platform === 'linux')
       child.once('spawn', () => attempt(() => child.pid && setPriority(child.pid, constants.priority.PRIORITY_BELOW_NORMAL)))
     child.on('message', (answer) => report({ type: 'helper-answer', run, answer }))

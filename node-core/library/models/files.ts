@@ -15,9 +15,9 @@ export interface PinnedFile {
 
 interface ModelFiles {
   hubPath: string
-  /** What is downloaded. */
+  /** The downloaded files. */
   published: { tokenizer: PinnedFile; weights: PinnedFile }
-  /** What `convert` makes of that. The graph is written last, so its presence means that the model is installed. */
+  /** The files that `convert` writes. The graph is written last, so its presence means that the model is installed. */
   installed: Record<string, PinnedFile> & { graph: PinnedFile }
 }
 

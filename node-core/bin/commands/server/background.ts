@@ -68,7 +68,7 @@ function closeInherited(): void {
   }
 }
 
-/** What the node does to its own process. */
+/** The changes that the node makes to its own process. */
 const ownProcess = { closeInherited, limitHeap, tellStarter: (text: string): unknown => attempt(() => writeSync(1, text)) }
 
 export async function runInBackground(
