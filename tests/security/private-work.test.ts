@@ -38,8 +38,13 @@ beforeEach(async () => {
   await ada.call('projects.update', { project: secret.project, rule: 'private' })
 })
 
-async function readable(): Promise<string[]> {
-  const { items } = await ada.call('assistant.call', { name: 'test', tool: 'list_conversations', input: { limit: 50 } })
+async function readable(limits = {}): Promise<string[]> {
+  const { items } = await ada.call('assistant.call', {
+    name: 'test',
+    tool: 'list_conversations',
+    input: { limit: 50 },
+    ...limits,
+  })
   return (items as { title: string }[]).map(({ title }) => title).sort()
 }
 const questions = async () => (await ada.call('projects.questions', {})).items
@@ -140,14 +145,28 @@ describe('another way to the repository', () => {
     return secret.folder
   }
 
-  it.each<[string, () => string]>([
+  const ways: [string, () => string][] = [
     ['insteadOf', () => makeRepository(at('x'), address('ex:'))],
     ['an SSH alias', () => makeRepository(at('x'), address('git@example-work:'))],
     ['an included file', () => included(at('x'))],
     ['a jj clone', () => jj(at('x'), address())],
     ['a jj workspace', () => workspace(jj(at('main'), address()), at('x'))],
     ['a workspace of a colocated jj repository', () => workspace(colocated(), at('x'))],
-  ])('joins the private project through %s', async (_, make) => {
+  ]
+
+  it.each(ways)('joins through %s without widening a limit of 0.5.0', async (_, make) => {
+    await ada.call('projects.update', { project: secret.project, rule: 'usual', lift: true })
+    await imported(make(), 'a')
+    expect(await readable({ projects: [secret.project] })).toEqual(['secret'])
+    expect(await readable({ projects: [secret.project], reads: 'all' })).toEqual(['a', 'secret'])
+  })
+
+  it('is open to a limit on its project if that has no other folder', async () => {
+    const project = await projectOf(await imported(jj(at('x'), address('git@example.com:')), 'a'))
+    expect(await readable({ projects: [project] })).toEqual(['a'])
+  })
+
+  it.each(ways)('joins the private project through %s', async (_, make) => {
     expect(await projectOf(await imported(make(), 'a'))).toBe(secret.project)
     expect(await readable()).toEqual(['open'])
   })

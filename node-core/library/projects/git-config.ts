@@ -99,6 +99,15 @@ async function sshHost(files: ConfigFiles, home: string, alias: string): Promise
 
 const sshAddress = /^((?:(?:git\+)?ssh:\/\/)?(?:[^@/]*@)?)([\w.-]{1,100})((?::(?!\/\/)|\/).*)$/i
 
+const urlsIn = (settings: readonly Setting[]): Setting[] =>
+  settings.filter(({ section, name }) => section === 'remote' && name === 'url').slice(0, 100)
+
+/** The remote as the repository's own `config` writes it. */
+export async function writtenRemoteOf(files: ConfigFiles, git: string): Promise<string | undefined> {
+  const urls = urlsIn(settingsIn((await files.read(`${git}/config`)) ?? '')).filter(({ value }) => normalRemote(value))
+  return normalRemote((urls.find(({ subsection }) => subsection === 'origin') ?? urls[0])?.value ?? '')
+}
+
 /** `git` is the folder that holds the repository's `config`. The remote is `origin`, or else the first one that has an address. */
 export async function remotesOf(files: ConfigFiles, git: string, home: string): Promise<Omit<Repository, 'folder'>> {
   const settings = await gitSettings(files, git, home)
@@ -121,8 +130,7 @@ export async function remotesOf(files: ConfigFiles, git: string, home: string): 
     return [...new Set(isPlain ? [written, resolved] : [resolved, written])].flatMap((one) => one ?? [])
   }
 
-  const urls = settings.filter(({ section, name }) => section === 'remote' && name === 'url').slice(0, 100)
-  const usable = urls.filter(({ value }) => normalRemote(value) ?? normalRemote(rewritten(value)))
+  const usable = urlsIn(settings).filter(({ value }) => normalRemote(value) ?? normalRemote(rewritten(value)))
   const named = (name: string): string | undefined => usable.find(({ subsection }) => subsection === name)?.value
   const [remote, alias] = await spellings(named('origin') ?? usable[0]?.value)
   const [upstream] = await spellings(named('upstream'))

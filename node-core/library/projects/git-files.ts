@@ -6,7 +6,7 @@ import { constants } from 'node:fs'
 import { open, opendir, realpath } from 'node:fs/promises'
 import { posix } from 'node:path'
 import { isNetworkPath, normalFolder, withParents } from './folders.ts'
-import { type ConfigFiles, remotesOf } from './git-config.ts'
+import { type ConfigFiles, remotesOf, writtenRemoteOf } from './git-config.ts'
 import type { Repository } from './records.ts'
 
 const MAX_FILE_BYTES = 256 * 1024
@@ -21,6 +21,8 @@ export interface Found {
   worktrees: string[]
   /** Set if no repository was found because the folder no longer exists. */
   isGone?: boolean
+  /** Set for a jj workspace. Its `direct` does not hold for the main folder. */
+  isWorkspace?: boolean
 }
 /** Undefined if the folder may not be read, or did not answer in time. */
 export type FindRepository = (folder: string) => Promise<Found | undefined>
@@ -100,7 +102,8 @@ export function createRepositoryFinder({ files, home, after }: FinderDeps): Find
   }
 
   async function repositoryAt(folder: string): Promise<Found | undefined> {
-    const { git, main } = (await gitAt(folder)) ?? (await jjAt(folder)) ?? {}
+    const byGit = await gitAt(folder)
+    const { git, main } = byGit ?? (await jjAt(folder)) ?? {}
     if (!git || !main || homeAndAbove.has(main)) return undefined
     const worktrees: string[] = []
     for (const name of await files.list(`${git}/worktrees`)) {
@@ -108,7 +111,12 @@ export function createRepositoryFinder({ files, home, after }: FinderDeps): Find
       if (link && !homeAndAbove.has(posix.dirname(link))) worktrees.push(posix.dirname(link))
     }
     const real = (await files.real(main)) ?? main
-    return { repository: { folder: main, real, ...(await remotesOf(files, git, homeFolder)) }, worktrees }
+    const repository = { folder: main, real, ...(await remotesOf(files, git, homeFolder)) }
+    const outer = byGit ? undefined : (await nearest(posix.dirname(folder))).repository
+    const own = outer ? (outer.direct ?? outer) : { folder: main, remote: await writtenRemoteOf(files, git) }
+    if (byGit && own.remote === repository.remote && !repository.alias) return { repository, worktrees }
+    const direct = { ...(own.folder && { folder: own.folder }), ...(own.remote && { remote: own.remote }) }
+    return { repository: { ...repository, direct }, worktrees, isWorkspace: !byGit && main !== folder }
   }
 
   async function nearest(folder: string): Promise<Found> {

@@ -104,6 +104,11 @@ it('makes one project of a folder’s spellings, whichever came first', () => {
   expect(second).toEqual(first)
 })
 
+it('tells which conversations joined a project only by their spelling', () => {
+  const [id = ''] = group(spelled('/mnt/c/Users/Pat/Ferry')).projects.keys()
+  expect(group(spelled(...ferry)).joinedIndirectly(id)).toEqual([0, 2])
+})
+
 it('adds a new spelling to the project that the user has renamed', () => {
   const [id = ''] = group(spelled('C:/Users/Pat/Ferry')).projects.keys()
   const settings = new Map<string, Settings>([[id, { rule: 'usual', name: 'Boats' }]])

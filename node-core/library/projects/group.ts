@@ -21,6 +21,11 @@ export interface Groups extends Grouping {
   readonly questions: readonly OpenQuestion[]
   /** Follows merges. */
   find(id: string): Group | undefined
+  /**
+   * The conversations that have this project id only through jj, an alias, an included file or another spelling of their folder.
+   * Empty if that is all of them.
+   */
+  joinedIndirectly(id: string): number[]
   /** `repository` is what the disk says now. */
   ofFolder(folder: string, repository: Repository | undefined): Group | undefined
 }
@@ -46,7 +51,7 @@ export function matchFolders(known: ReadonlyMap<string, Repository>): (folder: s
     if (found) {
       const latest = known.get(found.folder ?? '')
       const isSame = latest?.folder === found.folder && [undefined, latest?.remote, latest?.alias].includes(found.remote)
-      return isSame ? { ...found, ...latest } : found
+      return isSame ? { ...found, ...latest, ...(found.direct && { direct: found.direct }) } : found
     }
     if (main) return { folder: main }
     const named = (!own && mains.get(repositoryNameByLayout(folder) ?? '')) || []
@@ -81,6 +86,8 @@ interface Home {
   group: Group
   /** The ids under which the folder was known before more was found out about it. */
   earlier: string[]
+  /** Its ids without what `joinedIndirectly` names, if any of that applies. */
+  direct?: { id: string; earlier: string[] }
 }
 
 export function group(input: GroupInput): Groups {
@@ -175,7 +182,8 @@ export function group(input: GroupInput): Groups {
     const group = groupOf(known.id, known.name)
     if (repository) addRepository(group, repository)
     else addOnce(group.folders, known.earlier.length > 0 ? (chatsFolderOf(folder) ?? folder) : folder)
-    return { group, earlier: known.earlier }
+    const direct = spelled === folder ? repository?.direct : {}
+    return { group, earlier: known.earlier, ...(direct && { direct: identify(folder, direct) }) }
   }
 
   for (const id of settings.keys()) groupOf(id)
@@ -201,6 +209,10 @@ export function group(input: GroupInput): Groups {
   const find = (id: string): Group | undefined => projects.get(targets.get(id) ?? id)
   const projectOf = (folder: string, repository: Repository | undefined): Group | undefined =>
     find(identify(folder, repository).id)
+  const withId = (id: string): number[] => [
+    ...(find(id)?.members ?? []),
+    ...[...homeOf].flatMap(([local, { earlier }]) => (earlier.includes(id) ? local : [])),
+  ]
   const places = { projects: [...projects.values()], repositories, onBranch: input.onBranch, repositoryOf, projectOf }
   const { reasons, questions } = followWork(input, places, hidden, idOf)
   for (const local of reasons.keys()) hidden.add(local)
@@ -221,10 +233,15 @@ export function group(input: GroupInput): Groups {
         ...(reasons.has(local) && { privateBy: reasons.get(local) }),
       }
     },
-    withId: (id) => [
-      ...(find(id)?.members ?? []),
-      ...[...homeOf].flatMap(([local, { earlier }]) => (earlier.includes(id) ? local : [])),
-    ],
+    withId,
+    joinedIndirectly(id) {
+      const all = withId(id)
+      const joined = all.filter((local) => {
+        const { direct } = homeOf.get(local) ?? {}
+        return direct && !direct.earlier.includes(id) && (targets.get(direct.id) ?? direct.id) !== (targets.get(id) ?? id)
+      })
+      return joined.length < all.length ? joined : []
+    },
     ofFolder(folder, repository) {
       const known = isRepository(repository) ? repository : repositoryOf(folder)
       return projectOf(folder, known) ?? homes.get(folder)?.group

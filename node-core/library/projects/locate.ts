@@ -94,7 +94,8 @@ export async function locate(
     if (before && (!refines(now, before) || isDeepStrictEqual(now, before))) return
     for (const entries of [all, learned]) entries.set(key, now)
   }
-  function learnRepository({ repository, worktrees }: Found): void {
+  function learnRepository({ repository, worktrees, isWorkspace }: Found): void {
+    if (isWorkspace) return
     if (repository.folder) learn(repository.folder, repository)
     for (const path of worktrees) if (!all.has(path)) learn(path, repository)
   }

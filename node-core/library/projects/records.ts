@@ -66,6 +66,8 @@ const repository = z.object({
   upstream: z.string().optional(),
   /** The main folder, or else the folder itself, with its links resolved. Release 0.5.0 did not record it. */
   real: z.string().optional(),
+  /** The repository according to its own `.git` folder, if jj, an alias or an included file says more. */
+  direct: z.object({ remote: z.string().optional(), folder: z.string().optional() }).optional(),
   /** The folder was first seen outside any repository, so a private folder above it still holds it. */
   wasPlain: z.literal(true).optional(),
 })

@@ -75,6 +75,15 @@ export function createScopes({ library, accountOf, groupsOf, generation, posts: 
     })
   }
 
+  /**
+   * A project's id opens the whole project. A name opens only what was imported under it, so renaming never widens a limit.
+   * Limits without `reads` may date from 0.5.0, whose projects were smaller, and an upgrade must not widen them.
+   */
+  async function inProject(account: number, groups: Groups, project: string, reads: Limits['reads']): Promise<number[]> {
+    const closed = new Set(reads ? [] : groups.joinedIndirectly(project))
+    return [...(await facets.having(account, 'projectLimit', [project]))].filter((local) => !closed.has(local))
+  }
+
   async function closedPostsOf(account: AccountRef, groups: Groups, open: Uint8Array): Promise<Set<string>> {
     const { sharesOf, savedCopiesOf } = await postSources()
     const [shares, copies] = await Promise.all([sharesOf(account.did), savedCopiesOf(account.did)])
@@ -103,8 +112,8 @@ export function createScopes({ library, accountOf, groupsOf, generation, posts: 
     const closesPosts =
       reads === 'sessions' || groups.private.size > 0 || [...groups.projects.values()].some(({ rule }) => rule === 'private')
     if (tags.length > 0) open = keepOnly(open, await taggedWith(account, tags))
-    // A project's id opens the whole project. A name opens only what was imported under it, so renaming never widens a limit.
-    if (projects.length > 0) open = keepOnly(open, await facets.having(account.id, 'projectLimit', projects))
+    if (projects.length > 0)
+      open = keepOnly(open, (await Promise.all(projects.map((project) => inProject(account.id, groups, project, reads)))).flat())
     let posts: ReadonlySet<string> | undefined = closesPosts ? undefined : new Set()
     return {
       open,
