@@ -116,6 +116,13 @@ it.each([
 it.each([
   '=== RUN   TestOAuth2Login\n--- PASS: TestOAuth2Login (0.01s)\n    --- PASS: TestOAuth2Login/with_pkce2 (0.00s)',
   'PASS: test_oauth2_login',
+  'auth := &githttp.BasicAuth{Username: name}',
+  '// Callers can pass their own dialer to NewHTTPConn instead.',
+  'signingkey = $KEYDIR/id.pub',
+  'HTTP 401: Bad credentials (https://shop.test/v4/graphql)',
+  'The new `export-sha256` command asks for credentials',
+  'fedc0412 login: keep credentials out of the log',
+  `uses: acme/load-credentials@${COMMIT}`,
   'PASS  src/oauth2.test.ts',
   'func TestGetGitDirInPath_NotARepo(t *testing.T) {',
   '{"login":"octocat","node_id":"MDQ6VXNlcjU4MzIzMQ=="}',

@@ -271,6 +271,8 @@ const testReport =
 /** Whether a word that can label a secret means something else at `start`. */
 export function isOtherWord(text: string, start: number, word: string): boolean {
   if (word === 'PASS') return before(text, start, 4) === '--- ' || testReport.test(text.slice(start + 4, start + 200))
+  // The verb.
+  if (/^pass (?:the|their|your|its|them|these|those|an?) /i.test(text.slice(start, start + 12))) return true
   // One of a pattern's alternatives.
   if (
     /^\|[a-z]+[|)]/.test(text.slice(start + word.length, start + word.length + 20)) &&

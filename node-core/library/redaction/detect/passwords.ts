@@ -8,7 +8,7 @@ const candidate =
   /(?<![^\s\0"'`「“«,:>\u3040-\u9fff])(?=[\w!@#$%^&*+-]{0,40}\d)(?=\d{0,8}[A-Za-z])[\w!@#$%^&*+-]{7,40}(?=[.,]?(?:[\s\0"'`」”»)\\\u3000-\u9fff\uff0c]|<\/|$))/g
 /** Versions, cells of a spreadsheet, issues, arithmetic, variables, formats, and a user at a host. */
 const somethingElse =
-  /@v?\d\d?$|![$A-Z]+\d+$|#\d{1,5}$|^\w+(?:[*^+&]\w{1,2}){1,2}$|\$[A-Z_]{3}|%\d*[a-z]\b|^[\w-]{3,}@[A-Za-z][\w-]*$|\*\*|^(?:iso|utf|cp|windows)-/
+  /@v?\d\d?$|![$A-Z]+\d+$|#\d{1,5}$|^\w+(?:[*^+&]\w{1,2}){1,2}$|\$[A-Z_]{3}|%\d*[a-z]\b|^[\w-]{3,}@[A-Za-z][\w-]*$|\*\*|^(?:iso|utf|cp|windows)-|-(?:sha(?:256|512)|base64)$/
 
 const topic = new RegExp(
   String.raw`${passwordWords}|\buser \S+ pass\b|credential|\bcreds\b|zugangsdaten|\/user:|(?:log|sign)[ _-]?in\b|\baccount:|sudo -S|secrets? (?:create|put|set|add)`,
@@ -47,7 +47,7 @@ function isPassword(text: string, found: string, start: number): boolean {
     return (topic.test(lead + rest) || takesPassword.test(lead)) && isPasswordLike(found)
   if (/^ ?[=({|]/.test(rest)) return false
   // A commit or a ticket, and then its subject.
-  if (!topic.test(lead) && /^ +"?[A-Z][a-z]+ /.test(rest) && /^(?:[\da-f]+|[A-Za-z]+-\d+)$/.test(found)) return false
+  if (!topic.test(lead) && /^ +"?(?:[A-Z][a-z]+|[\w/-]+:) /.test(rest) && /^(?:[\da-f]+|[A-Za-z]+-\d+)$/.test(found)) return false
   const sentence = `${lead.split(/[.!?;] /).at(-1)} ${rest.split(/[.!?;] /)[0]}`
   // A colon after a whole phrase, unlike one after a name, introduces what the sentence is about.
   const isIntroduced = (/^(?:\S+ ){3,}\S*: $/.test(lead) && rest === '') || /creds[ =]\w+:$/.test(lead)

@@ -157,6 +157,8 @@ function classify(text: string, start: number, end: number): Span['kind'] | unde
   if (found[36] === '/' && isUuid(found.slice(0, 36))) return undefined
   // A package and its version.
   if (/^@\d+\.\d/.test(text.slice(end, end + 8))) return undefined
+  // A repository and its commit.
+  if (/^[\da-f]{40}$/.test(found) && /\w\/[\w.-]+@$/.test(before(text, start, 80))) return undefined
   if (temporaryFolder.test(before(text, start, 170) + found.slice(0, 14))) return undefined
   // A branch or a file: words, and then perhaps an id.
   if (/^\/?[a-z]{2,20}\/[a-z\d]{2,20}-[a-z\d]{2,20}-|^(?:[a-z]{2,20}-){3}/.test(found) && !/key|token|secret|live/.test(found))

@@ -19,7 +19,7 @@ export const isPlaceholder = (value: string): boolean =>
 export const isUuid = (value: string): boolean => /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i.test(value)
 export const isHex = (value: string): boolean => /^(?:0x)?[\da-f]+$/i.test(value)
 export const isLocation = (value: string): boolean =>
-  /^(?:[a-z]{2,10}:\/\/|~?\.{0,2}\/[a-z._][\w.-]*(?:\/[\w.-]*)*$|[A-Z]:\\)|^[\w./-]+\.(?:pem|key|json|txt|ya?ml|env|crt|pub|[jt]sx?|py|md|pdf|png|jpe?g|csv|zip|gz|tfstate)$|^(?:SHA256|sha256|MD5):|^[a-z_-]+@\d{1,3}(?:\.\d{1,3}){3}$/.test(
+  /^(?:\(?[a-z]{2,10}:\/\/|(?:\$[A-Z_]{3,}|~?\.{0,2})\/[a-z._][\w.-]*(?:\/[\w.-]*)*$|[A-Z]:\\)|^[\w./-]+\.(?:pem|key|json|txt|ya?ml|env|crt|pub|[jt]sx?|py|md|pdf|png|jpe?g|csv|zip|gz|tfstate)$|^(?:SHA256|sha256|MD5):|^[a-z_-]+@\d{1,3}(?:\.\d{1,3}){3}$/.test(
     value,
   ) && !/^\/.*[A-Z].*\d/.test(value)
 
@@ -77,9 +77,9 @@ export const isPasswordLike = (value: string): boolean =>
   ) &&
   (/^\d+$/.test(value) || (/\p{L}/u.test(value) && /[\d!@#$%^&*+]/.test(value)) || isRandom(value))
 
-/** Whether an unquoted value is an expression: a call, an index, a member or a type. */
+/** Whether an unquoted value is an expression: a call, an index, a member, a type or a struct's literal. */
 export const isCode = (value: string): boolean =>
-  /^[a-z_]+![[(]/.test(value) ||
+  /^[a-z_]+![[(]|^&?[a-z]+\.[A-Z][A-Za-z]+\{[A-Za-z]*$/.test(value) ||
   (/^[&*!(]?[A-Za-z_$][\w$]*(?:(?:[?!]?\.|::|->)[A-Za-z_$][\w$]*)*(?:[([<](?:[\w.,:=[\]()<>*&$-]*|(?:\+\+\w+|\w+\+[+\d])\]|["'].*)|!)?$/.test(
     value,
   ) &&
