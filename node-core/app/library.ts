@@ -115,6 +115,7 @@ export async function createLibraryFeature(
     tasks: [projects],
     remake,
     countSeals,
+    revision,
     vectorsChanged: (): void => void vectorChanges++,
     async closeTo(
       call: ScopedCall & { signal: AbortSignal },

@@ -12,7 +12,7 @@ import { withMeaning } from './with-meaning.ts'
 
 export interface MeaningParts {
   model: LocalModel<Int8Array>
-  library: { library: Library; closeTo: SearchedSource['closeTo']; vectorsChanged(): void }
+  library: { library: Library; closeTo: SearchedSource['closeTo']; revision(): string; vectorsChanged(): void }
   workPolicy: WorkPolicy
   /** The sources other than the library. */
   others(): Promise<SearchedSource[]>
@@ -24,7 +24,7 @@ export interface MeaningParts {
 export function createMeaning(context: ContextWith<'accounts' | 'storage'>, parts: MeaningParts) {
   const { model, library, workPolicy, isBusy, wake } = parts
   const conversations: SearchedSource = {
-    ...conversationVectors(context, library.library),
+    ...conversationVectors(context, library.library, library.revision),
     isSearched: ({ in: scope, circle }) => (scope ? scope === 'library' || scope === 'all' : !circle),
     closeTo: library.closeTo,
   }

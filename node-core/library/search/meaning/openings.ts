@@ -5,6 +5,7 @@ import { type Message, roles } from '../../../contract/content.ts'
 import { isVivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { isPlaceholderTitle, subjectOf } from '../../../contract/library/title.ts'
+import type { Visible } from '../../../contract/scope.ts'
 import { withoutRecalled } from '../../../text/recalled.ts'
 import {
   agentSources,
@@ -80,7 +81,11 @@ const joined = `FROM conversation c LEFT JOIN conversation_vector v ON v.account
 export function conversationVectors(
   { accountOf, keysOf, reader, writer }: ContextWith<'storage'>,
   library: Library,
+  revision: () => string,
 ): VectorSource {
+  /** Counting joins every conversation, which takes as long as a search. So the last count of each scope is kept. */
+  const counted = new WeakMap<Visible, { key: string; total: number; left: number }>()
+
   async function update(did: Did, local: number, version: number, embed: (text: string) => Promise<Uint8Array>): Promise<void> {
     const { id } = accountOf(did)
     const read = async () => {
@@ -108,10 +113,14 @@ export function conversationVectors(
   return {
     async count(call) {
       const account = scoped(accountOf, call)
+      const [key, visible] = [`${account.id} ${revision()}`, await call.scope()]
+      const known = counted.get(visible)
+      if (known?.key === key) return known
       const open = await whereOpen(account, 'c.id')
       const sql = `SELECT count(*) AS total, count(v.version) AS done ${joined} AND ${open.sql}`
       const { total = 0, done = 0 } =
         (await reader.get<{ total: number; done: number }>(sql, [account.id, ...open.parameters])) ?? {}
+      counted.set(visible, { key, total, left: total - done })
       return { total, left: total - done }
     },
     async pending(did) {
