@@ -147,6 +147,7 @@ export async function createLibraryFeature(
         accounts: () => keyring.accounts,
         host: context.host,
         isCluster: store.cluster !== undefined,
+        workers: store.cluster?.primary.workers,
         forget,
         remake,
       }),

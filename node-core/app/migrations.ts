@@ -17,7 +17,7 @@ import { importsMigration } from '../library/imports/tables.ts'
 import { watchingMigration } from '../library/imports/watching/store.ts'
 import { searchMigration } from '../library/search/tables.ts'
 import { chunkKeysMigration } from '../log/chunk-place.ts'
-import { logMigration } from '../log/tables.ts'
+import { awaitedAccountsMigration, logMigration } from '../log/tables.ts'
 import { deliveryMigration } from '../network/delivery/tables.ts'
 import { hostingMigration } from '../operations/hosting/tables.ts'
 import type { Migration } from '../ports/storage.ts'
@@ -55,9 +55,10 @@ const networkTables = [
 
 /** Changes no table. Earlier releases cannot read the values of `util/stored-value.ts`, so they must refuse the store. */
 const storedValues = { tables: { 23: 'SELECT 1;' } }
+const log = { tables: { 25: awaitedAccountsMigration } }
 
 const declared = Map.groupBy(
-  [storedValues, ...declarations].flatMap(({ tables = {} }) => Object.entries(tables)),
+  [storedValues, log, ...declarations].flatMap(({ tables = {} }) => Object.entries(tables)),
   ([version]) => Number(version),
 )
 

@@ -2,7 +2,7 @@
 import { Gauge, type Registry } from '@prometheus-io/client'
 import { readPlan } from '../account/backup/plan.ts'
 import { isDiskFull } from '../adapters/storage-sqlite/reserve.ts'
-import { VivimError } from '../contract/errors.ts'
+import { ignoreErrors, VivimError } from '../contract/errors.ts'
 import type { Dispatch } from '../dispatch/dispatch.ts'
 import type { Operation, Operations } from '../operations/admin/operations.ts'
 import type { Imports } from './imports.ts'
@@ -51,7 +51,10 @@ export function registerMetrics(
         this.set(await read())
       },
     })
-  const peers = async () => (await Promise.all(keyring.accounts.map(({ id }) => following.list(id)))).flat()
+  const peers = async () =>
+    (await Promise.all(keyring.accounts.map(({ id }) => following.list(id).catch(ignoreErrors('unavailable'))))).flatMap(
+      (nodes) => nodes ?? [],
+    )
 
   registry.registerMetric(store.operations.counter)
   gauge('storage_database_bytes', 'Size of the database.', async () => (await writer.facts()).bytes)

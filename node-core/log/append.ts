@@ -10,7 +10,7 @@ import { capabilityFor, type EventType, eventTypes, isLibraryContent, type PartO
 import type { Clock, RandomBytes } from '../ports/clock.ts'
 import type { Sealer } from '../ports/sealer.ts'
 import type { Query, Transaction, Transactor } from '../ports/storage.ts'
-import { chunkKeyOf } from './chunk-place.ts'
+import { chunkKeyOf, insertChunk } from './chunk-place.ts'
 import { updateDigestIndex } from './digest-index.ts'
 import { chunkOf, decodeChunk, encodeValue, openChunk, type SealedChunk, sealChunk } from './encoding/chunk.ts'
 import { limits, nextHlc, signEnvelope } from './encoding/envelope.ts'
@@ -337,7 +337,7 @@ async function insert(
   const stored: StoredPart[] = []
   for (const [part, chunk] of chunks.entries()) {
     const place = chunkKeyOf(account, chain.position, part)
-    await tx.run(insertChunk, [place, chunk.digest, chunk.size, chunk.sealed])
+    await insertChunk(tx, account, place, chunk)
     const value =
       'chunks' in change
         ? () => decodeChunk(openChunk(account, chunk.digest, chunk.sealed, signer.sealer))
@@ -368,7 +368,6 @@ function sealParts(account: number, change: Change, sealer: Sealer, random: Rand
 
 export const insertEvent =
   'INSERT INTO event (account, position, id, device, seq, milliseconds, counter, type, envelope) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)'
-export const insertChunk = 'INSERT INTO chunk (id, digest, size, sealed) VALUES (?, ?, ?, ?)'
 export const upsertDevice = `INSERT INTO device (account, id, did, part, parent, first, seq, head, position, milliseconds, counter, used)
   VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
   ON CONFLICT (account, id) DO UPDATE SET seq = excluded.seq, head = excluded.head, position = excluded.position,

@@ -3,6 +3,7 @@
  * The first 8,191 accounts have positive keys, with 30 bits for the position. Later accounts have negative keys, with 22.
  */
 import { VivimError } from '../contract/errors.ts'
+import type { Transaction } from '../ports/storage.ts'
 
 /** 10 bits for the part: an event has at most 1,000. */
 const PARTS = 2 ** 10
@@ -30,6 +31,17 @@ export const chunkKeyRange = (account: number, from: number, to: number): [numbe
 ]
 /** The key range for all of an account's chunks. */
 export const chunksOfAccount = (account: number): [number, number] => chunkKeyRange(account, 0, positionsOf(account) - 1)
+
+/** Only a distributed store is given the account. The others derive it from the key, and refuse a value for it. */
+export const insertChunk = (
+  tx: Transaction,
+  account: number,
+  key: number,
+  { digest, size, sealed }: { digest: Uint8Array; size: number; sealed: Uint8Array | null },
+): Promise<unknown> =>
+  tx.distributed
+    ? tx.run('INSERT INTO chunk (account, id, digest, size, sealed) VALUES (?, ?, ?, ?, ?)', [account, key, digest, size, sealed])
+    : tx.run('INSERT INTO chunk (id, digest, size, sealed) VALUES (?, ?, ?, ?)', [key, digest, size, sealed])
 
 /** Makes the derived columns understand negative keys. They are virtual, so no row is rewritten. */
 export const chunkKeysMigration = `

@@ -9,7 +9,7 @@ const indexEventIds = `INSERT INTO event_name (account, id, position) SELECT acc
   ORDER BY id ON CONFLICT DO NOTHING`
 const indexEventSeqs = `INSERT INTO event_seq (account, device, seq, position) SELECT account, device, seq, position FROM event
   WHERE account = ? AND position > ? ORDER BY device, seq ON CONFLICT DO NOTHING`
-const indexChunks = `INSERT INTO chunk_name (account, digest, chunk) SELECT account, digest, id FROM chunk WHERE id BETWEEN ? AND ?
+const indexChunks = `INSERT INTO chunk_name (account, digest, chunk) SELECT account, digest, id FROM chunk WHERE account = ? AND id BETWEEN ? AND ?
   ORDER BY digest ON CONFLICT DO NOTHING`
 
 /** Indexes everything stored since the last call. */
@@ -19,7 +19,7 @@ export async function updateDigestIndex(tx: Transaction, account: number): Promi
   if (newest <= named) return
   await tx.run(indexEventIds, [account, named])
   await tx.run(indexEventSeqs, [account, named])
-  await tx.run(indexChunks, chunkKeyRange(account, named + 1, newest))
+  await tx.run(indexChunks, [account, ...chunkKeyRange(account, named + 1, newest)])
   await tx.run('UPDATE account SET named = ? WHERE id = ?', [newest, account])
 }
 

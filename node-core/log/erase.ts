@@ -1,7 +1,7 @@
 /** Erasure of chunk payloads. Digests and envelopes stay, so the chain still verifies. */
 import { libraryErasableTypes, mayErase } from '../contract/events.ts'
 import type { Transaction } from '../ports/storage.ts'
-import { chunksOfAccount } from './chunk-place.ts'
+import { chunksOfAccount, insertChunk } from './chunk-place.ts'
 
 interface ChunkRow {
   digest: Uint8Array
@@ -25,11 +25,11 @@ export async function dropChunks(
   for (const chunk of chunks) {
     const row = await tx.get<ChunkRow>(selectChunk, [chunk, account])
     if (!row || !mayErase(tombstone, row.type)) continue
-    await tx.run('DELETE FROM chunk_awaited WHERE chunk = ?', [chunk])
+    await tx.run('DELETE FROM chunk_awaited WHERE account = ? AND chunk = ?', [account, chunk])
     if (row.bytes === null) continue
     // Delete and reinsert: SQLite merges pages when rows are deleted, but not when a row shrinks.
-    await tx.run('DELETE FROM chunk WHERE id = ?', [chunk])
-    await tx.run('INSERT INTO chunk (id, digest, size) VALUES (?, ?, ?)', [chunk, row.digest, row.size])
+    await tx.run('DELETE FROM chunk WHERE account = ? AND id = ?', [account, chunk])
+    await insertChunk(tx, account, chunk, { ...row, sealed: null })
     await tx.run('UPDATE device SET used = used - ? WHERE account = ? AND id = ?', [row.bytes, account, row.device])
     dropped.push(chunk)
   }
@@ -44,8 +44,9 @@ const libraryTypes = libraryErasableTypes.map((type) => `'${type}'`).join()
  */
 export async function awaitMissingChunks(tx: Transaction, account: number, owner: 'library' | 'other'): Promise<void> {
   await tx.run(
-    `INSERT INTO chunk_awaited (chunk) SELECT k.id FROM ${chunksWithEvents} WHERE k.id BETWEEN ? AND ? AND k.sealed IS NULL
+    `INSERT INTO chunk_awaited (account, chunk) SELECT k.account, k.id FROM ${chunksWithEvents}
+     WHERE k.account = ? AND k.id BETWEEN ? AND ? AND k.sealed IS NULL
      AND e.type ${owner === 'library' ? 'IN' : 'NOT IN'} (${libraryTypes}) ON CONFLICT DO NOTHING`,
-    chunksOfAccount(account),
+    [account, ...chunksOfAccount(account)],
   )
 }

@@ -1,4 +1,5 @@
 /** Reading the log: stored events in order of position. */
+import { VivimError } from '../contract/errors.ts'
 import { authorityTypes } from '../contract/events.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Sealer } from '../ports/sealer.ts'
@@ -11,7 +12,6 @@ interface Row {
   position: number
   id: Uint8Array
   did: Did
-  owner: Did
   seq: number
   milliseconds: number
   counter: number
@@ -24,14 +24,14 @@ interface ChunkRow {
 }
 
 const PAGE = 200
-const selectAll = `SELECT e.position, e.id, d.did, a.did AS owner, e.seq, e.milliseconds, e.counter, e.type
-  FROM event e JOIN device d ON d.account = e.account AND d.id = e.device JOIN account a ON a.id = e.account
+const selectAll = `SELECT e.position, e.id, d.did, e.seq, e.milliseconds, e.counter, e.type
+  FROM event e JOIN device d ON d.account = e.account AND d.id = e.device
   WHERE e.account = ? AND e.position > ?`
 const selectEvents = `${selectAll} AND (d.cut IS NULL OR e.seq <= d.cut) ORDER BY e.position LIMIT ?`
 const selectVoid = `${selectAll} AND d.did = ? AND e.seq > d.cut ORDER BY e.position LIMIT ?`
 const countChanges = `SELECT count(*) AS count FROM event e JOIN device d ON d.account = e.account AND d.id = e.device
   WHERE e.account = ? AND d.did = ? AND e.seq > d.cut AND e.type NOT IN (${authorityTypes.map((type) => `'${type}'`).join()})`
-const selectChunks = 'SELECT id, digest, sealed FROM chunk WHERE id BETWEEN ? AND ? ORDER BY id'
+const selectChunks = 'SELECT id, digest, sealed FROM chunk WHERE account = ? AND id BETWEEN ? AND ? ORDER BY id'
 
 /** Up to `limit` valid events after `position`, oldest first. Payload parts are decrypted lazily. */
 export const readEvents = async (reader: Reader, account: number, sealer: Sealer, position: number, limit = PAGE) =>
@@ -49,13 +49,22 @@ export const readVoid = async (
 export const countVoid = async (reader: Reader, account: number, device: Did): Promise<number> =>
   (await reader.get<{ count: number }>(countChanges, [account, device]))?.count ?? 0
 
+/** Error: `not-found` for an account that was removed. */
+export async function ownerOf(reader: Reader, account: number): Promise<Did> {
+  const row = await reader.get<{ did: Did }>('SELECT did FROM account WHERE id = ?', [account])
+  if (!row) throw new VivimError('not-found', 'This node hosts no such account.')
+  return row.did
+}
+
 async function withParts(reader: Reader, account: number, sealer: Sealer, rows: readonly Row[]): Promise<StoredEvent[]> {
+  if (rows.length === 0) return []
+  const owner = await ownerOf(reader, account)
   const events: StoredEvent[] = []
   for (const row of rows) {
-    const chunks = await reader.all<ChunkRow>(selectChunks, chunkKeyRange(account, row.position, row.position))
+    const chunks = await reader.all<ChunkRow>(selectChunks, [account, ...chunkKeyRange(account, row.position, row.position)])
     events.push({
       account,
-      owner: row.owner,
+      owner,
       position: row.position,
       id: row.id,
       device: row.did,

@@ -16,7 +16,7 @@ const selectEnd = `SELECT e.seq, e.id, e.position, e.milliseconds, e.counter FRO
   JOIN event e ON e.account = s.account AND e.position = s.position
   WHERE s.account = ? AND s.device = ? AND e.milliseconds <= ? ORDER BY s.seq DESC LIMIT 1`
 const selectBytes = `SELECT coalesce(sum(length(k.sealed)), 0) AS bytes FROM event e
-  JOIN chunk k ON k.id BETWEEN ? + (e.position << 10) AND ? + (e.position << 10) + 1023
+  JOIN chunk k ON k.account = e.account AND k.id BETWEEN ? + (e.position << 10) AND ? + (e.position << 10) + 1023
   WHERE e.account = ? AND e.device = ? AND e.milliseconds > ?`
 
 /** Truncates each chain to its last event at or before `latest`. Deletes chains that become empty. */

@@ -40,7 +40,7 @@ interface StoredChunk {
   size: number
   sealed: Uint8Array | null
 }
-const selectChunks = 'SELECT digest, size, sealed FROM chunk WHERE id BETWEEN ? AND ? ORDER BY id'
+const selectChunks = 'SELECT digest, size, sealed FROM chunk WHERE account = ? AND id BETWEEN ? AND ? ORDER BY id'
 
 const PAGE = 100
 const selectLate = `SELECT position, id, device, seq, type FROM event
@@ -107,7 +107,8 @@ async function chunksOf(
   { signer: { sealer }, random }: RedateDeps,
 ): Promise<(SealedChunk | undefined)[]> {
   const chunks: (SealedChunk | undefined)[] = []
-  for (const { digest, size, sealed } of await tx.all<StoredChunk>(selectChunks, chunkKeyRange(account, position, position))) {
+  const keys = [account, ...chunkKeyRange(account, position, position)]
+  for (const { digest, size, sealed } of await tx.all<StoredChunk>(selectChunks, keys)) {
     if (!sealed) chunks.push(undefined)
     else if (own && !referencingTypes.includes(type)) chunks.push({ digest, size, sealed })
     else {
@@ -140,13 +141,14 @@ async function remapPayload(
 }
 
 async function drop(tx: Transaction, account: number, { position, id }: LateEvent): Promise<void> {
-  const chunks = chunkKeyRange(account, position, position)
+  const chunks = [account, ...chunkKeyRange(account, position, position)]
   await tx.run(
-    `DELETE FROM chunk_name WHERE account = ? AND digest IN (SELECT digest FROM chunk WHERE id BETWEEN ? AND ?) AND chunk BETWEEN ? AND ?`,
-    [account, ...chunks, ...chunks],
+    `DELETE FROM chunk_name WHERE account = ? AND chunk BETWEEN ? AND ?
+      AND digest IN (SELECT digest FROM chunk WHERE account = ? AND id BETWEEN ? AND ?)`,
+    [...chunks, ...chunks],
   )
-  await tx.run('DELETE FROM chunk WHERE id BETWEEN ? AND ?', chunks)
-  await tx.run('DELETE FROM chunk_awaited WHERE chunk BETWEEN ? AND ?', chunks)
+  await tx.run('DELETE FROM chunk WHERE account = ? AND id BETWEEN ? AND ?', chunks)
+  await tx.run('DELETE FROM chunk_awaited WHERE account = ? AND chunk BETWEEN ? AND ?', chunks)
   await tx.run('DELETE FROM event_name WHERE account = ? AND id = ?', [account, id])
   await tx.run('DELETE FROM authority WHERE account = ? AND position = ?', [account, position])
   await tx.run('DELETE FROM event WHERE account = ? AND position = ?', [account, position])

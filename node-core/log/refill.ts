@@ -4,46 +4,53 @@ import { type EventType, eventTypes } from '../contract/events.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Sealer } from '../ports/sealer.ts'
 import type { Reader, Transaction, Transactor } from '../ports/storage.ts'
-import { chunkKeyRange, chunksOfAccount } from './chunk-place.ts'
+import { chunkKeyOf, chunksOfAccount } from './chunk-place.ts'
 import { chunksByDigest } from './digest-index.ts'
 import { decodeChunk, openChunk, sealChunk } from './encoding/chunk.ts'
 import { digestOf } from './encoding/cid.ts'
 import { limits } from './encoding/envelope.ts'
 import type { Projection, StoredPart } from './projection.ts'
 import { assertWithinQuota } from './quota.ts'
+import { ownerOf } from './read.ts'
 import { upToDateProjections } from './rebuild.ts'
 
-const selectAwaited = `SELECT k.id, k.digest FROM chunk_awaited a JOIN chunk k ON k.id = a.chunk
-  WHERE a.chunk BETWEEN ? AND ? AND a.chunk > ?
+const selectAwaited = `SELECT k.id, k.digest FROM chunk_awaited a JOIN chunk k ON k.account = a.account AND k.id = a.chunk
+  WHERE a.account = ? AND a.chunk > ?
   -- a projection that is made anew awaits everything until it has met the tombstones
   AND NOT EXISTS (SELECT 1 FROM projection p WHERE p.account = ? AND (p.position IS NOT NULL OR p.version = 0))
   ORDER BY a.chunk LIMIT ?`
 /** Cap on the count of missing chunks. */
 const MANY = 1000
-const countAwaited = `SELECT count(*) AS count FROM (SELECT 1 FROM chunk_awaited WHERE chunk BETWEEN ? AND ? LIMIT ${MANY}) awaited`
+const countAwaited = `SELECT count(*) AS count FROM (SELECT 1 FROM chunk_awaited WHERE account = ? LIMIT ${MANY}) awaited`
 
 /** Keys and digests of up to `limit` missing chunks after the key `after`. */
 export const awaitedChunks = (reader: Reader, account: number, after: number, limit: number) =>
-  reader.all<{ id: number; digest: Uint8Array }>(selectAwaited, [...chunksOfAccount(account), after, account, limit])
+  reader.all<{ id: number; digest: Uint8Array }>(selectAwaited, [account, after, account, limit])
 
 /** Counts missing chunks, up to 1,000. */
 export const awaitedCount = async (reader: Reader, account: number): Promise<number> =>
-  (await reader.get<{ count: number }>(countAwaited, chunksOfAccount(account)))?.count ?? 0
+  (await reader.get<{ count: number }>(countAwaited, [account]))?.count ?? 0
+
+/** The range of keys that `chunk_name` lacks. Read it first, so that a chunk which is indexed meanwhile is not missed. */
+async function unindexedKeys(reader: Reader, account: number): Promise<[number, number]> {
+  const { named = 0 } = (await reader.get<{ named: number }>('SELECT named FROM account WHERE id = ?', [account])) ?? {}
+  return [chunkKeyOf(account, named + 1, 0), chunksOfAccount(account)[1]]
+}
 
 /** Whether a chunk with this digest is missing. */
 export async function isAwaited(reader: Reader, account: number, digest: Uint8Array): Promise<boolean> {
-  // Read first, so that a chunk which is indexed meanwhile is found twice instead of missed.
-  const { named = 0 } = (await reader.get<{ named: number }>('SELECT named FROM account WHERE id = ?', [account])) ?? {}
-  const sql = `SELECT 1 FROM chunk_name n JOIN chunk_awaited a ON a.chunk = n.chunk WHERE n.account = ? AND n.digest = ?
-    UNION ALL SELECT 1 FROM chunk_awaited a JOIN chunk k ON k.id = a.chunk WHERE a.chunk BETWEEN ? AND ? AND k.digest = ?`
-  const [first] = chunkKeyRange(account, named + 1, named + 1)
-  return (await reader.get(sql, [account, digest, first, chunksOfAccount(account)[1], digest])) !== undefined
+  const [first] = await unindexedKeys(reader, account)
+  const sql = `SELECT 1 FROM chunk_name n JOIN chunk_awaited a ON a.account = n.account AND a.chunk = n.chunk
+    WHERE n.account = ? AND n.digest = ?
+    UNION ALL SELECT 1 FROM chunk_awaited a JOIN chunk k ON k.account = a.account AND k.id = a.chunk
+    WHERE a.account = ? AND a.chunk >= ? AND k.digest = ?`
+  return (await reader.get(sql, [account, digest, account, first, digest])) !== undefined
 }
 
 // Several events may share a chunk. Prefer a row that has the bytes.
-const selectNamed = `SELECT k.digest, k.sealed FROM chunk_name n JOIN chunk k ON k.id = n.chunk
+const selectNamed = `SELECT k.digest, k.sealed FROM chunk_name n JOIN chunk k ON k.account = n.account AND k.id = n.chunk
   WHERE n.account = ? AND n.digest = ? ORDER BY k.sealed IS NULL LIMIT 1`
-const selectUnnamed = 'SELECT digest, sealed FROM chunk WHERE id BETWEEN ? AND ? AND digest = ?'
+const selectUnnamed = 'SELECT digest, sealed FROM chunk WHERE account = ? AND id BETWEEN ? AND ? AND digest = ?'
 
 /** A chunk's plaintext bytes, or undefined if missing. Errors: `seal-broken`, `event-chunks`. */
 export async function chunkBytes(
@@ -52,18 +59,10 @@ export async function chunkBytes(
   sealer: Sealer,
   digest: Uint8Array,
 ): Promise<Uint8Array | undefined> {
-  const row = await reader.get<{ named: number; newest: number | null }>(
-    'SELECT named, (SELECT max(position) FROM event e WHERE e.account = a.id) AS newest FROM account a WHERE id = ?',
-    [account],
-  )
+  const unindexed = await unindexedKeys(reader, account)
   const found =
     (await reader.get<{ sealed: Uint8Array | null }>(selectNamed, [account, digest])) ??
-    (row && (row.newest ?? 0) > row.named
-      ? await reader.get<{ sealed: Uint8Array | null }>(selectUnnamed, [
-          ...chunkKeyRange(account, row.named + 1, row.newest ?? 0),
-          digest,
-        ])
-      : undefined)
+    (await reader.get<{ sealed: Uint8Array | null }>(selectUnnamed, [account, ...unindexed, digest]))
   return found?.sealed ? openChunk(account, digest, found.sealed, sealer) : undefined
 }
 
@@ -71,7 +70,6 @@ interface EventRow {
   position: number
   id: Uint8Array
   did: Did
-  owner: Did
   device: number
   seq: number
   milliseconds: number
@@ -79,10 +77,10 @@ interface EventRow {
   type: string
   cut: number | null
 }
-const selectEvent = `SELECT e.position, e.id, d.did, a.did AS owner, e.device, e.seq, e.milliseconds, e.counter, e.type, d.cut
+const selectEvent = `SELECT e.position, e.id, d.did, e.device, e.seq, e.milliseconds, e.counter, e.type, d.cut
   FROM chunk k JOIN event e ON e.account = k.account AND e.position = k.position
-  JOIN device d ON d.account = e.account AND d.id = e.device JOIN account a ON a.id = e.account
-  WHERE k.id = ? AND EXISTS (SELECT 1 FROM chunk_awaited w WHERE w.chunk = k.id)`
+  JOIN device d ON d.account = e.account AND d.id = e.device
+  WHERE k.account = ? AND k.id = ? AND EXISTS (SELECT 1 FROM chunk_awaited w WHERE w.account = k.account AND w.chunk = k.id)`
 
 /** Stores and applies missing chunks, and returns how many. Ignores unrequested or invalid ones. Error: `quota-exceeded`. */
 export async function refill(
@@ -111,7 +109,7 @@ async function refillOne(
   if ((await upToDateProjections(tx, account, projections)).length < projections.length) return false
   let taken = false
   for (const chunk of await chunksByDigest(tx, account, [digestOf(bytes)])) {
-    const event = await tx.get<EventRow>(selectEvent, [chunk])
+    const event = await tx.get<EventRow>(selectEvent, [account, chunk])
     if (event && (await refillAt(tx, account, sealer, projections, bytes, chunk, event))) taken = true
   }
   return taken
@@ -131,12 +129,13 @@ async function refillAt(
   if (value === undefined || (schema && !schema.safeParse(value).success)) return false
   const { sealed, size, digest } = sealChunk(account, bytes, sealer)
   await assertWithinQuota(tx, account, sealed.length)
-  await tx.run('UPDATE chunk SET size = ?, sealed = ? WHERE id = ?', [size, sealed, chunk])
+  await tx.run('UPDATE chunk SET size = ?, sealed = ? WHERE account = ? AND id = ?', [size, sealed, account, chunk])
   await tx.run('UPDATE device SET used = used + ? WHERE account = ? AND id = ?', [sealed.length, account, event.device])
-  await tx.run('DELETE FROM chunk_awaited WHERE chunk = ?', [chunk])
+  await tx.run('DELETE FROM chunk_awaited WHERE account = ? AND chunk = ?', [account, chunk])
   if (event.cut !== null && event.seq > event.cut) return true
   const part: StoredPart = { chunk, digest, value: () => value }
-  const { position, id, owner, did: device, seq, milliseconds, counter, type } = event
+  const owner = await ownerOf(tx, account)
+  const { position, id, did: device, seq, milliseconds, counter, type } = event
   for (const projection of projections) {
     const stored = { account, owner, position, id, device, seq, time: [milliseconds, counter] as const, type }
     await projection.apply(tx, { ...stored, parts: [part], refilled: true })

@@ -67,7 +67,7 @@ async function splitSegment(tx: Transaction, account: number, device: StoredDevi
   let moved = 0
   for (const { position: place } of await tx.all<{ position: number }>(selectBehind, [account, device.id, seq])) {
     await tx.run('UPDATE event SET device = ? WHERE account = ? AND position = ?', [id, account, place])
-    moved += (await tx.get<{ bytes: number | null }>(selectBytes, chunkKeyRange(account, place, place)))?.bytes ?? 0
+    moved += (await tx.get<{ bytes: number | null }>(selectBytes, [account, ...chunkKeyRange(account, place, place)]))?.bytes ?? 0
   }
   await tx.run('UPDATE event_seq SET device = ? WHERE account = ? AND device = ? AND seq > ?', [id, account, device.id, seq])
   await tx.run(endPart, [seq, end.id, end.position, end.milliseconds, end.counter, moved, account, device.id])
@@ -77,6 +77,6 @@ async function splitSegment(tx: Transaction, account: number, device: StoredDevi
 const insertPart = `INSERT INTO device (account, id, did, part, parent, first, seq, head, position, milliseconds, counter, used)
   VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`
 const selectBehind = 'SELECT position FROM event_seq WHERE account = ? AND device = ? AND seq > ?'
-const selectBytes = 'SELECT sum(length(sealed)) AS bytes FROM chunk WHERE id BETWEEN ? AND ?'
+const selectBytes = 'SELECT sum(length(sealed)) AS bytes FROM chunk WHERE account = ? AND id BETWEEN ? AND ?'
 const endPart = `UPDATE device SET seq = ?, head = ?, position = ?, milliseconds = ?, counter = ?, used = used - ?
   WHERE account = ? AND id = ?`

@@ -38,8 +38,8 @@ export async function readAuthorityEvents(reader: Reader, account: number, seale
   const authorityEvents: AuthorityEvent[] = []
   for (const { id, position, envelope } of await reader.all<Row>(selectAuthorityEvents, [account])) {
     const chunk = await reader.get<{ digest: Uint8Array; sealed: Uint8Array | null }>(
-      'SELECT digest, sealed FROM chunk WHERE id = ?',
-      [chunkKeyOf(account, position, 0)],
+      'SELECT digest, sealed FROM chunk WHERE account = ? AND id = ?',
+      [account, chunkKeyOf(account, position, 0)],
     )
     const value = chunk?.sealed ? decodeChunk(openChunk(account, chunk.digest, chunk.sealed, sealer)) : undefined
     authorityEvents.push({ id, position, envelope: parseEnvelope(envelope).envelope, value })

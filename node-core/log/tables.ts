@@ -141,3 +141,15 @@ CREATE TABLE projection (
   PRIMARY KEY (account, name)
 ) STRICT, WITHOUT ROWID;
 `
+
+/** Gives `chunk_awaited` its account. The table is empty unless a sync or a rebuild is unfinished. */
+export const awaitedAccountsMigration = `
+ALTER TABLE chunk_awaited RENAME TO chunk_awaited_old;
+CREATE TABLE chunk_awaited (
+  account INTEGER NOT NULL,
+  chunk INTEGER NOT NULL,
+  PRIMARY KEY (account, chunk)
+) STRICT, WITHOUT ROWID;
+INSERT INTO chunk_awaited SELECT k.account, k.id FROM chunk_awaited_old w CROSS JOIN chunk k WHERE k.id = w.chunk;
+DROP TABLE chunk_awaited_old;
+`

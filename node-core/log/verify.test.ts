@@ -39,7 +39,10 @@ describe('verifying a log', () => {
 
   it('finds no problem when imported content was never copied from the device that wrote it', async () => {
     await change('UPDATE chunk SET sealed = NULL WHERE position = 3 AND part = 1')
-    await change('INSERT INTO chunk_awaited (chunk) VALUES (?)', [chunkKeyOf(store.account.id, 3, 1)])
+    await change('INSERT INTO chunk_awaited (account, chunk) VALUES (?, ?)', [
+      store.account.id,
+      chunkKeyOf(store.account.id, 3, 1),
+    ])
     expect(await verify()).toMatchObject({ dropped: 1, problems: [] })
   })
 

@@ -61,8 +61,8 @@ const PAGE = 100
 const PROBLEMS = 1000
 const selectEvents = `SELECT e.position, e.id, e.envelope, d.did AS device, e.seq, e.milliseconds, e.counter, e.type
   FROM event e LEFT JOIN device d ON d.account = e.account AND d.id = e.device WHERE e.account = ? AND e.position > ? ORDER BY e.position LIMIT ?`
-const selectChunks = 'SELECT part, digest, sealed FROM chunk WHERE id BETWEEN ? AND ? ORDER BY id'
-const selectStray = `SELECT count(*) AS stray FROM chunk k WHERE k.id BETWEEN ? AND ?
+const selectChunks = 'SELECT part, digest, sealed FROM chunk WHERE account = ? AND id BETWEEN ? AND ? ORDER BY id'
+const selectStray = `SELECT count(*) AS stray FROM chunk k WHERE k.account = ? AND k.id BETWEEN ? AND ?
   AND NOT EXISTS (SELECT 1 FROM event e WHERE e.account = k.account AND e.position = k.position)`
 
 /** Verifies an account's log. Slow; reports the number of checked events to `onProgress`. */
@@ -83,7 +83,10 @@ export async function verifyLog(
     const rows = await reader.all<EventRow>(selectEvents, [account.id, from, PAGE])
     for (const row of rows) {
       result.events++
-      const chunks = await reader.all<ChunkRow>(selectChunks, chunkKeyRange(account.id, row.position, row.position))
+      const chunks = await reader.all<ChunkRow>(selectChunks, [
+        account.id,
+        ...chunkKeyRange(account.id, row.position, row.position),
+      ])
       result.chunks += chunks.length
       for (const error of faultsOf(account.id, row, chunks, chains, payloads, unproved, sealer)) {
         report({ position: row.position, event: eventIdOf(row.id), code: error.code, detail: error.detail ?? error.message })
@@ -112,7 +115,7 @@ export async function verifyLog(
     report({ ...where, code: 'event-signature', detail: 'It has no signature, and no later event of its device proves it.' })
   for (const detail of await headFaults(reader, account.id, chains))
     report({ position: 0, event: '', code: 'event-sequence', detail })
-  const strays = await reader.get<{ stray: number }>(selectStray, chunksOfAccount(account.id))
+  const strays = await reader.get<{ stray: number }>(selectStray, [account.id, ...chunksOfAccount(account.id)])
   if (strays?.stray)
     report({ position: 0, event: '', code: 'event-chunks', detail: `${strays.stray} payload parts belong to no event.` })
   return result
@@ -199,7 +202,7 @@ function openAll(account: number, signed: SignedEnvelope, chunks: readonly Chunk
 
 /** Compares chains with their recorded heads, the only way to detect a truncated log. */
 async function headFaults(reader: Reader, account: number, { heads, forked, events }: Chains): Promise<string[]> {
-  const rows = await reader.all<{ did: Did; seq: number; head: Uint8Array; closed: number }>(selectHeads, [account])
+  const rows = await reader.all<{ did: Did; seq: number; head: Uint8Array; closed: number }>(selectHeads, [account, account])
   const faults: string[] = []
   for (const { did, seq, head, closed } of rows) {
     const ends = [did, ...(forked.get(did) ?? [])].flatMap((part) => heads.get(part) ?? [])
@@ -211,5 +214,5 @@ async function headFaults(reader: Reader, account: number, { heads, forked, even
   return faults
 }
 // A segment with children is `closed`: it ends before its chain does.
-const selectHeads = `SELECT did, seq, head, EXISTS (SELECT 1 FROM device p WHERE p.account = d.account AND p.parent = d.id) AS closed
+const selectHeads = `SELECT did, seq, head, EXISTS (SELECT 1 FROM device p WHERE p.account = ? AND p.parent = d.id) AS closed
   FROM device d WHERE account = ?`

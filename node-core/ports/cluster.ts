@@ -17,6 +17,8 @@ export interface Leases extends AsyncDisposable {
   /** Takes the lease of an unused account number, `least` or higher. */
   acquireNew(least: number): Promise<number>
   release(account: number): Promise<void>
+  /** Gives up a lease, and marks its account for any process to open. */
+  abandon(account: number): Promise<void>
   /** Runs `work` in one process at a time. */
   exclusively<T>(work: () => Promise<T>): Promise<T>
 }
@@ -30,5 +32,21 @@ export class HeldElsewhere extends VivimError {
   constructor(address: string | null) {
     super('unavailable', 'Another process serves this account.')
     this.address = address
+  }
+}
+
+/** One of the servers over which Citus spreads the accounts. */
+export interface DatabaseWorker {
+  readonly address: string
+  /** Null if it does not answer. */
+  readonly bytes: number | null
+  readonly shards: number
+  readonly accounts: number
+}
+
+/** Thrown for an account whose worker does not answer. */
+export class WorkerAway extends VivimError {
+  constructor(cause?: unknown) {
+    super('unavailable', 'The database server that stores this account cannot be reached. Try again later.', { cause })
   }
 }

@@ -2,6 +2,7 @@
  * The store of rows: the log's events and chunks, and every projection's tables.
  * SQL in the dialect that SQLite and PostgreSQL share (`?` for parameters, the adapter rewrites them);
  * statements are constants, or put together of constants, so that an adapter can prepare each once.
+ * A statement names its account for each of the account's tables, and joins none of the node's (`app/cluster/tables.ts`).
  * Acceptance suite: `tests/acceptance/storage.ts`.
  * Errors: `storage-full`, `storage-busy`, `storage-corrupt`, `store-locked`, `store-foreign`, `store-too-new`,
  * `store-too-old`.
@@ -31,6 +32,8 @@ export interface Reader {
 export interface Transaction extends Reader {
   /** Set if statements that are issued together take less time than one after another. */
   readonly pipelined?: true
+  /** Set if accounts are spread over several servers. No column `account` is generated there. */
+  readonly distributed?: boolean
   /** Runs a write statement. Returns the number of changed rows and, on SQLite only, the last inserted id. */
   run(sql: string, parameters?: readonly Value[]): Promise<{ changes: number; lastId?: number }>
 }

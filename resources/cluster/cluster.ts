@@ -42,6 +42,8 @@ export interface ClusterOptions {
   readonly nodes?: number
   /** The proxy's port. The default is a free one. */
   readonly port?: number
+  /** A running database to use, such as a Citus coordinator. */
+  readonly postgres?: Postgres | undefined
   /** Added to each `vivim serve`. */
   readonly serveArguments?: readonly string[]
   /** Added to each node's environment. */
@@ -57,7 +59,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   const masterKeyFile = join(folder, 'master-key')
   await writeFile(masterKeyFile, `${randomBytes(32).toString('base64')}\n`, { mode: 0o600 })
 
-  const postgres = cleanup.use(await startPostgres())
+  const postgres = options.postgres ?? cleanup.use(await startPostgres())
   const redis = cleanup.use(await startRedis())
   const nodePorts = await Promise.all(Array.from({ length: options.nodes ?? 3 }, freePort))
   const postgresPorts = postgres.servers.map(({ port }) => port)

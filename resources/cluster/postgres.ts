@@ -2,7 +2,7 @@
 import { execFile, execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { realpathSync } from 'node:fs'
-import { chmod, chown, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { appendFile, chmod, chown, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
@@ -48,15 +48,24 @@ export function unprivilegedUser(): { uid: number; gid: number } | undefined {
 /** Debian puts wrappers for only some of the programs on the path, so all are taken from the server's own folder. */
 export const postgresFolder = (): string => dirname(realpathSync(programPath('postgres')))
 
-export async function startPostgres({ withReplica = true } = {}): Promise<Postgres> {
+export interface PostgresOptions {
+  readonly withReplica?: boolean
+  /** The folder of the server's programs. */
+  readonly programs?: string
+  readonly password?: string
+  /** Lines for `postgresql.conf`. */
+  readonly configuration?: string
+}
+
+export async function startPostgres(options: PostgresOptions = {}): Promise<Postgres> {
   await using cleanup = new AsyncDisposableStack()
   const user = unprivilegedUser()
   const folder = await mkdtemp(join(tmpdir(), 'vivim-postgres-'))
   cleanup.defer(() => rm(folder, { recursive: true, force: true }))
   if (user) await chown(folder, user.uid, user.gid)
-  const password = randomBytes(16).toString('hex')
+  const { withReplica = true, programs = postgresFolder(), password = randomBytes(16).toString('hex') } = options
   const run = (program: string, ...args: string[]) =>
-    promisify(execFile)(join(postgresFolder(), program), args, {
+    promisify(execFile)(join(programs, program), args, {
       cwd: folder,
       ...user,
       env: { ...inheritedEnvironment(), PGPASSWORD: password },
@@ -78,11 +87,13 @@ export async function startPostgres({ withReplica = true } = {}): Promise<Postgr
     const port = await freePort()
     const settings = ['listen_addresses=127.0.0.1', 'unix_socket_directories=', 'max_connections=200']
     const service = createService({
-      program: join(postgresFolder(), 'postgres'),
+      program: join(programs, 'postgres'),
       args: ['-D', data, '-p', String(port), ...settings.flatMap((setting) => ['-c', setting])],
       cwd: folder,
       logFile: `${data}.log`,
       user,
+      // For its connections to other servers.
+      env: { PGPASSWORD: password },
       // SIGKILL would leave the backends running. SIGQUIT ends them all without a checkpoint, like a crash.
       signals: { stop: 'SIGINT', kill: 'SIGQUIT' },
       ready: async () => (await query(port, 'postgres', 'SELECT 1')).length === 1,
@@ -118,6 +129,7 @@ export async function startPostgres({ withReplica = true } = {}): Promise<Postgr
   const locale = ['--encoding=UTF8', '--no-locale']
   await run('initdb', `--pgdata=${primary.data}`, '--username=postgres', `--pwfile=${passwordFile}`, ...locale, '--no-sync')
   await writeFile(join(primary.data, 'pg_hba.conf'), accessRules)
+  await appendFile(join(primary.data, 'postgresql.conf'), options.configuration ?? '')
   await primary.service.start()
   for (const sql of [
     `CREATE ROLE vivim LOGIN CREATEDB PASSWORD '${password}'`,

@@ -7,9 +7,11 @@ import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { liveProtocols } from '../../node-core/contract/http/live.ts'
 import type { Cursor, Did } from '../../node-core/contract/ids.ts'
 import { localAddress } from '../../node-core/http/listeners/local.ts'
+import { type Citus, startCitus } from '../../resources/cluster/citus.ts'
 import { type Cluster, type ClusterNode, clusterPrograms, startCluster } from '../../resources/cluster/cluster.ts'
 import { longPoll } from '../kit/nodes/paired-nodes.ts'
 import { requiresPrograms } from '../kit/requires.ts'
+import { onCitus } from '../kit/services/postgres.ts'
 import { send, signIn, type User } from './client.ts'
 
 vi.setConfig({ testTimeout: 150_000, hookTimeout: 240_000 })
@@ -17,6 +19,7 @@ const LEASE_SECONDS = 3
 const WRITE_PAUSE_MS = 100
 
 let cluster: Cluster
+let citus: Citus | undefined
 let users: User[] = []
 let author: User
 let reader: User
@@ -96,7 +99,9 @@ let listenAt: string | undefined
 beforeEach(async (context) => {
   requiresPrograms(context, ...clusterPrograms)
   if (cluster) return
+  citus = onCitus ? await startCitus({ withReplica: true }) : undefined
   cluster = await startCluster({
+    postgres: citus?.coordinator,
     serveArguments: ['--allow-loopback-peers'],
     env: { VIVIM_LEASE_SECONDS: String(LEASE_SECONDS) },
   })
@@ -121,6 +126,7 @@ beforeEach(async (context) => {
 afterAll(async () => {
   stopping.abort()
   await cluster?.[Symbol.asyncDispose]()
+  await citus?.[Symbol.asyncDispose]()
   await Promise.all(loops)
 })
 

@@ -15,7 +15,8 @@ import type { Did } from '../../node-core/contract/ids.ts'
 import type { Migration, Query } from '../../node-core/ports/storage.ts'
 import { keychainAcceptance } from '../acceptance/keychain.ts'
 import { storageAcceptance } from '../acceptance/storage.ts'
-import { postgresForTests, sql } from '../kit/services/postgres.ts'
+import { leaveOut } from '../kit/requires.ts'
+import { emptySchemaOn, onCitus, postgresForTests, sql } from '../kit/services/postgres.ts'
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 })
 const postgres = postgresForTests()
@@ -26,15 +27,7 @@ const owned: Migration[] = [
 const open = (url: string, options: Partial<PostgresOptions> = {}) =>
   openPostgresStorage({ url, migrations: owned, holder: 'one', stallMs: 60_000, directory: tmpdir(), ...options })
 
-/** Every test gets an empty schema, which is much cheaper than a database. */
-async function emptySchema(): Promise<string> {
-  const { url } = (await postgres.server()).primary
-  const role = `role_${randomBytes(6).toString('hex')}`
-  await (await postgres.server()).primary.query(
-    `CREATE ROLE ${role} LOGIN PASSWORD '${new URL(url).password}'; CREATE SCHEMA AUTHORIZATION ${role}`,
-  )
-  return url.replace('//vivim:', `//${role}:`)
-}
+const emptySchema = async (): Promise<string> => await emptySchemaOn(await postgres.server())
 
 const fullDisk = `CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE disk_full; END';
   CREATE TRIGGER tight BEFORE INSERT ON thing FOR EACH ROW WHEN (length(NEW.bytes) > 4000) EXECUTE FUNCTION refuse()`
@@ -90,6 +83,7 @@ describe('account leases (one cluster process’s exclusive right to write an ac
       'UPDATE item SET n = 3',
       'DELETE FROM item',
       'INSERT INTO item VALUES (8, 1), (7, 4)',
+      'INSERT INTO item SELECT 7, version + 9 FROM schema_version',
     ])
       await expect(two.run(text), text).rejects.toMatchObject(fenced)
     await one.leases.release(7)
@@ -105,7 +99,8 @@ describe('account leases (one cluster process’s exclusive right to write an ac
     const options = { migrations: [{ version: 1, name: 'account', sql: tables }] }
     const [one, two] = [await member(url, 'one', options), await member(url, 'two', options)]
     await one.leases.acquire(7)
-    await one.run("INSERT INTO account VALUES (7, 'ada', 'laptop', 0)")
+    await one.run("INSERT INTO account VALUES (7, 'ada', 'old', 0)")
+    await one.run("UPDATE account SET device = 'laptop'")
     await one.run("INSERT INTO device VALUES (7, 'old')")
     return { url, one, two }
   }
@@ -160,6 +155,16 @@ describe('account leases (one cluster process’s exclusive right to write an ac
     await expect(one.run(insert(7, 2))).rejects.toMatchObject(fenced)
     expect(await one.leases.renew('one:1')).toBe(false)
     expect(await two.storage.all('SELECT n FROM item')).toEqual([{ n: 1 }])
+  })
+
+  it('are refused for a new account once the process has been evicted', async () => {
+    const url = await emptySchema()
+    const [one, two] = [await member(url, 'one'), await member(url, 'two')]
+    await expire(url, 'one')
+    await two.leases.evictExpired()
+    await expect(one.leases.acquireNew(1)).rejects.toMatchObject({ code: 'unavailable' })
+    await expect(one.run(insert(1, 1))).rejects.toMatchObject(fenced)
+    expect(await two.leases.acquireNew(1)).toBe(1)
   })
 
   it('pass to another process when the holder stalls inside a transaction, and the stalled transaction is rolled back', async () => {
@@ -228,7 +233,8 @@ describe('the PostgreSQL schema', () => {
     }
   }
 
-  it('keeps keychain entries and gains the triggers that check account ownership when upgraded from version 18', async () => {
+  it('keeps keychain entries and gains the triggers that check account ownership when upgraded from version 18', async (context) => {
+    if (onCitus) leaveOut(context, 'that version never ran on Citus')
     const url = await emptySchema()
     const released = productMigrations.filter(({ version }) => version <= 18)
     await (await open(url, { migrations: released }))[Symbol.asyncDispose]()
@@ -274,7 +280,8 @@ describe('the PostgreSQL schema', () => {
     expect(count).toBeGreaterThan(300)
   })
 
-  it('hash-partitions per-account tables and adds a trigger that checks account ownership, with four listed exceptions', async () => {
+  it('hash-partitions per-account tables and adds a trigger that checks account ownership, with five listed exceptions', async (context) => {
+    if (onCitus) leaveOut(context, 'Citus has shards instead')
     const { databaseUrl } = await postgres.clusterSettings()
     const tables = await sql<{ name: string; key: string | null; fenced: boolean }>(
       databaseUrl,
@@ -285,6 +292,7 @@ describe('the PostgreSQL schema', () => {
     expect(tables.length).toBeGreaterThan(45)
     expect(tables.filter(({ key, fenced }) => key !== 'HASH (account)' || !fenced)).toEqual([
       { name: 'account_alias', key: null, fenced: false },
+      { name: 'account_wakeup', key: null, fenced: true },
       { name: 'cached_group', key: 'RANGE (sort)', fenced: true },
       { name: 'chunk', key: 'RANGE (id)', fenced: true },
       { name: 'published_account', key: null, fenced: true },

@@ -371,6 +371,7 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'doctor.verify': 'admin',
   'doctor.rebuild': 'admin',
   'doctor.redate': 'admin',
+  'doctor.workers': 'local',
 }
 
 const id = 'a'.repeat(26)

@@ -38,7 +38,7 @@ describe('two accounts on one node', () => {
       const tables = [...new Set(columns.map(({ table }) => table))]
       const without = tables.filter((table) => !columns.some((one) => one.table === table && one.column === 'account'))
       // Tables without an account column: node-wide ones, and those keyed by chunk number, which includes the account.
-      const chunks = ['chunk', 'chunk_awaited']
+      const chunks = ['chunk']
       const ofNode = ['account', 'removed_account', 'domain_rule', 'invite_code', 'hosted_account', 'deleted_actor']
       expect(without.filter((table) => ![...chunks, ...ofNode].includes(table))).toEqual([])
       for (const table of tables.filter((one) => !ofNode.includes(one) && !chunks.includes(one))) {

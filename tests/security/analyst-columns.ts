@@ -108,7 +108,7 @@ export const columns: Record<string, Record<string, Kind>> = {
     account: 'number',
     position: 'number',
   },
-  chunk_awaited: { chunk: 'number' },
+  chunk_awaited: { account: 'number', chunk: 'number' },
   chunk_left: { account: 'number', chunk: 'number' },
   chunk_named: { account: 'number', chunk: 'number', deleted: 'number' },
   // the digests are over 16 random bytes each, and stand in the signed envelopes too

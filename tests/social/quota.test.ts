@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
 import { didOf } from '../../node-core/crypto/ed25519.ts'
-import { selectUsed } from '../../node-core/log/quota.ts'
+import { usageOf } from '../../node-core/log/quota.ts'
 import { createParking, NO_ROOM, parkingLimits } from '../../node-core/network/delivery/parking.ts'
 import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
 import { befriend, soon, withChats } from '../kit/social/chats.ts'
@@ -21,8 +21,7 @@ afterEach(async () => {
   expect(ada.errors).toEqual([])
 })
 
-const used = async () =>
-  (await ada.context.reader.get<{ used: number }>(selectUsed, [ada.context.accountOf(ada.did).id]))?.used ?? 0
+const used = async () => (await usageOf(ada.context.reader, ada.context.accountOf(ada.did).id)).used
 /** Leaves Ada 4% of her quota, and returns what she uses. Files stand in for a library, so that 4% is room for many messages. */
 async function fillQuota(): Promise<number> {
   await settled(...all)

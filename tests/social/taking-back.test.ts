@@ -6,7 +6,7 @@ import { systemClock } from '../../node-core/adapters/clock.ts'
 import { inProcessClient } from '../../node-core/bin/client/in-process.ts'
 import { widensQuote } from '../../node-core/contract/api/social/shares.ts'
 import { readShareFile } from '../../node-core/library/share-file/index.ts'
-import { selectUsed } from '../../node-core/log/quota.ts'
+import { usageOf } from '../../node-core/log/quota.ts'
 import { createReaders } from '../../node-core/social/sharing/readers.ts'
 import { inlineWriter } from '../kit/nodes/inline-writer.ts'
 import { nodeOf, prepareWorld } from '../kit/nodes/prepared-world.ts'
@@ -120,7 +120,7 @@ it('uses under 60% of a recipient’s storage quota when large shares arrive, ye
   await using world = await startChain()
   const { bo, cy, publish, settle } = world
   const { context } = nodeOf(cy)
-  const used = async () => (await context.reader.get<{ used: number }>(selectUsed, [context.accountOf(cy.did).id]))?.used ?? 0
+  const used = async () => (await usageOf(context.reader, context.accountOf(cy.did).id)).used
   const quota = 2 * (await used()) + 60_000
   await cy.call('account.set-quota', { quota })
   const sent: string[] = []

@@ -22,7 +22,7 @@ export async function eventProof(
   position: number,
 ): Promise<{ envelope: Uint8Array; chunk: Uint8Array }> {
   const row = await reader.get<{ envelope: Uint8Array; digest: Uint8Array; sealed: Uint8Array }>(
-    'SELECT e.envelope, k.digest, k.sealed FROM event e, chunk k WHERE e.account = ? AND e.position = ? AND k.id = ?',
+    'SELECT e.envelope, k.digest, k.sealed FROM event e, chunk k WHERE e.account = ? AND e.position = ? AND k.account = e.account AND k.id = ?',
     [account, position, chunkKeyOf(account, position, 0)],
   )
   if (!row) throw new VivimError('storage-corrupt', 'An authorization event is missing.')

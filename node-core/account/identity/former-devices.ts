@@ -24,11 +24,11 @@ CREATE TABLE former_device (
 `
 
 /** Records the account's device before it is replaced, unless it is known to be revoked or forked. */
-export const rememberDeviceQuery = (account: number): Query => ({
+export const rememberDeviceQuery = (account: number, device: Did): Query => ({
   sql: `INSERT INTO former_device (account, did, seq, position)
-    SELECT d.account, d.did, max(d.seq), max(d.position) FROM device d JOIN account a ON a.id = d.account AND a.device = d.did
-    WHERE a.id = ? GROUP BY d.account, d.did HAVING count(*) = 1 AND count(d.cut) = 0 ON CONFLICT DO NOTHING`,
-  parameters: [account],
+    SELECT d.account, d.did, max(d.seq), max(d.position) FROM device d
+    WHERE d.account = ? AND d.did = ? GROUP BY d.account, d.did HAVING count(*) = 1 AND count(d.cut) = 0 ON CONFLICT DO NOTHING`,
+  parameters: [account, device],
 })
 
 export const hasFormerDevices = async (reader: Reader): Promise<boolean> =>

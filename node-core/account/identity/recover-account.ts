@@ -61,7 +61,7 @@ export async function recoverAccount(
   // Switch devices last, so an interrupted recovery re-signs the events on the next attempt.
   await writer.write([
     ...rewrap,
-    ...(keepUnsynced ? [rememberDeviceQuery(row.id)] : []),
+    ...(keepUnsynced ? [rememberDeviceQuery(row.id, row.device)] : []),
     { sql: 'UPDATE account SET device = ?, phrase_confirmed = 1 WHERE id = ?', parameters: [device, row.id] },
   ])
   await scrubFormerDeviceEntries(parts, account)

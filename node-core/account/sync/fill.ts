@@ -16,7 +16,7 @@ import { VivimError } from '../../contract/errors.ts'
 import type { BlobId, Did } from '../../contract/ids.ts'
 import { blobIdOf } from '../../crypto/blob-id.ts'
 import { digestOf, digestStream } from '../../log/encoding/cid.ts'
-import { selectUsed } from '../../log/quota.ts'
+import { usageOf } from '../../log/quota.ts'
 import { awaitedChunks, awaitedCount, chunkBytes } from '../../log/refill.ts'
 import type { AwaitedFiles, FilePieces } from '../../ports/awaited-files.ts'
 import type { Blobs } from '../../ports/blobs.ts'
@@ -96,8 +96,8 @@ export function createBackfiller(parts: FillDeps): Backfiller {
     bytes: AsyncIterable<Uint8Array>,
     size: number,
   ): Promise<{ id: BlobId; added: number }> {
-    const row = await reader.get<{ quota: number; used: number }>(selectUsed, [account.id])
-    if (row && row.quota !== 0 && row.used + size > row.quota) throw new VivimError('quota-exceeded')
+    const row = await usageOf(reader, account.id)
+    if (row.quota !== 0 && row.used + size > row.quota) throw new VivimError('quota-exceeded')
     const { id, added } = await blobs.put(account.did, bytes)
     await countFiles(account.id, added)
     return { id, added }

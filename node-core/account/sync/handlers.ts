@@ -79,7 +79,7 @@ export function syncHandlers(parts: SyncDeps): SyncHandlers {
       }
     },
     async 'sync.parts'({ scope, after }, { account }) {
-      return await readParts(reader, await scopes.partsIn(accountOf(account).id, scope), after)
+      return await readParts(reader, accountOf(account).id, await scopes.partsIn(accountOf(account).id, scope), after)
     },
     async 'sync.fill'({ given, wanted, after }, call) {
       const account = accountOf(call.account)

@@ -11,7 +11,7 @@ const SPAN = 16
 
 const selectEnvelopes =
   'SELECT position, device AS local, seq, type, envelope FROM event WHERE account = ? AND position BETWEEN ? AND ? ORDER BY position'
-const selectChunks = 'SELECT id, position, digest, sealed FROM chunk WHERE id BETWEEN ? AND ? ORDER BY id'
+const selectChunks = 'SELECT id, position, digest, sealed FROM chunk WHERE account = ? AND id BETWEEN ? AND ? ORDER BY id'
 
 interface EventRow {
   position: number
@@ -40,7 +40,7 @@ export async function* readEvents(
     const last = first + count - 1
     const rows = await reader.all<EventRow>(selectEnvelopes, [id, first, last])
     if (rows.length < count) throw new VivimError('storage-corrupt', 'An event is missing.')
-    const parts = await reader.all<ChunkRow>(selectChunks, chunkKeyRange(id, first, last))
+    const parts = await reader.all<ChunkRow>(selectChunks, [id, ...chunkKeyRange(id, first, last)])
     let part = 0
     for (const { position, local, seq, type, envelope } of rows) {
       const scoped = within !== undefined && type === 'library.conversations-imported'

@@ -59,7 +59,7 @@ const selectPlaced = `SELECT position FROM event_seq WHERE account = ? AND devic
   ORDER BY seq LIMIT ${MAX_POSITIONS}`
 const selectTail =
   'SELECT position, device, seq FROM event WHERE account = ? AND position > ? AND position <= ? ORDER BY position'
-const selectHere = 'SELECT digest FROM chunk WHERE id = ? AND sealed IS NOT NULL'
+const selectHere = 'SELECT digest FROM chunk WHERE account = ? AND id = ? AND sealed IS NOT NULL'
 const selectId = `SELECT e.id FROM event_seq s JOIN event e ON e.account = s.account AND e.position = s.position
   WHERE s.account = ? AND s.device = ? AND s.seq = ?`
 const selectTailId = 'SELECT id FROM event WHERE account = ? AND position > ? AND device = ? AND seq = ?'
@@ -165,6 +165,7 @@ async function indexedUpTo(reader: Reader, account: number): Promise<number> {
 /** Pages through the digests of stored chunks in ID order. `next` is null on the last page. */
 export async function readParts(
   reader: Reader,
+  account: number,
   places: ReadonlySet<number>,
   after: number | null,
 ): Promise<{ parts: Uint8Array[]; next: number | null }> {
@@ -172,7 +173,7 @@ export async function readParts(
   const page = sorted.slice(0, SYNC_PARTS)
   const parts: Uint8Array[] = []
   for (const place of page) {
-    const row = await reader.get<{ digest: Uint8Array }>(selectHere, [place])
+    const row = await reader.get<{ digest: Uint8Array }>(selectHere, [account, place])
     if (row) parts.push(plain(row.digest))
   }
   return { parts, next: sorted.length > page.length ? (page.at(-1) ?? null) : null }

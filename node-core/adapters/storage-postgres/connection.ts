@@ -1,9 +1,11 @@
 /** Connections to PostgreSQL: their settings, value types and errors. */
 import pg from 'pg'
 import { VivimError } from '../../contract/errors.ts'
+import { WorkerAway } from '../../ports/cluster.ts'
 
 /** SQLSTATE with which the fence rejects a write to an account that this process does not hold. */
 export const FENCED = 'VV001'
+export const FENCED_MESSAGE = 'this process does not hold the lease'
 const CONNECT_TIMEOUT_MS = 5000
 /** Bounds the wait on a server that stopped answering without closing the connection. */
 export const QUERY_TIMEOUT_MS = 60_000
@@ -85,12 +87,21 @@ export function databaseAway(cause?: unknown): VivimError {
   return new VivimError('unavailable', ['The database cannot be reached.', explanation].filter(Boolean).join(' '), { cause })
 }
 
+/** Whether a Citus coordinator reports that it has lost a worker. */
+export const isWorkerError = (error: unknown): boolean =>
+  error instanceof WorkerAway ||
+  (error instanceof pg.DatabaseError &&
+    (error.code === '08006' || (isConnectionError(error) && /while executing command on/.test(error.where ?? ''))))
+
 /** Constraint violations and invalid SQL are bugs, so they map to `internal`. */
 export function toStorageError(cause: unknown): VivimError {
   if (cause instanceof VivimError) return cause
+  if (isWorkerError(cause)) return new WorkerAway(cause)
   if (isConnectionError(cause)) return databaseAway(cause)
   const state = sqlStateOf(cause) ?? ''
-  if (state === FENCED) return new VivimError('unavailable', 'Another process now serves the account.', { cause })
+  // Citus loses the code when it copies rows to a worker.
+  if (state === FENCED || (cause as Error).message.startsWith(FENCED_MESSAGE))
+    return new VivimError('unavailable', 'Another process now serves the account.', { cause })
   if (/^(28|3D)/.test(state))
     return new VivimError('unavailable', `PostgreSQL refused the connection: ${(cause as Error).message}.`, { cause })
   // Deadlock, lock timeout, statement timeout.

@@ -1,8 +1,10 @@
 /** Read-only access to PostgreSQL, from any thread. */
 import type { Pool, QueryConfig } from 'pg'
 import { VivimError } from '../../contract/errors.ts'
+import { WorkerAway } from '../../ports/cluster.ts'
 import type { Reader, Value } from '../../ports/storage.ts'
-import { clientConfig, createPool, ignore, toStorageError } from './connection.ts'
+import { type Target, Workers } from './citus/workers.ts'
+import { clientConfig, ignore, toStorageError } from './connection.ts'
 import { toQuery } from './statements.ts'
 
 const CONNECTIONS = 4
@@ -29,21 +31,23 @@ export async function* readCursor<Row>(
 }
 
 export class PostgresReader implements Reader, AsyncDisposable {
+  readonly workers: Workers
   readonly #pool: Pool
   readonly #iterators: Pool
   #closed = false
 
   /** Connects on first use. */
   constructor(url: string) {
+    this.workers = new Workers(url)
     const config = clientConfig(url, { default_transaction_read_only: 'on' })
-    this.#pool = createPool({ ...config, max: CONNECTIONS })
-    this.#iterators = createPool({ ...config, max: ITERATOR_CONNECTIONS, idleTimeoutMillis: 10_000 })
+    this.#pool = this.workers.createPool({ ...config, max: CONNECTIONS })
+    this.#iterators = this.workers.createPool({ ...config, max: ITERATOR_CONNECTIONS, idleTimeoutMillis: 10_000 })
   }
 
   async all<Row>(sql: string, parameters?: readonly Value[]): Promise<Row[]> {
     this.#assertOpen()
     try {
-      return (await this.#pool.query(toQuery(sql, parameters))).rows as Row[]
+      return await this.workers.query<Row>(this.#pool, sql, parameters)
     } catch (error) {
       throw toStorageError(error)
     }
@@ -66,7 +70,8 @@ export class PostgresReader implements Reader, AsyncDisposable {
   async snapshot(): Promise<Pick<Reader, 'iterate'> & AsyncDisposable> {
     this.#assertOpen()
     const client = await this.#iterators.connect().catch(rethrow)
-    const query = (config: QueryConfig) => client.query(config).catch(rethrow)
+    const targets = new Set<Target>()
+    const query = (config: QueryConfig) => this.workers.watch(client, targets, client.query(config)).catch(rethrow)
     const release = () =>
       client.query('ROLLBACK').then(
         () => client.release(),
@@ -76,7 +81,13 @@ export class PostgresReader implements Reader, AsyncDisposable {
       await release()
       throw error
     })
-    return { iterate: (sql, parameters) => readCursor(query, sql, parameters), [Symbol.asyncDispose]: release }
+    const iterate = <Row>(sql: string, parameters?: readonly Value[]): AsyncIterable<Row> => {
+      const target = this.workers.targetOf(sql, parameters)
+      if (target !== undefined) targets.add(target)
+      if (target !== undefined && this.workers.isStopped(target)) throw new WorkerAway()
+      return readCursor(query, sql, parameters)
+    }
+    return { iterate, [Symbol.asyncDispose]: release }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -84,7 +95,7 @@ export class PostgresReader implements Reader, AsyncDisposable {
     this.#closed = true
     // An abandoned iterator never returns its connection, so its pool is not awaited.
     this.#iterators.end().catch(ignore)
-    await this.#pool.end()
+    await Promise.all([this.#pool.end(), this.workers[Symbol.asyncDispose]()])
   }
 
   #assertOpen(): void {

@@ -50,3 +50,10 @@ export function toQuery(sql: string, parameters: readonly Value[] = []): QueryCo
 /** Whether a statement either writes exactly one row or fails, so that its result is known in advance. */
 export const writesOneRow = (sql: string): boolean =>
   /^\s*INSERT INTO \w+ \([^)]*\)\s+VALUES \([^()]*\)\s*($|ON CONFLICT \([^)]*\) DO UPDATE (?![\s\S]*\bWHERE\b))/.test(sql)
+
+/** The statements of a script, without its comments. */
+export const splitStatements = (script: string): string[] =>
+  (
+    script.replaceAll(/'[^']*'|--.*/g, (token) => (token.startsWith('--') ? '' : token)).match(/('[^']*'|\$\$.*?\$\$|[^;])+/gs) ??
+    []
+  ).filter((statement) => statement.trim() !== '')

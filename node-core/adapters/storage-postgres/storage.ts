@@ -4,15 +4,17 @@
  */
 import pg from 'pg'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
+import { WorkerAway } from '../../ports/cluster.ts'
 import type { Migration, Storage, StorageStats, Value } from '../../ports/storage.ts'
 import { freeBytes } from '../storage-sqlite/free-disk.ts'
 import { Queue } from '../storage-sqlite/queue.ts'
-import { clientConfig, databaseAway, ignore, isConnectionError, sqlStateOf, toWriteError } from './connection.ts'
+import type { Target } from './citus/workers.ts'
+import { clientConfig, databaseAway, ignore, isConnectionError, isWorkerError, sqlStateOf, toWriteError } from './connection.ts'
 import { copyToSqlite } from './copy.ts'
-import { migrate } from './migrate.ts'
+import { migrate, withSchemaLock } from './migrate.ts'
 import { PostgresReader } from './reader.ts'
 import type { SchemaOptions } from './schema.ts'
-import { PostgresTransaction } from './transaction.ts'
+import { type Distribution, PostgresTransaction } from './transaction.ts'
 
 export interface PostgresOptions extends SchemaOptions {
   readonly url: string
@@ -23,23 +25,17 @@ export interface PostgresOptions extends SchemaOptions {
   readonly stallMs: number
   /** The local directory whose free space is reported. */
   readonly directory: string
-  /** Called when the connection fails during a commit, which may or may not have happened. Writes then fail until `resume`. */
-  onUncertainCommit?(): void
+  /**
+   * Called when a connection fails during a commit, which may or may not have happened. Writes then fail until `resume`.
+   * If only a worker failed, that concerns only `accounts`.
+   */
+  onUncertainCommit?(accounts?: readonly number[]): void
 }
 
 /** Errors: `unavailable`, `store-too-new`, `store-locked`. */
 export async function openPostgresStorage(options: PostgresOptions): Promise<PostgresStorage> {
-  const storage = new PostgresStorage(options)
-  try {
-    await storage.transaction(async (tx) => {
-      await tx.query({ text: 'SET LOCAL idle_in_transaction_session_timeout = 0' })
-      await migrate(tx, options.migrations, options)
-    })
-    return storage
-  } catch (error) {
-    await storage[Symbol.asyncDispose]()
-    throw error
-  }
+  await withSchemaLock(options.url, (tx) => migrate(tx, options.migrations, options))
+  return new PostgresStorage(options)
 }
 
 export class PostgresStorage implements Storage {
@@ -48,6 +44,7 @@ export class PostgresStorage implements Storage {
   readonly #queue = new Queue()
   #client: pg.Client | undefined
   #uncertain = false
+  readonly #uncertainAccounts = new Set<Target>()
   #failedAt = Number.NEGATIVE_INFINITY
 
   constructor(options: PostgresOptions) {
@@ -72,25 +69,29 @@ export class PostgresStorage implements Storage {
       // Transactions that waited behind a failed attempt to connect fail at once, instead of each waiting for its own.
       if (this.#uncertain || (!connected && queued < this.#failedAt)) throw databaseAway()
       const client = this.#client ?? (await this.#connect())
-      const tx = new PostgresTransaction(client)
+      const { workers } = this.#reader
+      const targets = new Set<Target>()
+      const tx = new PostgresTransaction(client, workers.distributed ? this.#distribution(targets) : undefined)
       let result: T
       try {
-        result = await work(tx)
+        result = await workers.watch(client, targets, work(tx))
+        if (tx.distributed) await workers.watch(client, targets, tx.flush())
       } catch (error) {
         tx.end()
-        await client.query('ROLLBACK').catch(() => this.#drop(client))
+        await workers.watch(client, targets, client.query('ROLLBACK')).catch(() => this.#drop(client))
         if (sqlStateOf(tx.failure?.cause) === '25006') this.#drop(client)
         throw error
       }
       tx.end()
-      await this.#commit(client, tx)
+      await this.#commit(client, tx, targets)
       return result
     })
   }
 
   /** Accepts writes again after an uncertain commit. Call it once nothing that was cached before is trusted. */
-  resume(): void {
-    this.#uncertain = false
+  resume(accounts?: readonly number[]): void {
+    if (!accounts) this.#uncertain = false
+    for (const account of accounts ?? this.#uncertainAccounts) this.#uncertainAccounts.delete(account)
   }
 
   async facts(): Promise<StorageStats> {
@@ -109,6 +110,9 @@ export class PostgresStorage implements Storage {
         if (!isVivimError(toWriteError(cause), 'storage-corrupt')) throw cause
         problems.push(`${table}: ${(cause as Error).message}`)
       })
+    }).catch((error: unknown) => {
+      // The accounts of a stopped worker are reported as left out, and the others can still be checked.
+      if (!isWorkerError(error)) throw error
     })
     return problems
   }
@@ -129,18 +133,56 @@ export class PostgresStorage implements Storage {
     await Promise.all([client?.end(), this.#reader[Symbol.asyncDispose]()])
   }
 
-  async #commit(client: pg.Client, tx: PostgresTransaction): Promise<void> {
+  /** Collects a transaction's accounts in `targets`. */
+  #distribution(targets: Set<Target>): Distribution {
+    const { holder, stallMs } = this.#options
+    const { workers } = this.#reader
+    return {
+      settings: `SET LOCAL vivim.holder = ${pg.escapeLiteral(holder)}; SET LOCAL idle_in_transaction_session_timeout = ${stallMs}`,
+      admit: (sql, parameters) => {
+        const target = workers.targetOf(sql, parameters)
+        if (target === undefined) return undefined
+        if (workers.isStopped(target) || this.#uncertainAccounts.has(target)) return new WorkerAway()
+        targets.add(target)
+        return undefined
+      },
+    }
+  }
+
+  /** Stops the writes of the accounts whose worker failed during a commit. Their rows may still change, until Citus has recovered it. */
+  async #distrust(targets: ReadonlySet<Target>, messages: readonly string[]): Promise<void> {
+    if (!this.#options.onUncertainCommit) return
+    const accounts = await this.#reader.workers.namedIn(
+      messages.join(),
+      [...targets].filter((target) => target !== 'all'),
+    )
+    for (const account of accounts) this.#uncertainAccounts.add(account)
+    this.#options.onUncertainCommit(accounts)
+  }
+
+  async #commit(client: pg.Client, tx: PostgresTransaction, targets: ReadonlySet<Target>): Promise<void> {
     let command: string
+    const warnings: string[] = []
+    const warn = ({ message = '' }: { message: string | undefined }): void => void warnings.push(message)
+    client.on('notice', warn)
     try {
-      ;({ command } = await client.query('COMMIT'))
+      ;({ command } = await this.#reader.workers.watch(client, targets, client.query('COMMIT')))
     } catch (error) {
       this.#drop(client)
-      if (isConnectionError(error) && this.#options.onUncertainCommit) {
+      if (tx.distributed && error instanceof pg.DatabaseError && (isWorkerError(error) || !isConnectionError(error))) {
+        await this.#distrust(targets, [...warnings, error.message, error.where ?? ''])
+        throw new WorkerAway(error)
+      }
+      if ((isConnectionError(error) || isWorkerError(error)) && this.#options.onUncertainCommit) {
         this.#uncertain = true
         this.#options.onUncertainCommit()
       }
       throw toWriteError(error)
+    } finally {
+      client.off('notice', warn)
     }
+    // Citus only warns of a worker that misses the second phase. The commit is durable, but not yet visible there.
+    if (tx.distributed && warnings.length > 0) await this.#distrust(targets, warnings)
     if (command === 'COMMIT') return
     // PostgreSQL answers the commit of an aborted transaction with a rollback.
     if (sqlStateOf(tx.failure?.cause) === '25006') this.#drop(client)
@@ -154,7 +196,9 @@ export class PostgresStorage implements Storage {
     client.on('error', () => this.#drop(client))
     try {
       await client.connect()
+      await this.#reader.workers.prepare(client)
     } catch (error) {
+      this.#drop(client)
       this.#failedAt = performance.now()
       throw toWriteError(error)
     }
@@ -173,6 +217,7 @@ export class PostgresStorage implements Storage {
     client.on('error', ignore)
     try {
       await client.connect()
+      await this.#reader.workers.prepare(client)
       const { rows } = await client.query<{ name: string }>(
         "SELECT oid::regclass::text AS name FROM pg_class WHERE relnamespace = current_schema()::regnamespace AND relkind = 'r'",
       )

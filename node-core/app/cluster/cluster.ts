@@ -2,7 +2,7 @@
 
 import type { Registry } from '@prometheus-io/client'
 import { type Api, api } from '../../contract/api/index.ts'
-import { VivimError } from '../../contract/errors.ts'
+import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { addressOf, Encoded, type Handlers, type Method } from '../../contract/method.ts'
 import type { ScopeOf } from '../../contract/scope.ts'
@@ -143,10 +143,12 @@ export function createCluster(cluster: ClusterStore, deps: ClusterDeps, closing:
         (link) => (config.publicUrl ?? origin) + link,
         (error) => void store.failed('making a sign-in link')(error),
       ),
-    /** Keeps the uploads of every account's unfinished imports, whether or not it is open. */
+    /** Keeps the uploads of every account's unfinished imports, whether or not it is open. While a worker is stopped, it keeps all. */
     async sweepStaged(directory: string): Promise<void> {
-      const rows = await store.reader.all<{ staged: string }>("SELECT staged FROM import WHERE staged <> ''")
-      await sweep(directory, new Set(rows.map(({ staged }) => staged)))
+      const rows = await store.reader
+        .all<{ staged: string }>("SELECT staged FROM import WHERE staged <> ''")
+        .catch(ignoreErrors('unavailable'))
+      if (rows) await sweep(directory, new Set(rows.map(({ staged }) => staged)))
     },
     /** Opens the caller's account for calls that did not come through the router. */
     dispatch(handlers: Handlers<Api>, scopeOf: ScopeOf): Dispatch {

@@ -11,8 +11,8 @@ interface MembershipDeps {
   leaseMs: number
   clock: Clock
   after(milliseconds: number, run: () => void): () => void
-  /** Called after all accounts were closed, to let the writer accept writes again. */
-  resume(): Promise<void>
+  /** Called after these accounts, or all, were closed, to let the writer accept their writes again. */
+  resume(accounts?: readonly number[]): Promise<void>
   onError(error: unknown): void
 }
 
@@ -26,7 +26,7 @@ export async function joinCluster({ leases, leaseMs, clock, after, resume, onErr
   let losses = 1
   let joined = 0
   let renewing: Promise<void> | undefined
-  let closeAll = async (): Promise<void> => {}
+  let close: (accounts?: readonly number[]) => Promise<void> = async () => {}
   let failing = false
   let stopped = false
   const isValid = (): boolean => joined === losses && clock.monotonic() < validUntil
@@ -37,7 +37,7 @@ export async function joinCluster({ leases, leaseMs, clock, after, resume, onErr
     if (!isValid()) validSince = clock.monotonic()
     while (joined !== losses && !stopped) {
       const target = losses
-      await closeAll()
+      await close()
       await resume()
       sent = clock.monotonic()
       await leases.join(address)
@@ -77,12 +77,16 @@ export async function joinCluster({ leases, leaseMs, clock, after, resume, onErr
       if (!isValid() && !stopped && !failing) await renew()
       if (!isValid()) throw new VivimError('unavailable', 'The database cannot be reached.')
     },
-    /** Distrusts everything that this process has cached: all accounts close, and reopen on demand. */
-    startOver(): void {
-      losses++
+    /** Distrusts what this process has cached of these accounts, or of all. They close, and reopen on demand. */
+    startOver(accounts?: readonly number[]): void {
+      if (accounts)
+        close(accounts)
+          .finally(() => resume(accounts))
+          .catch(onError)
+      else losses++
     },
-    onLoss(close: () => Promise<void>): void {
-      closeAll = close
+    onLoss(listener: typeof close): void {
+      close = listener
     },
     async advertise(given: string): Promise<void> {
       address = given

@@ -1,7 +1,7 @@
 /** Decides which accounts this process keeps open: those in use, and those with work that no process is doing. */
 import { Gauge, type Registry } from '@prometheus-io/client'
 import type { Did } from '../../contract/ids.ts'
-import { HeldElsewhere } from '../../ports/cluster.ts'
+import { HeldElsewhere, WorkerAway } from '../../ports/cluster.ts'
 import type { Accounts } from '../storage/accounts.ts'
 import type { StoreWith } from '../storage/store.ts'
 import type { ClusterStore } from './store.ts'
@@ -11,11 +11,14 @@ const MAX_OPEN = 2000
 const ADOPTIONS_PER_TICK = 50
 const TICKS_PER_LEASE = 2
 
-/** Accounts whose process went away, and closed accounts with a delivery that is due. */
+/**
+ * Accounts whose process went away, and closed accounts with a delivery that is due. They are picked at random, because those of a
+ * stopped worker cannot be opened, and would otherwise keep the others waiting.
+ */
 const selectAbandoned = `SELECT did FROM account WHERE id IN (
-  (SELECT id FROM account_lease WHERE holder IS NULL LIMIT ${ADOPTIONS_PER_TICK})
-  UNION (SELECT DISTINCT account FROM delivery_queue q WHERE due IS NOT NULL AND due <= ?
-    AND NOT EXISTS (SELECT 1 FROM account_lease l WHERE l.id = q.account) LIMIT ${ADOPTIONS_PER_TICK}))`
+  (SELECT id FROM account_lease WHERE holder IS NULL ORDER BY random() LIMIT ${ADOPTIONS_PER_TICK})
+  UNION (SELECT account FROM account_wakeup w WHERE due <= ?
+    AND NOT EXISTS (SELECT 1 FROM account_lease l WHERE l.id = w.account) LIMIT ${ADOPTIONS_PER_TICK}))`
 
 interface ResidencyDeps {
   store: StoreWith<'clock' | 'config' | 'failed' | 'keyring' | 'onClose' | 'onCommit' | 'reader' | 'scheduler'>
@@ -32,6 +35,9 @@ interface Use {
   /** Requests, streams and sockets in progress. Each can be cut off. */
   readonly holds: Set<() => void>
 }
+
+/** An account whose worker has stopped stays open, and must not end the round for the others. */
+const isWorkerAway = (error: unknown): Promise<never> | true => error instanceof WorkerAway || Promise.reject(error)
 
 export function createResidency({ store, cluster, host, metrics, hasWork, onProcesses }: ResidencyDeps) {
   const { clock, keyring, reader, config } = store
@@ -53,7 +59,8 @@ export function createResidency({ store, cluster, host, metrics, hasWork, onProc
         host.isServed(account.did) &&
         use.holds.size === 0 &&
         (keyring.accounts.length > MAX_OPEN || clock.monotonic() - use.last >= config.idleSeconds * 1000)
-      if (!tasks.signal.aborted && isIdle() && !(await hasWork(account)) && isIdle()) await host.close(account.did)
+      if (!tasks.signal.aborted && isIdle() && !(await hasWork(account).catch(isWorkerAway)) && isIdle())
+        await host.close(account.did)
     }
   }
 
@@ -62,7 +69,7 @@ export function createResidency({ store, cluster, host, metrics, hasWork, onProc
     for (const { did } of await reader.all<{ did: Did }>(selectAbandoned, [clock.now()])) {
       if (tasks.signal.aborted || keyring.accounts.length >= MAX_OPEN) return
       await host.open(did).catch((error: unknown) => {
-        if (!(error instanceof HeldElsewhere)) store.failed('opening an abandoned account')(error)
+        if (!(error instanceof HeldElsewhere || error instanceof WorkerAway)) store.failed('opening an abandoned account')(error)
       })
     }
   }
@@ -77,9 +84,10 @@ export function createResidency({ store, cluster, host, metrics, hasWork, onProc
 
   store.onCommit((id) => keyring.has(id) && touch(keyring.get(id).did))
   store.onClose(({ did }) => uses.get(did)?.holds.size || uses.delete(did))
-  membership.onLoss(async () => {
-    for (const { holds } of uses.values()) for (const cut of holds) cut()
-    await host.closeAll()
+  membership.onLoss(async (ids) => {
+    const only = ids?.filter((id) => keyring.has(id)).map((id) => keyring.get(id).did)
+    for (const did of only ?? uses.keys()) for (const cut of uses.get(did)?.holds ?? []) cut()
+    await (only ? Promise.all(only.map((did) => host.close(did))) : host.closeAll())
   })
   new Gauge({
     name: 'vivim_accounts_open',

@@ -20,6 +20,7 @@ import type { WriterThread } from '../workers/writer.ts'
 import { createAliases } from './aliases.ts'
 import { joinCluster } from './membership.ts'
 import { assertSharedFiles } from './shared-files.ts'
+import { recordWakeup } from './wakeups.ts'
 
 const MIN_MASTER_KEY_BYTES = 32
 
@@ -79,8 +80,16 @@ async function connect(config: Config, shared: SharedStore, derive: (purpose: st
       : withReplica(primary, open(new PostgresReader(config.databaseReplicaUrl)), () => replicaReads.inc())
   const key = createSecretKey(derive('keychain'))
   const keychain = await openPostgresKeychain({ reader: primary, write: (queries) => writer.write(queries), key, random })
+  // A coordinator's replica can be up to date while a worker's is not.
+  if (replica && primary.workers.distributed)
+    throw new VivimError('bad-request', 'A cluster on Citus cannot use databaseReplicaUrl.')
   const leases = open(openLeases(shared))
-  const membership = await joinCluster({ ...deps, leases, leaseMs: shared.leaseMs, resume: () => writer.resume() })
+  const membership = await joinCluster({
+    ...deps,
+    leases,
+    leaseMs: shared.leaseMs,
+    resume: (accounts) => writer.resume(accounts),
+  })
   closing.push(() => membership.leave())
 
   return {
@@ -93,6 +102,16 @@ async function connect(config: Config, shared: SharedStore, derive: (purpose: st
     replicaReads,
     reader: replica ?? primary,
     aliases: createAliases(primary, writer, clock),
+    /** Gives up a closed account. If its worker is away, it is opened again later, because it may have deliveries left. */
+    async release(account: number): Promise<void> {
+      try {
+        await recordWakeup(primary, writer, account)
+        await leases.release(account)
+      } catch (error) {
+        await leases.abandon(account)
+        if (!isVivimError(error, 'unavailable')) throw error
+      }
+    },
     /** Authenticates and encrypts traffic between the processes. */
     linkKey: derive('link'),
     /** Finds the first account, or creates it together with the node key. Only a new account is opened. */

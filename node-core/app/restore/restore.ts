@@ -123,8 +123,8 @@ async function clearUnfinished(dataDirectory: string, stage: string): Promise<vo
 export async function resetMachineState(storage: Transactor, random: RandomBytes, created: number): Promise<void> {
   await storage.transaction(async (tx) => {
     for (const { sql, parameters } of markRestoredQueries(created)) await tx.run(sql, parameters)
-    for (const { id } of await tx.all<{ id: number }>('SELECT id FROM account')) {
-      const { sql, parameters } = rememberDeviceQuery(id)
+    for (const { id, device } of await tx.all<{ id: number; device: Did }>('SELECT id, device FROM account')) {
+      const { sql, parameters } = rememberDeviceQuery(id, device)
       await tx.run(sql, parameters)
       // Clear the device until the account is recovered. Writing as the old device would fork its chain.
       await tx.run("UPDATE account SET epoch = ?, device = '' WHERE id = ?", [random(16), id])

@@ -75,7 +75,7 @@ export function createAccounts({ store, files, hooks, createLink, remote }: Acco
   }
   /** After a loss the leases stay, which marks their accounts as having unfinished work. */
   async function release(account: number): Promise<void> {
-    if (cluster?.membership.isValid()) await cluster.leases.release(account).catch(store.failed('releasing a lease'))
+    if (cluster?.membership.isValid()) await cluster.release(account).catch(store.failed('releasing a lease'))
   }
 
   async function start(account: OpenAccount): Promise<void> {
@@ -225,8 +225,7 @@ function removalQueries(migrations: readonly Migration[], account: number): Quer
     .map(([, name]) => name)
   return [
     ...tables.reverse().map((table) => ({ sql: `DELETE FROM ${table} WHERE account = ?`, parameters: [account] })),
-    { sql: 'DELETE FROM chunk WHERE id BETWEEN ? AND ?', parameters: chunksOfAccount(account) },
-    { sql: 'DELETE FROM chunk_awaited WHERE chunk BETWEEN ? AND ?', parameters: chunksOfAccount(account) },
+    { sql: 'DELETE FROM chunk WHERE account = ? AND id BETWEEN ? AND ?', parameters: [account, ...chunksOfAccount(account)] },
     { sql: 'DELETE FROM account WHERE id = ?', parameters: [account] },
     { sql: 'INSERT INTO removed_account (id) VALUES (?)', parameters: [account] },
   ]

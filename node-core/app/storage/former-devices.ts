@@ -11,7 +11,7 @@ export async function watchFormerDevices(
   closing: CleanupStack,
 ): Promise<void> {
   // Recovery needs a stopped node, so no former device appears later.
-  if (!(await hasFormerDevices(store.reader))) return
+  if (store.opened.length === 0 || !(await hasFormerDevices(store.reader))) return
   const idle = new Set(store.opened.map(({ id }) => id))
   const exclusive = createLock()
   let closed = false

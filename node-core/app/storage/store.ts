@@ -90,7 +90,7 @@ export async function openStore(
       for (const listener of listeners) listener(news.account, news.contentOnly, news.records, news.midImport)
     } else if (news.news === 'fork') for (const listener of ofForks) listener(news.account)
     else if (news.news === 'rebuild') onStart?.(`Rebuilding ${news.projection}: ${news.position} events`)
-    else if (news.news === 'uncertain') cluster?.membership.startOver()
+    else if (news.news === 'uncertain') cluster?.membership.startOver(news.accounts)
     else integrity = integrityOf(integrity?.problems ?? [], news, clock.now())
   }
   const { writer, closed, terminate } = await startWriter(

@@ -69,18 +69,16 @@ export function createWriter(deps: WriterDeps): Writer {
     if (!projection) throw new VivimError('not-found', `There is no projection “${name}”.`)
     return projection
   }
+  const execute = createExecutor(storage)
   const countSeals: Writer['countSeals'] = async (others) => {
     const all = [...keyring.takeUsed(), ...others]
-    await storage.transaction(async (tx) => {
-      for (const { account, kind, number, seals } of all) {
-        await tx.run('UPDATE data_key SET sealed = sealed + ? WHERE account = ? AND kind = ? AND number = ?', [
-          seals,
-          account,
-          kind,
-          number,
-        ])
-      }
-    })
+    const sql = 'UPDATE data_key SET sealed = sealed + ? WHERE account = ? AND kind = ? AND number = ?'
+    // The calls share a commit, but an account whose database server is away does not cost the others their counts.
+    await Promise.all(
+      [...Map.groupBy(all, ({ account }) => account).values()].map((own) =>
+        execute(own.map(({ account, kind, number, seals }) => ({ sql, parameters: [seals, account, kind, number] }))),
+      ),
+    )
   }
   return {
     countSeals,
@@ -137,7 +135,7 @@ export function createWriter(deps: WriterDeps): Writer {
       storage.transaction(async (tx) => {
         for (const { sql, parameters } of queries) await tx.run(sql, parameters)
       }),
-    execute: createExecutor(storage),
+    execute,
     begin: (account) => markCurrent(storage, account, projections),
     async reserve(account, count) {
       const row = await storage.get<{ most: number | null }>('SELECT max(id) AS most FROM conversation WHERE account = ?', [

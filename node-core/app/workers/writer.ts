@@ -30,7 +30,7 @@ export interface WriterData {
 export type WriterNotification =
   | { news: 'commit'; account: number; contentOnly: boolean; records: readonly ChangedRecord[] | undefined; midImport: boolean }
   | { news: 'fork'; account: number }
-  | { news: 'uncertain' }
+  | { news: 'uncertain'; accounts: readonly number[] | undefined }
   | { news: 'rebuild'; projection: string; position: number }
   | { news: 'integrity'; stage: 'quick' | 'full'; damages: string[] }
 
@@ -40,14 +40,16 @@ const notify = (news: WriterNotification): void => {
   port.postMessage(news)
 }
 
-let resume = (): void => {}
+let resume: (accounts?: readonly number[]) => void = () => {}
 
 async function openStorage(): Promise<{ storage: Storage; projections: Projection[] }> {
   if (shared) {
     const { openClusterStorage } = await import('../cluster/storage.ts')
     const { aliasProjection } = await import('../cluster/aliases.ts')
-    const storage = await openClusterStorage(dataDirectory, shared, migrations, () => notify({ news: 'uncertain' }))
-    resume = () => storage.resume()
+    const storage = await openClusterStorage(dataDirectory, shared, migrations, (accounts) =>
+      notify({ news: 'uncertain', accounts }),
+    )
+    resume = (accounts) => storage.resume(accounts)
     return { storage, projections: [aliasProjection] }
   }
   const storage = await openSqliteStorage({
@@ -125,7 +127,7 @@ const methods = {
     await opened
   },
   mergeSearch: async (account: number, purge: boolean) => (await opened).mergeSearch(account, purge).finally(freeBuffers),
-  resume: async () => resume(),
+  resume: async (accounts?: readonly number[]) => resume(accounts),
   /** `append` for an importer, whose changes come from `v8.serialize`. */
   appendSerialized: async (account: number, changes: Uint8Array) =>
     (await opened).append(account, deserialize(changes)).finally(freeBuffers),

@@ -63,8 +63,8 @@ interface Row {
 const SLACK = 0.05
 const EVICTIONS_PER_COMMIT = 2000
 
-const sealedValue = '(SELECT c.sealed FROM cached c WHERE c.account = v.account AND c.name = v.name) AS sealed'
-const groupCount = '(SELECT count(*) FROM cached_group g WHERE g.account = v.account AND g.grouped = v.name) AS count'
+const sealedValue = '(SELECT c.sealed FROM cached c WHERE c.account = ? AND c.name = v.name) AS sealed'
+const groupCount = '(SELECT count(*) FROM cached_group g WHERE g.account = ? AND g.grouped = v.name) AS count'
 
 export function createCache<T>(
   { accountOf, keysOf, reader, writer, clock }: ContextWith<'clock' | 'storage'>,
@@ -96,9 +96,9 @@ export function createCache<T>(
     const [from, parameters] = scope(idOf(account), group)
     const found = await reader.all<Row>(
       `SELECT c.name, c.sort, c.sealed FROM (
-         SELECT account, name FROM ${from} ${cursor ? 'AND (sort, name) < (?, ?)' : ''} ORDER BY sort DESC, name DESC LIMIT ?
-       ) p CROSS JOIN cached c WHERE c.account = p.account AND c.name = p.name ORDER BY c.sort DESC, c.name DESC`,
-      [...parameters, ...(cursor ? parseCursor(cursor) : []), limit + 1],
+         SELECT name FROM ${from} ${cursor ? 'AND (sort, name) < (?, ?)' : ''} ORDER BY sort DESC, name DESC LIMIT ?
+       ) p CROSS JOIN cached c WHERE c.account = ? AND c.name = p.name ORDER BY c.sort DESC, c.name DESC`,
+      [...parameters, ...(cursor ? parseCursor(cursor) : []), limit + 1, idOf(account)],
     )
     const rows = found.slice(0, limit).map((row) => ({
       sort: row.sort,

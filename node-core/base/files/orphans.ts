@@ -4,7 +4,7 @@ import type { AccountKeys } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 import { blobIn } from './rows.ts'
 
-const used = '(SELECT account, name, sealed FROM blob UNION ALL SELECT account, name, sealed FROM blob_ref)'
+const used = 'SELECT name, sealed FROM blob WHERE account = ? UNION ALL SELECT name, sealed FROM blob_ref WHERE account = ?'
 
 interface Row {
   name: Uint8Array
@@ -19,8 +19,8 @@ export async function orphanedBlobs(
 ): Promise<{ name: Uint8Array; id: BlobId }[]> {
   const rows = await reader.all<Row>(
     `SELECT o.name, o.sealed FROM blob_orphan o WHERE o.account = ?
-     AND NOT EXISTS (SELECT 1 FROM ${used} b WHERE b.account = o.account AND b.name = o.name)`,
-    [account],
+     AND NOT EXISTS (SELECT 1 FROM (${used}) b WHERE b.name = o.name)`,
+    [account, account, account],
   )
   return rows.map(({ name, sealed }) => ({ name, id: blobIn(account, keys, name, sealed) }))
 }
@@ -29,8 +29,8 @@ export async function orphanedBlobs(
 export async function blobsInUse(reader: Reader, account: number, keys: AccountKeys): Promise<ReadonlySet<BlobId> | undefined> {
   const rows = await reader.all<{ rebuilding: number; name: Uint8Array | null; sealed: Uint8Array | null }>(
     `SELECT s.rebuilding, b.name, b.sealed
-     FROM (SELECT count(*) AS rebuilding FROM projection WHERE account = ? AND position IS NOT NULL) s LEFT JOIN ${used} b ON b.account = ?`,
-    [account, account],
+     FROM (SELECT count(*) AS rebuilding FROM projection WHERE account = ? AND position IS NOT NULL) s LEFT JOIN (${used}) b ON true`,
+    [account, account, account],
   )
   if (rows[0]?.rebuilding !== 0) return undefined
   return new Set(rows.flatMap(({ name, sealed }) => (name && sealed ? [blobIn(account, keys, name, sealed)] : [])))
@@ -38,6 +38,6 @@ export async function blobsInUse(reader: Reader, account: number, keys: AccountK
 
 /** Every blob that some conversation uses. */
 export async function knownBlobs(reader: Reader, account: number, keys: AccountKeys): Promise<{ id: BlobId }[]> {
-  const rows = await reader.all<Row>(`SELECT b.name, b.sealed FROM ${used} b WHERE b.account = ?`, [account])
+  const rows = await reader.all<Row>(used, [account, account])
   return [...new Set(rows.map(({ name, sealed }) => blobIn(account, keys, name, sealed)))].map((id) => ({ id }))
 }

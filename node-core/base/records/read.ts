@@ -64,18 +64,18 @@ interface VersionRow {
   digest: Uint8Array
   sealed: Uint8Array | null
 }
-const selectVersions = `SELECT k.digest, k.sealed FROM record r JOIN chunk k ON k.id = r.chunk
+const selectVersions = `SELECT k.digest, k.sealed FROM record r JOIN chunk k ON k.account = r.account AND k.id = r.chunk
   WHERE r.account = ? AND r.name = ? AND k.sealed IS NOT NULL ORDER BY r.version`
 const isLastWriter =
   'NOT EXISTS (SELECT 1 FROM record o WHERE o.account = r.account AND o.name = r.name AND o.version > r.version)'
 /** Always true. Without a range to use, SQLite counts by scanning all of the account's records until the store has statistics. */
 const inSortRange = `r.sort >= ${Number.MIN_SAFE_INTEGER}`
 
-const ofName = 'WHERE r.account = v.account AND r.name = v.name'
+const ofName = 'WHERE r.account = ? AND r.name = v.name'
 const onlyVersion = `(SELECT count(*) FROM record r ${ofName}) AS versions,
-  (SELECT k.digest FROM record r JOIN chunk k ON k.id = r.chunk ${ofName} LIMIT 1) AS digest,
-  (SELECT k.sealed FROM record r JOIN chunk k ON k.id = r.chunk ${ofName} LIMIT 1) AS sealed`
-const groupCount = `(SELECT count(*) FROM record r WHERE r.account = v.account AND r.grouped = v.name
+  (SELECT k.digest FROM record r JOIN chunk k ON k.account = r.account AND k.id = r.chunk ${ofName} LIMIT 1) AS digest,
+  (SELECT k.sealed FROM record r JOIN chunk k ON k.account = r.account AND k.id = r.chunk ${ofName} LIMIT 1) AS sealed`
+const groupCount = `(SELECT count(*) FROM record r WHERE r.account = ? AND r.grouped = v.name
   AND ${inSortRange} AND ${isLastWriter}) AS count`
 
 /** `versions` are ordered oldest first. */
@@ -127,11 +127,11 @@ export function recordReader(source: RecordSource): RecordReader {
     const [beyond, order] = ascending ? ['>', 'ASC'] : ['<', 'DESC']
     const versions = await reader.all<VersionRow & { name: Uint8Array; sort: number }>(
       `SELECT p.name, p.sort, k.digest, k.sealed FROM (
-         SELECT r.account, r.name, r.sort FROM record r WHERE ${where} ${cursor ? `AND (r.sort, r.name) ${beyond} (?, ?)` : ''}
+         SELECT r.name, r.sort FROM record r WHERE ${where} ${cursor ? `AND (r.sort, r.name) ${beyond} (?, ?)` : ''}
          AND ${isLastWriter} ORDER BY r.sort ${order}, r.name ${order} LIMIT ?
-       ) p CROSS JOIN record v CROSS JOIN chunk k WHERE v.account = p.account AND v.name = p.name AND k.id = v.chunk
+       ) p CROSS JOIN record v CROSS JOIN chunk k WHERE v.account = ? AND v.name = p.name AND k.account = v.account AND k.id = v.chunk
        ORDER BY p.sort ${order}, p.name ${order}, v.version`,
-      [...parameters, ...(cursor ? parseCursor(cursor) : []), limit + 1],
+      [...parameters, ...(cursor ? parseCursor(cursor) : []), limit + 1, account],
     )
     const records = Map.groupBy(versions, ({ sort, name }) => `${sort}_${Buffer.from(name).toString('hex')}`)
     const rows = [...records].slice(0, limit).map(([position, own]) => ({

@@ -142,13 +142,14 @@ export function createRecords(deps: RecordsDeps): Records {
 const selectRebuilding = "SELECT account FROM projection WHERE name = 'records' AND (position IS NOT NULL OR version = 0)"
 
 /** During a rebuild, existing records look absent, and an update would overwrite keys or ignore blocks. */
-async function assertIndexed({ reader, account }: RecordSource): Promise<void> {
+async function assertIndexed({ reader, account }: Pick<RecordSource, 'reader' | 'account'>): Promise<void> {
   const rebuilding = await reader.get(`${selectRebuilding} AND account = ?`, [account])
   if (rebuilding) throw new VivimError('unavailable', 'The index is being rebuilt.')
 }
 
 /** Like `Records.assertIndexed`, for a request that may concern any of `accounts`. */
 export async function assertAllIndexed(reader: RecordSource['reader'], accounts: readonly { id: number }[]): Promise<void> {
+  if (accounts.length < 2) return accounts[0] && (await assertIndexed({ reader, account: accounts[0].id }))
   const rows = await reader.all<{ account: number }>(selectRebuilding)
   if (rows.some(({ account }) => accounts.some(({ id }) => id === account)))
     throw new VivimError('unavailable', 'The index is being rebuilt.')

@@ -32,6 +32,7 @@ import { configCommands } from './server/config.ts'
 import { doctorCommand } from './server/doctor.ts'
 import { doctorNetworkCommand } from './server/doctor-network.ts'
 import { hostingCommands } from './server/hosting.ts'
+import { moveDatabaseCommand } from './server/move-database.ts'
 import { peersCommand } from './server/peers.ts'
 import { restoreCommand } from './server/restore.ts'
 import { selfTestCommand } from './server/self-test.ts'
@@ -106,6 +107,7 @@ export const topics: readonly Topic[] = [
       ...deliveryCommands,
       ...domainCommands,
       ...hostingCommands,
+      moveDatabaseCommand,
       ...tlsCommands,
       ...configCommands,
     ],

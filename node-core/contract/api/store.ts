@@ -1,7 +1,7 @@
 /** Files, disk usage, export and maintenance. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
-import { blobId, bytes, conversationFilters, conversationId, count, did, label } from './fields.ts'
+import { blobId, bytes, conversationFilters, conversationId, count, did, label, pageOf } from './fields.ts'
 
 /** Media types that a browser may show; every other file is `application/octet-stream`. None of them runs scripts. */
 export const inertTypes = [
@@ -161,6 +161,23 @@ export const store = defineMethods({
     scope: 'node',
     input: z.strictObject({}),
     output: z.object({ publicUrl: z.string().nullable(), trustedProxies: z.array(z.string()) }),
+    errors: [],
+  },
+  'doctor.workers': {
+    http: 'GET /api/v1/doctor/workers',
+    summary: 'Lists the database servers over which Citus spreads the accounts. Empty without Citus.',
+    kind: 'json',
+    callers: 'local',
+    scope: 'node',
+    input: z.strictObject({}),
+    output: pageOf(
+      z.object({
+        address: z.string(),
+        bytes: bytes.nullable().describe('Null if it does not answer.'),
+        shards: count,
+        accounts: count,
+      }),
+    ),
     errors: [],
   },
   'doctor.redate': {

@@ -13,7 +13,7 @@ const selectRecent =
 const selectStarred = 'SELECT id FROM conversation WHERE account = ? AND state = 0 AND starred = 1'
 const selectNamed = 'SELECT id FROM conversation WHERE account = ? AND name = ?'
 const selectParts = 'SELECT chunk FROM contribution WHERE account = ? AND conversation = ?'
-const selectStored = `SELECT digest, size FROM chunk WHERE sealed IS NOT NULL AND id IN (${selectParts}) ORDER BY id`
+const selectStored = `SELECT digest, size FROM chunk WHERE account = ? AND sealed IS NOT NULL AND id IN (${selectParts}) ORDER BY id`
 
 export const createScopes = ({ reader, keysOf }: { reader: Reader; keysOf: KeysOf }): Scopes => ({
   async partsIn(account, { recent = 0, starred = false, conversations = [] }: SyncScope) {
@@ -35,7 +35,7 @@ export const createScopes = ({ reader, keysOf }: { reader: Reader; keysOf: KeysO
     const name = conversationHash(keys, fromBase32(conversation))
     const row = await reader.get<{ id: number }>(`${selectNamed} AND state = 0`, [account, name])
     if (!row) return undefined
-    const chunks = await reader.all<{ digest: Uint8Array; size: number }>(selectStored, [account, row.id])
+    const chunks = await reader.all<{ digest: Uint8Array; size: number }>(selectStored, [account, account, row.id])
     return {
       parts: chunks.map(({ digest }) => new Uint8Array(digest)),
       bytes: chunks.reduce((sum, { size }) => sum + size, 0),

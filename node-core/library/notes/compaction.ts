@@ -34,8 +34,8 @@ export async function compactNotes(
   const { reader } = parts
   const rows = await reader.all<NoteRow>(
     `SELECT name, conversation, created, updated FROM note WHERE account = ? AND deleted = 0 AND updated >= ? AND updated < ?
-      AND (SELECT count(*) FROM said_chunk s WHERE s.account = note.account AND s.conversation = note.conversation AND s.name = note.name) >= ?`,
-    [account, from, to, many],
+      AND (SELECT count(*) FROM said_chunk s WHERE s.account = ? AND s.conversation = note.conversation AND s.name = note.name) >= ?`,
+    [account, from, to, account, many],
   )
   for (const row of rows) await compact(parts, account, row)
   return rows.length
@@ -45,7 +45,7 @@ async function compact({ reader, keysOf, append }: CompactionDeps, account: numb
   const { name, conversation, created, updated } = row
   // Read the chunks first, so that the state read next includes all of them.
   const chunks = await reader.all<{ digest: Uint8Array }>(
-    'SELECT k.digest FROM said_chunk s JOIN chunk k ON k.id = s.chunk WHERE s.account = ? AND s.conversation = ? AND s.name = ?',
+    'SELECT k.digest FROM said_chunk s JOIN chunk k ON k.account = s.account AND k.id = s.chunk WHERE s.account = ? AND s.conversation = ? AND s.name = ?',
     [account, conversation, name],
   )
   const known = await reader.get<{ sealed: Uint8Array | null }>('SELECT sealed FROM note WHERE account = ? AND name = ?', [
@@ -74,7 +74,7 @@ async function compact({ reader, keysOf, append }: CompactionDeps, account: numb
 export async function eraseLateNoteWrites({ reader, keysOf, append }: CompactionDeps, account: number): Promise<void> {
   const rows = await reader.all<{ digest: Uint8Array; sealed: Uint8Array }>(
     `SELECT k.digest, k.sealed FROM said_chunk s JOIN note n ON n.account = s.account AND n.name = s.name AND n.deleted = 1
-      JOIN chunk k ON k.id = s.chunk WHERE s.account = ? AND s.conversation = 0 AND k.sealed IS NOT NULL`,
+      JOIN chunk k ON k.account = s.account AND k.id = s.chunk WHERE s.account = ? AND s.conversation = 0 AND k.sealed IS NOT NULL`,
     [account],
   )
   const { sealer } = keysOf(account)

@@ -185,7 +185,7 @@ export function noteHandlers({ library, accountOf, append, random, generation }:
       const account = scoped(accountOf, call)
       const row = await find(account, note)
       const chunks = await reader.all<{ digest: Uint8Array }>(
-        'SELECT k.digest FROM said_chunk s JOIN chunk k ON k.id = s.chunk WHERE s.account = ? AND s.name = ?',
+        'SELECT k.digest FROM said_chunk s JOIN chunk k ON k.account = s.account AND k.id = s.chunk WHERE s.account = ? AND s.name = ?',
         [account.id, row.name],
       )
       await append(account.id, [

@@ -63,7 +63,7 @@ interface State {
 
 const ROWS_PER_STEP = 200
 const columnOf = (name: string): string =>
-  `(SELECT c.${name} FROM conversation c WHERE c.account = v.account AND c.name = v.name) AS ${name}`
+  `(SELECT c.${name} FROM conversation c WHERE c.account = ? AND c.name = v.name) AS ${name}`
 const emptyState = (): State => ({
   changed: -1,
   origins: new Map(),

@@ -1,7 +1,7 @@
 /** Stores a received event and applies it to projections. */
 import type { Transaction } from '../../ports/storage.ts'
-import { insertChunk, insertEvent, upsertDevice } from '../append.ts'
-import { chunkKeyOf } from '../chunk-place.ts'
+import { insertEvent, upsertDevice } from '../append.ts'
+import { chunkKeyOf, insertChunk } from '../chunk-place.ts'
 import type { ProjectionBatch, StoredEvent } from '../projection.ts'
 import { type StoredChains, type StoredDevice, segmentId, segmentsOf } from './chains.ts'
 import type { ReadyEvent } from './check.ts'
@@ -51,9 +51,9 @@ export async function insert(
   }
   for (const [part, { digest, sealed }] of parts.entries()) {
     const chunk = chunkKeyOf(account, position, part)
-    await tx.run(insertChunk, [chunk, digest, sealed?.size ?? 0, sealed?.sealed ?? null])
+    await insertChunk(tx, account, chunk, { digest, size: sealed?.size ?? 0, sealed: sealed?.sealed ?? null })
     // The chunk counts as missing until it or its tombstone arrives.
-    if (!sealed) await tx.run('INSERT INTO chunk_awaited (chunk) VALUES (?)', [chunk])
+    if (!sealed) await tx.run('INSERT INTO chunk_awaited (account, chunk) VALUES (?, ?)', [account, chunk])
   }
   for (const projection of projections) await projection.apply(tx, event)
   return device

@@ -339,7 +339,12 @@ export async function createDelivery(
       enabled,
       bridges,
       cardOf: localCard,
-      assertIndexed: () => assertAllIndexed(context.reader, context.accounts()),
+      // A cluster advertises no shared inbox, so each recipient gets a request of their own.
+      assertIndexed: (owner) =>
+        assertAllIndexed(
+          context.reader,
+          context.accounts().filter(({ did }) => !owner || !context.config.databaseUrl || did === owner),
+        ),
     }),
     handlers: {
       ...domains.handlers,

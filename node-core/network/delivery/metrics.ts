@@ -1,6 +1,7 @@
 /** Prometheus metrics. Labels are transport names and error codes, never hosts or accounts. */
 import { Counter, Gauge } from '@prometheus-io/client'
 import type { ContextWith } from '../../base/feature.ts'
+import { ignoreErrors } from '../../contract/errors.ts'
 
 export interface DeliveryMetrics {
   readonly sent: Counter<'transport' | 'result'>
@@ -14,9 +15,8 @@ export function createDeliveryMetrics({ metrics, reader }: ContextWith<'metrics'
     name: 'vivim_delivery_pending',
     help: 'Deliveries in the queue.',
     async collect() {
-      this.set(
-        (await reader.get<{ count: number }>('SELECT count(*) AS count FROM delivery_queue WHERE due IS NOT NULL'))?.count ?? 0,
-      )
+      const sql = 'SELECT count(*) AS count FROM delivery_queue WHERE due IS NOT NULL'
+      this.set((await reader.get<{ count: number }>(sql).catch(ignoreErrors('unavailable')))?.count ?? Number.NaN)
     },
   })
   return {

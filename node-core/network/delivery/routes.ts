@@ -14,7 +14,8 @@ interface RouteDeps {
   inbox: Inbox
   handshake: Handshake
   enabled(): boolean
-  assertIndexed(): Promise<void>
+  /** `owner` is the account in the address of the inbox, if any. */
+  assertIndexed(owner: string | undefined): Promise<void>
   bridges: readonly Bridge[]
   cardOf(account: Did): Promise<Uint8Array | undefined>
 }
@@ -41,7 +42,7 @@ export const deliveryRoutes =
       const activityPub = isEnvelope(json) ? undefined : bridges[0]
       if (activityPub?.receive) {
         // During a rebuild the bridge would find no recipient, and acknowledge the activity.
-        await assertIndexed()
+        await assertIndexed((request.params as { did?: string }).did)
         // Behind a proxy, the sender signed the public host.
         await activityPub.receive({ url: request.url, headers: { ...request.headers, host: request.hostName }, body, json })
         return reply.code(202).send()

@@ -11,6 +11,7 @@ import { limits } from '../../log/encoding/envelope.ts'
 import { verifyLog } from '../../log/verify.ts'
 import type { Blobs } from '../../ports/blobs.ts'
 import type { Clock } from '../../ports/clock.ts'
+import type { DatabaseWorker } from '../../ports/cluster.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 import { createAsyncQueue } from '../../util/async-queue.ts'
@@ -25,6 +26,7 @@ export interface DoctorDeps {
   host: Pick<AccountHost, 'task'>
   /** A cluster has more accounts than those that are open here. */
   isCluster?: boolean
+  workers?: { list(): Promise<DatabaseWorker[]> } | undefined
   /** Rebuilds an account's outdated projections. */
   remake(account: number): Promise<void>
   /** Clears all caches. */
@@ -33,7 +35,7 @@ export interface DoctorDeps {
 /** Bytes between progress events. Each file also counts a fixed overhead. */
 const PROGRESS_BYTES = 64 * 1024 * 1024
 const FILE_OVERHEAD_BYTES = 1024 * 1024
-type Steps = Pick<Handlers<typeof store>, 'doctor.verify' | 'doctor.rebuild' | 'doctor.redate'>
+type Steps = Pick<Handlers<typeof store>, 'doctor.verify' | 'doctor.rebuild' | 'doctor.redate' | 'doctor.workers'>
 
 type Step = ReturnType<typeof step>
 interface Skipped {
@@ -156,6 +158,7 @@ export function doctorHandlers(parts: DoctorDeps): Steps {
       const { summary } = yield* rebuild(wanted, signal)
       yield { event: 'done' as const, data: { ...summary, seconds: (clock.monotonic() - started) / 1000 } }
     },
+    'doctor.workers': async () => ({ items: (await parts.workers?.list()) ?? [], next: null }),
     async 'doctor.redate'(_, { caller, signal }) {
       only(caller)
       return (await finish(redate(null, signal))).summary

@@ -14,6 +14,7 @@ import { passphraseBytes } from '../../crypto/passphrase.ts'
 import { whereOpen } from '../../library/conversations/index.ts'
 import type { ImportJobs } from '../../library/imports/index.ts'
 import { isForked } from '../../log/forks.ts'
+import { logBytes } from '../../log/quota.ts'
 import { awaitedCount } from '../../log/refill.ts'
 import { readAuthorityEvents } from '../../log/stored-authority.ts'
 import type { Blobs } from '../../ports/blobs.ts'
@@ -78,9 +79,9 @@ export function statusHandlers(
 ): Omit<Handlers<typeof accounts>, 'accounts.list'> & Pick<Handlers<typeof store>, 'storage.get'> {
   const { reader, clock, find, keychain } = parts
   const rowOf = async (account: OpenAccount): Promise<Row> => {
-    const row = await reader.get<Row>(selectAccount, [account.id])
+    const row = await reader.get<Omit<Row, 'used'>>(selectAccount, [account.id])
     if (!row) throw new VivimError('not-found')
-    return row
+    return { ...row, used: await logBytes(reader, account.id) }
   }
   return {
     async 'status.get'(_, { account: did, capabilities, scope }) {
@@ -213,8 +214,7 @@ export function statusHandlers(
   }
 }
 
-const selectAccount = `SELECT created, device, phrase_confirmed, quota, files, name, recovery,
-  (SELECT coalesce(sum(used), 0) FROM device d WHERE d.account = a.id) AS used FROM account a WHERE id = ?`
+const selectAccount = 'SELECT created, device, phrase_confirmed, quota, files, name, recovery FROM account WHERE id = ?'
 
 /** Size of an account's library rows, excluding the log, the index and database overhead. */
 async function libraryBytes(reader: Reader, account: number): Promise<number> {

@@ -2,8 +2,9 @@
 
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import type { HostedAccount, hosting } from '../../contract/api/hosting.ts'
-import { VivimError } from '../../contract/errors.ts'
+import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
+import { logBytes } from '../../log/quota.ts'
 import type { Delivery } from '../../network/delivery/index.ts'
 import { createInvites } from './invites.ts'
 import { accountOfPhrase, signUpHandlers } from './sign-up.ts'
@@ -24,10 +25,9 @@ interface HostingDeps {
   sessions: { endAccount(account: Did): Promise<unknown> }
 }
 
-type Row = Omit<HostedAccount, 'role'> & { id: number }
+type Row = Omit<HostedAccount, 'role' | 'used'> & { id: number; files: number }
 const selectAccounts = `SELECT a.id, a.did, a.created, nullif(a.quota, 0) AS quota, h.note, coalesce(h.state, 'active') AS state,
-    a.files + (SELECT coalesce(sum(d.used), 0) FROM device d WHERE d.account = a.id) AS used
-  FROM account a LEFT JOIN hosted_account h ON h.did = a.did`
+    a.files FROM account a LEFT JOIN hosted_account h ON h.did = a.did`
 
 export async function createHosting(
   context: ContextWith<'after' | 'clock' | 'config' | 'failed' | 'host' | 'random' | 'reader' | 'scheduler' | 'writer'>,
@@ -57,15 +57,17 @@ export async function createHosting(
   })
 
   const roleOf = (did: Did): HostedAccount['role'] => (did === operator ? 'operator' : 'user')
-  const itemOf = ({ id: _id, ...row }: Row): HostedAccount => ({
+  const itemOf = async ({ id, files, ...row }: Row): Promise<HostedAccount> => ({
     ...row,
+    // The operator still manages an account whose database server is down.
+    used: files + ((await logBytes(reader, id).catch(ignoreErrors('unavailable'))) ?? 0),
     role: roleOf(row.did),
     state: row.state === 'active' && context.host.isLocked(row.did) ? 'locked' : row.state,
   })
   async function find(did: Did): Promise<HostedAccount> {
     const row = await reader.get<Row>(`${selectAccounts} WHERE a.did = ?`, [did])
     if (!row) throw new VivimError('not-found', 'This node hosts no such account.')
-    return itemOf(row)
+    return await itemOf(row)
   }
   async function change(did: Did, state: AccountState['state']): Promise<void> {
     if ((await find(did)).role === 'operator')
@@ -99,7 +101,7 @@ export async function createHosting(
         if (!/^\d{1,15}$/.test(cursor)) throw new VivimError('bad-request', 'cursor: has an invalid format.')
         const rows = await reader.all<Row>(`${selectAccounts} WHERE a.id > ? ORDER BY a.id LIMIT ?`, [Number(cursor), limit + 1])
         const last = rows.length > limit ? rows[limit - 1] : undefined
-        return { items: rows.slice(0, limit).map(itemOf), next: last ? (String(last.id) as Cursor) : null }
+        return { items: await Promise.all(rows.slice(0, limit).map(itemOf)), next: last ? (String(last.id) as Cursor) : null }
       },
       async 'hosting.edit'({ did, quota, suspended }) {
         if (suspended !== undefined) await change(did, suspended ? 'suspended' : 'active')

@@ -3,7 +3,7 @@
 import { currentAllowance } from '../../base/allowance.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
-import { selectUsed } from '../../log/quota.ts'
+import { usageOf } from '../../log/quota.ts'
 import type { Blobs } from '../../ports/blobs.ts'
 import type { Query, Reader } from '../../ports/storage.ts'
 
@@ -23,16 +23,16 @@ export function meteredBlobs(blobs: Blobs, { reader, accountOf, write, beforePro
   return {
     async put(did, bytes, signal) {
       const { id } = accountOf(did)
-      const usage = () => reader.get<{ quota: number; used: number }>(selectUsed, [id])
+      const usage = () => usageOf(reader, id)
       const count = (added: number) =>
         write([{ sql: 'UPDATE account SET files = files + ? WHERE id = ?', parameters: [added, id] }])
       if (currentAllowance() === Infinity) await beforeProtective()
       const stored = await blobs.put(did, bytes, signal)
-      if (stored.added <= 0 || !(await usage())?.quota) return stored
+      if (stored.added <= 0 || !(await usage()).quota) return stored
       // Counted before the check, so that concurrent uploads see each other.
       await count(stored.added)
       const after = await usage()
-      if (!after?.quota || after.used <= Math.min(after.quota * currentAllowance(), after.quota + PROTECTIVE_BYTES)) return stored
+      if (!after.quota || after.used <= Math.min(after.quota * currentAllowance(), after.quota + PROTECTIVE_BYTES)) return stored
       await blobs.delete(did, stored.id)
       await count(-stored.added)
       throw new VivimError('quota-exceeded')

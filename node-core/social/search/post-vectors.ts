@@ -36,9 +36,9 @@ export function postVectors({ accountOf, keysOf, reader, writer }: ContextWith<'
   const loaded = new LRUCache<Did, Map<string, Vector>>({ max: 8, ttl: 10 * MINUTE, ttlAutopurge: true })
   const placeOf = (account: Did): string => `post_vector/${account}`
   const newest = (account: Did, { table, key, source }: IndexPart) => ({
-    sql: `FROM (SELECT account, ${key}, sort, terms FROM ${table}_text WHERE account = ? AND collection = ? AND terms IS NOT NULL
-      ORDER BY sort DESC LIMIT ${NEWEST_POSTS}) t LEFT JOIN ${table}_vector v ON v.account = t.account AND v.${key} = t.${key}`,
-    parameters: [accountOf(account).id, source.collection.name],
+    sql: `FROM (SELECT ${key}, sort, terms FROM ${table}_text WHERE account = ? AND collection = ? AND terms IS NOT NULL
+      ORDER BY sort DESC LIMIT ${NEWEST_POSTS}) t LEFT JOIN ${table}_vector v ON v.account = ? AND v.${key} = t.${key}`,
+    parameters: [accountOf(account).id, source.collection.name, accountOf(account).id],
   })
 
   async function vectorsOf(account: Did): Promise<Map<string, Vector>> {

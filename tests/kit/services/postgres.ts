@@ -4,11 +4,12 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import pg from 'pg'
-import { afterAll, beforeEach } from 'vitest'
+import { afterAll, beforeEach, type TestContext } from 'vitest'
 import { openClusterStorage } from '../../../node-core/app/cluster/storage.ts'
 import { migrations } from '../../../node-core/app/migrations.ts'
-import { postgresPrograms, startPostgres } from '../../../resources/cluster/postgres.ts'
-import { requiresPrograms } from '../requires.ts'
+import { citusFolder, startCitus } from '../../../resources/cluster/citus.ts'
+import { type Postgres, postgresPrograms, startPostgres } from '../../../resources/cluster/postgres.ts'
+import { leaveOut, requiresPrograms } from '../requires.ts'
 
 /** Runs a statement on a connection of its own. */
 export async function sql<Row extends object>(url: string, text: string, values?: unknown[]): Promise<Row[]> {
@@ -21,8 +22,24 @@ export async function sql<Row extends object>(url: string, text: string, values?
   }
 }
 
+/** Whether this run puts every cluster on a Citus coordinator with two workers. */
+export const onCitus = process.env['VIVIM_TEST_DATABASE'] === 'citus'
+
+/** No package that CI can install has Citus, so its tests are left out where it is missing, unless the run asks for it. */
+export function requiresCitus(context: TestContext): void {
+  if (!onCitus && !citusFolder()) leaveOut(context, 'no Citus on this machine')
+}
+
+/** The URL of a new role with an empty schema, which is much cheaper than a database. */
+export async function emptySchemaOn({ primary, password }: Postgres): Promise<string> {
+  const role = `role_${randomBytes(6).toString('hex')}`
+  await primary.query(`CREATE ROLE ${role} LOGIN PASSWORD '${password}'`)
+  await primary.query(`CREATE SCHEMA ${role} AUTHORIZATION ${role}`)
+  return primary.url.replace('//vivim:', `//${role}:`)
+}
+
 /** Call it at the top of a test file. The server starts on first use. */
-export function postgresForTests({ withReplica = false } = {}) {
+export function postgresForTests({ withReplica = false, citus = onCitus } = {}) {
   const cleanup = new AsyncDisposableStack()
   const lazy = <T>(create: () => Promise<T>): (() => Promise<T>) => {
     let created: Promise<T> | undefined
@@ -32,6 +49,7 @@ export function postgresForTests({ withReplica = false } = {}) {
     }
   }
   const server = lazy(async () => {
+    if (citus) return cleanup.use(await startCitus({ withReplica, shards: 4, configuration: 'fsync = off' })).coordinator
     const started = cleanup.use(await startPostgres({ withReplica }))
     // These tests do not crash the machine, and creating a database syncs a thousand files.
     for (const one of started.servers.filter(({ service }) => service.running))
@@ -45,25 +63,27 @@ export function postgresForTests({ withReplica = false } = {}) {
     await sql(url, `CREATE DATABASE ${name} TEMPLATE ${template}`)
     return url.replace(/vivim$/, name)
   }
-  const template = lazy(async () => {
-    const url = await createDatabase()
+  async function withSchema(url: string): Promise<string> {
     const storage = await openClusterStorage(tmpdir(), { url, holder: 'template', leaseMs: 60_000 }, migrations, () => {})
     await storage[Symbol.asyncDispose]()
-    return new URL(url).pathname.slice(1)
-  })
+    return url
+  }
+  const template = lazy(async () => new URL(await withSchema(await createDatabase())).pathname.slice(1))
+  const emptyDatabase = async (): Promise<string> => await (citus ? emptySchemaOn(await server()) : createDatabase())
 
   beforeEach((context) => requiresPrograms(context, ...postgresPrograms))
   afterAll(() => cleanup.disposeAsync(), 60_000)
   return {
     server,
-    emptyDatabase: () => createDatabase(),
+    emptyDatabase,
     /** The settings that the processes of a new cluster share. Its database has the schema and no rows. */
     async clusterSettings() {
       const folder = await mkdtemp(join(tmpdir(), 'vivim-shared-'))
       cleanup.defer(() => rm(folder, { recursive: true, force: true }))
       const masterKeyFile = join(folder, 'master-key')
       await writeFile(masterKeyFile, randomBytes(32).toString('hex'))
-      return { databaseUrl: await createDatabase(await template()), masterKeyFile, blobsDirectory: join(folder, 'blobs') }
+      const databaseUrl = await (citus ? withSchema(await emptyDatabase()) : createDatabase(await template()))
+      return { databaseUrl, masterKeyFile, blobsDirectory: join(folder, 'blobs') }
     },
   }
 }

@@ -64,6 +64,12 @@ const minFreeBytes = 1_000_000_000
 async function quickCheck(context: Context, node: NodeClient, state: NodeState): Promise<ExitCode> {
   const { terminal, signal } = context
   const config = context.config()
+  const workers = await checkWorkers(node, signal)
+  // The other checks read an account, which may be on the stopped worker.
+  if (workers.some(({ ok }) => !ok)) {
+    printFindings(terminal, workers)
+    return 1
+  }
   const status = await node.call('status.get', {}, signal)
   const { free } = await node.call('storage.get', {}, signal)
   const mode = config.platform === 'win32' ? 0o700 : (await stat(config.dataDirectory)).mode & 0o777
@@ -74,6 +80,7 @@ async function quickCheck(context: Context, node: NodeClient, state: NodeState):
       what: `The store is ${status.integrity.state}.`,
       remedy: 'Restore a backup, or run a full check: vivim doctor --verify',
     },
+    ...workers,
     ...status.integrity.problems.map((problem) => ({ ok: false, what: oneLine(problem) })),
     {
       ok: (mode & 0o077) === 0,
@@ -104,11 +111,30 @@ async function quickCheck(context: Context, node: NodeClient, state: NodeState):
     if (!state.background && (await liveHolder(config.dataDirectory))?.background === 'agents')
       await stopBackground(config.dataDirectory)
   }
+  printFindings(terminal, findings)
+  return status.integrity.state === 'damaged' ? 1 : 0
+}
+
+function printFindings(terminal: Context['terminal'], findings: readonly Finding[]): void {
   if (terminal.json) terminal.printJson({ findings })
   else
     for (const { ok, what, remedy } of findings)
       terminal.print(`${ok ? 'ok' : terminal.bold('!!')}  ${what}${!ok && remedy ? ` → ${remedy}` : ''}`)
-  return status.integrity.state === 'damaged' ? 1 : 0
+}
+
+async function checkWorkers(node: NodeClient, signal: AbortSignal): Promise<Finding[]> {
+  // A running node of an earlier release lacks the method.
+  const { items = [] } = (await node.call('doctor.workers', {}, signal).catch(ignoreErrors('not-found'))) ?? {}
+  return items.map(({ address, bytes: size, accounts, shards }) => {
+    const share = `${pluralize(accounts, 'account')} in ${pluralize(shards, 'shard')}`
+    return size === null
+      ? {
+          ok: false,
+          what: `The database worker ${address} does not answer. It has ${share}.`,
+          remedy: 'Start it, or promote its replica.',
+        }
+      : { ok: true, what: `The database worker ${address} has ${share}, and uses ${bytes(size)}.` }
+  })
 }
 
 /** Checks that the node is reachable at its first advertised address. */

@@ -3,9 +3,9 @@ import type { Reader } from '../../../ports/storage.ts'
 
 /** SQL condition: the import in `column` was undone before a given time. */
 const isPast = (column: string): string =>
-  `EXISTS (SELECT 1 FROM undone_import p WHERE p.account = c.account AND p.import = ${column} AND p.milliseconds < ?)`
-const selectChunks = `SELECT k.digest FROM contribution c JOIN chunk k ON k.id = c.chunk WHERE c.account = ? AND k.sealed IS NOT NULL
-  AND (c.import = ? OR EXISTS (SELECT 1 FROM vouch o WHERE o.account = c.account AND o.conversation = c.conversation AND o.n = c.n AND o.import = ?))
+  `EXISTS (SELECT 1 FROM undone_import p WHERE p.account = ? AND p.import = ${column} AND p.milliseconds < ?)`
+const selectChunks = `SELECT k.digest FROM contribution c JOIN chunk k ON k.account = c.account AND k.id = c.chunk WHERE c.account = ? AND k.sealed IS NOT NULL
+  AND (c.import = ? OR EXISTS (SELECT 1 FROM vouch o WHERE o.account = ? AND o.conversation = c.conversation AND o.n = c.n AND o.import = ?))
   AND ${isPast('c.import')}
   AND NOT EXISTS (SELECT 1 FROM vouch v WHERE v.account = c.account AND v.conversation = c.conversation AND v.n = c.n AND NOT ${isPast('v.import')})`
 
@@ -21,7 +21,16 @@ export async function erasableImports(
   )
   const found: { import: Uint8Array; chunks: Uint8Array[] }[] = []
   for (const { import: importId } of undone) {
-    const rows = await reader.all<{ digest: Uint8Array }>(selectChunks, [account, importId, importId, before, before])
+    const rows = await reader.all<{ digest: Uint8Array }>(selectChunks, [
+      account,
+      importId,
+      account,
+      importId,
+      account,
+      before,
+      account,
+      before,
+    ])
     found.push({ import: importId, chunks: rows.map((row) => row.digest) })
   }
   return found

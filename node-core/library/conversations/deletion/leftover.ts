@@ -19,7 +19,7 @@ interface LeftoverRow {
 }
 /** Maximum chunks per run. Later runs handle the rest. */
 const BATCH_SIZE = 5000
-const selectLeft = `SELECT e.type, k.digest, k.sealed FROM chunk_left l JOIN chunk k ON k.id = l.chunk
+const selectLeft = `SELECT e.type, k.digest, k.sealed FROM chunk_left l JOIN chunk k ON k.account = l.account AND k.id = l.chunk
   JOIN event e ON e.account = k.account AND e.position = k.position WHERE l.account = ? AND k.sealed IS NOT NULL
   ORDER BY l.chunk LIMIT ${BATCH_SIZE}`
 

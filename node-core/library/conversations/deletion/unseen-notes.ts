@@ -61,8 +61,8 @@ async function compactedAfterSync(reader: Reader, account: number, keys: Account
     ])
     for (const { position } of events) {
       const chunks = await reader.all<{ digest: Uint8Array; sealed: Uint8Array }>(
-        'SELECT digest, sealed FROM chunk WHERE id BETWEEN ? AND ? AND sealed IS NOT NULL',
-        chunkKeyRange(account, position, position),
+        'SELECT digest, sealed FROM chunk WHERE account = ? AND id BETWEEN ? AND ? AND sealed IS NOT NULL',
+        [account, ...chunkKeyRange(account, position, position)],
       )
       for (const { digest, sealed } of chunks) yield decodeChunk(openChunk(account, digest, sealed, keys.sealer))
     }

@@ -88,7 +88,7 @@ async function countOn({ tx, event: { account } }: WriteContext, conversation: n
 /** The user's distinct tags on a conversation, its messages and its units. */
 async function tagsIn({ tx, event: { account }, keys }: WriteContext, conversation: number): Promise<string[]> {
   const rows = await tx.all<SealedTagging>(
-    'SELECT k.digest, k.sealed FROM tagging t JOIN chunk k ON k.id = t.chunk AND k.sealed IS NOT NULL WHERE t.account = ? AND t.conversation = ? AND t.is_on = 1',
+    'SELECT k.digest, k.sealed FROM tagging t JOIN chunk k ON k.account = t.account AND k.id = t.chunk AND k.sealed IS NOT NULL WHERE t.account = ? AND t.conversation = ? AND t.is_on = 1',
     [account, conversation],
   )
   return distinctTags(rows.map((tagging) => tagOf(account, keys, tagging)).sort()).sort()

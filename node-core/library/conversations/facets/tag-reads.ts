@@ -11,7 +11,7 @@ interface Row extends SealedTagging {
 }
 // Skips parts whose payload was erased by another device's tombstone.
 const select =
-  'SELECT t.conversation, t.milliseconds, k.digest, k.sealed FROM tagging t JOIN chunk k ON k.id = t.chunk AND k.sealed IS NOT NULL'
+  'SELECT t.conversation, t.milliseconds, k.digest, k.sealed FROM tagging t JOIN chunk k ON k.account = t.account AND k.id = t.chunk AND k.sealed IS NOT NULL'
 export type TagRow = Tagging & { conversation: number; time: number }
 
 type TagSource = Pick<Library, 'reader' | 'keysOf'>
@@ -83,8 +83,8 @@ export async function taggingsNamed(
     `WITH page AS (SELECT t.conversation, t.name, t.milliseconds, t.chunk FROM tagging t JOIN conversation c ON c.account = t.account AND c.id = t.conversation AND c.state = 0
        WHERE t.account = ? AND t.is_on = 1 AND ${visible.sql} ${within === undefined ? '' : 'AND t.conversation IN (SELECT value FROM json_each(?))'}
        ORDER BY t.milliseconds DESC, t.name ${within === undefined ? 'LIMIT ? OFFSET ?' : ''})
-     SELECT t.conversation, t.milliseconds, k.digest, k.sealed FROM page t JOIN chunk k ON k.id = t.chunk AND k.sealed IS NOT NULL ORDER BY t.milliseconds DESC, t.name`,
-    [account.id, ...visible.parameters, ...(within === undefined ? [limit, offset] : [within])],
+     SELECT t.conversation, t.milliseconds, k.digest, k.sealed FROM page t JOIN chunk k ON k.account = ? AND k.id = t.chunk AND k.sealed IS NOT NULL ORDER BY t.milliseconds DESC, t.name`,
+    [account.id, ...visible.parameters, ...(within === undefined ? [limit, offset] : [within]), account.id],
   )
   const opened = rows.map((row) => open(library, account, row))
   return tag === undefined ? opened : opened.filter((row) => foldedTag(row.tag) === foldedTag(tag)).slice(offset, offset + limit)

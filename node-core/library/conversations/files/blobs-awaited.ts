@@ -72,7 +72,7 @@ async function isStoredInBlob(
   id: string,
 ): Promise<boolean> {
   const row = await tx.get<{ digest: Uint8Array; sealed: Uint8Array | null }>(
-    'SELECT k.digest, k.sealed FROM contribution c JOIN chunk k ON k.id = c.chunk WHERE c.account = ? AND c.conversation = ? AND c.n = ?',
+    'SELECT k.digest, k.sealed FROM contribution c JOIN chunk k ON k.account = c.account AND k.id = c.chunk WHERE c.account = ? AND c.conversation = ? AND c.n = ?',
     [account, local, contribution],
   )
   if (!row?.sealed) return false

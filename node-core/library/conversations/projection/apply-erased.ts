@@ -20,7 +20,7 @@ export async function applyErased(context: ApplyContext, { import: importId, chu
   const named = await chunksByDigest(tx, account, chunks)
   for (const chunk of named) await tx.run(nameChunk, [account, chunk])
   // Chunks shared with other imports stay until the last of those imports is erased.
-  const again = await tx.all<{ chunk: number }>(selectNamedBefore, [account, importId, importId, account, importId])
+  const again = await tx.all<{ chunk: number }>(selectNamedBefore, [account, importId, account, importId, account, importId])
   await tx.run('DELETE FROM vouch_awaited WHERE account = ? AND import = ?', [account, importId])
   // During a rebuild, surviving chunks may be claimed by an import later in the log.
   if (!event.rebuilding) await eraseUnclaimed(context, new Set([...named, ...again.map((row) => row.chunk)]))
@@ -64,7 +64,7 @@ const nameChunk = 'INSERT INTO chunk_named (account, chunk, deleted) VALUES (?, 
 /** Chunks listed by earlier erasures that this import added or vouches for. */
 const selectNamedBefore = `SELECT n.chunk FROM contribution c JOIN chunk_named n ON n.account = c.account AND n.chunk = c.chunk
     WHERE c.account = ? AND (c.import = ? OR EXISTS
-      (SELECT 1 FROM vouch v WHERE v.account = c.account AND v.conversation = c.conversation AND v.n = c.n AND v.import = ?))
+      (SELECT 1 FROM vouch v WHERE v.account = ? AND v.conversation = c.conversation AND v.n = c.n AND v.import = ?))
   UNION SELECT w.chunk FROM vouch_awaited w JOIN chunk_named n ON n.account = w.account AND n.chunk = w.chunk
     WHERE w.account = ? AND w.import = ?`
 

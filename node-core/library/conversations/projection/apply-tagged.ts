@@ -43,7 +43,7 @@ export async function applyTagged(
 }
 
 const selectTaggingChunk = `SELECT d.did, k.digest, k.sealed FROM chunk k JOIN event e ON e.account = k.account AND e.position = k.position
-  JOIN device d ON d.account = e.account AND d.id = e.device WHERE k.id = ? AND k.sealed IS NOT NULL`
+  JOIN device d ON d.account = e.account AND d.id = e.device WHERE k.account = ? AND k.id = ? AND k.sealed IS NOT NULL`
 
 /** Breaks a timestamp tie. Positive if the stored tagging wins, negative if the new one does. */
 async function breakTie(
@@ -52,7 +52,7 @@ async function breakTie(
   { digest }: Pick<StoredPart, 'digest'>,
   { tag, on }: Pick<PartOf<'library.tagged'>, 'tag' | 'on'>,
 ): Promise<number> {
-  const tagging = await tx.get<{ did: Did } & SealedTagging>(selectTaggingChunk, [known.chunk])
+  const tagging = await tx.get<{ did: Did } & SealedTagging>(selectTaggingChunk, [event.account, known.chunk])
   if (!tagging) return -1
   return (
     compareText(tagging.did, event.device) ||

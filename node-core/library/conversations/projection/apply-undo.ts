@@ -49,7 +49,7 @@ export async function applyVouched(context: ApplyContext, { import: importId, pa
  * the part is missing.
  */
 async function vouch({ tx, event: { account } }: ApplyContext, importId: Uint8Array, chunk: number): Promise<number | undefined> {
-  const row = await tx.get<{ conversation: number; n: number; undone: number }>(selectVouched, [account, chunk])
+  const row = await tx.get<{ conversation: number; n: number; undone: number }>(selectVouched, [account, account, chunk])
   if (!row) return undefined
   await tx.run('INSERT INTO vouch (account, import, conversation, n) VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING', [
     account,
@@ -69,7 +69,7 @@ async function awaitChunk({ tx, event: { account } }: ApplyContext, importId: Ui
     chunk,
     importId,
   ])
-  await tx.run('INSERT INTO chunk_awaited (chunk) VALUES (?) ON CONFLICT DO NOTHING', [chunk])
+  await tx.run('INSERT INTO chunk_awaited (account, chunk) VALUES (?, ?) ON CONFLICT DO NOTHING', [account, chunk])
 }
 const selectErased = `SELECT 1 FROM chunk k WHERE k.id = ? AND k.account = ? AND k.sealed IS NULL
   AND NOT EXISTS (SELECT 1 FROM chunk_named n WHERE n.account = k.account AND n.chunk = k.id AND n.deleted = 1)`
@@ -89,7 +89,7 @@ export async function applyAwaitedVouches(context: ApplyContext, chunks: readonl
   for (const conversation of shownAgain) if (conversation > 0) await recomputeConversation(context, conversation, 'more')
 }
 /** Without statistics, SQLite uses the index of chunks only for columns that it holds. The join adds the import. */
-const selectVouched = `SELECT c.conversation, c.n, (SELECT count(*) FROM undone_import u WHERE u.account = c.account AND u.import = c.import) AS undone
+const selectVouched = `SELECT c.conversation, c.n, (SELECT count(*) FROM undone_import u WHERE u.account = ? AND u.import = c.import) AS undone
   FROM contribution k JOIN contribution c ON c.account = k.account AND c.conversation = k.conversation AND c.n = k.n
   WHERE k.account = ? AND k.chunk = ?`
 

@@ -60,8 +60,8 @@ export const markAllLeftover = (tx: Transaction, account: number, local: number)
 /** SQL fragment selecting a conversation's stored chunks as `k`. Parameters: {@link payloadParameters}. */
 const payloadOf = `FROM (${['contribution', 'said_chunk', 'tagging']
   .map((table) => `SELECT chunk FROM ${table} WHERE account = ? AND conversation = ?`)
-  .join(' UNION ')}) o JOIN chunk k ON k.id = o.chunk WHERE k.sealed IS NOT NULL`
-const payloadParameters = (account: number, local: number) => [account, local, account, local, account, local]
+  .join(' UNION ')}) o JOIN chunk k ON k.account = ? AND k.id = o.chunk WHERE k.sealed IS NOT NULL`
+const payloadParameters = (account: number, local: number) => [account, local, account, local, account, local, account]
 
 /** Digests of all stored chunks of a conversation. */
 export const digestsOf = (reader: Reader, account: number, local: number) =>

@@ -83,10 +83,10 @@ export interface Library {
   release(): void
 }
 
-const shownColumn = `(SELECT c.id FROM conversation c WHERE c.account = v.account AND c.name = v.name AND c.state = ${states.shown}) AS id`
+const shownColumn = `(SELECT c.id FROM conversation c WHERE c.account = ? AND c.name = v.name AND c.state = ${states.shown}) AS id`
 const selectTree = 'SELECT tree FROM conversation_tree WHERE account = ? AND conversation = ?'
 
-const selectChunk = `SELECT k.digest, k.sealed FROM contribution c JOIN chunk k ON k.id = c.chunk
+const selectChunk = `SELECT k.digest, k.sealed FROM contribution c JOIN chunk k ON k.account = c.account AND k.id = c.chunk
   WHERE c.account = ? AND c.conversation = ? AND c.n = ?`
 
 const selectTrees = `SELECT conversation, tree FROM conversation_tree
@@ -95,7 +95,7 @@ const selectTrees = `SELECT conversation, tree FROM conversation_tree
 /** A slot is one number for a contribution: its conversation times this, plus its `n`. */
 const SLOTS = 2 ** 24
 const selectChunks = `SELECT c.conversation * ${SLOTS} + c.n AS slot, k.digest, k.sealed
-  FROM contribution c JOIN chunk k ON k.id = c.chunk
+  FROM contribution c JOIN chunk k ON k.account = c.account AND k.id = c.chunk
   WHERE c.account = ? AND c.conversation IN (SELECT value FROM json_each(?))
     AND c.conversation * ${SLOTS} + c.n IN (SELECT value FROM json_each(?))`
 

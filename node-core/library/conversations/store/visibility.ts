@@ -6,13 +6,14 @@ import type { Stamp } from '../rules.ts'
 import { type ContributionValue, contributionOf } from './content.ts'
 import { type StampRow, stampOf } from './load.ts'
 
-/** SQL condition: contribution `c` is visible. */
+/** SQL condition: contribution `c` is visible. Parameters: {@link shownIn}. */
 const isShown = `(
-  NOT EXISTS (SELECT 1 FROM undone_import u WHERE u.account = c.account AND u.import = c.import)
-  OR EXISTS (SELECT 1 FROM vouch v WHERE v.account = c.account AND v.conversation = c.conversation AND v.n = c.n
-    AND NOT EXISTS (SELECT 1 FROM undone_import u WHERE u.account = v.account AND u.import = v.import)))`
+  NOT EXISTS (SELECT 1 FROM undone_import u WHERE u.account = ? AND u.import = c.import)
+  OR EXISTS (SELECT 1 FROM vouch v WHERE v.account = ? AND v.conversation = c.conversation AND v.n = c.n
+    AND NOT EXISTS (SELECT 1 FROM undone_import u WHERE u.account = ? AND u.import = v.import)))`
+const shownIn = (account: number): number[] => [account, account, account]
 
-const select = `SELECT c.n, c.updated, c.milliseconds, c.counter, c.device, c.import, k.digest, k.sealed FROM contribution c JOIN chunk k ON k.id = c.chunk
+const select = `SELECT c.n, c.updated, c.milliseconds, c.counter, c.device, c.import, k.digest, k.sealed FROM contribution c JOIN chunk k ON k.account = c.account AND k.id = c.chunk
   WHERE c.account = ? AND c.conversation = ?`
 interface Row extends StampRow {
   n: number
@@ -34,13 +35,15 @@ export const visibleContributions = async (
   keys: AccountKeys,
   local: number,
 ): Promise<StoredContribution[]> =>
-  (await reader.all<Row>(`${select} AND ${isShown} ORDER BY c.n`, [account, local])).map((row) => storedOf(row, account, keys))
+  (await reader.all<Row>(`${select} AND ${isShown} ORDER BY c.n`, [account, local, ...shownIn(account)])).map((row) =>
+    storedOf(row, account, keys),
+  )
 /** The last visible contribution up to `upTo`, and a sum that changes if one of them is hidden or erased. */
 export async function visibleExtent(reader: Reader, account: number, local: number, upTo = 2 ** 31 - 1) {
   const found = await reader.get<{ highest: number | null; total: number | null }>(
     `SELECT max(c.n) AS highest, sum(c.chunk) AS total FROM contribution c
       WHERE c.account = ? AND c.conversation = ? AND c.n <= ? AND ${isShown}`,
-    [account, local, upTo],
+    [account, local, upTo, ...shownIn(account)],
   )
   return { last: Number(found?.highest ?? 0), sum: Number(found?.total ?? 0) }
 }
@@ -71,15 +74,15 @@ const storedOf = (row: Row, account: number, keys: AccountKeys): StoredContribut
 })
 
 const notErased = (one: string): string =>
-  `NOT EXISTS (SELECT 1 FROM undone_import u WHERE u.account = ${one}.account AND u.import = ${one}.import AND u.erased = 1)`
+  `NOT EXISTS (SELECT 1 FROM undone_import u WHERE u.account = ? AND u.import = ${one}.import AND u.erased = 1)`
 const selectClaim = `SELECT 1 FROM contribution c WHERE c.account = ? AND c.chunk = ? AND (${notErased('c')}
-    OR EXISTS (SELECT 1 FROM vouch v WHERE v.account = c.account AND v.conversation = c.conversation AND v.n = c.n AND ${notErased('v')}))
+    OR EXISTS (SELECT 1 FROM vouch v WHERE v.account = ? AND v.conversation = c.conversation AND v.n = c.n AND ${notErased('v')}))
   UNION ALL SELECT 1 FROM vouch_awaited w WHERE w.account = ? AND w.chunk = ? AND ${notErased('w')}`
 /** Whether any unerased import added this chunk or vouches for it. */
 export const isClaimed = async (reader: Reader, account: number, chunk: number): Promise<boolean> =>
-  (await reader.get(selectClaim, [account, chunk, account, chunk])) !== undefined
+  (await reader.get(selectClaim, [account, chunk, account, account, account, account, chunk, account])) !== undefined
 
-const selectForeign = `SELECT c.n, e.id, k.part FROM contribution c JOIN chunk k ON k.id = c.chunk JOIN event e ON e.account = k.account AND e.position = k.position
+const selectForeign = `SELECT c.n, e.id, k.part FROM contribution c JOIN chunk k ON k.account = c.account AND k.id = c.chunk JOIN event e ON e.account = k.account AND e.position = k.position
   WHERE c.account = ? AND c.conversation = ? AND c.import <> ? AND ${isShown}
   AND NOT EXISTS (SELECT 1 FROM vouch o WHERE o.account = c.account AND o.conversation = c.conversation AND o.n = c.n AND o.import = ?) ORDER BY c.n`
 
@@ -89,7 +92,8 @@ export const unvouchedParts = (
   account: number,
   local: number,
   importId: Uint8Array,
-): Promise<{ n: number; id: Uint8Array; part: number }[]> => reader.all(selectForeign, [account, local, importId, importId])
+): Promise<{ n: number; id: Uint8Array; part: number }[]> =>
+  reader.all(selectForeign, [account, local, importId, ...shownIn(account), importId])
 
 const selectBrought = `SELECT c.import FROM contribution c WHERE c.account = ? AND c.conversation = ?
     AND NOT EXISTS (SELECT 1 FROM undone_import u WHERE u.account = c.account AND u.import = c.import)

@@ -1,7 +1,7 @@
 /** Storing an import's files within the account's quota. */
 import { VivimError } from '../../../contract/errors.ts'
 import type { BlobId, Did } from '../../../contract/ids.ts'
-import { selectUsed } from '../../../log/quota.ts'
+import { usageOf } from '../../../log/quota.ts'
 import type { Blobs } from '../../../ports/blobs.ts'
 import type { Query, Reader } from '../../../ports/storage.ts'
 
@@ -23,8 +23,8 @@ export function fileStore({ account, blobs, reader, write, signal }: FileStoreDe
   /** Blob bytes added by this import. */
   let added = 0
   const room = async (): Promise<{ quota: number; used: number }> => {
-    const row = await reader.get<{ quota: number; used: number }>(selectUsed, [account.id])
-    return { quota: row?.quota ?? 0, used: (row?.used ?? 0) + added }
+    const row = await usageOf(reader, account.id)
+    return { quota: row.quota, used: row.used + added }
   }
   return {
     async store(bytes) {

@@ -181,7 +181,7 @@ export function createOutbox(
   }
 
   function expanded(account: Did, messages: readonly QueuedMessage[]): void {
-    queue.added()
+    queue.added(account)
     for (const { key, targets } of messages) {
       grew(account, targets.length)
       progressed(account, key)

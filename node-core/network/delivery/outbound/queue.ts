@@ -17,10 +17,12 @@ import { createRateLimiter } from '../../../util/rate-limiter.ts'
 import { DORMANT, HELD, RETRY_FOR_MS } from '../tables.ts'
 import { toText } from '../wire/encoding.ts'
 import { type ActorId, isDid } from '../wire/message.ts'
+import { dueOfAccount, dueOfNode } from './due.ts'
 import { isFinal, retryDelay } from './failures.ts'
 import { createRows, isRevocation, ofRow, pendingOf, type QueueRow, type Scope, waitingOf } from './rows.ts'
 
 const MAX_LANES = 128
+const LANE_WAIT_MS = 500
 const RECIPIENTS_PER_LANE = 4
 const ROWS_PER_TURN = 32
 /** About an hour of retries. A laptop that wakes up offline after weeks must not stop trying at once. */
@@ -72,7 +74,6 @@ export function createQueue(
   const mayRemind = createRateLimiter(clock, 1, MINUTE)
   /** In a cluster, the queue also has the rows of accounts that other processes hold. */
   const isCluster = context.config.databaseUrl !== undefined
-  const heldHere = isCluster ? 'AND account IN (SELECT value FROM json_each(?))' : ''
   let started = false
   let lastStart = 0
   let resumptions = 0
@@ -81,36 +82,36 @@ export function createQueue(
     context,
     (recipient, host) => offline.get(recipient) ?? hosts.get(host),
   )
-  const wake = (delay = 0): void => {
-    if (started) tasks.soon('queue', delay, startLanes)
+  /** A cluster reads each account's rows on their own, because they may be on different servers. */
+  const taskFor = (id: number) => ({ key: isCluster ? `queue ${id}` : 'queue', work: () => startLanes(id) })
+  function wake(id: number, delay = 0): void {
+    const { key, work } = taskFor(id)
+    if (started) tasks.soon(key, delay, work)
   }
 
-  async function startLanes(): Promise<void> {
+  async function startLanes(id: number): Promise<void> {
+    if (isCluster && !context.accounts().some((open) => open.id === id)) return
+    const { key, work } = taskFor(id)
     const now = clock.now()
     // The clock was set back, so the retries that it planned are too late.
     const wasSetBack = now < lastStart - HOUR
     lastStart = now
     for (const { did } of wasSetBack ? context.accounts() : []) await retry(did, false, 0)
-    const due = await reader.all<Pick<QueueRow, 'account' | 'host'>>(
-      `SELECT DISTINCT account, host FROM delivery_queue WHERE due IS NOT NULL AND due <= ? ${heldHere} LIMIT ?`,
-      [now, ...(isCluster ? [JSON.stringify(context.accounts().map(({ id }) => id))] : []), 2 * MAX_LANES],
-    )
+    const { due, next } = await (isCluster ? dueOfAccount : dueOfNode)(reader, now, 2 * MAX_LANES, id)
     for (const { account, host } of due) {
       const lane = toText(host)
+      // A lane that ends wakes only its own account.
+      if (isCluster && lanes.size >= MAX_LANES) tasks.later(key, LANE_WAIT_MS, work)
       if (lanes.has(lane) || lanes.size >= MAX_LANES) continue
       lanes.add(lane)
       tasks.run(`lane ${lane}`, async () => {
         while (!tasks.signal.aborted && (await turn(account, host)));
         lanes.delete(lane)
-        wake(lanes.size > 8 ? 20 : 0)
+        wake(account, lanes.size > 8 ? 20 : 0)
       })
     }
-    const next = await reader.get<{ due: number | null }>(
-      'SELECT min(due) AS due FROM delivery_queue WHERE due IS NOT NULL AND due > ? AND due < ?',
-      [now, DORMANT],
-    )
     // Timers stand still while the machine sleeps, so long waits are taken in steps.
-    if (next?.due) tasks.later('queue', Math.min(next.due - now, MINUTE), startLanes)
+    if (next) tasks.later(key, Math.min(next - now, MINUTE), work)
   }
 
   /** Sends a host's next rows. Returns false if none was due. */
@@ -310,7 +311,7 @@ export function createQueue(
       },
       { sql: `UPDATE delivery_queue SET due = resend WHERE ${dormant} RETURNING message`, parameters },
     ])
-    wake()
+    wake(accountOf(account).id)
   }
 
   function resume(account: Did): Promise<void> {
@@ -322,7 +323,7 @@ export function createQueue(
     const later = `${where} AND ${which}`
     if (await reader.get(`SELECT 1 FROM delivery_queue WHERE ${later} LIMIT 1`, parameters))
       await writer.execute([{ sql: `UPDATE delivery_queue SET due = 0 WHERE ${later}`, parameters }])
-    wake()
+    wake(Number(parameters[0]))
   }
 
   async function latestRecipients(account: Did, where: string): Promise<Set<ActorId>> {
@@ -339,8 +340,9 @@ export function createQueue(
     },
     insertions,
     /** Call it once `insertions` are committed. */
-    added(): void {
-      if (started) tasks.run('queue', startLanes)
+    added(account: Did): void {
+      const { key, work } = taskFor(accountOf(account).id)
+      if (started) tasks.run(key, work)
     },
     /** Finishes a recipient's rows as its receipt says. A confirmation also corrects an earlier failure. */
     settle: (account: Did, to: ActorId, results: readonly { key: string; error: string | null }[]): Promise<void> =>
@@ -357,7 +359,7 @@ export function createQueue(
       const sql = `UPDATE delivery_queue SET due = 0, resend = 0 WHERE ${ofRow} AND due IS NOT NULL AND resend > 0`
       const rows = keys.map((key) => ({ sql, parameters: [accountOf(account).id, key, recipientName(account, to)] }))
       if (rows.length > 0) await writer.execute(rows)
-      wake()
+      wake(accountOf(account).id)
     },
     /** Resumes the dormant rows of a recipient who has answered. */
     revive: (account: Did, to: ActorId): Promise<void> =>

@@ -90,14 +90,15 @@ export function createRows(
     const insert = (
       lastInStream: string,
     ): string => `INSERT INTO delivery_queue (account, message, recipient, sealed, created, attempts, error, stream, urgent, lasting, host, due)
-      VALUES (?, ?, ?, ?, ?, 0, ?, ?, ?, ?,
+      SELECT ?, ?, ?, ?, ?, 0, ?, ?, ?, ?,
         coalesce((SELECT host FROM delivery_queue WHERE ${pendingOf('recipient')} LIMIT 1), ?),
-        coalesce((SELECT due FROM delivery_queue WHERE ${lastInStream} ORDER BY due DESC LIMIT 1), ?))
+        coalesce((SELECT due FROM delivery_queue WHERE ${lastInStream} ORDER BY due DESC LIMIT 1), ?)
       ON CONFLICT (account, message, recipient) DO UPDATE SET stream = excluded.stream, lasting = excluded.lasting
         WHERE delivery_queue.stream <> excluded.stream`
     // A chat is one long stream, and a Fediverse account has many short ones, so each uses another index.
     const forNode = insert(`${waitingOf('recipient')} AND stream = ?`)
-    const forServer = insert('stream = ? AND due IS NOT NULL AND resend IS NULL')
+    // Without the range of messages, SQLite scans all of the account's rows.
+    const forServer = insert("account = ? AND stream = ? AND message >= '' AND due IS NOT NULL AND resend IS NULL")
     return messages.flatMap((message) =>
       message.targets.map((target): Statement => {
         const { key, time } = message
@@ -110,7 +111,7 @@ export function createRows(
         const skipsOutage = revokes && (urgent || !isDid(target.to)) && error !== 'too-many-requests'
         const sealed = sealer.seal(associatedData(account, key, recipient), toCbor(target))
         const values = [id, key, recipient, sealed, time, error, stream, Number(urgent), Number(lasting)]
-        const [sql, scope] = isDid(target.to) ? [forNode, [id, recipient]] : [forServer, []]
+        const [sql, scope] = isDid(target.to) ? [forNode, [id, recipient]] : [forServer, [id]]
         const due = [...scope, revokes ? null : stream, skipsOutage ? 0 : until]
         return { sql, parameters: [...values, id, recipient, host, ...due] }
       }),
@@ -126,9 +127,9 @@ export function createRows(
     if (!row.lasting || isDid(to) || ['', streamName(row.account, [to, false, false])].includes(row.stream)) return []
     const parameters = [row.account, row.recipient, row.stream, row.created]
     return [
-      `SET due = NULL, error = NULL WHERE ${pendingOf('recipient')} AND stream = ? AND created < ?`,
-      `SET due = 0 WHERE ${waitingOf('recipient')} AND stream = ? AND created > ?`,
-    ].map((change) => ({ sql: `UPDATE delivery_queue ${change} RETURNING message`, parameters }))
+      `UPDATE delivery_queue SET due = NULL, error = NULL WHERE ${pendingOf('recipient')} AND stream = ? AND created < ?`,
+      `UPDATE delivery_queue SET due = 0 WHERE ${waitingOf('recipient')} AND stream = ? AND created > ?`,
+    ].map((change) => ({ sql: `${change} RETURNING message`, parameters }))
   }
 
   return { recipientName, recipientOf, targetOf, insertions, dropOvertaken }
