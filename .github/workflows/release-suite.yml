@@ -34,3 +34,21 @@ jobs:
       # Network namespaces need root, so these tests were skipped above.
       - if: runner.os == 'Linux' && contains(fromJSON('["releases", "delta-chat", "mail", "network"]'), matrix.group)
         run: sudo env CI=true "PATH=$PATH" node resources/scripts/run.mjs test:release ${{ matrix.group }}
+
+  # The tests start their own servers from the programs in the makers' image.
+  citus:
+    name: cluster on Citus
+    runs-on: ubuntu-24.04
+    container:
+      image: citusdata/citus:14.2.0-pg17
+      options: --init --no-healthcheck --shm-size=1g
+    timeout-minutes: 60
+    env:
+      VIVIM_TEST_DATABASE: citus
+    steps:
+      - run: apt-get update && apt-get install --yes --no-install-recommends git haproxy openssl procps redis-server
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      - run: npm test -- tests/cluster

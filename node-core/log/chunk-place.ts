@@ -24,6 +24,9 @@ export function chunkKeyOf(account: number, position: number, part: number): num
   return (slot * positions + position) * PARTS + part
 }
 
+/** The position of the event that a chunk belongs to. */
+export const positionOfChunk = (account: number, key: number): number => Math.floor((key - chunkKeyOf(account, 0, 0)) / PARTS)
+
 /** The inclusive key range for chunks of events at positions `from` through `to`. */
 export const chunkKeyRange = (account: number, from: number, to: number): [number, number] => [
   chunkKeyOf(account, from, 0),

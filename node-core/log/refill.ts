@@ -4,7 +4,7 @@ import { type EventType, eventTypes } from '../contract/events.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Sealer } from '../ports/sealer.ts'
 import type { Reader, Transaction, Transactor } from '../ports/storage.ts'
-import { chunkKeyOf, chunksOfAccount } from './chunk-place.ts'
+import { chunkKeyOf, chunksOfAccount, positionOfChunk } from './chunk-place.ts'
 import { chunksByDigest } from './digest-index.ts'
 import { decodeChunk, openChunk, sealChunk } from './encoding/chunk.ts'
 import { digestOf } from './encoding/cid.ts'
@@ -78,9 +78,8 @@ interface EventRow {
   cut: number | null
 }
 const selectEvent = `SELECT e.position, e.id, d.did, e.device, e.seq, e.milliseconds, e.counter, e.type, d.cut
-  FROM chunk k JOIN event e ON e.account = k.account AND e.position = k.position
-  JOIN device d ON d.account = e.account AND d.id = e.device
-  WHERE k.account = ? AND k.id = ? AND EXISTS (SELECT 1 FROM chunk_awaited w WHERE w.account = k.account AND w.chunk = k.id)`
+  FROM event e JOIN device d ON d.account = e.account AND d.id = e.device
+  WHERE e.account = ? AND e.position = ? AND EXISTS (SELECT 1 FROM chunk_awaited w WHERE w.account = e.account AND w.chunk = ?)`
 
 /** Stores and applies missing chunks, and returns how many. Ignores unrequested or invalid ones. Error: `quota-exceeded`. */
 export async function refill(
@@ -109,7 +108,7 @@ async function refillOne(
   if ((await upToDateProjections(tx, account, projections)).length < projections.length) return false
   let taken = false
   for (const chunk of await chunksByDigest(tx, account, [digestOf(bytes)])) {
-    const event = await tx.get<EventRow>(selectEvent, [account, chunk])
+    const event = await tx.get<EventRow>(selectEvent, [account, positionOfChunk(account, chunk), chunk])
     if (event && (await refillAt(tx, account, sealer, projections, bytes, chunk, event))) taken = true
   }
   return taken

@@ -1,18 +1,15 @@
 /** Three built nodes behind HAProxy, under steady writes, while their parts fail one after another. The tests build on each other. */
-import { tmpdir } from 'node:os'
 import { setTimeout } from 'node:timers/promises'
 import { afterAll, beforeEach, expect, it, vi } from 'vitest'
 import { WebSocket } from 'ws'
-import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { liveProtocols } from '../../node-core/contract/http/live.ts'
-import type { Cursor, Did } from '../../node-core/contract/ids.ts'
-import { localAddress } from '../../node-core/http/listeners/local.ts'
 import { type Citus, startCitus } from '../../resources/cluster/citus.ts'
 import { type Cluster, type ClusterNode, clusterPrograms, startCluster } from '../../resources/cluster/cluster.ts'
 import { longPoll } from '../kit/nodes/paired-nodes.ts'
 import { requiresPrograms } from '../kit/requires.ts'
 import { onCitus } from '../kit/services/postgres.ts'
 import { send, signIn, type User } from './client.ts'
+import { type Load, local, startLoad } from './load.ts'
 
 vi.setConfig({ testTimeout: 150_000, hookTimeout: 240_000 })
 const LEASE_SECONDS = 3
@@ -25,14 +22,9 @@ let author: User
 let reader: User
 const stopping = new AbortController()
 const loops: Promise<void>[] = []
-const acknowledged = new Map<Did, string[]>()
-/** The status and Retry-After of every refused write. */
-const refusals = new Set<string>()
+let load: Load
 const received: string[] = []
 let connections = 0
-
-const local = ({ dataDirectory }: ClusterNode, account?: Did) =>
-  socketClient(localAddress({ dataDirectory, shortDirectory: tmpdir(), platform: process.platform }), account)
 
 /** The status comes from the process that holds the account. */
 async function holderOf(user: User, asked = cluster.nodes[0] as ClusterNode): Promise<ClusterNode> {
@@ -40,21 +32,6 @@ async function holderOf(user: User, asked = cluster.nodes[0] as ClusterNode): Pr
   const node = cluster.nodes.find(({ url }) => url === address)
   if (!node) throw new Error(`No node has the address ${address}.`)
   return node
-}
-
-async function keepWriting(user: User): Promise<void> {
-  const ids: string[] = []
-  acknowledged.set(user.did, ids)
-  while (!stopping.signal.aborted) {
-    try {
-      const response = await send(cluster.url, 'notes.create', { text: `note ${ids.length}` }, user.token)
-      if (response.ok) ids.push(((await response.json()) as { id: string }).id)
-      else refusals.add(await response.text().then(() => `${response.status} ${response.headers.get('retry-after')}`))
-    } catch {
-      // A connection that breaks acknowledges nothing.
-    }
-    await setTimeout(WRITE_PAUSE_MS)
-  }
 }
 
 /** Subscribes to the reader's feed, and after each disconnection resumes from the last event. */
@@ -84,11 +61,6 @@ async function keepListening(url: () => string): Promise<void> {
   }
 }
 
-const counts = (): number[] => users.map(({ did }) => acknowledged.get(did)?.length ?? 0)
-async function everyoneWrites(): Promise<void> {
-  const before = counts()
-  await expect.poll(() => counts().every((count, n) => count >= (before[n] ?? 0) + 3), longPoll).toBe(true)
-}
 async function shareArrives(comment: string, through = cluster.url): Promise<void> {
   const share = () => author.call(through, 'shares.create', { comment, policy: { public: true } })
   await expect.poll(share, longPoll).toHaveProperty('id')
@@ -117,23 +89,21 @@ beforeEach(async (context) => {
   await reader.call(cluster.url, 'people.follow', { who: `user0@${new URL(cluster.url).host}` })
   await expect.poll(async () => (await author.call(cluster.url, 'profile.get', {})).profile?.followers, longPoll).toBe(1)
   listenAt = cluster.nodes[2]?.url
-  loops.push(
-    ...users.map(keepWriting),
-    keepListening(() => listenAt ?? cluster.url),
-  )
+  load = startLoad(cluster.url, users, WRITE_PAUSE_MS)
+  loops.push(keepListening(() => listenAt ?? cluster.url))
   await expect.poll(() => connections, longPoll).toBeGreaterThan(0)
 })
 afterAll(async () => {
   stopping.abort()
   await cluster?.[Symbol.asyncDispose]()
   await citus?.[Symbol.asyncDispose]()
-  await Promise.all(loops)
+  await Promise.all([...loops, load?.stop()])
 })
 
 it('delivers a post published through one cluster node to a WebSocket client connected to another node', async () => {
   await shareArrives('Through two nodes', cluster.nodes[1]?.url)
   listenAt = undefined
-  await everyoneWrites()
+  await load.goesOn()
 })
 
 it('keeps accepting writes and pushing posts to a reconnected WebSocket client when one cluster node is killed', async () => {
@@ -142,7 +112,7 @@ it('keeps accepting writes and pushing posts to a reconnected WebSocket client w
   await service.kill()
   await shareArrives('While a node was dead')
   expect(connections).toBeGreaterThan(before)
-  await everyoneWrites()
+  await load.goesOn()
   await service.start()
   await cluster.proxy.healthy('nodes', 3)
 })
@@ -156,14 +126,14 @@ it('moves an account to another process when the serving process is paused, and 
   await expect.poll(() => author.call(other.url, 'notes.create', { text: 'taken over' }), longPoll).toHaveProperty('id')
   expect((await holderOf(author, other)).url).not.toBe(paused.url)
   paused.service.resume()
-  for (const note of await Promise.all(late)) if (note) acknowledged.get(author.did)?.push(note.id)
-  await everyoneWrites()
+  for (const note of await Promise.all(late)) if (note) load.idsOf(author).push(note.id)
+  await load.goesOn()
   await shareArrives('After a pause', paused.url)
 })
 
 it('accepts writes while Redis is down, and pushes new posts to WebSocket clients after Redis restarts', async () => {
   await cluster.redis.service.kill()
-  await everyoneWrites()
+  await load.goesOn()
   await cluster.redis.service.start()
   await shareArrives('After Redis restarted')
 })
@@ -175,26 +145,17 @@ it('answers 503 with Retry-After while the primary database is down, and resumes
     expect([response.status, response.headers.get('retry-after')], await response.text()).toEqual([503, '1'])
   }
   await cluster.failOver()
-  await everyoneWrites()
+  await load.goesOn()
   await shareArrives('After the failover')
 })
 
 it('has every acknowledged write and a valid event log after node, Redis and database failures under load', async () => {
   stopping.abort()
-  await Promise.all(loops)
-  for (const user of users) {
-    const stored = new Set<string>()
-    for (let cursor: Cursor | null | undefined; cursor !== null; ) {
-      const page = await user.call(cluster.url, 'notes.list', { limit: 100, ...(cursor && { cursor }) })
-      for (const { id } of page.items) stored.add(id)
-      cursor = page.next
-    }
-    expect(acknowledged.get(user.did)?.filter((id) => !stored.has(id))).toEqual([])
-  }
+  await Promise.all([...loops, load?.stop()])
+  expect(await load.lost()).toEqual([])
   expect(await cluster.postgres.primary.query('SELECT 1 FROM device WHERE length(part) > 0')).toEqual([])
   for (const node of cluster.nodes)
     for await (const { event, data } of local(node).events('doctor.verify', {}))
       expect(event, JSON.stringify(data)).not.toBe('problem')
-  // The proxy answers 502 for a request that was inside the killed node.
-  expect([...refusals].filter((refusal) => refusal !== '503 1' && !refusal.startsWith('502'))).toEqual([])
+  expect(load.unclearRefusals()).toEqual([])
 })

@@ -187,7 +187,7 @@ describe('account leases (one cluster process’s exclusive right to write an ac
     await one.leases.acquire(7)
     const cut = one.storage.transaction(async (tx) => {
       const row = await tx.get<{ pid: number }>('SELECT pg_backend_pid() AS pid')
-      await sql(url, 'SELECT pg_terminate_backend($1, 10000)', [row?.pid])
+      await sql(url, 'SELECT pg_terminate_backend($1::int, 10000)', [row?.pid])
     })
     await expect(cut).rejects.toMatchObject({ code: 'unavailable' })
     await expect(one.run(insert(7, 1))).rejects.toMatchObject({ code: 'unavailable' })

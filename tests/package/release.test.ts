@@ -81,7 +81,7 @@ it('offers a pre-release on GitHub to the Beta channel only, until a newer stabl
   expect(await offered('beta')).toBe('2.1.0')
 })
 
-it.for(['compose.yaml', 'cluster/compose.yaml', 'kubernetes/kustomization.yaml'])(
+it.for(['compose.yaml', 'cluster/compose.yaml', 'citus/compose.yaml', 'kubernetes/kustomization.yaml'])(
   'names the published image in a release’s %s',
   (file) => {
     const source = readFileSync(join(import.meta.dirname, '../../resources/deploy', file), 'utf8')

@@ -48,6 +48,7 @@ describe('the Docker Compose deployment', () => {
   it.for([
     { file: 'compose.yaml', nodes: 2, published: ['caddy'] },
     { file: 'cluster/compose.yaml', nodes: 3, published: ['haproxy'] },
+    { file: 'citus/compose.yaml', nodes: 2, published: ['caddy'] },
   ])(
     'has valid VIVIM_* settings, and publishes only the reverse proxy’s ports, in the Compose file $file',
     async ({ file, nodes, published }, context) => {

@@ -1,14 +1,13 @@
 /** Updates the index inside the append transaction, so new content is searchable immediately. */
 import type { Transaction } from '../../ports/storage.ts'
 import type { PreparedSegment } from './segments/prepare.ts'
-import { bumpVersion, dead, everyOrdinal, insertBlock, insertSegmentRow, live } from './tables.ts'
+import { bumpVersion, dead, everyOrdinal, insertBlock, insertSegmentRow, live, nextVersion } from './tables.ts'
 
 /** Inserts a prepared segment. Delete the documents it replaces first, in the same transaction. */
 export async function insertSegment(tx: Transaction, account: number, prepared: PreparedSegment): Promise<void> {
   if (prepared.documents === 0) return
   const bytes = prepared.blocks.reduce((sum, { sealed }) => sum + sealed.length, 0)
-  await tx.run(bumpVersion, [account])
-  await tx.run(insertSegmentRow, [prepared.id, prepared.documents, bytes, live, account])
+  await tx.run(insertSegmentRow, [account, prepared.id, await nextVersion(tx, account), prepared.documents, bytes, live])
   for (const { number, sealed } of prepared.blocks) await tx.run(insertBlock, [account, prepared.id, number, sealed])
 }
 

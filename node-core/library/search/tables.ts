@@ -1,4 +1,6 @@
 /** Search tables. Only random ids, counts, sizes and local ids are stored in plaintext. */
+import type { Transaction } from '../../ports/storage.ts'
+
 export const searchMigration: string = `
 -- One row per account. Invariant: version grows with every change of what a search can find, and never repeats.
 CREATE TABLE search_state (
@@ -49,9 +51,10 @@ export const everyOrdinal = -1
 export const bumpVersion = `INSERT INTO search_state (account, version) VALUES (?, 1)
 ON CONFLICT (account) DO UPDATE SET version = search_state.version + 1`
 export const selectVersion = 'SELECT version FROM search_state WHERE account = ?'
-/** Parameters: id, documents, bytes, state, account; `seq` is the version. */
-export const insertSegmentRow = `INSERT INTO search_segment (account, id, seq, documents, bytes, state)
-SELECT account, ?, version, ?, ?, ? FROM search_state WHERE account = ?`
+/** Advances the version, and returns it as the `seq` of a new segment. */
+export const nextVersion = async (tx: Transaction, account: number): Promise<number> =>
+  (await tx.get<{ version: number }>(`${bumpVersion} RETURNING version`, [account]))?.version ?? 0
+export const insertSegmentRow = 'INSERT INTO search_segment (account, id, seq, documents, bytes, state) VALUES (?, ?, ?, ?, ?, ?)'
 export const insertBlock = 'INSERT INTO search_block (account, segment, n, sealed) VALUES (?, ?, ?, ?)'
 export const selectBlock = 'SELECT sealed FROM search_block WHERE account = ? AND segment = ? AND n = ?'
 export const selectLive = 'SELECT id, seq, documents, bytes FROM search_segment WHERE account = ? AND state = 1'

@@ -139,7 +139,7 @@ export class Workers implements AsyncDisposable {
   #cutOff(client: pg.ClientBase): void {
     const { connection, processID } = client as pg.Client & { processID: number }
     connection.stream.destroy(new WorkerAway())
-    this.#probes.query('SELECT pg_terminate_backend($1)', [processID]).catch(ignore)
+    this.#probes.query('SELECT pg_terminate_backend($1::int)', [processID]).catch(ignore)
   }
 
   #probe(): Promise<void> {

@@ -1,6 +1,7 @@
 /** Applies tag events. */
 import type { PartOf } from '../../../contract/events.ts'
 import type { Did } from '../../../contract/ids.ts'
+import { positionOfChunk } from '../../../log/chunk-place.ts'
 import type { StoredPart } from '../../../log/projection.ts'
 import { openTagging, type SealedTagging, taggingName } from '../facets/taggings.ts'
 import { compareText } from '../rules.ts'
@@ -42,7 +43,7 @@ export async function applyTagged(
   if (on || known?.is_on) await tags.change(context, local, { tag, was: known?.is_on === 1, on })
 }
 
-const selectTaggingChunk = `SELECT d.did, k.digest, k.sealed FROM chunk k JOIN event e ON e.account = k.account AND e.position = k.position
+const selectTaggingChunk = `SELECT d.did, k.digest, k.sealed FROM chunk k JOIN event e ON e.account = k.account AND e.position = ?
   JOIN device d ON d.account = e.account AND d.id = e.device WHERE k.account = ? AND k.id = ? AND k.sealed IS NOT NULL`
 
 /** Breaks a timestamp tie. Positive if the stored tagging wins, negative if the new one does. */
@@ -52,7 +53,11 @@ async function breakTie(
   { digest }: Pick<StoredPart, 'digest'>,
   { tag, on }: Pick<PartOf<'library.tagged'>, 'tag' | 'on'>,
 ): Promise<number> {
-  const tagging = await tx.get<{ did: Did } & SealedTagging>(selectTaggingChunk, [event.account, known.chunk])
+  const tagging = await tx.get<{ did: Did } & SealedTagging>(selectTaggingChunk, [
+    positionOfChunk(event.account, known.chunk),
+    event.account,
+    known.chunk,
+  ])
   if (!tagging) return -1
   return (
     compareText(tagging.did, event.device) ||

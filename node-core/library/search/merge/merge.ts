@@ -22,6 +22,7 @@ import {
   insertSegmentRow,
   type LiveSegment,
   live,
+  nextVersion,
   selectLive,
   selectVersion,
 } from '../tables.ts'
@@ -94,8 +95,7 @@ async function merge(merger: Merger, rows: readonly LiveSegment[]): Promise<void
   const { storage, account, random, signal } = merger
   const id = random(16)
   const deletions = await storage.transaction(async (tx) => {
-    await tx.run(bumpVersion, [account])
-    await tx.run(insertSegmentRow, [id, 0, 0, building, account])
+    await tx.run(insertSegmentRow, [account, id, await nextVersion(tx, account), 0, 0, building])
     return readDeletions(tx, account, 0)
   })
   try {

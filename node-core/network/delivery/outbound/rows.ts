@@ -97,8 +97,8 @@ export function createRows(
         WHERE delivery_queue.stream <> excluded.stream`
     // A chat is one long stream, and a Fediverse account has many short ones, so each uses another index.
     const forNode = insert(`${waitingOf('recipient')} AND stream = ?`)
-    // Without the range of messages, SQLite scans all of the account's rows.
-    const forServer = insert("account = ? AND stream = ? AND message >= '' AND due IS NOT NULL AND resend IS NULL")
+    // Without the cast, SQLite scans all of the account's rows. PostgreSQL drops it.
+    const forServer = insert('CAST(account AS BIGINT) = ? AND stream = ? AND due IS NOT NULL AND resend IS NULL')
     return messages.flatMap((message) =>
       message.targets.map((target): Statement => {
         const { key, time } = message
