@@ -12,7 +12,7 @@ import type { Did } from '../contract/ids.ts'
 import { decoded, type Handlers } from '../contract/method.ts'
 import type { Dispatch } from '../dispatch/dispatch.ts'
 import { outdatedMigration } from '../library/conversations/projection/outdated.ts'
-import { reindexMigration, replayMigration } from '../library/conversations/projection/upgrade.ts'
+import { reindexMigration, releasedReplayMigration } from '../library/conversations/projection/upgrade.ts'
 import { importedSessionsMigration } from '../library/imports/tables.ts'
 import type { PostSources } from '../library/projects/scopes.ts'
 import { conversationVectorsMigration } from '../library/search/meaning/tables.ts'
@@ -50,7 +50,12 @@ export interface LibraryCore {
 
 export const libraryFeatures = featureList<LibraryCore>()
   .add('library', {
-    tables: { 19: smallBlobsMigration, 22: reindexMigration + replayMigration, 23: outdatedMigration, 24: reindexMigration },
+    tables: {
+      19: smallBlobsMigration,
+      22: reindexMigration + releasedReplayMigration,
+      23: outdatedMigration,
+      24: reindexMigration,
+    },
     hosted: ['conversations', 'messages', 'units', 'facets', 'library.capture', 'tags', 'search', 'blobs', 'events'],
     create: async (context, { store, blobs }) => (await import('./library.ts')).createLibraryFeature(store, blobs, context),
   })

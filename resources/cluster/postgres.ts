@@ -2,7 +2,7 @@
 import { execFile, execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { realpathSync } from 'node:fs'
-import { appendFile, chmod, chown, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { appendFile, chmod, chown, mkdtemp, rename, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
@@ -30,6 +30,8 @@ export interface Postgres extends AsyncDisposable {
   promote(): Promise<void>
   /** Rebuilds the former primary as the synchronous replica. */
   rejoin(): Promise<void>
+  /** Takes a base backup. The result recovers the stopped primary from it, which needs a `restore_command`. */
+  backUp(): Promise<(restorePoint: string) => Promise<void>>
 }
 
 /** The `haproxy` role has no password and no privileges. The proxy's health check uses it to find the primary. */
@@ -110,11 +112,14 @@ export async function startPostgres(options: PostgresOptions = {}): Promise<Post
     await server.query(`ALTER SYSTEM SET synchronous_standby_names = '${names}'`)
     await server.query('SELECT pg_reload_conf()')
   }
+  async function copyPrimary(to: string, ...more: string[]): Promise<void> {
+    const source = ['--host=127.0.0.1', `--port=${primary.port}`, '--username=postgres']
+    await run('pg_basebackup', ...source, `--pgdata=${to}`, ...more, '--checkpoint=fast', '--no-sync')
+  }
   async function rejoin(): Promise<void> {
     await replica.service.kill()
     await rm(replica.data, { recursive: true, force: true })
-    const source = ['--host=127.0.0.1', `--port=${primary.port}`, '--username=postgres']
-    await run('pg_basebackup', ...source, `--pgdata=${replica.data}`, '--write-recovery-conf', '--checkpoint=fast', '--no-sync')
+    await copyPrimary(replica.data, '--write-recovery-conf')
     await replica.service.start()
     await requireStandbys(primary, '*')
     await until('the replica is synchronous', async () => {
@@ -156,6 +161,21 @@ export async function startPostgres(options: PostgresOptions = {}): Promise<Post
       ;[primary, replica] = [replica, primary]
     },
     rejoin,
+    async backUp() {
+      const backup = join(folder, 'backup')
+      await copyPrimary(backup)
+      return async (restorePoint) => {
+        await appendFile(
+          join(backup, 'postgresql.conf'),
+          `recovery_target_name = '${restorePoint}'\nrecovery_target_action = promote\n`,
+        )
+        await writeFile(join(backup, 'recovery.signal'), '')
+        await rm(primary.data, { recursive: true })
+        await rename(backup, primary.data)
+        await primary.service.start()
+        await until('it has recovered', async () => (await primary.query('SELECT WHERE pg_is_in_recovery()')).length === 0)
+      }
+    },
     [Symbol.asyncDispose]: () => started.disposeAsync(),
   }
 }

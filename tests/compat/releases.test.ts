@@ -10,7 +10,7 @@ import { migrations } from '../../node-core/app/migrations.ts'
 import { api } from '../../node-core/contract/api/index.ts'
 import { sources as allSources } from '../../node-core/contract/content.ts'
 import { openApi } from '../../node-core/contract/http/openapi.ts'
-import { replayMigration } from '../../node-core/library/conversations/projection/upgrade.ts'
+import { releasedReplayMigration, replayMigration } from '../../node-core/library/conversations/projection/upgrade.ts'
 import { testFolder } from '../kit/cleanup.ts'
 import { type Machine, newMachine } from '../kit/nodes/machine.ts'
 import { breakingChanges } from './breaking-changes.ts'
@@ -48,7 +48,9 @@ describe.each(readdirSync(import.meta.dirname).filter((name) => /^\d/.test(name)
     const database = new Database(join(folder, 'store.db'))
     const schema = Number(database.pragma('user_version', { simple: true }))
     database.close()
-    const replays = migrations.some(({ version, sql }) => version > schema && sql.includes(replayMigration))
+    const replays = migrations.some(
+      ({ version, sql }) => version > schema && sql.includes(version > 22 ? replayMigration : releasedReplayMigration),
+    )
     expect(schema).toBeGreaterThan(0)
     expect(replays ? [] : allSources.filter((source) => !released.includes(`"${source}"`))).toEqual([])
   })

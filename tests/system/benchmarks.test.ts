@@ -10,6 +10,7 @@ import { expect, it } from 'vitest'
 import { postgresPrograms } from '../../resources/cluster/postgres.ts'
 import { testFolder } from '../kit/cleanup.ts'
 import { leaveOut, type Requirement, requires, requiresPrograms } from '../kit/requires.ts'
+import { requiresCitus } from '../kit/services/postgres.ts'
 import { soak } from '../kit/soak.ts'
 
 const folder = join(import.meta.dirname, '../bench')
@@ -23,6 +24,7 @@ const setups: Record<string, { size?: number; args?: string[]; needs?: Requireme
   'capture': { needs: ['chromium'] },
   'chat-catch-up': { size: 200 },
   'cluster': { programs: postgresPrograms },
+  'cluster-citus': { size: 4 },
   'connector': { size: 3 },
   'conversation': { size: 1000 },
   'day': { size: 100, needs: ['chromium', 'mail', 'network'] },
@@ -63,6 +65,7 @@ it.for(names)('the benchmark %s runs to its end and prints its figures', async (
   const { size = DEFAULT_SIZE, args = [], needs = [], programs = [] } = setups[name] ?? {}
   for (const need of needs) await requires(test, need)
   requiresPrograms(test, ...programs)
+  if (name === 'cluster-citus') requiresCitus(test)
   const data = testFolder()
   for (const [file, content] of Object.entries({ 'dialogue.json': JSON.stringify(dialogue), ...labelledNames }))
     await writeFile(join(data, file), content)

@@ -38,6 +38,13 @@ export async function emptySchemaOn({ primary, password }: Postgres): Promise<st
   return primary.url.replace('//vivim:', `//${role}:`)
 }
 
+/** The settings for a new master key and a folder of files. */
+export async function sharedFilesIn(folder: string): Promise<{ masterKeyFile: string; blobsDirectory: string }> {
+  const masterKeyFile = join(folder, 'master-key')
+  await writeFile(masterKeyFile, randomBytes(32).toString('hex'))
+  return { masterKeyFile, blobsDirectory: join(folder, 'blobs') }
+}
+
 /** Call it at the top of a test file. The server starts on first use. */
 export function postgresForTests({ withReplica = false, citus = onCitus } = {}) {
   const cleanup = new AsyncDisposableStack()
@@ -80,10 +87,8 @@ export function postgresForTests({ withReplica = false, citus = onCitus } = {}) 
     async clusterSettings() {
       const folder = await mkdtemp(join(tmpdir(), 'vivim-shared-'))
       cleanup.defer(() => rm(folder, { recursive: true, force: true }))
-      const masterKeyFile = join(folder, 'master-key')
-      await writeFile(masterKeyFile, randomBytes(32).toString('hex'))
       const databaseUrl = await (citus ? withSchema(await emptyDatabase()) : createDatabase(await template()))
-      return { databaseUrl, masterKeyFile, blobsDirectory: join(folder, 'blobs') }
+      return { databaseUrl, ...(await sharedFilesIn(folder)) }
     },
   }
 }

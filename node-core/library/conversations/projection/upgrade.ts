@@ -17,8 +17,8 @@ import type { LibraryDeps } from './apply-context.ts'
 import { spilledMessage } from './apply-contribution.ts'
 import { documentsOf, titleDocuments } from './documents.ts'
 
-/** A release that adds a source repeats this in its migration. Released migrations hold it, so it never changes. */
-export const replayMigration: string = `-- Replay the log only where it holds conversations that were skipped because their source was unknown.
+/** Released migrations hold this, so it never changes. */
+export const releasedReplayMigration: string = `-- Replay the log only where it holds conversations that were skipped because their source was unknown.
 UPDATE projection SET version = 0 WHERE name = 'library' AND EXISTS (
   SELECT 1 FROM event e JOIN chunk k ON k.id BETWEEN (e.account << 40) + (e.position << 10) AND (e.account << 40) + (e.position << 10) + 1023
   WHERE e.account = projection.account AND e.type = 'library.conversations-imported'
@@ -26,6 +26,9 @@ UPDATE projection SET version = 0 WHERE name = 'library' AND EXISTS (
     AND NOT EXISTS (SELECT 1 FROM chunk_left l WHERE l.account = e.account AND l.chunk = k.id)
     AND k.sealed IS NOT NULL);
 `
+
+/** A release that adds a source repeats this in its migration. Citus needs the account in the join. */
+export const replayMigration: string = releasedReplayMigration.replace('ON k.id', 'ON k.account = e.account AND k.id')
 
 /** A later change to tokenizing uses `reindexMigration`. */
 export const libraryUpgradeMigration: string = `
@@ -37,7 +40,7 @@ CREATE TABLE search_outdated (
 ) STRICT, WITHOUT ROWID;
 INSERT INTO search_outdated SELECT account, id FROM conversation UNION SELECT account, conversation FROM note;
 
-${replayMigration}`
+${releasedReplayMigration}`
 
 /** Marks every conversation for reindexing, which also derives its date again. */
 export const reindexMigration: string = `
