@@ -57,7 +57,7 @@ const selectUse = `SELECT sum(calls)::float8 AS statements, pg_database_size(cur
 type Use = { statements: number; bytes: number }
 
 /** What one round costs the average and the busiest worker, for each note. */
-async function useOf(workers: number) {
+async function costsOn(workers: number) {
   const configuration = "shared_preload_libraries = 'citus, pg_stat_statements'\npg_stat_statements.max = 50000\nfsync = off"
   await using citus = await startCitus({ workers, shards: 8, configuration })
   await citus.coordinator.primary.query('CREATE EXTENSION pg_stat_statements')
@@ -76,7 +76,7 @@ async function useOf(workers: number) {
 }
 
 async function compareWorkers(): Promise<void> {
-  const uses = [await useOf(1), await useOf(2), await useOf(4)] as const
+  const uses = [await costsOn(1), await costsOn(2), await costsOn(4)] as const
   const [one, , four] = uses
   const isInProportion = (field: keyof Use): boolean =>
     uses.every((use) => use[field].mean * use.workers <= one[field].mean * targets.share)
