@@ -148,7 +148,7 @@ export function createApp(
     },
   })
   preferences.onLanguage(menus.refresh)
-  const files = createFiles({ node, words })
+  const files = createFiles({ node, windows, words })
   reportWindows(windows, reports, now)
 
   const choices = createComputerSettings(kept('computer.json'))

@@ -10,6 +10,7 @@ import { commands } from './commands/commands.ts'
 import { useHost } from './host-context.tsx'
 import { useText } from './language/language.tsx'
 import { usePreference } from './preferences-context.tsx'
+import { OpenedFiles } from './uploads/opened-files.tsx'
 import { pickFiles } from './uploads/picking.ts'
 import { useUploads } from './uploads/uploads-context.tsx'
 
@@ -65,7 +66,7 @@ export default function HostBridge({ registry }: { registry: CommandRegistry }) 
     soon()
     return registry.subscribe(soon)
   }, [host, registry, text])
-  return null
+  return <OpenedFiles />
 }
 
 const isDialogOpen = (): boolean => document.querySelector('[role="dialog"]:not([hidden]), [role="alertdialog"]') !== null

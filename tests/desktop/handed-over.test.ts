@@ -52,6 +52,31 @@ it('imports a file opened while the app was locked as soon as the user enters th
   expect(await app.drive.dialogs()).toEqual([])
 })
 
+it('imports an opened file only as the user chooses if a token could read it', async (test) => {
+  await requires(test, 'desktop')
+  await using app = await launchApp()
+  const page = await app.firstWindow()
+  await page.getByRole('navigation').first().waitFor()
+  const body = JSON.stringify({ name: 'Scripts', scopes: ['read'] })
+  const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body }
+  expect(await page.evaluate(async (init) => (await fetch('/api/v1/tokens', init)).ok, request)).toBe(true)
+  const listed = (what: string) => page.evaluate(async (path) => (await (await fetch(path)).json()).items, `/api/v1/${what}`)
+  async function open(seed: number) {
+    await app.drive.tellApp('open-file', writeExport(app.home, 'chatgpt', { seed, conversations: 2 }).path)
+    return page.getByRole('alertdialog', { name: `chatgpt-${seed}.zip`, exact: true })
+  }
+
+  await (await open(5)).getByRole('button', { name: 'Cancel' }).click()
+  const question = await open(6)
+  await question.getByText(/Scripts can read/).waitFor()
+  await page.reload()
+  await question.getByRole('checkbox', { name: /^Import as private/ }).check()
+  expect(await listed('imports')).toEqual([])
+  await question.getByRole('button', { name: 'Import', exact: true }).click()
+  await expect.poll(() => listed('conversations')).toMatchObject([{ private: true }, { private: true }])
+  expect(await listed('imports')).toMatchObject([{ name: 'chatgpt-6.zip' }])
+})
+
 /** Quits the app, and starts it with an export while its store closes; answers the export's path. */
 async function startLate(app: LaunchedApp): Promise<string> {
   const page = await app.firstWindow()

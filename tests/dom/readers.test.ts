@@ -3,6 +3,7 @@ import { fireEvent } from '@testing-library/react'
 import { beforeEach, expect, it } from 'vitest'
 import { forTest, testFolder } from '../kit/cleanup.ts'
 import { fill, hides, loaded, openApp, press, screen, shows, user, waitFor } from '../kit/dom/app.ts'
+import { playDesktopApp } from '../kit/dom/desktop.ts'
 import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
 import { claudeSession } from '../kit/social/sessions.ts'
 
@@ -64,6 +65,20 @@ it('starts no import of a file that was dropped on another screen before it has 
   await press('Cancel')
   await loaded()
   expect(routes.filter((route) => route.startsWith('POST /api/v1/imports'))).toEqual([])
+})
+
+it('names the readers before it imports an invite file that the system opened', async () => {
+  await addCodex('all')
+  await node.call('profile.set', { name: 'Ada' })
+  const { invite } = await node.call('shares.invite', { comment: 'Hello' })
+  const { html } = await node.call('shares.invite-file', { link: invite.link })
+  const { bridge, calls, tell } = playDesktopApp({})
+  await openApp(node, '/notes', { bridge })
+  await waitFor(() => expect(calls.map(({ name }) => name)).toContain('commands.state'))
+  tell({ type: 'invite-file', name: 'invite.html', html })
+  await press('Only import')
+  await shows(readsAll, await screen.findByRole('alertdialog', { name: 'invite.html' }))
+  expect((await node.call('imports.list', {})).items).toEqual([])
 })
 
 it('does not claim in the first run that a chat stays on this computer if an assistant reads everything', async () => {

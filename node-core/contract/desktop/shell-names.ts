@@ -48,6 +48,8 @@ export const shellMethodNames = [
   'commands.do',
   'files.open',
   'files.choose',
+  'files.waiting',
+  'files.answer',
   'folders.choose',
   'backups.check',
   'capture.close',

@@ -64,6 +64,13 @@ export const shellMethods = {
     input: z.strictObject({ kind: z.enum(['files', 'folder']), private: z.boolean().optional() }),
     output: z.object({ imports: z.array(importId), invite: inviteFile.optional() }),
   },
+  /** The exports that the operating system passed to the app. None is imported before `files.answer`. */
+  'files.waiting': { input: z.undefined(), output: z.array(z.object({ id: z.int(), name: z.string() })) },
+  /** An id that no longer waits is ignored, because another window may have answered. */
+  'files.answer': {
+    input: z.strictObject({ ids: z.array(z.int()).max(1000), choice: z.enum(['import', 'private', 'cancel']) }),
+    output: z.undefined(),
+  },
   /** Opens a folder picker. Null if cancelled. */
   'folders.choose': { input: z.undefined(), output: z.object({ path: z.string().nullable() }) },
   /**
@@ -114,6 +121,8 @@ export const shellEvent = z.discriminatedUnion('type', [
   z.object({ type: z.literal('pair'), node: z.string().max(2000), code: z.string().max(40) }),
   /** Ask whether to connect with the author of a file that the system opened. */
   inviteFile.extend({ type: z.literal('invite-file') }),
+  /** `files.waiting` has changed. */
+  z.object({ type: z.literal('files-waiting') }),
   /** Search the library. */
   z.object({ type: z.literal('search'), words: z.string().max(1000) }),
   /** All preferences, after a change. */

@@ -7,7 +7,7 @@ import css from './drop-anywhere.module.css'
 import { type Picked, pickDropped } from './picking.ts'
 import { useUploads } from './uploads-context.tsx'
 
-const DroppedDialog = lazy(() => import('./dropped-dialog.tsx'))
+const ReadersDialog = lazy(() => import('./readers-dialog.tsx'))
 
 /** Makes the whole window a drop target for files and folders, with an overlay during the drag. */
 export function DropAnywhere() {
@@ -66,7 +66,7 @@ export function DropAnywhere() {
     }
     return (
       <Suspense>
-        <DroppedDialog picked={held} start={start} close={close} />
+        <ReadersDialog files={held} start={start} close={close} />
       </Suspense>
     )
   }

@@ -41,8 +41,8 @@ export function UploadsProvider({ children }: { children: ReactNode }) {
       <PrivateImportsContext value={privateImports}>
         {children}
         <DropAnywhere />
+        <Suspense>{invite && <InviteFileDialog {...invite} close={() => setInvite(undefined)} />}</Suspense>
       </PrivateImportsContext>
-      <Suspense>{invite && <InviteFileDialog {...invite} close={() => setInvite(undefined)} />}</Suspense>
     </UploadsContext>
   )
 }

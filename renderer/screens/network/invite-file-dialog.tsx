@@ -8,6 +8,7 @@ import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
 import type { InviteFile } from '../../app/uploads/invite-files.ts'
+import ReadersDialog from '../../app/uploads/readers-dialog.tsx'
 import { Button } from '../../components/button.tsx'
 import { handleSubmit } from '../../components/forms/handle-submit.ts'
 import { ErrorNotice, ErrorSubject } from '../../components/notice.tsx'
@@ -27,6 +28,7 @@ export default function InviteFileDialog({ file, from, importOnly, close }: Invi
   const { data: own } = useProfile()
   const status = useNetworkStatus().data
   const [name, setName] = useState('')
+  const [isImporting, setImporting] = useState(false)
   const { mutate, error, isPending } = useAction()
   const mayConnect = status?.mode === 'off' && !status.torOnly
   const author = { name: from.slice(0, MAX_NAME_LENGTH) }
@@ -43,6 +45,11 @@ export default function InviteFileDialog({ file, from, importOnly, close }: Invi
     // A reply is not delivered before the inviter accepts, and the feed says that they were asked.
     go(post && !ask ? `/post/${post}` : '/feed')
   }
+  function start(): void {
+    importOnly()
+    close()
+  }
+  if (isImporting) return <ReadersDialog files={[file]} start={start} close={close} />
   return (
     <Modal title={text('friends.share.open.title', author)} close={close}>
       <form className={css.stack} onSubmit={handleSubmit(() => mutate(connect))}>
@@ -62,13 +69,7 @@ export default function InviteFileDialog({ file, from, importOnly, close }: Invi
         <ErrorSubject value="invite">{error && <ErrorNotice error={error} />}</ErrorSubject>
         <p role="status">{isPending && text('friends.progress.looking', author)}</p>
         <div className={dialog.actions}>
-          <Button
-            disabled={isPending}
-            onClick={() => {
-              importOnly()
-              close()
-            }}
-          >
+          <Button disabled={isPending} onClick={() => setImporting(true)}>
             {text('friends.share.open.import')}
           </Button>
           <Button kind="primary" type="submit" disabled={!own || isPending}>

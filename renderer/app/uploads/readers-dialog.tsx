@@ -4,13 +4,18 @@ import { ImportReaders } from '../../components/assistants/import-readers.tsx'
 import { Confirm } from '../../components/overlays/confirm.tsx'
 import { useReaders } from '../../queries/agents.ts'
 import { useText } from '../language/language.tsx'
-import type { Picked } from './picking.ts'
 import { usePrivateImports } from './uploads-context.tsx'
 
 const MAX_NAMES = 3
 
-/** Holds files that were dropped on a screen which does not say who can read them. If nobody can, the import starts at once. */
-export default function DroppedDialog({ picked, start, close }: { picked: readonly Picked[]; start(): void; close(): void }) {
+interface Props {
+  files: readonly { name: string }[]
+  start(): void
+  close(): void
+}
+
+/** Says who will be able to read files that did not come through the Import page. If nobody will, the import starts at once. */
+export default function ReadersDialog({ files, start, close }: Props) {
   const text = useText()
   const intl = useIntl()
   const { readers } = useReaders({ fresh: true })
@@ -20,7 +25,7 @@ export default function DroppedDialog({ picked, start, close }: { picked: readon
     if (isClosed) start()
   }, [isClosed, start])
   if (!readers || isClosed) return null
-  const names = picked.map(({ name }, at) => (at < MAX_NAMES ? name : '…')).slice(0, MAX_NAMES + 1)
+  const names = files.map(({ name }, at) => (at < MAX_NAMES ? name : '…')).slice(0, MAX_NAMES + 1)
   return (
     <Confirm title={intl.formatList(names, { type: 'unit' })} action={text('readers.import.start')} confirm={start} close={close}>
       <ImportReaders withLink={false} />
