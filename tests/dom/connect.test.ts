@@ -25,6 +25,8 @@ it('leads to getting a web address if the node has none', async () => {
   expect(screen.queryByRole('button', { name: 'Start' })).toBeNull()
   await press('Get a web address')
   await screen.findByRole('dialog', { name: 'Get a web address' })
+  await screen.findByRole('radio', { name: /a lasting address/ })
+  expect(screen.queryByRole('radio', { name: /a temporary address/ })).toBeNull()
 })
 
 it('says that an app is connected only once it has used its code', async () => {
@@ -65,4 +67,15 @@ it('shows an app’s name as text, and sends it away if the user refuses', async
   for (const shown of [client_name, 'app.example']) dialog.getByText(shown)
   await press('Refuse')
   await waitFor(async () => expect((await page()).redirect).toContain('error=access_denied'))
+})
+
+it('warns that an app cannot recall what it saves only while it is limited to coding sessions', async () => {
+  await world.node.call('connectors.open', {})
+  await openApp(world.node, '/settings/connect')
+  await enter((await world.pageAt(world.authorizeUrl())()).number)
+  const warning = /cannot recall the chats that it saves/
+  await user.click(await screen.findByRole('checkbox', { name: /^Let it save chats/ }))
+  await screen.findByText(warning)
+  await user.click(screen.getByRole('radio', { name: /Everything that is not private/ }))
+  expect(screen.queryByText(warning)).toBeNull()
 })

@@ -26,12 +26,14 @@ export function Caveats({ traits }: { traits: Traits }) {
   )
 }
 
-/** Turns on any provider, with all of its options. */
-export function AdvancedSetup({ last, peer }: { last: TunnelChoice | null; peer: NetworkStatus }) {
+export const isOverlay = (provider: TunnelChoice['provider'] | undefined): boolean => provider === 'tor' || provider === 'i2p'
+
+/** Turns on any provider, with all of its options. `forApps` allows only a lasting address on the public web. */
+export function AdvancedSetup({ last, peer, forApps }: { last: TunnelChoice | null; peer: NetworkStatus; forApps?: boolean }) {
   const text = useText()
-  const offered = peer.torOnly ? (['tor'] as const) : tunnelProviders
+  const offered = peer.torOnly ? (['tor'] as const) : tunnelProviders.filter((one) => !forApps || !isOverlay(one))
   const [draft, setDraft] = useState<TunnelChoice>(last ?? { provider: 'relay' })
-  const choice = offered.some((one) => one === draft.provider) ? draft : { provider: offered[0] }
+  const choice = offered.some((one) => one === draft.provider) ? draft : { provider: offered[0] ?? 'relay' }
   const { provider, target, url, tls, remotePort, federate } = choice
   const change = (changes: Partial<TunnelChoice>): void => setDraft({ ...choice, ...changes })
   const traits = traitsOf(choice)
@@ -62,10 +64,10 @@ export function AdvancedSetup({ last, peer }: { last: TunnelChoice | null; peer:
       {needsMode && <p className={css.soft}>{text('tunnel.relay.mode')}</p>}
       {(provider === 'ssh' || provider === 'cloudflared') && (
         <Field
-          label={text(`tunnel.target.${provider}`)}
+          label={text(`tunnel.target.${forApps && provider === 'cloudflared' ? 'named' : provider}`)}
           dir="ltr"
           value={target ?? ''}
-          required={provider === 'ssh'}
+          required={provider === 'ssh' || forApps}
           onChange={(event) => change({ target: event.target.value.trim() || undefined })}
         />
       )}

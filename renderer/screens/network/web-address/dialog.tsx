@@ -11,12 +11,15 @@ import { useRead } from '../../../queries/api.ts'
 import { useTunnel } from '../../../queries/web-address.ts'
 import { Choice } from '../../settings/choice.tsx'
 import { useNetworkStatus } from '../connect.tsx'
-import { AdvancedSetup } from './advanced.tsx'
+import { AdvancedSetup, isOverlay } from './advanced.tsx'
 import { Install, type Programs, programNames } from './install.tsx'
 import { TunnelState } from './state.tsx'
 
-/** What the address is for. A temporary one that only a phone needs is kept out of the user's profile and links. */
-export type Purpose = 'links' | 'phone'
+/**
+ * What the address is for. A temporary one that only a phone needs is kept out of the user's profile and links. The providers'
+ * apps need a lasting, public one.
+ */
+export type Purpose = 'links' | 'phone' | 'apps'
 
 interface Props {
   purpose: Purpose
@@ -53,17 +56,19 @@ function Choose({ purpose, programs, status }: Pick<Props, 'purpose'> & { progra
   const text = useText()
   const { data: peer } = useNetworkStatus()
   const [provider, setProvider] = useState<keyof typeof programNames>('tailscale')
-  const advanced = peer && <AdvancedSetup last={status.choice} peer={peer} />
+  const forApps = purpose === 'apps'
+  const offered = forApps ? (['tailscale'] as const) : (['tailscale', 'cloudflared'] as const)
+  const advanced = peer && <AdvancedSetup last={status.choice} peer={peer} forApps={forApps} />
   if (peer?.torOnly) return advanced
   return (
     <>
-      <p>{text('address.about')}</p>
+      <p>{text(forApps ? 'connect.problem.none' : 'address.about')}</p>
       <Choice
         quiet
         name={text('address.kind')}
         value={provider}
         change={setProvider}
-        options={(['tailscale', 'cloudflared'] as const).map((value) => ({
+        options={offered.map((value) => ({
           value,
           label: text(`address.${value}`),
           more: text(`address.${value}.more`),
@@ -93,12 +98,13 @@ function Choose({ purpose, programs, status }: Pick<Props, 'purpose'> & { progra
 
 function Progress({ purpose, close, status }: Props & { status: TunnelStatus }) {
   const text = useText()
-  const isDone = status.state === 'up' && (purpose === 'phone' || status.federating)
+  const isUnfit = purpose === 'apps' && (status.traits?.temporary || isOverlay(status.choice?.provider))
+  const isDone = status.state === 'up' && !isUnfit && (purpose !== 'links' || status.federating)
   return (
     <>
       <TunnelState status={status} offersLinks={purpose === 'links'} />
       <div className={dialog.actions}>
-        {status.reachability !== 'reachable' && (
+        {(isUnfit || status.reachability !== 'reachable') && (
           <ActionButton label={text('address.another')} action={(call) => call(tunnel['tunnel.down'], {})} />
         )}
         {isDone && (

@@ -19,7 +19,7 @@ export default function ConnectSection() {
   const text = useText()
   const { data: status, error } = useConnectors()
   const { data: address, error: addressError } = useConnectorAddress()
-  const { button, dialog } = useWebAddressDialog('phone')
+  const { button, dialog } = useWebAddressDialog('apps')
   const fault = error ?? addressError
   return (
     <Page title={text('connect.title')} lead={text('connect.lead')}>

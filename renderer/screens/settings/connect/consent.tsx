@@ -5,7 +5,7 @@ import type { AssistantReads } from '../../../../node-core/contract/api/fields.t
 import { useText } from '../../../app/language/language.tsx'
 import { ReadsChoice } from '../../../components/assistants/reads-choice.tsx'
 import { Button } from '../../../components/button.tsx'
-import { ErrorNotice } from '../../../components/notice.tsx'
+import { ErrorNotice, Notice } from '../../../components/notice.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
 import { useChangeConnectors } from '../../../queries/connectors.ts'
 import { Option } from '../../pair/option.tsx'
@@ -36,6 +36,13 @@ export function Consent(props: { number: string; request: ConnectorRequest; appr
       <p>{text('connect.ask.own')}</p>
       <ReadsChoice value={reads} change={setReads} />
       <Option label={text('connect.save')} more={text('connect.save.more')} checked={save} change={setSave} />
+      <div role="status" className={css.outcome}>
+        {save && reads === 'sessions' && (
+          <Notice>
+            <p>{text('connect.save.closed')}</p>
+          </Notice>
+        )}
+      </div>
       {answer.error && <ErrorNotice error={answer.error} />}
       <div className={dialog.actions}>
         <Button disabled={answer.isPending} onClick={() => answer.mutate({ number, approve: false }, { onSuccess: close })}>
