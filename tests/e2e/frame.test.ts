@@ -204,3 +204,11 @@ it('lets nothing stick out with a title of 500 characters and 300 projects', { t
     expect(await sticksOut()).toEqual([])
   }
 })
+
+it('shows seven conversations below the projects and circles in a window of 800 px', async () => {
+  for (const name of ['Kitchen', 'Cellar', 'Attic', 'Shed', 'Porch']) await ada.call('projects.create', { name })
+  for (const name of ['Family', 'Choir', 'Neighbours']) await ada.call('circles.create', { name })
+  await open('/')
+  await page.locator('#sidebar').getByRole('link', { name: 'Choir' }).waitFor()
+  expect(await row(longTitle).evaluate((last) => last.getBoundingClientRect().bottom)).toBeLessThanOrEqual(800)
+})

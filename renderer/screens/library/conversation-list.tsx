@@ -20,7 +20,7 @@ const scrollPositions = recentMap<{ offset: number; cache: CacheSnapshot; rows: 
 /** Load more when this many rows remain. */
 const prefetchRows = 20
 /** A row's usual height in pixels. */
-const rowHeight = 52
+const rowHeight = 48
 /** The height of the date that stays above the rows. */
 const stuckHeight = 28
 

@@ -16,7 +16,7 @@ const CircleLinks = lazyComponent(() => import('./circle-links.tsx')).Part
 /** The filter menu can search the rest. */
 const maxTags = 50
 
-/** Starred conversations, notes, tags, projects and circles. They are a column in the sidebar, and `compact` above the list. */
+/** Starred conversations, notes, tags, projects and circles. They stand in the sidebar, or `compact` above the list. */
 export const Views = memo(function Views({ compact = false, settled = false }: { compact?: boolean; settled?: boolean }) {
   const text = useText()
   const [path, go] = useLocation()
