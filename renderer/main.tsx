@@ -6,6 +6,7 @@ import { App } from './app/app.tsx'
 import { createDrafts } from './app/drafts.ts'
 import { entryKey } from './app/entry-state.ts'
 import { hostOf } from './app/host.ts'
+import { chosenLanguage } from './app/language/language.tsx'
 import { applyPreferences, loadPreferences } from './app/preferences.ts'
 import { browserName, takeSecret } from './app/session/location.ts'
 import { createSession } from './app/session/session.ts'
@@ -16,6 +17,7 @@ import { createConnection } from './connection/connection.ts'
 import { desktopTransport } from './desktop-transport.ts'
 import type { PairedDevice } from './device/key.ts'
 import type { PendingPairing } from './device/pairing.ts'
+import { loadMessages } from './messages/index.ts'
 import { createWorkerInstaller } from './offline/install.ts'
 import { createOffline } from './offline/offline.ts'
 import { storeInIndexedDb } from './stored-value.ts'
@@ -43,6 +45,8 @@ async function start(): Promise<void> {
   const keeper = await loadPreferences(host.preferences)
   // Apply before the first render to avoid flashing the wrong theme.
   applyPreferences(keeper.current, document.documentElement)
+  // The catalogue loads while the session starts.
+  loadMessages(chosenLanguage(keeper.current.language)).catch(() => {})
   const root = createRoot(container)
   const sharedId = /^\/s\/([a-z0-9]{26})$/.exec(location.pathname)?.[1]
   if (sharedId) {
@@ -98,7 +102,8 @@ async function start(): Promise<void> {
   session.subscribe(() => {
     const { currentState } = session
     if (currentState.state === 'signed-in') {
-      void offline.open(session.device).then(async () => (await offline.layer())?.retry())
+      // Requests wait while this opens, and only a paired browser has anything to open.
+      if (connection.state.device) void offline.open(session.device).then(async () => (await offline.layer())?.retry())
       if (session.device)
         import('./connection/peer-addresses.ts')
           .then(({ learnPeerAddresses }) => learnPeerAddresses(base.call, connection))

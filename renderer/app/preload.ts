@@ -1,6 +1,6 @@
 /** Preloads code once the current screen has its data. */
 import { type Query, useQueryClient } from '@tanstack/react-query'
-import { useEffect } from 'react'
+import { useEffect, useState } from 'react'
 
 /** Matches queries that have no data yet. */
 const pending = { predicate: ({ state }: Query) => state.status === 'pending' }
@@ -45,4 +45,11 @@ export function usePreload(begin: () => Promise<unknown>, moment: number): void 
       cancel()
     }
   }, [queries, moment])
+}
+
+/** Becomes true once the screen has shown its data. */
+export function useSettled(): boolean {
+  const [isSettled, setSettled] = useState(false)
+  usePreload(async () => setSettled(true), 0)
+  return isSettled
 }

@@ -25,7 +25,7 @@ const People = lazy(() => import('../screens/people/people.tsx'))
 const Chats = lazyComponent(() => import('../screens/chats/chats.tsx')).Part
 const Circles = lazy(() => import('../screens/circles/circles.tsx'))
 const Circle = lazy(() => import('../screens/circles/circle.tsx'))
-const Project = lazy(() => import('../screens/projects/project.tsx'))
+const Project = lazyComponent(() => import('../screens/projects/project.tsx')).Part
 const Offers = lazy(() => import('../screens/projects/offers.tsx'))
 const Shares = lazy(() => import('../screens/shares/shares.tsx'))
 
@@ -49,7 +49,7 @@ export const Routes = () => (
     <Route path="/messages/:id?">{({ id }) => <Chats id={id} meanwhile={<Loading />} />}</Route>
     <Route path="/circles/:id">{({ id }) => <Circle key={id} id={id} />}</Route>
     <Route path="/shares/:id?">{({ id }) => <Shares key={id} id={id} />}</Route>
-    <Route path="/projects/:id">{({ id }) => <Project key={id} id={id} />}</Route>
+    <Route path="/projects/:id">{({ id }) => <Project key={id} id={id} meanwhile={<Loading />} />}</Route>
     <Route path="/offers" component={Offers} />
     <Route path="/search">
       <Search />

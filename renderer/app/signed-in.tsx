@@ -1,6 +1,6 @@
 import { type QueryClient, QueryClientProvider } from '@tanstack/react-query'
 import { lazy, Suspense, useCallback, useEffect, useMemo, useRef, useState } from 'react'
-import { useLocation } from 'wouter'
+import { useLocationProperty } from 'wouter/use-browser-location'
 import { captureWindowPath } from '../../node-core/contract/desktop/shell-capture.ts'
 import { isVivimError } from '../../node-core/contract/errors.ts'
 import { toBase32 } from '../../node-core/contract/ids.ts'
@@ -10,6 +10,7 @@ import { ToastProvider } from '../components/overlays/toasts.tsx'
 import { useWarmUpSearch } from '../queries/library/search.ts'
 import { AppQueryClient } from '../queries/query-client.ts'
 import { createInvalidator } from '../queries/topics.ts'
+import { prefetchHome } from '../screens/library/home/prefetch.ts'
 import { ClientProvider } from './client-context.tsx'
 import { useClock } from './clock.tsx'
 import { createRegistry, RegistryProvider } from './commands/command-registry.ts'
@@ -61,7 +62,8 @@ export function SignedIn({ client }: { client: Client }) {
   const host = useHost()
   const random = useRandom()
   const now = useClock()
-  const [path] = useLocation()
+  // Everything renders again with this component, so it follows only these two paths.
+  const path = useLocationProperty(() => [captureWindowPath, '/search'].find((one) => one === location.pathname))
   // The desktop app's standalone capture window.
   const alone = path === captureWindowPath && host.offers('capture.close')
   const [registry] = useState(createRegistry)
@@ -84,6 +86,7 @@ export function SignedIn({ client }: { client: Client }) {
 
   useEffect(() => {
     const abort = new AbortController()
+    if (location.pathname === '/') prefetchHome(queries, client)
     const tabs = createTabGroup(window, `stream ${session ?? ''}`, toBase32(random(10)))
     setLive(connectLive(client, tabs, createInvalidator(queries, abort.signal), now, abort.signal))
     return () => abort.abort()

@@ -1,5 +1,6 @@
 /** The data layer: reads by method, which `topics.ts` keeps current, and actions. */
 import {
+  infiniteQueryOptions,
   keepPreviousData,
   type UseMutationOptions,
   useInfiniteQuery,
@@ -94,16 +95,20 @@ export interface Pages<Item> {
   more: (() => void) | undefined
 }
 
-/** Reads a `{items, next}` list page by page. */
-export function usePages<M extends Method>(method: M, input: z.input<M['input']>) {
-  const { call } = useClient()
-  const { data, error, refetch, hasNextPage, fetchNextPage, isFetchingNextPage } = useInfiniteQuery({
+export const pagesOptions = <M extends Method>({ call }: Client, method: M, input: z.input<M['input']>) =>
+  infiniteQueryOptions({
     queryKey: [...keyOf(method), 'pages', input],
     initialPageParam: undefined as string | undefined,
     queryFn: ({ pageParam: cursor, signal }) =>
       call(method, { ...input, cursor }, signal) as Promise<{ items: ItemOf<M>[]; next: string | null }>,
     getNextPageParam: ({ next }) => next,
   })
+
+/** Reads a `{items, next}` list page by page. */
+export function usePages<M extends Method>(method: M, input: z.input<M['input']>) {
+  const { data, error, refetch, hasNextPage, fetchNextPage, isFetchingNextPage } = useInfiniteQuery(
+    pagesOptions(useClient(), method, input),
+  )
   const items = useMemo(() => data?.pages.flatMap((page) => page.items), [data])
   return { items, error, refetch, more: hasNextPage ? () => void fetchNextPage() : undefined, loadingMore: isFetchingNextPage }
 }

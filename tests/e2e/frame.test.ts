@@ -102,6 +102,8 @@ it('highlights the words that were searched in Ctrl K', async () => {
   await reads(ids.get('Pears'))
   const highlighted = () => page.evaluate(() => [...(CSS.highlights.get('searched') ?? [])].map(String))
   await expect.poll(highlighted).toEqual(['quince', 'ripe', 'Quinces', 'ripen'])
+  const words = page.getByRole('article').getByText('Quinces ripen')
+  expect(await words.evaluate((one) => getComputedStyle(one, '::highlight(searched)').backgroundColor)).toMatch(/^rgb\(/)
   expect(await axeFindings(page)).toEqual([])
 })
 

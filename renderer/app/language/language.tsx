@@ -5,9 +5,12 @@ import type { MessageId, Messages } from '../../messages/shape.ts'
 import type { Preferences } from '../preferences.ts'
 import { directionOf, matchLanguage, regionalOf } from './languages.ts'
 
+export const chosenLanguage = (language: Preferences['language']) =>
+  language === 'system' ? matchLanguage(navigator.languages) : language
+
 /** Loads the message catalogue. Renders nothing until then, to avoid flashing the wrong language. */
 export function LanguageProvider({ language, children }: { language: Preferences['language']; children: ReactNode }) {
-  const wanted = language === 'system' ? matchLanguage(navigator.languages) : language
+  const wanted = chosenLanguage(language)
   const [loaded, setLoaded] = useState<{ locale: string; messages: Messages }>()
 
   useEffect(() => {

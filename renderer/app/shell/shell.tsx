@@ -12,7 +12,7 @@ import { useShortcuts } from '../commands/shortcuts.ts'
 import { useText } from '../language/language.tsx'
 import { useOfflineState } from '../offline-context.tsx'
 import { usePreference } from '../preferences-context.tsx'
-import { usePreload } from '../preload.ts'
+import { useSettled } from '../preload.ts'
 import { ScreenBoundary } from './error-screens.tsx'
 import { isMac } from './is-mac.ts'
 import { ProfileMenu } from './profile-menu.tsx'
@@ -49,8 +49,7 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
   const [showsKeys, setShowsKeys] = useState(false)
   useWindowKey('?', () => setShowsKeys(true))
   // Code that the first screen does not need loads after it has its data.
-  const [settled, setSettled] = useState(false)
-  usePreload(async () => setSettled(true), 0)
+  const settled = useSettled()
   return (
     <div className={css.shell} data-folded={isFolded || undefined}>
       <a className={css.skip} href="#main">

@@ -3,8 +3,9 @@ import { positions, visits } from '../../../node-core/contract/api/library/bookm
 import { useClient } from '../../app/client-context.tsx'
 import { useRead } from '../api.ts'
 
+export const recentlyRead = { limit: 5 }
 /** The conversations that were read last. */
-export const useRecentlyRead = () => useRead(positions['positions.list'], { limit: 5 })
+export const useRecentlyRead = () => useRead(positions['positions.list'], recentlyRead)
 
 /** What has arrived since the last visit. Loading it counts as a visit. */
 export function useNews() {

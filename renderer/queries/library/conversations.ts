@@ -2,7 +2,6 @@ import {
   keepPreviousData,
   type QueryClient,
   queryOptions,
-  useIsFetching,
   useMutation,
   usePrefetchQuery,
   useQuery,
@@ -43,7 +42,7 @@ export interface ConversationList {
   again(): void
 }
 
-function listOptions(call: Call, queries: QueryClient, input: ListInput, order: Order, visible: () => number) {
+export function listOptions(call: Call, queries: QueryClient, input: ListInput, order: Order, visible: () => number) {
   const queryKey = [...listKey, order, input]
   return {
     queryKey,
@@ -126,10 +125,6 @@ async function load(
   const around = visible >= pageSize ? pageAround(top, visible) : undefined
   return around ? merged(top, await pageAt(around.cursor), around.from, order) : top
 }
-
-/** Whether a list is on its first load. Used to defer less important requests. */
-export const useListPending = (): boolean =>
-  useIsFetching({ queryKey: listKey, predicate: ({ state }) => state.status === 'pending' }) > 0
 
 export const summaryOptions = ({ call }: Client, id: ConversationId) =>
   queryOptions({

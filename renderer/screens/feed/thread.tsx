@@ -233,7 +233,7 @@ function ReplyForm({
       })}
     >
       {quote && <QuoteField value={quote} change={setQuote} />}
-      <div className={css.inline}>
+      <div className={`${css.inline} ${discussion.writing}`}>
         <textarea
           ref={field}
           className={`${fields.field} ${css.area}`}

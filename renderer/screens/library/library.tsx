@@ -80,12 +80,10 @@ export function Library({ conversation }: { conversation?: string | undefined })
   )
   const scroller = isNarrow ? page : sidebar
   const list = scroller && (
-    <Deferred meanwhile={<div data-deferred />}>
-      <ListPane open={open} scroller={scroller} isPage={isNarrow} held={!empty}>
-        {isNarrow && !empty && <HomeStrip />}
-        {isNarrow && <Views compact />}
-      </ListPane>
-    </Deferred>
+    <ListPane open={open} scroller={scroller} isPage={isNarrow} held={!empty}>
+      {isNarrow && !empty && <HomeStrip />}
+      {isNarrow && <Views compact />}
+    </ListPane>
   )
   return (
     <ListProvider open={open}>

@@ -4,6 +4,7 @@ import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { useText } from '../../app/language/language.tsx'
 import { lazyComponent } from '../../app/lazy-component.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
+import { useSettled } from '../../app/preload.ts'
 import { Button } from '../../components/button.tsx'
 import { countFilters, libraryDefaults } from '../../components/filters/filters.ts'
 import { useWindowKey } from '../../components/hooks/use-window-key.ts'
@@ -44,6 +45,7 @@ export function ListPane({ open, scroller, isPage, held, children }: ListPanePro
   const [{ sidebarFolded }, prefer] = usePreference()
   const [{ filters, words, active }, change] = useLibraryState()
   const { origin, entries, isFound, minor, hasMore, isLoading, error, again, loadMore, handle } = useList()
+  const isSettled = useSettled()
   const field = useRef<HTMLInputElement>(null)
   const [status, tell] = useState<StatusMessage>()
   useEffect(() => {
@@ -134,7 +136,7 @@ export function ListPane({ open, scroller, isPage, held, children }: ListPanePro
           </LibraryHead>
         )}
       </header>
-      {!origin && <StoppedSources />}
+      {!origin && isSettled && <StoppedSources />}
       {filters.starred && !isFound && !origin && (
         <div className={css.passages}>
           <StarredPassages first={entries?.length === 0 ? 12 : 3} />

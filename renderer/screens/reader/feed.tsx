@@ -1,15 +1,18 @@
 import {
   type ComponentProps,
   createContext,
+  type ReactElement,
   type ReactNode,
   type RefObject,
   useContext,
   useLayoutEffect,
+  useMemo,
   useRef,
   useState,
 } from 'react'
 import { type CacheSnapshot, type CustomContainerComponentProps, Virtualizer, type VirtualizerHandle } from 'virtua'
 import { useText } from '../../app/language/language.tsx'
+import { recentMap } from '../../app/recent-map.ts'
 import { Related } from '../../components/related.tsx'
 import { useAfterText } from './after-text.ts'
 import { useReaderConversation } from './conversation-context.ts'
@@ -17,15 +20,16 @@ import css from './reader.module.css'
 
 /** Estimated row height in pixels. The default of 40 would render two screenfuls initially. */
 const usualHeight = 96
+const keptRows = 500
 
 const Busy = createContext(false)
 
-/** An ARIA feed, since units load during scrolling. */
+/** An ARIA feed, since units load during scrolling. Its rows keep their pointer events, which virtua turns off during a scroll. */
 function FeedBox({ children, style, ref }: CustomContainerComponentProps & { ref?: ComponentProps<'div'>['ref'] }) {
   const text = useText()
   const busy = useContext(Busy)
   return (
-    <div ref={ref} style={style} role="feed" aria-busy={busy} aria-label={text('reader.feed')}>
+    <div ref={ref} style={{ ...style, pointerEvents: undefined }} role="feed" aria-busy={busy} aria-label={text('reader.feed')}>
       {children}
     </div>
   )
@@ -50,6 +54,19 @@ export function Feed(props: {
   const text = useText()
   const conversation = useReaderConversation()
   const isAfterText = useAfterText()
+  // The virtualizer asks for every row at each step of a scroll. React skips a row whose element is the same.
+  const rowAt = useMemo(() => {
+    const made = recentMap<ReactElement>(keptRows)
+    return (_: unknown, index: number) => {
+      const row = made.get(`${index}`) ?? (
+        <div key={index} className={css.place}>
+          {children(index)}
+        </div>
+      )
+      made.set(`${index}`, row)
+      return row
+    }
+  }, [children])
   const above = useRef<HTMLDivElement>(null)
   const [margin, setMargin] = useState(0)
   useLayoutEffect(() => {
@@ -96,11 +113,7 @@ export function Feed(props: {
             onScroll={onScroll}
             {...(cache ? { cache } : {})}
           >
-            {(_: unknown, index: number) => (
-              <div key={index} className={css.place}>
-                {children(index)}
-              </div>
-            )}
+            {rowAt}
           </Virtualizer>
         )}
       </Busy>

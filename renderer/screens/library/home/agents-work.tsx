@@ -23,8 +23,8 @@ const PAGE = 30
 const MAX_UNASKED = 300
 const DAYS_PER_PRESS = 3
 
-export const useSessions = () =>
-  usePages(conversations['conversations.list'], { source: sources.filter(isAgentSession), archived: false, limit: PAGE })
+export const latestSessions = { source: sources.filter(isAgentSession), archived: false, limit: PAGE }
+export const useSessions = () => usePages(conversations['conversations.list'], latestSessions)
 
 interface Props {
   now: number

@@ -1,5 +1,5 @@
 import { Folder, Lock, Star } from 'lucide-react'
-import { lazy, Suspense, useState } from 'react'
+import { lazy, Suspense } from 'react'
 import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
 import { projects as projectMethods } from '../../../../node-core/contract/api/library/projects.ts'
@@ -7,7 +7,7 @@ import { MINUTE } from '../../../../node-core/contract/durations.ts'
 import { isAgentSession } from '../../../../node-core/contract/library/agent-sources.ts'
 import { useNow } from '../../../app/clock.tsx'
 import { useText } from '../../../app/language/language.tsx'
-import { usePreload } from '../../../app/preload.ts'
+import { useSettled } from '../../../app/preload.ts'
 import { DotSeparated } from '../../../components/dotted.tsx'
 import { formatWhen } from '../../../components/format/day.ts'
 import { sourceName } from '../../../components/format/source-name.ts'
@@ -33,7 +33,7 @@ const FromFriends = lazy(() => import('./from-friends.tsx'))
 const WaitingDrafts = lazy(() => import('../../../components/social/waiting-drafts.tsx'))
 const OfferedSessions = lazy(() => import('./offered-sessions.tsx'))
 
-const firstStars = 3
+export const firstStars = 3
 
 /**
  * The day's page: what waits for the user and what their agents did, and beside it what to come back to. A section that is
@@ -53,8 +53,7 @@ export function Home() {
     [read, news, projects].every(({ data, error }) => data || error) &&
       [starred, sessions].every(({ items, error }) => items || error),
   )
-  const [isSettled, setSettled] = useState(false)
-  usePreload(async () => setSettled(true), 0)
+  const isSettled = useSettled()
   if (!isReady) return null
   const names = new Map(distinctNames(projects.data ?? [], text))
   const unread = news.data?.items ?? []
@@ -108,7 +107,7 @@ export function Home() {
               </Link>
             ))}
           </Section>
-          <StaleSources now={now} />
+          {isSettled && <StaleSources now={now} />}
         </div>
       </div>
       {runs?.some(({ name }) => name === sampleName) && <SampleOffer offer={false} />}

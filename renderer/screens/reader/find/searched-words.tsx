@@ -26,7 +26,9 @@ export function SearchedWords({ open, scroller }: { open: ConversationId; scroll
     const watch = new MutationObserver(paint)
     watch.observe(box, { childList: true, subtree: true, characterData: true })
     paint()
+    box.toggleAttribute('data-searched', true)
     return () => {
+      box.removeAttribute('data-searched')
       watch.disconnect()
       CSS.highlights.delete(name)
     }

@@ -20,7 +20,6 @@ export function EditedUnit(props: {
   const { unit, edits, editing, draw } = props
   const text = useText()
   const { edit } = useRowActions()
-  const drop = useDeleteNote(useReaderConversation())
   const [original, setOriginal] = useState(false)
   const [asking, setAsking] = useState(false)
   if (editing) return <NoteField target={unit.id} note={editing} label={text('reader.edit.field')} />
@@ -41,18 +40,24 @@ export function EditedUnit(props: {
           {text('reader.edit.drop')}
         </button>
       </p>
-      {asking && (
-        <Confirm
-          title={text('reader.edit.drop.title')}
-          action={text('reader.edit.drop')}
-          danger
-          busy={drop.isPending}
-          confirm={() => drop.mutate(version.note, { onSuccess: () => setAsking(false) })}
-          close={() => setAsking(false)}
-        >
-          <p>{drop.error ? errorText(drop.error, text) : text('reader.edit.drop.text')}</p>
-        </Confirm>
-      )}
+      {asking && <DropEdit note={version.note} close={() => setAsking(false)} />}
     </>
+  )
+}
+
+function DropEdit({ note, close }: { note: Note; close: () => void }) {
+  const text = useText()
+  const drop = useDeleteNote(useReaderConversation())
+  return (
+    <Confirm
+      title={text('reader.edit.drop.title')}
+      action={text('reader.edit.drop')}
+      danger
+      busy={drop.isPending}
+      confirm={() => drop.mutate(note, { onSuccess: close })}
+      close={close}
+    >
+      <p>{drop.error ? errorText(drop.error, text) : text('reader.edit.drop.text')}</p>
+    </Confirm>
   )
 }

@@ -1,8 +1,6 @@
 import { Copy, Link2, MessageSquarePlus, SquareCheck, Tag } from 'lucide-react'
 import { useIntl } from 'react-intl'
 import { useText } from '../../../app/language/language.tsx'
-import buttons from '../../../components/button.module.css'
-import { Deferred } from '../../../components/deferred.tsx'
 import type { Unit } from '../../../queries/library/units.ts'
 import { useRowActions } from '../actions.ts'
 import { ActionMenu } from '../menu.tsx'
@@ -47,22 +45,20 @@ export function MessageHead({
         {siblings && <BranchSwitch siblings={siblings} to={(message) => actions.switchTo(index, message)} />}
       </div>
       <span className={css.menu}>
-        <Deferred meanwhile={<span className={buttons['icon']} />}>
-          <ActionMenu
-            label={text('reader.message', { name })}
-            groups={[
-              [
-                { name: text('reader.message.copy'), icon: Copy, act: () => actions.copyMessage(index) },
-                { name: text('reader.link'), icon: Link2, act: () => actions.copyLink(head.id) },
-                { name: text('reader.message.choose'), icon: SquareCheck, act: () => actions.chooseMessage(index) },
-              ],
-              [
-                { name: text('reader.note.add'), icon: MessageSquarePlus, act: () => actions.write(head.message) },
-                { name: text('reader.tag.add'), icon: Tag, act: () => actions.tag(head.message) },
-              ],
-            ]}
-          />
-        </Deferred>
+        <ActionMenu
+          label={text('reader.message', { name })}
+          groups={[
+            [
+              { name: text('reader.message.copy'), icon: Copy, act: () => actions.copyMessage(index) },
+              { name: text('reader.link'), icon: Link2, act: () => actions.copyLink(head.id) },
+              { name: text('reader.message.choose'), icon: SquareCheck, act: () => actions.chooseMessage(index) },
+            ],
+            [
+              { name: text('reader.note.add'), icon: MessageSquarePlus, act: () => actions.write(head.message) },
+              { name: text('reader.tag.add'), icon: Tag, act: () => actions.tag(head.message) },
+            ],
+          ]}
+        />
       </span>
     </div>
   )

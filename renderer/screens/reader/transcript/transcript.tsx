@@ -183,6 +183,7 @@ export function Transcript(props: {
         aria-label={text('reader')}
         data-panel={panel.open && panel.beside}
         data-choosing={choosing.chosen.size > 0}
+        data-finding={finding.open}
         onCopy={chosen.copied}
       >
         <Toolbar
