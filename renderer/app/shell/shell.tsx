@@ -36,14 +36,11 @@ const ShortcutsDialog = lazy(() => import('./shortcuts-dialog.tsx'))
 /** The layout around every screen: navigation, search and node status. */
 export function Shell({ children, openPalette }: { children: ReactNode; openPalette: () => void }) {
   const text = useText()
-  const [path] = useLocation()
-  const [isStarting, endStart] = useIsStarting(path)
-  const [{ hadFriends, saidReaders, sidebarFolded }, prefer] = usePreference()
+  const [{ saidReaders, sidebarFolded }, prefer] = usePreference()
   const isNarrow = useMedia(narrowWindow)
   const isFolded = sidebarFolded === true && !isNarrow
   const [scroller, setScroller] = useState<HTMLElement | null>(null)
   const fold = useCallback(() => prefer({ sidebarFolded: !sidebarFolded }), [prefer, sidebarFolded])
-  useListOrigin()
   useShortcuts({ palette: openPalette, sidebar: fold })
   useCommands({ palette: openPalette })
   const [showsKeys, setShowsKeys] = useState(false)
@@ -109,7 +106,7 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
           </Suspense>
         </ErrorBoundary>
         <ErrorBoundary fallback={null}>
-          <Suspense>{((isStarting && hadFriends) || settled) && <ComingBack isStarting={isStarting} end={endStart} />}</Suspense>
+          <StartPage settled={settled} />
         </ErrorBoundary>
         <ScreenBoundary>
           <SidebarScroller value={scroller}>
@@ -117,8 +114,21 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
           </SidebarScroller>
         </ScreenBoundary>
       </main>
+      <TrackListOrigin />
     </div>
   )
+}
+
+// These two follow the address, so that a navigation does not render the whole shell.
+function StartPage({ settled }: { settled: boolean }) {
+  const [isStarting, endStart] = useIsStarting(useLocation()[0])
+  const [{ hadFriends }] = usePreference()
+  return <Suspense>{((isStarting && hadFriends) || settled) && <ComingBack isStarting={isStarting} end={endStart} />}</Suspense>
+}
+
+function TrackListOrigin() {
+  useListOrigin()
+  return null
 }
 
 function DeviceLine() {
