@@ -69,9 +69,10 @@ it('starts no import of a file that was dropped on another screen before it has 
 
 it('names the readers before it imports an invite file that the system opened', async () => {
   await addCodex('all')
-  await node.call('profile.set', { name: 'Ada' })
-  const { invite } = await node.call('shares.invite', { comment: 'Hello' })
-  const { html } = await node.call('shares.invite-file', { link: invite.link })
+  await using ada = await socialNode({ handle: 'ada' })
+  await ada.call('profile.set', { name: 'Ada' })
+  const { invite } = await ada.call('shares.invite', { comment: 'Hello' })
+  const { html } = await ada.call('shares.invite-file', { link: invite.link })
   const { bridge, calls, tell } = playDesktopApp({})
   await openApp(node, '/notes', { bridge })
   await waitFor(() => expect(calls.map(({ name }) => name)).toContain('commands.state'))

@@ -209,6 +209,7 @@ it('lets nothing stick out with a title of 500 characters and 300 projects', { t
 
 it('shows seven conversations below the projects and circles in a window of 800 px', async () => {
   for (const name of ['Kitchen', 'Cellar', 'Attic', 'Shed', 'Porch']) await ada.call('projects.create', { name })
+  await ada.call('profile.set', { name: 'Ada', handle: 'ada' })
   for (const name of ['Family', 'Choir', 'Neighbours']) await ada.call('circles.create', { name })
   await open('/')
   await page.locator('#sidebar').getByRole('link', { name: 'Choir' }).waitFor()

@@ -50,6 +50,7 @@ it('imports a chat transcript shared to the web app, and offers a “codex resum
 
   await page.goto(`${origin}/settings/api`)
   await press('Add Codex')
+  await page.getByRole('alertdialog').getByText('Files and folders').click()
   await page.getByText('[mcp_servers.vivim]').waitFor()
   await checkAccessibility()
   await press('Add')

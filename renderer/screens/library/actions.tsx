@@ -26,6 +26,8 @@ export interface Actions {
   /** Handles a shortcut for the entry. Returns false for other keys. */
   press(key: string, entry: Entry): boolean
   openMenu(entry: Entry, button: HTMLElement): void
+  /** Whether the confirmation dialog is open. */
+  readonly isAsking: boolean
   /** The menu and confirmation dialog. */
   readonly element: ReactNode
 }
@@ -131,5 +133,5 @@ export function useActions(parts: {
       )}
     </>
   )
-  return { press, openMenu, element }
+  return { press, openMenu, isAsking: asked !== undefined, element }
 }

@@ -97,7 +97,8 @@ export function useOriginPage(): { readonly href: string; readonly name: string;
   const href = !origin ? '/' : origin.kind === 'search' ? '/search' : `/projects/${origin.id}`
   const go = useCallback(() => {
     const entry = origin?.entry
-    if (entry && window.navigation?.entries().some(({ key }) => key === entry)) return void window.navigation.traverseTo(entry)
+    const visited = window.navigation?.entries() ?? []
+    if (entry && visited.some(({ key }) => key === entry)) return void window.navigation?.traverseTo(entry)
     if (origin?.kind === 'search') setPendingQuery(origin.input.q)
     navigate(href)
   }, [origin, href, navigate])

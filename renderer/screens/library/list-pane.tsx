@@ -84,13 +84,13 @@ export function ListPane({ open, scroller, isPage, held, children }: ListPanePro
   useWindowKey('ArrowDown', toList, !open)
   useWindowKey('ArrowUp', toList, !open)
 
-  // When the focused row is removed, focus its neighbour.
+  // When the focused row is removed, focus its neighbour. A deleted row can go before its dialog does.
   // biome-ignore lint/correctness/useExhaustiveDependencies: after each change of the list.
   useEffect(() => {
     if (!left.current || document.activeElement !== document.body) return
     left.current = false
     handle.current?.enter()
-  }, [entries])
+  }, [entries, actions.isAsking])
 
   // Undefined outside selection mode. Bulk actions skip rows that the filters hide.
   const [selection, setSelection] = useState<ReadonlySet<ConversationId>>()
