@@ -14,9 +14,16 @@ export const MAX_CLOSE = 5
  */
 const MIN_COSINE = 0.83
 
+/** A search runs this for every conversation. Four products in each step nearly halve its time. */
 function dot(a: Int8Array, b: Int8Array): number {
+  const { length } = a
   let sum = 0
-  for (let at = 0; at < a.length; at++) sum = (sum + Math.imul(a[at]!, b[at]!)) | 0
+  let at = 0
+  for (; at + 3 < length; at += 4) {
+    sum = (sum + Math.imul(a[at]!, b[at]!) + Math.imul(a[at + 1]!, b[at + 1]!)) | 0
+    sum = (sum + Math.imul(a[at + 2]!, b[at + 2]!) + Math.imul(a[at + 3]!, b[at + 3]!)) | 0
+  }
+  for (; at < length; at++) sum = (sum + Math.imul(a[at]!, b[at]!)) | 0
   return sum
 }
 
