@@ -34,6 +34,7 @@ export interface ImporterData {
   /** Local paths, selected files in one folder, or a staged upload with its original name. */
   input: StartImport['input']
   answer: StartImport['answer']
+  sealsParts: boolean
 }
 export type ImporterNotification =
   | { news: 'format'; format: string }
@@ -102,6 +103,7 @@ async function run(data: ImporterData): Promise<RunReport> {
     searchSealer: sealers.search,
     random: systemRandom,
     collect,
+    sealsParts: data.sealsParts,
     readSpilled: (id) => readWholeBlob(blobs, account.did, id),
     spill: (bytes) =>
       files.store(

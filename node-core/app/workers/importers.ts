@@ -115,7 +115,9 @@ export function createImporters(
       lend(importer, async (keep): Promise<RunReport> => {
         importer.run = run
         const keys = exportKeys(account)
-        const running = importer.importer.run({ ...node, keys, import: id, input, answer })
+        // Compressed sessions are a fraction of the bytes to copy to the node, whose allocator would keep that memory.
+        const sealsParts = importer.isProcess && kindOf(input) === 'sessions'
+        const running = importer.importer.run({ ...node, keys, import: id, input, answer, sealsParts })
         eraseKeys(keys)
         const report = await running.finally(() => {
           isOver = true

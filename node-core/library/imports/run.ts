@@ -96,6 +96,7 @@ async function importSource(
     thread: intake.thread,
     storedIds: intake.storedIds,
     keepDeleted: intake.keepDeleted,
+    onLineOf: (file) => known?.onLineOf(file, format),
   })
   const now = clock.now()
   const files: ExportFile[] = []

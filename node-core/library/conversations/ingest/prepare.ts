@@ -93,6 +93,8 @@ export interface PrepareContext {
   random: RandomBytes
   /** Runs the garbage collector between the steps for a huge conversation. */
   collect?: ((only?: 'young') => void) | undefined
+  /** Compresses and encrypts all parts, instead of leaving that to the writer. */
+  sealsParts?: boolean | undefined
   /** Looks up a stored conversation by its keyed hash. */
   find(name: Uint8Array): Promise<ExistingConversation | undefined>
   /** Allocates a local id for a new conversation. */
@@ -216,7 +218,9 @@ export function buildPrepared(
   const parts = encodePartsAs(meta, delta, (value, total) => {
     // Buffers take little heap, so V8 would let the dead ones of many parts pile up.
     context.collect?.('young')
-    return total > SEAL_EARLY_BYTES ? sealChunk(account, chunkOf(value, context.random), keys.sealer) : value
+    return context.sealsParts || total > SEAL_EARLY_BYTES
+      ? sealChunk(account, chunkOf(value, context.random), keys.sealer)
+      : value
   })
   // The parts hold all that is still needed, and the callers would keep the rest alive.
   delta.messages.length = 0

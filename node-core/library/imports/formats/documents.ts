@@ -5,7 +5,7 @@ import { isVivimError } from '../../../contract/errors.ts'
 import { type ImportReason, importReason } from '../../../contract/library/import-reasons.ts'
 import { jsonElements, notJson } from '../reading/json.ts'
 import { lines } from '../reading/lines.ts'
-import type { ExportFile, ImportItem } from './format.ts'
+import type { ExportFile, ImportItem, OnLine } from './format.ts'
 
 /** A file's top-level JSON value, or one element of its top-level array. */
 export interface Document {
@@ -41,12 +41,13 @@ export async function* documents(
 export type JsonLine = { number: number; value: Json } | { number: number; error: ImportReason; text?: string; last?: true }
 
 /** Parses JSON Lines. Blank lines are skipped but count towards `number`. */
-export async function* jsonLines(file: ExportFile, signal: AbortSignal): AsyncIterable<JsonLine> {
+export async function* jsonLines(file: ExportFile, signal: AbortSignal, onLine?: OnLine): AsyncIterable<JsonLine> {
   let broken: { number: number; error: ImportReason; text?: string } | undefined
   for await (const line of lines(file, { signal })) {
     if (broken) yield broken
     broken = undefined
     const parsed = 'error' in line ? line : parsedLine(line.number, line.text)
+    if ('value' in parsed) onLine?.(parsed.number, parsed.value)
     if ('value' in parsed || 'error' in line) yield parsed
     else {
       const { rest, records } = trailingRecords(line.number, line.text)

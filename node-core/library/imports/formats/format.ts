@@ -1,6 +1,6 @@
 /** The interfaces of a source and its formats. Formats have no direct access to the file system, the store or the network. */
 
-import type { Conversation, JsonObject, Source } from '../../../contract/content.ts'
+import type { Conversation, Json, JsonObject, Source } from '../../../contract/content.ts'
 import type { ImportFault, ImportReason } from '../../../contract/library/import-reasons.ts'
 import type { UnknownShape } from '../../../contract/library/not-understood.ts'
 import type { SourceFacts } from '../../../contract/library/source-facts.ts'
@@ -35,6 +35,9 @@ export interface ExportFile {
   /** The whole file, refused with `import-too-large` above `limit` bytes. */
   bytes(limit: number, signal?: AbortSignal): Promise<Uint8Array>
 }
+
+/** Is given each line that is one JSON value. `number` counts from 1. */
+export type OnLine = (number: number, value: Json) => void
 
 /** All files of an export. Their names have been validated. */
 export interface ExportSource {
@@ -78,6 +81,8 @@ export interface ImportedAnnotations {
 }
 
 export interface FormatContext {
+  /** For `jsonLines` on a session's main file. It spares parsing the file again for its checkpoint. */
+  onLineOf?(file: ExportFile): OnLine | undefined
   signal: AbortSignal
   /** What the person said about a text whose speakers are unclear. */
   answer?: SpeakerAnswer | undefined

@@ -32,12 +32,16 @@ export async function hasOnlyGrown(file: SessionFile, { size, checksum }: Checkp
   return found === checksum
 }
 
-/** Moves a checkpoint to the end of the file. Returns nothing if the file ends inside a line. */
+/**
+ * Moves a checkpoint to the end of the file. Returns nothing if the file ends inside a line. `parsed` has the links that are known
+ * already, by line from 0.
+ */
 export async function advance(
   file: SessionFile,
   linksOf: ReturnType<SessionRules['lineLinks']>,
   signal: AbortSignal,
   from = nothingRead,
+  parsed: readonly LineLinks[] = [],
 ): Promise<{ checkpoint: Checkpoint; isIndependent: boolean } | undefined> {
   const earlier = new Uint32Array(new Uint8Array(Buffer.from(from.earlier, 'base64')).buffer)
   /** The keys of lines in the last turn that depend on earlier ones. */
@@ -50,8 +54,8 @@ export async function advance(
   let isIndependent = true
 
   function add(bytes: Uint8Array | undefined): void {
-    const value = bytes && obj(jsonOf(bytes))
-    const { has, needs, isStart, role, needsAll, affectsTurn } = value ? linksOf(value) : brokenLine
+    const value = !parsed[lines] && bytes && obj(jsonOf(bytes))
+    const { has, needs, isStart, role, needsAll, affectsTurn } = value ? linksOf(value) : (parsed[lines] ?? brokenLine)
     if (isStart) candidate = { start: offset, lines, keys: keys.length }
     if (role === 'prompt') prompted = candidate
     else if (role === 'answer') turn = prompted

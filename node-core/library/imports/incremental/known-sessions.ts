@@ -3,7 +3,8 @@ import { DAY } from '../../../contract/durations.ts'
 import { ignoreErrors } from '../../../contract/errors.ts'
 import { subjectIn, TITLE_WITHIN } from '../../conversations/index.ts'
 import { baseName } from '../formats/detect.ts'
-import type { ExportFile, Format, ImportItem, Links } from '../formats/format.ts'
+import { obj } from '../formats/fields.ts'
+import type { ExportFile, Format, ImportItem, LineLinks, Links, OnLine } from '../formats/format.ts'
 import { formats } from '../formats/index.ts'
 import { isSessionFile, type SessionFile } from '../reading/export-file.ts'
 import { activePath } from '../rules.ts'
@@ -50,6 +51,10 @@ export function knownSessions(deps: Deps, all: readonly ExportFile[]) {
   )
   const unsaved: SessionRecord[] = []
   const advanced = new Map<string, Checkpoint>()
+  /** The links of the file that was read last. */
+  let parsed: { path: string; format: Format; links: LineLinks[] } | undefined
+  const isGrowing = ({ size, version }: SessionFile): boolean =>
+    size >= CHECKPOINT.fromBytes && deps.now - version.modified < CHECKPOINT.ageMs
 
   /** The session whose main file this is, if none of its other files has changed. */
   async function find(file: SessionFile): Promise<Known | undefined> {
@@ -124,6 +129,19 @@ export function knownSessions(deps: Deps, all: readonly ExportFile[]) {
   return {
     save,
 
+    onLineOf(file: ExportFile, format: Format): OnLine | undefined {
+      parsed = undefined
+      if (!format.sessions || !isSessionFile(file) || !isGrowing(file) || advanced.has(file.local)) return undefined
+      const linksOfLine = format.sessions.lineLinks(false)
+      const links: LineLinks[] = []
+      parsed = { path: file.local, format, links }
+      return (number, value) => {
+        const line = obj(value)
+        // A first checkpoint has no earlier lines, so what a line needs does not matter.
+        if (line) links[number - 1] = { ...linksOfLine(line), needs: [] }
+      }
+    },
+
     /** Imports appended lines, and reports each session that is then current. Returns all files, with `readBy` set on theirs. */
     async skip(tally: Tally): Promise<ExportFile[]> {
       const readers = new Map<ExportFile, Format>()
@@ -156,13 +174,11 @@ export function knownSessions(deps: Deps, all: readonly ExportFile[]) {
         return at < 0 ? [] : { type, reason, file: at, place: ref.slice(files[at]?.path.length) }
       })
       // In a continued session, the first prompt decides how every later one is read.
-      const mayGrow =
-        file.size >= CHECKPOINT.fromBytes &&
-        deps.now - file.version.modified < CHECKPOINT.ageMs &&
-        !conversation.extra?.['continuedFrom']
+      const mayGrow = isGrowing(file) && !conversation.extra?.['continuedFrom']
+      const lines = parsed?.path === file.local && parsed.format === format ? parsed.links : []
       const checkpoint = mayGrow
         ? (advanced.get(file.local) ??
-          (await ifReadable(advance(file, format.sessions.lineLinks(files.length > 1), signal)))?.checkpoint)
+          (await ifReadable(advance(file, format.sessions.lineLinks(files.length > 1), signal, undefined, lines)))?.checkpoint)
         : undefined
       const links = await linksOf(files, format)
       const path = checkpoint ? activePath(conversation).filter(({ hidden }) => !hidden) : []

@@ -50,6 +50,7 @@ export interface IntakeDeps {
   readSpilled: PrepareContext['readSpilled']
   /** Runs the garbage collector. */
   collect?: PrepareContext['collect']
+  sealsParts?: PrepareContext['sealsParts']
 }
 
 /** Maximum number of batches in flight to the writer. */
@@ -78,6 +79,7 @@ export function createIntake(parts: IntakeDeps): Intake {
     keys,
     import: parts.import,
     spill: parts.spill,
+    sealsParts: parts.sealsParts,
     readSpilled: parts.readSpilled,
     random,
     find: (name) => findExisting(reader, account.id, keys, name),

@@ -156,7 +156,7 @@ async function* readLines(
   agent?: string,
 ): AsyncGenerator<ImportItem, ImportItem | undefined> {
   try {
-    for await (const line of jsonLines(file, context.signal)) {
+    for await (const line of jsonLines(file, context.signal, agent === undefined ? context.onLineOf?.(file) : undefined)) {
       if ('value' in line) await session.add(line.number, line.value, agent)
       else {
         // A killed session ends in a truncated line. Preserve its text.

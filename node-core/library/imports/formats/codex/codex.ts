@@ -176,7 +176,7 @@ async function* readFile(
       else await addObject(session, obj(element.value) ?? {})
     }
   } else {
-    for await (const line of jsonLines(file, context.signal)) {
+    for await (const line of jsonLines(file, context.signal, context.onLineOf?.(file))) {
       if ('value' in line) await session.add(line.number, line.value)
       else {
         // A killed session ends in a truncated line. Preserve its text.
