@@ -13,6 +13,15 @@ it('triggers garbage collection only when the process is idle and the heap has g
   expect(resting.next({ busy: 0.001, held: mebibytes(40) })).toBe(true)
 })
 
+it('collects once more after two idle minutes, when caches have expired', () => {
+  const resting = createIdleGcPolicy()
+  const idle = { busy: 0, held: mebibytes(60) }
+  resting.next(idle)
+  resting.collected(idle.held)
+  const seconds = Array.from({ length: 100 }, (_, at) => 5 * (at + 1))
+  expect(seconds.filter(() => resting.next(idle))).toEqual([130])
+})
+
 it('shrinks the heap by over 20 MiB when garbage collection runs after a million objects are released', () => {
   let garbage: unknown[] | undefined = Array.from({ length: 1_000_000 }, (_, n) => ({ n }))
   const before = process.memoryUsage().heapTotal

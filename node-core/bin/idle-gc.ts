@@ -2,6 +2,8 @@
  * Returns memory to the OS while the node is idle. V8 keeps its grown heap, so without this a node that has served one
  * window retains an extra 35 MiB until it exits.
  */
+import { getHeapStatistics } from 'node:v8'
+import { trimMalloc } from '../adapters/malloc-trim.ts'
 import { collect } from '../util/collect.ts'
 
 /** Sampling interval in milliseconds. */
@@ -10,6 +12,8 @@ const SAMPLE_INTERVAL_MS = 5000
 const IDLE_UTILIZATION = 0.02
 /** Minimum heap growth that triggers a collection, in bytes. */
 const MIN_GROWTH_BYTES = 8 * 2 ** 20
+/** The caches of assistants' reads and of searches expire within this many idle samples, without the heap growing. */
+const SAMPLES_UNTIL_EXPIRED = 26
 
 /** One sample of load and memory. */
 export interface LoadSample {
@@ -19,11 +23,17 @@ export interface LoadSample {
   readonly held: number
 }
 
-/** Decides per sample whether to collect: only when idle and the heap has grown since the last collection. */
+/** Decides per sample whether to collect: when idle and the heap has grown since the last collection, and once more some time later. */
 export function createIdleGcPolicy(): { next(look: LoadSample): boolean; collected(held: number): void } {
   let least = 0
+  let untilRepeat = 0
   return {
-    next: ({ busy, held }) => busy <= IDLE_UTILIZATION && held >= least + MIN_GROWTH_BYTES,
+    next({ busy, held }) {
+      if (busy > IDLE_UTILIZATION) return false
+      if (held < least + MIN_GROWTH_BYTES) return --untilRepeat === 0
+      untilRepeat = SAMPLES_UNTIL_EXPIRED
+      return true
+    },
     collected(held) {
       least = held
     },
@@ -45,7 +55,9 @@ export function collectWhileIdle(): Disposable {
   const resting = createIdleGcPolicy()
   const load = createLoadMeter()
   const timer = setInterval(() => {
-    if (resting.next({ busy: load(), held: process.memoryUsage().heapTotal })) resting.collected(collect())
+    if (!resting.next({ busy: load(), held: getHeapStatistics().total_heap_size })) return
+    resting.collected(collect())
+    void trimMalloc()
   }, SAMPLE_INTERVAL_MS).unref()
   return { [Symbol.dispose]: () => clearInterval(timer) }
 }

@@ -57,14 +57,14 @@ const computedModules = new Map([
 const inlineText = { name: 'inline-text', load: (id) => computedModules.get(id) }
 
 /**
- * Importing a built-in module as ESM evaluates all its getters. For these two, that loads a second HTTP client and the root
- * certificates, which take 2 MB. As CommonJS they load on use.
+ * Importing a built-in module as ESM evaluates all its getters. That loads a second HTTP client and the root
+ * certificates, which take 2 MB, and for `util` it delays each thin client by 5 ms. As CommonJS they load on use.
  * @type {import('vite').Plugin}
  */
 const lazyGetters = {
   name: 'lazy-getters',
   enforce: 'pre',
-  resolveId: (id) => (/^node:(http|tls)$/.test(id) ? `\0builtin-${id.slice(5)}.cjs` : undefined),
+  resolveId: (id) => (/^node:(http|tls|util)$/.test(id) ? `\0builtin-${id.slice(5)}.cjs` : undefined),
   load(id) {
     const name = /^\0builtin-(\w+)\.cjs$/.exec(id)?.[1]
     return name && `module.exports = process.getBuiltinModule('${name}')`
