@@ -144,12 +144,11 @@ export const libraryFeatures = featureList<LibraryCore>()
   })
   .add('assistant', {
     hosted: ['assistant.activity'],
-    async create(context, { library: { library, projects, handlers }, imports, sessions, scopes: { scopeOf }, dispatch, later }) {
+    async create(context, { library: { projects, handlers }, imports, sessions, scopes: { scopeOf }, dispatch, later }) {
       const { createAssistant } = await import('../assistants/tools/assistant.ts')
       return createAssistant(context, {
         tokens: { verify: async (...given) => (await later()).tokens.verify(...given) },
         connectors: { challengeAt: async (host) => (await later()).connectors.challengeAt(host) },
-        library,
         sessions,
         scopeOf,
         groupsOf: projects.index.groups,

@@ -87,6 +87,18 @@ describe('credentials', () => {
     ])
   })
 
+  it('are removed from a hit that was found before a later turn labelled them', async () => {
+    const session = claudeSession(home)
+    session.turn('Does the gannet login work?', 'The gannet accepts quince42tart now.')
+    await session.importInto(ada)
+    const found = async () => JSON.stringify((await tool('search', { query: 'gannet' })).items)
+    expect(await found()).toContain('quince42tart')
+    session.turn('Show the settings', 'Read.', bash('cat .env', 'DB_PASSWORD=quince42tart'))
+    await session.importInto(ada)
+    expect(await found()).toContain('accepts [redacted secret]')
+    expect(await found()).not.toContain('quince42tart')
+  })
+
   it('are removed from a list’s titles and answers', async () => {
     const { items } = await tool('list_conversations', {})
     expect(items).toMatchObject([{ conversation, ended: 'The cormorant accepts [redacted secret] now.' }])

@@ -11,7 +11,6 @@ import { isVivimError, toProblem, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import { decoded, type Handler } from '../../contract/method.ts'
 import { type Limits, readWithin, type ScopeOf } from '../../contract/scope.ts'
-import { type Library, openPath, scoped } from '../../library/conversations/index.ts'
 import { type Groups, isSession } from '../../library/projects/index.ts'
 import { entryLimit } from '../../util/lru-limit.ts'
 import { type Connectors, MCP_PATH } from '../connectors/index.ts'
@@ -27,7 +26,6 @@ import type { ConnectorSaves } from './writing-tools.ts'
 interface AssistantDeps {
   tokens: Pick<Tokens, 'verify'>
   connectors: Pick<Connectors, 'challengeAt'>
-  library: Library
   sessions: SessionReads
   groupsOf(account: number): Promise<Groups>
   detailOf: Handler<Detail['conversations.get']>
@@ -55,7 +53,7 @@ function conversationsReadIn({ conversation, items }: ToolResult): string[] {
 
 export function createAssistant(
   context: ContextWith<'clock' | 'config' | 'random' | 'storage'>,
-  { tokens, connectors, library, sessions, groupsOf, detailOf, scopeOf, catchUp, apiOf }: AssistantDeps,
+  { tokens, connectors, sessions, groupsOf, detailOf, scopeOf, catchUp, apiOf }: AssistantDeps,
 ): Assistant {
   const activity = createCache<AssistantActivity & { read?: string[] }>(context, {
     name: 'assistant.activity',
@@ -74,8 +72,7 @@ export function createAssistant(
   const depsOf = (account: Did, limits: Limits, grant: string | undefined): ToolDeps => ({
     connectorSaves: grant ? savesOf(account, grant) : undefined,
     call: apiOf(account, limits),
-    openPath: (conversation, through) =>
-      openPath(library, scoped(context.accountOf, { account, scope: scopeOf(account, limits) }), conversation, through),
+    groupsOf,
     sessions,
     caller: { account, scope: scopeOf(account, limits) },
     transcripts,

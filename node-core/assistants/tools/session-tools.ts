@@ -1,27 +1,21 @@
 /** A session's summary as the tools return it: its outcome, its turns, the fix of an error, and who wrote a line. */
-import type { Source } from '../../contract/content.ts'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import { type ConversationId, type MessageId, splitUnitId, type UnitId } from '../../contract/ids.ts'
 import { isAgentSession } from '../../contract/library/agent-sources.ts'
-import type { OpenPath, ScopedCall } from '../../library/conversations/index.ts'
-import { type AssistantFilter, type AssistantText, fromChecked, ownText } from '../../library/redaction/index.ts'
-import { isTrivial, type Sessions } from '../../library/sessions/index.ts'
+import type { ScopedCall } from '../../library/conversations/index.ts'
+import { type AssistantFilter, type AssistantText, assistantFilter, fromChecked, ownText } from '../../library/redaction/index.ts'
+import { isTrivial, type OpenSession, type Sessions } from '../../library/sessions/index.ts'
 import { bestFix, fixText } from '../../text/tools/shared-summary.ts'
 import type { ApiCall } from '../host.ts'
 import { dayOf } from './days.ts'
 import type { ToolResult } from './results.ts'
 
-export type SessionReads = Pick<Sessions, 'blame' | 'checked' | 'checkedNames' | 'factsOf' | 'knownFactsOf' | 'summaryOf'>
+export type SessionReads = Pick<Sessions, 'blame' | 'open'>
 interface Deps {
   call: ApiCall
   caller: ScopedCall
   sessions: SessionReads
-  openPath(conversation: ConversationId): Promise<OpenPath>
   now(): number
-}
-interface Listed {
-  id: ConversationId
-  source: Source
 }
 
 /** After reading sessions for this long, a list gives only the outcomes that are stored. */
@@ -38,32 +32,30 @@ const some = (names: readonly string[]): string =>
   )
 
 /** For one call of a tool. */
-export function createSessionTools({ call, caller, sessions, openPath, now }: Deps, filter: AssistantFilter) {
+export function createSessionTools({ call, caller, sessions, now }: Deps, filter: AssistantFilter) {
   let readingMs = 0
   const excerpts = (texts: readonly string[], id: ConversationId) =>
-    filter.excerpts(texts, async () => (await openPath(id)).messages())
+    filter.excerpts(texts, async () => (await sessions.open(caller, id)).excerptSource())
 
   /** Passes the texts of all rows through the filter at once. An empty one is left out. */
-  async function filtered<Key extends string>(id: ConversationId, rows: readonly Record<Key, string>[]) {
-    const texts = (
-      await excerpts(
-        rows.flatMap((row) => Object.values<string>(row)),
-        id,
-      )
-    ).values()
+  async function filtered<Key extends string>(session: OpenSession, rows: readonly Record<Key, string>[]) {
+    const given = rows.flatMap((row) => Object.values<string>(row))
+    const texts = (await filter.excerpts(given, session.excerptSource)).values()
     const checked = (key: string): [string, AssistantText | undefined] => [key, texts.next().value || undefined]
     return rows.map((row) => Object.fromEntries(Object.keys(row).map(checked)) as Record<Key, AssistantText | undefined>)
   }
 
-  async function outcomeOf({ id, source }: Listed): Promise<ToolResult> {
+  async function outcomeOf(session: OpenSession): Promise<ToolResult> {
     const started = now()
-    const read = readingMs < READING_MS ? sessions.factsOf : sessions.knownFactsOf
-    const facts = isAgentSession(source) && (await read(caller, id).catch(ignoreErrors('not-found')))
+    const read = readingMs < READING_MS ? session.facts : session.knownFacts
+    const facts = isAgentSession(session.shown.source) && (await read().catch(ignoreErrors('not-found')))
     readingMs += now() - started
     if (!facts) return {}
     const trivial = isTrivial(facts) || facts.isSubagent
     const lines = [facts.outcome.join(' | '), facts.branch ?? '', facts.failing ?? '']
-    const [outcome, branch, failing] = (await sessions.checked(caller, id, lines)).map((line) => line || undefined)
+    // The result is stored for all assistants, so this one's `showSecrets` does not apply.
+    const checked = await session.checked(lines, () => assistantFilter({}).excerpts(lines, session.excerptSource))
+    const [outcome, branch, failing] = checked.map((line) => line || undefined)
     const flags = { unfinished: facts.unfinished || undefined, mayQuoteOthers: facts.mayQuoteOthers || undefined }
     return { outcome, branch, failing, ...flags, trivial: trivial || undefined }
   }
@@ -81,20 +73,20 @@ export function createSessionTools({ call, caller, sessions, openPath, now }: De
     outcomeOf,
 
     /** The fix of the error that `query` quotes, or else of the one in `message`. */
-    async fixAt({ id, source }: Listed, message: MessageId | undefined, query: string) {
-      const summary = isAgentSession(source) && (await sessions.summaryOf(caller, id).catch(ignoreErrors('not-found')))
+    async fixAt(session: OpenSession, message: MessageId | undefined, query: string) {
+      const summary = isAgentSession(session.shown.source) && (await session.summary().catch(ignoreErrors('not-found')))
       if (!summary) return undefined
       const here = summary.fixes.findLast(({ unit }) => splitUnitId(unit).message === message)
       const found = here ?? bestFix(summary.fixes, query, ({ error }) => error)
       if (!found) return undefined
-      const [{ error, fix } = {}] = await filtered(id, [{ error: found.error, fix: fixText(found) }])
+      const [{ error, fix } = {}] = await filtered(session, [{ error: found.error, fix: fixText(found) }])
       // The query must not match by a word that the filter has removed.
       if (!fix || (!here && !bestFix([error ?? ''], query, String))) return undefined
       return { fix: fromChecked(fix, (text) => text.slice(0, FIX_CHARACTERS).toWellFormed()), fixUnit: found.fix }
     },
 
-    async overviewOf(listed: Listed, start: UnitId | undefined, cursor: string | undefined): Promise<ToolResult> {
-      const { turns, pullRequest } = await sessions.summaryOf(caller, listed.id)
+    async overviewOf(session: OpenSession, start: UnitId | undefined, cursor: string | undefined): Promise<ToolResult> {
+      const { turns, pullRequest } = await session.summary()
       const first = cursor ? Number.parseInt(cursor, 10) : start ? turns.findIndex(({ unit }) => unit === start) : 0
       if (first < 0) throw new VivimError('not-found', 'With overview, start must be the unit of a turn.')
       const page = turns.slice(first, first + TURNS_PER_PAGE)
@@ -104,10 +96,10 @@ export function createSessionTools({ call, caller, sessions, openPath, now }: De
         files: some(files),
         commits: some(commits.map(({ hash, subject }) => `${hash.slice(0, 7)} ${subject}`)),
       }))
-      const texts = await filtered(listed.id, rows)
+      const texts = await filtered(session, rows)
       const end = first + page.length
       return {
-        ...(await outcomeOf(listed)),
+        ...(await outcomeOf(session)),
         pullRequest: pullRequest ? (await filter.texts([pullRequest]))[0] : undefined,
         turns: turns.length,
         items: page.map(({ unit, answer, unfinished }, at) => ({
@@ -123,7 +115,7 @@ export function createSessionTools({ call, caller, sessions, openPath, now }: De
     async blame(
       project: string | undefined,
       request: { path: string; text: string },
-      describe: (conversation: ConversationId) => Promise<ToolResult>,
+      describe: (session: OpenSession) => Promise<ToolResult>,
     ): Promise<ToolResult> {
       const readable = { texts: filter.texts, excerpts }
       const found = await sessions.blame(caller, project ?? (await projectAt(request.path)), request, readable)
@@ -132,10 +124,11 @@ export function createSessionTools({ call, caller, sessions, openPath, now }: De
         0,
         BLAMED_TURNS,
       )) {
-        const [texts] = await filtered(conversation, [{ asked: prompt, explanation, ended, path }])
+        const session = await sessions.open(caller, conversation)
+        const [texts] = await filtered(session, [{ asked: prompt, explanation, ended, path }])
         const link = ownText`vivim://open/${conversation}/${unit}`
         const date = time ? { date: dayOf(time) } : {}
-        items.push({ ...(await describe(conversation)), ...date, ...texts, lines: lines.length, turn, unit, link })
+        items.push({ ...(await describe(session)), ...date, ...texts, lines: lines.length, turn, unit, link })
       }
       const why =
         found.unknown.length > 0

@@ -3,8 +3,10 @@
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { ConversationId, MessageId, UnitId } from '../../contract/ids.ts'
 import { lastMessageOf } from '../../contract/library/last-message.ts'
-import type { OpenPath, ScopedCall } from '../../library/conversations/index.ts'
+import { type ScopedCall, summaryOf } from '../../library/conversations/index.ts'
+import type { Groups } from '../../library/projects/index.ts'
 import { assistantFilter, ownText } from '../../library/redaction/index.ts'
+import type { OpenSession } from '../../library/sessions/index.ts'
 import { projectsMark, withoutRecalled } from '../../text/recalled.ts'
 import type { ApiCall } from '../host.ts'
 import type { CircleAccess } from './circles.ts'
@@ -17,10 +19,10 @@ import type { ToolInput } from './tool-definitions.ts'
 import { shortened, type TranscriptCache, transcriptOf } from './transcript.ts'
 import { type ConnectorSaves, createWritingTools } from './writing-tools.ts'
 
-/** `call`, `caller` and `openPath` have the assistant's scope. */
+/** `call` and `caller` have the assistant's scope. */
 export interface ToolDeps {
   call: ApiCall
-  openPath(conversation: ConversationId, through?: MessageId): Promise<OpenPath>
+  groupsOf(account: number): Promise<Groups>
   sessions: SessionReads
   caller: ScopedCall
   transcripts: TranscriptCache
@@ -55,26 +57,33 @@ function fitted(page: ToolResult & { items: ToolResult[] }): ToolResult {
 }
 
 export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: string | undefined }): Tools {
-  const { call, openPath, transcripts, now } = deps
+  const { call, groupsOf, transcripts, now } = deps
   const filter = assistantFilter(access)
   const sessions = createSessionTools(deps, filter)
   const closed = access.reads === 'sessions' ? WEB_CHATS_CLOSED : undefined
 
-  /** `forBrief` stores the checked names, so that a new node's first brief need not load the filter's rules. Error: `not-found`. */
-  async function describe(conversation: ConversationId, forBrief = false) {
-    const found = await call('conversations.get', { conversation })
-    const opening = async () => (await openPath(conversation)).messages(0, TITLE_MESSAGES)
+  const open = (conversation: ConversationId): Promise<OpenSession> => deps.sessions.open(deps.caller, conversation)
+
+  /** `forBrief` stores the checked names, so that a new node's first brief need not load the filter's rules. */
+  async function describe(session: OpenSession, forBrief = false) {
+    const { shown } = session
+    const found = {
+      ...summaryOf(shown, []),
+      ...(await groupsOf(shown.account.id)).of(shown.row.id),
+      extra: await session.extra(),
+    }
+    const opening = async () => (await session.path()).messages(0, TITLE_MESSAGES)
     const [given, name] = [found.title ?? '', found.projectName ?? found.project ?? '']
     const check = async () => [
       ...(given ? await filter.excerpts([given], opening) : [ownText``]),
       ...(name ? await filter.texts([name]) : [ownText``]),
     ]
     const isKept = forBrief && !access.showSecrets
-    const names = await (isKept ? deps.sessions.checkedNames(deps.caller, conversation, [given, name], check) : check())
+    const names = await (isKept ? session.checked([`\0title ${given}`, `\0project ${name}`], check) : check())
     const [title, project] = [names[0] || null, names[1] || undefined]
     const time = lastMessageOf(found)
     return {
-      conversation,
+      conversation: shown.id,
       title,
       source: found.source,
       project,
@@ -111,13 +120,13 @@ export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: st
   }
 
   /** A snippet, and the start of the last answer in the turn of `message` or else in the conversation. */
-  async function excerptsOf(conversation: ConversationId, message: MessageId | undefined, snippet = '') {
-    const path = await openPath(conversation, message)
+  async function excerptsOf(session: OpenSession, message: MessageId | undefined, snippet = '') {
+    const path = await session.path(message)
     const [answer] = withoutRecalled([{ type: 'text', text: (await path.lastAnswer(message)) ?? '' }])
     const [whole = ''] = await filter.texts([answer?.text ?? ''])
     // The filter would not recognise the short start of a password.
     const start = shortened(whole, ENDED_CHARACTERS).replace(/ \S{1,15}…$/, '…')
-    const [text, ended] = await filter.excerpts([snippet, start], path.messages)
+    const [text, ended] = await filter.excerpts([snippet, start], () => session.excerptSource(message))
     return { text, ended: ended && !shortened(text ?? '', Infinity).includes(ended) ? ended : undefined }
   }
 
@@ -145,15 +154,16 @@ export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: st
       })
       const items: ToolResult[] = []
       for (const { conversation, kind, message, unit, role, time, snippet, nearest, meaning, corrected: typos } of page.items) {
-        const about = conversation ? await describe(conversation.id).catch(ignoreErrors('not-found')) : {}
-        if (!about) continue
-        const excerpts = conversation
-          ? await excerptsOf(conversation.id, message, snippet.text)
+        const session = conversation && (await open(conversation.id).catch(ignoreErrors('not-found')))
+        const about = session && (await describe(session).catch(ignoreErrors('not-found')))
+        if (conversation && !about) continue
+        const excerpts = session
+          ? await excerptsOf(session, message, snippet.text)
           : { text: (await filter.texts([snippet.text]))[0] }
         const link = conversation ? ownText`vivim://open/${conversation.id}${unit ? ownText`/${unit}` : ''}` : undefined
         const corrected = typos && (await Promise.all(typos.map(correctionOf)))
-        const { outcome } = conversation && !within ? await sessions.outcomeOf(conversation) : {}
-        const fix = conversation && (await sessions.fixAt(conversation, message, query))
+        const { outcome } = session && !within ? await sessions.outcomeOf(session) : {}
+        const fix = session && (await sessions.fixAt(session, message, query))
         const solved = fix && items.filter((item) => item['fix']).length >= FIXES_PER_PAGE ? { fixUnit: fix.fixUnit } : fix
         const date = time ? { date: dayOf(time) } : {}
         items.push({ ...about, kind, unit, role, ...date, ...excerpts, outcome, ...solved, link, nearest, meaning, corrected })
@@ -168,21 +178,23 @@ export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: st
       const page = await call('conversations.list', { ...(await filtersOf(given)), limit: limit ?? 10, cursor })
       const items: ToolResult[] = []
       for (const listed of page.items) {
-        const about = await describe(listed.id, outcomesOnly).catch(ignoreErrors('not-found'))
-        if (!about) continue
-        const ended = titlesOnly || outcomesOnly ? undefined : (await excerptsOf(listed.id, undefined)).ended
-        items.push({ ...about, ...(!titlesOnly && (await sessions.outcomeOf(listed))), ended })
+        const session = await open(listed.id).catch(ignoreErrors('not-found'))
+        const about = session && (await describe(session, outcomesOnly).catch(ignoreErrors('not-found')))
+        if (!session || !about) continue
+        const ended = titlesOnly || outcomesOnly ? undefined : (await excerptsOf(session, undefined)).ended
+        items.push({ ...about, ...(!titlesOnly && (await sessions.outcomeOf(session))), ended })
       }
       const result = { today: dayOf(now()), closed, items, next: page.next }
       return limit ? result : fitted(result)
     },
 
     async read_conversation({ conversation, start, cursor, overview, talkOnly, hidden }) {
-      const about = await describe(conversation)
-      if (overview) return { ...about, ...(await sessions.overviewOf({ id: conversation, source: about.source }, start, cursor)) }
+      const session = await open(conversation)
+      const about = await describe(session)
+      if (overview) return { ...about, ...(await sessions.overviewOf(session, start, cursor)) }
       // A cursor is a unit's index, a character offset into that unit, and the branch.
       const [at, offset = 0, leaf] = cursor?.split('.') ?? []
-      const path = await openPath(conversation, (leaf as MessageId | undefined) ?? (start && messageOf(start)))
+      const path = await session.path((leaf as MessageId | undefined) ?? (start && messageOf(start)))
       const key = `${path.key}/${!access.showSecrets}`
       const units = transcripts.get(key) ?? (await transcriptOf(await path.messages(), filter))
       transcripts.set(key, units)

@@ -29,7 +29,7 @@ type Held = Awaited<ReturnType<typeof visibleExtent>>
 type Row = Versioned & Partial<Parts> & { revision?: string; held?: Held }
 
 export interface FactsCache {
-  of<Part extends 'facts' | 'turns'>(shown: VisibleConversation, part: Part): Promise<Parts[Part]>
+  of<Part extends 'facts' | 'turns'>(shown: VisibleConversation, part: Part, from?: Library): Promise<Parts[Part]>
   /** Undefined for those that have not been read since they changed. */
   known<Part extends keyof Parts>(account: Did, rows: readonly Versioned[], part: Part): Promise<(Parts[Part] | undefined)[]>
   keepChecked(shown: VisibleConversation, checked: Parts['checked']): Promise<void>
@@ -106,15 +106,8 @@ export function createFactsCache(context: ContextWith<'clock' | 'scheduler' | 's
   }
 
   async function keep({ account, row: { id, version } }: VisibleConversation, made: Partial<Parts>, held?: Held): Promise<void> {
-    for (const part of parts)
-      if (made[part])
-        await cache.put(account.did, keyOf(id, part), {
-          id,
-          version,
-          revision: REVISION,
-          ...(held && { held }),
-          [part]: made[part],
-        })
+    const row = { id, version, revision: REVISION, ...(held && { held }) }
+    await Promise.all(parts.map((part) => made[part] && cache.put(account.did, keyOf(id, part), { ...row, [part]: made[part] })))
     if (held) extents.set(account.id, (extents.get(account.id) ?? new Map()).set(stampOf({ id, version }), { id, held }))
     // It may have been deleted while it was read.
     const sql = 'SELECT id FROM conversation WHERE account = ? AND id = ? AND version = ? AND state = ?'
@@ -125,14 +118,14 @@ export function createFactsCache(context: ContextWith<'clock' | 'scheduler' | 's
     known,
     sweep,
     keepChecked: (shown, checked) => keep(shown, { checked }),
-    of: (shown, part) =>
+    of: (shown, part, from = library) =>
       inTurn(`${shown.account.id}/${shown.row.id}`, async () => {
         const { account, row } = shown
         const [stored] = await known(account.did, [row], part)
         if (stored) return stored
         const held = await heldBy(account.id, row.id)
         const earlier = await cache.get(account.did, keyOf(row.id, 'turns'))
-        const made = await readFacts(library, shown, earlier?.revision === REVISION ? earlier.turns : undefined)
+        const made = await readFacts(from, shown, earlier?.revision === REVISION ? earlier.turns : undefined)
         await keep(shown, made, held)
         return made[part] as never
       }),

@@ -56,6 +56,10 @@ export const summaryFrom = ({ turns }: SessionTurns, folder: string | undefined)
     folder,
   )
 
+/** A large message may not have arrived from another device yet. */
+export const isComplete = (messages: readonly Pick<TurnMessage, 'parts'>[]): boolean =>
+  !messages.some(({ parts }) => parts.some((part) => part.type === 'unknown' && part.kind === 'awaited'))
+
 function durationOf(times: number[]): number {
   times.sort((a, b) => a - b)
   const gaps = times.map((time, at) => time - (times[at - 1] ?? time))
@@ -110,9 +114,7 @@ export async function readFacts(
     for (const message of messages) reader.add({ ...message, id: message.key, parent: null })
     const asking = tree.index.entry(tree.index.find(own[0]?.parent ?? ''))
     const record = await readTurn(messages, await load(asking ? [asking] : []))
-    // A large message may not have arrived from another device yet.
-    const isComplete = !messages.some(({ parts }) => parts.some((part) => part.type === 'unknown' && part.kind === 'awaited'))
-    turns.push({ ...record, stamp: isComplete ? stamp : '', isActive, usage: reader.usage, threads })
+    turns.push({ ...record, stamp: isComplete(messages) ? stamp : '', isActive, usage: reader.usage, threads })
   }
 
   const folder = shown.head.registers.project?.[0]?.id

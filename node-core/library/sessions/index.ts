@@ -1,5 +1,6 @@
 /** The interface of sessions' summaries for other features. */
 export { isTrivial } from './facts.ts'
+export type { OpenSession } from './open-session.ts'
 export { pathInProject } from './paths.ts'
 export type { FindSession, SessionSource, SessionState } from './session-source.ts'
 export type { Sessions } from './sessions.ts'

@@ -11,7 +11,6 @@ import { mapInSteps } from '../../util/in-steps.ts'
 import {
   type Library,
   matchingIdsQuery,
-  openPath,
   type ScopedAccount,
   type ScopedCall,
   type StoredRow,
@@ -19,17 +18,15 @@ import {
   type VisibleConversation,
 } from '../conversations/index.ts'
 import { findProject, type Groups } from '../projects/index.ts'
-import { type AssistantText, assistantFilter } from '../redaction/index.ts'
 import { type BlameRequest, createBlame, type Readable } from './blame.ts'
 import { type SessionFacts, summaryFrom } from './facts.ts'
 import { createFactsCache } from './facts-cache.ts'
+import { createSessionOpener, type OpenSession } from './open-session.ts'
 import { latestCommits, mostChangedFiles } from './project-work.ts'
 import { resumeCommand } from './resume.ts'
 import type { FindSession } from './session-source.ts'
 import type { Summary } from './summary.ts'
 import { tokensOf } from './usage.ts'
-
-type Check = () => Promise<AssistantText[]>
 
 interface SessionsDeps {
   library: Library
@@ -39,13 +36,8 @@ interface SessionsDeps {
 export interface Sessions extends Feature<typeof sessions> {
   /** Error: `not-found`. */
   factsOf(call: ScopedCall, conversation: ConversationId): Promise<SessionFacts>
-  /** Undefined if they would have to be read first. */
-  knownFactsOf(call: ScopedCall, conversation: ConversationId): Promise<SessionFacts | undefined>
-  summaryOf(call: ScopedCall, conversation: ConversationId): Promise<Summary>
-  /** Passes the lines of a session's outcome through the assistant's filter, and keeps the result until the session changes. */
-  checked(call: ScopedCall, conversation: ConversationId, lines: readonly string[]): Promise<AssistantText[]>
-  /** Like `checked`, for the title and the project's name. `check` is the caller's use of the filter. */
-  checkedNames(call: ScopedCall, conversation: ConversationId, names: readonly string[], check: Check): Promise<AssistantText[]>
+  /** Error: `not-found`. */
+  open(call: ScopedCall, conversation: ConversationId): Promise<OpenSession>
   /** Without a project, it looks in all. */
   blame(call: ScopedCall, project: string | undefined, request: BlameRequest, readable?: Readable): Promise<Blame>
 }
@@ -68,6 +60,7 @@ export function createSessions(
 ): Sessions {
   const { clock, accountOf } = context
   const cache = createFactsCache(context, library)
+  const opener = createSessionOpener(library, cache)
   const find = (call: ScopedCall, id: ConversationId) => library.find(scoped(accountOf, call), id)
   const factsOf: Sessions['factsOf'] = async (call, id) => cache.of(await find(call, id), 'facts')
 
@@ -75,28 +68,6 @@ export function createSessions(
     const shown = await find(call, id)
     return summaryFrom(await cache.of(shown, 'turns'), shown.head.registers.project?.[0]?.id)
   }
-
-  /** The stored texts of `keys`, or else those of `check`, which are then stored. */
-  async function keptOr(call: ScopedCall, id: ConversationId, keys: readonly string[], check: Check): Promise<AssistantText[]> {
-    const shown = await find(call, id)
-    const [known] = await cache.known(call.account, [shown.row], 'checked')
-    const kept = keys.flatMap((key) => known?.get(key) ?? [])
-    if (kept.length === keys.length) return kept
-    const made = await check()
-    await cache.keepChecked(shown, new Map([...(known ?? []), ...made.map((text, at) => [keys[at] ?? '', text] as const)]))
-    return made
-  }
-  const checked: Sessions['checked'] = (call, id, lines) =>
-    keptOr(call, id, lines, () =>
-      assistantFilter({}).excerpts(lines, async () => (await openPath(library, scoped(accountOf, call), id)).messages()),
-    )
-  const checkedNames: Sessions['checkedNames'] = (call, id, names, check) =>
-    keptOr(
-      call,
-      id,
-      names.map((name, at) => `\0${at}${name}`),
-      check,
-    )
 
   /** Newest first. */
   async function rowsOf(account: ScopedAccount, project: string | undefined): Promise<Row[]> {
@@ -161,12 +132,11 @@ export function createSessions(
 
   return {
     factsOf,
-    knownFactsOf: async (call, id) => (await cache.known(call.account, [(await find(call, id)).row], 'facts'))[0],
-    summaryOf,
-    checked,
-    checkedNames,
+    open: async (call, id) => opener.open(await find(call, id)),
     blame,
     openAccount: cache.sweep,
+    closeAccount: opener.release,
+    stop: opener.release,
     handlers: {
       async 'conversations.summary'({ conversation }, call) {
         const { turns, ...summary } = await summaryOf(call, conversation)

@@ -38,9 +38,13 @@ export function sealChunk(account: number, chunk: Uint8Array, sealer: Sealer, di
   return { digest, size: chunk.length, sealed: sealer.seal(associatedData(account, digest), pack(chunk)) }
 }
 
+/** For reading content. The encryption already ties a chunk to the digest that it was stored with. Error: `seal-broken`. */
+export const decryptChunk = (account: number, digest: Uint8Array, sealed: Uint8Array, sealer: Sealer): Uint8Array =>
+  unpack(sealer.open(associatedData(account, digest), sealed))
+
 /** Decrypts a chunk and verifies its digest. Errors: `seal-broken`, `event-chunks`. */
 export function openChunk(account: number, digest: Uint8Array, sealed: Uint8Array, sealer: Sealer): Uint8Array {
-  const chunk = unpack(sealer.open(associatedData(account, digest), sealed))
+  const chunk = decryptChunk(account, digest, sealed, sealer)
   if (Buffer.compare(digestOf(chunk), digest) !== 0) throw new VivimError('event-chunks')
   return chunk
 }

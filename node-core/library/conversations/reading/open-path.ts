@@ -7,7 +7,7 @@ import { hexOf } from '../../../util/bytes.ts'
 import type { ScopedAccount } from '../reading/scoped.ts'
 import { atMessage, leafOf } from './pages.ts'
 import { pathOf } from './paths.ts'
-import type { Library } from './read.ts'
+import type { Library, VisibleConversation } from './read.ts'
 import { idOfEntry } from './views.ts'
 
 export interface PathMessage extends Pick<Message, 'role' | 'parts'> {
@@ -39,7 +39,13 @@ export async function openPath(
   conversation: ConversationId,
   through?: MessageId,
 ): Promise<OpenPath> {
-  const tree = await library.indexed(await library.find(account, conversation))
+  return await pathIn(library, await library.find(account, conversation), through)
+}
+
+/** `openPath` for a conversation that has been found. */
+export async function pathIn(library: Library, shown: VisibleConversation, through?: MessageId): Promise<OpenPath> {
+  const { account, id: conversation } = shown
+  const tree = await library.indexed(shown)
   const path = pathOf(tree, through && hexOf(splitMessageId(through).message))
   const leaf = leafOf(conversation, path)
 

@@ -5,7 +5,7 @@ import type { Message } from '../../../contract/content.ts'
 import { ignoreErrors, VivimError } from '../../../contract/errors.ts'
 import { type ConversationId, type Did, fromBase32, toBase32 } from '../../../contract/ids.ts'
 import { isOpen } from '../../../contract/scope.ts'
-import { decodeChunk, openChunk } from '../../../log/encoding/chunk.ts'
+import { decryptChunk } from '../../../log/encoding/chunk.ts'
 import { decode } from '../../../log/encoding/dag-cbor-read.ts'
 import type { KeysOf } from '../../../ports/sealer.ts'
 import type { Reader } from '../../../ports/storage.ts'
@@ -14,7 +14,6 @@ import { createFacetIndex, type FacetIndex } from '../facets/facet-index.ts'
 import type { GroupingOf } from '../facets/grouping.ts'
 import type { Spilled } from '../ingest/encode.ts'
 import type { ScopedAccount } from '../reading/scoped.ts'
-import { storedContributionOf } from '../store/content.ts'
 import { findRow, headOf, rowAt, type StoredRow, sourceOf } from '../store/load.ts'
 import { conversationHash, openTree, openTreeRecords } from '../store/rows.ts'
 import { states } from '../store/tables.ts'
@@ -135,7 +134,7 @@ export function createLibrary({ reader, keysOf, readBlob, cacheBytes, grouping }
 
   function openContribution(account: number, key: string, { digest, sealed }: ChunkRow): StoredMessages | undefined {
     if (!sealed) return undefined
-    const messages = new StoredMessages(openChunk(account, digest, sealed, keysOf(account).sealer))
+    const messages = new StoredMessages(decryptChunk(account, digest, sealed, keysOf(account).sealer))
     chunks.set(key, messages, { size: 500 + messages.chunk.length })
     return messages
   }
@@ -293,7 +292,7 @@ export function createLibrary({ reader, keysOf, readBlob, cacheBytes, grouping }
     async extra({ account, row, head }) {
       const register = head.registers.extra
       const stored = register && (await contribution(account.id, row.id, register[1]))
-      const extra = stored && storedContributionOf(decodeChunk(stored.chunk)).extra
+      const extra = stored?.extra()
       if (typeof extra?.spilled !== 'string') return extra
       const bytes = await readBlob(account.did, extra.spilled).catch(ignoreErrors('blob-not-found'))
       return bytes && decode(bytes)

@@ -1,5 +1,6 @@
 // biome-ignore-all lint/style/noNonNullAssertion: a hot loop over bytes that were validated when they were stored
 /** Decodes single messages from a contribution chunk. A search hit or a page needs only a few of a chunk's messages. */
+import type { JsonObject } from '../../../contract/content.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import { decode } from '../../../log/encoding/dag-cbor-read.ts'
 import type { StoredMessage } from '../ingest/encode.ts'
@@ -41,6 +42,7 @@ export class StoredMessages {
   readonly chunk: Uint8Array
   readonly #cursor: Cursor
   readonly #count: number
+  readonly #extra: Uint8Array | undefined
   /** Offsets of the messages passed so far, and of the next one. */
   readonly #starts: number[]
 
@@ -55,13 +57,20 @@ export class StoredMessages {
       if (fields === 0) throw new VivimError('event-schema', 'library.conversations-imported')
       const from = cursor.at
       cursor.skip(1)
-      if (decode(chunk.subarray(from, cursor.at)) === 'messages') break
+      const [name, start] = [decode(chunk.subarray(from, cursor.at)), cursor.at]
+      if (name === 'messages') break
       cursor.skip(1)
+      if (name === 'extra') this.#extra = chunk.subarray(start, cursor.at)
     }
     this.chunk = chunk
     this.#cursor = cursor
     this.#count = cursor.head()
     this.#starts = [cursor.at]
+  }
+
+  /** The conversation's metadata. DAG-CBOR puts shorter keys first, so it precedes the messages. */
+  extra(): JsonObject | undefined {
+    return this.#extra && decode<JsonObject>(this.#extra)
   }
 
   at(index: number): StoredMessage | undefined {
