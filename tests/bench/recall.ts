@@ -73,14 +73,18 @@ for (let round = 0; round < rounds; round++) await measure('laterBriefMs', brief
 
 const { items } = await call('conversations.list', { limit: 200 })
 const words = new Set(items.flatMap(({ title }) => title?.match(/\b[a-z]{6,}\b/g) ?? []))
-for (const [at, query] of [...words].slice(0, QUERIES).entries()) {
+const queries = [...words].slice(0, QUERIES)
+const mcpSearch = (query: string) => call('assistant.call', { name: 'bench', tool: 'search', input: { query } })
+for (const [at, query] of queries.entries()) {
   const pair = [
-    () => measure('mcpSearchMs', () => call('assistant.call', { name: 'bench', tool: 'search', input: { query } })),
+    () => measure('mcpSearchMs', () => mcpSearch(query)),
     () => measure('apiSearchMs', () => call('search.find', { q: query, prefix: false, nearest: true, limit: 5 })),
   ]
   // The second of a pair finds the caches warm, so they take turns.
   for (const search of at % 2 ? pair : pair.toReversed()) await search()
 }
+// A session is summarized when it is first a hit. These searches show the cost without that.
+for (const query of queries) await measure('repeatedMcpSearchMs', () => mcpSearch(query))
 
 for (let round = 0; round < rounds; round++) {
   await stopBackground(machine.data)

@@ -99,6 +99,13 @@ describe('credentials', () => {
     expect(await found()).not.toContain('quince42tart')
   })
 
+  it('are removed from a list that an assistant who may see them has just read', async () => {
+    await stored((session) => session.turn(`Set DB_PASSWORD=${password} for the heron`, 'Done.'))
+    const input = { outcomesOnly: true, limit: 20 }
+    expect(leaked(await tool('list_conversations', input, { showSecrets: true }))).toContain(password)
+    expect(leaked(await tool('list_conversations', input))).toEqual([])
+  })
+
   it('are removed from a list’s titles and answers', async () => {
     const { items } = await tool('list_conversations', {})
     expect(items).toMatchObject([{ conversation, ended: 'The cormorant accepts [redacted secret] now.' }])

@@ -63,6 +63,11 @@ export function createAssistant(
   })
 
   const transcripts = createTranscriptCache()
+  const briefItems = new LRUCache<string, ToolResult>(entryLimit(500))
+  function release(): void {
+    transcripts.clear()
+    briefItems.clear()
+  }
   const recentSaves = new LRUCache<string, true>(entryLimit(1000))
   const savesOf = (account: Did, grant: string): ConnectorSaves => ({
     add: (conversation) => void recentSaves.set(`${grant}/${conversation}`, true),
@@ -76,6 +81,7 @@ export function createAssistant(
     sessions,
     caller: { account, scope: scopeOf(account, limits) },
     transcripts,
+    briefItems,
     now: () => context.clock.now(),
   })
 
@@ -133,8 +139,8 @@ export function createAssistant(
     run,
     apiOf,
     catchUp,
-    closeAccount: () => transcripts.clear(),
-    stop: () => transcripts.clear(),
+    closeAccount: release,
+    stop: release,
     handlers: {
       'assistant.call': ({ tool, input, ...access }, { account }) => run(account, access, tool, input),
       async 'assistant.activity'(page, { account }) {

@@ -1,5 +1,6 @@
 /** The MCP tools for the user's own library. They read within the assistant's scope, and answer through its filter. */
 
+import type { LRUCache } from 'lru-cache'
 import { ignoreErrors, VivimError } from '../../contract/errors.ts'
 import type { ConversationId, MessageId, UnitId } from '../../contract/ids.ts'
 import { lastMessageOf } from '../../contract/library/last-message.ts'
@@ -26,6 +27,8 @@ export interface ToolDeps {
   sessions: SessionReads
   caller: ScopedCall
   transcripts: TranscriptCache
+  /** Every brief lists nearly the same sessions, while an agent waits. */
+  briefItems: LRUCache<string, ToolResult>
   /** Only for an app that signed in by OAuth. */
   connectorSaves: ConnectorSaves | undefined
   now(): number
@@ -130,6 +133,27 @@ export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: st
     return { text, ended: ended && !shortened(text ?? '', Infinity).includes(ended) ? ended : undefined }
   }
 
+  async function itemOf(
+    session: OpenSession,
+    { titlesOnly, outcomesOnly }: Partial<ToolInput<'list_conversations'>>,
+  ): Promise<ToolResult> {
+    const about = await describe(session, outcomesOnly)
+    const ended = titlesOnly || outcomesOnly ? undefined : (await excerptsOf(session, undefined)).ended
+    return { ...about, ...(!titlesOnly && (await sessions.outcomeOf(session))), ended }
+  }
+
+  /** `listed` has what can change without a new version, such as the project's name. */
+  async function briefItemOf(session: OpenSession, listed: object): Promise<ToolResult> {
+    const { account, row } = session.shown
+    const key = JSON.stringify([account.id, row.version, !access.showSecrets, listed])
+    const kept = deps.briefItems.get(key)
+    if (kept) return kept
+    const item = await itemOf(session, { outcomesOnly: true })
+    // The time for reading may have run out, and large metadata may not have arrived from another device.
+    if ('outcome' in item && (await session.extra())) deps.briefItems.set(key, item)
+    return item
+  }
+
   async function correctionOf(typo: { typed: string; found: string }): Promise<ToolResult> {
     const [typed, found] = await filter.texts([typo.typed, typo.found])
     return { typed, found }
@@ -179,10 +203,10 @@ export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: st
       const items: ToolResult[] = []
       for (const listed of page.items) {
         const session = await open(listed.id).catch(ignoreErrors('not-found'))
-        const about = session && (await describe(session, outcomesOnly).catch(ignoreErrors('not-found')))
-        if (!session || !about) continue
-        const ended = titlesOnly || outcomesOnly ? undefined : (await excerptsOf(session, undefined)).ended
-        items.push({ ...about, ...(!titlesOnly && (await sessions.outcomeOf(session))), ended })
+        const read =
+          session && (outcomesOnly && !titlesOnly ? briefItemOf(session, listed) : itemOf(session, { titlesOnly, outcomesOnly }))
+        const item = await read?.catch(ignoreErrors('not-found'))
+        if (item) items.push(item)
       }
       const result = { today: dayOf(now()), closed, items, next: page.next }
       return limit ? result : fitted(result)
