@@ -30,20 +30,23 @@ export interface Session {
 const TURN_MS = 6000
 const GIVE_UP_MS = 150_000
 
-/** CPU seconds of a process and its ended children, or of those children alone. */
+const statOf = (pid: number): string[] => readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? []
+const childrenOf = (pid: number): number[] =>
+  readdirSync('/proc')
+    .map(Number)
+    .filter((other) => other && attempt(() => statOf(other)[1]) === String(pid))
+
+/** CPU seconds of a process and all its children, or of its ended children alone. A long session's importer stays between turns. */
 export function cpuOf(pid: number, only?: 'children'): number {
-  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? []
-  return fields.slice(only ? 13 : 11, 15).reduce((sum, ticks) => sum + Number(ticks), 0) / 100
+  const ticks = statOf(pid)
+    .slice(only ? 13 : 11, 15)
+    .reduce((sum, field) => sum + Number(field), 0)
+  return (only ? [] : childrenOf(pid)).reduce((sum, child) => sum + (attempt(() => cpuOf(child)) ?? 0), ticks / 100)
 }
 
 /** Bytes of a process and its running children. Each counts the pages that they share. */
-export function residentWithChildren(pid: number): number {
-  const parentOf = (other: number) => attempt(() => readFileSync(`/proc/${other}/stat`, 'utf8').split(') ')[1]?.split(' ')[1])
-  const children = readdirSync('/proc')
-    .map(Number)
-    .filter((other) => other && parentOf(other) === String(pid))
-  return [pid, ...children].reduce((sum, one) => sum + (attempt(() => memoryOf(one).resident) || 0), 0)
-}
+export const residentWithChildren = (pid: number): number =>
+  [pid, ...childrenOf(pid)].reduce((sum, one) => sum + (attempt(() => memoryOf(one).resident) || 0), 0)
 
 export const diskBytes = (folder: string): number =>
   readdirSync(folder, { recursive: true, encoding: 'utf8' }).reduce(
