@@ -42,14 +42,19 @@ export interface Importers {
 const kindOf = (input: StartImport['input']): ImportKind =>
   'staged' in input || input.paths.every((path) => /\.(?:zip|json)$/i.test(path)) ? 'export' : 'sessions'
 
-/** A folder counts as large. The import itself reports a missing file. */
+/**
+ * A folder counts as large. Of watched sessions the longest does not count, since usually only its end is read. The import itself
+ * reports a missing file.
+ */
 async function isLarge(dataDirectory: string, input: StartImport['input']): Promise<boolean> {
   const [folder = '', paths] = 'staged' in input ? [stagingDirectory(dataDirectory), [input.staged]] : [input.within, input.paths]
-  let room = LARGE_BYTES[kindOf(input)]
+  const kind = kindOf(input)
+  let [total, longest] = [0, 0]
   for (const path of paths) {
     const found = await stat(join(folder, path)).catch(() => undefined)
-    room -= found?.size ?? 0
-    if (room <= 0 || found?.isDirectory()) return true
+    total += found?.size ?? 0
+    if (kind === 'sessions' && 'within' in input && folder) longest = Math.max(longest, found?.size ?? 0)
+    if (total - longest >= LARGE_BYTES[kind] || found?.isDirectory()) return true
   }
   return false
 }
