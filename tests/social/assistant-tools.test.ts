@@ -87,6 +87,21 @@ describe('credentials', () => {
     ])
   })
 
+  it('are removed from a list’s titles and answers', async () => {
+    const { items } = await tool('list_conversations', {})
+    expect(items).toMatchObject([{ conversation, ended: 'The cormorant accepts [redacted secret] now.' }])
+    expect(leaked(items)).toEqual([])
+  })
+
+  it('are removed from a continued session', async () => {
+    expect(leaked(await ada.call('continuations.prepare', { id: conversation }))).toEqual([])
+  })
+
+  it('are returned if the user asks for them', async () => {
+    expect(leaked(await readAll(conversation, {}, { showSecrets: true }))).toEqual(pieces)
+    expect(leaked(await ada.call('continuations.prepare', { id: conversation, showSecrets: true }))).toEqual(pieces)
+  })
+
   it('are removed from a hit that was found before a later turn labelled them', async () => {
     const session = claudeSession(home)
     session.turn('Does the gannet login work?', 'The gannet accepts quince42tart now.')
@@ -104,21 +119,6 @@ describe('credentials', () => {
     const input = { outcomesOnly: true, limit: 20 }
     expect(leaked(await tool('list_conversations', input, { showSecrets: true }))).toContain(password)
     expect(leaked(await tool('list_conversations', input))).toEqual([])
-  })
-
-  it('are removed from a list’s titles and answers', async () => {
-    const { items } = await tool('list_conversations', {})
-    expect(items).toMatchObject([{ conversation, ended: 'The cormorant accepts [redacted secret] now.' }])
-    expect(leaked(items)).toEqual([])
-  })
-
-  it('are removed from a continued session', async () => {
-    expect(leaked(await ada.call('continuations.prepare', { id: conversation }))).toEqual([])
-  })
-
-  it('are returned if the user asks for them', async () => {
-    expect(leaked(await readAll(conversation, {}, { showSecrets: true }))).toEqual(pieces)
-    expect(leaked(await ada.call('continuations.prepare', { id: conversation, showSecrets: true }))).toEqual(pieces)
   })
 
   it('are removed where a page or a shortened result would cut them in two', async () => {
