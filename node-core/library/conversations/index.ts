@@ -19,7 +19,7 @@ export {
 export type { PreparedImport } from './ingest/prepared.ts'
 export { READERS_REVISION } from './projection/outdated.ts'
 export { matchingIdsQuery } from './reading/list.ts'
-export { type OpenPath, openPath, type PathMessage, pathIn } from './reading/open-path.ts'
+export { type OpenPath, type PathMessage, pathIn } from './reading/open-path.ts'
 export { nearestPlace, type Place, placeAt } from './reading/places.ts'
 export type { AccountRef, ConversationTree, Library, VisibleConversation } from './reading/read.ts'
 export { asOwner, type ScopedAccount, type ScopedCall, scoped, whereOpen } from './reading/scoped.ts'

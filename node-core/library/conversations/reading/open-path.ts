@@ -2,9 +2,8 @@
 
 import { setImmediate } from 'node:timers/promises'
 import type { Message } from '../../../contract/content.ts'
-import { type ConversationId, type MessageId, splitMessageId } from '../../../contract/ids.ts'
+import { type MessageId, splitMessageId } from '../../../contract/ids.ts'
 import { hexOf } from '../../../util/bytes.ts'
-import type { ScopedAccount } from '../reading/scoped.ts'
 import { atMessage, leafOf } from './pages.ts'
 import { pathOf } from './paths.ts'
 import type { Library, VisibleConversation } from './read.ts'
@@ -33,16 +32,6 @@ const BATCH = 100
 const ANSWER_WITHIN = 12
 
 /** The path through `through`, or the active one. Error: `not-found`. */
-export async function openPath(
-  library: Library,
-  account: ScopedAccount,
-  conversation: ConversationId,
-  through?: MessageId,
-): Promise<OpenPath> {
-  return await pathIn(library, await library.find(account, conversation), through)
-}
-
-/** `openPath` for a conversation that has been found. */
 export async function pathIn(library: Library, shown: VisibleConversation, through?: MessageId): Promise<OpenPath> {
   const { account, id: conversation } = shown
   const tree = await library.indexed(shown)
