@@ -23,12 +23,13 @@ import { conversation, raw } from '../kit/exports/chatgpt.ts'
 import { openLive } from '../kit/nodes/live.ts'
 import { longPoll } from '../kit/nodes/paired-nodes.ts'
 import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
-import { postgresForTests, sql } from '../kit/services/postgres.ts'
+import { leaveOut } from '../kit/requires.ts'
+import { onCitus, postgresForTests, sql } from '../kit/services/postgres.ts'
 import { call, send, signIn, type User } from './client.ts'
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 180_000 })
-const postgres = postgresForTests({ withReplica: true })
-let settings: Awaited<ReturnType<typeof postgres.clusterSettings>> & { publicUrl: string; databaseReplicaUrl: string }
+const postgres = postgresForTests({ withReplica: !onCitus })
+let settings: Awaited<ReturnType<typeof postgres.clusterSettings>> & { publicUrl: string; databaseReplicaUrl?: string }
 let one: SocialNode
 let two: SocialNode
 let ada: User
@@ -47,7 +48,7 @@ beforeEach(async () => {
   const port = await freePort()
   const shared = await postgres.clusterSettings()
   const databaseReplicaUrl = shared.databaseUrl.replace(/:\d+\//, `:${(await postgres.server()).replica.port}/`)
-  settings = { ...shared, databaseReplicaUrl, publicUrl: `http://127.0.0.1:${port}` }
+  settings = { ...shared, ...(!onCitus && { databaseReplicaUrl }), publicUrl: `http://127.0.0.1:${port}` }
   // Both start at once on an empty store.
   ;[one, two] = await Promise.all([socialNode({ settings: { ...settings, port } }), socialNode({ settings })])
   ada = await newUser(one, two, 'ada')
@@ -142,7 +143,8 @@ it('shows abuse reports to the operator only, whichever process serves the repor
   await expect(call(one.url, 'accounts.list', {}, bo.token)).rejects.toMatchObject({ code: 'forbidden' })
 })
 
-it('reads public pages from the database replica, unless the replica is lagging', async () => {
+it('reads public pages from the database replica, unless the replica is lagging', async (context) => {
+  if (onCitus) leaveOut(context, 'a cluster on Citus reads from no replica')
   const { replica } = await postgres.server()
   const reads = async () => (await one.context.metrics.getSingleMetric('vivim_replica_reads_total')?.get())?.values[0]?.value ?? 0
   const { id } = await ada.call(one.url, 'shares.create', { comment: 'Soon revoked', policy: { public: true } })

@@ -28,6 +28,8 @@ const selectLeft = `SELECT e.type, k.digest, k.sealed FROM chunk_left l JOIN chu
  * Errors: `seal-broken`, `event-chunks`, `event-schema`.
  */
 export async function leftoverTombstones(reader: Reader, account: number, keys: AccountKeys): Promise<Change[]> {
+  // This runs after every note, and there is rarely anything to join.
+  if (!(await reader.get('SELECT 1 FROM chunk_left WHERE account = ? LIMIT 1', [account]))) return []
   const ended = new Map<string, { conversation: Uint8Array; incarnation: number; chunks: { digest: Uint8Array }[] }>()
   const notes: PartOf<'library.note-written'>[] = []
   for (const { type, digest, sealed } of await reader.all<LeftoverRow>(selectLeft, [account])) {

@@ -60,8 +60,10 @@ export async function mergeOnce(
   const segments = await storage.all<LiveSegment>(selectLive, [account])
   const merger = { storage, account, sealer, random, signal }
   const inputs = policy.purge ? await planPurge(merger, segments) : planMerge(segments, { ...defaultMergePolicy, ...policy })
-  if (inputs.length > 0) await merge(merger, inputs)
-  await removeDead(storage, account, signal)
+  if (inputs.length > 0) {
+    await merge(merger, inputs)
+    await removeDead(storage, account, signal)
+  }
   await forgetDeletions(storage, account, signal)
   return inputs.length > 0
 }

@@ -8,14 +8,19 @@ const bytesPerStep = 768 * 1024
 const segmentsPerStep = 128
 /** Upper bound on a full block's size. */
 const blockBytes = 36 * 1024
-/** Upper bound on a small segment's block count. */
-const blocksOfSmall = 16
+/** This many small segments fit in one step. */
+const idsPerStatement = 16
 const deletionsPerStep = 500
 
 const selectGone = `SELECT id, bytes FROM search_segment WHERE account = ? AND state <> ${live} LIMIT ${segmentsPerStep}`
 const removeBlocks = `DELETE FROM search_block WHERE account = ? AND segment = ? AND n IN
 (SELECT n FROM search_block WHERE account = ? AND segment = ? ORDER BY n LIMIT ?)`
 const removeSegment = 'DELETE FROM search_segment WHERE account = ? AND id = ?'
+const someIds = Array.from({ length: idsPerStatement }, () => '?').join()
+const removeWhole = [
+  `DELETE FROM search_block WHERE account = ? AND segment IN (${someIds})`,
+  `DELETE FROM search_segment WHERE account = ? AND id IN (${someIds})`,
+]
 const leastSeq = `SELECT min(seq) AS least FROM search_segment WHERE account = ? AND state = ${live}`
 const lastOfStep = `SELECT max(before_seq) AS last FROM (SELECT before_seq FROM search_deleted
 WHERE account = ? AND before_seq <= ? ORDER BY before_seq LIMIT ${deletionsPerStep}) step`
@@ -39,13 +44,20 @@ export async function removeDead(storage: Transactor, account: number, signal: A
 }
 
 async function removeStep(tx: Transaction, account: number, gone: readonly Gone[]): Promise<void> {
+  // The output of an interrupted merge has a recorded size of 0 but may be large.
+  const { small = [], large = [] } = Object.groupBy(gone, ({ bytes }) => (bytes > 0 && bytes <= blockBytes ? 'small' : 'large'))
   let left = bytesPerStep
-  for (const { id, bytes } of gone) {
-    // The output of an interrupted merge has a recorded size of 0 but may be large.
-    const small = bytes > 0 && bytes <= blockBytes
-    const most = small ? blocksOfSmall : Math.max(1, Math.floor(left / blockBytes))
+  while (small.length > 0) {
+    const some = small.splice(0, idsPerStatement)
+    left -= some.reduce((sum, { bytes }) => sum + bytes, 0)
+    if (left <= 0) return
+    const ids = Array.from({ length: idsPerStatement }, (_, n) => some[n]?.id ?? new Uint8Array())
+    for (const sql of removeWhole) await tx.run(sql, [account, ...ids])
+  }
+  for (const { id } of large) {
+    const most = Math.max(1, Math.floor(left / blockBytes))
     const { changes } = await tx.run(removeBlocks, [account, id, account, id, most])
-    left -= small ? bytes : changes * blockBytes
+    left -= changes * blockBytes
     if (changes === most) return
     await tx.run(removeSegment, [account, id])
     if (left <= 0) return
@@ -54,6 +66,7 @@ async function removeStep(tx: Transaction, account: number, gone: readonly Gone[
 
 /** Removes deletion records that no longer affect any live segment. */
 export async function forgetDeletions(storage: Transactor, account: number, signal: AbortSignal): Promise<void> {
+  if (!(await storage.get('SELECT 1 FROM search_deleted WHERE account = ? LIMIT 1', [account]))) return
   const row = await storage.get<{ least: number | null }>(leastSeq, [account])
   const through = row?.least ?? Number.MAX_SAFE_INTEGER
   for (;;) {
