@@ -1,6 +1,7 @@
 /** Brings the PostgreSQL schema up to date. A new store is distributed if its database has Citus. */
 import pg from 'pg'
-import { VivimError } from '../../contract/errors.ts'
+import { isVivimError, VivimError } from '../../contract/errors.ts'
+import { WorkerAway } from '../../ports/cluster.ts'
 import type { Migration, Reader } from '../../ports/storage.ts'
 import { newestVersion } from '../storage-sqlite/migrate.ts'
 import { citusSchema, commitAtomically, distributeTables, trackDevices } from './citus/schema.ts'
@@ -32,6 +33,12 @@ export async function withSchemaLock<T>(url: string, work: (tx: PostgresTransact
     await tx.script('COMMIT')
     if (tx.failure) throw tx.failure
     return result
+  } catch (error) {
+    // Only the operator sees this, who needs the server's reason, such as a missing privilege or too few locks.
+    if (!(isVivimError(error, 'internal') || error instanceof WorkerAway) || !(error.cause instanceof pg.DatabaseError))
+      throw error
+    const { message, hint = '' } = error.cause
+    throw new VivimError(error.code, `PostgreSQL says: ${message}. ${hint}`.trim(), { cause: error.cause })
   } finally {
     await client.end()
   }
