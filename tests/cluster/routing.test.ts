@@ -49,6 +49,8 @@ beforeEach(async () => {
   const shared = await postgres.clusterSettings()
   const databaseReplicaUrl = shared.databaseUrl.replace(/:\d+\//, `:${(await postgres.server()).replica.port}/`)
   settings = { ...shared, ...(!onCitus && { databaseReplicaUrl }), publicUrl: `http://127.0.0.1:${port}` }
+  // The first node of a process loads its modules, which blocks the other's connections until they time out.
+  await (await socialNode()).close()
   // Both start at once on an empty store.
   ;[one, two] = await Promise.all([socialNode({ settings: { ...settings, port } }), socialNode({ settings })])
   ada = await newUser(one, two, 'ada')

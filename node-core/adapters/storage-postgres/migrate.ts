@@ -47,11 +47,11 @@ export async function withSchemaLock<T>(url: string, work: (tx: PostgresTransact
 export const hasTable = async (reader: Reader, name: string): Promise<boolean> =>
   (await reader.get('SELECT 1 FROM pg_tables WHERE schemaname = current_schema() AND tablename = ?', [name])) !== undefined
 
-/** The version of the store, or 0 if there is none. Error: `store-locked` if it was moved. */
+/** The version of the store, or 0 if there is none. Error: `bad-request` if it was moved. */
 export async function storedVersion(reader: Reader): Promise<number> {
   if (await hasTable(reader, 'cluster_moved'))
     throw new VivimError(
-      'store-locked',
+      'bad-request',
       'This cluster has moved to another database. Give that one’s URL. If no node has ever used it, you can go back with: DROP TABLE cluster_moved;',
     )
   if (!(await hasTable(reader, 'schema_version'))) return 0

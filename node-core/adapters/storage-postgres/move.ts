@@ -31,7 +31,7 @@ const selectColumns = `SELECT quote_ident(attname) AS name, atttypid::regtype::t
 
 /**
  * The copy is one transaction, so a move that fails leaves both databases as they were. The old one keeps its rows, but is marked,
- * because nodes on both would fork every account. Errors: `bad-request`, `store-locked`, `unavailable`, `cancelled`.
+ * because nodes on both would fork every account. Errors: `bad-request`, `unavailable`, `cancelled`.
  */
 export async function moveStore(move: Move, migrations: readonly Migration[], options: SchemaOptions): Promise<Moved> {
   // Also asked before the old database is locked, because the two may be the same.
@@ -44,7 +44,7 @@ export async function moveStore(move: Move, migrations: readonly Migration[], op
       throw new VivimError('bad-request', 'Another release wrote this database. Start and stop a node of this one on it first.')
     await source.script('LOCK TABLE cluster_process; SET enable_seqscan = on')
     if (await hasRunningProcess(source))
-      throw new VivimError('store-locked', 'Stop every node first. One that was killed counts until its lease has expired.')
+      throw new VivimError('bad-request', 'Stop every node first. One that was killed counts until its lease has expired.')
     // A process that was only paused loses its leases here, and cannot join again.
     await source.script('DELETE FROM cluster_process; CREATE TABLE cluster_moved ()')
     if (await hasTable(source, 'account_fence')) await source.script(`${sessionSettings}; UPDATE account_fence SET holder = NULL`)

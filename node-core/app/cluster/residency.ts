@@ -36,7 +36,7 @@ interface Use {
   readonly holds: Set<() => void>
 }
 
-/** An account whose worker has stopped stays open, and must not end the round for the others. */
+/** An account whose worker has stopped must not end the round for the others. */
 const isWorkerAway = (error: unknown): Promise<never> | true => error instanceof WorkerAway || Promise.reject(error)
 
 export function createResidency({ store, cluster, host, metrics, hasWork, onProcesses }: ResidencyDeps) {
@@ -88,6 +88,12 @@ export function createResidency({ store, cluster, host, metrics, hasWork, onProc
     const only = ids?.filter((id) => keyring.has(id)).map((id) => keyring.get(id).did)
     for (const did of only ?? uses.keys()) for (const cut of uses.get(did)?.holds ?? []) cut()
     await (only ? Promise.all(only.map((did) => host.close(did))) : host.closeAll())
+  })
+  // Public pages and handles are looked up in every open account, so one that cannot be read would fail them for all.
+  const { workers } = cluster.primary
+  workers.onStopped(() => {
+    const away = keyring.accounts.filter(({ id, did }) => host.isServed(did) && workers.isStopped(id))
+    if (away.length > 0 && !tasks.signal.aborted) membership.startOver(away.map(({ id }) => id))
   })
   new Gauge({
     name: 'vivim_accounts_open',

@@ -40,6 +40,7 @@ export class Workers implements AsyncDisposable {
   /** The distributed tables. Unknown until the first connection. */
   #tables: ReadonlySet<string> | undefined
   #stopped: readonly Shard[] = []
+  #onStopped = (): void => {}
   #probing: Promise<void> | undefined
   #nextProbe: NodeJS.Timeout | undefined
 
@@ -71,6 +72,11 @@ export class Workers implements AsyncDisposable {
     this.#parameters.set(sql, index)
     if (index === 'none') return undefined
     return index === 'all' ? index : Number(parameters[index])
+  }
+
+  /** Calls `listener` after each probe that finds a stopped worker. */
+  onStopped(listener: () => void): void {
+    this.#onStopped = listener
   }
 
   isStopped(target: Target): boolean {
@@ -149,7 +155,9 @@ export class Workers implements AsyncDisposable {
         this.#stopped = stopped
         this.#probing = undefined
         clearTimeout(this.#nextProbe)
-        if (stopped.length > 0) this.#nextProbe = setTimeout(() => this.#probe(), PROBE_EVERY_MS).unref()
+        if (stopped.length === 0) return
+        this.#onStopped()
+        this.#nextProbe = setTimeout(() => this.#probe(), PROBE_EVERY_MS).unref()
       })
     return this.#probing
   }
