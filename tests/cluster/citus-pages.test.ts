@@ -19,6 +19,7 @@ it('serves an account’s public pages while the worker of another open account 
   for (const path of [`/.well-known/webfinger?resource=acct:bo@${node.host}`, `/acu/${id}`, '/public'])
     await expect.poll(() => statusOf(path), { message: path }).toBe(200)
   await expect.poll(() => statusOf('/@ada')).toBe(503)
+  expect((await node.call('hosting.accounts', {})).items.map(({ unavailable }) => unavailable)).toEqual([true, undefined])
   await service.start()
   await expect.poll(() => node.call('notes.create', { text: 'back' })).toHaveProperty('id')
 })

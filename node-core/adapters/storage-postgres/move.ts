@@ -68,7 +68,7 @@ export async function moveStore(move: Move, migrations: readonly Migration[], op
 
 async function assertEmpty(target: PostgresTransaction): Promise<void> {
   if (await hasTable(target, 'schema_version'))
-    throw new VivimError('bad-request', 'The new database already holds a cluster. Give one on which no node has started.')
+    throw new VivimError('bad-request', 'The database to move to already holds a cluster. Give an empty one.')
 }
 
 const countRows = async (tx: PostgresTransaction, table: string): Promise<number> =>

@@ -28,6 +28,7 @@ const hostedAccount = z
       .describe('locked: restored, and waiting for its recovery phrase.'),
     quota,
     used: bytes,
+    unavailable: z.literal(true).optional().describe('Its database server does not answer, so `used` counts only its files.'),
   })
   .meta({ id: 'HostedAccount' })
 export type HostedAccount = z.output<typeof hostedAccount>

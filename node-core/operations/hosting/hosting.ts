@@ -57,10 +57,14 @@ export async function createHosting(
   })
 
   const roleOf = (did: Did): HostedAccount['role'] => (did === operator ? 'operator' : 'user')
+  /** The operator still manages an account whose database server is down. */
+  async function usageOf(id: number, files: number): Promise<Pick<HostedAccount, 'used' | 'unavailable'>> {
+    const log = await logBytes(reader, id).catch(ignoreErrors('unavailable'))
+    return log === undefined ? { used: files, unavailable: true } : { used: files + log }
+  }
   const itemOf = async ({ id, files, ...row }: Row): Promise<HostedAccount> => ({
     ...row,
-    // The operator still manages an account whose database server is down.
-    used: files + ((await logBytes(reader, id).catch(ignoreErrors('unavailable'))) ?? 0),
+    ...(await usageOf(id, files)),
     role: roleOf(row.did),
     state: row.state === 'active' && context.host.isLocked(row.did) ? 'locked' : row.state,
   })

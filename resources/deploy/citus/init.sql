@@ -1,4 +1,5 @@
--- Prepares a new coordinator or worker. Run it with psql as `postgres`, whose password is in POSTGRES_PASSWORD.
+-- Prepares a new coordinator or worker: POSTGRES_PASSWORD=... DATABASE_PASSWORD=... psql -U postgres -f init.sql
+-- The role `postgres` must already have POSTGRES_PASSWORD.
 -- DATABASE_PASSWORD becomes the password of the role `vivim`. Both are the same on every server.
 \set ON_ERROR_STOP on
 \getenv admin POSTGRES_PASSWORD

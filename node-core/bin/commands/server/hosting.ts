@@ -20,8 +20,14 @@ function parseDid(text: string): Did {
   return data
 }
 
-const accountLine = ({ did, role, state, used, quota, created, note }: HostedAccount): string =>
-  [did, role === 'operator' ? role : state, `${bytes(used)} / ${limitText(quota)}`, day(created), oneLine(note ?? '')]
+const accountLine = ({ did, role, state, used, unavailable, quota, created, note }: HostedAccount): string =>
+  [
+    did,
+    role === 'operator' ? role : state,
+    `${unavailable ? 'unavailable' : bytes(used)} / ${limitText(quota)}`,
+    day(created),
+    oneLine(note ?? ''),
+  ]
     .join('  ')
     .trimEnd()
 
