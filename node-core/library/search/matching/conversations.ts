@@ -78,6 +78,30 @@ export async function spansOf(segment: OpenSegment): Promise<Spans> {
   return spans
 }
 
+interface Lengths {
+  /** By conversation, in weighted words. */
+  lengths: Map<number, number>
+  total: number
+  of: Spans[]
+}
+/** By an index's first segment. */
+const knownLengths = new WeakMap<Spans, Lengths>()
+
+async function lengthsOf(segments: readonly OpenSegment[]): Promise<Lengths> {
+  const of: Spans[] = []
+  for (const segment of segments) of.push(await spansOf(segment))
+  const known = of[0] && knownLengths.get(of[0])
+  if (known?.of.length === of.length && known.of.every((spans, at) => spans === of[at])) return known
+  const made: Lengths = { lengths: new Map(), total: 0, of }
+  for (const { ids, words } of of)
+    for (const [span, id] of ids.entries()) {
+      made.lengths.set(id, (made.lengths.get(id) ?? 0) + words[span]!)
+      made.total += words[span]!
+    }
+  if (of[0]) knownLengths.set(of[0], made)
+  return made
+}
+
 /** Puts the message scores of `found` on the scale of conversation scores, and adds their runs. */
 export function weighMessages(found: readonly Scored[]): void {
   for (const { candidates, scores, runs } of found)
@@ -97,15 +121,7 @@ export async function scoreConversations(
   found: readonly Scored[],
   counted: readonly boolean[],
 ): Promise<RankedConversation[]> {
-  const lengths = new Map<number, number>()
-  let total = 0
-  for (const segment of segments) {
-    const { ids, words } = await spansOf(segment)
-    for (const [span, id] of ids.entries()) {
-      lengths.set(id, (lengths.get(id) ?? 0) + words[span]!)
-      total += words[span]!
-    }
-  }
+  const { lengths, total } = await lengthsOf(segments)
   const matched = new Map<number, Matched>()
   for (const scored of found) {
     scored.boosts = await boostsOf(scored.segment, scored.candidates)
@@ -135,9 +151,14 @@ function addMatches(of: Scored, { ids, ends }: Spans, boosts: Float64Array, matc
     let best = first
     for (; end < count && documents[end]! < ends[span]!; end++) if (isBetter(scores[end]!, scores[best]!)) best = end
     const id = ids[span]!
-    const one = matched.get(id) ?? { id, score: 0, best: { of, at: best }, clauses: 0, spans: [], times: times.map(() => 0) }
-    matched.set(id, one)
-    one.spans.push({ of, at: first, end })
+    const range = { of, at: first, end }
+    let one = matched.get(id)
+    if (one) one.spans.push(range)
+    else {
+      // Most conversations have one range, and a push to an empty array would allocate room for 17.
+      one = { id, score: 0, best: { of, at: best }, clauses: 0, spans: [range], times: times.map(() => 0) }
+      matched.set(id, one)
+    }
     if (isBetter(scores[best]!, scoreOf(one.best))) one.best = { of, at: best }
     for (let c = 0; c < times.length; c++)
       for (let at = first, ofClause = times[c]!, whole = exact[c]; at < end; at++) {

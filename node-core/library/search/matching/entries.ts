@@ -54,6 +54,18 @@ async function shownOf(one: RankedConversation, clauses: number): Promise<{ show
   return { shown, count: whole.length || passages.length }
 }
 
+/** The first `count` items in order. A short prefix matches nearly every conversation, and sorting them all is slow. */
+function firstOf<T>(items: readonly T[], count: number, compare: (a: T, b: T) => number): T[] {
+  let kept: T[] = []
+  let last: T | undefined
+  for (const item of count > 0 ? items : []) {
+    if ((last !== undefined && compare(item, last) > 0) || kept.push(item) < 2 * count) continue
+    kept = kept.sort(compare).slice(0, count)
+    last = kept.at(-1)
+  }
+  return kept.sort(compare).slice(0, count)
+}
+
 /**
  * By relevance, having all the words gives no precedence. People misremember a word, and a long conversation has most words by
  * chance. `places` are all the documents on which the result rests.
@@ -62,17 +74,19 @@ export async function entriesOf(ranked: readonly RankedConversation[], clauses: 
   const byTime = options.order === 'newest'
   const total = (one: RankedConversation): number => scoreOf(one.best) + (byTime ? 0 : one.score)
   const tier = (one: RankedConversation): number => Number(byTime && hasAll(one, clauses))
-  const sorted = ranked.toSorted((a, b) => tier(b) - tier(a) || total(b) - total(a) || a.id - b.id)
-  const complete = sorted.filter((one) => hasAll(one, clauses))
-  let partial = complete.length > 0 ? options.partial : options.orNearest ? Number.POSITIVE_INFINITY : 0
-  const listed = sorted.filter((one) => hasAll(one, clauses) || partial-- > 0)
+  const byRank = (a: RankedConversation, b: RankedConversation): number => tier(b) - tier(a) || total(b) - total(a) || a.id - b.id
+  const complete = ranked.filter((one) => hasAll(one, clauses))
+  const others = ranked.filter((one) => !hasAll(one, clauses))
+  const partial = Math.min(others.length, complete.length > 0 ? options.partial : options.orNearest ? others.length : 0)
+  const first = firstOf(complete, options.limit + 1, byRank)
+  const listed = [...first, ...firstOf(others, Math.min(partial, options.limit + 1), byRank)].sort(byRank)
   const entries: Entry[] = []
-  const places = complete[0] ? (await shownOf(complete[0], clauses)).shown.map(placeOf) : []
+  const places = first[0] ? (await shownOf(first[0], clauses)).shown.map(placeOf) : []
   for (const one of listed.slice(0, options.limit + 1)) {
     const { shown, count } = await shownOf(one, clauses)
     places.push(placeOf(one.best), ...shown.map(placeOf))
     const [best, ...also] = await Promise.all(shown.map((passage) => hitAt(placeOf(passage), total(one))))
     entries.push({ ...best!, clauses: one.clauses, complete: hasAll(one, clauses), also, passages: count })
   }
-  return { entries, places, complete: complete.length, listed: listed.length }
+  return { entries, places, complete: complete.length, listed: complete.length + partial }
 }
