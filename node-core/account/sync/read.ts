@@ -162,21 +162,22 @@ async function indexedUpTo(reader: Reader, account: number): Promise<number> {
   return (await reader.get<{ named: number }>('SELECT named FROM account WHERE id = ?', [account]))?.named ?? 0
 }
 
-/** Pages through the digests of stored chunks in ID order. `next` is null on the last page. */
+/** Pages through the digests of stored chunks. `next` is null on the last page. */
 export async function readParts(
   reader: Reader,
   account: number,
   places: ReadonlySet<number>,
   after: number | null,
 ): Promise<{ parts: Uint8Array[]; next: number | null }> {
-  const sorted = [...places].filter((place) => place > (after ?? -1)).sort((a, b) => a - b)
+  // A late account's places are all negative, but a cursor is not.
+  const sorted = [...places].filter((place) => Math.abs(place) > (after ?? -1)).sort((a, b) => Math.abs(a) - Math.abs(b))
   const page = sorted.slice(0, SYNC_PARTS)
   const parts: Uint8Array[] = []
   for (const place of page) {
     const row = await reader.get<{ digest: Uint8Array }>(selectHere, [account, place])
     if (row) parts.push(plain(row.digest))
   }
-  return { parts, next: sorted.length > page.length ? (page.at(-1) ?? null) : null }
+  return { parts, next: sorted.length > page.length ? Math.abs(page.at(-1) ?? 0) : null }
 }
 
 /** A device's first event, or undefined if it has none or its chain forked. */
