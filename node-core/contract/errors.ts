@@ -29,7 +29,7 @@ export const catalogue = {
   'internal': entry(500, 'Something went wrong inside the node. Nothing was lost.', true),
   'cannot-listen': entry(503, 'The node cannot listen at its address.'),
   'connection-behind': entry(503, 'The connection did not keep up with what was sent, and was closed. Nothing was lost.', true),
-  'unavailable': entry(503, 'The node is starting or stopping.', true),
+  'unavailable': entry(503, 'This is unavailable at the moment.', true),
   'certificate-unknown': entry(502, 'The other node’s certificate is not trusted.'),
   'login-item-refused': entry(
     409,

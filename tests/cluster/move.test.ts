@@ -67,3 +67,17 @@ it('changes neither database when a move is refused or interrupted', async () =>
   const moved = await machine.vivim(['hosting', 'move-database', '--from', from, '--to', to, '--json'])
   expect(moved.json()).toMatchObject({ accounts: 1 })
 })
+
+it('leaves the new database empty if the old one cannot be marked as moved', async () => {
+  const settings = await servers.PostgreSQL.clusterSettings()
+  const [from, to] = [settings.databaseUrl, await servers.PostgreSQL.emptyDatabase()]
+  await (await socialNode({ settings })).close()
+  // This makes the old database's commit fail, and no statement before it.
+  await sql(from, 'CREATE TABLE twice (n int UNIQUE DEFERRABLE INITIALLY DEFERRED)')
+  await sql(
+    from,
+    'CREATE RULE fail AS ON DELETE TO cluster_process DO ALSO INSERT INTO twice SELECT 1 FROM generate_series(1, 2)',
+  )
+  await expect(move(from, to)).rejects.toThrow()
+  expect(await sql(to, "SELECT FROM pg_tables WHERE schemaname = 'public'")).toEqual([])
+})

@@ -30,7 +30,7 @@ const selectColumns = `SELECT quote_ident(attname) AS name, atttypid::regtype::t
   WHERE attrelid = ?::regclass AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attnum`
 
 /**
- * The copy is one transaction, so a move that fails leaves both databases as they were. The old one keeps its rows, but is marked,
+ * The copy is one transaction, so a move that fails leaves the new database empty. The old one keeps its rows, but is marked,
  * because nodes on both would fork every account. Errors: `bad-request`, `unavailable`, `cancelled`.
  */
 export async function moveStore(move: Move, migrations: readonly Migration[], options: SchemaOptions): Promise<Moved> {
@@ -59,9 +59,10 @@ export async function moveStore(move: Move, migrations: readonly Migration[], op
           if (!skipped.includes(table.replace(/_\d+$/, ''))) rows += await copyTable(source, target, table, move)
       })
       const accounts = await countRows(target, 'account')
-      // The mark must still be able to commit.
-      await source.script('SELECT')
-      return { accounts, rows, distributed: await hasTable(target, 'account_fence') }
+      const distributed = await hasTable(target, 'account_fence')
+      // The mark commits before the copy, so that no crash leaves two databases on which nodes can start.
+      await source.script('COMMIT; BEGIN')
+      return { accounts, rows, distributed }
     })
   })
 }

@@ -19,6 +19,8 @@ const required = [
   { name: 'max_prepared_transactions', value: '400', condition: "<> '0'" },
   // An account is locked from a crash during its commit until the next recovery.
   { name: 'citus.recover_2pc_interval', value: '5s', condition: "::interval BETWEEN '1ms' AND '10s'" },
+  // An upgrade locks every shard of every table in one transaction.
+  { name: 'max_locks_per_transaction', value: '256', condition: '::int >= 256' },
   // A second copy of a shard would have a fence of its own.
   { name: 'citus.shard_replication_factor', value: '1', condition: "= '1'" },
 ]
