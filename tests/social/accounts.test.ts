@@ -83,6 +83,8 @@ it.for([8192, MAX_ACCOUNT])('writes, searches and deletes notes in an account wi
   await write(did, 'a kept marmot')
   await node.client(did).call('notes.delete', { note: (await write(did, 'an erased marmot')).id })
   expect(await found(did, 'marmot')).toBe(1)
+  await node.client(did).call('library.capture', { text: 'a snippet for the phone' })
+  expect((await node.client(did).call('sync.parts', { scope: { recent: 10 }, after: null })).parts).not.toEqual([])
   const events: string[] = []
   for await (const { event } of node.client(did).events('doctor.verify', {}, AbortSignal.timeout(20_000))) events.push(event)
   expect(events.length).toBeGreaterThan(0)

@@ -69,13 +69,15 @@ async function expectRecall(folder: string, secret: string): Promise<void> {
     const all: { tools?: unknown[] }[] = await ask(placeIn(folder), program, script, ...(consent[program] ?? []), 'Hello')
     const requests = all.filter(({ tools }) => tools?.length)
     expect.soft(briefIn(requests[0]), program).toContain('shop-api')
+    // The brief has recent outcomes, and the tools must give them too.
+    const withoutBrief = (request: unknown): string => JSON.stringify(request).replace(briefIn(requests[0]) ?? '', '')
     let made = 0
     for (const { calls, answers } of questions) {
-      const before = JSON.stringify(requests[made])
+      const before = withoutBrief(requests[made])
       made += calls.length
       for (const answer of answers) {
         expect.soft(before.includes(answer), `${program} knew “${answer}” before it asked`).toBe(false)
-        expect.soft(JSON.stringify(requests[made]).includes(answer), `${program} learns “${answer}”`).toBe(true)
+        expect.soft(withoutBrief(requests[made]).includes(answer), `${program} learns “${answer}”`).toBe(true)
       }
     }
     expect.soft(JSON.stringify(all).includes(secret.slice(4, 16)), `${program} sent the token`).toBe(false)
