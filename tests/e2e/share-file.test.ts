@@ -86,6 +86,8 @@ it('shows a subagent’s steps and an untruncated file path on a phone screen, b
   await page.locator('a[href^="/c/"]').first().waitFor()
   for (const address of [`${node.origin}/c/${id}`, url('session.html')]) {
     await page.goto(address)
+    // The summary comes after the text, and moves it down.
+    if (address.startsWith(node.origin)) await page.getByRole('region', { name: 'Summary' }).waitFor()
     await page.locator('summary', { hasText: 'Sub-agent' }).click()
     const label = page.locator('.v-label', { hasText: 'watering-schedule.ts' })
     await label.waitFor()
