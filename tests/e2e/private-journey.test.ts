@@ -87,7 +87,10 @@ it('shows a member’s anonymous post in a circle, and lets the owner delete the
       .getByRole('link', { name: /^Circles/ })
       .first()
       .click()
-    await page.getByRole('link', { name: `Team ${MARK}` }).click()
+    await page
+      .getByRole('main')
+      .getByRole('link', { name: `Team ${MARK}` })
+      .click()
     return page
   }
   await canPost(bo)

@@ -149,7 +149,7 @@ it('the headless package’s deploy folder contains exactly the deployment files
   const text = readFileSync(join(installed, 'vivim/README.md'), 'utf8')
   const named = new Set(
     text.match(
-      /\bvivim\.(service|sysusers\.conf)\b|\b(Containerfile|Caddyfile|nginx\.conf|traefik|haproxy\.cfg|compose\.yaml|cluster|kubernetes)\b/g,
+      /\bvivim\.(service|sysusers\.conf)\b|\b(Containerfile|Caddyfile|nginx\.conf|traefik|haproxy\.cfg|compose\.yaml|citus|cluster|kubernetes)\b/g,
     ),
   )
   expect([...named].sort()).toEqual(readdirSync(join(installed, 'vivim/deploy')).sort())
