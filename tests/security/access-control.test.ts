@@ -371,7 +371,7 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'doctor.verify': 'admin',
   'doctor.rebuild': 'admin',
   'doctor.redate': 'admin',
-  'doctor.workers': 'local',
+  'doctor.workers': 'own user',
 }
 
 const id = 'a'.repeat(26)
