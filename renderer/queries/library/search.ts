@@ -66,8 +66,9 @@ export function usePassages(input: SearchInput, conversations: readonly Conversa
 export function useWarmUpSearch(scope: 'all' | 'library' = 'all'): () => void {
   const { call } = useClient()
   return useCallback(() => {
+    const library = { ...warmUpSearch, ...byConversation }
     // No post is that old, so the node only loads their words.
-    const inputs = scope === 'all' ? [warmUpSearch, { ...warmUpSearch, in: 'social', to: 1 } as const] : [warmUpSearch]
+    const inputs = scope === 'all' ? [library, { ...warmUpSearch, in: 'social', to: 1 } as const] : [library]
     void Promise.allSettled(inputs.map((input) => call(find, input)))
   }, [call, scope])
 }

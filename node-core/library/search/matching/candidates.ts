@@ -56,6 +56,7 @@ export function allOf(matches: readonly Matches[]): Candidates {
 
 /** Unites `matches` in a segment of `size` documents. A clause that a document lacks has a count of 0. */
 export function anyOf(matches: readonly Matches[], size: number): Candidates {
+  if (matches.length === 1) return allOf(matches)
   const places = new Uint32Array(size)
   for (const { documents, count } of matches) for (let i = 0; i < count; i++) places[documents[i]!] = 1
   const documents = new Uint32Array(size)

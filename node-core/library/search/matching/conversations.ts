@@ -7,6 +7,7 @@ import { documentRoles } from '../../../ports/documents.ts'
 import { codeLength, documentsPerBlock } from '../segments/columns.ts'
 import { streamBlockBytes } from '../segments/format.ts'
 import type { OpenSegment } from '../segments/open-segment.ts'
+import { seek } from '../segments/postings.ts'
 import type { Candidates } from './candidates.ts'
 import { fuzzyFlag } from './matches.ts'
 import { inverseDocumentFrequency, lengthNorm, roleWeights, weight } from './rank.ts'
@@ -28,16 +29,23 @@ export interface Passage {
   of: Scored
   at: number
 }
-export interface RankedConversation {
+/**
+ * A table with a row for each conversation of the index. It is stored by column, because a short prefix matches nearly every
+ * conversation, and an object for each would take longer than the scoring.
+ */
+export interface Ranking {
+  /** The rows with a hit. */
+  rows: number[]
   /** A standalone note is its own conversation, with a negative number. */
-  id: number
-  /** Without the score of `best`. */
-  score: number
-  best: Passage
+  ids: readonly number[]
+  /** Without the score of the best passage. */
+  scores: Float64Array
+  /** The score of the best passage. */
+  bestScores: Float64Array
   /** Bit `c` is set if a message matches clause `c`. */
-  clauses: number
-  /** Its candidates, as ranges. */
-  spans: (Passage & { end: number })[]
+  clauses: Int32Array
+  best(row: number): Passage
+  passages(row: number): Passage[]
 }
 
 /** The weight of a message's score, beside 1 for its conversation's and for a run of words. */
@@ -47,7 +55,7 @@ const LONGER_WORD = 0.5
 
 /** A segment's documents are sorted by conversation. Span `i` ends before document `ends[i]`. */
 interface Spans {
-  /** As in {@link RankedConversation}. */
+  /** As in {@link Ranking}. */
   ids: number[]
   ends: number[]
   /** Length in words, weighted by role. */
@@ -74,31 +82,34 @@ export async function spansOf(segment: OpenSegment): Promise<Spans> {
       spans.words[span]! += roleWeights[block.role(at)]! * codeLength[codes[(first + at) % streamBlockBytes]!]!
     }
   }
-  knownSpans.set(segment, spans)
-  return spans
+  // Rows are keyed by this object, so two searches that read a segment at once must get the same one.
+  if (!knownSpans.has(segment)) knownSpans.set(segment, spans)
+  return knownSpans.get(segment)!
 }
 
-interface Lengths {
-  /** By conversation, in weighted words. */
-  lengths: Map<number, number>
-  total: number
-  of: Spans[]
+/** The part of a ranking that every query shares. */
+interface Rows {
+  ids: number[]
+  norms: Float64Array
+  /** The row of each span, by segment. */
+  ofSpans: Map<Spans, Uint32Array>
 }
 /** By an index's first segment. */
-const knownLengths = new WeakMap<Spans, Lengths>()
+const knownRows = new WeakMap<Spans, Rows>()
 
-async function lengthsOf(segments: readonly OpenSegment[]): Promise<Lengths> {
-  const of: Spans[] = []
-  for (const segment of segments) of.push(await spansOf(segment))
-  const known = of[0] && knownLengths.get(of[0])
-  if (known?.of.length === of.length && known.of.every((spans, at) => spans === of[at])) return known
-  const made: Lengths = { lengths: new Map(), total: 0, of }
-  for (const { ids, words } of of)
-    for (const [span, id] of ids.entries()) {
-      made.lengths.set(id, (made.lengths.get(id) ?? 0) + words[span]!)
-      made.total += words[span]!
-    }
-  if (of[0]) knownLengths.set(of[0], made)
+async function rowsOf(segments: readonly OpenSegment[]): Promise<Rows> {
+  const all: Spans[] = []
+  for (const segment of segments) all.push(await spansOf(segment))
+  const known = all[0] && knownRows.get(all[0])
+  if (known?.ofSpans.size === all.length && all.every((spans) => known.ofSpans.has(spans))) return known
+  const ids = [...new Set(all.flatMap((spans) => spans.ids))]
+  const byId = new Map(ids.map((id, row) => [id, row]))
+  const ofSpans = new Map(all.map((spans) => [spans, Uint32Array.from(spans.ids, (id) => byId.get(id)!)]))
+  const lengths = new Float64Array(ids.length)
+  for (const [{ words }, rows] of ofSpans) for (const [span, row] of rows.entries()) lengths[row]! += words[span]!
+  const average = lengths.reduce((sum, length) => sum + length, 0) / ids.length
+  const made = { ids, norms: lengths.map((length) => lengthNorm(length, average)), ofSpans }
+  if (all[0]) knownRows.set(all[0], made)
   return made
 }
 
@@ -112,68 +123,94 @@ export function weighMessages(found: readonly Scored[]): void {
 export const isTitle = ({ of, at }: Passage): boolean => of.boosts?.[at] === roleWeights[documentRoles.title]
 export const scoreOf = ({ of, at }: Passage): number => of.scores[at]!
 
-/**
- * The conversations with a hit in `found`, in no order. `segments` is the whole index. Clauses that are not `counted` add nothing
- * to a conversation's score.
- */
+/** A segment's candidates, with the ends and rows of its spans. */
+interface Part {
+  of: Scored
+  ends: readonly number[]
+  rows: Uint32Array
+}
+
+interface Columns extends Pick<Ranking, 'bestScores' | 'clauses'> {
+  /** Matches of each clause, weighted by role. */
+  times: Float64Array[]
+  /** The best passage's part, and its place among that part's candidates. */
+  bestPart: Uint32Array
+  bestAt: Uint32Array
+}
+
+/** `segments` is the whole index. Clauses that are not `counted` add nothing to a conversation's score. */
 export async function scoreConversations(
   segments: readonly OpenSegment[],
   found: readonly Scored[],
   counted: readonly boolean[],
-): Promise<RankedConversation[]> {
-  const { lengths, total } = await lengthsOf(segments)
-  const matched = new Map<number, Matched>()
-  for (const scored of found) {
-    scored.boosts = await boostsOf(scored.segment, scored.candidates)
-    addMatches(scored, await spansOf(scored.segment), scored.boosts, matched)
+): Promise<Ranking> {
+  const { ids, norms, ofSpans } = await rowsOf(segments)
+  const columns: Columns = {
+    times: counted.map(() => new Float64Array(ids.length)),
+    clauses: new Int32Array(ids.length),
+    bestScores: new Float64Array(ids.length).fill(Number.NaN),
+    bestPart: new Uint32Array(ids.length),
+    bestAt: new Uint32Array(ids.length),
   }
-  const all = [...matched.values()]
-  const idfs = counted.map((counts, c) =>
-    counts ? inverseDocumentFrequency(lengths.size, all.filter(({ times }) => times[c]! > 0).length) : 0,
-  )
-  for (const one of all) {
-    const norm = lengthNorm(lengths.get(one.id)!, total / lengths.size)
-    one.score = idfs.reduce((sum, idf, c) => sum + weight(idf, one.times[c]!, norm), 0)
+  const parts: Part[] = []
+  for (const of of found) {
+    of.boosts = await boostsOf(of.segment, of.candidates)
+    const spans = await spansOf(of.segment)
+    const part = { of, ends: spans.ends, rows: ofSpans.get(spans)! }
+    addMatches(part, parts.push(part) - 1, columns)
   }
-  return all.filter(({ best }) => !Number.isNaN(scoreOf(best)))
+  const { times, clauses, bestScores, bestPart, bestAt } = columns
+  const scores = new Float64Array(ids.length)
+  for (const [c, counts] of counted.entries()) if (counts) addScores(times[c]!, norms, scores)
+  return {
+    rows: ids.map((_, row) => row).filter((row) => !Number.isNaN(bestScores[row])),
+    ids,
+    scores,
+    bestScores,
+    clauses,
+    best: (row) => ({ of: parts[bestPart[row]!]!.of, at: bestAt[row]! }),
+    passages: (row) => parts.flatMap((part) => passagesIn(part, row)),
+  }
 }
 
-interface Matched extends RankedConversation {
-  /** Matches per clause, weighted by role. */
-  times: number[]
-}
-
-function addMatches(of: Scored, { ids, ends }: Spans, boosts: Float64Array, matched: Map<number, Matched>): void {
-  const { candidates, scores } = of
+function addMatches({ of, ends, rows }: Part, part: number, columns: Columns): void {
+  const { candidates, scores, boosts } = of
   const { count, documents, times, exact } = candidates
+  const { clauses, bestScores, bestPart, bestAt } = columns
   for (let first = 0, span = 0, end = 0; first < count; first = end) {
     while (documents[first]! >= ends[span]!) span++
+    const row = rows[span]!
     let best = first
     for (; end < count && documents[end]! < ends[span]!; end++) if (isBetter(scores[end]!, scores[best]!)) best = end
-    const id = ids[span]!
-    const range = { of, at: first, end }
-    let one = matched.get(id)
-    if (one) one.spans.push(range)
-    else {
-      // Most conversations have one range, and a push to an empty array would allocate room for 17.
-      one = { id, score: 0, best: { of, at: best }, clauses: 0, spans: [range], times: times.map(() => 0) }
-      matched.set(id, one)
+    if (isBetter(scores[best]!, bestScores[row]!)) {
+      bestScores[row] = scores[best]!
+      bestPart[row] = part
+      bestAt[row] = best
     }
-    if (isBetter(scores[best]!, scoreOf(one.best))) one.best = { of, at: best }
     for (let c = 0; c < times.length; c++)
-      for (let at = first, ofClause = times[c]!, whole = exact[c]; at < end; at++) {
+      for (let at = first, ofClause = times[c]!, whole = exact[c], sums = columns.times[c]!; at < end; at++) {
         const found = ofClause[at]! & ~fuzzyFlag
         if (found === 0) continue
-        one.times[c]! += boosts[at]! * (whole ? whole[at]! + LONGER_WORD * (found - whole[at]!) : found)
-        if (!Number.isNaN(scores[at])) one.clauses |= 1 << c
+        sums[row]! += boosts![at]! * (whole ? whole[at]! + LONGER_WORD * (found - whole[at]!) : found)
+        if (!Number.isNaN(scores[at])) clauses[row]! |= 1 << c
       }
   }
 }
 
 const isBetter = (score: number, than: number): boolean => score > than || Number.isNaN(than)
 
-export function passagesOf({ spans }: RankedConversation): Passage[] {
-  return spans
-    .flatMap(({ of, at, end }) => Array.from({ length: end - at }, (_, n) => ({ of, at: at + n })))
-    .filter((passage) => !Number.isNaN(scoreOf(passage)))
+function addScores(times: Float64Array, norms: Float64Array, scores: Float64Array): void {
+  let matching = 0
+  for (const time of times) if (time > 0) matching++
+  const idf = inverseDocumentFrequency(times.length, matching)
+  for (let row = 0; row < times.length; row++) scores[row]! += weight(idf, times[row]!, norms[row]!)
+}
+
+function passagesIn({ of, ends, rows }: Part, row: number): Passage[] {
+  const span = rows.indexOf(row)
+  if (span < 0) return []
+  const { documents, count } = of.candidates
+  const first = seek(documents, 0, count, ends[span - 1] ?? 0)
+  const length = seek(documents, first, count, ends[span]!) - first
+  return Array.from({ length }, (_, n) => ({ of, at: first + n })).filter((passage) => !Number.isNaN(scoreOf(passage)))
 }

@@ -1,6 +1,6 @@
 // biome-ignore-all lint/style/noNonNullAssertion: hot loops over indexes that are in bounds by construction
 /** Chooses the conversations of a page, and the passages that stand for each. */
-import { isTitle, type Passage, passagesOf, type RankedConversation, scoreOf } from './conversations.ts'
+import { isTitle, type Passage, type Ranking, scoreOf } from './conversations.ts'
 import { type Hit, hitAt, type Place } from './score.ts'
 
 /** A conversation, as its best passage with the conversation's score. */
@@ -23,7 +23,6 @@ export interface EntryOptions {
 
 const placeOf = ({ of, at }: Passage): Place => ({ segment: of.segment, document: of.candidates.documents[at]! })
 const runOf = (passage: Passage) => passage.of.runs?.get(placeOf(passage).document)
-const hasAll = (one: RankedConversation, clauses: number): boolean => one.clauses >>> 0 === 2 ** clauses - 1
 const hasClause = ({ of, at }: Passage, clause: number): boolean => of.candidates.times[clause]![at]! > 0
 
 /** An error recurs until it is fixed, so of the passages that quote the query equally well, the last leads to the fix. */
@@ -42,12 +41,11 @@ const bestAmong = (passages: readonly Passage[]): Passage | undefined =>
   passages.reduce((best, one) => (best && scoreOf(best) >= scoreOf(one) ? best : one), passages[0])
 
 /** The best passage, the title if it matches and, if the conversation has all the words, passages with those that they lack. */
-async function shownOf(one: RankedConversation, clauses: number): Promise<{ shown: Passage[]; count: number }> {
-  const all = passagesOf(one)
+async function shownOf(all: readonly Passage[], clauses: number, hasAll: boolean): Promise<{ shown: Passage[]; count: number }> {
   const passages = all.filter((passage) => !isTitle(passage))
   const best = bestAmong(passages)
   const shown = [...(best ? [await lastQuotation(best, passages)] : []), ...all.filter(isTitle)]
-  for (let clause = 0; clause < clauses && hasAll(one, clauses); clause++)
+  for (let clause = 0; clause < clauses && hasAll; clause++)
     if (!shown.some((passage) => hasClause(passage, clause)))
       shown.push(bestAmong(passages.filter((passage) => hasClause(passage, clause)))!)
   const whole = passages.filter(({ of, at }) => of.candidates.times.every((times) => times[at]! > 0))
@@ -70,23 +68,26 @@ function firstOf<T>(items: readonly T[], count: number, compare: (a: T, b: T) =>
  * By relevance, having all the words gives no precedence. People misremember a word, and a long conversation has most words by
  * chance. `places` are all the documents on which the result rests.
  */
-export async function entriesOf(ranked: readonly RankedConversation[], clauses: number, options: EntryOptions) {
+export async function entriesOf(ranking: Ranking, clauses: number, options: EntryOptions) {
+  const { rows, ids, scores, bestScores } = ranking
   const byTime = options.order === 'newest'
-  const total = (one: RankedConversation): number => scoreOf(one.best) + (byTime ? 0 : one.score)
-  const tier = (one: RankedConversation): number => Number(byTime && hasAll(one, clauses))
-  const byRank = (a: RankedConversation, b: RankedConversation): number => tier(b) - tier(a) || total(b) - total(a) || a.id - b.id
-  const complete = ranked.filter((one) => hasAll(one, clauses))
-  const others = ranked.filter((one) => !hasAll(one, clauses))
+  const allBits = 2 ** clauses - 1
+  const hasAll = (row: number): boolean => ranking.clauses[row]! >>> 0 === allBits
+  const total = (row: number): number => bestScores[row]! + (byTime ? 0 : scores[row]!)
+  const tier = (row: number): number => Number(byTime && hasAll(row))
+  const byRank = (a: number, b: number): number => tier(b) - tier(a) || total(b) - total(a) || ids[a]! - ids[b]!
+  const complete = rows.filter(hasAll)
+  const others = rows.filter((row) => !hasAll(row))
   const partial = Math.min(others.length, complete.length > 0 ? options.partial : options.orNearest ? others.length : 0)
   const first = firstOf(complete, options.limit + 1, byRank)
   const listed = [...first, ...firstOf(others, Math.min(partial, options.limit + 1), byRank)].sort(byRank)
   const entries: Entry[] = []
-  const places = first[0] ? (await shownOf(first[0], clauses)).shown.map(placeOf) : []
-  for (const one of listed.slice(0, options.limit + 1)) {
-    const { shown, count } = await shownOf(one, clauses)
-    places.push(placeOf(one.best), ...shown.map(placeOf))
-    const [best, ...also] = await Promise.all(shown.map((passage) => hitAt(placeOf(passage), total(one))))
-    entries.push({ ...best!, clauses: one.clauses, complete: hasAll(one, clauses), also, passages: count })
+  const places = first[0] === undefined ? [] : (await shownOf(ranking.passages(first[0]), clauses, true)).shown.map(placeOf)
+  for (const row of listed.slice(0, options.limit + 1)) {
+    const { shown, count } = await shownOf(ranking.passages(row), clauses, hasAll(row))
+    places.push(placeOf(ranking.best(row)), ...shown.map(placeOf))
+    const [best, ...also] = await Promise.all(shown.map((passage) => hitAt(placeOf(passage), total(row))))
+    entries.push({ ...best!, clauses: ranking.clauses[row]!, complete: hasAll(row), also, passages: count })
   }
   return { entries, places, complete: complete.length, listed: complete.length + partial }
 }

@@ -13,7 +13,7 @@ import type { Language } from '../text/languages.ts'
 import type { Clause, Query } from '../text/query.ts'
 import { withStemForms } from '../text/stem-forms.ts'
 import { allOf, anyOf, applyFilter, type Candidates, hasFilters, removeExcluded, type SearchFilter } from './candidates.ts'
-import { type RankedConversation, type Scored, scoreConversations, weighMessages } from './conversations.ts'
+import { type Ranking, type Scored, scoreConversations, weighMessages } from './conversations.ts'
 import { type Entry, type EntryOptions, entriesOf } from './entries.ts'
 import { match } from './match.ts'
 import { FEW_DOCUMENTS, type Matches, type ResolvedClause } from './matches.ts'
@@ -163,11 +163,15 @@ async function searchMessages(search: Search): Promise<SearchResult> {
   const { hits, total } = await confirmed(search, async (most) => {
     const scored = await scoreMessages(search)
     // Only its best message gets a conversation's score, which keeps one conversation from filling the page.
-    const ranked = nearest && order !== 'newest' ? await rankConversations(search, scored) : []
-    for (const { best, score } of ranked) best.of.scores[best.at]! += score
+    const ranking = nearest && order !== 'newest' ? await rankConversations(search, scored) : undefined
+    if (ranking)
+      for (const row of ranking.rows) {
+        const { of, at } = ranking.best(row)
+        of.scores[at]! += ranking.scores[row]!
+      }
     const best = await bestOf(scored, most, after)
     for (const { hit } of best) {
-      const clauses = ranked.find(({ id }) => id === hit.conversation)?.clauses
+      const clauses = ranking?.clauses[ranking.ids.indexOf(hit.conversation)]
       if (clauses) hit.clauses = clauses
     }
     const matches = scored.reduce((sum, { candidates }) => sum + candidates.count, 0)
@@ -190,7 +194,7 @@ async function searchConversations(search: Search, options: EntryOptions): Promi
   return { hits: entries.slice(0, limit), more: entries.length > limit, estimatedTotal: total, nearest: complete === 0 }
 }
 
-async function rankConversations(search: Search, scored: Scored[]): Promise<RankedConversation[]> {
+async function rankConversations(search: Search, scored: Scored[]): Promise<Ranking> {
   const { segments, runWords, secrets, counted, options } = search
   if (options.order !== 'newest') {
     if (runWords.length > 0) await findRuns(segments, scored, runWords, secrets)
