@@ -12,11 +12,11 @@ import { useAfterText } from '../after-text.ts'
 import { ContinuedFrom } from './continued-from.tsx'
 import css from './head.module.css'
 import { originalAddress } from './original-address.ts'
+import { SummaryCard } from './summary-card.tsx'
 import { Title } from './title.tsx'
 
 const EarlierShares = lazy(() => import('../../../components/social/updates/share-progress.tsx'))
 const AssistantAccess = lazy(() => import('./assistant-access.tsx'))
-const SummaryCard = lazy(() => import('./summary-card.tsx'))
 const SessionLine = lazy(() => import('./session-line.tsx'))
 
 /** The conversation header: title, source, dates and annotations. */
@@ -83,9 +83,7 @@ export function Head(props: {
       )}
       {isAgentSession(source) && (
         <ErrorBoundary fallback={null}>
-          <Suspense>
-            <SummaryCard conversation={conversation.id} />
-          </Suspense>
+          <SummaryCard conversation={conversation.id} />
         </ErrorBoundary>
       )}
       <ErrorBoundary fallback={null}>

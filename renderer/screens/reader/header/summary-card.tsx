@@ -12,12 +12,13 @@ import { appKit } from '../../../components/content/kit.ts'
 import { Modal, Pending } from '../../../components/social/controls.tsx'
 import { useRead } from '../../../queries/api.ts'
 import { readerUrl } from '../use-reader-url.ts'
+import { shortPath } from './short-path.ts'
 import css from './summary-card.module.css'
 
 type File = SessionSummary['files'][number]
 const SHOWN = 3
 
-export default function SummaryCard({ conversation }: { conversation: ConversationId }) {
+export function SummaryCard({ conversation }: { conversation: ConversationId }) {
   const text = useText()
   const summary = useRead(sessions['conversations.summary'], { conversation }).data
   const [open, setOpen] = useState<File | Fix>()
@@ -26,6 +27,7 @@ export default function SummaryCard({ conversation }: { conversation: Conversati
   // A short exchange says it all itself.
   if (files.length + commits.length + fixes.length === 0 && !failing && (summary.turns < 2 || outcome.length === 0)) return null
   const to = (unit: UnitId): string => readerUrl(conversation, { unit })
+  const names = files.map(({ name }) => name)
   const close = (): void => setOpen(undefined)
   const opener = (item: File | Fix, label: string, title: string): ReactNode => (
     <button type="button" aria-haspopup="dialog" title={title} onClick={() => setOpen(item)}>
@@ -58,7 +60,7 @@ export default function SummaryCard({ conversation }: { conversation: Conversati
         <Rows name={text('content.summary.files')} items={files.toSorted((a, b) => b.added + b.removed - a.added - a.removed)}>
           {(file) => (
             <>
-              {opener(file, file.name.split(/[\\/]/).slice(-2).join('/'), file.name)}
+              {opener(file, shortPath(file.name, names), file.name)}
               <Counts files={[file]} />
             </>
           )}
