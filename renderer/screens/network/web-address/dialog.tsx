@@ -91,7 +91,7 @@ function Choose({ purpose, programs, status }: Pick<Props, 'purpose'> & { progra
           action={(call) => call(tunnel['tunnel.up'], { provider, federate: purpose === 'links' || undefined })}
         />
       </div>
-      <Fold title={text('address.advanced')}>{advanced}</Fold>
+      <Fold title={text(forApps ? 'address.advanced.apps' : 'address.advanced')}>{advanced}</Fold>
     </>
   )
 }
