@@ -56,7 +56,7 @@ const selectUse = `SELECT sum(calls)::float8 AS statements, pg_database_size(cur
   FROM pg_stat_statements WHERE userid = 'vivim'::regrole`
 type Use = { statements: number; bytes: number }
 
-/** What one round costs the average and the busiest worker, for each note. */
+/** The cost of a note for the average and the busiest worker, in one round. */
 async function costsOn(workers: number) {
   const configuration = "shared_preload_libraries = 'citus, pg_stat_statements'\npg_stat_statements.max = 50000\nfsync = off"
   await using citus = await startCitus({ workers, shards: 8, configuration })

@@ -143,7 +143,7 @@ it.for(['the target', 'the source', 'the coordinator', 'a node'])('survives kill
   const target = citus.workers.find((worker) => worker !== source) as Postgres
   const shard = "get_shard_id_for_distribution_column('account_fence', (SELECT id FROM account WHERE did = $1))"
   const sql = `SELECT citus_move_shard_placement(${shard}, '127.0.0.1', $2, '127.0.0.1', $3)`
-  // What an interrupted move has left must go first.
+  // An interrupted move leaves resources behind, which must be removed first.
   await expect
     .poll(() => query('CALL citus_cleanup_orphaned_resources()').then(() => query('SELECT FROM pg_dist_cleanup')), longPoll)
     .toEqual([])

@@ -9,7 +9,7 @@ import { splitStatements, toQuery, writesOneRow } from './statements.ts'
 /** Statements that may be sent without waiting for their results. */
 const MAX_UNANSWERED = 256
 
-/** What a transaction does differently on Citus. */
+/** The steps of a transaction that differ on Citus. */
 export interface Distribution {
   /** `SET LOCAL` statements, which are the only settings that reach the workers. */
   readonly settings: string

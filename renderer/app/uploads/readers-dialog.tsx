@@ -14,7 +14,7 @@ interface Props {
   close(): void
 }
 
-/** Says who will be able to read files that did not come through the Import page. If nobody will, the import starts at once. */
+/** Lists the future readers of files that did not come through the Import page. If there are none, the import starts at once. */
 export default function ReadersDialog({ files, start, close }: Props) {
   const text = useText()
   const intl = useIntl()

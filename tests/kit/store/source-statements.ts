@@ -58,7 +58,7 @@ export function sourceStatements(): SourceStatement[] {
     return exported.find(isIt)
   }
 
-  /** What the calls in its file pass for a function's parameter. */
+  /** The arguments that calls in the same file pass for a function's parameter. */
   function argumentsFor(parameter: ts.ParameterDeclaration): ts.Expression[] {
     const owner = parameter.parent
     return (identifiers.get(ts.getNameOfDeclaration(owner)?.getText() ?? '') ?? []).flatMap((use) =>

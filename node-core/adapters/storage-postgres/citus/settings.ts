@@ -1,4 +1,4 @@
-/** What Citus must be set to. */
+/** The settings that VIVIM requires of Citus. */
 import { VivimError } from '../../../contract/errors.ts'
 import type { Reader } from '../../../ports/storage.ts'
 
