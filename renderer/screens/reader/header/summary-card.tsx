@@ -30,8 +30,8 @@ export function SummaryCard({ conversation }: { conversation: ConversationId }) 
   const names = files.map(({ name }) => name)
   const close = (): void => setOpen(undefined)
   const opener = (item: File | Fix, label: string, title: string): ReactNode => (
-    <button type="button" aria-haspopup="dialog" title={title} onClick={() => setOpen(item)}>
-      <code dir="ltr">{label}</code>
+    <button type="button" dir="ltr" aria-haspopup="dialog" title={title} onClick={() => setOpen(item)}>
+      <code>{label}</code>
     </button>
   )
   return (
