@@ -122,3 +122,17 @@ it('opens only coding sessions to an agent if the user keeps the preselected ans
   expect([code, screen]).toEqual([0, expect.stringMatching(/No service can run here.*can read your coding sessions/s)])
   expect(entryOf(machine).slice(-2)).toEqual(['--reads', 'sessions'])
 })
+
+it('installs VIVIM without any agent only for a person who confirms it', { timeout: 120_000 }, async (context) => {
+  await requires(context, 'terminal')
+  await using machine = await newMachine()
+  const command = inHome(machine, '.local/bin/vivim')
+  expect(await machine.vivim(['setup', '--yes'])).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('has been used here'),
+  })
+  expect(existsSync(command)).toBe(false)
+  const { code, screen } = await atTerminal(machine.line(['setup']), machine.environment, [['Make these changes?', 'y']])
+  expect([code, screen]).toEqual([0, expect.stringContaining('No coding agent was found')])
+  expect(existsSync(command)).toBe(true)
+})

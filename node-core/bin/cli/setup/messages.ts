@@ -86,9 +86,13 @@ export function planLines({ programs, folders }: SetupPlan, { given }: Choices, 
       ? `  Exports of web chats in ${oneLine(path)}; other files are ignored`
       : `  ${programNames[program]}: ${pluralize(sessions, 'session')} (${bytes(size)}) in ${oneLine(path)}`
   const added = `VIVIM’s tools${given.recall === false ? '' : ', a brief at the start of each session'} and a share command`
-  return [
+  const library = [
     ...(newStore ? [`Create an encrypted library in ${newStore}.`, `  ${keys}`] : []),
     ...(folders.length > 0 ? ['Import these, now and as they change:', ...folders.map(folderLine)] : []),
+  ]
+  if (programs.length === 0) return [...library, 'No coding agent was found. Run setup again once you have used one.']
+  return [
+    ...library,
     `Add ${added} to:`,
     ...programs.map((one) => `  ${nameOf(one)}: ${one.problem ? `left out. ${one.problem}` : pathsOf(one).join(', ')}`),
     `Each program ${WARNING} Credentials that VIVIM recognises are removed first.`,

@@ -135,7 +135,9 @@ async function setUpAll(context: Context, choices: Choices): Promise<ExitCode> {
   const { describeSetup } = await import('../../../assistants/setup/setup.ts')
   const { installLines, installProgram, mayOfferService } = await loadInstallation()
   const plan = await planSetup(config, choices.given)
-  if (plan.programs.length === 0 && !choices.atLogin)
+  // Scripts rely on this error's exit code. A person who is asked first can install VIVIM without an agent.
+  const asksFirst = terminal.interactive && !terminal.json && !choices.yes && !choices.preview
+  if (plan.programs.length === 0 && !choices.atLogin && !asksFirst)
     throw new VivimError(
       'not-found',
       `None of ${Object.values(agentNames).join(', ')} has been used here. “vivim setup PROGRAM” adds one anyway, and “vivim setup command” installs only VIVIM.`,
