@@ -81,13 +81,14 @@ export function sayNextSteps(context: Context, added: readonly Setup[], notes: r
 export function planLines({ programs, folders }: SetupPlan, { given }: Choices, newStore: string | undefined): string[] {
   const keys =
     'Its keys go to the system’s keychain or, without one, behind a random passphrase in a file that only you can read.'
+  const joining = 'If you have an account on another computer, join it first: run “vivim setup command”, then “vivim open”.'
   const folderLine = ({ program, path, kind, sessions, bytes: size }: SetupPlan['folders'][number]): string =>
     kind === 'exports'
       ? `  Exports of web chats in ${oneLine(path)}; other files are ignored`
       : `  ${programNames[program]}: ${pluralize(sessions, 'session')} (${bytes(size)}) in ${oneLine(path)}`
   const added = `VIVIM’s tools${given.recall === false ? '' : ', a brief at the start of each session'} and a share command`
   const library = [
-    ...(newStore ? [`Create an encrypted library in ${newStore}.`, `  ${keys}`] : []),
+    ...(newStore ? [`Create an encrypted library in ${newStore}.`, `  ${keys}`, `  ${joining}`] : []),
     ...(folders.length > 0 ? ['Import these, now and as they change:', ...folders.map(folderLine)] : []),
   ]
   if (programs.length === 0) return [...library, 'No coding agent was found. Run setup again once you have used one.']

@@ -100,7 +100,8 @@ async function setUpOne(context: Context, name: string, choices: Choices): Promi
     throw error
   })
   if (!undo && choices.atLogin) notes.push(...(await startAtLogin(context, choices)))
-  terminal.report(done, undo ? 'Removed.' : `Added. Restart the program. “vivim setup ${target} --undo” removes it.`)
+  const restart = target === 'command' ? '' : 'Restart the program. '
+  terminal.report(done, undo ? 'Removed.' : `Added. ${restart}“vivim setup ${target} --undo” removes it.`)
   if (!undo) sayNextSteps(context, [done], notes)
   return 0
 }
