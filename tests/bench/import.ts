@@ -1,6 +1,6 @@
 /**
  * Importing an export through the built node, beside JSON.parse with one plain batched insert and one plain FTS5 insert
- * of the same file; the most memory that the node's process took; how long a read took meanwhile.
+ * of the same file; the most memory that the node and the import's process took together; how long a read took meanwhile.
  */
 import { rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -9,6 +9,7 @@ import { plainImport } from './kit/baselines/plain-import.ts'
 import { seededChoices } from './kit/chance.ts'
 import { generatedExport, runFolder } from './kit/exports.ts'
 import { mebibytes, median, percentile, printFigures, rounded, say, timed } from './kit/figures.ts'
+import { residentWithChildren } from './kit/following.ts'
 import { conversationIds, importInto } from './kit/importing.ts'
 import { readOptions } from './kit/options.ts'
 import { serve } from './kit/served.ts'
@@ -80,11 +81,15 @@ async function measure(folder: string): Promise<(typeof runs)[number]> {
         await setTimeout(readEvery)
       }
     })()
+    let peak = 0
+    using _sampling = setInterval(() => {
+      peak = Math.max(peak, residentWithChildren(node.pid))
+    }, 500)
     const { milliseconds, result } = await timed(() => importInto(node, file.path))
     over = true
     await reading
     if (result.messages !== file.messages) throw new Error(`${result.messages} messages came in of ${file.messages}.`)
-    return { rate: (result.messages * 1000) / milliseconds, most: node.memory().most, reads }
+    return { rate: (result.messages * 1000) / milliseconds, most: Math.max(peak, node.memory().most), reads }
   } finally {
     await node.stop()
   }
