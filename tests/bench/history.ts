@@ -3,6 +3,8 @@
  * names. Without it, only the rows that compare VIVIM with itself are judged. `--rounds` turns are added to the longest session,
  * which has 30 MB at the full size. The first turn has a row of its own, because it starts a thread. `--sessions` names a
  * folder of real sessions to use instead of generated ones. Linux only.
+ *
+ * The executable is `agentsview/bin/agentsview` in its Python package. It runs in a network namespace, with telemetry off.
  */
 import { spawnSync } from 'node:child_process'
 import { statSync } from 'node:fs'

@@ -9,7 +9,10 @@ import { type Machine, type MachineOptions, newMachine } from './machine.ts'
 
 /** The current release. */
 export const RELEASE_COMMIT = '193c9774'
-/** The commits of the releases that have mailboxes, by version. */
+/**
+ * The commits of the releases that have mailboxes, by version. `tests/compat/0.1.0` is from 64740b7, and the folders of the two
+ * later builds of 0.1.0 have their commit in their name.
+ */
 export const releases = { '0.2.0': '625dfd63', '0.3.0': 'bbe44e53', '0.4.0': 'afafb8b3', '0.5.0': RELEASE_COMMIT } as const
 const root = join(import.meta.dirname, '../../..')
 /** Inside `node_modules`, so that the bundle finds the installed native modules. */
