@@ -27,6 +27,19 @@ it('has only existing API resources and methods in the allowlist of calls for us
 })
 
 it('matches the SQL of the released database migrations against fixed hashes, so that none can be edited', () => {
-  const digests = migrations.slice(0, 5).map((step) => hash('sha256', 'sql' in step ? step.sql : '').slice(0, 16))
-  expect(digests).toEqual(['6f35de030047f60b', '81300666c2aa9eda', 'bf93fb4bb1b6cdf9', '5e613b3bcf206b4d', '57387cdfa9c7466a'])
+  const digests = migrations
+    .filter(({ version }) => version <= 25)
+    .map((step) => hash('sha256', 'sql' in step ? step.sql : '').slice(0, 16))
+  expect(digests).toEqual([
+    '6f35de030047f60b',
+    '81300666c2aa9eda',
+    'bf93fb4bb1b6cdf9',
+    '5e613b3bcf206b4d',
+    '57387cdfa9c7466a',
+    '1c1e901a137b349f',
+    '4150c7a421b86dd9',
+    '7b15a4504f165514',
+    'f56c51b65f578f1a',
+    '2f27d14f2af7f018',
+  ])
 })

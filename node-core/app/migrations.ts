@@ -54,7 +54,7 @@ const networkTables = [
 ]
 
 /** Changes no table. Earlier releases cannot read the values of `util/stored-value.ts`, so they must refuse the store. */
-const storedValues = { tables: { 23: 'SELECT 1;' } }
+const storedValues = { tables: { 23: 'SELECT 1;', 26: 'SELECT 1;' } }
 const log = { tables: { 25: awaitedAccountsMigration } }
 
 const declared = Map.groupBy(

@@ -10,6 +10,8 @@ import { saveStore } from './scenario.ts'
 
 /** The sessions name their folders, so the recording uses a path that says nothing about the machine. */
 const CODE = '/tmp/vivim-compat-code'
+/** Setup copies the program and its Node into a folder beside the launcher. */
+const INSTALLED_PROGRAM = /^\.local\/lib\/vivim\/[^/]+\//
 const clients = ['claude-code', 'codex', 'gemini-cli', 'opencode', 'cursor', 'claude-desktop', 'command']
 
 /** The titles of the conversations that a token can read over MCP. */
@@ -85,8 +87,14 @@ export async function recordAgents(target: string, machine: Machine, checkout: s
 
   for (const client of clients) await machine.done(['setup', client, '--yes'])
   const portable = (text: string): string =>
-    text.replaceAll(process.execPath, '{node}').replaceAll(checkout, '{checkout}').replaceAll(machine.data, '{data}')
-  const files = globSync(['**', '.*', '.*/**'], { cwd: home }).filter((file) => statSync(join(home, file)).isFile())
+    text
+      .replaceAll(process.execPath, '{node}')
+      .replaceAll(checkout, '{checkout}')
+      .replaceAll(machine.data, '{data}')
+      .replaceAll(home, '{home}')
+  const files = globSync(['**', '.*', '.*/**'], { cwd: home }).filter(
+    (file) => statSync(join(home, file)).isFile() && !INSTALLED_PROGRAM.test(file),
+  )
   const setup = Object.fromEntries(files.sort().map((file) => [file, portable(readFileSync(join(home, file), 'utf8'))]))
 
   writeSession(home, 'orchard', 'In the main folder')

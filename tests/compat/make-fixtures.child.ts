@@ -19,6 +19,7 @@ import { recordDeltaChat } from './delta-chat-scenario.ts'
 import { recordMail } from './mail-scenario.ts'
 import { recordPhone } from './phone-scenario.ts'
 import { recordProjects } from './projects-scenario.ts'
+import { recordRecall } from './recall-scenario.ts'
 import { constructedSamples, delivered, fillStores, image, saveStore, sendOtherKinds } from './scenario.ts'
 import { snapshot, socialSnapshot } from './snapshot.ts'
 import { type WireSamples, wireKinds } from './wire-kinds.ts'
@@ -156,4 +157,5 @@ await saveCompressed('wire.json.gz', samples)
 
 await recordAgents(join(target, 'agents'), await recordingMachine(), checkout)
 await recordProjects(join(target, 'projects'), recordingMachine)
+await recordRecall(join(target, 'recall'), recordingMachine)
 await recordDeltaChat(join(target, 'delta-chat'), await recordingMachine())

@@ -31,6 +31,7 @@ it.for([
   ['0.3.0', 'released'],
   ['0.4.0', 'current'],
   ['0.5.0', 'released'],
+  ['0.6.0', 'current'],
 ] as const)(
   'joins, shares, chats and revokes with %s by mail alone when the %s node invites',
   async ([version, who], context) => {

@@ -6,7 +6,7 @@ import { expect, it } from 'vitest'
 import { testFolder } from '../kit/cleanup.ts'
 import { type Machine, newMachine } from '../kit/nodes/machine.ts'
 import { longPoll } from '../kit/nodes/paired-nodes.ts'
-import { releasedMachine } from '../kit/nodes/released-node.ts'
+import { releasedMachine, releases } from '../kit/nodes/released-node.ts'
 import { atTerminal } from '../kit/nodes/terminal.ts'
 import { leaveOut, requires } from '../kit/requires.ts'
 import { startMcp, writeAgentSession } from '../kit/services/agent-history.ts'
@@ -82,7 +82,7 @@ it('serves the entries of 0.5.0, and keeps agents from upgrading a store that wa
 }, async (context) => {
   await requires(context, 'posix')
   await requires(context, 'release')
-  await using released = await releasedMachine()
+  await using released = await releasedMachine({}, releases['0.5.0'])
   await using machine = await newMachine()
   Object.assign(machine.environment, released.environment)
   const store = { data: released.data }

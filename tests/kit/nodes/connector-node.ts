@@ -8,7 +8,7 @@ import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { type Dialer, directDialer } from '../../../node-core/adapters/web/connections.ts'
 import { clientDocuments } from '../services/client-documents.ts'
-import { type SocialOptions, socialNode } from './social-node.ts'
+import { type SocialNode, type SocialOptions, socialNode } from './social-node.ts'
 
 export const ORIGIN = 'https://node.example'
 export const RESOURCE = `${ORIGIN}/mcp`
@@ -42,6 +42,22 @@ export async function connectorNode({ settings, ...options }: SocialOptions = {}
     outbound: { dial, authorities: cert, names: { addressesOf: async (host) => addresses.get(host) ?? [PUBLIC] } },
   })
 
+  return {
+    node,
+    documents,
+    fetched,
+    addresses,
+    ...appOf(node),
+    async [Symbol.asyncDispose]() {
+      await node.close()
+      server.closeAllConnections()
+      server.close()
+    },
+  }
+}
+
+/** What an app does with a node whose public address is {@link ORIGIN}. */
+export function appOf(node: Pick<SocialNode, 'url' | 'call'>) {
   let visitors = 0
   /** `fetch` through the proxy. Each request comes from a new address, unless its headers name one. */
   async function viaProxy(url: string | URL, init?: RequestInit): Promise<Response> {
@@ -85,10 +101,6 @@ export async function connectorNode({ settings, ...options }: SocialOptions = {}
     })
 
   return {
-    node,
-    documents,
-    fetched,
-    addresses,
     viaProxy,
     post,
     pageAt,
@@ -109,10 +121,5 @@ export async function connectorNode({ settings, ...options }: SocialOptions = {}
         },
         body: JSON.stringify({ jsonrpc: '2.0', id: 1, method: 'tools/call', params: { name, arguments: input } }),
       }),
-    async [Symbol.asyncDispose]() {
-      await node.close()
-      server.closeAllConnections()
-      server.close()
-    },
   }
 }

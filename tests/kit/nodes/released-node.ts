@@ -8,12 +8,18 @@ import { promisify } from 'node:util'
 import { type Machine, type MachineOptions, newMachine } from './machine.ts'
 
 /** The current release. */
-export const RELEASE_COMMIT = '193c9774'
+export const RELEASE_COMMIT = '75e879c4'
 /**
  * The commits of the releases that have mailboxes, by version. `tests/compat/0.1.0` is from 64740b7, and the folders of the two
  * later builds of 0.1.0 have their commit in their name.
  */
-export const releases = { '0.2.0': '625dfd63', '0.3.0': 'bbe44e53', '0.4.0': 'afafb8b3', '0.5.0': RELEASE_COMMIT } as const
+export const releases = {
+  '0.2.0': '625dfd63',
+  '0.3.0': 'bbe44e53',
+  '0.4.0': 'afafb8b3',
+  '0.5.0': '193c9774',
+  '0.6.0': RELEASE_COMMIT,
+} as const
 const root = join(import.meta.dirname, '../../..')
 /** Inside `node_modules`, so that the bundle finds the installed native modules. */
 const folderOf = (commit: string): string => join(root, 'node_modules/.cache/vivim', `release-${commit}`)
