@@ -5,7 +5,7 @@ import css from './back-link.module.css'
 /** A link to the parent screen. */
 export const BackLink = ({ to, name }: { to: string; name: string }) => (
   <Link href={to} className={css.back}>
-    <ArrowLeft size={16} strokeWidth={1.75} aria-hidden />
+    <ArrowLeft size={16} aria-hidden />
     {name}
   </Link>
 )

@@ -13,7 +13,7 @@ export function ContinueButton({ id, leaf, isPost = false }: { id: string; leaf?
   return (
     <>
       <IconButton label={label} onClick={() => setOpen(true)}>
-        <MessageSquareShare size={18} strokeWidth={1.75} aria-hidden />
+        <MessageSquareShare size={16} aria-hidden />
       </IconButton>
       {open && (
         <Suspense>

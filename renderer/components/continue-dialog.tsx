@@ -10,9 +10,10 @@ import { CopyButton } from './copy-button.tsx'
 import { copyText } from './copy-text.ts'
 import { ErrorNotice, Notice } from './notice.tsx'
 import dialog from './overlays/dialog.module.css'
+import { Modal } from './overlays/modal.tsx'
 import { useToast } from './overlays/toasts.tsx'
 import { Actions, HelpText } from './parts.tsx'
-import { Modal, Pending } from './social/controls.tsx'
+import { Pending } from './social/controls.tsx'
 
 interface Props {
   id: string

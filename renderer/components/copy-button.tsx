@@ -34,7 +34,7 @@ export function CopyButton({
     if (!done) toast({ words: text('app.copy.refused') })
   }
   const label = what ?? text('app.copy')
-  const icon = copied ? <Check size={16} strokeWidth={1.75} aria-hidden /> : <Copy size={16} strokeWidth={1.75} aria-hidden />
+  const icon = copied ? <Check size={16} aria-hidden /> : <Copy size={16} aria-hidden />
   return (
     <>
       {wide ? (

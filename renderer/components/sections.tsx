@@ -22,7 +22,7 @@ export const SectionList = ({ name, links }: { name: string; links: readonly Sec
     {links.map(({ to, name, icon: Icon, current }) => {
       const content = (
         <>
-          {Icon && <Icon size={18} strokeWidth={1.75} aria-hidden />}
+          {Icon && <Icon size={16} aria-hidden />}
           {name}
         </>
       )

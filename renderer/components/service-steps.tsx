@@ -24,7 +24,7 @@ export function ServiceSteps() {
         <li key={source}>
           <DisclosureProvider>
             <Disclosure className={css.name}>
-              <ChevronRight size={16} strokeWidth={1.75} aria-hidden />
+              <ChevronRight size={16} aria-hidden />
               {sourceName(source, text)}
             </Disclosure>
             <DisclosureContent className={css.steps}>

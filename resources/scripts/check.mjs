@@ -24,6 +24,7 @@ const steps = {
     '--project',
     'ui',
     'meta/ambient',
+    'meta/design-tokens',
     'meta/workflows',
   ],
 }

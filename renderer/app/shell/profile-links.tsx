@@ -15,7 +15,7 @@ export default function ProfileLinks({ close }: { close: () => void }) {
   const text = useText()
   return entries.map(([path, name, Icon]) => (
     <Link key={path} href={path} onClick={close}>
-      <Icon size={18} strokeWidth={1.75} aria-hidden />
+      <Icon size={16} aria-hidden />
       {text(name)}
     </Link>
   ))

@@ -13,7 +13,7 @@ export function ProfileMenu({ settled }: { settled: boolean }) {
   const id = useId()
   const menu = useRef<HTMLDivElement>(null)
   const [opened, setOpened] = useState(false)
-  const blank = <CircleUserRound size={24} strokeWidth={1.5} aria-hidden />
+  const blank = <CircleUserRound size={24} aria-hidden />
   return (
     <>
       <button type="button" className={css.me} popoverTarget={id} aria-label={text('places.menu')} title={text('places.menu')}>

@@ -61,7 +61,7 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
               aria-keyshortcuts="Control+B Meta+B"
               onClick={fold}
             >
-              <PanelLeft size={18} strokeWidth={1.75} aria-hidden />
+              <PanelLeft size={16} aria-hidden />
             </IconButton>
           )}
           <Link href="/" className={css.brand} aria-label={text('app.home')}>
@@ -80,7 +80,7 @@ export function Shell({ children, openPalette }: { children: ReactNode; openPale
         {/* The states change their width after the start. In front of the bell, they do not move it away from a press. */}
         <StatusButton settled={settled} />
         <Link href="/notifications" className={css.bell} title={text('social.nav.notifications')}>
-          <Bell size={20} strokeWidth={1.75} aria-hidden />
+          <Bell size={20} aria-hidden />
           <span className="visually-hidden">{text('social.nav.notifications')}</span>
           <ErrorBoundary fallback={null}>
             <Suspense>{settled && <UnreadBadge />}</Suspense>

@@ -1,4 +1,4 @@
-import { Modal } from '../../components/social/controls.tsx'
+import { Modal } from '../../components/overlays/modal.tsx'
 import { Shortcuts } from '../../screens/help/shortcuts.tsx'
 import { useText } from '../language/language.tsx'
 

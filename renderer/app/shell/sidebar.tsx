@@ -48,7 +48,7 @@ export function Sidebar({ settled, isFolded, scroller }: SidebarProps) {
             title={isFolded ? text(name) : undefined}
             aria-current={paths.test(path) ? 'page' : undefined}
           >
-            <Icon size={20} strokeWidth={1.75} aria-hidden />
+            <Icon size={20} aria-hidden />
             <span>{text(name)}</span>
             {(to === '/feed' || to === '/messages') && settled && (
               <ErrorBoundary fallback={null}>

@@ -101,7 +101,7 @@ function State({ state }: { state: keyof typeof looks }) {
   const [Icon, tone, path] = looks[state]
   return (
     <Link href={path} className={css.status} data-tone={tone} data-reminder={state === 'phrase' || undefined} title={words}>
-      <Icon size={18} strokeWidth={1.75} aria-hidden />
+      <Icon size={16} aria-hidden />
       <span className={css.words} role={state === 'phrase' ? undefined : 'status'}>
         {words}
       </span>
@@ -115,7 +115,7 @@ function OfflineStatus({ figures: { away, waiting, refused } }: { figures: Cache
   const Icon = away ? CloudOff : CircleAlert
   return (
     <Link href="/settings/offline" className={css.status} data-tone={away ? 'plain' : 'warning'}>
-      <Icon size={18} strokeWidth={1.75} aria-hidden />
+      <Icon size={16} aria-hidden />
       {away && (
         <span className={css.short} aria-hidden>
           {text('app.status.held.short')}

@@ -74,7 +74,7 @@ export function DropAnywhere() {
   return (
     <div className={css.over} role="status">
       <div className={css.words}>
-        <Download size={28} strokeWidth={1.5} aria-hidden />
+        <Download size={24} aria-hidden />
         <p>{text('imports.drop')}</p>
         <small>{text('imports.drop.what')}</small>
       </div>

@@ -32,7 +32,7 @@ export function FilterButton(props: Omit<FilterPopoverProps, 'button' | 'open' |
           setOpen(!open)
         }}
       >
-        <SlidersHorizontal size={16} strokeWidth={1.75} aria-hidden />
+        <SlidersHorizontal size={16} aria-hidden />
         <span>{props.label}</span>
         {count > 0 && <span className={css.count}>{text('library.filter.holding', { count })}</span>}
       </button>

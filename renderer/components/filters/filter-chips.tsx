@@ -34,7 +34,7 @@ export function FilterChips({ filters, change, defaults }: FilterProps & { defau
             onClick={() => change(without)}
           >
             <span dir="auto">{label}</span>
-            <X size={14} strokeWidth={1.75} aria-hidden />
+            <X size={16} aria-hidden />
           </button>
         </li>
       ))}

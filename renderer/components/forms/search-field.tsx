@@ -15,7 +15,7 @@ export function SearchField({ label, value, change, large = false, className, ..
   const text = useText()
   return (
     <div className={[css.field, className].filter(Boolean).join(' ')} data-large={large || undefined}>
-      <Search size={large ? 20 : 16} strokeWidth={1.75} aria-hidden />
+      <Search size={large ? 20 : 16} aria-hidden />
       <input
         type="search"
         // With `auto`, an empty field and its placeholder would always be left-to-right.
@@ -41,7 +41,7 @@ export function SearchField({ label, value, change, large = false, className, ..
             event.currentTarget.parentElement?.querySelector('input')?.focus()
           }}
         >
-          <X size={16} strokeWidth={1.75} aria-hidden />
+          <X size={16} aria-hidden />
         </button>
       )}
     </div>

@@ -77,7 +77,7 @@ function ToastItem({ toast: { words, link, action }, close }: { toast: Toast; cl
         </Button>
       )}
       <IconButton label={text('app.close')} onClick={close}>
-        <X size={16} strokeWidth={1.75} aria-hidden />
+        <X size={16} aria-hidden />
       </IconButton>
     </div>
   )

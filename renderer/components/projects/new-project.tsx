@@ -1,6 +1,7 @@
 import { projects } from '../../../node-core/contract/api/library/projects.ts'
 import { useText } from '../../app/language/language.tsx'
-import { Field, Form, Modal } from '../social/controls.tsx'
+import { Modal } from '../overlays/modal.tsx'
+import { Field, Form } from '../social/controls.tsx'
 
 export default function NewProject({ created, close }: { created(id: string): void; close(): void }) {
   const text = useText()

@@ -39,13 +39,13 @@ export function CallButtons({ id }: { id: string }) {
   return (
     <span className={css.buttons}>
       <IconButton label={text('realtime.start.audio')} disabled={inCall} onClick={() => dial('audio')}>
-        <Phone size={18} aria-hidden />
+        <Phone size={16} aria-hidden />
       </IconButton>
       <IconButton label={text('realtime.start.video')} disabled={inCall} onClick={() => dial('video')}>
-        <Video size={18} aria-hidden />
+        <Video size={16} aria-hidden />
       </IconButton>
       <IconButton label={text('realtime.start.file')} onClick={() => picker.current?.click()}>
-        <FileUp size={18} aria-hidden />
+        <FileUp size={16} aria-hidden />
       </IconButton>
       <input ref={picker} type="file" hidden onChange={({ currentTarget }) => send(currentTarget)} />
     </span>

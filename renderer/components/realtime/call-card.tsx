@@ -59,12 +59,12 @@ export function CallCard({ entry, dismiss }: { entry: CallEntry; dismiss: () => 
         <PersonRow person={person}>
           {inCall && (
             <IconButton label={text('realtime.enlarge')} aria-pressed={large} onClick={() => setLarge(!large)}>
-              {large ? <Minimize2 size={18} aria-hidden /> : <Maximize2 size={18} aria-hidden />}
+              {large ? <Minimize2 size={16} aria-hidden /> : <Maximize2 size={16} aria-hidden />}
             </IconButton>
           )}
           {(phase === 'ended' || received) && (
             <IconButton label={text('app.close')} onClick={dismiss}>
-              <X size={18} aria-hidden />
+              <X size={16} aria-hidden />
             </IconButton>
           )}
         </PersonRow>
@@ -121,7 +121,7 @@ function CallControls({ entry: { call, state } }: { entry: CallEntry }) {
         {camera ? <Video size={20} aria-hidden /> : <VideoOff size={20} aria-hidden />}
       </IconButton>
       <Button kind="danger" onClick={() => call.end('ended')}>
-        <PhoneOff size={18} aria-hidden />
+        <PhoneOff size={16} aria-hidden />
         {text('realtime.hang-up')}
       </Button>
     </>

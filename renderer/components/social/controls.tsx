@@ -1,19 +1,15 @@
 /** Forms, buttons and lists that the social screens share. */
-import { Dialog, DialogDismiss, DialogHeading } from '@ariakit/react'
-import { X } from 'lucide-react'
 import { type ComponentProps, type ReactNode, useState } from 'react'
 import { useText } from '../../app/language/language.tsx'
 import type { Client } from '../../client.ts'
 import { type Action, type Pages, useAction } from '../../queries/social.ts'
-import { Button, type ButtonProps, IconButton } from '../button.tsx'
+import { Button, type ButtonProps } from '../button.tsx'
 import fields from '../forms/fields.module.css'
 import { handleSubmit } from '../forms/handle-submit.ts'
 import { useLatch } from '../hooks/use-latch.ts'
-import { useReturnFocus } from '../hooks/use-return-focus.ts'
 import { Loading } from '../loading.tsx'
 import { ErrorNotice } from '../notice.tsx'
 import { Confirm } from '../overlays/confirm.tsx'
-import dialog from '../overlays/dialog.module.css'
 import css from './social.module.css'
 
 type Labelled<Tag extends 'input' | 'textarea' | 'select'> = ComponentProps<Tag> & { label: string }
@@ -62,39 +58,6 @@ export function Fold({ title, isSet, children }: { title: string; isSet?: boolea
       <summary className={css.summary}>{title}</summary>
       {(opened || startsOpen) && <div className={css.stack}>{children}</div>}
     </details>
-  )
-}
-
-interface ModalProps {
-  title: string
-  close: () => void
-  className?: string | undefined
-  children: ReactNode
-}
-
-/** Focus starts on the element with `data-autofocus`, if there is one. */
-export function Modal({ title, close, className = '', children }: ModalProps) {
-  const text = useText()
-  useReturnFocus()
-  return (
-    // Key presses must not reach the shortcuts of the screen that opened the dialog.
-    <Dialog
-      open
-      onClose={close}
-      hideOnInteractOutside={false}
-      onKeyDown={(event) => event.key !== 'Escape' && event.stopPropagation()}
-      className={`${dialog.dialog} ${css.modal} ${className}`}
-      backdrop={<div className={dialog.backdrop} />}
-    >
-      <DialogHeading className={`${dialog.heading} ${css.modalTitle}`} aria-live="polite">
-        {title}
-      </DialogHeading>
-      {children}
-      {/* Without a DialogDismiss, Ariakit adds a second, hidden close button. */}
-      <DialogDismiss render={<IconButton label={text('places.dismiss')} className={css.dismiss} />}>
-        <X size={18} aria-hidden />
-      </DialogDismiss>
-    </Dialog>
   )
 }
 

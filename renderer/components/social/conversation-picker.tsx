@@ -9,7 +9,8 @@ import { useSnapshot } from '../../queries/social.ts'
 import { PasteForm } from '../../screens/imports/paste-form.tsx'
 import { Button } from '../button.tsx'
 import { useThrottled } from '../hooks/use-throttled.ts'
-import { Field, Modal, Pending } from './controls.tsx'
+import { Modal } from '../overlays/modal.tsx'
+import { Field, Pending } from './controls.tsx'
 import own from './share.module.css'
 import css from './social.module.css'
 
@@ -56,7 +57,7 @@ export function AttachConversation({
   return (
     <div>
       <Button kind="quiet" onClick={() => (isAttached ? attach(undefined) : setOpen(true))}>
-        <Icon size={18} strokeWidth={1.75} aria-hidden />
+        <Icon size={16} aria-hidden />
         {text(isAttached ? 'social.share.detach' : 'social.share.attach')}
       </Button>
       {isOpen && (

@@ -89,7 +89,7 @@ export const PostCard = memo(function PostCard({ post, children, onTag }: Props)
     >
       {post.resharedBy && (
         <p className={css.reason}>
-          <Repeat2 size={14} aria-hidden />
+          <Repeat2 size={16} aria-hidden />
           {text('social.notice.reshare', { name: post.resharedBy.name })}
         </p>
       )}
@@ -147,7 +147,7 @@ function Actions({ post, onTag, isWhole }: { post: FeedItem; onTag: Props['onTag
         className={css.action}
         title={text('social.action.comment')}
       >
-        <MessageCircle size={18} strokeWidth={1.75} aria-hidden />
+        <MessageCircle size={16} aria-hidden />
         <Counted label={text('social.action.comment')} count={post.replies} />
       </Link>
       {permissions.react && <LikeButton id={id} likes={post.likes} liked={post.liked} />}
@@ -158,19 +158,19 @@ function Actions({ post, onTag, isWhole }: { post: FeedItem; onTag: Props['onTag
           on={reshared}
           action={(call) => call(feed[reshared ? 'feed.unreshare' : 'feed.reshare'], { id })}
         >
-          <Repeat2 size={18} strokeWidth={reshared ? 2.5 : 1.75} aria-hidden />
+          <Repeat2 size={16} strokeWidth={reshared ? 2.5 : 1.75} aria-hidden />
         </Toggle>
       )}
       {permissions.quote && <ShareButton kind="icon" label={text('social.action.quote')} source={{ quote: id }} />}
       {saved && (
         <Link href={`/c/${saved}`} className={css.action} data-on>
-          <Bookmark size={18} strokeWidth={1.75} aria-hidden fill="currentColor" />
+          <Bookmark size={16} aria-hidden fill="currentColor" />
           {text('social.saved')}
         </Link>
       )}
       {!saved && permissions.save && !own && (
         <Toggle label={text('social.action.save')} action={(call) => call(feed['feed.save'], { id })}>
-          <Bookmark size={18} strokeWidth={1.75} aria-hidden />
+          <Bookmark size={16} aria-hidden />
         </Toggle>
       )}
       {permissions.save && !own && post.content.units.length > 0 && <ContinueButton id={id} isPost />}
@@ -201,7 +201,7 @@ function CopyLink({ id }: { id: string }) {
   }
   return (
     <button type="button" className={css.action} title={text('reader.link')} onClick={() => void copy()}>
-      <Link2 size={18} strokeWidth={1.75} aria-hidden />
+      <Link2 size={16} aria-hidden />
       <Counted label={text('reader.link')} />
     </button>
   )
@@ -228,7 +228,7 @@ export const LikeButton = ({
     on={liked}
     action={(call) => call(feed[liked ? 'feed.unlike' : 'feed.like'], { id })}
   >
-    <Heart size={18} strokeWidth={1.75} aria-hidden fill={liked ? 'currentColor' : 'none'} />
+    <Heart size={16} aria-hidden fill={liked ? 'currentColor' : 'none'} />
   </Toggle>
 )
 

@@ -23,7 +23,7 @@ export function ShareButton({ label, source, share, circle, kind = 'quiet', onOp
     onOpen?.()
   }
   const Icon = source.quote && !share ? Quote : source.items && !share ? Share2 : SquarePen
-  const icon = <Icon size={kind === 'icon' && !source.quote ? 18 : 16} strokeWidth={1.75} aria-hidden />
+  const icon = <Icon size={16} aria-hidden />
   return (
     <>
       {kind === 'icon' ? (

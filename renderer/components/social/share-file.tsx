@@ -11,8 +11,9 @@ import { type Action, useProfile, useSnapshot } from '../../queries/social.ts'
 import { Button } from '../button.tsx'
 import { CopyButton } from '../copy-button.tsx'
 import { useThrottled } from '../hooks/use-throttled.ts'
+import { Modal } from '../overlays/modal.tsx'
 import { downloadBlob } from '../save-file.ts'
-import { Checkbox, Field, Modal, Pending } from './controls.tsx'
+import { Checkbox, Field, Pending } from './controls.tsx'
 import { ReviewDialog, SendButton } from './review/review-dialog.tsx'
 import { useReview } from './review/use-review.ts'
 import { toggled } from './share-policy.tsx'
@@ -28,7 +29,7 @@ export function ShareAsFile({ disabled, ...subject }: Subject & { disabled?: boo
   return (
     <>
       <Button kind="quiet" className={css.minor} disabled={disabled} onClick={() => setOpen(true)}>
-        <FileDown size={16} strokeWidth={1.75} aria-hidden />
+        <FileDown size={16} aria-hidden />
         {text('file.open')}
       </Button>
       {open &&

@@ -46,7 +46,7 @@ export function Pictures({ pictures = [], change }: { pictures: Picture[] | unde
       <ErrorSubject value="picture">{add.error && <ErrorNotice error={add.error} />}</ErrorSubject>
       <div>
         <Button kind="quiet" disabled={pictures.length >= MAX_PICTURES || add.isPending} onClick={() => input.current?.click()}>
-          <ImagePlus size={18} strokeWidth={1.75} aria-hidden />
+          <ImagePlus size={16} aria-hidden />
           {text('places.share.pictures')}
         </Button>
         <input

@@ -33,7 +33,7 @@ function Chip({ name, icon: Icon, checked, toggle }: { name: string; icon: Lucid
   return (
     <label className={own.chip}>
       <input type="checkbox" checked={checked} onChange={toggle} />
-      {checked ? <Check size={14} aria-hidden /> : <Icon size={14} aria-hidden />}
+      {checked ? <Check size={16} aria-hidden /> : <Icon size={16} aria-hidden />}
       <bdi>{name}</bdi>
     </label>
   )
@@ -103,7 +103,7 @@ export function Audience({ policy, change, focused, someoneNew }: AudienceProps)
           toggle={() => change({ ...policy, public: !policy.public, circles: [], people: [], friends: false })}
         />
         <Button kind="quiet" className={css.minor} aria-expanded={searching} onClick={() => setSearching(!searching)}>
-          <Search size={14} aria-hidden />
+          <Search size={16} aria-hidden />
           {text('social.share.people')}
         </Button>
       </div>

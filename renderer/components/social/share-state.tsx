@@ -59,7 +59,7 @@ export function ShareState({ share }: { share: Share }) {
   const [words, Icon] = useShareState(share)
   return (
     <span className={css.state} data-warning={Icon === CircleAlert || undefined}>
-      <Icon size={14} aria-hidden />
+      <Icon size={16} aria-hidden />
       {words}
     </span>
   )
@@ -70,7 +70,7 @@ export function NotTold({ people, total }: NonNullable<Share['notTold']>) {
   const text = useText()
   return (
     <span className={css.state}>
-      <Clock size={14} aria-hidden />
+      <Clock size={16} aria-hidden />
       {text('places.state.not-told', { name: people[0]?.name ?? '', others: total - 1 })}
     </span>
   )
@@ -115,7 +115,7 @@ export function Recipients({ share }: { share: Share }) {
       {received.map((person) => (
         <PersonRow key={person.id} person={person}>
           <span className={css.state}>
-            <CheckCheck size={14} aria-hidden />
+            <CheckCheck size={16} aria-hidden />
             {text('places.state.received')}
           </span>
         </PersonRow>

@@ -54,7 +54,7 @@ export function Back({ to }: { to: string }) {
         history.back()
       }}
     >
-      <ArrowLeft size={16} strokeWidth={1.75} aria-hidden />
+      <ArrowLeft size={16} aria-hidden />
       {text('places.back')}
     </Link>
   )

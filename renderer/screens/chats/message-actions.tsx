@@ -56,14 +56,14 @@ export function MessageActions({ message, controls: { active, compose, run }, op
     <div className={css.actions} data-open={open || undefined}>
       {answerable && (
         <IconButton label={text('chat.reply')} className={css.quick} tabIndex={-1} onClick={reply}>
-          <Reply size={18} aria-hidden />
+          <Reply size={16} aria-hidden />
         </IconButton>
       )}
       <MenuProvider open={open} setOpen={setOpen} placement={message.own ? 'top-start' : 'top-end'}>
         <MenuButton
           render={
             <IconButton label={text('chat.actions')}>
-              <Ellipsis size={18} aria-hidden />
+              <Ellipsis size={16} aria-hidden />
             </IconButton>
           }
         />

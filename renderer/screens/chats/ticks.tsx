@@ -28,12 +28,12 @@ export function Ticks({ delivery, inWords = false }: { delivery: DeliveryState; 
     return (
       <>
         <span>{label}</span>
-        <Icon size={14} aria-hidden />
+        <Icon size={16} aria-hidden />
       </>
     )
   return (
     <span role="img" aria-label={label} title={label}>
-      <Icon size={14} aria-hidden />
+      <Icon size={16} aria-hidden />
     </span>
   )
 }

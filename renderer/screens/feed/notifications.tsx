@@ -89,7 +89,7 @@ function Row({ about: { from, kind, text: excerpt, time, written }, words, path,
     <article className={css.notice} data-unread={unread || undefined}>
       <span className={css.face}>
         <Avatar person={from} />
-        <Icon size={11} strokeWidth={2.5} aria-hidden />
+        <Icon size={12} strokeWidth={2.5} aria-hidden />
       </span>
       <div className={css.words}>
         <p>

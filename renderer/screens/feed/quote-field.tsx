@@ -40,7 +40,7 @@ export function QuoteButton({ choose }: { choose(quote: Quote): void }) {
   return (
     <>
       <IconButton label={text('updates.quote')} onClick={() => choose(selected ?? { quote: '' })}>
-        <TextQuote size={18} aria-hidden />
+        <TextQuote size={16} aria-hidden />
       </IconButton>
       {selected && (
         <div className={css.offer}>
@@ -71,7 +71,7 @@ export function QuoteField({ value, change }: { value: Quote; change(quote: Quot
         onChange={({ target }) => change({ ...value, quote: target.value })}
       />
       <IconButton label={text('updates.quote.remove')} onClick={() => change(undefined)}>
-        <X size={18} aria-hidden />
+        <X size={16} aria-hidden />
       </IconButton>
     </div>
   )

@@ -73,7 +73,7 @@ export default function BulkBar({ selected, open, deselect, isSelectingAll, sele
   const isPrivate = count > 0 && selected.every(({ summary }) => summary?.private)
   const action = (name: MessageId, Icon: LucideIcon, act: () => void) => (
     <IconButton label={text(name)} disabled={disabled} onClick={act}>
-      <Icon size={18} strokeWidth={1.75} aria-hidden />
+      <Icon size={16} aria-hidden />
     </IconButton>
   )
   return (

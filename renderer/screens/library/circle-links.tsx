@@ -10,6 +10,6 @@ export default function CircleLinks() {
   useKeptRows('circleRows', shown && Math.min(shown.length, 1))
   if (!shown) return <Room of="circleRows" />
   return shown.map(({ id, name }) => (
-    <ViewLink key={id} to={`/circles/${id}`} name={name} before={<CircleDashed size={16} strokeWidth={1.75} aria-hidden />} />
+    <ViewLink key={id} to={`/circles/${id}`} name={name} before={<CircleDashed size={16} aria-hidden />} />
   ))
 }

@@ -121,7 +121,7 @@ export function OriginLink() {
         go()
       }}
     >
-      <ArrowLeft size={16} strokeWidth={1.75} aria-hidden />
+      <ArrowLeft size={16} aria-hidden />
       <bdi>{name}</bdi>
     </a>
   )

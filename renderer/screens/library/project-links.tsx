@@ -35,7 +35,7 @@ export function ProjectLinks({ compact }: { compact: boolean }) {
               key={id}
               to={`/projects/${id}`}
               name={name}
-              after={data[at]?.rule === 'private' && <Lock size={14} role="img" aria-label={text('projects.rule.private')} />}
+              after={data[at]?.rule === 'private' && <Lock size={16} role="img" aria-label={text('projects.rule.private')} />}
             />
           ),
       )}
@@ -45,7 +45,7 @@ export function ProjectLinks({ compact }: { compact: boolean }) {
         </button>
       )}
       <IconButton className={css.add} label={text('projects.new')} onClick={() => setCreating(true)}>
-        <Plus size={14} aria-hidden />
+        <Plus size={16} aria-hidden />
       </IconButton>
       {isCreating && <NewProject created={(id) => go(`/projects/${id}`)} close={() => setCreating(false)} />}
     </>

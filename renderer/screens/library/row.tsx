@@ -84,7 +84,7 @@ function Row({ entry, now, grouped, open, active, onActive, onMenu, selected, on
           event.preventDefault()
         }}
       >
-        {selecting && <Box className={css.box} size={18} aria-hidden />}
+        {selecting && <Box className={css.box} size={16} aria-hidden />}
         <span className={css.title} data-untitled={!title || undefined} dir="auto">
           {title ? <Highlighted text={title} marks={entry.marks} /> : <FirstWords id={entry.id} />}
         </span>
@@ -115,11 +115,9 @@ function Row({ entry, now, grouped, open, active, onActive, onMenu, selected, on
           )}
         </span>
         <span className={css.signs}>
-          {summary?.private && <Lock size={14} strokeWidth={1.75} role="img" aria-label={text('projects.rule.private')} />}
-          {summary?.archived && <Archive size={14} strokeWidth={1.75} role="img" aria-label={text('library.is-archived')} />}
-          {summary?.starred && (
-            <Star size={14} strokeWidth={1.75} fill="currentColor" role="img" aria-label={text('library.is-starred')} />
-          )}
+          {summary?.private && <Lock size={16} role="img" aria-label={text('projects.rule.private')} />}
+          {summary?.archived && <Archive size={16} role="img" aria-label={text('library.is-archived')} />}
+          {summary?.starred && <Star size={16} fill="currentColor" role="img" aria-label={text('library.is-starred')} />}
         </span>
         {entry.time !== null && (
           <time className={css.when} dateTime={new Date(entry.time).toISOString()}>
@@ -135,7 +133,7 @@ function Row({ entry, now, grouped, open, active, onActive, onMenu, selected, on
         title={text('library.actions')}
         onClick={(event) => onMenu(entry, event.currentTarget)}
       >
-        <Ellipsis size={16} strokeWidth={1.75} aria-hidden />
+        <Ellipsis size={16} aria-hidden />
       </button>
     </>
   )

@@ -37,11 +37,11 @@ export const Views = memo(function Views({ compact = false, settled = false }: {
   return (
     <div className={css.views} data-compact={compact || undefined}>
       <button type="button" aria-pressed={filters.starred} onClick={() => filter({ ...filters, starred: !filters.starred })}>
-        <Star size={16} strokeWidth={1.75} aria-hidden />
+        <Star size={16} aria-hidden />
         {text('library.filter.starred')}
       </button>
       <Link href="/notes" aria-current={path === '/notes' ? 'page' : undefined}>
-        <NotebookPen size={16} strokeWidth={1.75} aria-hidden />
+        <NotebookPen size={16} aria-hidden />
         {text('notes.title')}
       </Link>
       <Group name={text('library.views.tags')} icon={Tag} isOpen={open === 'tags'} toggle={() => toggle('tags')}>
@@ -65,9 +65,9 @@ function Group(props: { name: string; icon: LucideIcon; isOpen: boolean; toggle:
   return (
     <>
       <button type="button" aria-expanded={isOpen} onClick={toggle}>
-        <Icon size={16} strokeWidth={1.75} aria-hidden />
+        <Icon size={16} aria-hidden />
         {name}
-        <ChevronDown className={css.arrow} size={14} aria-hidden />
+        <ChevronDown className={css.arrow} size={16} aria-hidden />
       </button>
       {isOpen && <div className={css.values}>{children}</div>}
     </>

@@ -49,10 +49,10 @@ export function NoteItem({ note }: { note: Note }) {
         {!editing && (
           <span className={css.actions}>
             <IconButton ref={edit} label={text('reader.note.edit')} onClick={() => setEditing(true)}>
-              <Pencil size={16} strokeWidth={1.75} aria-hidden />
+              <Pencil size={16} aria-hidden />
             </IconButton>
             <IconButton label={text('reader.note.delete')} onClick={() => setAsked(true)}>
-              <Trash2 size={16} strokeWidth={1.75} aria-hidden />
+              <Trash2 size={16} aria-hidden />
             </IconButton>
           </span>
         )}

@@ -8,9 +8,10 @@ import { useText } from '../../app/language/language.tsx'
 import { Button, IconButton } from '../../components/button.tsx'
 import { Empty } from '../../components/empty.tsx'
 import { shortHandle } from '../../components/format/short-handle.ts'
+import { Modal } from '../../components/overlays/modal.tsx'
 import { CallButtons } from '../../components/realtime/call-buttons.tsx'
 import { PresenceDot } from '../../components/realtime/presence-dot.tsx'
-import { ActionButton, Fold, Modal, Pending } from '../../components/social/controls.tsx'
+import { ActionButton, Fold, Pending } from '../../components/social/controls.tsx'
 import { LastHeard } from '../../components/social/last-heard.tsx'
 import { MessageLink } from '../../components/social/message-link.tsx'
 import { Avatar } from '../../components/social/person.tsx'
@@ -60,7 +61,7 @@ function Person({ id, own }: { id: string; own: Profile }) {
           </div>
         </div>
         <IconButton label={text('social.share.options')} aria-expanded={more} onClick={() => setMore(!more)}>
-          <Ellipsis size={18} aria-hidden />
+          <Ellipsis size={16} aria-hidden />
         </IconButton>
       </header>
       {more && <MoreActions person={person} />}

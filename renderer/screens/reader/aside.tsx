@@ -58,7 +58,7 @@ export function Tags({ tags, target, imported = [] }: { tags: readonly string[];
         <li key={tag} className={css.tag}>
           <TagLink tag={tag} />
           <button type="button" aria-label={text('reader.tag.remove', { tag })} onClick={() => untag(target, tag)}>
-            <X size={12} strokeWidth={2} aria-hidden />
+            <X size={12} aria-hidden />
           </button>
         </li>
       ))}
@@ -86,11 +86,11 @@ export function NoteCard({ note, editing }: { note: Note; editing: boolean }) {
         <time dateTime={new Date(note.updated).toISOString()}>{intl.formatDate(note.updated, { dateStyle: 'medium' })}</time>
         {note.target && (
           <IconButton label={text('reader.note.edit')} onClick={() => note.target && write(note.target, note)}>
-            <Pencil size={14} strokeWidth={1.75} aria-hidden />
+            <Pencil size={16} aria-hidden />
           </IconButton>
         )}
         <IconButton label={text('reader.note.delete')} onClick={() => setAsking(true)}>
-          <Trash2 size={14} strokeWidth={1.75} aria-hidden />
+          <Trash2 size={16} aria-hidden />
         </IconButton>
       </div>
       {asking && (

@@ -30,7 +30,7 @@ export function Details(props: {
       <div className={css.top}>
         <DialogHeading className={dialogs['heading']}>{text('reader.details')}</DialogHeading>
         <DialogDismiss className={buttons['icon']} aria-label={text('reader.close')}>
-          <X size={18} strokeWidth={1.75} aria-hidden />
+          <X size={16} aria-hidden />
         </DialogDismiss>
       </div>
       <dl className={css.facts}>

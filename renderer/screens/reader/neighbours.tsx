@@ -66,10 +66,10 @@ export function NeighbourButtons({ open }: { open: ConversationId }) {
         disabled={!previous}
         onClick={() => previous && go(previous)}
       >
-        <ChevronUp size={18} strokeWidth={1.75} aria-hidden />
+        <ChevronUp size={16} aria-hidden />
       </IconButton>
       <IconButton label={text('reader.next')} aria-keyshortcuts="]" disabled={!next} onClick={() => next && go(next)}>
-        <ChevronDown size={18} strokeWidth={1.75} aria-hidden />
+        <ChevronDown size={16} aria-hidden />
       </IconButton>
     </>
   )

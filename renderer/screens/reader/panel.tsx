@@ -78,7 +78,7 @@ export function Panel(props: {
         </TabList>
         {sheet && (
           <DialogDismiss className={buttons['icon']} aria-label={text('reader.close')}>
-            <X size={18} strokeWidth={1.75} aria-hidden />
+            <X size={16} aria-hidden />
           </DialogDismiss>
         )}
       </div>

@@ -178,7 +178,7 @@ export default function Palette({ close }: { close: () => void }) {
     >
       <ComboboxProvider open includesBaseElement={false} value={words} setValue={type}>
         <div className={css.field} onKeyDownCapture={onFieldKey}>
-          <Search size={20} strokeWidth={1.75} aria-hidden />
+          <Search size={20} aria-hidden />
           <Combobox
             autoSelect="always"
             autoFocus
@@ -224,12 +224,12 @@ export default function Palette({ close }: { close: () => void }) {
             {itemsOf(loose, false)}
           </Group>
           {typed !== '' && (
-            <Item icon={<CornerDownLeft size={16} strokeWidth={1.75} aria-hidden />} act={everywhere}>
+            <Item icon={<CornerDownLeft size={16} aria-hidden />} act={everywhere}>
               <span className={css.name}>{text('search.palette.everywhere', { words: typed })}</span>
             </Item>
           )}
           {meaning.model?.offered && typed !== '' && !awaited && exact.length + named.length + socialFound.length === 0 && (
-            <Item icon={<Search size={16} strokeWidth={1.75} aria-hidden />} act={everywhere}>
+            <Item icon={<Search size={16} aria-hidden />} act={everywhere}>
               <span className={css.name}>{text('search.meaning.offer')}</span>
             </Item>
           )}
@@ -271,7 +271,7 @@ function CommandItem({ command, run }: { command: Match; run: (command: Command)
   const text = useText()
   const Icon = icons[command.group]
   return (
-    <Item icon={<Icon size={16} strokeWidth={1.75} aria-hidden />} act={() => run(command)}>
+    <Item icon={<Icon size={16} aria-hidden />} act={() => run(command)}>
       <span className={css.name}>
         <bdi>{command.label ?? command.name}</bdi>
       </span>
@@ -286,7 +286,7 @@ function RecentItem({ id, open }: { id: ConversationId; open: () => void }) {
   const title = useTitle(id, data?.title)
   if (!data) return null
   return (
-    <Item icon={<MessageSquareText size={16} strokeWidth={1.75} aria-hidden />} act={open}>
+    <Item icon={<MessageSquareText size={16} aria-hidden />} act={open}>
       <span className={css.name} dir="auto">
         {title}
       </span>
@@ -314,7 +314,7 @@ function SocialItem({ social: { title, person }, kind, snippet, time, open }: So
   if (kind === 'message' || kind === 'title' || kind === 'note') return null
   const facts = [text(`search.kind.${kind}`), ...(title && title !== person.name ? [person.name] : [])]
   return (
-    <Item icon={<Users size={16} strokeWidth={1.75} aria-hidden />} act={open}>
+    <Item icon={<Users size={16} aria-hidden />} act={open}>
       <span className={css.name} dir="auto">
         {title ?? person.name}
       </span>
@@ -337,7 +337,7 @@ function FoundItem({ found: { conversation, title, hits, also, time, meaning, so
     conversation && sourceName(conversation.source, text),
   ]
   return (
-    <Item icon={<MessageSquareText size={16} strokeWidth={1.75} aria-hidden />} act={open}>
+    <Item icon={<MessageSquareText size={16} aria-hidden />} act={open}>
       <span className={css.name} dir="auto">
         {title ? (
           <Highlighted {...title} />

@@ -18,7 +18,7 @@ export function SearchStart({ choose }: { choose: (words: string) => void }) {
             {recent.map((words) => (
               <li key={words}>
                 <button type="button" onClick={() => choose(words)}>
-                  <History size={16} strokeWidth={1.75} aria-hidden />
+                  <History size={16} aria-hidden />
                   <span dir="auto">{words}</span>
                 </button>
               </li>

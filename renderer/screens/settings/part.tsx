@@ -36,7 +36,7 @@ export function Part({ id, title, folded = false, applies = true, scrolls = true
         ) : (
           <button type="button" className={css.toggle} aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
             {title}
-            <ChevronDown size={18} aria-hidden />
+            <ChevronDown size={16} aria-hidden />
           </button>
         )}
       </h2>

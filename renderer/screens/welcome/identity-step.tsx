@@ -140,12 +140,12 @@ function Purposes() {
   return (
     <ul className={css.purposes}>
       <li>
-        <Library size={22} strokeWidth={1.75} aria-hidden />
+        <Library size={20} aria-hidden />
         <b>{text('welcome.keep')}</b>
         {text('welcome.keep.text')}
       </li>
       <li>
-        <Users size={22} strokeWidth={1.75} aria-hidden />
+        <Users size={20} aria-hidden />
         <b>{text('welcome.share')}</b>
         {text('welcome.share.text')}
       </li>

@@ -175,11 +175,11 @@ function Ways({ chosen }: { chosen: Step }) {
   return (
     <div className={css.ways}>
       <Link href={pathOf('paste')} aria-current={chosen === 'paste' && 'step'}>
-        <ClipboardPaste size={20} strokeWidth={1.75} aria-hidden />
+        <ClipboardPaste size={20} aria-hidden />
         {text('welcome.paste.one')}
       </Link>
       <Link href={pathOf('import')} aria-current={chosen === 'import' && 'step'}>
-        <Import size={20} strokeWidth={1.75} aria-hidden />
+        <Import size={20} aria-hidden />
         {text('welcome.paste.all')}
       </Link>
     </div>

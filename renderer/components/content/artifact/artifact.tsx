@@ -70,12 +70,12 @@ export function Artifact({ unit }: { unit: Unit }) {
         {(shape === 'page' || shape === 'picture') &&
           (shown === 'no' ? (
             <Button onClick={show}>
-              <Play size={16} strokeWidth={1.75} aria-hidden />
+              <Play size={16} aria-hidden />
               {text(runs ? 'content.artifact.run' : 'content.artifact.show')}
             </Button>
           ) : (
             <Button onClick={() => setShown('no')}>
-              <Square size={16} strokeWidth={1.75} aria-hidden />
+              <Square size={16} aria-hidden />
               {text(runs ? 'content.artifact.stop' : 'content.artifact.hide')}
             </Button>
           ))}

@@ -54,14 +54,14 @@ function FileLine({ unit: { file, name = '' } }: { unit: Unit }) {
   return (
     <>
       <div className={css.file} data-missing={!blob}>
-        {blob ? <Paperclip size={18} strokeWidth={1.75} aria-hidden /> : <FileX2 size={18} strokeWidth={1.75} aria-hidden />}
+        {blob ? <Paperclip size={16} aria-hidden /> : <FileX2 size={16} aria-hidden />}
         <div className={css.what}>
           <span dir="auto">{name || text('content.file')}</span>
           <small>{blob ? about : text('content.file.missing')}</small>
         </div>
         {blob && (
           <IconButton label={text('content.file.save', { name: name || text('content.file') })} onClick={save}>
-            <Download size={18} strokeWidth={1.75} aria-hidden />
+            <Download size={16} aria-hidden />
           </IconButton>
         )}
       </div>

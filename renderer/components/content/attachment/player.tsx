@@ -18,7 +18,7 @@ export function Player(props: { file: File; type: InertType; name: string; kind:
   if (!wanted)
     return (
       <Button onClick={() => setWanted(true)}>
-        <Play size={16} strokeWidth={1.75} aria-hidden />
+        <Play size={16} aria-hidden />
         {text('content.play', { name: props.name })}
       </Button>
     )

@@ -29,7 +29,7 @@ export function CodeBlock({ code, language, name, id, wrapped = false }: CodePro
       tools={
         <>
           <IconButton label={text('content.code.wrap')} aria-pressed={wrap} onClick={() => setWrap(!wrap)}>
-            <WrapText size={16} strokeWidth={1.75} aria-hidden />
+            <WrapText size={16} aria-hidden />
           </IconButton>
           <CopyButton content={code} what={text('content.code.copy')} />
         </>

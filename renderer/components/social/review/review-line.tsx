@@ -91,10 +91,10 @@ export function ReviewLine({ review }: { review: Review }) {
         {finds.length > 0 && (
           <>
             <IconButton label={text('places.share.previous')} onClick={() => review.step(-1)}>
-              <ChevronUp size={18} aria-hidden />
+              <ChevronUp size={16} aria-hidden />
             </IconButton>
             <IconButton label={text('places.share.next')} onClick={() => review.step(1)}>
-              <ChevronDown size={18} aria-hidden />
+              <ChevronDown size={16} aria-hidden />
             </IconButton>
             {at >= 0 && <span>{text('places.share.step', { at: at + 1, total: finds.length })}</span>}
           </>

@@ -2,7 +2,8 @@ import type { Following } from '../../../../node-core/contract/api/social/share-
 import { shares } from '../../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { useRead } from '../../../queries/social.ts'
-import { Modal, Pending } from '../controls.tsx'
+import { Modal } from '../../overlays/modal.tsx'
+import { Pending } from '../controls.tsx'
 import css from '../social.module.css'
 import { KeepUp } from './share-progress.tsx'
 

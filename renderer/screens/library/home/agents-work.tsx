@@ -86,7 +86,7 @@ function DayOfWork({ day: { start, projects }, now, unread, names }: Props & { d
         {projects.map(([id, sessions]) => (
           <div key={id ?? 'none'} className={css.project}>
             <h4>
-              <Folder size={14} aria-hidden />
+              <Folder size={16} aria-hidden />
               {id ? (
                 <Link href={`/projects/${id}`} dir="auto">
                   {names.get(id) ?? sessions[0]?.projectName ?? text('projects.unnamed')}

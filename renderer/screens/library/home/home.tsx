@@ -99,9 +99,9 @@ export function Home() {
             {projects.data?.map(({ id, rule, conversations }) => (
               <Link key={id} href={`/projects/${id}`}>
                 {rule === 'private' ? (
-                  <Lock size={14} role="img" aria-label={text('projects.rule.private')} />
+                  <Lock size={16} role="img" aria-label={text('projects.rule.private')} />
                 ) : (
-                  <Folder size={14} aria-hidden />
+                  <Folder size={16} aria-hidden />
                 )}
                 <bdi className={css.title}>{names.get(id)}</bdi> <small>{intl.formatNumber(conversations)}</small>
               </Link>
@@ -122,7 +122,7 @@ function StarredChats() {
     <Section title={text('library.home.starred.chats')} first={5} layout="chips">
       {useChats({ starred: true, limit: 5 })?.map((one) => (
         <Link key={one.conversation} href={`/c/${one.conversation}`}>
-          <Star size={14} fill="currentColor" aria-hidden />
+          <Star size={16} fill="currentColor" aria-hidden />
           <TitleOf {...one} />
         </Link>
       ))}

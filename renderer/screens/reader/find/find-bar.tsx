@@ -43,13 +43,13 @@ export function FindBar({ finding, close }: { finding: FindState; close: () => v
             : text(searching || partial ? 'reader.find.some' : 'reader.find.count', { current: current + 1, count: matches })}
       </span>
       <IconButton label={text('reader.find.previous')} disabled={matches === 0} onClick={() => move(-1)}>
-        <ChevronUp size={18} strokeWidth={1.75} aria-hidden />
+        <ChevronUp size={16} aria-hidden />
       </IconButton>
       <IconButton label={text('reader.find.next')} disabled={matches === 0} onClick={() => move(1)}>
-        <ChevronDown size={18} strokeWidth={1.75} aria-hidden />
+        <ChevronDown size={16} aria-hidden />
       </IconButton>
       <IconButton label={text('reader.find.close')} onClick={close}>
-        <X size={18} strokeWidth={1.75} aria-hidden />
+        <X size={16} aria-hidden />
       </IconButton>
     </search>
   )

@@ -38,7 +38,7 @@ export function Head(props: {
         <Title conversation={conversation} editing={editing} edit={edit} ref={titleRef} />
         {!editing && (
           <button type="button" className={css.edit} aria-label={text('reader.rename')} onClick={() => edit(true)}>
-            <Pencil size={16} strokeWidth={1.75} aria-hidden />
+            <Pencil size={16} aria-hidden />
           </button>
         )}
       </div>

@@ -11,7 +11,7 @@ import { useText } from '../../../app/language/language.tsx'
 import { CodeLine } from '../../../components/command.tsx'
 import { CopyButton } from '../../../components/copy-button.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
-import { Modal } from '../../../components/social/controls.tsx'
+import { Modal } from '../../../components/overlays/modal.tsx'
 import { TokenTable } from '../../../components/token-table.tsx'
 import { useRead } from '../../../queries/api.ts'
 import css from './head.module.css'
@@ -52,8 +52,7 @@ export default function SessionLine({ conversation }: { conversation: Conversati
         {work.duration > 0 && <li>{approximateDuration(Math.max(MINUTE, work.duration), intl.locale)}</li>}
         {work.branch && (
           <li>
-            <GitBranch size={13} strokeWidth={1.75} role="img" aria-label={text('team.session.branch')} />{' '}
-            <bdi>{work.branch}</bdi>
+            <GitBranch size={12} role="img" aria-label={text('team.session.branch')} /> <bdi>{work.branch}</bdi>
           </li>
         )}
         {(['files', 'tokens', 'resume'] as const).map(

@@ -44,18 +44,18 @@ export function Toolbar(props: {
         aria-pressed={starred}
         onClick={() => edit.mutate({ starred: !starred })}
       >
-        <Star size={18} strokeWidth={1.75} aria-hidden fill={starred ? 'currentColor' : 'none'} />
+        <Star size={16} aria-hidden fill={starred ? 'currentColor' : 'none'} />
       </IconButton>
       {archived && (
         <IconButton label={text('reader.unarchive')} aria-pressed onClick={() => edit.mutate({ archived: false })}>
-          <Archive size={18} strokeWidth={1.75} aria-hidden />
+          <Archive size={16} aria-hidden />
         </IconButton>
       )}
       <IconButton label={text('reader.find')} onClick={find} aria-keyshortcuts="Control+F Meta+F">
-        <Search size={18} strokeWidth={1.75} aria-hidden />
+        <Search size={16} aria-hidden />
       </IconButton>
       <IconButton label={text('reader.panel')} aria-pressed={panel} aria-expanded={panel} onClick={togglePanel}>
-        <ListTree className={css.outline} size={18} strokeWidth={1.75} aria-hidden />
+        <ListTree className={css.outline} size={16} aria-hidden />
       </IconButton>
       {!conversation.private && (
         <>

@@ -36,33 +36,33 @@ export function SelectionBar(props: {
             {text('reader.chosen', { count: units.length })}
           </span>
           <Button kind="quiet" onClick={copy}>
-            <Copy size={16} strokeWidth={1.75} aria-hidden />
+            <Copy size={16} aria-hidden />
             <span>{text('reader.chosen.copy')}</span>
           </Button>
           <StarButton units={units} stars={props.stars} done={clear} />
           <Button kind="quiet" onClick={note}>
-            <MessageSquarePlus size={16} strokeWidth={1.75} aria-hidden />
+            <MessageSquarePlus size={16} aria-hidden />
             <span>{text('reader.chosen.note')}</span>
           </Button>
           {edit && (
             <Button kind="quiet" onClick={edit}>
-              <Pencil size={16} strokeWidth={1.75} aria-hidden />
+              <Pencil size={16} aria-hidden />
               <span>{text('reader.chosen.edit')}</span>
             </Button>
           )}
           <Button kind="quiet" ref={last} onClick={() => setTagging(true)}>
-            <Tag size={16} strokeWidth={1.75} aria-hidden />
+            <Tag size={16} aria-hidden />
             <span>{text('reader.chosen.tag')}</span>
           </Button>
           <ShareButton label={text('social.share')} source={{ items: [...units] }} />
           <Button kind="quiet" onClick={save}>
-            <FileDown size={16} strokeWidth={1.75} aria-hidden />
+            <FileDown size={16} aria-hidden />
             <span>{text('reader.chosen.save')}</span>
           </Button>
         </>
       )}
       <IconButton label={text('reader.chosen.clear')} onClick={clear}>
-        <X size={18} strokeWidth={1.75} aria-hidden />
+        <X size={16} aria-hidden />
       </IconButton>
     </div>
   )

@@ -16,7 +16,7 @@ export function StarButton({ units, stars, done }: { units: readonly UnitId[]; s
         done()
       }}
     >
-      <Star size={16} strokeWidth={1.75} fill={isStarred ? 'currentColor' : 'none'} aria-hidden />
+      <Star size={16} fill={isStarred ? 'currentColor' : 'none'} aria-hidden />
       <span>{text(isStarred ? 'reader.unstar' : 'reader.star')}</span>
     </Button>
   )

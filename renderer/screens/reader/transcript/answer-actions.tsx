@@ -11,11 +11,11 @@ export function AnswerActions({ index, starred }: { index: number; starred: bool
   return (
     <div className={css.actions}>
       <Button kind="quiet" aria-label={text('reader.answer.copy')} onClick={() => actions.copyAnswer(index)}>
-        <Copy size={16} strokeWidth={1.75} aria-hidden />
+        <Copy size={16} aria-hidden />
         <span>{text('reader.chosen.copy')}</span>
       </Button>
       <IconButton label={text('reader.answer.star')} aria-pressed={starred} onClick={() => actions.starAnswer(index)}>
-        <Star size={16} strokeWidth={1.75} fill={starred ? 'currentColor' : 'none'} aria-hidden />
+        <Star size={16} fill={starred ? 'currentColor' : 'none'} aria-hidden />
       </IconButton>
     </div>
   )

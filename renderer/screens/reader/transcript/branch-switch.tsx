@@ -19,7 +19,7 @@ export function BranchSwitch({ siblings, to }: { siblings: NonNullable<Unit['sib
         aria-disabled={!previous}
         onClick={() => previous && to(previous)}
       >
-        <ChevronLeft size={16} strokeWidth={1.75} aria-hidden />
+        <ChevronLeft size={16} aria-hidden />
       </button>
       <span className={css.count} aria-live="polite">
         <span aria-hidden>
@@ -35,7 +35,7 @@ export function BranchSwitch({ siblings, to }: { siblings: NonNullable<Unit['sib
         aria-disabled={!next}
         onClick={() => next && to(next)}
       >
-        <ChevronRight size={16} strokeWidth={1.75} aria-hidden />
+        <ChevronRight size={16} aria-hidden />
       </button>
     </span>
   )

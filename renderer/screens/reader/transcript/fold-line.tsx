@@ -29,7 +29,7 @@ export function FoldLine({ fold, index, total }: { fold: Fold; index: number; to
         onFocus={() => fold.open || focused(index)}
         onClick={() => toggleFold(fold)}
       >
-        <ChevronRight size={14} strokeWidth={1.75} aria-hidden />
+        <ChevronRight size={16} aria-hidden />
         <span>{words}</span>
         {!fold.system && !fold.run && names.length > 0 && (
           <span className={css.names}>{intl.formatList(names, { type: 'unit' })}</span>
@@ -37,7 +37,7 @@ export function FoldLine({ fold, index, total }: { fold: Fold; index: number; to
       </button>
       {failure && (
         <p className={css.failure} title={failure}>
-          <CircleAlert size={14} strokeWidth={1.75} aria-hidden />
+          <CircleAlert size={16} aria-hidden />
           <span>{failure}</span>
         </p>
       )}

@@ -1,9 +1,9 @@
 import { Copy, Link2, MessageSquarePlus, SquareCheck, Tag } from 'lucide-react'
 import { useIntl } from 'react-intl'
 import { useText } from '../../../app/language/language.tsx'
+import { ActionMenu } from '../../../components/overlays/action-menu.tsx'
 import type { Unit } from '../../../queries/library/units.ts'
 import { useRowActions } from '../actions.ts'
-import { ActionMenu } from '../menu.tsx'
 import { BranchSwitch } from './branch-switch.tsx'
 import css from './message-head.module.css'
 

@@ -1,9 +1,9 @@
 import { MenuButton, MenuItem, MenuItemCheckbox, MenuProvider, MenuSeparator } from '@ariakit/react'
 import { Check, Ellipsis, type LucideIcon } from 'lucide-react'
 import { type ReactNode, type RefObject, useEffect, useRef, useState } from 'react'
-import buttons from '../../components/button.module.css'
-import css from '../../components/overlays/menu.module.css'
-import { PopupMenu } from '../../components/overlays/popup-menu.tsx'
+import buttons from '../button.module.css'
+import css from './menu.module.css'
+import { PopupMenu } from './popup-menu.tsx'
 
 export interface Action {
   readonly name: string
@@ -39,7 +39,7 @@ export function ActionMenu(props: {
     'aria-label': label,
     'title': label,
     'data-quiet': quiet,
-    'children': <Ellipsis size={18} strokeWidth={1.75} aria-hidden />,
+    'children': <Ellipsis size={16} aria-hidden />,
   }
   if (!press)
     return (
@@ -82,9 +82,7 @@ const Group = ({ first, children }: { first: boolean; children: ReactNode }) => 
 function Item({ action: { name, icon: Icon, danger, checked, keys, act } }: { action: Action }) {
   const inside = (
     <>
-      <span className={css.icon}>
-        {checked ? <Check size={16} strokeWidth={1.75} aria-hidden /> : Icon && <Icon size={16} strokeWidth={1.75} aria-hidden />}
-      </span>
+      <span className={css.icon}>{checked ? <Check size={16} aria-hidden /> : Icon && <Icon size={16} aria-hidden />}</span>
       <span>{name}</span>
       {keys && <kbd>{keys}</kbd>}
     </>
