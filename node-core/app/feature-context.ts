@@ -3,11 +3,13 @@
 import { isDiskFull, releaseReserve } from '../adapters/storage-sqlite/reserve.ts'
 import { currentAllowance } from '../base/allowance.ts'
 import type { FeatureContext } from '../base/feature.ts'
+import { createProblems } from '../base/problems/problems.ts'
 import { createRecords, type Records } from '../base/records/records.ts'
 import { createSharedRows } from '../base/shared-rows.ts'
 import { isVivimError } from '../contract/errors.ts'
 import { meteredBlobs } from '../operations/hosting/metered-blobs.ts'
 import type { Blobs } from '../ports/blobs.ts'
+import { publishRefresh } from '../social/notifications/refresh.ts'
 import type { SharedState } from './shared-state.ts'
 import type { OpenedStore } from './storage/store.ts'
 import { grouped } from './workers/execute.ts'
@@ -54,6 +56,7 @@ export function createFeatureContext(
     instance,
     blobs: meteredBlobs(blobs, { reader, accountOf, write, beforeProtective: () => makeRoom(config.dataDirectory) }),
     sharedRows: createSharedRows(),
+    problems: createProblems({ ...store, changed: (account) => publishRefresh(pubsub, account, 'notifications') }),
     pubsub,
     presence,
     accounts: () => store.keyring.accounts,

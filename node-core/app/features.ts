@@ -123,7 +123,7 @@ export const features = socialFeatures
     },
   })
   .add('status', {
-    hosted: ['status.get', 'account.get', 'storage.get'],
+    hosted: ['status.get', 'account.get', 'storage.get', 'problems'],
     create: async (context, { store, blobs, imports, sync, urls }) =>
       (await import('./status.ts')).createStatus(context, { store, blobs, imports, sync, urls }),
   })

@@ -10,6 +10,7 @@ import { acknowledgedMigration } from '../account/sync/acknowledged.ts'
 import { nodesMigration } from '../account/sync/nodes/known-nodes.ts'
 import { tokensMigration } from '../account/tokens/tables.ts'
 import { cacheMigration } from '../base/cache/tables.ts'
+import { problemsMigration } from '../base/problems/tables.ts'
 import { recordsMigration } from '../base/records/tables.ts'
 import { libraryUpgradeMigration } from '../library/conversations/projection/upgrade.ts'
 import { libraryMigration } from '../library/conversations/store/tables.ts'
@@ -56,9 +57,10 @@ const networkTables = [
 /** Changes no table. Earlier releases cannot read the values of `util/stored-value.ts`, so they must refuse the store. */
 const storedValues = { tables: { 23: 'SELECT 1;', 26: 'SELECT 1;' } }
 const log = { tables: { 25: awaitedAccountsMigration } }
+const problems = { tables: { 26: problemsMigration } }
 
 const declared = Map.groupBy(
-  [storedValues, log, ...declarations].flatMap(({ tables = {} }) => Object.entries(tables)),
+  [storedValues, log, problems, ...declarations].flatMap(({ tables = {} }) => Object.entries(tables)),
   ([version]) => Number(version),
 )
 

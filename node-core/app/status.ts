@@ -1,8 +1,10 @@
 /** Wires up the node's status, disk usage and metrics. */
 
 import type { ContextWith } from '../base/feature.ts'
+import type { Did } from '../contract/ids.ts'
 import { isLoopbackAddress } from '../http/hosts.ts'
 import { stagedBytes } from '../library/imports/staged.ts'
+import { problemHandlers } from '../operations/admin/problems.ts'
 import { statusHandlers } from '../operations/admin/status.ts'
 import type { Blobs } from '../ports/blobs.ts'
 import { commandOptions } from './command-options.ts'
@@ -37,13 +39,15 @@ interface StatusDeps {
 }
 
 export function createStatus(
-  { metrics, host, instance }: ContextWith<'host' | 'instance' | 'metrics'>,
+  { metrics, host, instance, problems }: ContextWith<'host' | 'instance' | 'metrics' | 'problems'>,
   { store, blobs, imports, sync, urls }: StatusDeps,
 ) {
   const { config, reader, writer, keysOf, clock, keyring, keychain, missing, accountDeps, started, integrity } = store
   registerMetrics(metrics, store, imports, sync)
+  const optionsFor = (did: Did): string => commandOptions(config, keyring.accounts.length + missing.length > 1 ? did : undefined)
   return {
     handlers: {
+      ...problemHandlers(problems, optionsFor),
       'doctor.proxy': async () => ({ publicUrl: config.publicUrl ?? null, trustedProxies: [...config.trustedProxies] }),
       ...statusHandlers({
         reader,
@@ -68,7 +72,7 @@ export function createStatus(
           return isLoopback && config.names.length === 0 && !config.publicUrl && !urls.tunnel() ? 'machine' : 'network'
         },
         nodes: sync.following.list,
-        commandOptions: (did) => commandOptions(config, keyring.accounts.length + missing.length > 1 ? did : undefined),
+        commandOptions: optionsFor,
         clockTrouble: sync.clocks.troubleOf,
         stagingBytes: (account) => stagedBytes(reader, stagingDirectory(config.dataDirectory), account),
       }),

@@ -21,6 +21,7 @@ import type { Tls } from '../ports/tls.ts'
 import type { TunnelSource } from '../ports/tunnel.ts'
 import type { AccountHost, OpenAccount } from './accounts.ts'
 import type { Exporter } from './exporter.ts'
+import type { Problems } from './problems/index.ts'
 import type { Records } from './records/index.ts'
 import type { Scheduler } from './scheduler.ts'
 import type { SharedRows } from './shared-rows.ts'
@@ -61,6 +62,7 @@ export interface FeatureContext {
   readonly keysOf: KeysOf
   records(account: Did): Records
   readonly sharedRows: SharedRows
+  readonly problems: Problems
   readonly reader: Reader
   readonly writer: Pick<Writer, 'append' | 'execute'>
   /** A blob that no record or conversation refers to is swept a day after it was stored. */

@@ -365,6 +365,7 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'retention.get': 'read',
   'retention.set': 'admin',
   'accounts.unlock': 'own user',
+  'problems.list': 'admin',
   'upgrade-copies.list': 'read',
   'upgrade-copies.remove': 'admin',
   'doctor.proxy': 'own user',

@@ -243,5 +243,6 @@ export const columns: Record<string, Record<string, Kind>> = {
   vouch: { account: 'number', import: 'random', conversation: 'number', n: 'number' },
   vouch_awaited: { account: 'number', chunk: 'number', import: 'random' },
   watched_file: { account: 'number', folder: 'random', file: 'once', state: 'once', outcome: 'number', sealed: 'sealed' },
+  problem: { account: 'number', name: 'once', kind: 'word', since: 'number', sealed: 'sealed' },
   watched_folder: { account: 'number', name: 'once', added: 'number', sealed: 'sealed' },
 }

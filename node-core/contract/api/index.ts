@@ -30,6 +30,7 @@ import { network } from './network.ts'
 import { networkCheck } from './network-check.ts'
 import { joining, nodes } from './nodes.ts'
 import { pairings } from './pairings.ts'
+import { problems } from './problems.ts'
 import { records } from './records.ts'
 import { roots } from './roots.ts'
 import { activities } from './social/activities.ts'
@@ -93,6 +94,7 @@ export const api = {
   ...imports,
   ...watching,
   ...store,
+  ...problems,
   ...backups,
   ...upgradeCopies,
   ...firstRun,

@@ -25,6 +25,7 @@ import nodes from './nodes.json' with { type: 'json' }
 import notes from './notes.json' with { type: 'json' }
 import phone from './phone.json' with { type: 'json' }
 import places from './places.json' with { type: 'json' }
+import problems from './problems.json' with { type: 'json' }
 import projects from './projects.json' with { type: 'json' }
 import push from './push.json' with { type: 'json' }
 import reader from './reader.json' with { type: 'json' }
@@ -74,6 +75,7 @@ export default {
   ...nodes,
   ...notes,
   ...phone,
+  ...problems,
   ...projects,
   ...push,
   ...reader,

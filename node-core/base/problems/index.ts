@@ -1,0 +1,1 @@
+export type { Problems } from './problems.ts'
