@@ -9,6 +9,7 @@ test('a reported problem outlives the node until it is cleared', async () => {
   await node.context.problems.report(node.did, { kind: 'damage', subject: 'a', cause: 'A file is cut.' })
   await node.context.problems.report(node.did, { kind: 'damage', subject: 'b' })
   await node.context.problems.clear(node.did, 'damage', 'b')
-  await node.restart()
+  await node.stop()
+  await node.start()
   expect(await listed(node)).toMatchObject([{ subject: 'a', text: 'Some stored data is damaged. A file is cut.' }])
 })
