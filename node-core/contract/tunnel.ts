@@ -4,6 +4,12 @@ import { z } from 'zod'
 export const tunnelProviders = ['relay', 'ssh', 'cloudflared', 'tailscale', 'tor', 'i2p'] as const
 export type TunnelProviderName = (typeof tunnelProviders)[number]
 
+/** What an address is used for. Each level includes those before it. */
+export const addressLevels = ['devices', 'links', 'profile'] as const
+export type AddressLevel = (typeof addressLevels)[number]
+export const includesLevel = (level: AddressLevel, needed: AddressLevel): boolean =>
+  addressLevels.indexOf(level) >= addressLevels.indexOf(needed)
+
 export const tunnelChoice = z.strictObject({
   provider: z.enum(tunnelProviders),
   target: z
@@ -20,10 +26,14 @@ export const tunnelChoice = z.strictObject({
     .describe('ssh and named cloudflared tunnels: the public address.'),
   remotePort: z.int().min(1).max(65_535).optional().describe('ssh: the port on the server. Default: 8080, or that of `url`.'),
   tls: z.enum(['server', 'node']).optional().describe('ssh: where TLS ends. Default: at the server’s proxy.'),
-  federate: z
-    .boolean()
+  tailnet: z.boolean().optional().describe('tailscale: only the devices in your Tailscale network reach the address.'),
+  level: z
+    .enum(addressLevels)
     .optional()
-    .describe('Use the address in profiles and links. Default: yes, unless it is temporary or the node has a public URL.'),
+    .describe(
+      '`devices`: only your devices and connected apps. `links`: also links and friends’ deliveries. `profile`: also a public profile and the Fediverse. Default: `profile`, or `devices` if the address is temporary or in a tailnet, or the node has a public URL.',
+    ),
+  federate: z.boolean().optional().describe('Overrides `level`: true is `profile`, and false is `devices`.'),
 })
 export type TunnelChoice = z.output<typeof tunnelChoice>
 
@@ -49,8 +59,17 @@ export const tunnelSettings = tunnelChoice.extend({
 })
 export type TunnelSettings = z.output<typeof tunnelSettings>
 
+export function levelOf(choice: TunnelChoice, hasPublicUrl: boolean): AddressLevel {
+  if (choice.federate !== undefined) return choice.federate ? 'profile' : 'devices'
+  return choice.level ?? (choice.tailnet || traitsOf(choice).temporary || hasPublicUrl ? 'devices' : 'profile')
+}
+
 /** Describes a missing or misplaced option, if there is one. */
-export function tunnelFault({ provider, target, url, remotePort, tls }: TunnelChoice): string | undefined {
+export function tunnelFault(choice: TunnelChoice): string | undefined {
+  const { provider, target, url, remotePort, tls, tailnet } = choice
+  if (tailnet && provider !== 'tailscale') return 'Only Tailscale can limit an address to your tailnet.'
+  if (tailnet && levelOf(choice, false) !== 'devices')
+    return 'Other people cannot reach an address that is limited to your tailnet.'
   if (provider === 'ssh') return target && url ? undefined : 'An SSH tunnel needs a server (target) and its public address (url).'
   if (remotePort || tls) return 'Only an SSH tunnel takes a remote port or a TLS option.'
   if (provider === 'cloudflared')

@@ -5,8 +5,8 @@ import { type TunnelStatus, tunnel } from '../../node-core/contract/api/tunnel.t
 import { useRead } from './api.ts'
 
 /** Whether links open for other people. Shares are read again when that changes, because they contain the address. */
-export function useWebAddress(enabled = true) {
-  const { data } = useRead(shares['shares.web-address'], {}, { enabled, watch: true })
+export function useWebAddress(enabled = true, use: 'links' | 'profile' = 'links') {
+  const { data } = useRead(shares['shares.web-address'], { use }, { enabled, watch: true })
   const queries = useQueryClient()
   useEffect(() => {
     if (data) void queries.invalidateQueries({ queryKey: ['social', 'shares'] })
@@ -16,7 +16,7 @@ export function useWebAddress(enabled = true) {
 
 /** Whether links, hosting and the Fediverse apply to this account. False until that is known. */
 export function useHasWebAddress(): boolean {
-  const { data } = useRead(shares['shares.web-address'], {}, { watch: true })
+  const { data } = useRead(shares['shares.web-address'], { use: 'links' }, { watch: true })
   return data !== undefined && data.state !== 'none'
 }
 

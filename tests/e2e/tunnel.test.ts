@@ -38,11 +38,8 @@ it('the Network page warns that an unnamed Cloudflare tunnel’s address changes
 
   await page.getByLabel('Connect through').selectOption('cloudflared')
   await page.getByText('This address changes whenever the tunnel restarts.').waitFor()
-  const federate = page.getByLabel('Use this address for my profile and links')
-  expect(await federate.isChecked()).toBe(false)
   await page.getByLabel('Tunnel name').fill('home')
   await page.getByRole('textbox', { name: 'Public address' }).fill(ADDRESS)
-  expect(await federate.isChecked()).toBe(true)
   expect(await axeFindings(page)).toEqual([])
   await press(page, 'Turn on tunnel')
 
@@ -52,6 +49,7 @@ it('the Network page warns that an unnamed Cloudflare tunnel’s address changes
   await page.getByText('Local only').waitFor({ state: 'detached' })
   expect(await axeFindings(page)).toEqual([])
   await press(page, 'Done')
+  expect(await page.getByRole('radio', { name: /^Also links/ }).isChecked()).toBe(true)
   await press(page, 'Turn off the web address')
   await openAdvanced()
   expect(await page.getByLabel('Tunnel name').inputValue()).toBe('home')

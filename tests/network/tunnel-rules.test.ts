@@ -7,6 +7,7 @@ import { type AddressInfo, connect, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { Duplex } from 'node:stream'
+import { text } from 'node:stream/consumers'
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect as connectTls } from 'node:tls'
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
@@ -93,6 +94,59 @@ it('uses a permanent tunnel address as the node’s public URL, but a temporary 
   expect(node.errors).toEqual([])
 })
 
+it.for(['devices', 'links', 'profile'] as const)('publishes no more than the level “%s” allows', async (level) => {
+  await using node = await socialNode({ handle: 'alice', settings: { allowLoopbackPeers: false } })
+  await node.call('profile.set', { name: 'Alice Liddell' })
+  await node.call('tunnel.up', { provider: 'tailscale', level })
+  await eventually(() => status(node)).toMatchObject({ state: 'up', level })
+  const post = await node.call('shares.create', { comment: 'Hello', policy: { public: true } })
+  const { link } = await node.call('shares.create', { comment: 'Packing list', policy: { link: true } })
+  const [port, host, actor] = [await tunnelPort(), 'laptop.tail0000.ts.net', `/actor/${node.did}`]
+  const visit = async (path: string, body?: string) => {
+    const headers = { host, 'content-type': 'application/activity+json' }
+    const [response] = await once(
+      request({ host: '127.0.0.1', port, path, headers, method: body && 'POST' }).end(body),
+      'response',
+    )
+    return { status: response.statusCode, text: await text(response) }
+  }
+
+  const pages = [
+    '/@alice',
+    `/@alice/${post.id}`,
+    '/public',
+    '/outbox',
+    actor,
+    `${actor}/outbox`,
+    `${actor}/feed.atom`,
+    `/edge${actor}`,
+    `/.well-known/webfinger?resource=alice@${host}`,
+  ]
+  for (const path of pages) expect((await visit(path)).status, path).toBe(level === 'profile' ? 200 : 404)
+  expect((await visit('/invite/alice')).text.includes('Liddell')).toBe(level === 'profile')
+  expect(post.url !== null).toBe(level === 'profile')
+  expect(link?.includes(host)).toBe(level !== 'devices')
+  expect((await node.delivery.card(node.did)).urls).toEqual(level === 'devices' ? [] : [`https://${host}`])
+  // Only an open inbox asks for the signature.
+  const follow = {
+    type: 'Follow',
+    id: 'https://other.example/1',
+    actor: 'https://other.example/bo',
+    object: `https://${host}${actor}`,
+  }
+  expect((await visit(`${actor}/inbox`, JSON.stringify(follow))).status === 401).toBe(level === 'profile')
+})
+
+it('offers an address in a tailnet only for pairing', async () => {
+  await using node = await socialNode({ handle: 'alice', settings: { allowLoopbackPeers: false } })
+  await node.call('tunnel.up', { provider: 'tailscale', tailnet: true })
+  await eventually(() => status(node)).toMatchObject({ state: 'up', level: 'devices' })
+  expect(await programArgs()).toMatch(/^serve http:/)
+  expect(await node.call('pairings.list', {})).toMatchObject({ addresses: ['https://laptop.tail0000.ts.net'] })
+  expect(await node.call('connectors.address', {})).toMatchObject({ url: null, problem: 'not-public' })
+  expect((await node.delivery.card(node.did)).urls).toEqual([])
+})
+
 it('refuses to start a tunnel when the options are invalid or the caller is not the node’s operator', async () => {
   await using node = await socialNode()
   const url = 'https://vivim.example.org'
@@ -102,6 +156,9 @@ it('refuses to start a tunnel when the options are invalid or the caller is not 
     { provider: 'ssh', target: '-oProxyCommand=true', url },
     { provider: 'ssh', target: 'me@example.org', url: 'http://vivim.example.org' },
     { provider: 'tailscale', url },
+    { provider: 'tailscale', tailnet: true, level: 'links' },
+    { provider: 'tailscale', tailnet: true, federate: true },
+    { provider: 'cloudflared', tailnet: true },
   ] as const)
     await expect(node.call('tunnel.up', choice), JSON.stringify(choice)).rejects.toMatchObject({ code: 'bad-request' })
 

@@ -1,4 +1,4 @@
-/** Tailscale Funnel. The messages matched here are those of Tailscale's command line. It is untested against the real service. */
+/** Tailscale Serve and Funnel. The messages matched here are those of Tailscale's command line. It is untested against the real service. */
 import type { TunnelStep } from '../../contract/tunnel.ts'
 import { type TunnelAttempt, TunnelError, type TunnelProvider } from '../../ports/tunnel.ts'
 import { type Program, runProgram } from './program.ts'
@@ -35,16 +35,22 @@ async function run(command: Pick<Program, 'args' | 'onLine' | 'finishes'>, signa
   })
 }
 
-export const tailscaleProvider: TunnelProvider = ({ endpoint, signal, connected, warn }) =>
+export const tailscaleProvider: TunnelProvider = ({ settings: { tailnet }, endpoint, signal, connected, warn }) =>
   run(
     {
-      // In the foreground, the funnel ends with the process.
-      args: ['funnel', `http://127.0.0.1:${endpoint.port}`],
+      // In the foreground, the address ends with the process.
+      args: [tailnet ? 'serve' : 'funnel', `http://127.0.0.1:${endpoint.port}`],
       onLine(line) {
         const [origin] = /^https:\/\/[a-z0-9.-]+\.ts\.net(:\d+)?(?=\/?$)/.exec(line.trim()) ?? []
         const link = line.includes('Log in at') ? undefined : linkIn(line)
         if (origin) connected(new URL(origin).origin)
-        if (link) warn(new TunnelError('connection', `Allow Funnel for this machine at ${link}`, { step: 'allow', link }))
+        if (link)
+          warn(
+            new TunnelError('connection', `Allow ${tailnet ? 'HTTPS' : 'Funnel'} for this machine at ${link}`, {
+              step: 'allow',
+              link,
+            }),
+          )
         return !origin
       },
     },

@@ -24,7 +24,7 @@ export function createInvitesFeature(
   async function nameOf(handle: string): Promise<string | undefined> {
     const account = await people.accountByHandle(handle)
     const profile = account && (await hosting.isActive(account)) ? await people.profileOf(account) : undefined
-    return profile && (profile.name || profile.handle)
+    return profile && ((delivery.profileUrl() && profile.name) || profile.handle)
   }
   return {
     ...createInvites(context, { ...deps, acceptCircle, declineCircle }),

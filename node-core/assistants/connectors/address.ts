@@ -26,8 +26,10 @@ function isPublicHttps(origin: string): boolean {
 
 /** The node's lasting public HTTPS origins. A configured one comes first. */
 export function originsOf({ publicUrl }: Place, { tunnel }: AddressDeps): string[] {
-  const { url, traits } = tunnel.status()
-  return [publicUrl, !traits?.temporary && url].flatMap((one) => (one && isPublicHttps(one) ? new URL(one).origin : []))
+  const { url, traits, choice } = tunnel.status()
+  return [publicUrl, !traits?.temporary && !choice?.tailnet && url].flatMap((one) =>
+    one && isPublicHttps(one) ? new URL(one).origin : [],
+  )
 }
 
 export async function checkAddress(place: Place, deps: AddressDeps): Promise<ConnectorAddress> {

@@ -1,7 +1,7 @@
 /** The tunnel, which gives a node behind NAT a public address. Hosted users may call none of these methods. */
 import { z } from 'zod'
 import { defineMethods } from '../method.ts'
-import { tunnelChoice, tunnelSteps, tunnelTraits } from '../tunnel.ts'
+import { addressLevels, tunnelChoice, tunnelSteps, tunnelTraits } from '../tunnel.ts'
 
 const tunnelStatus = z
   .object({
@@ -9,6 +9,7 @@ const tunnelStatus = z
     url: z.string().nullable().describe('The public address. It is kept while the tunnel reconnects.'),
     choice: tunnelChoice.nullable().describe('The current or last options.'),
     traits: tunnelTraits.nullable(),
+    level: z.enum(addressLevels).optional().describe('What the address is used for. Absent while the tunnel is off.'),
     federating: z.boolean().describe('Whether profiles and links use the address.'),
     reachability: z
       .enum(['unknown', 'reachable', 'unreachable', 'other-node'])

@@ -100,12 +100,14 @@ export async function createDelivery(
   const contactListeners: Parameters<Delivery['onContact']>[0][] = []
   const networkListeners: (() => void)[] = []
   const groups = createGroupCheck()
-  let tunnelUrl: string | undefined
+  let tunnel: { origin: string; withProfile: boolean } | undefined
   let mode: NetworkMode = config.network ?? 'off'
 
-  function publicUrl(): string | undefined {
+  const publicUrl = (): string | undefined => tunnel?.origin ?? configuredUrl()
+  const profileUrl = (): string | undefined => (tunnel?.withProfile ? tunnel.origin : configuredUrl())
+  function configuredUrl(): string | undefined {
     const local = config.allowLoopbackPeers ? URL.parse(deps.localUrl() ?? '') : null
-    return tunnelUrl ?? config.publicUrl ?? (local && isLoopbackHost(local.hostname) ? local.origin : undefined)
+    return config.publicUrl ?? (local && isLoopbackHost(local.hostname) ? local.origin : undefined)
   }
   async function addresses(): Promise<Addresses> {
     const given = await Promise.all(providers.map((provider) => provider()))
@@ -257,6 +259,7 @@ export async function createDelivery(
     ...createRequests(context, { identities, answers, sender, tasks }),
     http,
     publicUrl,
+    profileUrl,
     allowsHost,
     addressesChanged,
     retryNow,
@@ -324,8 +327,8 @@ export async function createDelivery(
       mode = given
       retryNow()
     },
-    setPublicUrl(url) {
-      tunnelUrl = url === undefined ? undefined : new URL(url).origin
+    setPublicUrl(url, { withProfile } = { withProfile: true }) {
+      tunnel = url === undefined ? undefined : { origin: new URL(url).origin, withProfile }
       addressesChanged()
       retryNow()
     },

@@ -329,8 +329,10 @@ export interface Network {
   readonly http: HttpClient
   /** The invite link that holds a whole card. Error: `profile-needed`. */
   longInvite(account: Did, handle: string | undefined): Promise<string>
-  /** The node's public origin. */
+  /** The node's origin for links and for deliveries from other nodes. */
   publicUrl(): string | undefined
+  /** The origin of public profiles, public pages and the Fediverse inbox. Undefined if the user has not published those. */
+  profileUrl(): string | undefined
   mode(): NetworkMode
   /** Whether the domain lists permit `host[:port]`. */
   allowsHost(host: string): boolean
@@ -378,5 +380,5 @@ export interface TransportHost extends RevocationNotices, Delivery, OwnComputers
   /** Applies a mode that was changed at run time. The caller stores the setting. */
   setMode(mode: NetworkMode): void
   /** Overrides the configured public URL, for a tunnel. `undefined` restores it. */
-  setPublicUrl(url: string | undefined): void
+  setPublicUrl(url: string | undefined, use?: { withProfile: boolean }): void
 }

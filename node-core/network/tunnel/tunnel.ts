@@ -6,7 +6,14 @@ import type { tunnel as methods, TunnelStatus } from '../../contract/api/tunnel.
 import { MINUTE } from '../../contract/durations.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Call, Output } from '../../contract/method.ts'
-import { type TunnelChoice, type TunnelSettings, traitsOf, tunnelFault } from '../../contract/tunnel.ts'
+import {
+  type AddressLevel,
+  levelOf,
+  type TunnelChoice,
+  type TunnelSettings,
+  traitsOf,
+  tunnelFault,
+} from '../../contract/tunnel.ts'
 import { type TunnelAttempt, TunnelError } from '../../ports/tunnel.ts'
 import { createLock } from '../../util/lock.ts'
 import type { TransportHost } from '../delivery/index.ts'
@@ -51,8 +58,9 @@ export function createTunnel({ config, clock, failed }: ContextWith<'clock' | 'c
   let history = settings?.links
   const exclusive = createLock()
 
-  const federates = (): boolean =>
-    settings?.on === true && (settings.federate ?? (!traitsOf(settings).temporary && config.publicUrl === undefined))
+  const levelFor = (choice: TunnelChoice): AddressLevel => levelOf(choice, config.publicUrl !== undefined)
+  const level = (): AddressLevel | undefined => (settings?.on ? levelFor(settings) : undefined)
+  const linkUrl = (): string | undefined => (level() === 'links' || level() === 'profile' ? url : undefined)
   const faultOf = (choice: TunnelChoice): string | undefined =>
     config.torOnly && choice.provider !== 'tor' ? 'In Tor-only mode, only the tor provider may be used.' : tunnelFault(choice)
 
@@ -60,11 +68,11 @@ export function createTunnel({ config, clock, failed }: ContextWith<'clock' | 'c
 
   function setUrl(next: string | undefined): void {
     url = next
-    delivery.setPublicUrl(federates() ? url : undefined)
+    delivery.setPublicUrl(linkUrl(), { withProfile: level() === 'profile' })
     if (serving) trackLinks()
   }
   function trackLinks(): void {
-    const next = withAddress(history, federates() ? url : undefined, clock.now())
+    const next = withAddress(history, linkUrl(), clock.now())
     if (next === history) return
     history = next
     exclusive(async () => settings && (await save(settings))).catch(failed('storing the address of links'))
@@ -135,7 +143,8 @@ export function createTunnel({ config, clock, failed }: ContextWith<'clock' | 'c
       ...progress,
       url: url ?? null,
       traits: settings?.on ? traitsOf(settings) : null,
-      federating: url !== undefined && federates(),
+      level: level(),
+      federating: url !== undefined && level() === 'profile',
       choice: settings ? choiceOf(settings) : null,
     }
   }
@@ -157,9 +166,9 @@ export function createTunnel({ config, clock, failed }: ContextWith<'clock' | 'c
     },
     check: async () => await supervisor?.check(),
     links() {
-      const { state, reachability, federating } = status()
+      const { state, reachability } = status()
       const works = state === 'up' && (reachability === 'reachable' || reachability === 'unknown')
-      return { isDown: federating && !works, lostAt: history?.lostAt }
+      return { isDown: linkUrl() !== undefined && !works, lostAt: history?.lostAt }
     },
     handlers: {
       'tunnel.status': async (_, call) => statusFor(call),
@@ -169,9 +178,12 @@ export function createTunnel({ config, clock, failed }: ContextWith<'clock' | 'c
         if (fault) throw new VivimError('bad-request', fault)
         await exclusive(async () => {
           const isSame = (['provider', 'target', 'url'] as const).every((key) => settings?.[key] === choice[key])
-          const next = { ...choice, on: true, address: isSame ? settings?.address : undefined }
+          const next = { ...choice, level: levelFor(choice), on: true, address: isSame ? settings?.address : undefined }
           const keepsAddress =
-            isSame && traitsOf(choice).temporary && status().state === 'up' && choice.federate !== settings?.federate
+            isSame &&
+            traitsOf(choice).temporary &&
+            status().state === 'up' &&
+            (next.level !== settings?.level || choice.federate !== settings.federate)
           if (!keepsAddress) return await apply(next)
           // A restart would replace the temporary address that phones are paired with.
           await save(next)

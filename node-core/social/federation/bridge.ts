@@ -27,7 +27,7 @@ export function createBridge(
 ): LoadedBridge {
   const { delivery } = features
   function origin(): string {
-    const url = delivery.publicUrl()
+    const url = delivery.profileUrl()
     if (!url) throw new VivimError('not-found', 'This node has no public URL, which ActivityPub requires.')
     return url
   }

@@ -23,7 +23,7 @@ export async function announceMove(
   { delivery, people, knownIds }: FederationDeps,
   account: Did,
 ): Promise<void> {
-  const origin = delivery.publicUrl()
+  const origin = delivery.profileUrl()
   if (!origin) return
   await context.records(account).update(async (batch) => {
     const known = (await batch.get(origins, KEY)) ?? []

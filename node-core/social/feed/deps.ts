@@ -19,7 +19,7 @@ export interface FeedServices {
     | 'isHome'
     | 'learn'
     | 'on'
-    | 'publicUrl'
+    | 'profileUrl'
     | 'recipients'
     | 'request'
     | 'seemsOffline'

@@ -20,6 +20,7 @@ export interface InvitesDeps {
     | 'longInvite'
     | 'mode'
     | 'on'
+    | 'profileUrl'
     | 'publicUrl'
     | 'receiveCarried'
     | 'repair'

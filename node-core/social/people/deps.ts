@@ -28,7 +28,7 @@ export interface PeopleDeps {
     | 'isHome'
     | 'lastHeard'
     | 'on'
-    | 'publicUrl'
+    | 'profileUrl'
     | 'request'
     | 'requestLater'
     | 'cancel'

@@ -35,7 +35,7 @@ interface Stored {
   checked: number
 }
 export interface DirectoryDeps {
-  delivery: Pick<Delivery, 'on' | 'request' | 'requestLater' | 'resolve' | 'seemsOffline' | 'isHome' | 'publicUrl'>
+  delivery: Pick<Delivery, 'on' | 'request' | 'requestLater' | 'resolve' | 'seemsOffline' | 'isHome' | 'profileUrl'>
   fediverse: {
     profile(account: Did, actor: string): Promise<RemoteProfile>
     addressHost(actor: string, handle: string): Promise<string>
@@ -136,7 +136,7 @@ export function createDirectory(
     if (id === account) {
       const { cached, get } = records(account)
       const own = await cached([ownProfile], SELF, () => get(ownProfile, SELF))
-      return own && publicProfile(own, delivery.publicUrl())
+      return own && publicProfile(own, delivery.profileUrl())
     }
     return refreshed(account, id, await stored(account, id))
   }

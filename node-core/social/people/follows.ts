@@ -40,7 +40,7 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
     time: () => clock.now(),
     limits: () => ({ items: 10_000, bytes: Infinity }),
   })
-  const introduction = async (account: Did) => publicProfile(await requireProfile(records(account)), delivery.publicUrl())
+  const introduction = async (account: Did) => publicProfile(await requireProfile(records(account)), delivery.profileUrl())
 
   async function accept(account: Did, from: string, follow: string, theirs?: Uint8Array): Promise<void> {
     await records(account).update(async (batch) => {
@@ -122,7 +122,7 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
     const current = await batch.get(followers, id)
     if (current) delivery.send(batch, account, rejectMessage, { follow: current.follow }, [id])
     if (current && (!isDid(id) || !current.follow || current.isInvited))
-      batch.put(removedFollowers, id, delivery.publicUrl() ?? '')
+      batch.put(removedFollowers, id, delivery.profileUrl() ?? '')
     batch.delete(followers, id)
   }
 
@@ -133,7 +133,7 @@ export function createFollows(deps: PeopleDeps, directory: Directory, requests: 
   async function declineAfterMove(account: Did, from: string, follow: string): Promise<boolean> {
     const removedAt = isDid(from) ? undefined : await records(account).get(removedFollowers, from)
     if (removedAt === undefined) return false
-    const hasMoved = removedAt !== delivery.publicUrl()
+    const hasMoved = removedAt !== delivery.profileUrl()
     await records(account).update((batch) => {
       batch.delete(removedFollowers, from)
       if (hasMoved) delivery.send(batch, account, rejectMessage, { follow }, [from])

@@ -111,7 +111,7 @@ export function createPeople(
       return (await unblocked(account, followers)).filter(takesPrivate).filter((id) => followed.has(id))
     },
     beforeFollow: (listener) => void followListeners.push(listener),
-    introduction: async (account) => publicProfile(await requireProfile(records(account)), delivery.publicUrl()),
+    introduction: async (account) => publicProfile(await requireProfile(records(account)), delivery.profileUrl()),
     onFollower: follows.onFollower,
     handlers: {
       ...profile.handlers,

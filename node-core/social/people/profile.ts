@@ -42,7 +42,7 @@ export function createProfile(deps: PeopleDeps) {
 
   async function view(account: Did, profile: OwnProfile): Promise<Profile> {
     const { handle: username, bio, approveFollowers, discoverable = false, indexable = false } = profile
-    const person = personOf(account, publicProfile(profile, delivery.publicUrl()))
+    const person = personOf(account, publicProfile(profile, delivery.profileUrl()))
     return { ...person, username, bio, approveFollowers, discoverable, indexable, ...(await counts(account)) }
   }
 
@@ -57,7 +57,7 @@ export function createProfile(deps: PeopleDeps) {
       const contacts = [...(await batch.all(followers)), ...(await batch.all(following)).filter(({ key }) => isDid(key))]
       const to = [...new Set(contacts.map(({ key }) => key))]
       if (to.length === 0) return profile
-      const shown = publicProfile(profile, delivery.publicUrl())
+      const shown = publicProfile(profile, delivery.profileUrl())
       const proof = await signRelation(deps, account, { relation: 'profile', who: account, profile: shown })
       delivery.send(batch, account, profileMessage, { ...shown, proof }, to)
       return profile
@@ -72,7 +72,7 @@ export function createProfile(deps: PeopleDeps) {
   })
 
   delivery.answer(profileRequest, async ({ account }) =>
-    publicProfile(await requireProfile(records(account)), delivery.publicUrl()),
+    publicProfile(await requireProfile(records(account)), delivery.profileUrl()),
   )
 
   const handlers = {

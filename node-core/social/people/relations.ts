@@ -77,8 +77,11 @@ export function relationHandlers(
     },
     'people.follow': change(async (batch, account, id) => {
       // The request would stay pending for ever, because the other server could neither check nor answer it.
-      if (isFediverse(id) && !delivery.publicUrl() && (await delivery.isHome(account)))
-        throw new VivimError('conflict', 'Following a Fediverse account needs a public address. Give this node one first.')
+      if (isFediverse(id) && !delivery.profileUrl() && (await delivery.isHome(account)))
+        throw new VivimError(
+          'conflict',
+          'Following a Fediverse account needs a public address with a public profile. Give this node one first.',
+        )
       await follows.follow(batch, account, id)
     }, directory.resolve),
     'people.unfollow': change(follows.unfollow),

@@ -35,6 +35,7 @@ export interface SharingServices {
     | 'recipients'
     | 'contact'
     | 'unpark'
+    | 'profileUrl'
     | 'publicUrl'
     | 'repair'
     | 'request'

@@ -56,8 +56,10 @@ export function shareHandlers(
     const { id, created, policy, rule, snapshot } = share
     const state = stateOf(access)
     const sent = state !== 'draft' && state !== 'revoked'
-    const address = sent && (policy.link || policy.public) ? await webAddressOf(deps, account) : undefined
+    const address =
+      sent && (policy.link || policy.public) ? await webAddressOf(deps, account, policy.link ? 'links' : 'profile') : undefined
     const origin = address?.origin
+    const pages = sent && policy.public && (await webAddressOf(deps, account, 'profile')).origin
     const delivery = await deliveryOf(deps, access)
     return {
       id,
@@ -78,7 +80,7 @@ export function shareHandlers(
       circles: rosters.map((roster) => ({ id: roster.id, name: roster.name })),
       people: await Promise.all([...new Set([...policy.people, ...policy.except])].map((who) => people.person(account, who))),
       link: sent && policy.link ? `${origin ?? ''}/s/${id}#${share.linkKey}` : null,
-      url: origin && policy.public ? `${origin}/acu/${id}` : null,
+      url: pages ? `${pages}/acu/${id}` : null,
       ...(address && linkFacts(address, created)),
       stakeholders: await Promise.all(
         share.stakeholders.map(async (one, index) => ({
@@ -132,8 +134,8 @@ export function shareHandlers(
       const closed = await closedPosts(scope)
       return { count: live.filter(({ key, value }) => !closed.has(key) && value.circles.includes(circle)).length }
     },
-    async 'shares.web-address'(_, { account }) {
-      const { state, origin } = await webAddressOf(deps, account)
+    async 'shares.web-address'({ use }, { account }) {
+      const { state, origin } = await webAddressOf(deps, account, use)
       return { state, url: (state !== 'none' && origin) || null }
     },
     'shares.get-words': (_, { account }) => alwaysRedacted(account),

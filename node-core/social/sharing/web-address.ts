@@ -12,16 +12,18 @@ interface WebAddress {
 }
 
 const warnings = {
-  none: 'Nobody else can open this on the web, because this node has no web address. Get one with “vivim tunnel up”, or share with --file.',
+  none: 'Nobody else can open this on the web, because this node has no web address for it. Get one with “vivim tunnel up”, or share with --file.',
   down: 'This node’s web address is not answering, so this may not open. “vivim tunnel status” says why.',
 }
 
 export async function webAddressOf(
   { delivery, tunnel }: Pick<SharingDeps, 'delivery' | 'tunnel'>,
   account: Did,
+  use: 'links' | 'profile',
 ): Promise<WebAddress> {
   const isHome = await delivery.isHome(account)
-  const origin = isHome ? delivery.publicUrl() : (await delivery.card(account)).urls[0]
+  const own = use === 'links' ? delivery.publicUrl() : delivery.profileUrl()
+  const origin = isHome ? own : (await delivery.card(account)).urls[0]
   const links = isHome ? tunnel.links() : undefined
   return { origin, state: !origin || isLoopbackUrl(origin) ? 'none' : links?.isDown ? 'down' : 'ready', lostAt: links?.lostAt }
 }

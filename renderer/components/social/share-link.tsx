@@ -16,8 +16,9 @@ import css from './social.module.css'
 /** Says that a link or public page will not open, and offers a web address or `asFile`. Renders nothing while links work. */
 export function NeedsAddress({ kind, asFile }: { kind: 'link' | 'public'; asFile: ReactNode }) {
   const text = useText()
-  const state = useWebAddress()?.state
-  const { button, dialog } = useWebAddressDialog('links')
+  const use = kind === 'link' ? 'links' : 'profile'
+  const state = useWebAddress(true, use)?.state
+  const { button, dialog } = useWebAddressDialog(use)
   return (
     <>
       {state && state !== 'ready' && (
@@ -69,7 +70,7 @@ export function ShareLink({ share }: { share: Share }) {
 function LinkLifetime() {
   const text = useText()
   const tunnel = useTunnel(useRole().data?.role === 'operator')
-  if (!tunnel?.federating || !tunnel.traits) return null
+  if (!tunnel?.traits || tunnel.level === 'devices') return null
   return <p className={css.soft}>{text(tunnel.traits.temporary ? 'address.until-restart' : 'address.while-on')}</p>
 }
 

@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import type { TunnelStatus } from '../../../contract/api/tunnel.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import { peerAddress } from '../../../contract/multiaddr.ts'
-import { traitsOf, tunnelChoice, tunnelFault, tunnelProviders } from '../../../contract/tunnel.ts'
+import { levelOf, traitsOf, tunnelChoice, tunnelFault, tunnelProviders } from '../../../contract/tunnel.ts'
 import { command } from '../../cli/arguments.ts'
 import { oneLine } from '../../cli/format.ts'
 import type { Terminal } from '../../cli/terminal.ts'
@@ -24,6 +24,11 @@ const REACHABILITY = {
   'unreachable': 'no answer at the address yet',
   'other-node': 'something else answers at the address',
 }
+const LEVELS = {
+  devices: 'Nothing. Only your devices and connected apps use this address; --level changes that.',
+  links: 'Links that you share, to those who have them. Friends’ nodes deliver here.',
+  profile: 'Your name, bio, picture and public posts. Anyone can follow you from the Fediverse; --level changes that.',
+}
 const TEMPORARY = 'This address changes whenever the tunnel restarts. Paired phones, links and Fediverse followers are then lost.'
 
 const accepting = (what: string, schema: { safeParse(value: unknown): { success: boolean } }) => ({
@@ -37,7 +42,7 @@ function show(terminal: Terminal, status: TunnelStatus): void {
 }
 
 function describe(terminal: Terminal, status: TunnelStatus): void {
-  const { state, url, choice, traits, federating, reachability, problem } = status
+  const { state, url, choice, traits, level, reachability, problem } = status
   const row = (label: string, text: string): void => terminal.print(`${terminal.bold(label.padEnd(9))} ${oneLine(text)}`)
   row('Tunnel', state)
   if (!traits) {
@@ -48,9 +53,9 @@ function describe(terminal: Terminal, status: TunnelStatus): void {
   if (url) row('Address', url)
   if (state === 'up') row('Check', REACHABILITY[reachability])
   row('Privacy', READERS[traits.readers])
+  if (level) row('Public', LEVELS[level])
   if (problem) row('Problem', problem.text)
   if (traits.temporary) terminal.say(`Warning: ${TEMPORARY}`)
-  if (url && !federating) terminal.say('Profiles and links do not use this address. Add --federate to change that.')
   if (state === 'stopped') terminal.say('The node is not running. “vivim serve” starts it, and the tunnel with it.')
   if (state === 'connecting') terminal.say('The node keeps trying. “vivim tunnel down” stops that.')
 }
@@ -104,16 +109,24 @@ const up = command({
       takes: accepting('server or node', tunnelChoice.shape.tls),
       summary: 'ssh: where TLS ends, server (default) or node',
     },
-    'federate': { type: 'boolean', summary: 'uses the address in profiles and links, even if it is temporary' },
-    'no-federate': { type: 'boolean', summary: 'uses the address only for your own devices' },
+    'tailnet': { type: 'boolean', summary: 'tailscale: only the devices in your Tailscale network reach it' },
+    'level': {
+      type: 'string',
+      value: 'LEVEL',
+      takes: accepting('devices, links or profile', tunnelChoice.shape.level),
+      summary: 'devices; links, also for friends; or profile, which is public',
+    },
+    'federate': { type: 'boolean', summary: 'publishes your profile, even at a temporary address' },
+    'no-federate': { type: 'boolean', summary: 'the same as --level devices' },
   },
   examples: [
     ['tunnel up relay', 'through your VIVIM relay'],
     ['tunnel up ssh me@example.org --url https://vivim.example.org', 'through a server with an HTTPS proxy'],
     ['tunnel up cloudflared', 'a temporary address, without an account'],
+    ['tunnel up tailscale --tailnet', 'only for your own phone'],
     ['tunnel up tor', 'an onion address'],
   ],
-  more: `Providers: ${tunnelProviders.join(', ')}. With relay or --tls node, you accept the certificate authority’s terms (by default Let’s Encrypt’s).`,
+  more: `Providers: ${tunnelProviders.join(', ')}. Without --level, a lasting public address publishes your profile. With relay or --tls node, you accept the certificate authority’s terms (by default Let’s Encrypt’s).`,
   async run({ values, words: [provider = '', target], context: { terminal, signal, connect } }) {
     validateArgument('PROVIDER', accepting(`one of ${tunnelProviders.join(', ')}`, tunnelChoice.shape.provider), provider)
     if (target !== undefined)
@@ -124,11 +137,15 @@ const up = command({
       url: values.url,
       tls: values.tls,
       remotePort: values['remote-port'] && Number(values['remote-port']),
+      tailnet: values.tailnet || undefined,
+      level: values.level,
       federate: values['no-federate'] ? false : values.federate || undefined,
     })
     const fault = values.relay && provider !== 'relay' ? 'Only the relay provider takes --relay.' : tunnelFault(choice)
     if (fault) throw new VivimError('bad-request', fault)
-    if (choice.federate && traitsOf(choice).temporary && terminal.interactive) {
+    if (choice.level && choice.federate !== undefined)
+      throw new VivimError('bad-request', 'Use --level without --federate or --no-federate.')
+    if (levelOf(choice, false) === 'profile' && traitsOf(choice).temporary && terminal.interactive) {
       const answer = await terminal.ask(`${TEMPORARY} Federate anyway? [y/N] `, signal)
       if (!/^y(es)?$/i.test(answer.trim())) return 1
     }

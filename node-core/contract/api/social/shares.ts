@@ -274,7 +274,7 @@ export const shares = defineMethods({
     callers: 'session',
     capability: 'read',
     reads: 'nothing',
-    input: z.strictObject({}),
+    input: z.strictObject({ use: z.enum(['links', 'profile']).default('links').describe('`profile`: for public pages.') }),
     output: z.object({
       state: z
         .enum(['none', 'down', 'ready'])

@@ -74,7 +74,7 @@ export function createSender(deps: BridgeDeps, approvals: GivenApprovals): Bridg
     const translation = translations.get(message.type)
     if (!translation && message.type !== forwardMessage.type) return
     // Retryable: a tunnel may still be starting.
-    if (!deps.delivery.publicUrl())
+    if (!deps.delivery.profileUrl())
       throw new VivimError('network-off', 'Fediverse servers can only be reached from a public URL.')
     if (!translation) return forward(message, to, signal)
     const { account, id } = message

@@ -4,7 +4,7 @@ import { VivimError } from '../../../contract/errors.ts'
 import { markup } from '../markup/html.ts'
 import { noticePage, pagePolicy } from './pages.ts'
 
-/** `nameOf` gives the display name for a handle whose profile is public. */
+/** `nameOf` gives the display name for a handle whose profile is public, and otherwise the handle. */
 export const invitePageRoute =
   (
     publicUrl: () => string | undefined,

@@ -10,7 +10,7 @@ import { actorUrl, keyUrl } from '../urls.ts'
 import { type Actors, createActors, RECHECK_MS } from './actors.ts'
 import { type Client, createClient, OtherId } from './client.ts'
 
-export type ReadingDeps = Pick<Delivery, 'http' | 'publicUrl' | 'isHome'>
+export type ReadingDeps = Pick<Delivery, 'http' | 'profileUrl' | 'isHome'>
 
 export interface Reading {
   readonly store: BridgeStore
@@ -27,7 +27,7 @@ export function createReading(context: ContextWith<'clock' | 'storage'>, deliver
   const client = createClient({
     http: delivery.http,
     clock,
-    async keyOf(account, origin = delivery.publicUrl()) {
+    async keyOf(account, origin = delivery.profileUrl()) {
       if (!origin || !(await delivery.isHome(account))) return undefined
       return { id: keyUrl(actorUrl(origin, account)), privateKey: (await store.key(account)).privateKey }
     },

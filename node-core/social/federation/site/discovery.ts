@@ -61,6 +61,6 @@ export function discoveryEndpoints(
       return json(document, `application/json; profile="${nodeInfoSchema(version)}#"`)
     },
     did: async ({ host }) =>
-      json(webDocument(host, deps.context.instance.did, { url: deps.delivery.publicUrl() }), 'application/json'),
+      json(webDocument(host, deps.context.instance.did, { url: deps.delivery.profileUrl() }), 'application/json'),
   }
 }

@@ -1,6 +1,5 @@
 import { useState } from 'react'
 import { type NetworkStatus, network } from '../../../../node-core/contract/api/network.ts'
-import { delivery } from '../../../../node-core/contract/api/social/delivery.ts'
 import { tunnel } from '../../../../node-core/contract/api/tunnel.ts'
 import { peerAddress } from '../../../../node-core/contract/multiaddr.ts'
 import { type TunnelChoice, traitsOf, tunnelChoice, tunnelProviders } from '../../../../node-core/contract/tunnel.ts'
@@ -8,8 +7,8 @@ import { useText } from '../../../app/language/language.tsx'
 import { Notice } from '../../../components/notice.tsx'
 import { Checkbox, Field, Form, Select } from '../../../components/social/controls.tsx'
 import css from '../../../components/social/social.module.css'
-import { useRead } from '../../../queries/social.ts'
 import { checked } from '../checked.ts'
+import { choiceFor, type Purpose } from './level.tsx'
 
 type Traits = ReturnType<typeof traitsOf>
 
@@ -28,20 +27,19 @@ export function Caveats({ traits }: { traits: Traits }) {
 
 export const isOverlay = (provider: TunnelChoice['provider'] | undefined): boolean => provider === 'tor' || provider === 'i2p'
 
-/** Turns on any provider, with all of its options. `forApps` allows only a lasting address on the public web. */
-export function AdvancedSetup({ last, peer, forApps }: { last: TunnelChoice | null; peer: NetworkStatus; forApps?: boolean }) {
+/** Turns on any provider, with all of its options. */
+export function AdvancedSetup({ last, peer, purpose }: { last: TunnelChoice | null; peer: NetworkStatus; purpose: Purpose }) {
+  const forApps = purpose === 'apps'
   const text = useText()
   const offered = peer.torOnly ? (['tor'] as const) : tunnelProviders.filter((one) => !forApps || !isOverlay(one))
   const [draft, setDraft] = useState<TunnelChoice>(last ?? { provider: 'relay' })
   const choice = offered.some((one) => one === draft.provider) ? draft : { provider: offered[0] ?? 'relay' }
-  const { provider, target, url, tls, remotePort, federate } = choice
+  const { provider, target, url, tls, remotePort } = choice
   const change = (changes: Partial<TunnelChoice>): void => setDraft({ ...choice, ...changes })
   const traits = traitsOf(choice)
   const needsRelay = provider === 'relay' && peer.relays.length === 0
   const needsMode = provider === 'relay' && (peer.mode === 'off' || peer.mode === 'lan')
   const needsUrl = provider === 'ssh' || target !== undefined
-  const publicUrl = useRead(delivery['delivery.status'], {}).data?.publicUrl
-  const shares = federate ?? (!traits.temporary && !publicUrl)
   return (
     <Form
       keep
@@ -51,7 +49,7 @@ export function AdvancedSetup({ last, peer, forApps }: { last: TunnelChoice | nu
         if (target) checked(tunnelChoice.shape.target, target)
         if (needsUrl && url) checked(tunnelChoice.shape.url, url)
         if (needsRelay || needsMode) await call(network['network.configure'], { mode: 'internet', relays })
-        await call(tunnel['tunnel.up'], { ...choice, url: needsUrl ? url : undefined })
+        await call(tunnel['tunnel.up'], choiceFor(purpose, { ...choice, url: needsUrl ? url : undefined }))
       }}
     >
       <Select
@@ -101,7 +99,6 @@ export function AdvancedSetup({ last, peer, forApps }: { last: TunnelChoice | nu
         </>
       )}
       <Caveats traits={traits} />
-      <Checkbox label={text('tunnel.federate')} checked={shares} onChange={() => change({ federate: !shares })} />
       {traits.certified && <p className={css.soft}>{text('tunnel.terms')}</p>}
     </Form>
   )

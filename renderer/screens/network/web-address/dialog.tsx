@@ -2,6 +2,7 @@
 import { useEffect, useRef, useState } from 'react'
 import { type TunnelStatus, tunnel } from '../../../../node-core/contract/api/tunnel.ts'
 import { isVivimError } from '../../../../node-core/contract/errors.ts'
+import { includesLevel } from '../../../../node-core/contract/tunnel.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
@@ -14,13 +15,8 @@ import { Choice } from '../../settings/choice.tsx'
 import { useNetworkStatus } from '../connect.tsx'
 import { AdvancedSetup, isOverlay } from './advanced.tsx'
 import { Install, type Programs, programNames } from './install.tsx'
+import { choiceFor, neededLevel, type Purpose } from './level.tsx'
 import { TunnelState } from './state.tsx'
-
-/**
- * What the address is for. A temporary one that only a phone needs is kept out of the user's profile and links. The providers'
- * apps need a lasting, public one.
- */
-export type Purpose = 'links' | 'phone' | 'apps'
 
 interface Props {
   purpose: Purpose
@@ -33,7 +29,7 @@ export default function WebAddressDialog({ purpose, close }: Props) {
   const { data: programs, error } = useRead(tunnel['tunnel.programs'], {}, { watch: true })
   const status = useTunnel(programs !== undefined)
   const step = useRef<HTMLDivElement>(null)
-  const stage = `${status?.state} ${status?.problem?.step} ${status?.problem?.link} ${status?.federating}`
+  const stage = `${status?.state} ${status?.problem?.step} ${status?.problem?.link} ${status?.level}`
   // biome-ignore lint/correctness/useExhaustiveDependencies: each stage removes the button that had the focus.
   useEffect(() => step.current?.focus(), [stage])
   return (
@@ -59,11 +55,22 @@ function Choose({ purpose, programs, status }: Pick<Props, 'purpose'> & { progra
   const [provider, setProvider] = useState<keyof typeof programNames>('tailscale')
   const forApps = purpose === 'apps'
   const offered = forApps ? (['tailscale'] as const) : (['tailscale', 'cloudflared'] as const)
-  const advanced = peer && <AdvancedSetup last={status.choice} peer={peer} forApps={forApps} />
-  if (peer?.torOnly) return advanced
+  const advanced = peer && <AdvancedSetup last={status.choice} peer={peer} purpose={purpose} />
+  const about = (
+    <p>
+      {text(forApps ? 'connect.problem.none' : 'address.about')} {text(`address.level.${neededLevel[purpose]}.more`)}
+    </p>
+  )
+  if (peer?.torOnly)
+    return (
+      <>
+        {about}
+        {advanced}
+      </>
+    )
   return (
     <>
-      <p>{text(forApps ? 'connect.problem.none' : 'address.about')}</p>
+      {about}
       <Choice
         quiet
         name={text('address.kind')}
@@ -72,7 +79,7 @@ function Choose({ purpose, programs, status }: Pick<Props, 'purpose'> & { progra
         options={offered.map((value) => ({
           value,
           label: text(`address.${value}`),
-          more: text(`address.${value}.more`),
+          more: text(choiceFor(purpose, { provider: value }).tailnet ? 'address.tailnet' : `address.${value}.more`),
         }))}
       />
       <div role="status" className={css.stack}>
@@ -89,7 +96,7 @@ function Choose({ purpose, programs, status }: Pick<Props, 'purpose'> & { progra
           kind="primary"
           disabled={!programs[provider]}
           label={text('address.continue')}
-          action={(call) => call(tunnel['tunnel.up'], { provider, federate: purpose === 'links' || undefined })}
+          action={(call) => call(tunnel['tunnel.up'], choiceFor(purpose, { provider }))}
         />
       </div>
       <Fold title={text(forApps ? 'address.advanced.apps' : 'address.advanced')}>{advanced}</Fold>
@@ -100,13 +107,26 @@ function Choose({ purpose, programs, status }: Pick<Props, 'purpose'> & { progra
 function Progress({ purpose, close, status }: Props & { status: TunnelStatus }) {
   const text = useText()
   const isUnfit = purpose === 'apps' && (status.traits?.temporary || isOverlay(status.choice?.provider))
-  const isDone = status.state === 'up' && !isUnfit && (purpose !== 'links' || status.federating)
+  const { choice, level = 'devices' } = status
+  const isTooPrivate = !includesLevel(level, neededLevel[purpose]) || (choice?.tailnet && purpose !== 'phone')
+  const isDone = status.state === 'up' && !isUnfit && !isTooPrivate
   return (
     <>
-      <TunnelState status={status} offersLinks={purpose === 'links'} />
+      <TunnelState status={status} />
+      <p>
+        {isTooPrivate && `${text('address.widen.ask')} `}
+        {text(`address.level.${isTooPrivate ? neededLevel[purpose] : level}.more`)}
+      </p>
       <div className={dialog.actions}>
         {(isUnfit || status.reachability !== 'reachable') && (
           <ActionButton label={text('address.another')} action={(call) => call(tunnel['tunnel.down'], {})} />
+        )}
+        {isTooPrivate && choice && (
+          <ActionButton
+            kind="primary"
+            label={text(purpose === 'profile' ? 'address.widen.profile' : 'address.widen')}
+            action={(call) => call(tunnel['tunnel.up'], choiceFor(purpose, choice))}
+          />
         )}
         {isDone && (
           <Button kind="primary" onClick={close}>

@@ -5,6 +5,7 @@ import { PageSection } from '../../../components/parts.tsx'
 import { ActionButton } from '../../../components/social/controls.tsx'
 import css from '../../../components/social/social.module.css'
 import { useTunnel, useWebAddress } from '../../../queries/web-address.ts'
+import { LevelForm } from './level.tsx'
 import { PublicAddress, TunnelState } from './state.tsx'
 import { useWebAddressDialog } from './use-dialog.tsx'
 
@@ -22,7 +23,8 @@ export function WebAddressSection({ isOperator }: { isOperator: boolean }) {
       {status && !isOn && <div>{button(text('address.get'))}</div>}
       {isOn && !dialog && (
         <>
-          <TunnelState status={status} offersLinks />
+          <TunnelState status={status} />
+          {status.choice && status.level && <LevelForm choice={status.choice} current={status.level} />}
           <div className={css.row}>
             {status.state === 'up' && (
               <ActionButton label={text('tunnel.check')} action={(call) => call(tunnel['tunnel.check'], {})} />

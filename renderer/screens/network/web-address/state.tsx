@@ -11,10 +11,9 @@ import { QrCode } from '../../settings/devices/qr-code.tsx'
 import { Caveats } from './advanced.tsx'
 import { Install, OutsideButton } from './install.tsx'
 
-/** `offersLinks` adds a button that makes links use an address which only the user's devices use so far. */
-export function TunnelState({ status, offersLinks }: { status: TunnelStatus; offersLinks: boolean }) {
+export function TunnelState({ status }: { status: TunnelStatus }) {
   const text = useText()
-  const { state, url, reachability, problem, federating, traits, choice } = status
+  const { state, url, reachability, problem, traits, choice } = status
   const isUp = state === 'up'
   // `unknown` also stands for a check that has not finished, so it is shown only after one has.
   const check = useSnapshot(`tunnel-check ${url}`, tunnel['tunnel.check'], {}, { enabled: isUp && reachability === 'unknown' })
@@ -30,26 +29,20 @@ export function TunnelState({ status, offersLinks }: { status: TunnelStatus; off
     <>
       <div role="status" className={css.stack}>
         {(isUp || !problem) && <b>{text(line)}</b>}
-        {problem && <Problem problem={problem} provider={choice?.provider} />}
+        {problem && <Problem problem={problem} choice={choice} />}
       </div>
       {isUp && url && <PublicAddress url={url} withCode={result === 'unknown'} />}
       {isUp && traits && <Caveats traits={traits} />}
-      {isUp && choice && !federating && offersLinks && (
-        <div className={css.row}>
-          <p className={css.soft}>{text('tunnel.private')}</p>
-          <ActionButton
-            label={text('tunnel.federate')}
-            action={(call) => call(tunnel['tunnel.up'], { ...choice, federate: true })}
-          />
-        </div>
-      )}
+      {isUp && choice?.tailnet && <p>{text('address.tailnet')}</p>}
     </>
   )
 }
 
-function Problem({ problem, provider }: { problem: NonNullable<TunnelStatus['problem']>; provider: string | undefined }) {
+function Problem({ problem, choice }: { problem: NonNullable<TunnelStatus['problem']>; choice: TunnelStatus['choice'] }) {
   const text = useText()
-  const { code, step, link } = problem
+  const { code, link } = problem
+  const provider = choice?.provider
+  const step = problem.step === 'allow' && choice?.tailnet ? 'https' : problem.step
   const system = useRead(tunnel['tunnel.programs'], {}, { enabled: code === 'program-missing' }).data?.system
   if (code === 'program-missing' && system && (provider === 'tailscale' || provider === 'cloudflared'))
     return <Install program={provider} system={system} />
@@ -66,7 +59,7 @@ function Problem({ problem, provider }: { problem: NonNullable<TunnelStatus['pro
     <>
       <p>{text(`address.step.${step}`)}</p>
       {step === 'permit' && <CodeLine line="sudo tailscale set --operator=$USER" />}
-      {link && (step === 'allow' || step === 'sign-in') && (
+      {link && (step === 'allow' || step === 'https' || step === 'sign-in') && (
         <OutsideButton href={link}>{text(`address.open.${step}`)}</OutsideButton>
       )}
       {!link && (step === 'sign-in' || step === 'turn-on') && (

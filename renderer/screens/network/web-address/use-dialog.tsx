@@ -1,6 +1,6 @@
 import { lazy, Suspense, useState } from 'react'
 import { Button, type ButtonProps } from '../../../components/button.tsx'
-import type { Purpose } from './dialog.tsx'
+import type { Purpose } from './level.tsx'
 
 const WebAddressDialog = lazy(() => import('./dialog.tsx'))
 
