@@ -70,9 +70,9 @@ it('hides an account’s posts, replies, follow requests, abuse reports and noti
   stop.abort()
   await other.call('profile.set', { handle: 'other' })
   const attempts = [
-    ...(['feed.thread', 'feed.like', 'feed.unlike', 'feed.reshare', 'feed.save', 'feed.mute', 'feed.unmute'] as const).map(
-      (method) => other.call(method, { id }),
-    ),
+    ...(
+      ['feed.card', 'feed.thread', 'feed.like', 'feed.unlike', 'feed.reshare', 'feed.save', 'feed.mute', 'feed.unmute'] as const
+    ).map((method) => other.call(method, { id })),
     other.call('feed.reply', { id: reply.id, text: 'Hello' }),
     other.call('feed.delete-reply', { id: reply.id }),
     other.call('requests.accept', { id: request?.id ?? '' }),

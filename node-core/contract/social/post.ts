@@ -62,8 +62,25 @@ export const postContent = z
 export type PostContent = z.output<typeof postContent>
 
 /** The length of a post's whole conversation. */
-export const postExtent = z.object({ units: count, turns: count })
+export const postExtent = z.object({ units: count, turns: count, messages: count.optional() })
 export type PostExtent = z.output<typeof postExtent>
+
+/** From `start` in the unit `unit` to `end` in `lastUnit`. Positions count UTF-16 code units of a unit's `quotableText`. */
+export const highlightRange = z.object({ unit: count, start: count, lastUnit: count, end: count })
+export type HighlightRange = z.output<typeof highlightRange>
+export const highlightLimits = { text: 1000, question: 160 } as const
+export const highlight = highlightRange
+  .extend({
+    text: z.string().max(highlightLimits.text).describe('The passage as Markdown.'),
+    question: z.string().max(highlightLimits.question).optional().describe('The prompt that it answers, in one line.'),
+    prompt: z.boolean().optional().describe('True if the passage is from a prompt.'),
+    chosen: z.boolean().optional().describe('True if the author chose it.'),
+  })
+  .meta({
+    id: 'Highlight',
+    description: 'The passage for which a post was shared: from `start` in `unit` to `end` in `lastUnit`.',
+  })
+export type Highlight = z.output<typeof highlight>
 
 export const post = z.object({
   id: postId,
@@ -109,6 +126,8 @@ export const storedPost = post.extend({
   revision: count,
   package: packageRef.optional(),
   edits: unitEdits.optional(),
+  /** A copy, because the passage may lie beyond the excerpt. No signature covers it, so it is taken only from the author. */
+  highlight: highlight.optional().catch(undefined),
   /** The hashes of the author's `ProjectLink`. Only the members of its circle get them. */
   projects: projectLink.shape.hashes.max(MAX_POST_PROJECTS).optional(),
   /** For a Fediverse post: the interactions that count only once its author's server has approved them. */

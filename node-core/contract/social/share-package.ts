@@ -8,7 +8,7 @@
 import { base64urlnopad } from '@scure/base'
 import { z } from 'zod'
 import { VivimError } from '../errors.ts'
-import { type PostContent, postContent, postLimits } from './post.ts'
+import { highlightRange, type PostContent, postContent, postLimits } from './post.ts'
 
 export const NONCE_BYTES = 12
 export const BOX_OVERHEAD = NONCE_BYTES + 16
@@ -17,6 +17,8 @@ const MIN_PACKAGE_BYTES = 4096
 
 export const manifest = z.object({
   content: postContent,
+  /** The author's choice. It is outside `content`, whose unknown fields earlier releases drop before they check a signature. */
+  highlight: highlightRange.optional().catch(undefined),
   author: z.object({ name: z.string().max(500), handle: z.string().max(500) }).optional(),
   published: z.int().min(0).max(8.64e15),
 })

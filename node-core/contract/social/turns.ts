@@ -1,11 +1,32 @@
-/** Counts turns. A turn is a prompt with everything up to the next prompt. */
+/** Counts messages and turns. A turn is a prompt with everything up to the next prompt. */
 import { isSummaryUnit } from '../../text/tools/shared-summary.ts'
 import type { PostExtent, PostUnit } from './post.ts'
 
-const isPrompt = ({ first, role, step }: PostUnit): boolean => first === true && role === 'user' && !step
+export const isPrompt = ({ first, role, step }: PostUnit): boolean => first === true && role === 'user' && !step
 
 /** Units before the first prompt, such as the rest of an answer, count as one turn. A summary is none. */
 export const countTurns = (units: readonly PostUnit[]): number =>
   units.filter((unit) => !isSummaryUnit(unit)).filter((unit, at) => at === 0 || isPrompt(unit)).length
 
-export const extentOf = (units: readonly PostUnit[]): PostExtent => ({ units: units.length, turns: countTurns(units) })
+const unsaidKinds: readonly PostUnit['kind'][] = ['reasoning', 'tool-call', 'tool-result', 'unknown']
+/** Whether the person or the assistant said this to the other. */
+export const isSaid = (unit: PostUnit): boolean =>
+  (unit.role === 'user' || unit.role === 'assistant') && !unit.step && !unsaidKinds.includes(unit.kind) && !isSummaryUnit(unit)
+
+/** For each message in which something was said, the indexes of those units. */
+export function saidMessages(units: readonly PostUnit[]): number[][] {
+  const messages: number[][] = []
+  for (const [index, unit] of units.entries()) {
+    if (unit.first || unit.role !== units[index - 1]?.role) messages.push([])
+    if (isSaid(unit)) messages.at(-1)?.push(index)
+  }
+  return messages.filter(({ length }) => length > 0)
+}
+
+export const countMessages = (units: readonly PostUnit[]): number => saidMessages(units).length
+
+export const extentOf = (units: readonly PostUnit[]): PostExtent => ({
+  units: units.length,
+  turns: countTurns(units),
+  messages: countMessages(units),
+})

@@ -11,6 +11,7 @@ import type { ScopedCall } from '../../library/conversations/index.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import { unreachable } from '../people/index.ts'
+import { asCard } from './cards.ts'
 import { catchUpThreads } from './catch-up-threads.ts'
 import type { FeedDeps, FeedServices } from './deps.ts'
 import { exportPosts } from './export.ts'
@@ -230,13 +231,15 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
         const query = { ...given, closed: await closedPosts(call.scope) }
         if (since !== undefined) {
           const { replied, arrived } = await newsSince(deps, call, since)
-          return { items: await views.listed(account, [...new Set([...replied, ...arrived])].slice(0, query.limit)), next: null }
+          const items = await views.listed(account, [...new Set([...replied, ...arrived])].slice(0, query.limit))
+          return { items: query.cards ? items.map(asCard) : items, next: null }
         }
         if (!count || !query.person) return await pageOf(account, query)
         const closed = (await timeline.getMany(account, [...query.closed])).filter((entry) => entry?.post.author === query.person)
         const total = (await timeline.count(account, lists.person(query.person))) - closed.length
         return { ...(await views.list(account, query)), total }
       },
+      'feed.card': ifOpen(async ({ id }, { account }) => asCard(await itemOf(account, id))),
       'feed.thread': ifOpen(async ({ id, stored }, { account }) => {
         const { post } = await posts.require(account, (await responses.get(account, id))?.post.id ?? id, 'view')
         if (!stored) await refreshThread(account, post)

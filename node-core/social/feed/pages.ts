@@ -33,7 +33,15 @@ export function createPages(
     if (query.closed.size > 0) return (await build(account, query)).body
     const { id } = context.accountOf(account)
     // The node's address is part of the account's own handle.
-    const key = JSON.stringify([query.limit, query.cursor, query.person, query.circle, query.tag, delivery.profileUrl()])
+    const key = JSON.stringify([
+      query.limit,
+      query.cursor,
+      query.person,
+      query.circle,
+      query.tag,
+      query.cards,
+      delivery.profileUrl(),
+    ])
     for (const now = clock.now(); ; pages.delete(id, key)) {
       let isNew = false
       const { body, expires } = await pages.get(id, key, () => {

@@ -1,15 +1,24 @@
 import { ignoreErrors } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { PostContent, StoredPost } from '../../contract/social/post.ts'
+import type { SharePackage } from '../../contract/social/share-package.ts'
 import type { FeedDeps } from './deps.ts'
 
-/** A post's whole content, or undefined while its package is not stored here. Downloads nothing, and uses up no counted view. */
-export async function storedContent(
-  { context, sharing }: Pick<FeedDeps, 'context' | 'sharing'>,
+type Deps = Pick<FeedDeps, 'context' | 'sharing'>
+
+/** Undefined while the package is not stored here. Downloads nothing, and uses up no counted view. */
+export async function storedPackage(
+  { context, sharing }: Deps,
   account: Did,
   post: StoredPost,
-): Promise<PostContent | undefined> {
+): Promise<Pick<SharePackage, 'content' | 'highlight'> | undefined> {
+  if (post.limited || !post.package || (await context.blobs.size(account, post.package.blob)) !== post.package.size)
+    return undefined
+  return (await sharing.open(account, post).catch(ignoreErrors())) ?? { content: post.content }
+}
+
+/** A post's whole content, or undefined while its package is not stored here. */
+export async function storedContent(deps: Deps, account: Did, post: StoredPost): Promise<PostContent | undefined> {
   if (!post.truncated || post.limited || !post.package) return post.content
-  if ((await context.blobs.size(account, post.package.blob)) !== post.package.size) return undefined
-  return ((await sharing.open(account, post).catch(ignoreErrors())) ?? post).content
+  return (await storedPackage(deps, account, post))?.content
 }

@@ -9,6 +9,7 @@ import { foldTag } from '../../contract/social/post-text.ts'
 import { asOwner } from '../../library/conversations/index.ts'
 import { deliveryStateOf, type Relation } from '../people/index.ts'
 import { quotedText } from '../sharing/index.ts'
+import { asCard, createCardFields } from './cards.ts'
 import type { FeedDeps } from './deps.ts'
 import { passagesOf } from './passages.ts'
 import type { StoredReply } from './responses.ts'
@@ -25,6 +26,7 @@ export interface FeedQuery {
   person?: string | undefined
   circle?: string | undefined
   tag?: string | undefined
+  cards?: boolean | undefined
   project?: ProjectLink
   /** The posts that are outside the caller's scope. */
   closed: ReadonlySet<string>
@@ -72,6 +74,7 @@ export function createViews(deps: FeedDeps) {
   const { clock, accountOf } = deps.context
   const { library, people, timeline, responses } = deps
   const statsOf = createStats(deps)
+  const cardFieldsOf = createCardFields(deps)
 
   async function items(account: Did, entries: readonly TimelineEntry[]): Promise<FeedItem[]> {
     const ids = entries.map(({ post }) => post.id)
@@ -94,6 +97,8 @@ export function createViews(deps: FeedDeps) {
       people.persons(account, named),
       library.existing(asOwner(accountOf(account)), copies),
     ])
+    // One at a time, because each may open a package.
+    const cardFields = await Array.fromAsync(entries, ({ post }) => cardFieldsOf(account, post))
     return shown.map(({ entry, resharer, quote, verified, last }, n) => {
       const {
         key: _key,
@@ -108,6 +113,7 @@ export function createViews(deps: FeedDeps) {
       const { saved, latest: _latest, ...counts } = stats[n] ?? missing()
       return {
         ...post,
+        ...cardFields[n],
         content: { ...post.content, quote },
         published: Math.min(post.published, entry.at),
         author: personOf(post.author),
@@ -127,7 +133,7 @@ export function createViews(deps: FeedDeps) {
 
   async function list(
     account: Did,
-    { person, circle, tag, project, closed, cursor, limit }: FeedQuery,
+    { person, circle, tag, project, closed, cursor, limit, cards }: FeedQuery,
   ): Promise<{ items: FeedItem[]; next: Cursor | null }> {
     const [source, ...filters] = [
       circle && lists.circle(circle),
@@ -140,6 +146,10 @@ export function createViews(deps: FeedDeps) {
       (!project || isOfProject(post, project)) &&
       (!source || [source, ...filters].every((name) => listsOf(post).includes(name)))
     const listed: TimelineEntry[] = []
+    const page = async (next: Cursor | null) => ({
+      items: (await items(account, listed)).map((item) => (cards ? asCard(item) : item)),
+      next,
+    })
     let skipped = 0
     for (let size = limit, from = cursor; ; size = Math.min(size * STEP_GROWTH, MAX_SKIPPED - skipped + limit)) {
       const rows = await timeline.scan(account, source, from, size)
@@ -148,11 +158,10 @@ export function createViews(deps: FeedDeps) {
       for (const { entry, next } of rows) {
         if (entry && candidates.has(entry) && isListed(account, entry, person !== undefined, relationOf)) listed.push(entry)
         else skipped++
-        if (next === null || listed.length === limit || skipped >= MAX_SKIPPED)
-          return { items: await items(account, listed), next }
+        if (next === null || listed.length === limit || skipped >= MAX_SKIPPED) return await page(next)
         from = next
       }
-      if (rows.length === 0) return { items: await items(account, listed), next: null }
+      if (rows.length === 0) return await page(null)
     }
   }
 

@@ -37,6 +37,7 @@ export function digestOf(post: z.output<typeof wirePost>): string {
     audience: _audience,
     extent: _extent,
     edits: _edits,
+    highlight: _highlight,
     projects: _projects,
     ...same
   } = compiled(wirePost).parse(post)

@@ -145,7 +145,9 @@ export function reconcilePosts(deps: SharingDeps, receiver: Receiver, takeBack: 
       return noteProof(deps, account, author, account, proof)
     const audience = claim.scope === 'public' ? 'public' : 'direct'
     const permissions = role && isCircleScope ? permissionsInRole(claim.live.permissions, role) : post.permissions
-    const received = receivedPost(author, { ...post, audience, permissions, revision: claim.version })
+    // The signature does not cover the highlight's copy. Without one, the feed takes the highlight from the package.
+    const highlight = isOwn ? post.highlight : undefined
+    const received = receivedPost(author, { ...post, highlight, audience, permissions, revision: claim.version })
     const badge = roster && role && ({ audience: 'circle', circle: { id: roster.id, name: roster.name } } as const)
     await receiver.store(account, { ...received, ...badge }, [proof])
   }

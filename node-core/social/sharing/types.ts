@@ -5,6 +5,7 @@ import type { Did } from '../../contract/ids.ts'
 import type { Download } from '../../contract/method.ts'
 import type { Action, Decision } from '../../contract/social/policy.ts'
 import type { PostContent, StoredPost } from '../../contract/social/post.ts'
+import type { SharePackage } from '../../contract/social/share-package.ts'
 import type { ActorId } from '../../network/delivery/index.ts'
 import type { PageLanguage } from '../../render/language.ts'
 
@@ -71,7 +72,7 @@ export interface Sharing extends PostEvents {
   /** Revokes every share, and queues the messages. */
   revokeAll(account: Did): Promise<void>
   /** A post's whole content and files, fetched from the author if necessary. */
-  open(account: Did, post: StoredPost): Promise<{ content: PostContent; files: Uint8Array[] }>
+  open(account: Did, post: StoredPost): Promise<Pick<SharePackage, 'content' | 'files' | 'highlight'>>
   /** Downloads the package of a stored private post in the background, and keeps it. */
   keepPackage(account: Did, post: StoredPost): void
   /** Lets the package of a received post be swept. */

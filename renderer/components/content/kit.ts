@@ -10,6 +10,7 @@ import '../../../node-core/view/styles/markdown.css'
 import '../../../node-core/view/styles/code.css'
 import '../../../node-core/view/styles/parts.css'
 import '../../../node-core/view/styles/post.css'
+import '../../../node-core/view/styles/card.css'
 
 /** Needs no session, so the link page uses it too. */
 export const appKit: Kit = {

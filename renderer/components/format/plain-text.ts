@@ -1,4 +1,4 @@
-import { stripMarkdown } from './strip-markdown.ts'
+import { stripMarkdown } from '../../../node-core/text/strip-markdown.ts'
 
 const MAX_LENGTH = 400
 /** Between $$, \[ \], \( \) or $. A display formula may be cut off. A price such as “$5 or $6” is not a formula. */

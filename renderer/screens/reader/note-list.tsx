@@ -1,6 +1,6 @@
 import { useIntl } from 'react-intl'
+import { stripMarkdown } from '../../../node-core/text/strip-markdown.ts'
 import { useText } from '../../app/language/language.tsx'
-import { stripMarkdown } from '../../components/format/strip-markdown.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { type Note, type Target, useNotes } from '../../queries/library/notes.ts'
 import { useReaderConversation } from './conversation-context.ts'

@@ -1,4 +1,4 @@
-import { type Snippet, stripMarkdown } from '../../components/format/strip-markdown.ts'
+import { type Snippet, stripMarkdown } from '../../../node-core/text/strip-markdown.ts'
 
 /** The end of a formula whose start was cut off, a display formula that may be cut off, or an inline formula. */
 const formula =

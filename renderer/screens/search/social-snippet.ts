@@ -1,4 +1,4 @@
-import type { Snippet } from '../../components/format/strip-markdown.ts'
+import type { Snippet } from '../../../node-core/text/strip-markdown.ts'
 import { readableSnippet, replaced } from './readable-snippet.ts'
 
 /** A break after a paragraph that has no closing punctuation, such as a title. */

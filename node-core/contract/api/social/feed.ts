@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { defineMethods } from '../../method.ts'
 import { actorId, person } from '../../social/person.ts'
 import { circleId } from '../../social/policy.ts'
-import { post, postExtent, postId } from '../../social/post.ts'
+import { highlight, post, postExtent, postId } from '../../social/post.ts'
 import { conversationId, count, cursor, limitOf, nothing, pageOf, time } from '../fields.ts'
 import { deliveryState } from './delivery.ts'
 
@@ -15,6 +15,7 @@ export const feedItem = post
     author: person,
     own: z.boolean(),
     text: z.string().describe('The title, comment and units as one text.'),
+    highlight: highlight.optional().describe('Absent under a content warning or a view limit.'),
     tags: z.array(z.string()).describe('Hashtags in lower case, without the #.'),
     resharedBy: person.nullable(),
     quoteAuthor: person.nullable(),
@@ -92,6 +93,10 @@ export const feed = defineMethods({
       tag: z.string().min(1).max(100).optional(),
       since: time.optional().describe('Lists up to `limit` posts that got a reply or arrived after this time, replies first.'),
       count: z.boolean().optional().describe('With `person`: adds `total`.'),
+      cards: z
+        .boolean()
+        .optional()
+        .describe('True leaves out what a card does not show: `text`, the units and the end of a long comment.'),
       cursor: cursor.optional(),
       limit: limitOf(20),
     }),
@@ -99,6 +104,15 @@ export const feed = defineMethods({
       total: count.optional().describe('All of the person’s posts that are stored here, whatever the other filters.'),
     }),
     errors: [],
+  },
+  'feed.card': {
+    ...read,
+    http: 'GET /api/v1/feed/{id}/card',
+    summary: 'Returns one post as `feed.list` does with `cards`. Uses up no view.',
+    reads: 'library',
+    input: one,
+    output: feedItem,
+    errors: ['not-found'],
   },
   'feed.thread': {
     ...read,

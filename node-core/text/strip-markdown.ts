@@ -69,3 +69,12 @@ export function stripMarkdown({ text, marks }: Snippet): Snippet {
   places[text.length] = plain.length
   return { text: plain, marks: marks.map(([from, to]) => [places[from] ?? 0, places[to] ?? 0] as const) }
 }
+
+/** The start of `markdown` as one line without syntax, of at most `length` characters. */
+export function plainLine(markdown: string, length: number): string {
+  const { text } = stripMarkdown({ text: markdown.slice(0, 4 * length), marks: [] })
+  const line = text.replace(/[\s\p{Cc}\ufffc]+/gu, ' ').trim()
+  return (
+    line.length <= length ? line : `${line.slice(0, length - 1).replace(/ \S{0,20}$|[\ud800-\udbff]$/, '')}…`
+  ).toWellFormed()
+}
