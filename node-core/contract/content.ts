@@ -3,6 +3,7 @@
  * cycles). The format is permanent: fields may be added but never change meaning.
  */
 
+import type { Step } from '../text/tools/step-types.ts'
 import { type Source, sourceFacts } from './library/sources.ts'
 
 /** Maximum characters in a user's tag. Imported tags may be longer. */
@@ -28,6 +29,8 @@ export type JsonObject = { readonly [key: string]: Json }
 export type Part = Content & {
   /** Stored where the message's role and the part's type do not tell. `authorsOf` gives every part's. */
   author?: Author
+  /** What the agent did, as its source states it. Stored where the call and its result do not tell. `stepsIn` gives all. */
+  steps?: readonly Step[]
 }
 
 type Content =

@@ -10,9 +10,26 @@ const original = z.union([
   // No key: the copy does not say which session of that program it was made from.
   z.object({ source: z.enum(sources), key: z.string().optional() }),
 ])
+const clues = z.array(z.string().max(1000)).max(8).exactOptional()
+const startedIn = z.object({ hashes: clues, names: clues, isUnknown: z.boolean().exactOptional() })
+
 export type Original = z.output<typeof original>
 
+/** What a program records of a session's folders, besides `project.id` and its steps. With none of them, they are unknown. */
+export interface StatedFolders {
+  paths?: readonly (string | undefined)[]
+  /** The SHA-256 of a path, in hexadecimal. */
+  hashes?: readonly (string | undefined)[]
+  /** A path with hyphens for its separators and spaces, such as `home-ada-ferry-desk`. It cannot be decoded. */
+  names?: readonly (string | undefined)[]
+}
+
 export interface Origins {
+  /** As in {@link StatedFolders}. Only a session without `project.id` has them. */
+  hashes?: string[]
+  names?: string[]
+  /** It is a session, and nothing says where it started. `folders` may still name some that it worked in. */
+  isUnknown?: boolean
   /** The folders other than `project.id`, as the session spells them. */
   folders: string[]
   hasMoreFolders: boolean
@@ -30,7 +47,13 @@ export function originsOf(extra: JsonObject | undefined): Origins {
   const originals = listed('copyOf').flatMap((one) => original.safeParse(one).data ?? [])
   if (typeof continued === 'string') originals.push({ conversation: continued })
   const saved = listed('savedSnippets').filter((id) => typeof id === 'string')
-  return { folders: folders.slice(0, MAX_FOLDERS + 1), hasMoreFolders: folders.length > MAX_FOLDERS, originals, saved }
+  return {
+    folders: folders.slice(0, MAX_FOLDERS + 1),
+    hasMoreFolders: folders.length > MAX_FOLDERS,
+    originals,
+    saved,
+    ...startedIn.safeParse(extra?.['startedIn'] ?? {}).data,
+  }
 }
 
 const MAX_FIELD_CHARACTERS = 20_000
@@ -47,8 +70,8 @@ function fitting<Item>(items: readonly Item[]): Item[] {
 /** The origins as a stored field, so that Private is decided without reading any content. Undefined if there are none. */
 export function originsField(extra: JsonObject | undefined): Origins | undefined {
   const all = originsOf(extra)
-  if (all.folders.length + all.originals.length + all.saved.length === 0) return undefined
+  if (all.folders.length + all.originals.length + all.saved.length === 0 && !extra?.['startedIn']) return undefined
   const folders = fitting(all.folders)
   const hasMoreFolders = all.hasMoreFolders || folders.length < all.folders.length
-  return { folders, hasMoreFolders, originals: fitting(all.originals), saved: fitting(all.saved) }
+  return { ...all, folders, hasMoreFolders, originals: fitting(all.originals), saved: fitting(all.saved) }
 }

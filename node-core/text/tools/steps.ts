@@ -1,17 +1,8 @@
-/** Says what a tool call did, for Claude Code, Codex, Gemini CLI, opencode and Cursor. Pure. */
-import { type FileChange, joinHunks, patchChanges, replacementLines, writtenFile } from './changes.ts'
-
-export interface PlanItem {
-  readonly text: string
-  readonly state: 'open' | 'active' | 'done' | 'cancelled'
-}
-export type Step =
-  | { readonly kind: 'edit'; readonly changes: readonly FileChange[] }
-  | { readonly kind: 'shell'; readonly command: string }
-  | { readonly kind: 'read'; readonly paths: readonly string[] }
-  | { readonly kind: 'plan'; readonly items: readonly PlanItem[]; readonly note: string | undefined }
-  | { readonly kind: 'agent'; readonly task: string | undefined; readonly prompt: string }
-  | { readonly kind: 'search' | 'other' }
+/** Gives the steps of a conversation or a post: those that its source stated, or else those that a call's name suggests. Pure. */
+import type { FileChange } from './changes.ts'
+import { endingOf } from './endings.ts'
+import { readerByName } from './inputs.ts'
+import type { Ending, Step } from './step-types.ts'
 
 /** A library unit has its input in `data`, and a shared unit has it as JSON in `text`. */
 export interface ToolUnit {
@@ -21,29 +12,8 @@ export interface ToolUnit {
   readonly data?: unknown
   readonly call?: string | undefined
   readonly error?: boolean | undefined
+  readonly steps?: readonly Step[] | undefined
 }
-
-/** Tool names in lower case, without separators. */
-const names = {
-  edit: /^(?:(?:multi|notebook)?edit(?:file)?|replace|strreplace(?:editor|basededittool)?|searchreplace|write(?:tofile|file)?|createfile)$/,
-  patch: /^(?:apply)?patch$/,
-  delete: /^delete(?:file)?$/,
-  shell:
-    /^(?:bash|powershell|(?:local)?shell(?:command)?|exec(?:ute)?command|containerexec|run(?:shellcommand|terminalcmd|terminalcommand))$/,
-  read: /^(?:read(?:file|manyfiles)?|notebookread|viewimage)$/,
-  search:
-    /^(?:grep(?:search)?|glob(?:filesearch)?|ls|list(?:dir|directory)?|searchfilecontent|(?:file|codebase|semantic|web|googleweb)search)$/,
-  plan: /^(?:todowrite|writetodos|updateplan|exitplanmode|createplan)$/,
-  agent: /^(?:task|agent|subagent|spawnagent|delegatetoagent|invokeagent|codebaseinvestigator)$/,
-}
-const PATH = ['file_path', 'filePath', 'path', 'absolute_path', 'target_file', 'notebook_path']
-
-const fieldOf = (input: unknown, key: string): unknown =>
-  typeof input === 'object' && input !== null ? Reflect.get(input, key) : undefined
-const textOf = (input: unknown, ...keys: string[]): string | undefined =>
-  keys.map((key) => fieldOf(input, key)).find((value) => typeof value === 'string')
-const listOf = (input: unknown, ...keys: string[]): unknown[] | undefined =>
-  keys.map((key) => fieldOf(input, key)).find(Array.isArray)
 
 export function inputOf({ data, text }: ToolUnit): unknown {
   const input = data ?? text
@@ -55,72 +25,49 @@ export function inputOf({ data, text }: ToolUnit): unknown {
   }
 }
 
-function editOf(input: unknown): FileChange[] {
-  const path = textOf(input, ...PATH)
-  if (path === undefined) return []
-  const hunks = (listOf(input, 'edits') ?? [input]).flatMap((edit) => {
-    const before = textOf(edit, 'old_string', 'oldString', 'old_str')
-    const after = textOf(edit, 'new_string', 'newString', 'new_str')
-    return before === undefined ? [] : [replacementLines(before, after ?? '')]
-  })
-  if (hunks.length > 0) return [{ path, lines: joinHunks(hunks) }]
-  const written = textOf(input, 'content', 'contents', 'file_text', 'new_source', 'code_edit')
-  return written === undefined ? [] : [writtenFile(path, written)]
+interface ToolPart {
+  readonly type: string
+  readonly text?: string
+  readonly name?: string
+  readonly id?: string
+  readonly input?: unknown
+  readonly error?: boolean
+  readonly steps?: readonly Step[]
 }
 
-/** Codex passes an argument list, usually `bash -lc SCRIPT`. */
-function commandOf(input: unknown): string | undefined {
-  const words = listOf(input, 'command', 'cmd')?.map((word) => (typeof word === 'string' ? word : JSON.stringify(word)))
-  if (!words) return typeof input === 'string' ? input : textOf(input, 'command', 'cmd')
-  if (words.length === 3 && /^-(?:l?c|Command)$/.test(words[1] ?? '')) return words[2]
-  return words
-    .map((word) => (/^[\w@%+=:,./-]+$|^\*\*\* Begin Patch/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`))
-    .join(' ')
+/** A message's part in the form that this file reads. */
+export const toolUnitOf = ({ type, text = '', name, id, input, error, steps }: ToolPart): ToolUnit => ({
+  kind: type,
+  text,
+  name,
+  call: id,
+  data: input,
+  error,
+  steps,
+})
+
+const guessed = new WeakMap<ToolUnit, Step>()
+
+/** A script has several steps. Text has some only if its program writes calls as text. */
+export function stepsOf(unit: ToolUnit): readonly Step[] {
+  if (unit.steps || unit.kind !== 'tool-call') return unit.steps ?? []
+  const step = guessed.get(unit) ?? readerByName(unit.name)?.(inputOf(unit)) ?? { kind: 'other' }
+  guessed.set(unit, step)
+  return [step]
 }
 
-const states = new Map<string | undefined, PlanItem['state']>([
-  ['completed', 'done'],
-  ['in_progress', 'active'],
-  ['cancelled', 'cancelled'],
-])
+export const changesOf = (unit: ToolUnit): FileChange[] =>
+  stepsOf(unit).flatMap((step) =>
+    step.kind === 'edit' && step.state !== 'failed' && step.state !== 'not-run' ? step.changes : [],
+  )
 
-function planOf(input: unknown): Step | undefined {
-  const items = (listOf(input, 'todos', 'plan') ?? []).map((item) => ({
-    text: textOf(item, 'content', 'step', 'description', 'id') ?? (typeof item === 'string' ? item : JSON.stringify(item)),
-    state: states.get(textOf(item, 'status')) ?? 'open',
-  }))
-  const note = textOf(input, 'plan', 'explanation')
-  return items.length > 0 || note ? { kind: 'plan', items, note } : undefined
-}
-
-const edited = (changes: FileChange[]): Step | undefined => (changes.length > 0 ? { kind: 'edit', changes } : undefined)
-
-function recognise(name: string, input: unknown): Step | undefined {
-  const path = textOf(input, ...PATH)
-  if (names.edit.test(name)) return edited(editOf(input))
-  if (names.patch.test(name))
-    return edited(patchChanges(typeof input === 'string' ? input : (textOf(input, 'input', 'patch', 'patchText') ?? '')))
-  if (names.delete.test(name) && path) return edited([{ path, lines: [], deleted: true }])
-  if (names.plan.test(name)) return planOf(input)
-  if (names.search.test(name)) return { kind: 'search' }
-  if (names.read.test(name)) {
-    const paths = path ? [path] : listOf(input, 'paths', 'include')?.filter((one) => typeof one === 'string')
-    return paths?.length ? { kind: 'read', paths } : undefined
-  }
-  const prompt = names.agent.test(name) && textOf(input, 'prompt', 'message', 'objective')
-  if (prompt) return { kind: 'agent', task: textOf(input, 'description', 'agent_name'), prompt }
-  const command = names.shell.test(name) && commandOf(input)
-  if (!command) return undefined
-  return (/^apply_?patch\b/.test(command) && edited(patchChanges(command))) || { kind: 'shell', command }
-}
-
-const known = new WeakMap<ToolUnit, Step>()
-
-/** A tool whose name or input is not recognised is `other`. */
+/** The one step that a call is shown as. Of a script, that is its edits, or else its commands. */
 export function stepOf(unit: ToolUnit): Step {
-  const step = known.get(unit) ?? recognise((unit.name ?? '').toLowerCase().replace(/[^a-z]/g, ''), inputOf(unit))
-  known.set(unit, step ?? { kind: 'other' })
-  return step ?? { kind: 'other' }
+  const steps = stepsOf(unit)
+  if (steps.length < 2) return steps[0] ?? { kind: 'other' }
+  const changes = changesOf(unit)
+  const command = steps.flatMap((step) => (step.kind === 'shell' ? step.command : [])).join('\n')
+  return changes.length > 0 ? { kind: 'edit', changes } : command ? { kind: 'shell', command } : { kind: 'other' }
 }
 
 export const isTool = ({ kind }: { readonly kind: string }): boolean => kind === 'tool-call' || kind === 'tool-result'
@@ -147,27 +94,44 @@ export function pairResults<T extends ToolUnit>(units: readonly T[]): Map<T, T> 
   return results
 }
 
-/** The changes of the calls that did not fail. */
-export function changesIn(units: readonly ToolUnit[]): FileChange[] {
-  const results = pairResults(units)
-  return units.flatMap((unit) => {
-    const step = unit.kind === 'tool-call' && !(results.get(unit) ?? unit).error ? stepOf(unit) : undefined
-    return step?.kind === 'edit' ? step.changes : []
-  })
+export interface TakenStep<T> extends Ending {
+  readonly step: Step
+  readonly call: T
+  readonly result: T | undefined
 }
 
-/** Codex does not mark a failure. It puts the exit code in the lines above the output. */
-const failedExit = /^(?:(?!Output:).{0,100}\n){0,4}(?:Exit code:|Process exited with code) -?[1-9]/
+/** Every step with its ending, in order. A result without its call gives none. */
+export function stepsIn<T extends ToolUnit>(units: readonly T[]): TakenStep<T>[] {
+  const results = pairResults(units)
+  return units.flatMap((call) =>
+    stepsOf(call).map((step) => {
+      const result = results.get(call)
+      // Some programs record no results, and a post may leave them out. Otherwise a call without one did not run.
+      const unanswered = results.size === 0 && call.call === undefined ? 'unknown' : 'not-run'
+      const shown: Ending = result ? endingOf(result) : { state: call.error ? 'failed' : unanswered, output: '' }
+      return {
+        step,
+        call,
+        result,
+        state: step.state ?? shown.state,
+        exit: (step.state ? step : shown).exit,
+        output: step.output ?? shown.output,
+      }
+    }),
+  )
+}
+
+/** A post may leave out results, so a missing one counts only if the source stated that. */
+export const isUndone = ({ step, result, state }: TakenStep<ToolUnit>): boolean =>
+  state === 'failed' || (state === 'not-run' && (result ?? step.state) !== undefined)
+
+/** The changes of the calls that did not fail. */
+export const changesIn = (units: readonly ToolUnit[]): FileChange[] =>
+  stepsIn(units).flatMap((taken) => (taken.step.kind === 'edit' && !isUndone(taken) ? taken.step.changes : []))
 
 /** The shell commands that failed, in order. */
-export function failedCommands(units: readonly ToolUnit[]): string[] {
-  const results = pairResults(units)
-  return units.flatMap((unit) => {
-    const result = results.get(unit)
-    const step = unit.kind === 'tool-call' && ((result ?? unit).error || failedExit.test(result?.text ?? '')) && stepOf(unit)
-    return step && step.kind === 'shell' ? step.command : []
-  })
-}
+export const failedCommands = (units: readonly ToolUnit[]): string[] =>
+  stepsIn(units).flatMap(({ step, state }) => (step.kind === 'shell' && state === 'failed' ? step.command : []))
 
 const testCommand =
   /(?:^|[;&|(]) ?(?:(?:npx|bunx|(?:uv|poetry) run|python3? -m|bundle exec) )?(?:pytest|unittest|vitest|jest|mocha|rspec|phpunit|ctest|tox|node --test|(?:npm|pnpm|yarn|bun|deno|go|cargo|make|mvn|dotnet|mix|swift|\.\/gradlew)(?: run)? test)\b/m
@@ -176,10 +140,9 @@ export type Tally = Record<'read' | 'edited' | 'searched' | 'tests' | 'commands'
 
 /** Counts what a run of calls did. Files count once each, and a failed edit counts as another call. */
 export function tallyOf(units: readonly ToolUnit[]): Tally {
-  const results = pairResults(units)
-  const steps = units
-    .filter(({ kind }) => kind === 'tool-call')
-    .map((unit): Step => ((results.get(unit) ?? unit).error && stepOf(unit).kind === 'edit' ? { kind: 'other' } : stepOf(unit)))
+  const steps = stepsIn(units).map(
+    (taken): Step => (taken.step.kind === 'edit' && isUndone(taken) ? { kind: 'other' } : taken.step),
+  )
   const count = (kind: Step['kind']): number => steps.filter((step) => step.kind === kind).length
   const tests = steps.filter((step) => step.kind === 'shell' && testCommand.test(step.command)).length
   return {
@@ -190,6 +153,6 @@ export function tallyOf(units: readonly ToolUnit[]): Tally {
     tests,
     agents: count('agent'),
     plans: count('plan'),
-    others: count('other'),
+    others: count('other') + count('question'),
   }
 }

@@ -1,9 +1,11 @@
 /** Tool calls and their results. */
+
 import { Bot, CircleAlert, CornerDownRight, FilePen, FileText, ListChecks, Search, Terminal, Wrench } from 'lucide-react'
 import { type ComponentProps, Fragment, createElement as h, type ReactNode } from 'react'
 import { type IntlShape, useIntl } from 'react-intl'
 import { totalChanges } from '../../text/tools/changes.ts'
-import { failedCommands, inputOf, type PlanItem, stepOf, type ToolUnit, tallyOf } from '../../text/tools/steps.ts'
+import type { PlanItem } from '../../text/tools/step-types.ts'
+import { failedCommands, inputOf, stepOf, type ToolUnit, tallyOf } from '../../text/tools/steps.ts'
 import { Fold } from '../fold.ts'
 import { Code, type Text, useText } from '../kit.ts'
 import { TaskMark } from '../markdown/elements.ts'
