@@ -297,6 +297,7 @@ export async function createDelivery(
     seemsOffline: async (account, who) =>
       !lastHeard.isConnected(account, who) && (await contacts.get(account, who))?.mail !== undefined,
     unpark: inbox.parking.unpark,
+    onParkingRoom: inbox.parking.onRoom,
     connected: heardFrom,
     onNetworkChange: (listener) => void networkListeners.push(listener),
     async admits(account, who) {

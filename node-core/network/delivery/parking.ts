@@ -55,13 +55,26 @@ export function createParking(context: ContextWith<'accounts' | 'clock' | 'stora
   const exclusive = createLocks()
   const keyOf = ({ from, payload }: ParkedMessage): string => JSON.stringify([from, payload.type, payload.id])
 
+  const roomListeners: ((account: Did, from: Did) => void)[] = []
+  /** The part that is in use of the room for a sender's messages. */
+  const usedFor = async (account: Did, from: Did): Promise<number> =>
+    Math.max(
+      (await parked.count(account)) / parkingLimits.messages,
+      (await parked.count(account, { group: from })) / parkingLimits.perSender,
+    )
+
   async function retry(account: Did, reason: string | undefined): Promise<void> {
     if (!context.accounts().some(({ did }) => did === account)) return
     const { items } = await parked.list(account, { group: reason && `for ${reason}`, limit: parkingLimits.messages })
+    const crowded: Did[] = []
+    for (const from of new Set(items.map((one) => one.from)))
+      if ((await usedFor(account, from)) >= LONG_WAIT_SHARE) crowded.push(from)
+    const opened = new Set<Did>()
     for (const message of items.sort((a, b) => a.payload.time - b.payload.time)) {
       const { from, payload } = message
       try {
         await handle(account, from, payload)
+        opened.add(from)
         finished(account, from, payload)
       } catch (error) {
         if (!isVivimError(error)) throw error
@@ -70,12 +83,14 @@ export function createParking(context: ContextWith<'accounts' | 'clock' | 'stora
       }
       await parked.delete(account, keyOf(message))
     }
+    for (const from of crowded.filter((one) => opened.has(one))) for (const listener of roomListeners) listener(account, from)
   }
   /** Without a reason, tries every parked message. */
   const unpark = (account: Did, reason?: string): void => tasks.run(`unpark ${account} ${reason}`, () => retry(account, reason))
 
   return {
     unpark,
+    onRoom: (listener: (typeof roomListeners)[number]): void => void roomListeners.push(listener),
     trim: parked.trim,
     idsFrom: async (account: Did, from: Did): Promise<string[]> =>
       (await parked.list(account, { group: from, limit: parkingLimits.perSender })).items.map(({ payload }) => payload.id),
@@ -85,10 +100,7 @@ export function createParking(context: ContextWith<'accounts' | 'clock' | 'stora
         const earlier = await parked.get(account, keyOf(message))
         // The age counts from the latest copy, because the sender now waits before it sends another.
         if (earlier) return await parked.put(account, keyOf(message), earlier)
-        const used = Math.max(
-          (await parked.count(account)) / parkingLimits.messages,
-          (await parked.count(account, { group: message.from })) / parkingLimits.perSender,
-        )
+        const used = await usedFor(account, message.from)
         if (onlyIfRoom && used >= LONG_WAIT_SHARE && message.payload.receipt) return
         if (used >= 1) {
           // Its sender keeps it until the receipt, and sends it again.

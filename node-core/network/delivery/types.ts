@@ -343,6 +343,8 @@ export interface Network {
   retryNow(instance?: Did): void
   /** Calls `listener` when a message arrives from someone, or a connection to a contact's node opens. `mailedAt`: when mail was sent. */
   onContact(listener: (account: Did, who: Did, mailedAt?: number) => void): void
+  /** Called when a sender's parked messages have opened, if there were so many that others may have been turned away. */
+  onParkingRoom(listener: (account: Did, from: Did) => void): void
   /** Handles a payload that a {@link Carrier} brought. The caller has verified its sender, whose card must be known. */
   receiveCarried(account: Did, from: Did, payload: Uint8Array): Promise<void>
   /** Filters, validates and handles a message that the bridge has verified. False for a known id, unless `again` is set. */

@@ -203,15 +203,11 @@ export function createThreads(deps: FeedDeps, posts: Posts) {
       if (size > NEW_READER_BYTES || replies.length === ANSWER_REPLIES) break
       replies.push(relayedForm(reply))
     }
-    if (replies.length > 0)
-      delivery.send(
-        batch,
-        account,
-        threadMessage,
-        { post: id, replies, deleted: [], ...(await responses.reactions(account, id)) },
-        readers,
-        { group: await sharing.groupsOf(account, id) },
-      )
+    const reactions = await responses.reactions(account, id)
+    if (replies.length + reactions.likes + reactions.reshares > 0)
+      delivery.send(batch, account, threadMessage, { post: id, replies, deleted: [], ...reactions }, readers, {
+        group: await sharing.groupsOf(account, id),
+      })
   })
 
   delivery.answer(

@@ -43,6 +43,7 @@ interface ReconcileDeps {
     | 'on'
     | 'onCard'
     | 'onContact'
+    | 'onParkingRoom'
     | 'publicUrl'
     | 'repair'
     | 'request'
@@ -126,6 +127,9 @@ export function createReconcile(
       await delivery.repair.collected(account, tasks.signal)
       if (await delivery.isHome(account)) await work()
     })
+  delivery.onParkingRoom((account, peer) =>
+    afterCollecting(account, `room ${peer}`, BATCH_MS, async () => isAllowed(account, peer) && (await asking.ask(account, peer))),
+  )
 
   return {
     addTopic: (topic) => void topics.push(topic),

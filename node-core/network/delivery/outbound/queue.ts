@@ -380,8 +380,15 @@ export function createQueue(
         offline.delete(toText(name))
         await makeDue(waitingOf('recipient'), parameters)
       }
-      if (!isConnected || !mayRemind(toText(name))) return
-      await makeDue(`${pendingOf('recipient')} AND resend IS NOT NULL`, parameters)
+      if (!isConnected) return
+      const awaitingReceipt = `${pendingOf('recipient')} AND resend IS NOT NULL`
+      const remind = (): Promise<void> => makeDue(awaitingReceipt, parameters)
+      if (mayRemind(toText(name))) return await remind()
+      // This may be their last contact for a day, and they may only now be able to take the messages.
+      if (await any(awaitingReceipt))
+        tasks.later(`remind ${toText(name)}`, mayRemind.remainingMs(toText(name)), async () => {
+          if (context.accounts().some(({ did }) => did === account)) await remind()
+        })
     },
   }
 }

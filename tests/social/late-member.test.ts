@@ -1,0 +1,29 @@
+import { expect, it } from 'vitest'
+import { parkingLimits } from '../../node-core/network/delivery/parking.ts'
+import { settled, socialNode } from '../kit/nodes/social-node.ts'
+import { circleOf, follow, joinCircle, publish } from '../kit/social/feed.ts'
+
+it('gives a late member the posts and replies that their node had no room for before they accepted', async () => {
+  const count = parkingLimits.perSender / 2
+  await using ann = await socialNode({ handle: 'ann' })
+  await using cat = await socialNode({ handle: 'cat' })
+  const circle = await circleOf(ann, 'Library', [], true)
+  for (let at = 0; at < count; at++)
+    await ann.call('feed.reply', { id: await publish(ann, `Post ${at}`, { circles: [circle] }), text: 'One more thing' })
+  await ann.call('circles.invite', { circle, who: cat.address })
+  await settled(ann)
+  // Ann offers her unconfirmed messages again on this contact, and then not for a minute.
+  await follow(cat, ann)
+  await cat.call('circles.accept', { circle })
+  await settled(ann, cat)
+  expect((await cat.call('feed.list', { limit: count })).items.map(({ replies }) => replies)).toEqual(Array(count).fill(1))
+})
+
+it('gives a late member the likes of a post without replies', async () => {
+  await using ann = await socialNode({ handle: 'ann' })
+  await using cat = await socialNode({ handle: 'cat' })
+  const circle = await circleOf(ann, 'Library', [], true)
+  await ann.call('feed.like', { id: await publish(ann, 'Worth keeping', { circles: [circle] }) })
+  await joinCircle(ann, circle, cat)
+  expect((await cat.call('feed.list', {})).items).toMatchObject([{ likes: 1 }])
+})
