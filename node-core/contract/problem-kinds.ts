@@ -36,6 +36,11 @@ const kinds = {
     screen: '/import',
     losesHistory: true,
   },
+  'profile-public': {
+    text: 'Your name, bio and picture are public at {subject}, and anyone can follow you from the Fediverse.',
+    action: 'Confirm or change that with “vivim tunnel level LEVEL”: devices, links or profile.',
+    screen: '/settings/network',
+  },
 } as const satisfies Record<string, ProblemKind>
 
 export type ProblemKindName = keyof typeof kinds

@@ -137,6 +137,15 @@ it.for(['devices', 'links', 'profile'] as const)('publishes no more than the lev
   expect((await visit(`${actor}/inbox`, JSON.stringify(follow))).status === 401).toBe(level === 'profile')
 })
 
+it('says that an earlier release’s tunnel publishes the profile until the user has chosen a level', async () => {
+  const tunnel = { provider: 'tailscale', on: true, address: 'https://laptop.tail0000.ts.net' } as const
+  await using node = await socialNode({ handle: 'alice', settings: { tunnel } })
+  const kinds = async () => (await node.call('problems.list', {})).items.map(({ kind }) => kind)
+  expect(await kinds()).toContain('profile-public')
+  await node.call('tunnel.up', { provider: 'tailscale', level: 'profile' })
+  expect(await kinds()).not.toContain('profile-public')
+})
+
 it('offers an address in a tailnet only for pairing', async () => {
   await using node = await socialNode({ handle: 'alice', settings: { allowLoopbackPeers: false } })
   await node.call('tunnel.up', { provider: 'tailscale', tailnet: true })

@@ -36,7 +36,7 @@ async function programs() {
 }
 
 export function createNodeTunnel(
-  context: ContextWith<'clock' | 'config' | 'failed' | 'instance' | 'random' | 'scheduler'>,
+  context: ContextWith<'accounts' | 'clock' | 'config' | 'failed' | 'instance' | 'problems' | 'random' | 'scheduler'>,
   { delivery, host, outbound }: NodeTunnelDeps,
 ): NodeTunnel {
   const { config, clock, random, instance } = context

@@ -48,7 +48,10 @@ const SIGN_IN_MS = 15 * MINUTE
 
 const choiceOf = ({ on: _on, address: _address, links: _links, ...choice }: TunnelSettings): TunnelChoice => choice
 
-export function createTunnel({ config, clock, failed }: ContextWith<'clock' | 'config' | 'failed'>, deps: TunnelDeps): Tunnel {
+export function createTunnel(
+  { config, clock, failed, accounts, problems }: ContextWith<'accounts' | 'clock' | 'config' | 'failed' | 'problems'>,
+  deps: TunnelDeps,
+): Tunnel {
   const { delivery } = deps
   let settings = config.tunnel
   let url: string | undefined
@@ -150,6 +153,12 @@ export function createTunnel({ config, clock, failed }: ContextWith<'clock' | 'c
   }
 
   if (settings?.on && settings.address && !faultOf(settings)) setUrl(settings.address)
+  // Releases before 0.7.0 stored no level, and published the profile without saying so.
+  problems.derive(async (account) =>
+    url && level() === 'profile' && !settings?.level && account === accounts()[0]?.did
+      ? [{ kind: 'profile-public', subject: url }]
+      : [],
+  )
 
   return {
     url: () => url,

@@ -25,9 +25,9 @@ const REACHABILITY = {
   'other-node': 'something else answers at the address',
 }
 const LEVELS = {
-  devices: 'Nothing. Only your devices and connected apps use this address; --level changes that.',
+  devices: 'Nothing. Only your devices and connected apps use this address.',
   links: 'Links that you share, to those who have them. Friends’ nodes deliver here.',
-  profile: 'Your name, bio, picture and public posts. Anyone can follow you from the Fediverse; --level changes that.',
+  profile: 'Your name, bio, picture and public posts. Anyone can follow you from the Fediverse.',
 }
 const TEMPORARY = 'This address changes whenever the tunnel restarts. Paired phones, links and Fediverse followers are then lost.'
 
@@ -35,6 +35,8 @@ const accepting = (what: string, schema: { safeParse(value: unknown): { success:
   what,
   accepts: (text: string) => schema.safeParse(text).success,
 })
+
+const anyLevel = accepting('devices, links or profile', tunnelChoice.shape.level)
 
 function show(terminal: Terminal, status: TunnelStatus): void {
   if (terminal.json) terminal.printJson(status)
@@ -56,6 +58,7 @@ function describe(terminal: Terminal, status: TunnelStatus): void {
   if (level) row('Public', LEVELS[level])
   if (problem) row('Problem', problem.text)
   if (traits.temporary) terminal.say(`Warning: ${TEMPORARY}`)
+  terminal.say('“vivim tunnel level” changes what is public.')
   if (state === 'stopped') terminal.say('The node is not running. “vivim serve” starts it, and the tunnel with it.')
   if (state === 'connecting') terminal.say('The node keeps trying. “vivim tunnel down” stops that.')
 }
@@ -113,7 +116,7 @@ const up = command({
     'level': {
       type: 'string',
       value: 'LEVEL',
-      takes: accepting('devices, links or profile', tunnelChoice.shape.level),
+      takes: anyLevel,
       summary: 'devices; links, also for friends; or profile, which is public',
     },
     'federate': { type: 'boolean', summary: 'publishes your profile, even at a temporary address' },
@@ -164,6 +167,24 @@ const up = command({
   },
 })
 
+const setLevel = command({
+  name: 'tunnel level',
+  summary: 'sets what the address is used for: devices, links or profile',
+  words: 'LEVEL',
+  least: 1,
+  most: 1,
+  examples: [['tunnel level links', 'links and friends, without a public profile']],
+  async run({ words: [level = ''], context: { terminal, signal, connect } }) {
+    validateArgument('LEVEL', anyLevel, level)
+    await using node = await connect()
+    const { state, choice } = await node.call('tunnel.status', {}, signal)
+    if (state === 'off') throw new VivimError('conflict', 'The tunnel is off. “vivim tunnel up” turns it on.')
+    const changed = await node.call('tunnel.up', tunnelChoice.parse({ ...choice, federate: undefined, level }), signal)
+    show(terminal, await waitUntilSettled(node, changed, signal))
+    return 0
+  },
+})
+
 const down = command({
   name: 'tunnel down',
   summary: 'closes the tunnel',
@@ -187,4 +208,4 @@ const status = command({
   },
 })
 
-export const tunnelCommands = [up, down, status]
+export const tunnelCommands = [up, setLevel, down, status]
