@@ -17,6 +17,15 @@ const smallestFonts = {
     /katex[^/]*\.css$/.test(id) ? code.replace(/,url\([^)]+\) format\("(?:woff|truetype)"\)/g, '') : undefined,
 } as const
 
+/** The typeface's licence must accompany its files. */
+const fontLicence = {
+  name: 'font-licence',
+  generateBundle(this: Emitter) {
+    const source = readFileSync(join(root, 'node_modules/@fontsource-variable/inter/LICENSE'))
+    this.emitFile({ type: 'asset', fileName: 'inter-licence.txt', source })
+  },
+}
+
 /** The tray's pictures stand beside the app's bundle. */
 const trayPictures = {
   name: 'tray-pictures',
@@ -105,6 +114,7 @@ export default defineConfig({
       splitMessages,
       react(),
       smallestFonts,
+      fontLicence,
       liveArtifactPage,
       withoutNodeCrypto,
       { name: 'absolute-addresses', enforce: 'post', config: () => ({ base: '/' }) },

@@ -23,6 +23,7 @@ import { createOffline } from './offline/offline.ts'
 import { storeInIndexedDb } from './stored-value.ts'
 import '../node-core/view/styles/tokens.css'
 import '../node-core/view/styles/base.css'
+import '@fontsource-variable/inter/wght.css'
 import './styles/app.css'
 
 // Schemas are compiled with `new Function` otherwise, which the page's content policy forbids.
