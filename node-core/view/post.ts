@@ -1,7 +1,7 @@
 /** A post's content, the same in the preview, the feed, the link page, the public page and a shared file. */
 
 import { FilePen, List } from 'lucide-react'
-import { Fragment, createElement as h, type ReactNode, use, useId, useMemo } from 'react'
+import { Fragment, createElement as h, type ReactNode, useId, useMemo } from 'react'
 import type { MessageId, UnitId } from '../contract/ids.ts'
 import { assistantName } from '../contract/library/assistant-name.ts'
 import type { PostContent, PostUnit } from '../contract/social/post.ts'
@@ -9,7 +9,6 @@ import { afterTitle } from '../text/after-title.ts'
 import { totalChanges } from '../text/tools/changes.ts'
 import { isSummaryUnit } from '../text/tools/shared-summary.ts'
 import { changesIn, isTool, pairResults } from '../text/tools/steps.ts'
-import { AnnotationsContext } from './annotations.ts'
 import { Fold } from './fold.ts'
 import { withChips } from './hidden-detail.ts'
 import { useText } from './kit.ts'
@@ -109,10 +108,7 @@ export function Post({ content, file, expanded, limit, main, hashtags }: PostPro
 
 function Overview({ turns, id }: { turns: readonly Turn[]; id: string }): ReactNode {
   const text = useText()
-  const files = useMemo(() => {
-    const units = turns.flatMap((turn) => turn.units)
-    return totalChanges([units, ...units.map(({ steps = [] }) => steps)].flatMap(changesIn))
-  }, [turns])
+  const files = useMemo(() => changedIn(turns), [turns])
   const prompts = turns.filter(({ role }) => role === 'user')
   const entry = ({ units }: Turn): ReactNode => {
     const label = firstLine(units.find((unit) => unit.text.trim())?.text ?? '') ?? text('content.file')
@@ -134,16 +130,30 @@ function Overview({ turns, id }: { turns: readonly Turn[]; id: string }): ReactN
         title: text('content.outline', { count: prompts.length }),
         inside: () => h('ol', { className: 'v-outline' }, prompts.map(entry)),
       }),
-    files.length > 0 &&
-      h(Fold, {
-        id: `${id} files`,
-        icon: FilePen,
-        title: text('content.changed', { count: files.length }),
-        badge: h(Counts, { files }),
-        inside: () => h(ChangedFiles, { files }),
-      }),
+    h(Changes, { id, files }),
   )
 }
+
+function changedIn(turns: readonly Turn[]): ReturnType<typeof totalChanges> {
+  const units = turns.flatMap((turn) => turn.units)
+  return totalChanges([units, ...units.map(({ steps = [] }) => steps)].flatMap(changesIn))
+}
+
+function Changes({ id, files }: { id: string; files: ReturnType<typeof totalChanges> }): ReactNode {
+  const text = useText()
+  if (files.length === 0) return null
+  return h(Fold, {
+    id: `${id} files`,
+    icon: FilePen,
+    title: text('content.changed', { count: files.length }),
+    badge: h(Counts, { files }),
+    inside: () => h(ChangedFiles, { files }),
+  })
+}
+
+/** The files that the shared steps changed, for the app's reader. */
+export const PostChanges = ({ id, units }: { id: string; units: readonly PostUnit[] }): ReactNode =>
+  h(Changes, { id, files: useMemo(() => changedIn(turnsOf(units, id)), [units, id]) })
 
 /** The node compiles this file without the DOM's types. */
 interface Anchor {
@@ -169,7 +179,6 @@ function withoutReport(steps: readonly SharedUnit[], report = ''): SharedUnit[] 
 
 /** One speaker's units, with results inside their calls and runs of calls folded. */
 export function UnitList({ units, file }: { units: readonly SharedUnit[] } & Pick<PostProps, 'file'>): ReactNode {
-  const annotations = use(AnnotationsContext)
   const results = pairResults(units)
   const paired = new Set(results.values())
   const definitions = Map.groupBy(
@@ -182,19 +191,11 @@ export function UnitList({ units, file }: { units: readonly SharedUnit[] } & Pic
     const steps = unit.steps && h(UnitList, { units: withoutReport(unit.steps, result?.text), file })
     return h(UnitContent, { key: unit.id, unit, result, steps, around: definitions.get(unit.message) })
   }
-  const show = (unit: SharedUnit): ReactNode => {
-    if (paired.has(unit)) return null
-    if (!annotations) return content(unit)
-    const indexes = [unit, results.get(unit)].flatMap((one) => one?.index ?? [])
-    // What comes before a turn's first unit is shown before its speaker.
-    const before = annotations.before(unit === units[0] ? indexes.slice(1) : indexes)
-    return h(Fragment, { key: unit.id }, before, annotations.around(indexes, content(unit)))
-  }
+  const show = (unit: SharedUnit): ReactNode => (paired.has(unit) ? null : content(unit))
   return groupsOf(units).flatMap((group): ReactNode[] => {
     const id = group[0]?.id ?? ''
     if (group.filter(({ kind }) => kind === 'tool-call').length < 2) return group.map(show)
-    const startsOpen = group.some(({ index }) => index !== undefined && annotations?.has(index))
-    return [h(ToolRun, { key: id, id, units: group, startsOpen, inside: () => group.map(show) })]
+    return [h(ToolRun, { key: id, id, units: group, inside: () => group.map(show) })]
   })
 }
 
@@ -208,11 +209,10 @@ function TurnView({
   const isSummary = isSummaryUnit(units[0])
   const writer = role === 'assistant' && !isSummary ? (units[0].model ?? model) : undefined
   const speaker = writer ? assistantName(writer) : text(isSummary ? 'content.summary' : `content.speaker.${role}`)
-  const turn = h(
+  return h(
     'div',
     { id: units[0].id, className: role === 'user' ? 'v-turn v-prompt' : 'v-turn' },
     h(main ? 'h2' : 'p', { className: 'v-speaker', title: writer }, speaker),
     h(UnitList, { units, file }),
   )
-  return h(Fragment, null, use(AnnotationsContext)?.before([units[0].index ?? -1]), turn)
 }

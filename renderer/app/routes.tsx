@@ -2,6 +2,7 @@
 import { lazy } from 'react'
 import { Redirect, Route, Switch } from 'wouter'
 import { Loading } from '../components/loading.tsx'
+import { lazyThread } from '../screens/feed/thread-part.ts'
 import { Library } from '../screens/library/library.tsx'
 import { lazyComponent } from './lazy-component.tsx'
 
@@ -19,10 +20,10 @@ const Join = lazy(() => import('../screens/welcome/join.tsx'))
 const Restore = lazy(() => import('../screens/restore/restore.tsx'))
 const Help = lazy(() => import('../screens/help/help.tsx'))
 const Feed = lazyComponent(() => import('../screens/feed/feed.tsx')).Part
-const Thread = lazyComponent(() => import('../screens/feed/thread.tsx')).Part
 const Notifications = lazy(() => import('../screens/feed/notifications.tsx'))
 const People = lazy(() => import('../screens/people/people.tsx'))
 const Chats = lazyComponent(() => import('../screens/chats/chats.tsx')).Part
+const MessageReader = lazyComponent(() => import('../screens/chats/message-reader.tsx')).Part
 const Circles = lazy(() => import('../screens/circles/circles.tsx'))
 const Circle = lazy(() => import('../screens/circles/circle.tsx'))
 const Project = lazyComponent(() => import('../screens/projects/project.tsx')).Part
@@ -45,7 +46,10 @@ export const Routes = () => (
     <Route path="/network">
       <Redirect to="/settings/network" replace />
     </Route>
-    <Route path="/post/:id">{({ id }) => <Thread key={id} id={id} meanwhile={<Loading />} />}</Route>
+    <Route path="/post/:id">{({ id }) => <lazyThread.Part key={id} id={id} meanwhile={<Loading />} />}</Route>
+    <Route path="/messages/:chat/:id">
+      {({ chat, id }) => <MessageReader key={id} chat={chat} id={id} meanwhile={<Loading />} />}
+    </Route>
     <Route path="/messages/:id?">{({ id }) => <Chats id={id} meanwhile={<Loading />} />}</Route>
     <Route path="/circles/:id">{({ id }) => <Circle key={id} id={id} />}</Route>
     <Route path="/shares/:id?">{({ id }) => <Shares key={id} id={id} />}</Route>

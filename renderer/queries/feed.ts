@@ -1,8 +1,12 @@
 /** Pages of the feed that keep their posts, so that a reload changes counts and removes posts but never moves the rest. */
 import { useQuery } from '@tanstack/react-query'
+import { useEffect } from 'react'
 import { type FeedItem, feed } from '../../node-core/contract/api/social/feed.ts'
 import type { Cursor } from '../../node-core/contract/ids.ts'
+import type { Output } from '../../node-core/contract/method.ts'
 import { useClient } from '../app/client-context.tsx'
+import { type Cards, type CardsInput, readCards } from '../read-cards.ts'
+import { readOptions } from './api.ts'
 import { keyOf } from './topics.ts'
 
 export interface FeedFilter {
@@ -20,6 +24,12 @@ export interface FeedPage {
   height?: number
 }
 
+interface PagePosts {
+  items: FeedItem[]
+  fresh: FeedItem[]
+}
+
+const PULL_AFTER_MS = 300
 const PAGE_SIZE = 12
 /** How many requests may look for a page's posts, which newer ones have pushed back. */
 const MAX_REQUESTS = 10
@@ -30,8 +40,10 @@ export function useFeedPage(filter: FeedFilter, visit: number, page: FeedPage) {
   return useQuery({
     queryKey: [...keyOf(feed['feed.list']), filter, visit, page.cursor],
     gcTime: 20_000,
-    async queryFn({ signal }): Promise<{ items: FeedItem[]; fresh: FeedItem[] }> {
-      const read = (cursor: Cursor | undefined) => call(feed['feed.list'], { ...filter, cursor, limit: PAGE_SIZE }, signal)
+    async queryFn({ signal, client, queryKey }): Promise<PagePosts> {
+      const before = client.getQueryData<PagePosts>(queryKey)
+      const held = before && [...before.items, ...before.fresh]
+      const read = (cursor: Cursor | undefined) => readCards(call, { ...filter, cursor, limit: PAGE_SIZE }, held, signal)
       let { items, next } = await read(page.cursor)
       if (!page.ids?.length) Object.assign(page, { ids: items.map(({ id }) => id), next })
       const ids = page.ids ?? []
@@ -51,4 +63,29 @@ export function useFeedPage(filter: FeedFilter, visit: number, page: FeedPage) {
       }
     },
   })
+}
+
+export function useCards(input: CardsInput, enabled: boolean) {
+  const { call } = useClient()
+  return useQuery({
+    queryKey: [...keyOf(feed['feed.list']), 'cards', input],
+    queryFn: ({ signal, client, queryKey }): Promise<Cards> =>
+      readCards(call, input, client.getQueryData<Cards>(queryKey)?.items, signal),
+    enabled,
+  })
+}
+
+export type Thread = Output<(typeof feed)['feed.thread']>
+
+/** Shows what is stored, and only then has the node ask the author for missing replies. Nothing is kept after leaving. */
+export function useThread(id: string) {
+  const client = useClient()
+  const thread = useQuery({ ...readOptions(client, feed['feed.thread'], { id, stored: true }), gcTime: 0 })
+  const isRemote = thread.data?.post.own === false
+  useEffect(() => {
+    if (!isRemote) return
+    const timer = setTimeout(() => client.call(feed['feed.thread'], { id }).catch(() => {}), PULL_AFTER_MS)
+    return () => clearTimeout(timer)
+  }, [client, id, isRemote])
+  return thread
 }

@@ -349,7 +349,7 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'reports.list': 'admin',
   'reports.resolve': 'admin',
   'feed.list': 'read',
-  'feed.card': 'read',
+  'feed.set-position': 'write',
   'feed.thread': 'read',
   'feed.reply': 'share',
   'feed.delete-reply': 'share',

@@ -70,10 +70,11 @@ it('hides an account’s posts, replies, follow requests, abuse reports and noti
   stop.abort()
   await other.call('profile.set', { handle: 'other' })
   const attempts = [
-    ...(
-      ['feed.card', 'feed.thread', 'feed.like', 'feed.unlike', 'feed.reshare', 'feed.save', 'feed.mute', 'feed.unmute'] as const
-    ).map((method) => other.call(method, { id })),
+    ...(['feed.thread', 'feed.like', 'feed.unlike', 'feed.reshare', 'feed.save', 'feed.mute', 'feed.unmute'] as const).map(
+      (method) => other.call(method, { id }),
+    ),
     other.call('feed.reply', { id: reply.id, text: 'Hello' }),
+    other.call('feed.set-position', { id, index: 0 }),
     other.call('feed.delete-reply', { id: reply.id }),
     other.call('requests.accept', { id: request?.id ?? '' }),
     other.call('reports.resolve', { id: report.id }),

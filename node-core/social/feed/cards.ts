@@ -1,4 +1,5 @@
 /** The highlight and the length of the posts in a feed, and feed items reduced to their cards. */
+import { hash } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
 import type { FeedItem } from '../../contract/api/social/feed.ts'
 import type { Did } from '../../contract/ids.ts'
@@ -48,10 +49,18 @@ export function asCard(item: FeedItem): FeedItem {
   const { comment = '', units } = item.content
   const isLong = comment.length > COMMENT_CHARACTERS
   const start = isLong && { comment: `${sliceMarkdown(comment, 0, breakWithin(comment, COMMENT_CHARACTERS))}\n…` }
-  return {
+  const card = {
     ...item,
     text: '',
     content: { ...item.content, ...start, units: [] },
     ...((isLong || units.length > 0) && { truncated: true }),
   }
+  return { ...card, version: hash('sha256', JSON.stringify(card), 'base64url').slice(0, 11) }
+}
+
+/** Leaves out the cards that the caller has. A refresh hint cannot name them, because the log does not say what an event changed. */
+export function withoutKnown<Page extends { items: FeedItem[] }>(page: Page, known: string | undefined): Page {
+  if (known === undefined) return page
+  const versions = new Set<string | undefined>(known.split('.'))
+  return { ...page, ids: page.items.map(({ id }) => id), items: page.items.filter(({ version }) => !versions.has(version)) }
 }

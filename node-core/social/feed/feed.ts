@@ -11,9 +11,10 @@ import type { ScopedCall } from '../../library/conversations/index.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import { createLocks } from '../../util/lock.ts'
 import { unreachable } from '../people/index.ts'
-import { asCard } from './cards.ts'
+import { asCard, withoutKnown } from './cards.ts'
 import { catchUpThreads } from './catch-up-threads.ts'
 import type { FeedDeps, FeedServices } from './deps.ts'
+import { sharedWith } from './direct.ts'
 import { exportPosts } from './export.ts'
 import { createPages } from './pages.ts'
 import { publicQuotation } from './passages.ts'
@@ -226,25 +227,29 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
     },
     handlers: {
       ...unreadHandlers,
-      async 'feed.list'({ count, since, ...given }, call) {
+      async 'feed.list'({ count, since, known, with: partner, ...given }, call) {
         const { account } = call
         const query = { ...given, closed: await closedPosts(call.scope) }
-        if (since !== undefined) {
-          const { replied, arrived } = await newsSince(deps, call, since)
-          const items = await views.listed(account, [...new Set([...replied, ...arrived])].slice(0, query.limit))
-          return { items: query.cards ? items.map(asCard) : items, next: null }
+        const news = since === undefined ? undefined : await newsSince(deps, call, since)
+        const ids = news
+          ? [...new Set([...news.replied, ...news.arrived])]
+          : partner && (await sharedWith(deps, account, partner, query.closed))
+        if (ids) {
+          const items = await views.listed(account, ids.slice(0, query.limit))
+          return withoutKnown({ items: query.cards ? items.map(asCard) : items, next: null }, known)
         }
-        if (!count || !query.person) return await pageOf(account, query)
+        if (!count || !query.person)
+          return known === undefined ? await pageOf(account, query) : withoutKnown(await views.list(account, query), known)
         const closed = (await timeline.getMany(account, [...query.closed])).filter((entry) => entry?.post.author === query.person)
         const total = (await timeline.count(account, lists.person(query.person))) - closed.length
-        return { ...(await views.list(account, query)), total }
+        return { ...withoutKnown(await views.list(account, query), known), total }
       },
-      'feed.card': ifOpen(async ({ id }, { account }) => asCard(await itemOf(account, id))),
       'feed.thread': ifOpen(async ({ id, stored }, { account }) => {
         const { post } = await posts.require(account, (await responses.get(account, id))?.post.id ?? id, 'view')
         if (!stored) await refreshThread(account, post)
+        const position = await posts.positionIn(account, post)
         const muted = await context.records(account).get(mutedThreads, post.id)
-        return { post: await itemOf(account, post.id), replies: await views.replies(account, post.id), muted }
+        return { post: await itemOf(account, post.id), replies: await views.replies(account, post.id), muted, position }
       }),
       'feed.reply': ifOpen(
         async ({ id, text, quote, unit, key, written }, { account }) =>
@@ -259,6 +264,10 @@ export function createFeed(context: FeedDeps['context'], services: FeedServices)
       }),
       'feed.mark-read': ifOpen(async ({ id, extent }, { account }) => {
         await posts.markRead(account, id, extent)
+        return {}
+      }),
+      'feed.set-position': ifOpen(async ({ id, index, above }, { account }) => {
+        await posts.setPosition(account, id, index, above)
         return {}
       }),
       'feed.mute': ifOpen(mute(true)),

@@ -15,7 +15,7 @@ import type { StoredReply } from './responses.ts'
 import { storedContent } from './stored-content.ts'
 import type { Quotation } from './types.ts'
 
-const editedAt = ({ updated, published }: StoredPost): number => updated ?? published
+export const editedAt = ({ updated, published }: StoredPost): number => updated ?? published
 
 /** Error: `bad-request` if the post does not have the passage. */
 export async function anchorOf(
@@ -60,7 +60,7 @@ export async function publicQuotation(
 }
 
 /** Where the passage's unit is now, unless it was changed or removed. */
-export const unitOf = (post: StoredPost, { edited, unit }: Anchor): number | undefined =>
+export const unitOf = (post: StoredPost, { edited, unit }: Pick<Anchor, 'edited' | 'unit'>): number | undefined =>
   edited === editedAt(post) ? unit : post.edits && indexNow(post.edits, edited, unit)
 
 function locate(post: StoredPost, units: readonly PostUnit[], anchor: Anchor): Reply['passage'] {

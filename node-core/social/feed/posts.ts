@@ -12,6 +12,7 @@ import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { unreachable } from '../people/index.ts'
 import type { FeedDeps } from './deps.ts'
 import { type PostRef, reshareMessage } from './messages.ts'
+import { createPositions } from './positions.ts'
 import { correctCopies } from './reply-copies.ts'
 import { isExpired, mentionsHandle, refOf, summaryOf } from './rules.ts'
 import { belongsInLog, lists, type TimelineEntry } from './timeline.ts'
@@ -29,6 +30,7 @@ export function createPosts(deps: FeedDeps) {
     time: () => clock.now(),
     limits: () => ({ items: 50_000, bytes: Infinity }),
   })
+  const positions = createPositions(deps.context, timeline)
   const mayMention = createRateLimiter(clock, STRANGER_MENTIONS_PER_HOUR)
   const waiting = people.defineRequest({
     name: 'share',
@@ -120,6 +122,7 @@ export function createPosts(deps: FeedDeps) {
     if (post.author !== account) await removeThread(account, post.id)
     await notifications.retractAll(account, post.id)
     if (post.package) await sharing.releasePackage(account, post.id)
+    await positions.forget(account, post.id)
     await timeline.remove(account, post)
     notifications.refresh(account, 'feed')
   }
@@ -153,6 +156,13 @@ export function createPosts(deps: FeedDeps) {
         const isAll = !extent || extent.units >= (entry.post.extent?.units ?? 0)
         await timeline.put(account, isAll ? entry : { ...entry, read: extent }, before)
         notifications.refresh(account, 'feed')
+      }),
+    positionIn: positions.get,
+    setPosition: (account: Did, id: string, index: number | null, above: number): Promise<void> =>
+      withPost(account, id, async () => {
+        const post = await timeline.find(account, id)
+        if (!post) throw new VivimError('not-found')
+        await (index === null ? positions.forget(account, id) : positions.set(account, post, index, above))
       }),
     put,
     remove,
@@ -199,6 +209,7 @@ export function createPosts(deps: FeedDeps) {
         cursor = rows.at(-1)?.next ?? undefined
       } while (cursor)
       await timeline.trim(account)
+      await positions.sweep(account)
     },
   }
 }

@@ -47,6 +47,7 @@ const settings = defineCollection({ name: 'feed.retention', schema: retention })
 export const lists = {
   person: (id: string) => `person ${id}`,
   circle: (id: string) => `circle ${id}`,
+  direct: (author: string) => `direct ${author}`,
   tag: (tag: string) => `tag ${tag}`,
   url: (url: string) => `url ${url}`,
   expiring: 'expiring',
@@ -55,6 +56,7 @@ export const listsOf = (post: StoredPost): string[] => [
   lists.person(post.author),
   ...tagsOf(post).map(lists.tag),
   ...(post.circle ? [lists.circle(post.circle.id)] : []),
+  ...(post.audience === 'direct' && !post.followersOnly ? [lists.direct(post.author)] : []),
   ...(isDid(post.author) ? [] : [lists.url(post.key)]),
   ...(post.expires === undefined ? [] : [lists.expiring]),
 ]

@@ -50,11 +50,11 @@ function isListed(account: Did, entry: TimelineEntry, byPerson: boolean, relatio
   return subscribed || resharerOf(entry, relationOf) !== undefined
 }
 
-/** More of the last answer counts as one turn. */
+/** More of the last answer counts as one. Earlier releases do not count messages. */
 function unreadOf({ post: { extent }, read }: TimelineEntry): FeedItem['unread'] {
-  return read && extent && extent.units > read.units
-    ? { turns: Math.max(1, extent.turns - read.turns), unit: read.units }
-    : undefined
+  if (!read || !extent || extent.units <= read.units) return undefined
+  const messages = extent.messages && read.messages ? Math.max(1, extent.messages - read.messages) : undefined
+  return { turns: Math.max(1, extent.turns - read.turns), messages, unit: read.units }
 }
 
 /** A quote is only the quoter's claim. If the quoted post is stored here, its own author and text are shown instead. */

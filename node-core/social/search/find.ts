@@ -138,11 +138,14 @@ export async function findSocial(
         continue
       }
       const { text: excerpt, marks } = snippet(shown, query)
+      // Removing secrets moves the text.
+      const at = part.source.kind === 'post' && !input.withoutSecrets ? (text?.indexOf(excerpt) ?? -1) : -1
+      const found = at >= 0 && { found: marks.map(([from, to]): [number, number] => [at + from, at + to]) }
       const title = (await visible(document, social.title ?? undefined)) ?? null
       const hit = {
         conversation: null,
         kind: part.source.kind,
-        social: { ...social, title },
+        social: { ...social, title, ...found },
         role: null,
         time: time || null,
         score,

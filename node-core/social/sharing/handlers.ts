@@ -77,6 +77,7 @@ export function shareHandlers(
       conversation: snapshot && conversationOf(snapshot),
       picked: snapshot?.selection.end ? true : undefined,
       turns: snapshot?.extent?.turns,
+      messages: snapshot?.extent?.messages,
       circles: rosters.map((roster) => ({ id: roster.id, name: roster.name })),
       people: await Promise.all([...new Set([...policy.people, ...policy.except])].map((who) => people.person(account, who))),
       link: sent && policy.link ? `${origin ?? ''}/s/${id}#${share.linkKey}` : null,

@@ -6,7 +6,8 @@ export type Citation = NonNullable<Unit['citations']>[number]
 
 /** A citation index between two Unicode noncharacters. */
 const mark = /\ufdd0(\d{1,4})\ufdd1/g
-const stray = /[\ufdd0\ufdd1]/g
+/** Also U+FFFC, which dictation and pasting leave where an object was, and which fonts draw as a box. */
+const stray = /[\ufdd0\ufdd1\ufffc]/g
 
 /** A provider's own citation marker, which is replaced by a number. */
 const marker = /^(?!\ue200\w*entity)[\ue000-\uf8ff\u3010]/

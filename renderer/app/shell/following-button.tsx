@@ -43,7 +43,7 @@ export default function FollowingButton() {
           // After a failure, the dialog shows what waits now.
           onClick={() => isPending || mutate((call) => sendWaiting(call, ready), { onError: () => setOpenAt(path) })}
         >
-          {text('updates.send', { count: ready.waiting?.turns ?? 0 })}
+          {text('updates.send', { count: ready.waiting?.messages ?? 0 })}
         </button>
       )}
       {openAt === path && (

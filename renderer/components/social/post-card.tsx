@@ -42,22 +42,11 @@ export function Entry({ author, facts, children }: { author: Person; facts: Reac
   )
 }
 
-interface Props {
-  post: FeedItem
-  /** The whole content, on the post's own page. Without it, the card shows an excerpt and opens that page. */
-  children?: ReactNode
-  onTag?: (tag: string) => void
-}
-
-export const PostCard = memo(function PostCard({ post, children, onTag }: Props) {
+/** Says who shared the post, with whom and when. */
+function Attributed({ post, children }: { post: FeedItem; children?: ReactNode }) {
   const text = useText()
-  const [, navigate] = useLocation()
   const { id, author, audience } = post
   const AudienceIcon = audience === 'public' ? Globe : Lock
-  function open({ target, currentTarget }: MouseEvent<HTMLElement>): void {
-    const isPlain = target instanceof Element && currentTarget.contains(target) && !target.closest('a, button')
-    if (isPlain && !children && getSelection()?.isCollapsed !== false) navigate(`/post/${id}`)
-  }
   const facts = (
     <>
       <span className={css.audience}>
@@ -77,16 +66,7 @@ export const PostCard = memo(function PostCard({ post, children, onTag }: Props)
     </>
   )
   return (
-    <article
-      className={css.post}
-      data-whole={children ? true : undefined}
-      data-post={id}
-      tabIndex={-1}
-      onClick={open}
-      onKeyDown={({ key, target, currentTarget }) =>
-        key === 'Enter' && target === currentTarget && !children && navigate(`/post/${id}`)
-      }
-    >
+    <>
       {post.resharedBy && (
         <p className={css.reason}>
           <Repeat2 size={16} aria-hidden />
@@ -100,15 +80,54 @@ export const PostCard = memo(function PostCard({ post, children, onTag }: Props)
             {!post.quoteVerified && ` · ${text('social.unverified')}`}
           </p>
         )}
+        {children}
+      </Entry>
+    </>
+  )
+}
+
+export const PostByline = ({ post }: { post: FeedItem }) => (
+  <div className={css.post} data-whole>
+    <Attributed post={post} />
+  </div>
+)
+
+interface Props {
+  post: FeedItem
+  /** The whole content, on the post's own page. Without it, the card shows an excerpt and opens that page. */
+  children?: ReactNode
+  onTag?: (tag: string) => void
+}
+
+export const PostCard = memo(function PostCard({ post, children, onTag }: Props) {
+  const text = useText()
+  const [, navigate] = useLocation()
+  const { id } = post
+  function open({ target, currentTarget }: MouseEvent<HTMLElement>): void {
+    const isPlain = target instanceof Element && currentTarget.contains(target) && !target.closest('a, button')
+    if (isPlain && !children && getSelection()?.isCollapsed !== false) navigate(`/post/${id}`)
+  }
+  return (
+    <article
+      className={css.post}
+      data-whole={children ? true : undefined}
+      data-post={id}
+      tabIndex={-1}
+      onClick={open}
+      onKeyDown={({ key, target, currentTarget }) =>
+        key === 'Enter' && target === currentTarget && !children && navigate(`/post/${id}`)
+      }
+    >
+      <Attributed post={post}>
         {children ?? <PostExcerpt post={post} />}
         {!children && post.unread && (
           <Link href={`/post/${id}`} className={css.unread}>
-            {text('updates.new', { count: post.unread.turns })}
+            {text('updates.new', { count: post.unread.messages ?? 0 })}
           </Link>
         )}
         {!children && post.lastReply && <LastReply post={post} reply={post.lastReply} />}
         <Actions post={post} onTag={onTag} isWhole={Boolean(children)} />
-      </Entry>
+      </Attributed>
     </article>
   )
 })
@@ -137,19 +156,33 @@ function CircleName({ id, name }: { id: string; name: string }) {
   return useRead(circles['circles.list'], { limit: 200 }).data?.items.find((one) => one.id === id)?.name ?? name
 }
 
-function Actions({ post, onTag, isWhole }: { post: FeedItem; onTag: Props['onTag']; isWhole: boolean }) {
+interface ActionsProps extends Pick<Props, 'post'> {
+  onTag?: Props['onTag']
+  isWhole: boolean
+  /** In the reader, which shows the replies without leaving the text. */
+  replies?: { isOpen: boolean; toggle(): void }
+}
+
+export function Actions({ post, onTag, isWhole, replies }: ActionsProps) {
   const text = useText()
   const { id, permissions, reshared, saved, own } = post
-  return (
-    <div className={css.actions}>
-      <Link
-        href={`/post/${id}#${post.replies > 0 ? 'replies' : 'reply'}`}
-        className={css.action}
-        title={text('social.action.comment')}
-      >
+  const reply = {
+    className: css.action,
+    title: text('social.action.comment'),
+    children: (
+      <>
         <MessageCircle size={16} aria-hidden />
         <Counted label={text('social.action.comment')} count={post.replies} />
-      </Link>
+      </>
+    ),
+  }
+  return (
+    <div className={css.actions}>
+      {replies ? (
+        <button type="button" aria-expanded={replies.isOpen} onClick={replies.toggle} {...reply} />
+      ) : (
+        <Link href={`/post/${id}#${post.replies > 0 ? 'replies' : 'reply'}`} {...reply} />
+      )}
       {permissions.react && <LikeButton id={id} likes={post.likes} liked={post.liked} />}
       {permissions.reshare && !own && (
         <Toggle
@@ -173,7 +206,7 @@ function Actions({ post, onTag, isWhole }: { post: FeedItem; onTag: Props['onTag
           <Bookmark size={16} aria-hidden />
         </Toggle>
       )}
-      {permissions.save && !own && post.content.units.length > 0 && <ContinueButton id={id} isPost />}
+      {permissions.save && !own && !post.limited && (post.highlight || !!post.extent?.units) && <ContinueButton id={id} isPost />}
       {isWhole && (post.audience === 'circle' || post.audience === 'direct') && <CopyLink id={id} />}
       <span className={css.end}>
         {onTag &&

@@ -1,6 +1,6 @@
 import { ArrowLeft } from 'lucide-react'
 import { type ReactNode, useLayoutEffect } from 'react'
-import { Link } from 'wouter'
+import { Link, useLocation } from 'wouter'
 import { delivery } from '../../../node-core/contract/api/social/delivery.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useProfile, useRead } from '../../queries/social.ts'
@@ -42,16 +42,21 @@ export function StartAtTop() {
 }
 
 /** Goes back in the history, which restores the position there. `to` is for a page that was opened directly. */
+export function useGoBack(to: string): () => void {
+  const [, navigate] = useLocation()
+  return () => (window.navigation?.canGoBack ? history.back() : navigate(to))
+}
+
 export function Back({ to }: { to: string }) {
+  const goBack = useGoBack(to)
   const text = useText()
   return (
     <Link
       href={to}
       className={back.back}
       onClick={(event) => {
-        if (!window.navigation?.canGoBack) return
         event.preventDefault()
-        history.back()
+        goBack()
       }}
     >
       <ArrowLeft size={16} aria-hidden />

@@ -53,8 +53,7 @@ export function withSocialCopies(base: Client, deps: SocialClientDeps): Client {
     withActions(method, input, await copies.get(method, input), ({ refused }) => !refused)
   const feedPages = recentMap<readonly string[]>(MAX_FEED_CURSORS)
   const reads = createSocialReads(get, feedPages.get)
-  function noteFeedPage({ items, next }: Output<(typeof feed)['feed.list']>): void {
-    const ids = items.map(({ id }) => id)
+  function noteFeedPage({ items, next, ids = items.map(({ id }) => id) }: Output<(typeof feed)['feed.list']>): void {
     if (next) feedPages.set(next, ids)
   }
 
@@ -150,7 +149,9 @@ export function withSocialCopies(base: Client, deps: SocialClientDeps): Client {
     const kept = reads.get(method)
     if (!kept) return await base.call(method, input, signal)
     async function ask(limited: AbortSignal): Promise<unknown> {
-      const answer = await base.call(method, input, limited)
+      // A waiting action must show on cards that have not changed on the node.
+      const needsAll = input['known'] !== undefined && (await queue.all().catch(() => [])).some(isDue)
+      const answer = await base.call(method, needsAll ? { ...input, known: undefined } : input, limited)
       if (method === feed['feed.list']) noteFeedPage(answer as Output<(typeof feed)['feed.list']>)
       if (method === feed['feed.thread']) deps.opened((answer as Output<(typeof feed)['feed.thread']>).post.id)
       return await withActions(method, input, answer, (action) => isDue(action) && !sending.has(action.id))

@@ -58,8 +58,12 @@ function withLike<One extends Pick<Reply, 'id' | 'liked' | 'likes'>>(one: One, {
   return { ...one, liked: !one.liked, likes: (one.likes ?? 0) + (one.liked ? -1 : 1) }
 }
 
-const onPost = (post: FeedItem, action: Action): FeedItem =>
-  action.kind === 'post-read' && action.input.id === post.id ? { ...post, unread: undefined } : withLike(post, action)
+/** A changed card is no longer the version that the node gave. */
+function onPost(post: FeedItem, action: Action): FeedItem {
+  const after =
+    action.kind === 'post-read' && action.input.id === post.id ? { ...post, unread: undefined } : withLike(post, action)
+  return after === post ? post : { ...after, version: undefined }
+}
 
 function onChat(chat: Chat, action: Action, self: Person): Chat {
   if (!('chat' in action.input) || action.input.chat !== chat.id) return chat

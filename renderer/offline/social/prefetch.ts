@@ -8,10 +8,11 @@ import { notifications, type RefreshTopic } from '../../../node-core/contract/ap
 import { people } from '../../../node-core/contract/api/social/people.ts'
 import { posts } from '../../../node-core/contract/api/social/posts.ts'
 import { shares } from '../../../node-core/contract/api/social/shares.ts'
-import { isVivimError } from '../../../node-core/contract/errors.ts'
+import { ignoreErrors, isVivimError } from '../../../node-core/contract/errors.ts'
 import type { Method, Output } from '../../../node-core/contract/method.ts'
 import type { Person } from '../../../node-core/contract/social/person.ts'
 import type { Call, Client } from '../../client.ts'
+import { readCards } from '../../read-cards.ts'
 import { requestTimeoutMs, withTimeout } from '../timeout.ts'
 import { type Copies, type CopyFacts, copyId } from './copies.ts'
 
@@ -98,23 +99,27 @@ export async function startPrefetch({ call, download, copies, self, opened, chan
   async function keepPost(post: FeedItem): Promise<void> {
     const { id, expires, published, author } = post
     const facts = { post: id, expires, version: `${post.updated} ${expires} ${post.extent?.units}` }
-    const version = `${facts.version} ${post.replies} ${post.likes} ${post.liked} ${post.unread?.turns}`
+    const version = `${facts.version} ${post.replies} ${post.likes} ${post.liked} ${post.unread?.turns} ${post.version}`
     const thread = await keep(
       feed['feed.thread'],
       { id },
       { ...facts, version, rank: rankOf('text', published) },
-      recheck.has('feed'),
-      async () => (post.replies === 0 ? { post, replies: [] } : await ask(feed['feed.thread'], { id, stored: true })),
+      recheck.has('feed') && (post.replies > 0 || !post.version),
+      async () =>
+        post.replies === 0 && !post.truncated ? { post, replies: [] } : await ask(feed['feed.thread'], { id, stored: true }),
     )
     meet([author, ...(thread?.replies ?? []).map((reply) => reply.author)])
+    if (!thread) return
+    // `post` may be only a card.
+    const { truncated, content: start } = thread.post
     async function keepContent(): Promise<void> {
-      const content = post.truncated ? await keep(posts['posts.open'], { post: id }, whole, false) : post.content
+      const content = truncated ? await keep(posts['posts.open'], { post: id }, whole, false) : start
       for (const [index, { kind, size }] of content?.attachments.entries() ?? [])
         if (kind === 'image')
           picture(author.id, posts['posts.file'], { post: id, index }, { ...facts, rank: rankOf('picture', published) }, size)
     }
     const whole = { ...facts, rank: rankOf('content', published) }
-    if (!post.truncated || before.get(copyId(posts['posts.open'], { post: id }))?.version === facts.version) await keepContent()
+    if (!truncated || before.get(copyId(posts['posts.open'], { post: id }))?.version === facts.version) await keepContent()
     else later.push({ rank: whole.rank, from: author.id, run: keepContent })
   }
 
@@ -130,10 +135,11 @@ export async function startPrefetch({ call, download, copies, self, opened, chan
     }))
     const mayKeep = (post: FeedItem): boolean =>
       !post.limited && (!post.own || own?.items.find(({ id }) => id === post.id)?.policy.maxViews === null)
-    const newest = await list('feed', feed['feed.list'], { limit: keptLimits.posts }, (page) => ({
-      ...page,
-      items: page.items.filter(mayKeep),
-    }))
+    const newest = await keep(feed['feed.list'], {}, { rank: rankOf('list') }, changed.has('feed'), async () => {
+      const held = await copies.get(feed['feed.list'], {})
+      const page = await readCards(call, { limit: keptLimits.posts }, held?.items, signal).catch(ignoreErrors('forbidden'))
+      return page && { ...page, items: page.items.filter(mayKeep) }
+    })
     const kept = new Map(newest?.items.map((post) => [post.id, post]))
     for (const id of opened.filter((one) => !kept.has(one))) {
       const known = changed.has('feed') ? undefined : await copies.get(feed['feed.thread'], { id })

@@ -46,9 +46,17 @@ export function createSocialReads(
     const items = whole.items.slice(start)
     return start === 0 || (items.length === 0 && whole.next) ? undefined : { ...whole, items }
   }
-  add(feed['feed.list'], async ({ person, circle, tag, cursor, since }) => {
+  add(feed['feed.list'], async ({ person, circle, tag, cursor, since, with: partner }) => {
     if (since !== undefined) return undefined
     const page = await feedFrom(cursor)
+    if (page && partner) {
+      const sent = (await get(shares['shares.list'], {}))?.items.filter(({ policy }) =>
+        policy.people.some((one) => one === partner),
+      )
+      const isBetween = ({ id, author, audience }: FeedItem) =>
+        audience === 'direct' && (author.id === partner || sent?.some((one) => one.id === id))
+      return { items: page.items.filter(isBetween), next: null }
+    }
     if (!page || !(person ?? circle ?? tag)) return page
     const matches = (post: FeedItem): boolean =>
       (!person || post.author.id === person) && (!circle || post.circle?.id === circle) && (!tag || post.tags.includes(tag))

@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { conversations } from '../../../node-core/contract/api/library/conversations.ts'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
+import { shownTitle } from '../../../node-core/text/shown-title.ts'
 import { useClient } from '../../app/client-context.tsx'
 import { useText } from '../../app/language/language.tsx'
 
@@ -10,7 +11,7 @@ const most = 120
 export function useTitle(id: ConversationId, title: string | null | undefined): string {
   const text = useText()
   const { data: words } = useFirstWords(id, title === null)
-  return title ?? (words || text('library.untitled'))
+  return shownTitle(title ?? (words || text('library.untitled')))
 }
 
 /** The opening text of a conversation, or an empty string. */
@@ -22,7 +23,10 @@ export function useFirstWords(id: ConversationId, wanted: boolean) {
       const { items } = await call(conversations['conversations.units'], { conversation: id, limit: 10 }, signal)
       const messages = items.filter(({ role, text }) => role !== 'system' && text.trim() !== '')
       const first = messages.find(({ role }) => role === 'user') ?? messages[0]
-      return (first?.text ?? '').replaceAll(/\s+/g, ' ').trim().slice(0, most)
+      return (first?.text ?? '')
+        .replaceAll(/[\s\ufffc]+/g, ' ')
+        .trim()
+        .slice(0, most)
     },
     enabled: wanted,
     // The opening text rarely changes.

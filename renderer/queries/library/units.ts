@@ -1,5 +1,5 @@
 import { type QueryClient, queryOptions, useQueries, useQueryClient } from '@tanstack/react-query'
-import { useCallback, useMemo } from 'react'
+import { useMemo } from 'react'
 import type { z } from 'zod'
 import { conversations, type unit as unitShape } from '../../../node-core/contract/api/library/conversations.ts'
 import type { ConversationId, MessageId, UnitId } from '../../../node-core/contract/ids.ts'
@@ -14,6 +14,8 @@ export interface UnitPath {
   readonly conversation: ConversationId
   readonly leaf: MessageId | undefined
 }
+/** What the reader shows: a path of the library, which loads by page, or shared content, which is all in memory. */
+export type UnitSource = UnitPath | { readonly shared: string; readonly units: readonly Unit[] }
 /** Units of one page: few enough to be parsed between two frames of scrolling. */
 export const pageSize = 40
 /** Concurrent page requests when loading a range. */
@@ -52,20 +54,18 @@ export interface LoadedUnits {
   again(): void
 }
 
-/** Loads the given pages. Previously loaded pages remain available while cached. */
-export function useUnits(path: UnitPath, pages: readonly number[]): LoadedUnits {
+/** Loads the given pages. Previously loaded pages remain available while cached. `path` must keep its identity. */
+export function useUnits(path: UnitSource, pages: readonly number[]): LoadedUnits {
   const client = useClient()
   const queries = useQueryClient()
-  const { conversation, leaf } = path
   const loaded = useQueries({
-    queries: pages.map((page) => pageOptions(client, path, page)),
+    queries: 'shared' in path ? [] : pages.map((page) => pageOptions(client, path, page)),
     combine: combined,
   })
-  const again = useCallback(
-    () => void queries.refetchQueries({ queryKey: ['units', conversation, leaf ?? null], type: 'active' }),
-    [queries, conversation, leaf],
-  )
   return useMemo(() => {
+    if ('shared' in path)
+      return { total: path.units.length, leaf: null, error: null, at: (index) => path.units[index], again() {} }
+    const { conversation, leaf } = path
     const known = new Map<number, UnitPage>()
     loaded.pages.forEach((page, at) => {
       const number = pages[at]
@@ -78,9 +78,9 @@ export function useUnits(path: UnitPath, pages: readonly number[]): LoadedUnits 
       leaf: first?.leaf,
       error: loaded.error,
       at: (index) => pageAt(Math.floor(index / pageSize))?.items[index % pageSize],
-      again,
+      again: () => void queries.refetchQueries({ queryKey: ['units', conversation, leaf ?? null], type: 'active' }),
     }
-  }, [loaded, pages, queries, conversation, leaf, again])
+  }, [loaded, pages, queries, path])
 }
 
 const combined = (results: readonly { data: UnitPage | undefined; error: unknown }[]) => ({
@@ -92,9 +92,10 @@ const combined = (results: readonly { data: UnitPage | undefined; error: unknown
 export async function loadPages(
   queries: QueryClient,
   client: Client,
-  path: UnitPath,
+  path: UnitSource,
   pages: Iterable<number>,
 ): Promise<UnitPage[]> {
+  if ('shared' in path) return []
   return await Promise.all([...pages].map((page) => queries.ensureQueryData(pageOptions(client, path, page))))
 }
 

@@ -9,13 +9,13 @@ import { formatBytes } from '../../components/format/bytes.ts'
 import { ErrorNotice } from '../../components/notice.tsx'
 import { downloadBlob } from '../../components/save-file.ts'
 import { Avatar } from '../../components/social/person.tsx'
-import { PostBody } from '../../components/social/post-body.tsx'
 import { NotTold } from '../../components/social/share-state.tsx'
 import social from '../../components/social/social.module.css'
 import { useImage } from '../../components/social/use-image.ts'
 import { useAccount } from '../../queries/account.ts'
 import css from './bubble.module.css'
 import { MessageActions, type MessageControls, toggleReaction } from './message-actions.tsx'
+import { SharedCard } from './shared-cards.tsx'
 import { Ticks } from './ticks.tsx'
 
 const webAddress = /(https?:\/\/[^\s<>"]*[^\s<>".,;:!?)\]])/
@@ -68,11 +68,7 @@ export function Bubble({ message, chat, first, last, controls, reveal }: BubbleP
               <span dir="auto">{reply.from ? reply.text : text('chat.reply.gone')}</span>
             </button>
           )}
-          {shared && (
-            <div className={css.shared}>
-              <PostBody content={{ ...shared, attachments: [] }} loadFile={async () => new Blob()} />
-            </div>
-          )}
+          {shared && <SharedCard chat={chat.id} id={id} content={shared} />}
           {[...message.files.keys()].map((index) => (
             <Attachment key={index} message={message} index={index} locked={chat.state === 'request'} />
           ))}

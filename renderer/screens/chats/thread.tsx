@@ -5,6 +5,7 @@ import { Fragment, useEffect, useRef, useState, useSyncExternalStore } from 'rea
 import { useIntl } from 'react-intl'
 import { Link, useLocation } from 'wouter'
 import { type Chat, type ChatMessage, chats } from '../../../node-core/contract/api/social/chats.ts'
+import type { FeedItem } from '../../../node-core/contract/api/social/feed.ts'
 import { people } from '../../../node-core/contract/api/social/people.ts'
 import { useNow } from '../../app/clock.tsx'
 import { useText } from '../../app/language/language.tsx'
@@ -20,6 +21,7 @@ import { LastHeard } from '../../components/social/last-heard.tsx'
 import social from '../../components/social/social.module.css'
 import { NetworkOff } from '../../components/social/social-page.tsx'
 import { OwnTrouble } from '../../components/social/why-waiting.tsx'
+import { useCards } from '../../queries/feed.ts'
 import { useAction, usePages, useRead } from '../../queries/social.ts'
 import { ChatAvatar } from './avatar.tsx'
 import { Bubble } from './bubble.tsx'
@@ -28,11 +30,13 @@ import { Composer } from './composer.tsx'
 import { Details } from './details.tsx'
 import { EventLine } from './event-line.tsx'
 import type { Composing } from './message-actions.tsx'
+import { PostBubble } from './shared-cards.tsx'
 import { AwaitedKeys, Undelivered } from './undelivered.tsx'
 import { useReveal } from './use-reveal.ts'
 
 /** Messages from one person within this time are drawn as one run. */
 const RUN_MS = 5 * 60_000
+const MAX_POSTS = 50
 const DAY_MS = 86_400_000
 /** Beyond this many pixels from the end, a button leads back to it. */
 const FAR_PIXELS = 400
@@ -41,9 +45,11 @@ function onVisibilityChange(changed: () => void): () => void {
   document.addEventListener('visibilitychange', changed)
   return () => document.removeEventListener('visibilitychange', changed)
 }
-const dayOf = (message: ChatMessage | undefined) => message && new Date(message.time).toDateString()
-const sameRun = (a: ChatMessage | undefined, b: ChatMessage | undefined): boolean =>
-  !!a && !!b && !a.event && !b.event && a.from.id === b.from.id && b.time - a.time < RUN_MS && dayOf(a) === dayOf(b)
+type Line = ChatMessage | { id: string; time: number; post: FeedItem }
+const dayOf = (line: Line | undefined) => line && new Date(line.time).toDateString()
+const isSaid = (line: Line | undefined): line is ChatMessage => !!line && !('post' in line) && !line.event
+const sameRun = (a: Line | undefined, b: Line | undefined): boolean =>
+  isSaid(a) && isSaid(b) && a.from.id === b.from.id && b.time - a.time < RUN_MS && dayOf(a) === dayOf(b)
 
 export function Thread({ id }: { id: string }) {
   const text = useText()
@@ -52,7 +58,9 @@ export function Thread({ id }: { id: string }) {
   const { data: chat, error } = useRead(chats['chats.get'], { chat: id })
   const pages = usePages(chats['chats.messages'], { chat: id })
   const { items, more, error: listError } = pages
-  const reveal = useReveal({ ...pages, items: chat && items })
+  const peer = chat?.kind === 'direct' ? chat.members[0] : undefined
+  const posts = useCards({ with: peer?.id, limit: MAX_POSTS }, peer !== undefined)
+  const reveal = useReveal({ ...pages, items: chat && !posts.isLoading ? items : undefined })
   const now = useNow(60_000)
   const [composing, compose] = useState<Composing>()
   const [scrolledUp, setScrolledUp] = useState(false)
@@ -68,7 +76,10 @@ export function Thread({ id }: { id: string }) {
   }, [unread, until, id, mutate])
   if (!chat || !items) return <Pending error={error ?? listError} />
 
-  const messages = items.toReversed()
+  const oldest = (more && items.at(-1)?.time) ?? 0
+  const shared = (posts.data?.items ?? []).filter(({ published, expires = now }) => published >= oldest && expires >= now)
+  const messages: Line[] = [...items.toReversed(), ...shared.map((post) => ({ id: post.id, time: post.published, post }))]
+  messages.sort((a, b) => a.time - b.time)
   const lastSent = items.find(({ delivery, deleted }) => delivery && !deleted)
   const controls =
     mayWrite && chat.state !== 'request' ? { active: chat.state === 'active', compose, run: change.mutate } : undefined
@@ -79,7 +90,6 @@ export function Thread({ id }: { id: string }) {
       ? intl.formatDate(time, { dateStyle: 'long' })
       : intl.formatRelativeTime(-ago, 'day', { numeric: 'auto' })
   }
-  const peer = chat.kind === 'direct' ? chat.members[0] : undefined
   const typing = chat.members.filter((member) => chat.typing.some((one) => one === member.id)).map(({ name }) => name)
   return (
     <>
@@ -130,7 +140,9 @@ export function Thread({ id }: { id: string }) {
           {messages.map((message, n) => (
             <Fragment key={message.id}>
               {dayOf(message) !== dayOf(messages[n - 1]) && <p className={css.day}>{dayName(message.time)}</p>}
-              {message.event ? (
+              {'post' in message ? (
+                <PostBubble post={message.post} />
+              ) : message.event ? (
                 <EventLine message={message} event={message.event} />
               ) : (
                 <Bubble

@@ -4,7 +4,7 @@ import type { ChatMessage } from '../../../node-core/contract/api/social/chats.t
 import type { Pages } from '../../queries/social.ts'
 
 /** The search for a message stops after loading this many. */
-const MAX_MESSAGES = 5000
+export const MAX_MESSAGES = 5000
 
 /** Returns a function that scrolls to a message, after loading earlier ones if necessary. Starts at the URL's fragment. */
 export function useReveal({ items, more }: Pages<ChatMessage>): (message: string) => void {

@@ -1,6 +1,7 @@
 import type { ReactNode } from 'react'
 import { Link } from 'wouter'
 import { useText } from '../../app/language/language.tsx'
+import { usePreload } from '../../app/preload.ts'
 import IfContacts from '../../app/shell/if-contacts.tsx'
 import { Empty } from '../../components/empty.tsx'
 import { Loading } from '../../components/loading.tsx'
@@ -15,6 +16,7 @@ import { ConnectionProgress, useConnections } from '../network/connections.tsx'
 import { HelpOffers } from '../network/help.tsx'
 import { MailQuestion } from '../network/mail-consent.tsx'
 import { WaitingOffers } from '../projects/waiting-offers.tsx'
+import { lazyThread } from './thread-part.ts'
 import { useNews } from './use-news.ts'
 
 function NewsFirst({ empty }: { empty: ReactNode }) {
@@ -25,6 +27,7 @@ function NewsFirst({ empty }: { empty: ReactNode }) {
 
 export default function FeedScreen() {
   const text = useText()
+  usePreload(lazyThread.begin, 300)
   const unfinished = useConnections().filter(({ state }) => state !== 'connected')
   const empty = (
     <Empty

@@ -5,30 +5,43 @@ import { useText } from '../../app/language/language.tsx'
 import { Markdown } from '../../components/content/markdown/markdown.tsx'
 import css from './discussion.module.css'
 
-export function Quotation({ passage }: Pick<Reply, 'passage'>) {
+/** With `show`, it leads to the passage. */
+export function Quotation({ passage, show }: Pick<Reply, 'passage'> & { show?: ((unit: number) => void) | undefined }) {
   const text = useText()
   if (passage === undefined) return null
-  return (
+  const words = passage ? withChips(withoutEmphasis(passage.text)) : <i>{text('updates.quote.gone')}</i>
+  return passage && show ? (
+    <button type="button" className={css.source} title={text('reader.post.passage')} onClick={() => show(passage.unit)}>
+      <span className={css.quotation} dir="auto">
+        {words}
+      </span>
+    </button>
+  ) : (
     <blockquote className={css.quotation} dir="auto">
-      {passage ? withChips(passage.text) : <i>{text('updates.quote.gone')}</i>}
+      {words}
     </blockquote>
   )
 }
 
-/** A reply beside its passage. `isOnPost`: on the post's own page, where its link only moves to the reply. */
-export function PassageReply({
-  reply: { id, post, author, passage, text: words, warning },
-  isOnPost = false,
-}: {
-  reply: Reply
-  isOnPost?: boolean
-}) {
+/** The passage may be code or a diff, so its other signs stay. */
+const withoutEmphasis = (markdown: string): string => markdown.replace(/(?<!\w)\*\*(?=\S)([^*\n]+)\*\*/g, '$1')
+
+/** A reply beside its passage. Its link leads to the thread, which `open` shows on the post's own page. */
+export function PassageReply({ reply, answers = 0, open }: { reply: Reply; answers?: number; open?: (reply: string) => void }) {
+  const { id, post, author, passage, text: words, warning } = reply
   const text = useText()
   return (
     <div className={css.note}>
       <Quotation passage={passage} />
-      <Link href={`/post/${post}#${id}`} replace={isOnPost} dir="auto">
-        {author.name}
+      <Link
+        href={`/post/${post}#${id}`}
+        onClick={(event) => {
+          if (open) event.preventDefault()
+          open?.(id)
+        }}
+      >
+        <bdi>{author.name}</bdi>
+        {answers > 0 && <small> · {text('updates.replies', { count: answers })}</small>}
       </Link>
       {warning ? text('social.warning', { warning }) : <Markdown text={words} id={`${id} note`} />}
     </div>

@@ -20,8 +20,8 @@ function selectedPassage(): Quote | undefined {
   const { startContainer } = range
   const start = startContainer instanceof Element ? startContainer : startContainer.parentElement
   const unit = start?.closest<HTMLElement>('[data-unit]')
-  const block = start?.closest('pre') ?? unit?.firstElementChild
-  if (!unit || !block || !unit.firstElementChild?.contains(start)) return undefined
+  const block = start?.closest('pre') ?? unit
+  if (!unit || !block) return undefined
   if (!block.contains(range.endContainer)) range.setEndAfter(block)
   const lines = block.matches('.v-diff') ? [...range.cloneContents().childNodes].map((line) => line.textContent) : []
   const isOneLine = range.commonAncestorContainer !== block

@@ -1,267 +1,135 @@
-import { useEffect, useRef, useState } from 'react'
+import { useState } from 'react'
 import { useLocationProperty } from 'wouter/use-browser-location'
-import { type FeedItem, feed, MAX_REPLY_LENGTH, type Reply } from '../../../node-core/contract/api/social/feed.ts'
+import { posts } from '../../../node-core/contract/api/social/posts.ts'
 import { isVivimError } from '../../../node-core/contract/errors.ts'
+import type { PostContent } from '../../../node-core/contract/social/post.ts'
+import { useClient } from '../../app/client-context.tsx'
 import { useClock } from '../../app/clock.tsx'
 import { useText } from '../../app/language/language.tsx'
+import { useSlow } from '../../app/use-slow.ts'
 import { Button } from '../../components/button.tsx'
-import { Markdown } from '../../components/content/markdown/markdown.tsx'
 import { Empty } from '../../components/empty.tsx'
-import { TimeAgo } from '../../components/format/time-ago.tsx'
-import fields from '../../components/forms/fields.module.css'
-import { handleSubmit } from '../../components/forms/handle-submit.ts'
+import { Loading } from '../../components/loading.tsx'
 import { ErrorNotice, ErrorSubject } from '../../components/notice.tsx'
 import { Related } from '../../components/related.tsx'
-import { ActionButton, Fold, Pending } from '../../components/social/controls.tsx'
-import { privateWith } from '../../components/social/delta-chat/notices.tsx'
+import { ActionButton, Pending } from '../../components/social/controls.tsx'
 import own from '../../components/social/post.module.css'
-import { Entry, LikeButton, PostCard } from '../../components/social/post-card.tsx'
-import { ReceivedPost } from '../../components/social/received-post.tsx'
+import { type LoadFile, PostBody } from '../../components/social/post-body.tsx'
+import { PostCard } from '../../components/social/post-card.tsx'
 import { ReportForm } from '../../components/social/report-form.tsx'
 import css from '../../components/social/social.module.css'
 import { Back, SocialPage } from '../../components/social/social-page.tsx'
-import { OwnTrouble } from '../../components/social/why-waiting.tsx'
-import { useSavedDraft } from '../../queries/drafts.ts'
-import { useAction, useRead } from '../../queries/social.ts'
-import { Ticks } from '../chats/ticks.tsx'
-import { DiscussedPost, FIRST_UNITS } from './discussed-post.tsx'
-import discussion from './discussion.module.css'
-import { Quotation } from './passage-reply.tsx'
-import { type Quote, QuoteButton, QuoteField } from './quote-field.tsx'
+import { type Thread, useThread } from '../../queries/feed.ts'
+import { useSnapshot } from '../../queries/social.ts'
+import { Skeleton } from '../reader/transcript/skeleton.tsx'
+import { PostReader } from './post-reader.tsx'
+import { Replies } from './replies.tsx'
+import { ReplyForm } from './reply-form.tsx'
 
 /** The fragment is `reply` to write one, `replies` to read them, or the id of the reply to show. */
 export default function ThreadScreen({ id }: { id: string }) {
   const text = useText()
-  const { data, error } = useRead(feed['feed.thread'], { id })
+  const { data, error } = useThread(id)
   const now = useClock()
   // A revoked or expired post must disappear, although the query still holds it.
   const isGone = isVivimError(error, 'not-found', 'bad-request') || (error !== null && (data?.post.expires ?? Infinity) <= now())
   return (
-    <SocialPage back={<Back to="/feed" />}>
-      <h1 className="visually-hidden">{text('social.post')}</h1>
-      <ErrorSubject value="post">
-        {isGone ? (
-          <Empty title={text('places.post.gone')}>{text('places.error.post.not-found')}</Empty>
-        ) : data ? (
-          <Thread key={data.post.id} {...data} />
-        ) : (
-          <Pending error={error} />
-        )}
-      </ErrorSubject>
-    </SocialPage>
+    <ErrorSubject value="post">
+      {data && !isGone ? (
+        <OpenPost key={data.post.id} thread={data} />
+      ) : error ? (
+        <SocialPage back={<Back to="/feed" />}>
+          <h1 className="visually-hidden">{text('social.post')}</h1>
+          {isGone ? (
+            <Empty title={text('places.post.gone')}>{text('places.error.post.not-found')}</Empty>
+          ) : (
+            <Pending error={error} />
+          )}
+        </SocialPage>
+      ) : (
+        <Skeleton leading={<Back to="/feed" />} title={undefined} />
+      )}
+    </ErrorSubject>
   )
 }
 
-function Thread({ post, replies, muted = false }: { post: FeedItem; replies: Reply[]; muted?: boolean | undefined }) {
+/** A conversation opens in the reader. A post without one, or one that is still covered, is a page with its replies. */
+function OpenPost({ thread }: { thread: Thread }) {
   const text = useText()
+  const { download } = useClient()
+  const { post } = thread
+  const { id, limited, updated } = post
   const target = useLocationProperty(() => location.hash.slice(1))
   const [sent, setSent] = useState<string>()
-  // The replies move down when a long post's content arrives.
-  const [isLoaded, setLoaded] = useState(post.limited === true)
-  const heading = useRef<HTMLHeadingElement>(null)
-  useEffect(() => {
-    if (target !== 'replies' || !isLoaded) return
-    heading.current?.focus({ preventScroll: true })
-    heading.current?.scrollIntoView({ block: 'start' })
-  }, [target, isLoaded])
-  const ids = new Set(replies.map((reply) => reply.id))
-  const byParent = Map.groupBy(replies, ({ parent }) => (parent && ids.has(parent) ? parent : null))
-  const under = (parent: string | null): Reply[] => byParent.get(parent)?.flatMap((reply) => [reply, ...under(reply.id)]) ?? []
-  return (
+  const [isUncovered, setUncovered] = useState(false)
+  // Only a press spends a view, so that content is no query, which could be repeated. An edit takes it away.
+  const [view, setView] = useState<{ content: PostContent; updated: number | undefined }>()
+  const viewed = limited && view?.updated === updated ? view?.content : undefined
+  const enabled = post.truncated === true && !limited
+  const whole = useSnapshot(`post ${updated}`, posts['posts.open'], { post: id }, { enabled, keepPrevious: true })
+  const isSlow = useSlow(enabled && whole.isPending)
+  const isExcerpt = enabled && !whole.data
+  const content = viewed ?? ((enabled && whole.data) || post.content)
+  const hasConversation = content.units.length > 0
+  const loadFile: LoadFile = async (index) => (await download(posts['posts.file'], { post: id, index })).blob()
+  const missing =
+    isExcerpt && (whole.error ? <ErrorNotice error={whole.error} again={() => void whole.refetch()} /> : <Loading />)
+  const related = !post.own && (
     <>
+      {!limited && <Related post={id} />}
+      <ReportForm who={post.author.id} posts={[id]} />
+    </>
+  )
+
+  if (isExcerpt && !whole.error && !isSlow) return <Skeleton leading={<Back to="/feed" />} title={undefined} />
+  if (hasConversation && (!content.warning || isUncovered))
+    return (
+      <PostReader
+        key={String(isExcerpt)}
+        thread={thread}
+        content={content}
+        isCurrent={!enabled || (!isExcerpt && !whole.isPlaceholderData)}
+        missing={missing}
+        target={target}
+        loadFile={loadFile}
+      >
+        {related}
+      </PostReader>
+    )
+  return (
+    <SocialPage back={<Back to="/feed" />}>
+      <h1 className="visually-hidden">{text('social.post')}</h1>
       <div>
         <PostCard post={post}>
-          {post.limited ? (
-            <ReceivedPost key={post.updated} post={post} limit={FIRST_UNITS} />
+          {hasConversation ? (
+            <div className={own.covered}>
+              <span dir="auto">{text('social.warning', { warning: content.warning ?? '' })}</span>
+              <Button onClick={() => setUncovered(true)}>{text('reader.post.uncover')}</Button>
+            </div>
           ) : (
-            <DiscussedPost post={post} replies={replies} hasTarget={target !== ''} loaded={() => setLoaded(true)} />
+            <PostBody content={content} loadFile={loadFile} />
           )}
+          {limited && !viewed && (
+            <div className={own.covered}>
+              <span>{text('places.limited')}</span>
+              <ActionButton
+                label={text('social.open.limited')}
+                action={async (call) => setView({ content: await call(posts['posts.open'], { post: id }), updated })}
+              />
+            </div>
+          )}
+          {missing}
         </PostCard>
-        {replies.length > 0 && (
-          <div className={discussion.head}>
-            <h2 ref={heading} tabIndex={-1} className={discussion.replies}>
-              {text('updates.replies', { count: replies.length })}
-            </h2>
-            <ActionButton
-              kind="quiet"
-              className={css.minor}
-              label={text(muted ? 'social.thread.unmute' : 'social.thread.mute')}
-              action={(call) => call(feed[muted ? 'feed.unmute' : 'feed.mute'], { id: post.id })}
-            />
-          </div>
-        )}
-        {under(null).map((reply) => (
-          <ReplyCard
-            key={reply.id}
-            reply={reply}
-            friend={privateWith(reply, replies)?.name}
-            post={post}
-            current={isLoaded && reply.id === target}
-            justSent={reply.id === sent}
-          />
-        ))}
+        <Replies thread={thread} target={target} sent={sent} />
       </div>
-      {replies.some(({ delivery }) => delivery?.state === 'waiting') && <OwnTrouble />}
       {post.permissions.comment || post.own ? (
         <div className={own.reply}>
-          <ReplyForm
-            id={post.id}
-            focused={target === 'reply'}
-            mayQuote={!post.limited && (post.content.units.length > 0 || post.truncated === true)}
-            sent={setSent}
-          />
+          <ReplyForm id={id} focused={target === 'reply'} sent={(reply) => setSent(reply.id)} />
         </div>
       ) : (
         <p className={css.soft}>{text('places.post.closed')}</p>
       )}
-      {!post.own && !post.limited && <Related post={post.id} />}
-      {!post.own && <ReportForm who={post.author.id} posts={[post.id]} />}
-    </>
-  )
-}
-
-function ReplyCard({
-  reply,
-  friend,
-  post,
-  current,
-  justSent,
-}: {
-  reply: Reply
-  friend: string | undefined
-  post: FeedItem
-  current: boolean
-  justSent: boolean
-}) {
-  const { id, author, parent, published, warning, verified, delivery, approval } = reply
-  const text = useText()
-  const [replying, setReplying] = useState(false)
-  const card = useRef<HTMLElement>(null)
-  useEffect(() => {
-    if (current) card.current?.focus()
-  }, [current])
-  useEffect(() => {
-    if (justSent) card.current?.scrollIntoView({ block: 'nearest' })
-  }, [justSent])
-  const body = (
-    <>
-      <Quotation passage={reply.passage} />
-      <Markdown text={reply.text} id={id} />
-    </>
-  )
-  const facts = (
-    <>
-      {post.audience === 'public' && !reply.public && <span className={css.badge}>{text('social.audience.direct')}</span>}
-      {friend && <span className={css.badge}>{text('delta.private', { name: friend })}</span>}
-      {!verified && <span className={css.badge}>{text('social.unverified')}</span>}
-      <TimeAgo time={published} />
-      {delivery?.state === 'delivered' && <Ticks delivery={delivery} />}
-    </>
-  )
-  return (
-    <article
-      ref={card}
-      tabIndex={-1}
-      className={own.post}
-      data-nested={parent ? true : undefined}
-      data-current={current || undefined}
-    >
-      <Entry author={author} facts={facts}>
-        {warning ? <Fold title={text('social.warning', { warning })}>{body}</Fold> : body}
-        {delivery && delivery.state !== 'delivered' && (
-          <span className={css.state}>
-            <Ticks delivery={delivery} inWords />
-          </span>
-        )}
-        {approval && approval !== 'approved' && <span className={css.state}>{text(`social.approval.${approval}`)}</span>}
-        <div className={own.actions}>
-          {post.permissions.comment && reply.permissions?.comment !== false && (
-            <button type="button" className={own.action} aria-expanded={replying} onClick={() => setReplying(!replying)}>
-              {text('social.action.comment')}
-            </button>
-          )}
-          {post.permissions.react && reply.permissions?.react !== false && (
-            <LikeButton id={id} likes={reply.likes} liked={reply.liked} />
-          )}
-          {(reply.own || post.own) && (
-            <ActionButton
-              kind="quiet"
-              className={css.minor}
-              label={text('social.delete')}
-              warning={text('social.final')}
-              action={(call) => call(feed['feed.delete-reply'], { id })}
-            />
-          )}
-        </div>
-        {replying && <ReplyForm id={id} focused sent={() => setReplying(false)} />}
-      </Entry>
-    </article>
-  )
-}
-
-function ReplyForm({
-  id,
-  focused,
-  mayQuote,
-  sent,
-}: {
-  id: string
-  focused: boolean
-  mayQuote?: boolean
-  sent: (reply: string | undefined) => void
-}) {
-  const [quote, setQuote] = useState<Quote>()
-  const text = useText()
-  const [draft = '', setDraft] = useSavedDraft(`reply ${id}`)
-  const { mutate, error, isPending } = useAction()
-  const field = useRef<HTMLTextAreaElement>(null)
-  useEffect(() => {
-    if (focused) field.current?.focus()
-  }, [focused])
-  return (
-    <form
-      className={css.composer}
-      onSubmit={handleSubmit(() => {
-        if (isPending || !draft.trim()) return
-        mutate(async (call) => {
-          const reply = await call(feed['feed.reply'], { id, text: draft, ...(quote?.quote.trim() && quote) })
-          setDraft('')
-          setQuote(undefined)
-          // A reply to a passage shows there, so the reader keeps their place.
-          sent(reply.passage ? undefined : reply.id)
-        })
-      })}
-    >
-      {quote && <QuoteField value={quote} change={setQuote} />}
-      <div className={`${css.inline} ${discussion.writing}`}>
-        <textarea
-          ref={field}
-          className={`${fields.field} ${css.area}`}
-          aria-label={text('social.reply')}
-          placeholder={text('social.reply')}
-          dir="auto"
-          required
-          maxLength={MAX_REPLY_LENGTH}
-          value={draft}
-          onChange={({ target }) => setDraft(target.value)}
-          onKeyDown={(event) =>
-            event.key === 'Enter' && (event.ctrlKey || event.metaKey) && event.currentTarget.form?.requestSubmit()
-          }
-        />
-        {mayQuote && (
-          <QuoteButton
-            choose={(chosen) => {
-              setQuote(chosen)
-              getSelection()?.removeAllRanges()
-              if (chosen.quote) field.current?.focus({ preventScroll: true })
-            }}
-          />
-        )}
-        <Button kind="primary" type="submit" aria-busy={isPending}>
-          {text('social.send')}
-        </Button>
-      </div>
-      {error && <ErrorNotice error={error} />}
-    </form>
+      {related}
+    </SocialPage>
   )
 }

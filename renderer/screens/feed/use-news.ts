@@ -3,6 +3,7 @@ import { useEffect } from 'react'
 import { type FeedItem, feed } from '../../../node-core/contract/api/social/feed.ts'
 import { useEntryState } from '../../app/entry-state.ts'
 import { scrolledBy } from '../../components/social/posts.tsx'
+import { useCards } from '../../queries/feed.ts'
 import { useRead, useWrite } from '../../queries/social.ts'
 
 const MAX_NEWS = 30
@@ -21,7 +22,7 @@ export function useNews(isChecking: boolean): FeedItem[] | undefined {
   const [visit, setVisit] = useEntryState<Visit | undefined>('news', undefined)
   if (!visit && unread && !isFetching) setVisit({ since: unread.since ?? 0, ...(count === 0 && { ids: [] }) })
   const enabled = visit !== undefined && (count > 0 || visit.ids?.length !== 0)
-  const { data, error } = useRead(feed['feed.list'], { since: visit?.since, limit: MAX_NEWS }, { enabled })
+  const { data, error } = useCards({ since: visit?.since, limit: MAX_NEWS }, enabled)
 
   // Once the user reads, nothing may move. Later posts wait behind the list's button, unless they are the mail that was awaited.
   const isAtTop = scrolledBy({}) === 0 && !document.querySelector('[role="dialog"]')

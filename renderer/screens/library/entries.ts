@@ -1,5 +1,7 @@
 /** List entries, built from conversations or search hits. */
+
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
+import { shownTitle } from '../../../node-core/text/shown-title.ts'
 import type { Summary } from '../../queries/library/conversations.ts'
 import { timeIn } from '../../queries/library/listing.ts'
 import type { Hit } from '../../queries/library/search.ts'
@@ -23,7 +25,7 @@ export interface Entry extends Dated {
 export const entryOf = (summary: Summary, order: 'updated' | 'created'): Entry => ({
   id: summary.id,
   href: `/c/${summary.id}`,
-  title: summary.title,
+  title: summary.title && shownTitle(summary.title),
   source: summary.source,
   time: timeIn(summary, order),
   marks: [],

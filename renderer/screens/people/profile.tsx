@@ -92,7 +92,7 @@ function Person({ id, own }: { id: string; own: Profile }) {
 /** Whom other people follow is not published, so their counts are of what the user has in common with them. */
 function Counts({ person: { id, self, vivim }, own }: { person: PersonDetails; own: Profile }) {
   const text = useText()
-  const posts = useRead(feed['feed.list'], { person: id, count: true, limit: 1 }).data?.total
+  const posts = useRead(feed['feed.list'], { person: id, count: true, cards: true, limit: 1 }).data?.total
   const common = useRead(circles['circles.list'], { member: id, limit: 200 }, { enabled: vivim && !self }).data?.items
   return (
     <div className={css.counts}>

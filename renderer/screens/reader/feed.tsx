@@ -3,20 +3,19 @@ import {
   createContext,
   type ReactElement,
   type ReactNode,
-  type RefObject,
   useContext,
   useLayoutEffect,
   useMemo,
   useRef,
   useState,
 } from 'react'
-import { type CacheSnapshot, type CustomContainerComponentProps, Virtualizer, type VirtualizerHandle } from 'virtua'
+import { type CustomContainerComponentProps, Virtualizer } from 'virtua'
 import { useText } from '../../app/language/language.tsx'
 import { recentMap } from '../../app/recent-map.ts'
-import { Related } from '../../components/related.tsx'
 import { useAfterText } from './after-text.ts'
-import { useReaderConversation } from './conversation-context.ts'
 import css from './reader.module.css'
+import type { Reading } from './transcript/use-reading.ts'
+import { onTranscriptKey, type TranscriptKeys } from './use-keys.ts'
 
 /** Estimated row height in pixels. The default of 40 would render two screenfuls initially. */
 const usualHeight = 96
@@ -37,22 +36,18 @@ function FeedBox({ children, style, ref }: CustomContainerComponentProps & { ref
 
 /** The conversation's virtualized scroll area. */
 export function Feed(props: {
-  virtual: RefObject<VirtualizerHandle | null>
-  scroller: RefObject<HTMLDivElement | null>
+  reading: Reading
+  keys: TranscriptKeys
   head: ReactNode
-  /** Whether Related follows the text, because it does not stand beside it. */
-  hasRelated: boolean
-  total: number
-  busy: boolean
-  cache: CacheSnapshot | undefined
-  keep: readonly number[]
-  onScroll: (offset: number) => void
-  onKeyDown: ComponentProps<'div'>['onKeyDown']
+  below: ReactNode
+  /** Rows that stay mounted while they are out of view. */
+  keep: readonly (number | undefined)[]
   children: (index: number) => ReactNode
 }) {
-  const { virtual, scroller, head, total, busy, cache, keep, onScroll, onKeyDown, children } = props
+  const { reading, keys, head, below, children } = props
+  const { virtual, scroller, total, cache } = reading
+  const keep = [...reading.keep, ...props.keep].flatMap((index) => (index !== undefined && index < total ? index : []))
   const text = useText()
-  const conversation = useReaderConversation()
   const isAfterText = useAfterText()
   // The virtualizer asks for every row at each step of a scroll. React skips a row whose element is the same.
   const rowAt = useMemo(() => {
@@ -94,12 +89,12 @@ export function Feed(props: {
       role="group"
       data-text
       aria-label={text('reader.feed')}
-      onKeyDown={onKeyDown}
+      onKeyDown={(event) => onTranscriptKey(event, keys)}
     >
       <div ref={above} data-head className={css.above}>
         {head}
       </div>
-      <Busy value={busy}>
+      <Busy value={reading.units.total === undefined}>
         {total > 0 && (
           <Virtualizer
             ref={virtual}
@@ -110,14 +105,14 @@ export function Feed(props: {
             startMargin={margin}
             bufferSize={isAfterText ? 200 : 0}
             keepMounted={keep}
-            onScroll={onScroll}
+            onScroll={reading.place.onScroll}
             {...(cache ? { cache } : {})}
           >
             {rowAt}
           </Virtualizer>
         )}
       </Busy>
-      <div className={css.below}>{props.hasRelated && <Related conversation={conversation} />}</div>
+      <div className={css.below}>{below}</div>
     </div>
   )
 }

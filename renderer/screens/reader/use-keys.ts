@@ -6,13 +6,13 @@ export interface TranscriptKeys {
   underWay(): boolean
   /** Moves to the adjacent visible row, or to either end. */
   move(step: 1 | -1 | 'first' | 'last', extend: boolean): void
-  choose(): void
-  branch(step: 1 | -1): boolean
-  note(): void
-  tag(): void
-  edit(): void
+  choose?(): void
+  branch?(step: 1 | -1): boolean
+  note?(): void
+  tag?(): void
+  edit?(): void
   /** Clears the selection and returns whether there was one. */
-  clear(): boolean
+  clear?(): boolean
   /** Goes back to the list. */
   leave(): void
 }
@@ -28,12 +28,12 @@ export function onTranscriptKey(event: KeyboardEvent<HTMLElement>, keys: Transcr
   const done = () => event.preventDefault()
   if (event.altKey && (event.key === 'ArrowLeft' || event.key === 'ArrowRight')) {
     const forward = (event.key === 'ArrowRight') === (getComputedStyle(target).direction === 'ltr')
-    if (keys.branch(forward ? 1 : -1)) done()
+    if (keys.branch?.(forward ? 1 : -1)) done()
     return
   }
   if (!plain) return
   if (event.key === 'Escape') {
-    if (keys.clear()) done()
+    if (keys.clear?.()) done()
     else if (document.getSelection()?.isCollapsed === false) document.getSelection()?.removeAllRanges()
     else if (own && !event.repeat) keys.leave()
     return
@@ -44,10 +44,10 @@ export function onTranscriptKey(event: KeyboardEvent<HTMLElement>, keys: Transcr
   else if (key === 'k' || ((onUnit || onFold) && key === 'arrowup')) keys.move(-1, event.shiftKey)
   else if (onUnit && key === 'home') keys.move('first', event.shiftKey)
   else if (onUnit && key === 'end') keys.move('last', event.shiftKey)
-  else if (onUnit && (key === 'x' || key === ' ') && !event.shiftKey) keys.choose()
-  else if (onUnit && key === 'n') keys.note()
-  else if (onUnit && key === 't') keys.tag()
-  else if (onUnit && key === 'e') keys.edit()
+  else if (onUnit && (key === 'x' || key === ' ') && !event.shiftKey && keys.choose) keys.choose()
+  else if (onUnit && key === 'n') keys.note?.()
+  else if (onUnit && key === 't') keys.tag?.()
+  else if (onUnit && key === 'e') keys.edit?.()
   else return
   done()
 }
@@ -56,7 +56,12 @@ export function onTranscriptKey(event: KeyboardEvent<HTMLElement>, keys: Transcr
 export const isDialogOpen = (): boolean => document.querySelector('[role="dialog"]:not([hidden]), [role="alertdialog"]') !== null
 
 /** Reader-wide shortcuts, disabled while a dialog is open. */
-export function useReaderKeys(keys: { find: () => boolean; print: () => void; rename: () => void; selectAll: () => void }): void {
+export function useReaderKeys(keys: {
+  find: () => boolean
+  print: () => void
+  rename?: () => void
+  selectAll: () => void
+}): void {
   const latest = useRef(keys)
   latest.current = keys
   useEffect(() => {
@@ -74,7 +79,7 @@ export function useReaderKeys(keys: { find: () => boolean; print: () => void; re
         latest.current.selectAll()
       } else if (event.key === 'F2' && !isTyping(event.target)) {
         event.preventDefault()
-        latest.current.rename()
+        latest.current.rename?.()
       }
     }
     window.addEventListener('keydown', press)

@@ -30,6 +30,10 @@ const socialHit = z.object({
   id: z.string().describe('The post, reply, chat message or person.'),
   post: z.string().optional().describe('The post to open, for a post or a reply.'),
   chat: z.string().optional(),
+  found: z
+    .array(z.tuple([count, count]))
+    .optional()
+    .describe('For a post: the snippet’s marks within its whole text.'),
   own: z.boolean().optional().describe('Whether you wrote the post or reply.'),
   title: z.string().nullable().describe('The title of the post, or the name of the chat.'),
   person: person.describe('The author, or the person who was found.'),

@@ -9,6 +9,8 @@ import { deliveryState } from './delivery.ts'
 
 export const MAX_REPLY_LENGTH = 5000
 
+export const MAX_KNOWN_CARDS = 100
+
 export const feedItem = post
   .omit({ key: true })
   .extend({
@@ -21,9 +23,9 @@ export const feedItem = post
     quoteAuthor: person.nullable(),
     quoteVerified: z.boolean().optional().describe('False if only the quoting post vouches for the quote.'),
     unread: z
-      .object({ turns: count, unit: count })
+      .object({ turns: count, messages: count.optional(), unit: count })
       .optional()
-      .describe('The turns added since you last read, and their first unit.'),
+      .describe('The turns and messages added since you last read, and their first unit.'),
     replies: count,
     lastReply: z
       .object({ id: postId, author: person, text: z.string(), warning: z.string().optional(), published: time })
@@ -33,6 +35,7 @@ export const feedItem = post
     reshares: count,
     liked: z.boolean(),
     reshared: z.boolean(),
+    version: z.string().optional().describe('With `cards`: changes whenever this item does.'),
     saved: conversationId.nullable().describe('The copy in your library.'),
   })
   .meta({ id: 'FeedItem' })
@@ -78,6 +81,7 @@ export type Retention = z.output<typeof retention>
 
 const read = { kind: 'json', callers: 'session', capability: 'read' } as const
 const write = { ...read, capability: 'share', errors: ['not-found', 'profile-needed'] } as const
+const above = z.int().describe('How many pixels above the window the unit starts.')
 const one = z.strictObject({ id: postId })
 const toggle = { ...write, input: one, output: feedItem } as const
 
@@ -97,22 +101,20 @@ export const feed = defineMethods({
         .boolean()
         .optional()
         .describe('True leaves out what a card does not show: `text`, the units and the end of a long comment.'),
+      known: z
+        .string()
+        .max(MAX_KNOWN_CARDS * 12)
+        .optional()
+        .describe('With `cards`: the `version` of each item that you have, joined by dots. They are left out of `items`.'),
+      with: actorId.optional().describe('Lists up to `limit` posts that you and this person shared directly with each other.'),
       cursor: cursor.optional(),
       limit: limitOf(20),
     }),
     output: pageOf(feedItem).extend({
+      ids: z.array(postId).optional().describe('With `known`: all of the page’s posts, in order.'),
       total: count.optional().describe('All of the person’s posts that are stored here, whatever the other filters.'),
     }),
     errors: [],
-  },
-  'feed.card': {
-    ...read,
-    http: 'GET /api/v1/feed/{id}/card',
-    summary: 'Returns one post as `feed.list` does with `cards`. Uses up no view.',
-    reads: 'library',
-    input: one,
-    output: feedItem,
-    errors: ['not-found'],
   },
   'feed.thread': {
     ...read,
@@ -120,7 +122,12 @@ export const feed = defineMethods({
     summary: 'Returns a post and its replies, oldest first. Takes the id of the post or of one of its replies.',
     reads: 'library',
     input: one.extend({ stored: z.boolean().optional().describe('True does not ask the author’s node for missing replies.') }),
-    output: z.object({ post: feedItem, replies: z.array(reply), muted: z.boolean().optional() }),
+    output: z.object({
+      post: feedItem,
+      replies: z.array(reply),
+      muted: z.boolean().optional(),
+      position: z.object({ index: count, above }).optional().describe('From `feed.set-position`, moved along with later edits.'),
+    }),
     errors: ['not-found'],
   },
   'feed.reply': {
@@ -181,6 +188,19 @@ export const feed = defineMethods({
     summary: 'Notes that you have read a post’s new turns. Its author is not told.',
     reads: 'library',
     input: one.extend({ extent: postExtent.optional().describe('How far you have read. Default: to the end.') }),
+    output: nothing,
+    errors: ['not-found'],
+  },
+  'feed.set-position': {
+    ...read,
+    capability: 'write',
+    http: 'POST /api/v1/feed/{id}/position',
+    summary: 'Keeps your reading position in a post on this node, until the post is gone. Its author is not told.',
+    reads: 'library',
+    input: one.extend({
+      index: count.nullable().describe('The index of a unit. Null forgets the position.'),
+      above: above.default(0),
+    }),
     output: nothing,
     errors: ['not-found'],
   },

@@ -19,6 +19,7 @@ export const followingState = z.object({
   waiting: z
     .object({
       turns: count,
+      messages: count.optional(),
       removedTurns: count,
       reasons: z.array(pauseReason),
       namesUnread: z.string().optional().describe('Why the name model could not read it, in English.'),
@@ -39,6 +40,7 @@ export type Following = z.output<typeof following>
 const updatePreview = sharePreview
   .extend({
     turns: count.describe('The turns that `content` begins or continues.'),
+    messages: count.describe('The messages that it begins or continues.'),
     removed: z.array(postUnit).describe('Shared units that the conversation no longer has, or has with other text.'),
     removedTurns: count,
     reasons: z.array(pauseReason).describe('Why this update would not be sent automatically.'),

@@ -129,6 +129,7 @@ export const share = z
     conversation: conversationId.optional().describe('Present if the share is of one conversation, and so can be updated.'),
     picked: z.boolean().optional().describe('True if it began with picked messages. Updates add what came after the sharing.'),
     turns: count.optional(),
+    messages: count.optional(),
     policy,
     circles: z.array(z.object({ id: circleId, name: z.string() })),
     people: z.array(person).describe('The people named in the policy.'),

@@ -5,8 +5,9 @@ import type { conversations } from '../../../contract/api/library/conversations.
 import type { Conversation, Message } from '../../../contract/content.ts'
 import type { ConversationId, Cursor } from '../../../contract/ids.ts'
 import type { Output } from '../../../contract/method.ts'
+import { headingOf } from '../../../text/outline-text.ts'
 import { unitsOf } from '../text/units.ts'
-import { entriesOf, headingOf } from './outline.ts'
+import { entriesOf } from './outline.ts'
 
 type PageOf<Name extends keyof typeof conversations> = Output<(typeof conversations)[Name]> & { next: Cursor | null }
 

@@ -123,14 +123,14 @@ export function createFollower(
     const shareVersion = JSON.stringify([snapshot.time, state.automatic, access.share.policy])
     if (watch.conversation === version && watch.share === shareVersion) return
     const update = await prepareUpdate(deps, open, call, access.share)
-    const { turns, removedTurns, reasons, digest, nameModel } = update.preview
+    const { turns, messages, removedTurns, reasons, digest, nameModel } = update.preview
     const namesUnread = whyUnread(nameModel)
     // Preparing takes a while, and the user may have stopped meanwhile.
     const isAllowed = (await records(account).get(followedShares, id))?.automatic
     const isSent = !update.isEmpty && isAllowed && reasons.length === 0
     if (isSent) await send(account, id, update)
     const waiting =
-      update.isEmpty || isSent ? null : { turns, removedTurns, reasons, digest, ...(namesUnread && { namesUnread }) }
+      update.isEmpty || isSent ? null : { turns, messages, removedTurns, reasons, digest, ...(namesUnread && { namesUnread }) }
     const hasChanged = isSent || (watch.conversation !== undefined && watch.conversation !== version)
     Object.assign(watch, { conversation: version, share: shareVersion })
     if (isSent)

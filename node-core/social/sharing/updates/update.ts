@@ -7,7 +7,7 @@ import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import type { ConversationId } from '../../../contract/ids.ts'
 import { decoded } from '../../../contract/method.ts'
 import type { PostUnit } from '../../../contract/social/post.ts'
-import { countTurns } from '../../../contract/social/turns.ts'
+import { countMessages, countTurns } from '../../../contract/social/turns.ts'
 import { fullLists } from '../../../library/redaction/index.ts'
 import type { AccountCall } from '../content/select.ts'
 import type { SharingDeps } from '../deps.ts'
@@ -159,6 +159,7 @@ export async function prepareUpdate(
       notUnderstood: needsReview['not-understood'] ? prepared.notUnderstood : undefined,
       removed,
       turns: countTurns(added),
+      messages: countMessages(added),
       removedTurns: countTurns(removed),
       reasons: (Object.keys(needsReview) as PauseReason[]).filter((reason) => needsReview[reason]),
     },

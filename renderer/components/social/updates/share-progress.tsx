@@ -46,7 +46,7 @@ function ShareProgress({
   const audience = useAudienceName(share)
   const following = useFollowing(share.id)
   const [isOpen, setOpen] = useState(false)
-  const { id, turns } = share
+  const { id, messages } = share
   const latest = useRead(conversations['conversations.get'], { conversation }).data
   // The node compares a followed share itself.
   const isFollowed = following !== undefined && !following.ended
@@ -64,7 +64,7 @@ function ShareProgress({
     <div className={css.row}>
       <span className={css.soft}>
         <Link href={`/shares/${id}`}>{text(share.picked ? 'updates.shared.picked' : 'updates.shared', { audience })}</Link>
-        {turns !== undefined && ` · ${text('updates.turns', { count: turns })}`}
+        {messages !== undefined && ` · ${text('library.messages', { count: messages })}`}
         {isFollowed && ` · ${text(isBehind ? 'updates.waiting' : 'updates.following')}`}
         {!isBehind && (isFollowed || waiting) && ` · ${text('updates.current')}`}
         {isVivimError(preview.error, 'too-large') && ` · ${text('updates.ended.full')}`}
@@ -72,15 +72,15 @@ function ShareProgress({
       {isBehind && ready && (
         <ActionButton
           kind="primary"
-          label={text('updates.send', { count: waiting.turns })}
+          label={text('updates.send', { count: waiting.messages ?? 0 })}
           action={(call) => sendWaiting(call, ready).then(updated)}
         />
       )}
       {isBehind && (
         <Button kind={ready ? 'quiet' : 'primary'} onClick={() => setOpen(true)}>
-          {ready || waiting.removedTurns > 0 || waiting.turns === 0
+          {ready || waiting.removedTurns > 0 || !waiting.messages
             ? text('updates.review')
-            : text('updates.add', { count: waiting.turns })}
+            : text('updates.add', { count: waiting.messages })}
         </Button>
       )}
       {isOpen && (

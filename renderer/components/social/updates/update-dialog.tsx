@@ -2,6 +2,7 @@
 import { useState } from 'react'
 import { shareUpdates, type UpdateChoices } from '../../../../node-core/contract/api/social/share-updates.ts'
 import type { Share, ShareSource } from '../../../../node-core/contract/api/social/shares.ts'
+import { countMessages } from '../../../../node-core/contract/social/turns.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { usePreview } from '../../../queries/share-preview.ts'
 import type { Action } from '../../../queries/social.ts'
@@ -70,7 +71,7 @@ export default function UpdateDialog({ share, close, sent }: { share: Share; clo
             review={review}
             isExposed={isExposed}
             disabled={!isReady || previewed !== choices || (!hasNews && !removes)}
-            label={removes || !data?.turns ? text('updates.title') : text('updates.add', { count: data.turns })}
+            label={removes || !data?.messages ? text('updates.title') : text('updates.add', { count: data.messages })}
             action={send}
           />
         </>
@@ -80,7 +81,7 @@ export default function UpdateDialog({ share, close, sent }: { share: Share; clo
       {data && removes && !error && (
         <>
           <Notice kind="warning">
-            <p>{text('updates.removed', { count: data.removedTurns })}</p>
+            <p>{text('updates.removed', { count: Math.max(1, countMessages(data.removed)) })}</p>
           </Notice>
           <div className={css.card}>
             <PostBody content={{ units: data.removed, attachments: [] }} limit={20} loadFile={async () => new Blob()} />

@@ -11,6 +11,12 @@ export function SearchedWords({ open, scroller }: { open: ConversationId; scroll
   const { origin, entries } = useList()
   const entry = origin?.kind === 'search' ? entries?.find(({ id }) => id === open) : undefined
   const source = entry && origin?.kind === 'search' ? searchedPattern(origin.input.q, entry.matched ?? []) : undefined
+  useSearchedWords(scroller, source)
+  return null
+}
+
+/** `source` is a pattern from `searchedPattern`. */
+export function useSearchedWords(scroller: RefObject<HTMLElement | null>, source: string | undefined): void {
   useEffect(() => {
     const box = scroller.current
     if (!box || !source || !('highlights' in CSS)) return
@@ -33,5 +39,4 @@ export function SearchedWords({ open, scroller }: { open: ConversationId; scroll
       CSS.highlights.delete(name)
     }
   }, [scroller, source])
-  return null
 }

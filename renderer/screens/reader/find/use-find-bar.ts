@@ -1,7 +1,7 @@
 import { type RefObject, useState } from 'react'
 import type { VirtualizerHandle } from 'virtua'
 import type { MessageId } from '../../../../node-core/contract/ids.ts'
-import type { LoadedUnits, UnitPath } from '../../../queries/library/units.ts'
+import type { LoadedUnits, UnitSource } from '../../../queries/library/units.ts'
 import type { Rows } from '../transcript/rows.ts'
 import type { useJump } from '../transcript/use-jump.ts'
 import { useFind } from './use-find.ts'
@@ -9,7 +9,7 @@ import { useMatchHighlights } from './use-match-highlights.ts'
 
 /** Find bar state and match highlighting. */
 export function useFindBar(options: {
-  path: UnitPath
+  path: UnitSource
   total: number
   units: LoadedUnits
   rows: Rows

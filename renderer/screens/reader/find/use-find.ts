@@ -1,7 +1,7 @@
 import { useQueryClient } from '@tanstack/react-query'
 import { useCallback, useEffect, useMemo, useRef, useState } from 'react'
 import { useClient } from '../../../app/client-context.tsx'
-import { loadUnits, type Unit, type UnitPath } from '../../../queries/library/units.ts'
+import { loadUnits, type Unit, type UnitSource } from '../../../queries/library/units.ts'
 import { type Match, matchesIn } from './find.ts'
 
 /** Maximum units to search, far above real conversation sizes. */
@@ -23,7 +23,7 @@ export interface FindState {
 
 /** Loads and searches all units of a path, starting with the first match from `top`. `show` scrolls to a match. */
 export function useFind(
-  path: UnitPath,
+  path: UnitSource,
   options: { open: boolean; total: number; showHidden: boolean; top: () => number; show: (match: Match) => void },
 ): FindState {
   const { open, total, showHidden } = options
@@ -32,13 +32,13 @@ export function useFind(
   const [query, setQuery] = useState('')
   const [units, setUnits] = useState<readonly Unit[]>([])
   const [at, setAt] = useState<{ query: string; match: Match } | undefined>()
-  const { conversation, leaf } = path
   const latest = useRef(options)
   latest.current = options
   const wanted = Math.min(total, maxUnits)
 
   useEffect(() => {
     if (!open || wanted === 0) return
+    if ('shared' in path) return setUnits(path.units)
     const abort = new AbortController()
     const all: Unit[] = []
     let shown = 0
@@ -49,11 +49,11 @@ export function useFind(
       shown = all.length
       setUnits([...all])
     }
-    loadUnits(queries, client, { conversation, leaf }, 0, wanted, { signal: abort.signal, loaded }).catch(() => {
+    loadUnits(queries, client, path, 0, wanted, { signal: abort.signal, loaded }).catch(() => {
       // Search what did load. The rows show their own errors.
     })
     return () => abort.abort()
-  }, [open, wanted, queries, client, conversation, leaf])
+  }, [open, wanted, queries, client, path])
 
   const matches = useMemo(() => (open ? matchesIn(units, query.trim(), showHidden) : []), [open, units, query, showHidden])
   const same = (one: Match, other: Match) => one.index === other.index && one.nth === other.nth

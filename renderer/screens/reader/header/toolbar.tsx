@@ -1,4 +1,4 @@
-import { Archive, ListTree, Search, Star } from 'lucide-react'
+import { Archive, Star } from 'lucide-react'
 import type { ReactNode } from 'react'
 import type { MessageId } from '../../../../node-core/contract/ids.ts'
 import { useText } from '../../../app/language/language.tsx'
@@ -9,6 +9,7 @@ import { type Conversation, useEditConversation } from '../../../queries/library
 import { useTitle } from '../../../queries/library/first-words.ts'
 import type { Target } from '../../../queries/library/notes.ts'
 import { NeighbourButtons } from '../neighbours.tsx'
+import { ReadingButtons } from './reading-buttons.tsx'
 import css from './toolbar.module.css'
 
 /** The reader's fixed toolbar. */
@@ -51,12 +52,7 @@ export function Toolbar(props: {
           <Archive size={16} aria-hidden />
         </IconButton>
       )}
-      <IconButton label={text('reader.find')} onClick={find} aria-keyshortcuts="Control+F Meta+F">
-        <Search size={16} aria-hidden />
-      </IconButton>
-      <IconButton label={text('reader.panel')} aria-pressed={panel} aria-expanded={panel} onClick={togglePanel}>
-        <ListTree className={css.outline} size={16} aria-hidden />
-      </IconButton>
+      <ReadingButtons find={find} panelLabel={text('reader.panel')} panel={panel} togglePanel={togglePanel} />
       {!conversation.private && (
         <>
           <ContinueButton id={conversation.id} leaf={props.leaf ?? undefined} />

@@ -2,7 +2,7 @@ import { ChevronRight, CircleAlert } from 'lucide-react'
 import { useIntl } from 'react-intl'
 import { failureSummary, runSummary } from '../../../../node-core/view/tools/call.ts'
 import { useText } from '../../../app/language/language.tsx'
-import { useRowActions } from '../actions.ts'
+import type { RowActions } from '../actions.ts'
 import css from './fold-line.module.css'
 import type { Fold } from './rows.ts'
 
@@ -10,10 +10,10 @@ import type { Fold } from './rows.ts'
 const most = 3
 
 /** A collapsible row for system prompts, tool calls and tool results. */
-export function FoldLine({ fold, index, total }: { fold: Fold; index: number; total: number }) {
+export function FoldLine(props: { fold: Fold; index: number; total: number } & Pick<RowActions, 'toggleFold' | 'focused'>) {
+  const { fold, index, total, toggleFold, focused } = props
   const text = useText()
   const intl = useIntl()
-  const { toggleFold, focused } = useRowActions()
   const names = fold.names.slice(0, most)
   const words = fold.run
     ? runSummary(fold.run, intl)

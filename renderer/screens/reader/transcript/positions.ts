@@ -5,7 +5,7 @@
 import type { CacheSnapshot, VirtualizerHandle } from 'virtua'
 import { recentMap } from '../../../app/recent-map.ts'
 import { tabPositions } from '../../../app/tab-positions.ts'
-import type { UnitPath } from '../../../queries/library/units.ts'
+import type { UnitSource } from '../../../queries/library/units.ts'
 
 export interface Position {
   /** The anchor unit (-1 for the header) and how many pixels above the viewport it starts. */
@@ -20,8 +20,8 @@ const ofConversations = recentMap<Position>(50)
 const ofEntries = recentMap<Position>(50)
 const ofTab = tabPositions('reader', 50)
 
-const nameOf = ({ conversation, leaf }: UnitPath): string => `${conversation} ${leaf ?? ''}`
-const entryOf = (path: UnitPath): string => `${window.navigation?.currentEntry?.key ?? ''} ${nameOf(path)}`
+const nameOf = (path: UnitSource): string => ('shared' in path ? path.shared : `${path.conversation} ${path.leaf ?? ''}`)
+const entryOf = (path: UnitSource): string => `${window.navigation?.currentEntry?.key ?? ''} ${nameOf(path)}`
 
 /** The saved position of a history entry. */
 export function positionOfEntry(entry: string): Position | undefined {
@@ -31,15 +31,17 @@ export function positionOfEntry(entry: string): Position | undefined {
   return index === undefined || above === undefined || total === undefined ? undefined : { index, above, total }
 }
 /** The conversation's last position in any history entry. */
-export const positionOf = (path: UnitPath): Position | undefined => ofConversations.get(nameOf(path))
+export const positionOf = (path: UnitSource): Position | undefined => ofConversations.get(nameOf(path))
 /** The key of the current history entry. Call before navigating away. */
 export const currentEntryKey = entryOf
 
-export function savePosition(path: UnitPath, entry: string, position: Position): void {
+export function savePosition(path: UnitSource, entry: string, position: Position): void {
   ofConversations.set(nameOf(path), position)
+  ofEntries.set(entry, position)
+  // A post can be revoked while the page is closed, so the browser stores nothing about it.
+  if ('shared' in path) return
   // The node knows which branch was read last.
   if (path.leaf) ofConversations.delete(nameOf({ ...path, leaf: undefined }))
-  ofEntries.set(entry, position)
   const { index, above, total } = position
   // Without the Navigation API, entries cannot be distinguished.
   if (!entry.startsWith(' ')) ofTab.set(entry, [index, above, total])

@@ -9,6 +9,9 @@ import { useClient } from '../../../app/client-context.tsx'
 import { useOfflineState } from '../../../app/offline-context.tsx'
 import type { Client } from '../../../client.ts'
 import { withTimeout } from '../../../offline/timeout.ts'
+import type { UnitPath } from '../../../queries/library/units.ts'
+import { useAfterText } from '../after-text.ts'
+import type { StorePlace } from './use-scroll-position.ts'
 
 const set = positions['positions.set']
 /** A request to a sleeping computer hangs. After this many milliseconds, the conversation opens at its start. */
@@ -37,13 +40,14 @@ export function useStoredPosition(conversation: ConversationId, wanted: boolean)
   return wanted ? data : null
 }
 
-export function useStorePosition(): (position: z.input<typeof set.input>) => void {
+/** Also tells the node that the conversation was opened. */
+export function useStorePosition({ conversation, leaf }: UnitPath): StorePlace {
   const { call } = useClient()
   const queries = useQueryClient()
   const isAway = useRef(false)
   isAway.current = useOfflineState().figures?.away === true
-  return useCallback(
-    (position) => {
+  const store = useCallback(
+    (position: z.input<typeof set.input>) => {
       if (isAway.current) return
       call(set, position)
         .then(() => Promise.all(['positions', 'visits'].map((resource) => queries.invalidateQueries({ queryKey: [resource] }))))
@@ -51,4 +55,9 @@ export function useStorePosition(): (position: z.input<typeof set.input>) => voi
     },
     [call, queries],
   )
+  const isAfterText = useAfterText()
+  useEffect(() => {
+    if (isAfterText) store({ conversation })
+  }, [isAfterText, store, conversation])
+  return useCallback((place) => store({ conversation, leaf, ...place }), [store, conversation, leaf])
 }

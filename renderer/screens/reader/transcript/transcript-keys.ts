@@ -1,40 +1,49 @@
-import type { LoadedUnits } from '../../../queries/library/units.ts'
 import type { RowActions } from '../actions.ts'
 import { targetOf } from '../selection/selection.ts'
 import type { SelectionState } from '../selection/use-selection.ts'
 import type { TranscriptKeys } from '../use-keys.ts'
-import { numberOf, type Rows } from './rows.ts'
-import type { useJump } from './use-jump.ts'
+import { numberOf } from './rows.ts'
+import type { Reading } from './use-reading.ts'
 
-/** Builds the keyboard handlers. `top` returns the first visible unit's index. */
+type Step = Parameters<TranscriptKeys['move']>[0]
+
+function rowAfter({ rows, total, topNow, jump: { current } }: Reading, step: Step): number | undefined {
+  if (step === 'first') return rows.shown(0, 1)
+  if (step === 'last') return rows.shown(total - 1, -1)
+  return current === undefined ? rows.shown(topNow(), 1) : rows.shown(current + step, step)
+}
+
+/** The keys that work in every transcript. */
+export const movingKeys = (reading: Reading, leave: () => void): TranscriptKeys => ({
+  underWay: reading.jump.underWay,
+  leave,
+  move(step) {
+    const to = rowAfter(reading, step)
+    if (to !== undefined) void reading.jump.go(to, { focus: true, align: typeof step === 'number' ? 'nearest' : 'start' })
+  },
+})
+
+/** The keys of a conversation in the library. */
 export function transcriptKeys(options: {
-  units: LoadedUnits
-  rows: Rows
-  total: number
+  reading: Reading
   choosing: SelectionState
-  jump: ReturnType<typeof useJump>
   actions: RowActions
-  top: () => number
   leave: () => void
 }): TranscriptKeys {
-  const { units, rows, total, choosing, jump, actions, top } = options
-  const { current } = jump
-  const next = (step: Parameters<TranscriptKeys['move']>[0]) => {
-    if (step === 'first') return rows.shown(0, 1)
-    if (step === 'last') return rows.shown(total - 1, -1)
-    return current === undefined ? rows.shown(top(), 1) : rows.shown(current + step, step)
-  }
+  const { reading, choosing, actions } = options
+  const { units, topNow: top } = reading
+  const { current } = reading.jump
+  const moving = movingKeys(reading, options.leave)
   return {
-    underWay: jump.underWay,
-    leave: options.leave,
+    ...moving,
     move: (step, extend) => {
-      const to = next(step)
+      const to = rowAfter(reading, step)
       if (to === undefined) return
       if (extend) {
         if (choosing.chosen.size === 0) actions.choose(current ?? top(), false)
         actions.choose(to, true)
       }
-      void jump.go(to, { focus: true, align: typeof step === 'number' ? 'nearest' : 'start' })
+      moving.move(step, extend)
     },
     choose: () => {
       if (current !== undefined) actions.choose(current, false)

@@ -34,11 +34,11 @@ export function TranscriptRow(props: {
   failed: boolean
 }) {
   const { index, row, total, speaker, choosing, current, marked, annotations, editor, failed } = props
-  const { again } = useRowActions()
+  const { again, toggleFold, focused } = useRowActions()
   if (row.kind === 'none') return null
   if (row.kind === 'missing') return <MissingRow index={index} error={failed} again={again} />
   // Keep the same tree position so the toggle retains focus when expanded.
-  const line = row.fold && <FoldLine fold={row.fold} index={index} total={total} />
+  const line = row.fold && <FoldLine fold={row.fold} index={index} total={total} toggleFold={toggleFold} focused={focused} />
   if (row.kind === 'fold') return <>{line}</>
   const { unit } = row
   return (

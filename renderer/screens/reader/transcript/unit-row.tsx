@@ -35,16 +35,18 @@ export interface UnitRowProps {
   editor: Editor | undefined
 }
 
-/** A unit with its selection checkbox and annotations. */
-export const UnitRow = memo(function UnitRow(props: UnitRowProps) {
-  const { row, index, total, name, chosen, choosing, current, marked, edits, editor } = props
-  const { unit, head, last, named, folded, around } = row
+type RowFrameProps = Pick<UnitRowProps, 'row' | 'index' | 'total' | 'name' | 'current' | 'marked'> & {
+  chosen?: boolean
+  focused(index: number): void
+  children: ReactNode
+}
+
+/** A unit's place in the transcript: its layout, its focus and its name for screen readers. */
+export function RowFrame({ row, index, total, name, chosen, current, marked, focused, children }: RowFrameProps) {
+  const { unit, last, named, folded } = row
   const text = useText()
-  const actions = useRowActions()
   const own = useRef<HTMLElement>(null)
   const kept = useFocusFallback(own)
-  // An agent may have continued after a message was starred. Its star must stay within reach.
-  const hasActions = row.ends === 'answer' || (row.ends === 'message' && props.messageStarred)
   return (
     <article
       ref={own}
@@ -64,10 +66,25 @@ export const UnitRow = memo(function UnitRow(props: UnitRowProps) {
       aria-label={text('reader.unit', { name, index: index + 1, total })}
       onFocus={(event) => {
         kept.onFocus(event)
-        actions.focused(index)
+        focused(index)
       }}
       onBlur={kept.onBlur}
     >
+      {children}
+    </article>
+  )
+}
+
+/** A unit with its selection checkbox and annotations. */
+export const UnitRow = memo(function UnitRow(props: UnitRowProps) {
+  const { row, index, name, chosen, choosing, current, edits, editor } = props
+  const { unit, head, named, around } = row
+  const text = useText()
+  const actions = useRowActions()
+  // An agent may have continued after a message was starred. Its star must stay within reach.
+  const hasActions = row.ends === 'answer' || (row.ends === 'message' && props.messageStarred)
+  return (
+    <RowFrame {...props} focused={actions.focused}>
       {named && (
         // biome-ignore lint/a11y/useSemanticElements: it matches the unit's checkbox below
         <button
@@ -116,7 +133,7 @@ export const UnitRow = memo(function UnitRow(props: UnitRowProps) {
         {hasActions && <AnswerActions index={index} starred={props.messageStarred} />}
       </div>
       <Aside {...props} unit={unit} editor={editor?.kind === 'edit' ? undefined : editor} />
-    </article>
+    </RowFrame>
   )
 }, same)
 

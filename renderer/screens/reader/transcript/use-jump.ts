@@ -3,7 +3,7 @@ import { type RefObject, useCallback, useEffect, useLayoutEffect, useRef, useSta
 import type { VirtualizerHandle } from 'virtua'
 import { useClient } from '../../../app/client-context.tsx'
 import { isTyping } from '../../../app/commands/shortcuts.ts'
-import { loadPages, pagesAround, type UnitPath } from '../../../queries/library/units.ts'
+import { loadPages, pagesAround, type UnitSource } from '../../../queries/library/units.ts'
 
 export interface JumpOptions {
   /** Moves focus to the unit. */
@@ -12,18 +12,18 @@ export interface JumpOptions {
   readonly mark?: boolean
   /** `start` scrolls it to the top. `nearest` scrolls only if needed. */
   readonly align?: 'start' | 'nearest'
+  /** Space above the target, in pixels. */
+  readonly margin?: number
 }
 
 /** Highlight duration in milliseconds, matching the animation. */
 const marked = 2400
 /** Frames to wait for a row to become focusable. */
 const maxFrames = 30
-/** Space above the target, in pixels. */
-const margin = 16
 
 /** Jumps to units and tracks the keyboard cursor and highlight. */
 export function useJump(options: {
-  path: UnitPath
+  path: UnitSource
   total: number | undefined
   virtual: RefObject<VirtualizerHandle | null>
   scroller: RefObject<HTMLElement | null>
@@ -74,7 +74,7 @@ export function useJump(options: {
   }, [])
 
   const go = useCallback(
-    async (index: number, { focus = false, mark = false, align = 'start' }: JumpOptions = {}) => {
+    async (index: number, { focus = false, mark = false, align = 'start', margin = 16 }: JumpOptions = {}) => {
       const { path, total } = latest.current
       const from = document.activeElement
       const mine = focus ? aim(index) : undefined

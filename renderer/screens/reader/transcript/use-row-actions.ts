@@ -1,5 +1,5 @@
 import { useQueryClient } from '@tanstack/react-query'
-import { type Dispatch, type RefObject, type SetStateAction, useLayoutEffect, useRef, useState } from 'react'
+import { type RefObject, useLayoutEffect, useRef, useState } from 'react'
 import { type MessageId, splitUnitId, type UnitId } from '../../../../node-core/contract/ids.ts'
 import { useClient } from '../../../app/client-context.tsx'
 import { useDrafts } from '../../../app/drafts-context.tsx'
@@ -44,12 +44,12 @@ export interface RowActionDeps {
   jump: ReturnType<typeof useJump>
   scroller: RefObject<HTMLElement | null>
   setLeaf: (leaf: MessageId | undefined, at?: UnitId) => void
-  setOpened: Dispatch<SetStateAction<ReadonlySet<MessageId>>>
+  toggleFold: RowActions['toggleFold']
 }
 
 /** Implements row actions and tracks the open editor. */
 export function useRowActionsOf(parts: RowActionDeps) {
-  const { conversation, copying, stars, path, units, total, pages, choosing, jump, scroller, setLeaf, setOpened } = parts
+  const { conversation, copying, stars, path, units, total, pages, choosing, jump, scroller, setLeaf, toggleFold } = parts
   const text = useText()
   const client = useClient()
   const host = useHost()
@@ -106,15 +106,7 @@ export function useRowActionsOf(parts: RowActionDeps) {
   }
 
   const actions: RowActions = {
-    toggleFold: ({ messages, open }) =>
-      setOpened((before) => {
-        const next = new Set(before)
-        for (const message of messages) {
-          if (open) next.delete(message)
-          else next.add(message)
-        }
-        return next
-      }),
+    toggleFold,
     choose: (index, range) => {
       const unit = units.at(index)
       if (unit) choosing.choose({ unit, index }, range)

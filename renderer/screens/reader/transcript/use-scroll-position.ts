@@ -1,10 +1,8 @@
 import { type RefObject, useCallback, useEffect, useLayoutEffect, useRef, useState } from 'react'
 import type { VirtualizerHandle } from 'virtua'
 import { useSearchParams } from 'wouter'
-import { pagesAround, type UnitPath } from '../../../queries/library/units.ts'
-import { useAfterText } from '../after-text.ts'
+import { pagesAround, type UnitSource } from '../../../queries/library/units.ts'
 import { currentEntryKey, type Position, savePosition, scrollAnchor } from './positions.ts'
-import { useStorePosition } from './stored-position.ts'
 import type { TopIndex } from './top-index.ts'
 
 /** Debounce loading after jumps of more than this many screens, as when dragging the scrollbar. */
@@ -17,9 +15,12 @@ const glanceUnits = 20
 /** Pixel offset used to determine the top unit. */
 const edge = 72
 
+/** Tells the node where the user reads. `index` is null above the first unit. */
+export type StorePlace = (place: { index: number | null; above: number }) => void
+
 /** Tracks scrolling to load pages, update the top unit and save the position. */
 export function useScrollPosition(options: {
-  path: UnitPath
+  path: UnitSource
   total: number | undefined
   virtual: RefObject<VirtualizerHandle | null>
   scroller: RefObject<HTMLElement | null>
@@ -27,8 +28,9 @@ export function useScrollPosition(options: {
   /** The saved position to restore. */
   position: Position | undefined
   start: number
+  store: StorePlace | undefined
 }) {
-  const { path, total, virtual, scroller, top, position, start } = options
+  const { path, total, virtual, scroller, top, position, start, store } = options
   const [pages, setPages] = useState<readonly number[]>(() => pagesAround(position?.index ?? start, position?.index ?? start))
   const timer = useRef<ReturnType<typeof setTimeout>>(undefined)
   const last = useRef(0)
@@ -79,17 +81,11 @@ export function useScrollPosition(options: {
     return () => watch.disconnect()
   }, [ready, scroller, look])
 
-  const { conversation, leaf } = path
   const [search] = useSearchParams()
   const glanceAt = useRef(search.has('starred') ? start : undefined)
-  const store = useStorePosition()
-  const isAfterText = useAfterText()
-  useEffect(() => {
-    if (isAfterText) store({ conversation })
-  }, [isAfterText, store, conversation])
   useLayoutEffect(() => {
     if (!ready) return
-    const entry = currentEntryKey({ conversation, leaf })
+    const entry = currentEntryKey(path)
     const handle = virtual.current
     const box = scroller.current
     let unsent: ReturnType<typeof setTimeout> | undefined
@@ -98,11 +94,11 @@ export function useScrollPosition(options: {
       const place = scrollAnchor(handle, box, marginOf(box), total ?? 0)
       if (glanceAt.current !== undefined && Math.abs(place.index - glanceAt.current) < glanceUnits) return
       glanceAt.current = undefined
-      savePosition({ conversation, leaf }, entry, { ...place, cache: handle.cache, total: total ?? 0 })
+      savePosition(path, entry, { ...place, cache: handle.cache, total: total ?? 0 })
       if (unsent === undefined) return
       clearTimeout(unsent)
       unsent = undefined
-      store({ conversation, leaf, index: place.index < 0 ? null : place.index, above: Math.round(place.above) })
+      store?.({ index: place.index < 0 ? null : place.index, above: Math.round(place.above) })
     }
     const scrolled = () => {
       clearTimeout(unsent)
@@ -122,7 +118,7 @@ export function useScrollPosition(options: {
       document.removeEventListener('visibilitychange', hidden)
       keep()
     }
-  }, [ready, total, conversation, leaf, virtual, scroller, store])
+  }, [ready, total, path, virtual, scroller, store])
 
   return { pages, setPages, onScroll, look }
 }

@@ -1,0 +1,152 @@
+import { type ReactNode, useEffect, useRef, useState } from 'react'
+import { type FeedItem, feed, type Reply } from '../../../node-core/contract/api/social/feed.ts'
+import { useText } from '../../app/language/language.tsx'
+import { Markdown } from '../../components/content/markdown/markdown.tsx'
+import { TimeAgo } from '../../components/format/time-ago.tsx'
+import { ActionButton, Fold } from '../../components/social/controls.tsx'
+import { privateWith } from '../../components/social/delta-chat/notices.tsx'
+import own from '../../components/social/post.module.css'
+import { Entry, LikeButton } from '../../components/social/post-card.tsx'
+import css from '../../components/social/social.module.css'
+import { OwnTrouble } from '../../components/social/why-waiting.tsx'
+import type { Thread } from '../../queries/feed.ts'
+import { Ticks } from '../chats/ticks.tsx'
+import discussion from './discussion.module.css'
+import { Quotation } from './passage-reply.tsx'
+import { ReplyForm } from './reply-form.tsx'
+
+interface Props {
+  thread: Thread
+  /** What takes the focus: a reply's id, or `replies` for the heading. */
+  target?: string | undefined
+  /** The reply that the user has just sent. */
+  sent: string | undefined
+  /** Goes to a quoted unit. */
+  show?: ((unit: number) => void) | undefined
+  /** Ends the heading's line. */
+  children?: ReactNode
+}
+
+/** A post's replies, each followed by its answers. */
+export function Replies({ thread: { post, replies, muted }, target, sent, show, children }: Props) {
+  const text = useText()
+  const heading = useRef<HTMLHeadingElement>(null)
+  useEffect(() => {
+    if (target !== 'replies') return
+    heading.current?.focus({ preventScroll: true })
+    heading.current?.scrollIntoView({ block: 'start' })
+  }, [target])
+  const ids = new Set(replies.map((reply) => reply.id))
+  const byParent = Map.groupBy(replies, ({ parent }) => (parent && ids.has(parent) ? parent : null))
+  const under = (parent: string | null): Reply[] => byParent.get(parent)?.flatMap((reply) => [reply, ...under(reply.id)]) ?? []
+  if (replies.length === 0) return null
+  return (
+    <div>
+      <div className={discussion.head}>
+        <h2 ref={heading} tabIndex={-1} className={discussion.replies}>
+          {text('updates.replies', { count: replies.length })}
+        </h2>
+        <ActionButton
+          kind="quiet"
+          className={css.minor}
+          label={text(muted ? 'social.thread.unmute' : 'social.thread.mute')}
+          action={(call) => call(feed[muted ? 'feed.unmute' : 'feed.mute'], { id: post.id })}
+        />
+        {children}
+      </div>
+      {under(null).map((reply) => (
+        <ReplyCard
+          key={reply.id}
+          reply={reply}
+          friend={privateWith(reply, replies)?.name}
+          post={post}
+          show={show}
+          current={reply.id === target}
+          justSent={reply.id === sent}
+        />
+      ))}
+      {replies.some(({ delivery }) => delivery?.state === 'waiting') && <OwnTrouble />}
+    </div>
+  )
+}
+
+function ReplyCard({
+  reply,
+  friend,
+  post,
+  current,
+  justSent,
+  show,
+}: {
+  reply: Reply
+  friend: string | undefined
+  post: FeedItem
+  current: boolean
+  justSent: boolean
+  show: Props['show']
+}) {
+  const { id, author, parent, published, warning, verified, delivery, approval } = reply
+  const text = useText()
+  const [replying, setReplying] = useState(false)
+  const card = useRef<HTMLElement>(null)
+  useEffect(() => {
+    if (current) card.current?.focus()
+  }, [current])
+  useEffect(() => {
+    if (justSent) card.current?.scrollIntoView({ block: 'nearest' })
+  }, [justSent])
+  const body = (
+    <>
+      <Quotation passage={reply.passage} show={show} />
+      <Markdown text={reply.text} id={id} />
+    </>
+  )
+  const facts = (
+    <>
+      {post.audience === 'public' && !reply.public && <span className={css.badge}>{text('social.audience.direct')}</span>}
+      {friend && <span className={css.badge}>{text('delta.private', { name: friend })}</span>}
+      {!verified && <span className={css.badge}>{text('social.unverified')}</span>}
+      <TimeAgo time={published} />
+      {delivery?.state === 'delivered' && <Ticks delivery={delivery} />}
+    </>
+  )
+  return (
+    <article
+      ref={card}
+      tabIndex={-1}
+      className={own.post}
+      data-nested={parent ? true : undefined}
+      data-current={current || undefined}
+    >
+      <Entry author={author} facts={facts}>
+        {warning ? <Fold title={text('social.warning', { warning })}>{body}</Fold> : body}
+        {delivery && delivery.state !== 'delivered' && (
+          <span className={css.state}>
+            <Ticks delivery={delivery} inWords />
+          </span>
+        )}
+        {approval && approval !== 'approved' && <span className={css.state}>{text(`social.approval.${approval}`)}</span>}
+        <div className={own.actions}>
+          {post.permissions.comment && reply.permissions?.comment !== false && (
+            <button type="button" className={own.action} aria-expanded={replying} onClick={() => setReplying(!replying)}>
+              {text('social.action.comment')}
+            </button>
+          )}
+          {post.permissions.react && reply.permissions?.react !== false && (
+            <LikeButton id={id} likes={reply.likes} liked={reply.liked} />
+          )}
+          {(reply.own || post.own) && (
+            <ActionButton
+              kind="quiet"
+              className={css.minor}
+              label={text('social.delete')}
+              warning={text('social.final')}
+              action={(call) => call(feed['feed.delete-reply'], { id })}
+            />
+          )}
+        </div>
+        {replying && <ReplyForm id={id} focused sent={() => setReplying(false)} />}
+      </Entry>
+    </article>
+  )
+}

@@ -1,0 +1,3 @@
+import { lazyComponent } from '../../app/lazy-component.tsx'
+
+export const lazyThread = lazyComponent(() => import('./thread.tsx'))

@@ -1,0 +1,50 @@
+import { memo, type ReactNode } from 'react'
+import { assistantName } from '../../../../node-core/contract/library/assistant-name.ts'
+import type { PostContent } from '../../../../node-core/contract/social/post.ts'
+import { withChips } from '../../../../node-core/view/hidden-detail.ts'
+import { KitContext } from '../../../../node-core/view/kit.ts'
+import { isLongTitle } from '../../../../node-core/view/long-title.ts'
+import { PostChanges } from '../../../../node-core/view/post.ts'
+import { useText } from '../../../app/language/language.tsx'
+import { appKit } from '../../../components/content/kit.ts'
+import { Markdown } from '../../../components/content/markdown/markdown.tsx'
+import css from '../header/head.module.css'
+import titles from '../header/title.module.css'
+
+interface Props {
+  id: string
+  title: string
+  length: number | undefined
+  content: PostContent
+  /** Says who shared it. */
+  children: ReactNode
+}
+
+/** What precedes shared text: the sender's comment, the title, and the files that a session changed. */
+export const SharedHead = memo(function SharedHead({ id, title, length, content, children }: Props) {
+  const text = useText()
+  const { comment, quote, model, units } = content
+  return (
+    <header className={css.head}>
+      {children}
+      {comment && <Markdown text={comment} id={id} />}
+      {quote && (
+        <blockquote className="v-prompt" dir="auto">
+          {withChips(quote.text)}
+        </blockquote>
+      )}
+      <div className={titles.title}>
+        <h1 dir="auto" data-long={isLongTitle(title) || undefined}>
+          {withChips(title)}
+        </h1>
+        <ul className={css.facts}>
+          {model && <li>{assistantName(model)}</li>}
+          {!!length && <li>{text('library.messages', { count: length })}</li>}
+        </ul>
+      </div>
+      <KitContext value={appKit}>
+        <PostChanges id={id} units={units} />
+      </KitContext>
+    </header>
+  )
+})

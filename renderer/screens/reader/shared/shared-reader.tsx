@@ -1,0 +1,266 @@
+/** The reader, for a conversation that was shared in a post or a chat. */
+import { Highlighter } from 'lucide-react'
+import {
+  type ReactNode,
+  type Ref,
+  startTransition,
+  useCallback,
+  useEffect,
+  useEffectEvent,
+  useImperativeHandle,
+  useMemo,
+  useState,
+} from 'react'
+import { useSearchParams } from 'wouter'
+import { assistantName } from '../../../../node-core/contract/library/assistant-name.ts'
+import { type HighlightRange, type PostContent, textOf } from '../../../../node-core/contract/social/post.ts'
+import { shownTitle } from '../../../../node-core/text/shown-title.ts'
+import { withChips } from '../../../../node-core/view/hidden-detail.ts'
+import { useCommands } from '../../../app/commands/command-registry.ts'
+import { useText } from '../../../app/language/language.tsx'
+import { IconButton } from '../../../components/button.tsx'
+import { Back, useGoBack } from '../../../components/social/social-page.tsx'
+import type { Unit } from '../../../queries/library/units.ts'
+import { foundIn } from '../../search/social-address.ts'
+import { AfterText } from '../after-text.ts'
+import { Feed } from '../feed.tsx'
+import { searchedPattern } from '../find/find.ts'
+import { FindBar } from '../find/find-bar.tsx'
+import { useSearchedWords } from '../find/searched-words.tsx'
+import { ReadingButtons } from '../header/reading-buttons.tsx'
+import tools from '../header/toolbar.module.css'
+import { Outline } from '../outline.tsx'
+import { Panel, usePanel } from '../panel.tsx'
+import reader from '../reader.module.css'
+import { FoldLine } from '../transcript/fold-line.tsx'
+import { currentEntryKey, type Position, positionOfEntry } from '../transcript/positions.ts'
+import { movingKeys } from '../transcript/transcript-keys.ts'
+import { useReading } from '../transcript/use-reading.ts'
+import type { StorePlace } from '../transcript/use-scroll-position.ts'
+import { useReaderKeys } from '../use-keys.ts'
+import css from './shared.module.css'
+import { SharedHead } from './shared-head.tsx'
+import { SharedRow } from './shared-row.tsx'
+import { outlineOf, readerUnits, unitAtOffset } from './units.ts'
+import { useAllRows } from './use-all-rows.ts'
+
+const marginRem = 17
+/** A jump leaves this many pixels of what leads up to its target in view. */
+const leadIn = 120
+/** A highlight after no more text than this is on the first screen. */
+const firstScreen = { units: 3, characters: 500 }
+const noAsides: ReadonlyMap<number, ReactNode> = new Map()
+
+export interface SharedReaderProps {
+  /** The post or the chat message. */
+  id: string
+  content: PostContent
+  /** In messages. */
+  length: number | undefined
+  /** The name of the person who asked the questions. */
+  asker: string
+  highlight: HighlightRange | undefined
+  /** Where Back leads if the page was opened directly. */
+  parent: string
+  /** The unit that a link or news leads to. */
+  goal?: number | undefined
+  kept: Position | undefined
+  store?: StorePlace | undefined
+  file(index: number): ReactNode
+  /** Stands above the title. */
+  byline: ReactNode
+  /** What stands beside a unit, by its index. */
+  asides?: ReadonlyMap<number, ReactNode>
+  /** A line before one unit. */
+  marker?: { unit: number; text: string } | undefined
+  reply?: ((unit: number) => void) | undefined
+  below?: ReactNode
+  /** Takes the outline's place. In a narrow window it covers the text. */
+  pane?: ReactNode
+  closePane?(): void
+  footer?: ReactNode
+  ref?: Ref<(unit: number) => void>
+}
+
+/** It opens where Back left it, or else at the search hit, `goal`, the kept position or the highlight. */
+export function SharedReader(props: SharedReaderProps) {
+  const { id, content, asker, highlight, asides = noAsides, marker, reply, pane, file } = props
+  const text = useText()
+  const summary = text('content.summary')
+  const path = useMemo(() => ({ shared: id, units: readerUnits(id, content, summary) }), [id, content, summary])
+  const { units } = path
+  const [search] = useSearchParams()
+  const found = useMemo(() => {
+    const ranges = foundIn(search)
+    if (!ranges[0]) return undefined
+    const whole = textOf(content)
+    return {
+      unit: unitAtOffset(content, ranges[0][0]),
+      pattern: searchedPattern(
+        '',
+        ranges.map((range) => whole.slice(...range)),
+      ),
+    }
+  }, [search, content])
+  const [opening] = useState(() => {
+    const left = positionOfEntry(currentEntryKey(path))
+    const goal = found?.unit ?? props.goal
+    const position = left ?? (goal === undefined ? props.kept : undefined)
+    if (position) return { position }
+    const before = units.slice(0, highlight?.unit ?? 0)
+    const isNear = before.length <= firstScreen.units && textOf({ ...content, units: before }).length <= firstScreen.characters
+    return { unit: goal ?? (isNear ? undefined : highlight?.unit) }
+  })
+  const [isAfterText, setAfterText] = useState(false)
+  const noted = useMemo(() => new Set([...asides.keys()].flatMap((index) => units[index] ?? [])), [asides, units])
+  const reading = useReading({
+    path,
+    position: opening.position,
+    start: opening.unit,
+    showHidden: false,
+    isAnnotated: useCallback((unit: Unit) => noted.has(unit), [noted]),
+    store: props.store,
+    shown: useCallback(() => startTransition(() => setAfterText(true)), []),
+  })
+  const { frame, scroller, rows, total, jump, finding, reveal } = reading
+  const panel = usePanel(frame, asides.size > 0 ? marginRem : 0)
+  const isCovered = Boolean(pane) && !panel.beside
+
+  function show(index: number, focus = true, margin = leadIn): void {
+    const unit = units[index]
+    if (!unit) return
+    if (rows.at(index).kind !== 'unit') reveal(unit.message)
+    if (focus && isCovered) props.closePane?.()
+    void jump.go(index, { focus, mark: true, margin })
+  }
+  useImperativeHandle(props.ref, () => show)
+  const arrive = useEffectEvent((index: number | undefined) => index !== undefined && show(index, false))
+  // A later search can lead to another place in the open post.
+  const [firstHit] = useState(found?.unit)
+  const target = found?.unit === firstHit ? opening.unit : found?.unit
+  useEffect(() => void arrive(target), [target])
+  const unfold = useEffectEvent((index: number) => rows.at(index).kind !== 'unit' && units[index] && reveal(units[index].message))
+  useEffect(() => {
+    for (const index of asides.keys()) unfold(index)
+  }, [asides])
+  useSearchedWords(scroller, finding.open ? undefined : found?.pattern)
+
+  const [hasAllRows, renderAllRows] = useAllRows()
+  function find(): boolean {
+    if (isCovered) props.closePane?.()
+    return finding.show()
+  }
+  function selectAll(): void {
+    renderAllRows()
+    const all = scroller.current?.querySelector('[role="feed"]')
+    if (all) getSelection()?.selectAllChildren(all)
+  }
+  useReaderKeys({ find, print: () => window.print(), selectAll })
+  useCommands({ find })
+  const keys = { ...movingKeys(reading, useGoBack(props.parent)), note: () => reply?.(jump.current ?? 0) }
+  const outline = useMemo(() => outlineOf(units), [units])
+  const hasOutline = panel.open && !pane
+  function togglePanel(): void {
+    props.closePane?.()
+    if (!pane || !panel.open) panel.toggle()
+  }
+  function speakerOf({ role, author, model }: Unit): string {
+    if (role === 'user') return asker
+    return author ?? (model ? assistantName(model) : text(role === 'system' ? 'reader.system' : 'library.role.assistant'))
+  }
+  const title = shownTitle(content.title ?? '') || text('content.page.shared')
+  const loose = [...content.attachments.keys()].filter((index) => !content.units.some(({ attachment }) => attachment === index))
+
+  return (
+    <AfterText value={isAfterText}>
+      <section
+        ref={frame}
+        className={`${reader.reader} ${css.reader}`}
+        aria-label={text('reader')}
+        data-full-height
+        data-panel={hasOutline && panel.beside}
+        data-finding={finding.open}
+        data-margin={asides.size > 0 || undefined}
+        data-covered={isCovered || undefined}
+      >
+        <div className={tools.toolbar} role="toolbar" aria-label={text('reader.toolbar')}>
+          <div className={css.back}>
+            <Back to={props.parent} />
+          </div>
+          <span className={tools.title} dir="auto" aria-hidden data-shown={reading.titled || isCovered}>
+            <b>{asker}</b> {withChips(title)}
+          </span>
+          {highlight && (
+            <IconButton label={text('reader.post.highlight')} onClick={() => show(highlight.unit)}>
+              <Highlighter size={20} aria-hidden />
+            </IconButton>
+          )}
+          <ReadingButtons find={find} panelLabel={text('reader.outline')} panel={hasOutline} togglePanel={togglePanel} />
+        </div>
+        {finding.open && <FindBar finding={finding.find} close={finding.close} />}
+        <Feed
+          reading={reading}
+          keys={keys}
+          keep={hasAllRows ? [...units.keys()] : []}
+          head={
+            <SharedHead id={id} title={title} length={props.length} content={content}>
+              {props.byline}
+            </SharedHead>
+          }
+          below={
+            <div className={css.below}>
+              {!!content.stepsNotShared && (
+                <p className="v-not-shared">{text('content.not-shared', { count: content.stepsNotShared })}</p>
+              )}
+              {loose.map(file)}
+              {props.below}
+            </div>
+          }
+        >
+          {(index) => {
+            const row = rows.at(index)
+            return (
+              <>
+                {marker?.unit === index && <article className={css.marker}>{marker.text}</article>}
+                {'fold' in row && row.fold && (
+                  <FoldLine fold={row.fold} index={index} total={total} toggleFold={reading.toggleFold} focused={jump.focused} />
+                )}
+                {row.kind === 'unit' && (
+                  <SharedRow
+                    row={row}
+                    index={index}
+                    total={total}
+                    name={speakerOf(row.head)}
+                    current={jump.current === index}
+                    marked={jump.marked === index}
+                    isHighlight={highlight !== undefined && index >= highlight.unit && index <= highlight.lastUnit}
+                    isStep={content.units[index]?.step === true}
+                    file={file(content.units[index]?.attachment ?? -1)}
+                    aside={asides.get(index)}
+                    focused={jump.focused}
+                    reply={reply}
+                  />
+                )}
+              </>
+            )
+          }}
+        </Feed>
+        {props.footer && <div className={css.footer}>{props.footer}</div>}
+        {pane && <div className={css.pane}>{pane}</div>}
+        {hasOutline && (
+          <Panel
+            panel={panel}
+            label={text('reader.outline')}
+            tabs={(away) => [
+              {
+                id: 'outline',
+                name: text('reader.outline'),
+                content: <Outline entries={outline} top={reading.top} go={away((index) => show(index, true, 0))} />,
+              },
+            ]}
+          />
+        )}
+      </section>
+    </AfterText>
+  )
+}

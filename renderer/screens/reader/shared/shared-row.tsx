@@ -1,0 +1,68 @@
+import { MessageCirclePlus } from 'lucide-react'
+import { memo, type ReactNode } from 'react'
+import { type Kit, KitContext } from '../../../../node-core/view/kit.ts'
+import { UnitContent } from '../../../../node-core/view/unit-content.ts'
+import { useText } from '../../../app/language/language.tsx'
+import { IconButton } from '../../../components/button.tsx'
+import { parseOnce } from '../../../components/content/markdown/parsed.ts'
+import { sessionKit } from '../../../components/content/unit-content.tsx'
+import heads from '../transcript/message-head.module.css'
+import rows from '../transcript/unit-row.module.css'
+import { RowFrame, type UnitRowProps } from '../transcript/unit-row.tsx'
+import css from './shared.module.css'
+
+const kit: Kit = { ...sessionKit, parse: parseOnce }
+const Content = memo(UnitContent)
+
+interface Props extends Pick<UnitRowProps, 'row' | 'index' | 'total' | 'name' | 'current' | 'marked'> {
+  isHighlight: boolean
+  /** Whether a sub-agent took this step. */
+  isStep: boolean
+  /** Shown for an attachment. */
+  file: ReactNode
+  aside: ReactNode
+  focused(index: number): void
+  reply: ((index: number) => void) | undefined
+}
+
+/** A unit of shared content, with the replies to it. */
+export function SharedRow({ isHighlight, isStep, file, aside, reply, ...frame }: Props) {
+  const text = useText()
+  const { row, index, name, current } = frame
+  const { unit, named, around, under, result } = row
+  return (
+    <RowFrame {...frame}>
+      <div className={`${rows.content} ${css.content}`} data-highlight={isHighlight || undefined} data-step={isStep || undefined}>
+        {named && (
+          <div className={heads.head}>
+            <h2 className={heads.name}>
+              <bdi>{name}</bdi>
+            </h2>
+          </div>
+        )}
+        <div className={rows.text} data-unit={index}>
+          <KitContext value={kit}>
+            {unit.kind === 'attachment' ? file : <Content unit={unit} around={around} under={under} result={result} />}
+          </KitContext>
+        </div>
+      </div>
+      {reply && unit.kind !== 'attachment' && (
+        <span className={css.reply}>
+          <IconButton
+            label={text('reader.post.reply')}
+            tabIndex={current ? 0 : -1}
+            aria-keyshortcuts="N"
+            onClick={() => reply(index)}
+          >
+            <MessageCirclePlus size={16} aria-hidden />
+          </IconButton>
+        </span>
+      )}
+      {aside && (
+        <div className={css.aside} data-noted>
+          {aside}
+        </div>
+      )}
+    </RowFrame>
+  )
+}

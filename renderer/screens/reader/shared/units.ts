@@ -1,0 +1,56 @@
+/** Shared content in the form that the reader shows. A unit keeps its index, by which replies and the highlight name it. */
+import type { MessageId, UnitId } from '../../../../node-core/contract/ids.ts'
+import type { PostContent, PostUnit } from '../../../../node-core/contract/social/post.ts'
+import { headingOf, oneLine } from '../../../../node-core/text/outline-text.ts'
+import { isSummaryUnit } from '../../../../node-core/text/tools/shared-summary.ts'
+import { isTool } from '../../../../node-core/text/tools/steps.ts'
+import type { Unit } from '../../../queries/library/units.ts'
+import type { Heading } from '../outline.tsx'
+
+/** Tools work within the assistant's answer. */
+const roleOf = (unit: PostUnit): Unit['role'] => (unit.role === 'tool' || isTool(unit) ? 'assistant' : unit.role)
+
+/** `summary` is the speaker's name for a session's summary. */
+export function readerUnits(id: string, { units, model }: PostContent, summary: string): Unit[] {
+  let start = 0
+  let writer = model
+  return units.map((unit, index) => {
+    const before = units[index - 1]
+    const role = roleOf(unit)
+    const first = !before || unit.first === true || role !== roleOf(before) || unit.step !== before.step
+    if (first) start = index
+    if (!unit.step) writer = unit.model ?? writer
+    return {
+      ...unit,
+      id: `${id}-${start}-${index - start}` as UnitId,
+      message: `${id}-${start}` as MessageId,
+      part: 0,
+      role,
+      first,
+      model: role === 'assistant' ? writer : undefined,
+      author: isSummaryUnit(unit) ? summary : undefined,
+      folded: unit.step || role === 'system',
+    }
+  })
+}
+
+/** The questions, and the headings of the answers. */
+export function outlineOf(units: readonly Unit[]): Heading[] {
+  let asked: MessageId | undefined
+  return units.flatMap(({ role, kind, text, folded, message }, index): Heading | [] => {
+    if (folded || message === asked || !text.trim()) return []
+    if (role !== 'user') return kind === 'heading' ? { index, kind, ...headingOf(text) } : []
+    asked = message
+    return { index, kind: 'question', level: 0, text: oneLine(kind === 'heading' ? headingOf(text).text : text) }
+  })
+}
+
+/** The unit that holds this offset of `textOf(content)`. The title and the comment have none. */
+export function unitAtOffset({ title, comment, units }: PostContent, offset: number): number | undefined {
+  let end = 0
+  const part = [title, comment, ...units.map(({ text }) => text.trim())].findIndex((text) => {
+    if (text) end += text.length + 2
+    return offset < end
+  })
+  return part < 2 ? undefined : part - 2
+}
