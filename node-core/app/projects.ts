@@ -8,12 +8,15 @@ import type { Library } from '../library/conversations/index.ts'
 import { createRepositoryFinder, diskFiles } from '../library/projects/git-files.ts'
 import { privateImports } from '../library/projects/private-imports.ts'
 import { createProjectIndex } from '../library/projects/project-index.ts'
+import { problemsOf, shownQuestions } from '../library/projects/views.ts'
 import type { StoreWith } from './storage/store.ts'
 
 /** An import commits many times a second, and its folders are looked up together. */
 const BATCH_MS = 1000
 
-export type ProjectsContext = ContextWith<'after' | 'config' | 'keysOf' | 'onCommit' | 'reader' | 'records' | 'scheduler'>
+export type ProjectsContext = ContextWith<
+  'accountOf' | 'after' | 'config' | 'keysOf' | 'onCommit' | 'problems' | 'reader' | 'records' | 'scheduler'
+>
 
 export function createProjectGrouping(context: ProjectsContext, store: StoreWith<'accountAt' | 'first'>, library: () => Library) {
   const { home } = context.config.agentFolders
@@ -21,7 +24,18 @@ export function createProjectGrouping(context: ProjectsContext, store: StoreWith
   const findRepository = createRepositoryFinder({ files: diskFiles, home, after: context.after })
   // The disk belongs to the node's operator. In a cluster it belongs to no account.
   const finderFor = (account: Did) => (account === store.first.did && !context.config.databaseUrl ? findRepository : undefined)
-  const index = createProjectIndex(context, { library, accountAt: store.accountAt, finderFor, onFound: saveSoon })
+  const index = createProjectIndex(context, {
+    library,
+    accountAt: store.accountAt,
+    home,
+    finderFor,
+    onFound: saveSoon,
+    onQuestionsChanged: context.problems.changed,
+  })
+  context.problems.derive(async (did) => {
+    const { id } = context.accountOf(did)
+    return problemsOf(await shownQuestions(context.reader, id, await index.groups(id)))
+  })
   const waiting = new Set<number>()
 
   async function save(account: number): Promise<void> {

@@ -41,6 +41,16 @@ const kinds = {
     action: 'Confirm or change that with “vivim tunnel level LEVEL”: devices, links or profile.',
     screen: '/settings/network',
   },
+  'sessions-closed': {
+    text: 'Some sessions may belong to a private project, so assistants cannot read them.',
+    action: 'Run “vivim project questions”.',
+    screen: '/import',
+  },
+  'download-closed': {
+    text: '{subject} was imported from your downloads folder. Assistants cannot read it until you decide.',
+    action: 'Run “vivim project questions”.',
+    screen: '/import',
+  },
 } as const satisfies Record<string, ProblemKind>
 
 export type ProblemKindName = keyof typeof kinds

@@ -112,7 +112,11 @@ function byRelevance(all: readonly Listed[], branch: string | undefined): Listed
 }
 const isOnlyOf = (all: readonly Listed[]) => (one: Listed) => all.find(({ source }) => source === one.source) === one
 
-async function writeBrief({ apiOf, run, catchUp }: Assistant, account: Did, request: BriefRequest): Promise<string> {
+async function writeBrief(
+  { apiOf, run, unansweredNote, catchUp }: Assistant,
+  account: Did,
+  request: BriefRequest,
+): Promise<string> {
   const { reads, tags, projects } = request
   const call = apiOf(account, request)
   const listTool: ListTool = (input) =>
@@ -136,6 +140,7 @@ async function writeBrief({ apiOf, run, catchUp }: Assistant, account: Did, requ
   const posts = await newPosts(call, project, request)
   if (lines.length === 0 && !isNamed && posts === 0) return empty
 
+  const unanswered = await unansweredNote(account, request)
   const compose = (): string =>
     [
       briefMarks.start,
@@ -147,6 +152,7 @@ async function writeBrief({ apiOf, run, catchUp }: Assistant, account: Did, requ
       ...lines.map(({ text }) => text),
       ...(posts > 0 ? [`New posts from the team about this project: ${posts}. search_shared finds what they shared.`] : []),
       ...(isCurrent ? [] : [NOT_CURRENT]),
+      ...(unanswered ? [unanswered] : []),
       tools,
       briefMarks.end,
     ].join('\n')

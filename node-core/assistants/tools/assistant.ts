@@ -11,12 +11,13 @@ import { isVivimError, toProblem, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import { decoded, type Handler } from '../../contract/method.ts'
 import { type Limits, readWithin, type ScopeOf } from '../../contract/scope.ts'
-import { type Groups, isSession } from '../../library/projects/index.ts'
+import { type Groups, isSession, shownQuestions } from '../../library/projects/index.ts'
+import type { AssistantText } from '../../library/redaction/index.ts'
 import { entryLimit } from '../../util/lru-limit.ts'
 import { type Connectors, MCP_PATH } from '../connectors/index.ts'
 import type { ApiCall, CatchUp } from '../host.ts'
 import { withSwitchedCircles } from './circles.ts'
-import { NOT_CURRENT, type ToolResult } from './results.ts'
+import { DOWNLOAD_CLOSED, NOT_CURRENT, SESSIONS_CLOSED, type ToolResult } from './results.ts'
 import type { SessionReads } from './session-tools.ts'
 import { isSharedTool, refusalOf, type ToolName, toolDefinitions } from './tool-definitions.ts'
 import { createTools, type ToolDeps } from './tools.ts'
@@ -39,6 +40,8 @@ type Detail = Pick<typeof conversations, 'conversations.get'>
 export interface Assistant extends Feature<typeof assistant & Detail> {
   readonly apiOf: AssistantDeps['apiOf']
   readonly catchUp: CatchUp
+  /** Says that something waits for the user's answer. It depends on no query, so it tells nothing of what is closed. */
+  unansweredNote(account: Did, limits: Limits): Promise<AssistantText | undefined>
   /** Runs a tool, and adds that to the user's activity log. */
   run(account: Did, access: Access, tool: ToolName, input: Record<string, unknown>): Promise<ToolResult>
 }
@@ -82,8 +85,16 @@ export function createAssistant(
     caller: { account, scope: scopeOf(account, limits) },
     transcripts,
     briefItems,
+    unansweredNote: () => unansweredNote(account, limits),
     now: () => context.clock.now(),
   })
+
+  const unansweredNote: Assistant['unansweredNote'] = async (account, { reads }) => {
+    const { id } = context.accountOf(account)
+    const questions = await shownQuestions(context.reader, id, await groupsOf(id))
+    if (questions.some(({ reason }) => reason !== 'download')) return SESSIONS_CLOSED
+    return questions.length > 0 && reads !== 'sessions' ? DOWNLOAD_CLOSED : undefined
+  }
 
   async function run(
     account: Did,
@@ -137,6 +148,7 @@ export function createAssistant(
 
   return {
     run,
+    unansweredNote,
     apiOf,
     catchUp,
     closeAccount: release,
@@ -152,7 +164,8 @@ export function createAssistant(
         if ((await call.scope()).open) return detail
         const groups = await groupsOf(context.accountOf(call.account).id)
         const [last] = (await activity.list(call.account, { group: detail.id, limit: 1 })).items
-        const reads = detail.private ? 'none' : isSession(groups, detail.id, detail.source, detail.projectId) ? 'sessions' : 'all'
+        const isClosed = detail.private || detail.awaitsAnswer
+        const reads = isClosed ? 'none' : isSession(groups, detail.id, detail.source, detail.projectId) ? 'sessions' : 'all'
         return { ...detail, assistants: { reads, lastRead: last ? { time: last.time, client: last.client } : null } }
       },
     },

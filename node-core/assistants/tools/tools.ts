@@ -6,7 +6,7 @@ import type { ConversationId, MessageId, UnitId } from '../../contract/ids.ts'
 import { lastMessageOf } from '../../contract/library/last-message.ts'
 import { type ScopedCall, summaryOf } from '../../library/conversations/index.ts'
 import type { Groups } from '../../library/projects/index.ts'
-import { assistantFilter, ownText } from '../../library/redaction/index.ts'
+import { type AssistantText, assistantFilter, ownText } from '../../library/redaction/index.ts'
 import type { OpenSession } from '../../library/sessions/index.ts'
 import { projectsMark, withoutRecalled } from '../../text/recalled.ts'
 import type { ApiCall } from '../host.ts'
@@ -31,6 +31,7 @@ export interface ToolDeps {
   briefItems: LRUCache<string, ToolResult>
   /** Only for an app that signed in by OAuth. */
   connectorSaves: ConnectorSaves | undefined
+  unansweredNote(): Promise<AssistantText | undefined>
   now(): number
 }
 
@@ -63,7 +64,12 @@ export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: st
   const { call, groupsOf, transcripts, now } = deps
   const filter = assistantFilter(access)
   const sessions = createSessionTools(deps, filter)
-  const closed = access.reads === 'sessions' ? WEB_CHATS_CLOSED : undefined
+
+  async function closedNote(): Promise<AssistantText | undefined> {
+    const unanswered = await deps.unansweredNote()
+    if (access.reads !== 'sessions') return unanswered
+    return unanswered ? ownText`${WEB_CHATS_CLOSED} ${unanswered}` : WEB_CHATS_CLOSED
+  }
 
   const open = (conversation: ConversationId): Promise<OpenSession> => deps.sessions.open(deps.caller, conversation)
 
@@ -194,7 +200,7 @@ export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: st
       }
       const lacking = ownText`${within ? 'No single message' : 'Nothing'} has all the words. These are the nearest matches.`
       const note = page.nearest && items.length > 0 && { note: lacking }
-      const result = { ...note, ...meaningNoteOf(page), closed, items, next: page.next }
+      const result = { ...note, ...meaningNoteOf(page), closed: await closedNote(), items, next: page.next }
       return limit ? result : fitted(result)
     },
 
@@ -208,7 +214,7 @@ export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: st
         const item = await read?.catch(ignoreErrors('not-found'))
         if (item) items.push(item)
       }
-      const result = { today: dayOf(now()), closed, items, next: page.next }
+      const result = { today: dayOf(now()), closed: await closedNote(), items, next: page.next }
       return limit ? result : fitted(result)
     },
 
@@ -246,7 +252,7 @@ export function createTools(deps: ToolDeps, access: CircleAccess & { folder?: st
 
     async blame({ project, ...request }) {
       if (project) await checkProject(project)
-      return await sessions.blame(project, request, describe)
+      return { ...(await sessions.blame(project, request, describe)), closed: await deps.unansweredNote() }
     },
   }
 }

@@ -16,7 +16,7 @@ export {
   type PrepareResult,
   prepareConversation,
 } from './ingest/prepare.ts'
-export type { PreparedImport } from './ingest/prepared.ts'
+export { outcomes, type PreparedImport } from './ingest/prepared.ts'
 export { READERS_REVISION } from './projection/outdated.ts'
 export { matchingIdsQuery } from './reading/list.ts'
 export { type OpenPath, type PathMessage, pathIn } from './reading/open-path.ts'

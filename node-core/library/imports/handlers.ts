@@ -152,6 +152,7 @@ const runView = (record: ImportRecord) => ({
   messages: record.messages,
   ...(record.report?.conversations.unreadableTotal ? { unreadable: record.report.conversations.unreadableTotal } : {}),
   ...(record.watched ? { watched: record.watched } : {}),
+  ...(record.download && { download: record.download }),
   ...(record.private ? { private: true as const } : {}),
   ...(record.error ? { error: record.error } : {}),
 })

@@ -91,6 +91,7 @@ export function createJobRun(parts: ImportJobsDeps, isClosing: (job: Job) => boo
     await saveJob(parts, job)
     const { id, name, format, answer } = job.record
     if (job.record.private) await parts.privateImports.begin(account, id)
+    if (job.record.download) await parts.privateImports.beginDownload(account, id, name)
     await append(account.id, [{ type: 'imports.started', parts: [{ import: id, name, format }] }])
     job.running = parts.start({
       account,

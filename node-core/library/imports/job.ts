@@ -44,8 +44,10 @@ export interface ImportJobsDeps {
   counts(account: number, importId: Uint8Array): Promise<IntakeCounts>
   /** Whether the import was undone, which hides its content. */
   isUndone(account: number, importId: Uint8Array): Promise<boolean>
-  /** Called before and after each run of a private import. */
-  privateImports: Record<'begin' | 'end', (account: ImportOwner, importId: Uint8Array) => Promise<void>>
+  /** Called before and after each run of a private import, and before each of a download. */
+  privateImports: Record<'begin' | 'end', (account: ImportOwner, importId: Uint8Array) => Promise<void>> & {
+    beginDownload(account: ImportOwner, importId: Uint8Array, name: string): Promise<void>
+  }
   /** Called after a job ends, to schedule maintenance. */
   onEnd(account: number): void
   /** Reports errors not caused by the export. */

@@ -23,6 +23,8 @@ export interface ImportRecord {
   within?: string
   /** Set for auto-imports from a watched folder, and for the extension's automatic saves. */
   watched?: true
+  /** Set for an export from a downloads folder, which is closed to assistants until the user opens it. */
+  download?: true | undefined
   /** Set if unchanged files are read again after an upgrade. */
   repair?: true
   /** Names what is read repeatedly: a shared agent session, or a site's open chats. Only its latest such record is kept. */
@@ -72,6 +74,7 @@ export function putQuery(account: number, keys: AccountKeys, record: ImportRecor
         session,
         answer,
         private: record.private,
+        download: record.download,
         format,
         report,
         error,
@@ -104,7 +107,7 @@ function open(account: number, keys: AccountKeys, row: Row): ImportRecord {
   // Authenticated data that this node wrote, so it needs no validation.
   const inside: Pick<
     ImportRecord,
-    'name' | 'paths' | 'within' | 'watched' | 'repair' | 'session' | 'answer' | 'private' | 'format' | 'error'
+    'name' | 'paths' | 'within' | 'watched' | 'repair' | 'session' | 'answer' | 'private' | 'download' | 'format' | 'error'
   > & {
     id: string
     report: StoredImportReport | null

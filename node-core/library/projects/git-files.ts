@@ -32,20 +32,25 @@ export interface GitFiles extends ConfigFiles {
   real(path: string): Promise<string | undefined>
 }
 
+/** Any other failure, such as macOS refusing Documents, says nothing about what is there. */
+function ifAbsent(error: NodeJS.ErrnoException): undefined {
+  if (!['ENOENT', 'ENOTDIR', 'EISDIR', 'ELOOP', 'ENAMETOOLONG', 'EINVAL'].includes(error.code ?? '')) throw error
+  return undefined
+}
+
+async function readStart(path: string): Promise<string | undefined> {
+  // Without O_NONBLOCK, opening a pipe waits for a writer.
+  await using file = await open(path, constants.O_RDONLY | (constants.O_NONBLOCK ?? 0))
+  const stats = await file.stat()
+  if (!stats.isFile()) return undefined
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(Math.min(stats.size, MAX_FILE_BYTES)))
+  return buffer.toString('utf8', 0, stats.size > bytesRead ? buffer.lastIndexOf('\n') + 1 : bytesRead)
+}
+
+/** `read` and `real` fail if the system refuses them. */
 export const diskFiles: GitFiles = {
-  async read(path) {
-    try {
-      // Without O_NONBLOCK, opening a pipe waits for a writer.
-      await using file = await open(path, constants.O_RDONLY | (constants.O_NONBLOCK ?? 0))
-      const stats = await file.stat()
-      if (!stats.isFile()) return undefined
-      const { buffer, bytesRead } = await file.read(Buffer.alloc(Math.min(stats.size, MAX_FILE_BYTES)))
-      return buffer.toString('utf8', 0, stats.size > bytesRead ? buffer.lastIndexOf('\n') + 1 : bytesRead)
-    } catch {
-      return undefined
-    }
-  },
-  real: (path) => realpath(path).then(normalFolder, () => undefined),
+  read: (path) => readStart(path).catch(ifAbsent),
+  real: (path) => realpath(path).then(normalFolder, ifAbsent),
   async list(folder) {
     const names: string[] = []
     try {
@@ -101,6 +106,15 @@ export function createRepositoryFinder({ files, home, after }: FinderDeps): Find
     return git ? { git, main: /^(.+)\/\.git$/.exec(git)?.[1] ?? posix.dirname(posix.dirname(repo)) } : undefined
   }
 
+  /** A refused settings file, such as `~/.ssh/config`, fails the lookup only if no remote is found without it. */
+  async function remotesAt(git: string): Promise<Repository> {
+    const refusals: unknown[] = []
+    const read: GitFiles['read'] = (path) => files.read(path).catch((error: unknown) => void refusals.push(error))
+    const found = await remotesOf({ ...files, read }, git, homeFolder)
+    if (refusals.length > 0 && !found.remote) throw refusals[0]
+    return found
+  }
+
   async function repositoryAt(folder: string): Promise<Found | undefined> {
     const byGit = await gitAt(folder)
     const { git, main } = byGit ?? (await jjAt(folder)) ?? {}
@@ -111,7 +125,7 @@ export function createRepositoryFinder({ files, home, after }: FinderDeps): Find
       if (link && !homeAndAbove.has(posix.dirname(link))) worktrees.push(posix.dirname(link))
     }
     const real = (await files.real(main)) ?? main
-    const repository = { folder: main, real, ...(await remotesOf(files, git, homeFolder)) }
+    const repository = { folder: main, real, ...(await remotesAt(git)) }
     const outer = byGit ? undefined : (await nearest(posix.dirname(folder))).repository
     const own = outer ? (outer.direct ?? outer) : { folder: main, remote: await writtenRemoteOf(files, git) }
     if (byGit && own.remote === repository.remote && !repository.alias) return { repository, worktrees }
@@ -132,7 +146,7 @@ export function createRepositoryFinder({ files, home, after }: FinderDeps): Find
   return async (folder) => {
     if (isNetworkPath(folder) || hanging.size >= MAX_HANGING || hanging.has(mountOf(folder))) return undefined
     const late = Promise.withResolvers<undefined>()
-    const lookup = nearest(folder)
+    const lookup = nearest(folder).catch(() => undefined)
     const cancel = after(LOOKUP_MS, () => {
       hanging.add(mountOf(folder))
       void lookup.then(() => hanging.delete(mountOf(folder)))

@@ -3,7 +3,7 @@ import type { Project } from '../../contract/api/library/projects.ts'
 import type { Source } from '../../contract/content.ts'
 import type { ConversationId, Did } from '../../contract/ids.ts'
 import type { Links } from './links.ts'
-import type { Choice, Repository, Settings } from './records.ts'
+import type { Choice, FolderFacts, Repository, Settings } from './records.ts'
 
 /** The project that a conversation was imported with. */
 export interface Origin {
@@ -14,11 +14,23 @@ export interface Origin {
   /** Set if `id` is a path. */
   folder: string | undefined
 }
+/** An export from a downloads folder that the user has not opened to assistants. */
+export interface Download {
+  /** The import's id. */
+  id: string
+  name: string
+  /** The conversations that no other kind of import brought. */
+  members: number[]
+}
 /** Conversations are keyed by their local ids. */
 export interface GroupInput {
   account: Did
   origins: ReadonlyMap<number, Origin>
   repositories: ReadonlyMap<string, Repository>
+  folders: ReadonlyMap<string, FolderFacts>
+  /** The conversations of coding agents. */
+  sessions: ReadonlyMap<number, Source>
+  downloads: readonly Download[]
   settings: ReadonlyMap<string, Settings>
   choices: ReadonlyMap<number, Choice>
   links: ReadonlyMap<number, Links>

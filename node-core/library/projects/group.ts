@@ -12,6 +12,8 @@ import {
   withParents,
 } from './folders.ts'
 import type { Group, GroupInput, Origin } from './group-types.ts'
+import { homesOf } from './homes.ts'
+import { withPlacedSessions } from './placing.ts'
 import { followWork, type OpenQuestion } from './private-work.ts'
 import type { Repository } from './records.ts'
 
@@ -19,6 +21,9 @@ export interface Groups extends Grouping {
   readonly input: GroupInput
   readonly projects: ReadonlyMap<string, Group>
   readonly questions: readonly OpenQuestion[]
+  readonly privateIds: readonly string[]
+  /** What assistants and tokens cannot read: all that is private, and downloads that wait for an answer. */
+  readonly closed: ReadonlySet<number>
   /** Follows merges. */
   find(id: string): Group | undefined
   /**
@@ -91,7 +96,9 @@ interface Home {
 }
 
 export function group(input: GroupInput): Groups {
-  const { account, origins, repositories, settings, choices } = input
+  const homeFolders = homesOf(input)
+  const placed = withPlacedSessions(input, homeFolders)
+  const { account, origins, repositories, settings, choices } = placed
   const ids = new Map<string, string>()
   function idOf(...key: string[]): string {
     const seed = JSON.stringify(['vivim project', account, ...key])
@@ -138,7 +145,7 @@ export function group(input: GroupInput): Groups {
    * A folder is known by its remote, or else its main folder, or else itself. A project that the user has changed keeps its
    * folders when they become a repository or gain a remote, so that its rule cannot get lost.
    */
-  function identify(folder: string, { folder: main, remote, alias }: Repository = {}) {
+  function identifyAt(folder: string, { folder: main, remote, alias }: Repository = {}) {
     const seen = repositories.get(folder)
     const isPlain = !(main || remote) || seen?.wasPlain || (seen && !isRepository(seen))
     const parent = isPlain ? privateParent(folder) : undefined
@@ -155,7 +162,24 @@ export function group(input: GroupInput): Groups {
     return { id: ids[at] ?? '', name: folderName(keys[at]?.[1] ?? ''), earlier: ids.slice(0, at) }
   }
 
-  const spellings = Map.groupBy(new Set([...origins.values()].flatMap(({ folder }) => folder ?? [])), spellingKey)
+  const sessionFolders = new Set([...origins.values()].flatMap(({ folder }) => folder ?? []))
+
+  /** A folder in the user's home stays in the project that it had under an earlier home, unless the user has changed its own. */
+  function identify(folder: string, repository: Repository = {}): ReturnType<typeof identifyAt> {
+    const own = identifyAt(folder, repository)
+    const root = repository.folder ?? folder
+    if (settings.has(own.id) || !homeFolders.isOwn(root)) return own
+    const same = homeFolders.pathsOf(root).flatMap((path) => {
+      const there = path === root ? repository : repositoryOf(path)
+      const isKnown = path === root || sessionFolders.has(path) || there !== undefined
+      if (there?.remote && there.remote !== repository.remote) return []
+      return { ...identifyAt(path, repository.folder ? { ...repository, folder: path } : (there ?? repository)), isKnown }
+    })
+    const { id, name } = same.find((one) => settings.has(one.id)) ?? same.find(({ isKnown }) => isKnown) ?? own
+    return id === own.id ? own : { id, name, earlier: [...own.earlier, own.id] }
+  }
+
+  const spellings = Map.groupBy(sessionFolders, spellingKey)
 
   /**
    * The spelling whose project a folder joins: one that the user has changed, or else one that was found to be a repository, or else
@@ -213,11 +237,28 @@ export function group(input: GroupInput): Groups {
     ...(find(id)?.members ?? []),
     ...[...homeOf].flatMap(([local, { earlier }]) => (earlier.includes(id) ? local : [])),
   ]
-  const places = { projects: [...projects.values()], repositories, onBranch: input.onBranch, repositoryOf, projectOf }
-  const { reasons, questions } = followWork(input, places, hidden, idOf)
+  const privateIds = [...settings.keys()].filter((id) => find(id)?.rule === 'private').sort()
+  const places = {
+    projects: [...projects.values()],
+    privateIds,
+    homes: homeFolders,
+    repositories,
+    onBranch: input.onBranch,
+    repositoryOf,
+    projectOf,
+  }
+  const { reasons, questions } = followWork(placed, places, hidden, idOf)
   for (const local of reasons.keys()) hidden.add(local)
+  const closed = new Set(hidden)
+  for (const { id, name, members: all } of input.downloads) {
+    const members = all.filter((local) => !hidden.has(local) && choices.get(local)?.private === undefined)
+    if (members.length > 0) questions.push({ id, reason: 'download', place: name, project: undefined, members })
+    for (const local of members) closed.add(local)
+  }
   return {
     input,
+    privateIds,
+    closed,
     projects,
     questions,
     private: hidden,
@@ -230,6 +271,7 @@ export function group(input: GroupInput): Groups {
         projectName: group?.name ?? null,
         ...(aliases.length > 0 && { projectAliases: aliases }),
         private: hidden.has(local),
+        ...(closed.has(local) && !hidden.has(local) && { awaitsAnswer: true }),
         ...(reasons.has(local) && { privateBy: reasons.get(local) }),
       }
     },

@@ -7,7 +7,8 @@ import { VivimError } from '../../contract/errors.ts'
 import { type ConversationId, type Did, toBase32 } from '../../contract/ids.ts'
 import { API_TOKEN_SESSION, type Call, type Handlers, type Method } from '../../contract/method.ts'
 import { createLocks } from '../../util/lock.ts'
-import { foldedTag, type Library, rowsAt, type ScopedCall, scoped } from '../conversations/index.ts'
+import { type AccountRef, foldedTag, type Library, rowsAt, type ScopedCall, scoped } from '../conversations/index.ts'
+import { closedDownloads } from './downloads.ts'
 import { normalFolder, withParents } from './folders.ts'
 import type { FindRepository } from './git-files.ts'
 import { type Groups, group } from './group.ts'
@@ -35,6 +36,8 @@ interface Plan {
   settings?: [id: string, Settings][]
   choices?: { local: number; id: ConversationId; choice: Choice }[]
   answers?: [question: string, isPrivate: boolean][]
+  /** The download to open to assistants. */
+  opened?: string
 }
 interface Confirmation {
   preview?: boolean | undefined
@@ -52,6 +55,10 @@ const withoutInheritedRule = (groups: Groups, project: Group): [string, Settings
     .filter(([id, { rule }]) => rule === 'private' && id !== project.id && groups.find(id) === project)
     .map(([id, settings]) => [id, { ...settings, rule: 'usual' }])
 
+/** Lifting Private from a session also says that it is part of no project that is private now. */
+const decided = ({ privateIds }: Groups, isPrivate: boolean): Choice =>
+  isPrivate ? { private: true } : { private: false, outside: [...privateIds] }
+
 export function projectHandlers(
   context: ContextWith<'accountOf' | 'clock' | 'random' | 'reader' | 'records'>,
   { index, library, home, finderFor, tokensOf, sharesOf, isMember }: ProjectDeps,
@@ -63,6 +70,8 @@ export function projectHandlers(
     await projectViews(reader, accountOf(account).id, groups, wanted, await scope())
   const viewOf = async (call: ScopedCall, groups: Groups, project: Group | undefined): Promise<Project | null> =>
     (project && (await viewsOf(call, groups, [project]))[0]) ?? null
+  const idsOf = async (account: AccountRef, locals: readonly number[]): Promise<ConversationId[]> =>
+    (await rowsAt(reader, account.id, locals)).flatMap((row) => library.shownOf(account, row)?.id ?? [])
 
   async function widenedTokens(call: AccountCall, before: Groups, after: Groups): Promise<ProjectChange['widened']> {
     const { id: account } = accountOf(call.account)
@@ -74,7 +83,7 @@ export function projectHandlers(
       const gained = [...new Set(limit.flatMap(after.withId))].filter((local) => {
         const origin = before.input.origins.get(local)
         const hadByName = origin && names.has(foldedTag(origin.name ?? origin.id))
-        return !had.has(local) && !hadByName && !after.private.has(local) && (tagged?.has(local) ?? true)
+        return !had.has(local) && !hadByName && !after.closed.has(local) && (tagged?.has(local) ?? true)
       })
       const { size } = await shownAmong(reader, account, gained)
       if (size > 0) widened.push({ id, name, conversations: size })
@@ -87,23 +96,26 @@ export function projectHandlers(
     const account = accountOf(call.account)
     return inTurn(account.id, async (): Promise<ProjectChange> => {
       const before = await index.groups(account.id)
-      const { project, settings = [], choices = [], answers = [] } = await plan(before)
+      const { project, settings = [], choices = [], answers = [], opened } = await plan(before)
       const after = group({
         ...before.input,
         settings: new Map([...before.input.settings, ...settings]),
         choices: new Map([...before.input.choices, ...choices.map(({ local, choice }) => [local, choice] as const)]),
         answers: new Map([...before.input.answers, ...answers]),
+        downloads: before.input.downloads.filter(({ id }) => id !== opened),
       })
-      const lifted = [...before.private].filter((local) => !after.private.has(local))
+      const lifted = [...before.closed].filter((local) => !(before.private.has(local) ? after.private : after.closed).has(local))
       const liftsPrivate =
         lifted.length > 0 || settings.some(([id]) => before.find(id)?.rule === 'private' && after.find(id)?.rule !== 'private')
       if (liftsPrivate && isToken(call)) throw new VivimError('forbidden', 'A token cannot lift Private.')
       if (liftsPrivate && !preview && !lift) throw new VivimError('lifts-private')
       const hidden = [...after.private].filter((local) => !before.private.has(local))
-      const madePrivate = (await rowsAt(reader, account.id, hidden)).flatMap((row) => library.shownOf(account, row)?.id ?? [])
+      const madePrivate = await idsOf(account, hidden)
+      const asked = hidden.filter((local) => after.of(local).privateBy === 'question')
       const effects = {
         project: await viewOf(call, after, project ? after.find(project) : undefined),
         madePrivate: (await shownAmong(reader, account.id, hidden)).size,
+        ...(asked.length > 0 && { unanswered: (await shownAmong(reader, account.id, asked)).size }),
         lifted: (await shownAmong(reader, account.id, lifted)).size,
         liftsPrivate,
         shares: await sharesOf(call, madePrivate),
@@ -122,6 +134,7 @@ export function projectHandlers(
           batch.put(conversationChoices, id, choice)
         }
         for (const [id, isPrivate] of answers) batch.put(privateAnswers, id, isPrivate)
+        if (opened) await batch.delete(closedDownloads, opened)
       })
       return effects
     })
@@ -228,16 +241,21 @@ export function projectHandlers(
     'projects.set-private': ({ conversations, private: isPrivate, ...confirmation }, call) =>
       change(call, confirmation, async (groups) => ({
         project: undefined,
-        choices: await choose(call, groups, conversations, { private: isPrivate }),
+        choices: await choose(call, groups, conversations, decided(groups, isPrivate)),
       })),
     async 'projects.questions'(_, { account }) {
       return { items: await questionViews(library, accountOf(account), await groupsOf(account)), next: null }
     },
     'projects.answer': ({ question, private: isPrivate, ...confirmation }, call) =>
-      change(call, confirmation, ({ questions, input }) => {
-        if (!input.answers.has(question) && !questions.some(({ id }) => id === question))
-          throw new VivimError('not-found', 'There is no such question.')
-        return { project: undefined, answers: [[question, isPrivate]] }
+      change(call, confirmation, async (groups) => {
+        const { reason, members = [] } = groups.questions.find(({ id }) => id === question) ?? {}
+        if (!reason && !groups.input.answers.has(question))
+          throw new VivimError('not-found', 'There is no such question, or it has changed. List the questions again.')
+        if (reason === 'download' && !isPrivate) return { project: undefined, opened: question }
+        if (reason !== 'download' && reason !== 'unplaced' && reason !== 'unreadable')
+          return { project: undefined, answers: [[question, isPrivate]] }
+        const ids = await idsOf(accountOf(call.account), members)
+        return { project: undefined, choices: await choose(call, groups, ids, decided(groups, isPrivate)) }
       }),
   }
 }

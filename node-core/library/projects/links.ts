@@ -7,6 +7,12 @@ import { normalFolder } from './folders.ts'
 
 export interface Links {
   conversation: ConversationId
+  source: Source
+  /** Folders that it records only as the SHA-256 of their path, or as the path in one name. */
+  hashes: string[]
+  names: string[]
+  /** It ran in a folder that is not known. */
+  isUnknown: boolean
   /** The other folders that it worked in. For a snippet, the one that it was saved from. */
   folders: string[]
   hasMoreFolders: boolean
@@ -24,13 +30,17 @@ export interface Links {
 
 const isId = (id: string): boolean => entityPattern.test(id)
 
-export function linksOf(account: Did, conversation: ConversationId, origins: Partial<Origins>): Links {
+export function linksOf(account: Did, conversation: ConversationId, source: Source, origins: Partial<Origins>): Links {
   const { folders = [], hasMoreFolders = false, originals = [], saved = [], withSessions = false } = origins
   const continues = originals.flatMap((one) => ('conversation' in one ? one.conversation : [])).filter(isId)
   const sessions = originals.filter((one) => 'source' in one)
   const forked = sessions.flatMap(({ source, key }) => (key ? toBase32(conversationIdFor(account, source, key)) : []))
   return {
     conversation,
+    source,
+    hashes: origins.hashes ?? [],
+    names: origins.names ?? [],
+    isUnknown: origins.isUnknown ?? false,
     folders: [...new Set(folders.flatMap((folder) => normalFolder(folder) ?? []))],
     hasMoreFolders,
     originals: [...continues, ...forked],

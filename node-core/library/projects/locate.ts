@@ -7,7 +7,7 @@ import { findImport } from '../imports/index.ts'
 import type { FindRepository, Found } from './git-files.ts'
 import { matchFolders } from './group.ts'
 import type { Origin } from './group-types.ts'
-import { type Repository, visitKey } from './records.ts'
+import { isConfirmed, type Repository, visitKey } from './records.ts'
 import { normalRemote } from './remotes.ts'
 
 export interface Arrival extends Origin {
@@ -77,19 +77,31 @@ const keyOf = ({ remote, folder }: Repository = {}): string | undefined => remot
 const isReplaced = (now: Repository, before: Repository | undefined): boolean =>
   before !== undefined && now.folder !== undefined && !refines(now, before) && keyOf(before) !== keyOf(now)
 
-/** Returns the entries to add to `known`, or to replace in it. Without `findRepository`, the disk is left alone. */
+interface Located {
+  /** The entries to add to those that are known, or to replace among them. */
+  learned: Map<string, Repository>
+  unreadable: Set<string>
+}
+
+/** Without `findRepository`, the disk is left alone. */
 export async function locate(
   library: Library,
   account: AccountRef,
   findRepository: FindRepository | undefined,
   known: ReadonlyMap<string, Repository>,
   { arrivals, visits }: Changes,
-): Promise<Map<string, Repository>> {
+): Promise<Located> {
   const all = new Map(known)
   const learned = new Map<string, Repository>()
+  const unreadable = new Set<string>()
+  async function lookUp(folder: string): Promise<Found | undefined> {
+    const found = await findRepository?.(folder)
+    if (findRepository && !found) unreadable.add(folder)
+    return found
+  }
   function learn(key: string, found: Repository): void {
     const before = all.get(key)
-    const wasPlain = before && (before.wasPlain || (!keyOf(before) && keyOf(found)))
+    const wasPlain = before?.wasPlain || !keyOf(before ?? found)
     const now: Repository = wasPlain ? { ...found, wasPlain: true } : found
     if (before && (!refines(now, before) || isDeepStrictEqual(now, before))) return
     for (const entries of [all, learned]) entries.set(key, now)
@@ -101,10 +113,11 @@ export async function locate(
   }
   const wasKnown = matchFolders(known)
   // An entry of release 0.5.0 is looked up once more, because it knew no jj, aliases or upstreams.
+  const isSettled = (folder: string): boolean => Boolean(known.get(folder)?.real) && isConfirmed(known.get(folder))
   const open = arrivals.filter(
-    ({ conversation, folder, isNew }) => folder !== undefined && !known.has(conversation) && (isNew || !known.get(folder)?.real),
+    ({ conversation, folder, isNew }) => folder !== undefined && !known.has(conversation) && (isNew || !isSettled(folder)),
   )
-  const unseen = visits.filter(({ folder, isNew }) => isNew || !(known.has(folder) || wasKnown(folder)))
+  const unseen = visits.filter(({ folder, isNew }) => isNew || !isConfirmed(wasKnown(folder) ?? known.get(folder)))
   const byFolder = Map.groupBy(open, ({ folder = '' }) => folder)
   const locals = [...new Set([...open, ...unseen].map(({ local }) => local))]
   const fromDisk = findRepository && locals.length > 0 ? await importedFromDisk(library, account.id, locals) : new Set()
@@ -112,7 +125,7 @@ export async function locate(
   const gone = new Set<string>()
   for (const [folder, sessions] of byFolder) {
     const own = sessions.filter(({ local }) => fromDisk.has(local))
-    const found = own.length > 0 ? await findRepository?.(folder) : undefined
+    const found = own.length > 0 ? await lookUp(folder) : undefined
     if (found?.isGone) gone.add(folder)
     if (!found || found.isGone) continue
     if (isReplaced(found.repository, known.get(folder)))
@@ -123,7 +136,7 @@ export async function locate(
   const repositoryOf = matchFolders(all)
   const toLookUp = unseen.filter(({ local, isSnippet }) => isSnippet || fromDisk.has(local))
   for (const [folder, visitors] of Map.groupBy(toLookUp, ({ folder }) => folder)) {
-    const found = await findRepository?.(folder)
+    const found = await lookUp(folder)
     if (!found || found.isGone) continue
     const { repository } = found
     learnRepository(found)
@@ -142,5 +155,5 @@ export async function locate(
     // An upload's claim says nothing about this computer's folder of that path.
     else if (remote) for (const { conversation } of sessions) learn(conversation, { remote })
   }
-  return learned
+  return { learned, unreadable }
 }

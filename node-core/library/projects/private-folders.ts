@@ -2,6 +2,7 @@
 import { posix } from 'node:path'
 import { folderName, isHomeFolder, normalFolder, repositoryNameByLayout, spellingKey, withParents } from './folders.ts'
 import type { Group } from './group-types.ts'
+import type { Homes } from './homes.ts'
 import type { Repository } from './records.ts'
 import { isAliased } from './remotes.ts'
 
@@ -13,6 +14,9 @@ export interface Match {
 /** The grouping's facts about folders. */
 export interface Places {
   projects: readonly Group[]
+  /** The ids of the private projects, and of those that were merged into them. */
+  privateIds: readonly string[]
+  homes: Homes
   repositories: ReadonlyMap<string, Repository>
   /** Unplaced folders in which a session was on a branch other than the main one, as in a worktree. */
   onBranch: ReadonlySet<string>
@@ -35,7 +39,7 @@ const isNamedAfter = (name: string, main: string): boolean =>
   (name.startsWith(main) && /^(?:[-_. +@]|\d+$)/.test(name.slice(main.length))) ||
   (name.endsWith(main) && /[-_. ]$/.test(name.slice(0, -main.length)))
 
-function rootsOf({ projects, repositories, repositoryOf, projectOf }: Places): Root[] {
+export function privateRoots({ projects, repositories, repositoryOf, projectOf }: Places): Root[] {
   const roots = projects.filter(isPrivate).flatMap((project) => project.folders.map((path) => ({ path, at: path, project })))
   for (const [path, { folder, real }] of repositories) {
     const project = normalFolder(path) ? projectOf(path, repositoryOf(path)) : undefined
@@ -51,7 +55,7 @@ export function matchPrivateFolders(places: Places): (folder: string, own?: Repo
   const { repositories, onBranch, repositoryOf, projectOf } = places
   const privateProjects = places.projects.filter(isPrivate)
   if (privateProjects.length === 0) return () => undefined
-  const roots = Map.groupBy(rootsOf(places), ({ key }) => key)
+  const roots = Map.groupBy(privateRoots(places), ({ key }) => key)
   const remotes = privateProjects.flatMap((project) => project.remotes.map((remote) => ({ remote, project })))
   const mains = [...roots.values()].flat().filter(({ path }) => repositories.get(path)?.folder === path)
 
@@ -66,6 +70,13 @@ export function matchPrivateFolders(places: Places): (folder: string, own?: Repo
     return undefined
   }
 
+  /** Under another home, the same path may hold a repository with another remote. */
+  const inOtherHomes = (folder: string, remote: string | undefined): (Group | undefined)[] =>
+    places.homes
+      .pathsOf(folder)
+      .filter((path) => path !== folder && (!remote || remote === repositoryOf(path)?.remote))
+      .map((path) => projectOf(path, repositoryOf(path)))
+
   function certain(folder: string, repository: Repository | undefined): Group | undefined {
     const { folder: main, real, remote, alias } = repository ?? repositories.get(folder) ?? {}
     return [
@@ -73,6 +84,7 @@ export function matchPrivateFolders(places: Places): (folder: string, own?: Repo
       real && real !== (main ?? folder) ? projectOf(real, repositoryOf(real)) : undefined,
       remotes.find((one) => one.remote === remote || one.remote === alias)?.project,
       ...[...new Set([folder, main, real])].map((path) => (path ? bySpelling(path) : undefined)),
+      ...inOtherHomes(folder, remote),
     ].find(isPrivate)
   }
 

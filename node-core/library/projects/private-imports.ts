@@ -8,6 +8,7 @@ import { defineCollection } from '../../base/records/index.ts'
 import { fromBase32, toBase32 } from '../../contract/ids.ts'
 import { mapInSteps } from '../../util/in-steps.ts'
 import { type AccountRef, headOf, rowsAt } from '../conversations/index.ts'
+import { closedDownloads } from './downloads.ts'
 import { type Choice, conversationChoices } from './records.ts'
 
 /** By import id. */
@@ -31,6 +32,9 @@ const idsOf = ({ reader, keysOf }: Context, { id: account }: AccountRef, locals:
   )
 
 export const privateImports = (context: Context) => ({
+  /** Must finish before the import stores anything. */
+  beginDownload: (account: AccountRef, run: Uint8Array, name: string): Promise<void> =>
+    context.records(account.did).update((batch) => batch.put(closedDownloads, toBase32(run), name)),
   /** Must finish before the import stores anything. */
   begin: (account: AccountRef, run: Uint8Array): Promise<void> =>
     context.records(account.did).update((batch) => batch.put(running, toBase32(run), true)),

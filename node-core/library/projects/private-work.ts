@@ -1,14 +1,15 @@
 /**
  * Extends Private along the work, by two rules: a session is private if any folder that it worked in is, and a recorded copy is
- * private if its original is. What is only probably private is hidden until the user has answered a question. Pure.
+ * private if its original is. What may be private is hidden until the user has answered a question. Pure.
  */
 import type { Question } from '../../contract/api/library/projects.ts'
 import { spellingKey } from './folders.ts'
 import type { Group, GroupInput } from './group-types.ts'
 import { type Match, matchPrivateFolders, type Places } from './private-folders.ts'
 import { visitKey } from './records.ts'
+import { unplacedSessions } from './unplaced.ts'
 
-export interface OpenQuestion extends Pick<Question, 'id' | 'reason' | 'place'> {
+export interface OpenQuestion extends Pick<Question, 'id' | 'reason' | 'place' | 'source'> {
   project: Group | undefined
   /** The conversations that are hidden until it is answered, without their copies. */
   members: number[]
@@ -100,6 +101,13 @@ export function followWork(
     if (!copiedFrom) continue
     privatePlaces ??= new Set([...hidden, ...reasons.keys()].map((one) => placeOf(one)))
     if (privatePlaces.has(placeOf(local, copiedFrom))) doubt(local, 'original', conversation)
+  }
+
+  const unplaced = hasPrivateProject ? unplacedSessions(input, places).filter(({ local }) => !isHidden(local)) : []
+  for (const same of Map.groupBy(unplaced, ({ source, place }) => source ?? place).values()) {
+    // The id changes with what is asked, so an answer cannot cover a session or a project that the user has not seen.
+    const id = idOf('question', ...places.privateIds, ...same.map(({ local }) => String(local)).sort())
+    for (const one of same) doubts.push({ ...one, id, project: undefined })
   }
 
   const questions = new Map<string, OpenQuestion>()

@@ -5,7 +5,9 @@
 import { posix } from 'node:path'
 import type { ContextWith } from '../../base/feature.ts'
 import type { Collection, Records } from '../../base/records/index.ts'
+import { type Source, sources } from '../../contract/content.ts'
 import { type Did, fromBase32, toBase32 } from '../../contract/ids.ts'
+import { sessionSources } from '../../contract/library/sources.ts'
 import { mapInSteps } from '../../util/in-steps.ts'
 import { createLocks } from '../../util/lock.ts'
 import { selectEach } from '../../util/select-each.ts'
@@ -18,14 +20,23 @@ import {
   rowsAt,
   sourceOf,
 } from '../conversations/index.ts'
+import { closedDownloads, readDownloads } from './downloads.ts'
 import { normalFolder, spellingKey, withParents } from './folders.ts'
 import type { FindRepository } from './git-files.ts'
 import { type Groups, group } from './group.ts'
-import type { Origin } from './group-types.ts'
+import type { GroupInput, Origin } from './group-types.ts'
 import { type Links, linksOf } from './links.ts'
 import { type Arrival, beganOnBranch, type Changes, locate, type Visit } from './locate.ts'
 import { withPrivateImports } from './private-imports.ts'
-import { conversationChoices, foundRepositories, privateAnswers, projectSettings, type Repository } from './records.ts'
+import {
+  conversationChoices,
+  type FolderFacts,
+  foundFolders,
+  foundRepositories,
+  privateAnswers,
+  projectSettings,
+  type Repository,
+} from './records.ts'
 
 export interface ProjectIndex {
   /** Error: `unavailable` while the records are rebuilt. */
@@ -43,8 +54,11 @@ interface IndexDeps {
   accountAt(account: number): AccountRef
   /** Undefined for an account that does not own this computer. */
   finderFor(account: Did): FindRepository | undefined
+  /** The home folder of this computer's owner. */
+  home?: string
   /** Called when there is something for `save`. */
   onFound(account: number): void
+  onQuestionsChanged?(account: Did): void
 }
 
 interface State {
@@ -55,13 +69,17 @@ interface State {
   /** A session of each folder that has no entry, until its branch is read. */
   unplaced: Map<string, number>
   onBranch: Set<string>
+  sessions: Map<number, Source>
   unsaved: Map<string, Repository>
+  unsavedFolders: Map<string, FolderFacts>
   /** The records that `groups` was made from. */
   read: readonly unknown[]
   groups?: Groups
 }
 
 const ROWS_PER_STEP = 200
+const selectSources = `SELECT id, source FROM conversation
+  WHERE account = ? AND state = ${rowStates.shown} AND id IN (SELECT value FROM json_each(?))`
 const columnOf = (name: string): string =>
   `(SELECT c.${name} FROM conversation c WHERE c.account = ? AND c.name = v.name) AS ${name}`
 const emptyState = (): State => ({
@@ -70,9 +88,13 @@ const emptyState = (): State => ({
   links: new Map(),
   unplaced: new Map(),
   onBranch: new Set(),
+  sessions: new Map(),
   unsaved: new Map(),
+  unsavedFolders: new Map(),
   read: [],
 })
+
+const questionIds = (groups: Groups | undefined): string => groups?.questions.map(({ id }) => id).join() ?? ''
 
 const entriesOf = <T>(records: Records, collection: Collection<T>): Promise<ReadonlyMap<string, T>> =>
   records.cached([collection], 'all', async () => {
@@ -110,7 +132,10 @@ export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'r
         const [local, source, { registers }] = [row.id, sourceOf(row), head]
         const conversation = toBase32(head.id) as Origin['conversation']
         if (registers.origins) {
-          const [before, now] = [new Set(links.get(local)?.folders), linksOf(account.did, conversation, registers.origins[0])]
+          const [before, now] = [
+            new Set(links.get(local)?.folders),
+            linksOf(account.did, conversation, source, registers.origins[0]),
+          ]
           links.set(local, now)
           const [isNew, isSnippet] = [(changed.get(local) ?? 0) > opened.changed, source === 'vivim' && !registers.extra]
           for (const folder of now.folders)
@@ -150,6 +175,33 @@ export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'r
     }
   }
 
+  async function readSessions(account: number, { sessions }: State, changed: readonly number[]): Promise<void> {
+    const rows = await reader.all<{ id: number; source: number }>(selectSources, [account, JSON.stringify(changed)])
+    for (const local of changed) sessions.delete(local)
+    for (const { id, source: number } of rows) {
+      const source = sources[number]
+      if (source && sessionSources.includes(source)) sessions.set(id, source)
+    }
+  }
+
+  /** `saved` with this computer's home and the folders that were just refused. The home is stored once it holds a project. */
+  function foldersWith(account: AccountRef, state: State, saved: GroupInput['folders'], unreadable: Iterable<string>) {
+    const all = new Map([...saved, ...state.unsavedFolders])
+    for (const folder of unreadable) {
+      if (all.has(folder)) continue
+      for (const entries of [all, state.unsavedFolders]) entries.set(folder, { wasUnreadable: true })
+      deps.onFound(account.id)
+    }
+    const home = deps.finderFor(account.did) && normalFolder(deps.home ?? '')
+    if (!home || all.get(home)?.home) return all
+    const facts = { home: [...all.values()].filter((one) => one.home).length + 1 }
+    if (state.origins.values().some(({ folder }) => `${folder}/`.startsWith(`${home}/`))) {
+      state.unsavedFolders.set(home, facts)
+      deps.onFound(account.id)
+    }
+    return all.set(home, facts)
+  }
+
   async function refresh(account: AccountRef, state: State): Promise<Groups> {
     const records = context.records(account.did)
     const rows = await reader.all<{ conversation: number; changed: number }>(
@@ -161,12 +213,19 @@ export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'r
       entriesOf(records, projectSettings),
       withPrivateImports(context, account, () => entriesOf(records, conversationChoices)),
       entriesOf(records, privateAnswers),
+      entriesOf(records, foundFolders),
+      entriesOf(records, closedDownloads),
     ])
     if (state.groups && rows.length === 0 && read.every((entries, at) => entries === state.read[at])) return state.groups
-    const [saved, settings, choices, answers] = read
+    const [saved, settings, choices, answers, folders, downloads] = read
+    await readSessions(
+      account.id,
+      state,
+      rows.map(({ conversation }) => conversation),
+    )
     const changes = await readHeads(account, state, new Map(rows.map(({ conversation, changed }) => [conversation, changed])))
     const known = new Map([...saved, ...state.unsaved])
-    const learned = await locate(deps.library(), account, deps.finderFor(account.did), known, changes)
+    const { learned, unreadable } = await locate(deps.library(), account, deps.finderFor(account.did), known, changes)
     for (const [key, repository] of learned) for (const entries of [known, state.unsaved]) entries.set(key, repository)
     if (learned.size > 0) deps.onFound(account.id)
     for (const { folder, local } of changes.arrivals) if (folder && !known.has(folder)) state.unplaced.set(folder, local)
@@ -175,11 +234,15 @@ export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'r
     const linked = [...state.links.values()].flatMap((links) => [...links.originals, ...links.saved])
     const found = await rowsOf(account.id, [...new Set([...choices.keys(), ...linked])])
     const locals = new Map([...found].flatMap(([id, row]) => (row.state === rowStates.shown ? [[id, row.id] as const] : [])))
+    const asked = questionIds(state.groups)
     state.groups = group({
       account: account.did,
       origins: new Map(state.origins),
       links: new Map(state.links),
       onBranch: new Set(state.onBranch),
+      sessions: new Map(state.sessions),
+      folders: foldersWith(account, state, folders, unreadable),
+      downloads: await readDownloads(reader, account.id, downloads),
       repositories: known,
       settings,
       answers,
@@ -191,6 +254,7 @@ export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'r
     })
     state.changed = rows.at(-1)?.changed ?? state.changed
     state.read = read
+    if (questionIds(state.groups) !== asked) deps.onQuestionsChanged?.(account.did)
     return state.groups
   }
 
@@ -206,6 +270,17 @@ export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'r
       }
     })
 
+  async function store<T>(account: number, collection: Collection<T>, unsaved: Map<string, T> | undefined): Promise<void> {
+    if (!unsaved?.size) return
+    const entries = [...unsaved]
+    await context.records(deps.accountAt(account).did).update((batch) => {
+      for (const [key, value] of entries) batch.put(collection, key, value)
+    })
+    await inTurn(account, () => {
+      for (const [key, value] of entries) if (unsaved.get(key) === value) unsaved.delete(key)
+    })
+  }
+
   return {
     groups,
     async open(account) {
@@ -215,15 +290,8 @@ export function createProjectIndex(context: ContextWith<'keysOf' | 'reader' | 'r
     },
     async save(account) {
       await groups(account)
-      const unsaved = states.get(account)?.unsaved
-      if (!unsaved?.size) return
-      const entries = [...unsaved]
-      await context.records(deps.accountAt(account).did).update((batch) => {
-        for (const [key, repository] of entries) batch.put(foundRepositories, key, repository)
-      })
-      await inTurn(account, () => {
-        for (const [key, repository] of entries) if (unsaved.get(key) === repository) unsaved.delete(key)
-      })
+      await store(account, foundFolders, states.get(account)?.unsavedFolders)
+      await store(account, foundRepositories, states.get(account)?.unsaved)
     },
     release: (account) => void (account === undefined ? states.clear() : states.delete(account)),
   }

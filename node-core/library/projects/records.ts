@@ -36,6 +36,8 @@ const choice = z.object({
   /** The project was private at the time of the move. Such a move wins over a concurrent one. */
   intoPrivate: z.boolean().optional(),
   private: z.boolean().optional(),
+  /** For a session that cannot be placed: the private projects that the user said it is not part of. */
+  outside: z.array(z.string()).optional(),
 })
 export type Choice = z.output<typeof choice>
 
@@ -56,6 +58,21 @@ export const privateAnswers = defineCollection<boolean>({
   merge: (older, newer) => older || newer,
 })
 
+const folderFacts = z.object({
+  /** A lookup was refused or did not answer. This has no effect once the folder's repository is known. */
+  wasUnreadable: z.literal(true).optional(),
+  /** Set for the home folder of one of the account's computers: 1 for the first that was seen. */
+  home: z.int().optional(),
+})
+export type FolderFacts = z.output<typeof folderFacts>
+
+/** By folder. */
+export const foundFolders = defineCollection<FolderFacts>({
+  name: 'projects.folder',
+  schema: folderFacts,
+  merge: (older, newer) => ({ ...newer, ...older }),
+})
+
 const repository = z.object({
   remote: z.string().optional(),
   /** The main folder. */
@@ -68,11 +85,18 @@ const repository = z.object({
   real: z.string().optional(),
   /** The repository according to its own `.git` folder, if jj, an alias or an included file says more. */
   direct: z.object({ remote: z.string().optional(), folder: z.string().optional() }).optional(),
-  /** The folder was first seen outside any repository, so a private folder above it still holds it. */
+  /**
+   * The folder was first seen outside any repository, so a private folder above it still holds it. Releases up to 0.6.0 set it only
+   * once the folder had become a repository.
+   */
   wasPlain: z.literal(true).optional(),
 })
 /** It has no `remote` and no `folder` for a folder that is in no repository. */
 export type Repository = z.output<typeof repository>
+
+/** Whether an entry rests on git's files or a recorded remote. Releases up to 0.6.0 could take a refused folder for a plain one. */
+export const isConfirmed = ({ remote, folder, real, wasPlain }: Repository = {}): boolean =>
+  Boolean(remote || (real && (folder || wasPlain)))
 
 export const visitKey = (conversation: string, folder: string): string => `${conversation} ${folder}`
 

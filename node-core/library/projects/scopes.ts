@@ -1,5 +1,5 @@
 /** Works out what the limits of a token or an assistant leave open. This is the only place that decides it. */
-import { type Source, sources } from '../../contract/content.ts'
+import type { Source } from '../../contract/content.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { ConversationId, Did } from '../../contract/ids.ts'
 import { sessionSources } from '../../contract/library/sources.ts'
@@ -53,14 +53,10 @@ export function createScopes({ library, accountOf, groupsOf, generation, posts: 
   const { reader, facets } = library
   const known = new WeakMap<Groups, { generation: number; byLimits: Map<string, Visible> }>()
 
-  async function sessionsOf(account: number, groups: Groups): Promise<number[]> {
-    const rows = await reader.all<{ id: number }>(
-      'SELECT id FROM conversation WHERE account = ? AND source IN (SELECT value FROM json_each(?))',
-      [account, JSON.stringify(sessionSources.map((source) => sources.indexOf(source)))],
-    )
+  function sessionsOf(groups: Groups): number[] {
     const moved = [...groups.projects.values()].flatMap((project) => (hasRepository(project) ? project.members : []))
     const snippets = [...groups.input.links].flatMap(([local, { withSessions }]) => (withSessions ? local : []))
-    return [...rows.map(({ id }) => id), ...moved, ...snippets]
+    return [...groups.input.sessions.keys(), ...moved, ...snippets]
   }
 
   /** The index also finds a tag on a single message, which does not open its conversation. */
@@ -105,12 +101,12 @@ export function createScopes({ library, accountOf, groupsOf, generation, posts: 
     const last = await reader.get<{ id: number | null }>('SELECT max(id) AS id FROM conversation WHERE account = ?', [account.id])
     const groups = await groupsOf(account.id)
     let open: Uint8Array = new Uint8Array((last?.id ?? 0) + 1).fill(1)
-    for (const local of groups.private) open[local] = 0
-    if (reads === 'sessions') open = keepOnly(open, await sessionsOf(account.id, groups))
+    for (const local of groups.closed) open[local] = 0
+    if (reads === 'sessions') open = keepOnly(open, sessionsOf(groups))
     // Tags and projects do not limit posts. An assistant with such limits gets those only of the circles that it was given.
     const forPosts = open
     const closesPosts =
-      reads === 'sessions' || groups.private.size > 0 || [...groups.projects.values()].some(({ rule }) => rule === 'private')
+      reads === 'sessions' || groups.closed.size > 0 || [...groups.projects.values()].some(({ rule }) => rule === 'private')
     if (tags.length > 0) open = keepOnly(open, await taggedWith(account, tags))
     if (projects.length > 0)
       open = keepOnly(open, (await Promise.all(projects.map((project) => inProject(account.id, groups, project, reads)))).flat())

@@ -1,10 +1,12 @@
 /** Builds the API's view of projects. */
 import type { Project, Question } from '../../contract/api/library/projects.ts'
+import type { UserProblem } from '../../contract/problem-kinds.ts'
 import { isOpen, type Visible } from '../../contract/scope.ts'
 import type { Reader } from '../../ports/storage.ts'
 import { type AccountRef, type Library, rowsAt, states } from '../conversations/index.ts'
 import type { Groups } from './group.ts'
 import type { Group } from './group-types.ts'
+import type { OpenQuestion } from './private-work.ts'
 
 const selectShown = `SELECT id, updated FROM conversation
   WHERE account = ? AND state = ${states.shown} AND document = 0 AND id IN (SELECT value FROM json_each(?))`
@@ -37,6 +39,26 @@ export async function projectViews(
     if (!withPrivate && (project.rule === 'private' || !isKept)) return []
     return { ...project, conversations: times.length, updated: times.reduce((a, b) => Math.max(a, b), 0) || null }
   })
+}
+
+/** The questions that are about a conversation which the user can see. */
+export async function shownQuestions(reader: Reader, account: number, { questions }: Groups): Promise<OpenQuestion[]> {
+  if (questions.length === 0) return []
+  const shown = await shownAmong(
+    reader,
+    account,
+    questions.flatMap(({ members }) => members),
+  )
+  return questions.filter(({ members }) => members.some((local) => shown.has(local)))
+}
+
+/** At most one of each kind. */
+export function problemsOf(questions: readonly OpenQuestion[]): UserProblem[] {
+  const download = questions.find(({ reason }) => reason === 'download')
+  return [
+    ...(questions.some(({ reason }) => reason !== 'download') ? [{ kind: 'sessions-closed' } as const] : []),
+    ...(download ? [{ kind: 'download-closed', subject: download.place } as const] : []),
+  ]
 }
 
 const MAX_QUESTIONS = 100

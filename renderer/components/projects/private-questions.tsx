@@ -3,39 +3,47 @@ import { type Project, projects, type Question } from '../../../node-core/contra
 import { useText } from '../../app/language/language.tsx'
 import { useItems } from '../../queries/api.ts'
 import { useReloadProjects } from '../../queries/library/projects.ts'
+import { sourceName } from '../format/source-name.ts'
 import { Notice } from '../notice.tsx'
 import { ActionButton } from '../social/controls.tsx'
 import social from '../social/social.module.css'
 import css from './projects.module.css'
 
 /** On a project's page: what may belong to it, and whether it may belong to another. */
-const isAbout = ({ id, folders, repositories }: Project, { project, place }: Question): boolean =>
+const isAbout = ({ id, rule, folders, repositories }: Project, { reason, project, place }: Question): boolean =>
+  (rule === 'private' && (reason === 'unplaced' || reason === 'unreadable')) ||
   project?.id === id ||
   folders.some((folder) => `${folder}/`.startsWith(`${place}/`)) ||
   repositories.some(({ remote }) => remote !== undefined && remote === place)
 
-/** Asks about what is hidden because it is probably private, one question at a time. */
+/** Asks about what is closed to assistants because it may be private, one question at a time. */
 export default function PrivateQuestions({ about }: { about?: Project }) {
   const text = useText()
   const reload = useReloadProjects()
   const all = useItems(projects['projects.questions'], { fresh: true }).data ?? []
   const [question, ...others] = all.filter((one) => !about || isAbout(about, one))
   if (!question) return null
-  const { id, reason, place, project, conversations, newest } = question
+  const { id, reason, place, source, project, conversations, newest } = question
   const answer = (isPrivate: boolean) => (
     <ActionButton
       key={`${id} ${isPrivate}`}
-      label={text(isPrivate ? 'projects.question.keep' : 'projects.lift')}
+      label={text(
+        isPrivate ? (reason === 'download' ? 'projects.private.make' : 'projects.question.keep') : 'projects.question.open',
+      )}
       action={async (call) => {
-        await call(projects['projects.answer'], { question: id, private: isPrivate, lift: !isPrivate })
-        await reload()
+        await call(projects['projects.answer'], { question: id, private: isPrivate, lift: !isPrivate }).finally(reload)
       }}
     />
   )
   return (
     <Notice>
       <p>
-        <strong>{text(`projects.question.${reason}`, { name: project?.name ?? text('projects.unnamed') })}</strong>
+        <strong>
+          {text(`projects.question.${reason}`, {
+            name: project?.name ?? text('projects.unnamed'),
+            source: source ? sourceName(source, text) : '',
+          })}
+        </strong>
       </p>
       {place && (
         <p className={css.place}>
@@ -48,6 +56,11 @@ export default function PrivateQuestions({ about }: { about?: Project }) {
           <bdi>{newest.title ?? text('library.untitled')}</bdi>
         </Link>
       </p>
+      {source && conversations > 1 && (
+        <p>
+          <Link href={`/?source=${source}`}>{text('projects.question.each')}</Link>
+        </p>
+      )}
       <div className={social.row}>
         {answer(true)}
         {answer(false)}

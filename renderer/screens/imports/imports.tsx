@@ -5,6 +5,7 @@ import { ImportReaders } from '../../components/assistants/import-readers.tsx'
 import { Deferred } from '../../components/deferred.tsx'
 import { DropArea } from '../../components/forms/drop-area.tsx'
 import { Page, PageHead } from '../../components/page.tsx'
+import PrivateQuestions from '../../components/projects/private-questions.tsx'
 import { SampleOffer } from '../../components/sample-offer.tsx'
 import { ServiceSteps } from '../../components/service-steps.tsx'
 import { useImports } from '../../queries/library/imports.ts'
@@ -22,6 +23,7 @@ export default function Imports() {
     <Page>
       <PageHead title={text('imports.title')} lead={text('imports.lead')} />
       <div className={css.in}>
+        <PrivateQuestions />
         <ImportReaders />
         <DropArea />
         <SampleOffer offer={runs?.length === 0} />

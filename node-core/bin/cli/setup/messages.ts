@@ -84,7 +84,7 @@ export function planLines({ programs, folders }: SetupPlan, { given }: Choices, 
   const joining = 'If you have an account on another computer, join it first: run “vivim setup command”, then “vivim open”.'
   const folderLine = ({ program, path, kind, sessions, bytes: size }: SetupPlan['folders'][number]): string =>
     kind === 'exports'
-      ? `  Exports of web chats in ${oneLine(path)}; other files are ignored`
+      ? `  Exports of web chats in ${oneLine(path)}; other files are ignored. Agents read an export only once you allow it.`
       : `  ${programNames[program]}: ${pluralize(sessions, 'session')} (${bytes(size)}) in ${oneLine(path)}`
   const added = `VIVIM’s tools${given.recall === false ? '' : ', a brief at the start of each session'} and a share command`
   const library = [

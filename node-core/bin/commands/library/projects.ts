@@ -2,6 +2,7 @@
 
 import { type Project, type ProjectChange, projectRules, type Question } from '../../../contract/api/library/projects.ts'
 import { VivimError } from '../../../contract/errors.ts'
+import { sourceFacts } from '../../../contract/library/sources.ts'
 import { type Command, command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
 import { oneLine, pluralize } from '../../cli/format.ts'
@@ -24,7 +25,7 @@ async function findProject(node: NodeClient, wanted: string, signal: AbortSignal
   return found.id
 }
 
-function effectLines({ shares, widened, madePrivate }: ProjectChange): string[] {
+function effectLines({ shares, widened, madePrivate, unanswered }: ProjectChange): string[] {
   return [
     ...widened.map(
       ({ name, conversations }) => `The token “${oneLine(name)}” can now read ${pluralize(conversations, 'more conversation')}.`,
@@ -34,6 +35,7 @@ function effectLines({ shares, widened, madePrivate }: ProjectChange): string[] 
           `${pluralize(madePrivate, 'conversation')} became private. An agent with a shell can still run “vivim show”, and a computer with VIVIM 0.4.0 or older ignores the rule.`,
         ]
       : []),
+    ...(unanswered ? [`${unanswered} of them may belong elsewhere. Decide with “vivim project questions”.`] : []),
     ...(shares.length > 0 ? ['These shares stay live until you run “vivim share revoke ID”:'] : []),
     ...shares.map(({ id, title }) => `  ${id}  ${oneLine(title ?? 'Untitled')}`),
   ]
@@ -202,25 +204,33 @@ const setPrivate = command({
   },
 })
 
-function questionLine({ id, reason, place = '', project, conversations, newest }: Question): string {
+function questionLine({ id, reason, place = '', source, project, conversations, newest }: Question): string {
   const title = `“${newest.title ?? 'Untitled'}”`
+  const sessions = `${pluralize(conversations, 'session')}, the newest ${title}`
   const text = {
     place: `${place} may belong to “${project?.name ?? project?.id}” (${pluralize(conversations, 'conversation')})`,
     folders: `${title} worked in too many folders to check`,
     original: `${title} copies a conversation that may be private`,
+    unplaced: `It is not known where ${sourceFacts.find((one) => one.source === source)?.name} ran (${sessions})`,
+    unreadable: `${place} could not be read, and may be a clone of a private project (${sessions})`,
+    download: `${place} was imported from your downloads folder (${pluralize(conversations, 'conversation')})`,
   }[reason]
   return `${id}  ${oneLine(text)}`
 }
 
 const questions = command({
   name: 'project questions',
-  summary: 'lists what is hidden because it is probably private',
+  summary: 'lists what assistants cannot read until you answer',
   options: {},
   examples: [['project questions', 'then decide with “vivim project answer”']],
   async run({ context: { terminal, signal, connect } }) {
     await using node = await connect()
     const page = await node.call('projects.questions', {}, signal)
     terminal.report(page, page.items.map(questionLine).join('\n') || 'There are no questions.')
+    if (page.items.length > 0 && !terminal.json)
+      terminal.say(
+        'Assistants cannot read these. “vivim project answer ID” makes one private, and with --lift lets them read it.',
+      )
     return 0
   },
 })

@@ -44,6 +44,7 @@ export const conversationSummary = z
       .enum(['folder', 'original', 'question'])
       .optional()
       .describe('It worked in a private folder, copies a private conversation, or waits for `projects.answer`.'),
+    awaitsAnswer: z.boolean().optional().describe('True for a download that is closed to assistants until `projects.answer`.'),
     tags: z.array(z.string()),
     messages: count.describe('Messages of all branches.'),
     branches: count.describe('Messages off the active path.'),

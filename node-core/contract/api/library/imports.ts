@@ -63,6 +63,7 @@ const run = z
     messages: count,
     unreadable: count.optional().describe('Files and records that could not be read. Present only for a partial import.'),
     private: z.literal(true).optional().describe('True if it was started as private.'),
+    download: z.literal(true).optional().describe('True for an export from a downloads folder. See `projects.questions`.'),
     watched: z.literal(true).optional().describe('True for an auto-import from a watched folder or the browser extension.'),
     error: failure.optional(),
   })

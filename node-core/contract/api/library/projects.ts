@@ -34,6 +34,7 @@ const effects = z
   .object({
     project: project.nullable().describe('The project that was changed or that received the conversations.'),
     madePrivate: count.describe('Conversations that become private.'),
+    unanswered: count.optional().describe('Those of them that are private only until `projects.answer`.'),
     lifted: count.describe('Conversations that are no longer private.'),
     liftsPrivate: z.boolean().describe('True if the change needs `lift`.'),
     shares: z
@@ -50,11 +51,12 @@ const question = z
   .object({
     id: z.string().regex(entityPattern),
     reason: z
-      .enum(['place', 'folders', 'original'])
+      .enum(['place', 'folders', 'original', 'unplaced', 'unreadable', 'download'])
       .describe(
-        '`place`: a folder or a remote may belong to `project`. `folders`: a session worked in too many to check. `original`: a copy’s original is not known.',
+        '`place`: a folder or a remote may belong to `project`. `folders`: a session worked in too many to check. `original`: a copy’s original is not known. `unplaced`: sessions of `source` ran in unknown folders. `unreadable`: the folder `place` could not be read. `download`: the file `place` was imported from a downloads folder.',
       ),
     place: z.string().optional(),
+    source: source.optional(),
     project: z.object({ id: projectId, name: z.string().nullable() }).optional(),
     conversations: count.describe('How many are hidden until it is answered.'),
     newest: z.object({ id: conversationId, title: z.string().nullable() }),
@@ -179,7 +181,7 @@ export const projects = defineMethods({
   },
   'projects.questions': {
     http: 'GET /api/v1/private-questions',
-    summary: 'Lists what is probably private. It counts as private until it is answered.',
+    summary: 'Lists what may be private. Assistants and tokens cannot read it until it is answered.',
     kind: 'json',
     callers: 'session',
     capability: 'admin',
@@ -189,7 +191,7 @@ export const projects = defineMethods({
   },
   'projects.answer': {
     http: 'POST /api/v1/private-questions/{question}',
-    summary: 'Says whether what is probably private stays so.',
+    summary: 'Says whether what was asked about is private.',
     kind: 'json',
     callers: 'session',
     capability: 'admin',

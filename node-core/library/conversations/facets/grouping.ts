@@ -4,7 +4,7 @@ import type { conversationSummary } from '../../../contract/api/library/conversa
 
 export type Membership = Pick<
   z.output<typeof conversationSummary>,
-  'projectId' | 'projectName' | 'projectAliases' | 'private' | 'privateBy'
+  'projectId' | 'projectName' | 'projectAliases' | 'private' | 'privateBy' | 'awaitsAnswer'
 >
 
 /** Conversations are given by their local ids. */

@@ -121,7 +121,12 @@ async function importBatch(
     return { rest: 'long', limit }
   }
   const isRepair = files.length > 0 && files.every(({ isOutdated }) => isOutdated)
-  const options = { within: folder.path, watched: true, ...(isRepair && { repair: true as const }) } as const
+  const options = {
+    within: folder.path,
+    watched: true,
+    download: folder.kind === 'exports' || undefined,
+    ...(isRepair && { repair: true as const }),
+  } as const
   const own = folder.kind === 'sessions' && sessions === 1 && !isRepair ? [...inside].filter(growsByLines) : []
   const open = own.map((path) => followed.get(path)).find(Boolean)
   const name = basename(sessions === 1 ? (files[0]?.path ?? folder.path) : folder.path)

@@ -1,0 +1,28 @@
+/**
+ * An export in a downloads folder is imported without a question, so what it brings is closed to assistants until the user answers
+ * one. It is not private meanwhile: the user can share it.
+ */
+import { z } from 'zod'
+import { defineCollection } from '../../base/records/index.ts'
+import { fromBase32, toBase32 } from '../../contract/ids.ts'
+import type { Reader } from '../../ports/storage.ts'
+import { outcomes, states } from '../conversations/index.ts'
+import type { Download } from './group-types.ts'
+
+/** The file's name by import id. Opening the download deletes its record. */
+export const closedDownloads = defineCollection({ name: 'projects.download', schema: z.string() })
+
+const selectItems = (imports: string): string => `SELECT i.import, i.conversation FROM import_item i
+  JOIN conversation c ON c.account = i.account AND c.id = i.conversation AND c.state = ${states.shown}
+  WHERE i.account = ? AND i.import IN (${imports}) AND i.conversation NOT IN (
+    SELECT conversation FROM import_item WHERE account = ? AND import NOT IN (${imports}) AND outcome = ${outcomes.imported}
+      AND import NOT IN (SELECT import FROM undone_import WHERE account = ?))`
+
+export async function readDownloads(reader: Reader, account: number, names: ReadonlyMap<string, string>): Promise<Download[]> {
+  if (names.size === 0) return []
+  const ids = [...names.keys()].map((id) => fromBase32(id))
+  const sql = selectItems(ids.map(() => '?').join(', '))
+  const rows = await reader.all<{ import: Uint8Array; conversation: number }>(sql, [account, ...ids, account, ...ids, account])
+  const items = Map.groupBy(rows, (row) => toBase32(row.import))
+  return [...names].map(([id, name]) => ({ id, name, members: items.get(id)?.map(({ conversation }) => conversation) ?? [] }))
+}
