@@ -36,7 +36,8 @@ function skeletonOf(text: string): { skeleton: string; places: number[] } {
   return { skeleton, places }
 }
 
-function rangeIn(text: string, passage: string): [start: number, end: number] | undefined {
+/** The first place of `passage`, as it is written or as it is rendered. */
+export function rangeIn(text: string, passage: string): [start: number, end: number] | undefined {
   const exact = text.indexOf(passage)
   if (exact >= 0) return [exact, exact + passage.length]
   const wanted = skeletonOf(passage).skeleton

@@ -2,7 +2,7 @@
 import { afterTitle } from '../../text/after-title.ts'
 import { plainLine } from '../../text/strip-markdown.ts'
 import { assistantName } from '../library/assistant-name.ts'
-import { chosenRange, highlightAt, highlightIn } from './highlight.ts'
+import { chosenRange, highlightAt, highlightIn, withoutGreeting } from './highlight.ts'
 import type { Highlight, StoredPost } from './post.ts'
 import { countMessages } from './turns.ts'
 
@@ -46,10 +46,13 @@ export function cardOf(post: CardSource): Card {
   const highlight = highlightOf(post)
   const title = plainLine(content.title ?? '', TITLE_CHARACTERS) || undefined
   const question = highlight?.question
+  const rest = title && question && afterTitle(withoutGreeting(title), question)
+  // A title that is only the start of the question gives way to it.
+  const isCutQuestion = rest?.startsWith('…')
   return {
     comment,
-    title,
-    question: (question && (afterTitle(title, question) ?? question)) || undefined,
+    title: isCutQuestion ? question : title,
+    question: isCutQuestion ? undefined : (rest ?? question) || undefined,
     highlight,
     assistant: model && assistantName(model),
     length: (truncated ? extent?.messages : countMessages(units)) || undefined,

@@ -1,18 +1,123 @@
 /** Picks a post's highlight if its author chose none: a session's outcome, or the substance of an answer. Pure. */
 import { breakWithin } from '../../text/markdown-slice.ts'
 import { quotableText } from '../../text/passages.ts'
+import { aside, intention, substanceOf } from '../../text/substance.ts'
 import { summaryNames } from '../../text/tools/shared-summary.ts'
-import type { HighlightRange, PostContent } from './post.ts'
-import { isSaid } from './turns.ts'
+import type { HighlightRange, PostContent, PostUnit } from './post.ts'
+import { saidMessages } from './turns.ts'
 
-export function defaultRange({ units }: PostContent): HighlightRange | undefined {
-  const said = units.filter((unit) => isSaid(unit) && unit.text.trim())
-  const found =
-    units.find(({ name }) => name === summaryNames.outcome) ??
-    said.find(({ role, text }) => role === 'assistant' && text.length > 150) ??
-    said.find(({ role }) => role === 'assistant') ??
-    said[0]
-  if (!found) return undefined
-  const unit = units.indexOf(found)
-  return { unit, start: 0, lastUnit: unit, end: breakWithin(quotableText(found), 420) }
+/** A passage takes further units until it has `enough`. A line costs extra, because short lines make a tall card. */
+const characters = { enough: 270, most: 460, least: 200, line: 20 } as const
+/** An answer of this length counts as usual, however long the others are. */
+const USUAL_ANSWER = 500
+/** A lead-in is sought in this many units, each of at most this length. */
+const opening = { units: 5, characters: 500 } as const
+/** A longer paragraph before a list restates the question. A shorter one often gives the verdict. */
+const LONG_INTRODUCTION = 200
+
+const courtesy =
+  /^[^\p{L}\p{N}]{0,9}(?:sure|certainly|of course|absolutely|great|perfect|excellent|okay|got it|understood|no problem|thank(?:s| you)|hello|hi|happy to|i['’]d be (?:happy|glad)|i understand|(?:that|it)['’]s (?:an? )?(?:great|good|wonderful|excellent)|claro|por supuesto|perfecto|excelente|genial|entiendo|entendido|gracias|hola|dale|(?:muy |qué )?buen[ao] (?:pregunta|idea)|gerne|natürlich|bien sûr)(?!\p{L})/iu
+const excuse =
+  /\b(?:as an ai|i(?:['’]m| am) (?:sorry|an ai|unable|not able)|i apologi[sz]e|apologies|i (?:do not|don['’]t|cannot|can['’]t) (?:have|access|browse|provide)|(?:could|can) you (?:please )?(?:provide|clarify)|please provide|api error|lo siento|no (?:puedo|tengo acceso)|tut mir leid)\b/i
+const announcement =
+  /^[^\p{L}\p{N}]{0,9}(?:here(?:['’]s| is| are)|below (?:is|are)|aquí (?:tienes|te|va|está)|acá (?:te|va)|a continuación|te (?:lo |la )?(?:explico|dejo|respondo|cuento|doy)|vamos|voy a|hier (?:ist|sind)|voici)/iu
+const sentenceEnd = /(?<=[.!?]\*{0,2}\s)(?=\s*[^\p{Ll}\s])|(?<=[。！？\n])/u
+const introduces = (text: string): boolean => /[:：][*\s]*$/.test(text.slice(-20))
+
+const saysNothing = (sentence: string): boolean =>
+  substanceOf(sentence) < 2 ||
+  (courtesy.test(sentence) && (sentence.length < 50 || /\b(?:I|you|te)\b/.test(sentence))) ||
+  [excuse, announcement, intention, aside].some((pattern) => pattern.test(sentence))
+
+/** Where a unit at the start of an answer begins to say something. Undefined if all of it only leads in. */
+function substanceStart({ kind, text }: PostUnit): number | undefined {
+  if (kind === 'heading') return substanceOf(text.slice(0, opening.characters)) < 3 ? undefined : 0
+  if (kind !== 'prose') return 0
+  if (introduces(text) && text.length > LONG_INTRODUCTION && text.length <= opening.characters) return undefined
+  let at = 0
+  for (const sentence of text.slice(0, opening.characters).split(sentenceEnd)) {
+    if (!saysNothing(sentence.trim()) && !(introduces(sentence) && !text.slice(at + sentence.length).trim())) return at
+    at += sentence.length
+  }
+  return text.length > opening.characters ? 0 : undefined
+}
+
+const costOf = (text: string): number => text.length + characters.line * (text.split('\n').length - 1)
+
+/** The start of one message without its lead-in. `indexes` are those of its units. */
+export function passageOf(units: readonly PostUnit[], indexes: readonly number[]): HighlightRange | undefined {
+  const parts = indexes.flatMap((index) => {
+    const unit = units[index]
+    return unit && unit.kind !== 'image' && /[\p{L}\p{N}]/u.test(quotableText(unit)) ? { index, unit } : []
+  })
+  const starts = parts.slice(0, opening.units).map(({ unit }) => substanceStart(unit))
+  const first = Math.max(
+    0,
+    starts.findIndex((start) => start !== undefined),
+  )
+  const from = { unit: parts[first]?.index ?? 0, start: starts[first] ?? 0 }
+  let range: HighlightRange | undefined
+  let used = 0
+  for (const { index, unit } of parts.slice(first)) {
+    const start = index === from.unit ? from.start : 0
+    const text = quotableText(unit)
+      .slice(start, start + 2 * characters.most)
+      .trimEnd()
+    const room = Math.floor((Math.max(characters.least, characters.most - used) * text.length) / costOf(text))
+    const length = unit.kind === 'math' ? text.length : breakWithin(text, room)
+    // A passage does not end on a heading, or on the words that introduce a list.
+    const isOpen = unit.kind === 'heading' || introduces(text)
+    if (!range || !isOpen) range = { ...from, lastUnit: index, end: start + length }
+    used += costOf(text) + characters.line
+    if (used >= (isOpen ? characters.most : characters.enough) || length < text.length) break
+  }
+  return range
+}
+
+interface Answer {
+  indexes: number[]
+  start: string
+  length: number
+  /** The assistant's messages in its turn. An agent remarks on its steps, so this tells how much it did. */
+  work: number
+  isLast: boolean
+}
+
+function answersIn(units: readonly PostUnit[]): Answer[] {
+  const turns: number[][][] = [[]]
+  for (const indexes of saidMessages(units))
+    if (units[indexes[0] ?? 0]?.role === 'user') turns.push([])
+    else turns.at(-1)?.push(indexes)
+  return turns.flatMap((turn) =>
+    turn.map((indexes, at) => {
+      const text = indexes.map((index) => units[index]?.text).join('')
+      return { indexes, start: text.slice(0, 200), length: text.trim().length, work: at + 1, isLast: at === turn.length - 1 }
+    }),
+  )
+}
+
+/** The report that ends the most work. A remark between steps counts for little. */
+function outcomeOf(answers: readonly Answer[]): Answer | undefined {
+  const weight = ({ work, length, isLast }: Answer): number =>
+    Math.sqrt(work) * Math.min(length, USUAL_ANSWER) ** 2 * (isLast ? 1 : 0.3)
+  return answers.toSorted((a, b) => weight(b) - weight(a))[0]
+}
+
+/** The first answer of at least usual length. */
+function firstFullAnswer(answers: readonly Answer[]): Answer | undefined {
+  const median = answers.map(({ length }) => length).sort((a, b) => a - b)[answers.length >> 1] ?? 0
+  return answers.find(({ length }) => length >= Math.min(median, USUAL_ANSWER))
+}
+
+export function defaultRange({
+  units,
+  stepsNotShared,
+}: Pick<PostContent, 'units' | 'stepsNotShared'>): HighlightRange | undefined {
+  const outcome = units.flatMap(({ name }, index) => (name === summaryNames.outcome ? index : []))
+  if (outcome.length > 0) return passageOf(units, outcome)
+  const all = answersIn(units).filter(({ length }) => length > 0)
+  const willing = all.filter(({ start }) => !excuse.test(start))
+  const isSession = stepsNotShared || units.some(({ kind }) => kind === 'tool-call')
+  const answer = (isSession ? outcomeOf : firstFullAnswer)(willing.length > 0 ? willing : all)
+  return (answer && passageOf(units, answer.indexes)) ?? passageOf(units, saidMessages(units)[0] ?? [])
 }

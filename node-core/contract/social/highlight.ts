@@ -11,6 +11,11 @@ import { isPrompt } from './turns.ts'
 const PASSAGE_CHARACTERS = 700
 const verbatimKinds: readonly PostUnit['kind'][] = ['code', 'html', 'tool-call', 'tool-result', 'unknown']
 
+const rule = /^\s*[-*_]{3,}$/
+const greeting = /^(?:hey|hi|hello|hola|hallo)(?: \p{L}+)?[,.!]+\s+(?=\S)/iu
+
+export const withoutGreeting = (line: string): string => line.replace(greeting, '')
+
 function fenced(code: string, language = ''): string {
   const fence = '`'.repeat(Math.max(3, ...[...code.matchAll(/`+/g)].map(([run]) => run.length + 1)))
   return `${fence}${/^[\w+#-]{0,20}/.exec(language)?.[0]}\n${code.trimEnd()}\n${fence}`
@@ -35,7 +40,8 @@ function questionAt(units: readonly PostUnit[], index: number): string | undefin
     if (!isPrompt(unit) && unit !== units[0]) continue
     const subject = subjectOf(prompt)
     const isHeading = subject && prompt.split('\n').some((line) => line.startsWith('#') && line.includes(subject))
-    if (subject) return plainLine(isHeading ? subject : prompt.slice(prompt.indexOf(subject)), highlightLimits.question)
+    if (subject)
+      return plainLine(isHeading ? subject : withoutGreeting(prompt.slice(prompt.indexOf(subject))), highlightLimits.question)
     // A picture or pasted code is a question of its own, which has no line.
     if (!prompt.trim()) return undefined
     prompt = ''
@@ -56,7 +62,7 @@ export function highlightAt(units: readonly PostUnit[], range: HighlightRange): 
     const room = PASSAGE_CHARACTERS - found.text.length
     // A card has one speaker, so that nobody's words pass for the other's.
     if (unit.role !== first.role || room < Math.min(wanted.length, 60)) break
-    if (!wanted) continue
+    if (!wanted || rule.test(wanted)) continue
     const end = start + breakWithin(wanted, room)
     const isCut = end < start + wanted.length
     const piece = markdownOf(unit, text, start, end, isCut || (index === range.lastUnit && text.slice(end).trim() !== ''))

@@ -1,7 +1,9 @@
 /** Reads what a shell command's output shows: whether it passed, its error, and what it did to the repository. Pure. */
+
 import { hash } from 'node:crypto'
+import { substanceOf } from '../../text/substance.ts'
 import { commitsIn } from '../../text/tools/work.ts'
-import { oneLine, substanceOf } from './gist.ts'
+import { oneLine } from './gist.ts'
 
 export type Check = 'test' | 'lint' | 'build'
 /** Tells which runs are runs of the same thing. */

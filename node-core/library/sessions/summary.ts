@@ -1,8 +1,10 @@
 /** Derives a session's summary from the records of its turns. It claims only what they show. Pure. */
+
 import type { Fix, SessionSummary, SummaryTurn } from '../../contract/api/library/sessions.ts'
+import { substanceOf } from '../../text/substance.ts'
 import type { ChangedFile } from '../../text/tools/changes.ts'
 import { repeats } from './commands.ts'
-import { oneLine, substanceOf } from './gist.ts'
+import { oneLine } from './gist.ts'
 import { pathInProject } from './paths.ts'
 import type { Edit, Event, Origin, Run, TurnRecord } from './turn.ts'
 

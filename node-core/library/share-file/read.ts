@@ -28,14 +28,14 @@ export function readShareFile(
   const page = html.slice(0, at)
   try {
     const manifest = gunzipSync(Buffer.from(data, 'base64'), { maxOutputLength: postLimits.packageBytes }).toString()
-    const { content, author, published, post, page: expected } = manifestSchema.parse(JSON.parse(manifest))
+    const { content, highlight, author, published, post, page: expected } = manifestSchema.parse(JSON.parse(manifest))
     const signer = signature ? signerOf(manifest, signature, published) : undefined
     if (expected !== pageHash(page) || (signature && !signer)) return undefined
     const files = content.attachments.map((_, index) => {
       const end = page.indexOf(`" data-file="${index}"`)
       return end < 0 ? new Uint8Array() : Buffer.from(page.slice(page.lastIndexOf(',', end) + 1, end), 'base64')
     })
-    return { content: withoutFileUrls(content), author, published, files, signer, post }
+    return { content: withoutFileUrls(content), highlight, author, published, files, signer, post }
   } catch {
     return undefined
   }

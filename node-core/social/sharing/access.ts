@@ -127,6 +127,13 @@ export async function reviewersOf({ people }: SharingDeps, access: Access): Prom
   return reviewers
 }
 
+/**
+ * Whether recipients get the post as an excerpt of its package. Members pass a circle's post on, and then only the package proves
+ * which highlight the author chose. Every release fetches and keeps the package of an excerpt.
+ */
+export const isSentAsExcerpt = ({ policy }: StoredShare, { truncated, highlight }: Snapshot): boolean =>
+  truncated || (highlight?.chosen === true && policy.circles.length > 0)
+
 /** The post as one recipient gets it. Under a view limit, only the author's copy has content and a key. */
 export function postOf(
   { account, share, progress }: Access,
@@ -135,7 +142,8 @@ export function postOf(
   forAuthor = false,
 ): StoredPost {
   const { id, key, policy, mentions } = share
-  const { content, truncated, edits } = snapshot
+  const { content, highlight, edits } = snapshot
+  const truncated = isSentAsExcerpt(share, snapshot)
   const published = progress.published ?? share.created
   return {
     id,
@@ -154,6 +162,7 @@ export function postOf(
           mentions,
           package: snapshot.package,
           ...(snapshot.extent?.units && { extent: snapshot.extent }),
+          ...(highlight && (truncated || highlight.chosen) && { highlight }),
           ...(edits && { edits }),
         }
       : { limited: true, content: { units: [], attachments: [], ...(content.warning && { warning: content.warning }) } }),

@@ -78,7 +78,7 @@ export function consentHandlers(deps: SharingDeps, requests: Offers<ReceivedRequ
   )
 
   async function viewOf(account: Did, request: ReceivedRequest): Promise<ConsentRequest> {
-    const { id, time, reason, rule, terms, audience, content, truncated, answer } = request
+    const { id, time, reason, rule, terms, audience, content, highlight, truncated, answer } = request
     return {
       id,
       author: await people.person(account, request.from),
@@ -88,6 +88,7 @@ export function consentHandlers(deps: SharingDeps, requests: Offers<ReceivedRequ
       terms,
       audience,
       content,
+      highlight,
       truncated,
       answer,
     }

@@ -21,8 +21,9 @@ import type { AccountCall } from './content/select.ts'
 import { warmUp } from './content/warm-up.ts'
 import { deliveryOf, noRecipientsOf, notToldOf } from './delivery-state.ts'
 import type { SharingDeps } from './deps.ts'
-import { previewOf, privateQuoteOf, revokeShare, type ShareChange, saveShare } from './editor.ts'
+import { revokeShare, type ShareChange, saveShare } from './editor.ts'
 import type { OpenPackage } from './packages.ts'
+import { previewOf, privateQuoteOf, wholeOf } from './prepare.ts'
 import type { Publish } from './publisher.ts'
 import { decide, mapActions } from './rules.ts'
 import { consentHistories, conversationOf, progresses, type StoredShare, shares } from './store.ts'
@@ -48,7 +49,7 @@ export function shareHandlers(
   }
   async function contentOf({ account, share: { id, snapshot } }: Access): Promise<PostContent | null> {
     if (!snapshot) return null
-    return (snapshot.truncated ? await open(account, { id, author: account }, snapshot.package) : snapshot).content
+    return (await wholeOf(open, account, id, snapshot)).content
   }
 
   async function viewOf(access: Access): Promise<Share> {
@@ -114,7 +115,22 @@ export function shareHandlers(
       const notUnderstood = await notUnderstoodIn(deps.library, call, source)
       const { redactions, uncertain, otherWords, documents, moreWords, otherLanguage, nameModel, marked } = found
       const finds = { redactions, uncertain, otherWords, documents, moreWords, otherLanguage, nameModel, marked }
-      return { content, digest, ...finds, files, omitted, parts, steps, privateQuote, stakeholders, notUnderstood }
+      const { highlight, unitIds, messageIds } = found
+      return {
+        content,
+        highlight,
+        unitIds,
+        messageIds,
+        digest,
+        ...finds,
+        files,
+        omitted,
+        parts,
+        steps,
+        privateQuote,
+        stakeholders,
+        notUnderstood,
+      }
     },
     async 'shares.prepare'({ conversation }, call) {
       await warmUp(deps, call, conversation)

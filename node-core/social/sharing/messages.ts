@@ -109,7 +109,7 @@ export const postTicket = defineRequest(
 )
 
 export const consentAskBody = consentRequest
-  .pick({ reason: true, rule: true, audience: true, content: true, truncated: true })
+  .pick({ reason: true, rule: true, audience: true, content: true, highlight: true, truncated: true })
   .extend({ key: postKey, terms: postId, revision: count, package: packageRef })
 export const consentAsk = defineMessage('consent.ask', 'person', consentAskBody, { stream: byKey })
 export const consentCancel = defineMessage('consent.cancel', 'person', z.object({ key: postKey, revision: count }), {

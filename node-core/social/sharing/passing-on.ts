@@ -10,7 +10,7 @@ import type { StoredPost } from '../../contract/social/post.ts'
 import { claimedSigner, encodeRequest, MAX_MAILED_FILE_BYTES } from '../../network/delivery/index.ts'
 import { circleScope, type Roster } from '../circles/index.ts'
 import { type Item, pairScope } from '../reconcile/index.ts'
-import { mayShareTo } from './access.ts'
+import { isSentAsExcerpt, mayShareTo } from './access.ts'
 import { createSigner, dayOf, digestOf, fromBytes, itemId, noteProof, PUBLIC_DAYS, scopeOf, toBytes } from './claims.ts'
 import type { SharingDeps } from './deps.ts'
 import { type PostProof, piecesOf, postDelete, postIdOf, postProof, postStatement, wirePost } from './messages.ts'
@@ -160,7 +160,8 @@ export function reconcilePosts(deps: SharingDeps, receiver: Receiver, takeBack: 
     async fileOf(account, item) {
       const { get } = context.records(account)
       const id = postIn(item)
-      const own = (await get(shares, id))?.snapshot
+      const share = await get(shares, id)
+      const own = share?.snapshot && { ...share.snapshot, truncated: isSentAsExcerpt(share, share.snapshot) }
       const received = own ? undefined : await deps.posts.find(account, id)
       const post = own ?? received
       if (item.removed || !post?.package || !needsPackage(post)) return []
@@ -169,7 +170,7 @@ export function reconcilePosts(deps: SharingDeps, receiver: Receiver, takeBack: 
       const isPublic = item.scope.startsWith('public ')
       // Followers fetch a large public package only when they open it, and a view limit needs a request for each view.
       const isWanted = own
-        ? (await get(shares, id))?.policy.maxViews === null && (!isPublic || post.package.size <= MAX_MAILED_FILE_BYTES)
+        ? share.policy.maxViews === null && (!isPublic || post.package.size <= MAX_MAILED_FILE_BYTES)
         : (await get(keptPackages, id)) === post.package.blob
       return isWanted ? piecesOf(id, post.package).map(encodeRequest) : []
     },

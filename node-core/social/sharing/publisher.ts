@@ -52,8 +52,19 @@ async function askStakeholders(
   }
   for (const { id, reason } of reviewers) {
     if (!snapshot || asked.some((earlier) => earlier.id === id)) continue
-    const { content, truncated } = snapshot
-    const body = { key, terms, revision, reason, rule, audience, content, truncated, package: snapshot.package }
+    const { content, highlight, truncated } = snapshot
+    const body = {
+      key,
+      terms,
+      revision,
+      reason,
+      rule,
+      audience,
+      content,
+      truncated,
+      package: snapshot.package,
+      ...(highlight?.chosen && { highlight }),
+    }
     const answers = needsPackage(snapshot) ? piecesOf(share.id, snapshot.package) : []
     asked.push({ id, terms, message: delivery.send(batch, account, consentAsk, body, [id], { answers }) })
   }

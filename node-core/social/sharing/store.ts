@@ -12,6 +12,7 @@ import type { ConversationId } from '../../contract/ids.ts'
 import { actorId } from '../../contract/social/person.ts'
 import { circleId, consentAnswer, consentRule, policy } from '../../contract/social/policy.ts'
 import {
+  highlight,
   packageRef,
   postContent,
   postExtent,
@@ -47,6 +48,7 @@ const snapshot = z.object({
   truncated: z.boolean(),
   package: packageRef,
   extent: postExtent.optional(),
+  highlight: highlight.optional(),
   edits: unitEdits.optional(),
   /** Fingerprints of the redactions and uncertain finds in this content, so that an update can tell which are new. */
   finds: z.array(z.string()).optional(),

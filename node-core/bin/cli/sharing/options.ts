@@ -1,5 +1,5 @@
 /** The content and policy options of `vivim share`. */
-import { type PolicyInput, type ShareSource, shareSource } from '../../../contract/api/social/shares.ts'
+import { MAX_HIGHLIGHT_INPUT, type PolicyInput, type ShareSource, shareSource } from '../../../contract/api/social/shares.ts'
 import { actions, consentRule } from '../../../contract/social/policy.ts'
 import type { NodeClient } from '../../client/client.ts'
 import type { Values } from '../options.ts'
@@ -34,6 +34,13 @@ export const shareOptions = {
   'ask': { ...people, summary: 'asks a person for consent' },
   'consent': { type: 'string', value: 'RULE', takes: oneOf(consentRule.options), summary: 'author, majority or unanimous' },
   'comment': { type: 'string', value: 'TEXT', takes: textUpTo(5000), summary: 'adds your own text' },
+  'highlight': {
+    type: 'string',
+    value: 'TEXT',
+    takes: textUpTo(MAX_HIGHLIGHT_INPUT),
+    summary: 'the passage to show on the card; "" for the default',
+  },
+  'summary': { type: 'boolean', summary: 'begins a session with its files, commits and fixes' },
   'title': { type: 'string', value: 'TEXT', takes: textUpTo(1000), summary: 'replaces the title' },
   'warning': { type: 'string', value: 'TEXT', takes: textUpTo(500), summary: 'adds a content warning' },
   'quote': { type: 'string', value: 'POST', takes: textUpTo(26), summary: 'quotes a post' },
@@ -69,9 +76,11 @@ export const namesAudience = (values: ShareValues): boolean =>
   values.public || values.link || values.friends || values.circle.length + values.to.length > 0
 
 export function sourceOf(values: ShareValues): ShareSource {
-  const { comment, title, warning, quote } = values
+  const { comment, highlight, title, warning, quote } = values
   return {
     comment,
+    highlight,
+    summary: values.summary || undefined,
     title,
     warning,
     quote,

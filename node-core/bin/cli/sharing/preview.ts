@@ -111,6 +111,7 @@ export function previewLines(preview: SharePreview): string[] {
     ...labelled('Quote', content.quote?.text),
     ...content.units.flatMap((unit) => unitLines(unit, preview)),
     '',
+    ...labelled('Highlight', content.warning ? undefined : preview.highlight?.text),
     ...(parts.total > 0 ? [`Sharing ${parts.shared} of ${pluralize(parts.total, 'part')}.`] : []),
     ...(omitted > 0
       ? [`Left out ${pluralize(omitted, 'part')} of hidden, system, reasoning or tool content (see --include).`]

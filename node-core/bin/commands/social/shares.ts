@@ -205,6 +205,7 @@ export const shareCommands: readonly Command[] = [
     examples: [
       ['share --last --to bo@example.org', 'the session that you just had here'],
       ['share ID --circle Family --comment "Worth a read"', 'shows a preview and asks'],
+      ['share ID --friends --highlight "Rest it overnight"', 'chooses the passage on the card'],
       ['share --last --circle Team --follow', 'and keeps up with it'],
       ['share ID --link --expires 7d --yes', 'prints a secret link'],
       ['share ID --invite --file out.html', 'for someone new, who can then reply'],
@@ -212,7 +213,10 @@ export const shareCommands: readonly Command[] = [
     ],
     async run({ words, values, context }) {
       const items = values.last ? [await lastSession(context, words)] : ifAny(words.map(parseTarget))
-      const again = values.preview || values.invite || values.file !== undefined ? undefined : onlyConversation({ items })
+      const again =
+        values.preview || values.invite || values.highlight || values.summary || values.file !== undefined
+          ? undefined
+          : onlyConversation({ items })
       const earlier = again && (await chooseEarlierShare(context, again, !values.yes && context.terminal.interactive))
       return await (earlier ? update(context, earlier, values) : send(context, values, { items, ...sourceOf(values) }))
     },
@@ -357,8 +361,9 @@ export const shareCommands: readonly Command[] = [
       printResult(
         context,
         (node, signal) => readPages(values, (page) => node.call('consents.list', page, signal)),
-        pageLines('No requests.', ({ id, author, answer, audience, content, truncated }) => [
+        pageLines('No requests.', ({ id, author, answer, audience, content, highlight, truncated }) => [
           `${id}  ${nameOf(author)}  ${audience.public ? 'public' : audience.link ? 'link' : 'private'}  ${answer ?? 'not answered'}`,
+          ...(highlight ? [`  Highlight: ${oneLine(highlight.text)}`] : []),
           ...indented(textOf(content)),
           ...(truncated ? ['This is an excerpt. Read all of it under Notifications in the app.'] : []),
         ]),

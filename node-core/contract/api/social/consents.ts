@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { defineMethods } from '../../method.ts'
 import { person } from '../../social/person.ts'
 import { consentAnswer, consentRule } from '../../social/policy.ts'
-import { postContent, postId } from '../../social/post.ts'
+import { highlight, postContent, postId } from '../../social/post.ts'
 import { count, cursor, limitOf, pageOf, time } from '../fields.ts'
 import { stakeholderReason } from './share-preview.ts'
 
@@ -17,6 +17,7 @@ export const consentRequest = z
     terms: z.string().describe('Identifies the content and audience that the request is about.'),
     audience: z.object({ public: z.boolean(), link: z.boolean(), circles: count, people: count }),
     content: postContent,
+    highlight: highlight.optional().describe('Present if the author chose one.'),
     truncated: z.boolean().describe('True if `content` is an excerpt. `posts.open` with `review` returns all of it.'),
     answer: consentAnswer.nullable(),
   })

@@ -3,8 +3,8 @@ import { z } from 'zod'
 import { notUnderstood } from '../../library/not-understood.ts'
 import { person } from '../../social/person.ts'
 import { circleId } from '../../social/policy.ts'
-import { postContent } from '../../social/post.ts'
-import { count, unitId } from '../fields.ts'
+import { highlight, type PostUnit, postContent } from '../../social/post.ts'
+import { count, messageId, unitId } from '../fields.ts'
 import { modelProgress } from '../models.ts'
 
 export const redaction = z.object({
@@ -67,6 +67,12 @@ const privateQuote = z
 export const sharePreview = z
   .object({
     content: postContent,
+    highlight: highlight.optional(),
+    unitIds: z
+      .array(unitId.nullable())
+      .optional()
+      .describe('For each of `content.units`, its id in the library. Null in a summary.'),
+    messageIds: z.array(messageId).optional().describe('The messages of `items` in order, shared or not. For `omit`.'),
     digest,
     redactions: z.array(redaction),
     uncertain: z
@@ -113,3 +119,12 @@ export const sharePreview = z
   })
   .meta({ id: 'SharePreview' })
 export type SharePreview = z.output<typeof sharePreview>
+
+/** The units as the author reviews them. */
+export function unitsBeforeRedaction({ content, marked = [] }: Pick<SharePreview, 'content' | 'marked'>): PostUnit[] {
+  const texts = new Map(marked.map(({ place, text }) => [place, text]))
+  return content.units.map((unit, index) => {
+    const text = texts.get(`units.${index}.text`) ?? unit.text
+    return text === unit.text ? unit : { ...unit, text, code: undefined }
+  })
+}

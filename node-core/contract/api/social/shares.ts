@@ -19,6 +19,10 @@ export const MAX_PICTURE_BYTES = 7 * 1024 * 1024
 export const MAX_CHOICES = 500
 export const MAX_PHRASES = 100
 export const MAX_PHRASE_LENGTH = 2000
+export const MAX_HIGHLIGHT_INPUT = 20_000
+export const HIGHLIGHT_MISSING = 'The highlight is not in the shared text.'
+/** The most ids in `items`, and in `omit`. */
+export const MAX_ITEMS = 2000
 export const MAX_REMEMBERED_NAMES = 2000
 const rememberedName = z.object({
   kind: z.enum(['name', 'organization', 'word']),
@@ -28,10 +32,10 @@ const rememberedName = z.object({
 export type RememberedName = z.output<typeof rememberedName>
 
 export const shareSource = z.object({
-  items: z.array(targetId).max(2000).optional().describe('The conversations, messages or units to share.'),
+  items: z.array(targetId).max(MAX_ITEMS).optional().describe('The conversations, messages or units to share.'),
   omit: z
     .array(z.union([messageId, unitId]))
-    .max(2000)
+    .max(MAX_ITEMS)
     .optional()
     .describe('Messages and units of `items` to leave out.'),
   leaf: messageId.optional().describe('Selects a conversation’s branch; absent: the active one.'),
@@ -57,6 +61,14 @@ export const shareSource = z.object({
     .describe('Pictures from `shares.add-picture`, with their descriptions.'),
   title: z.string().max(1000).optional().describe('Defaults to the conversation’s title. Empty: no title.'),
   comment: z.string().max(5000).optional(),
+  highlight: z
+    .string()
+    .max(MAX_HIGHLIGHT_INPUT)
+    .optional()
+    .describe(
+      'The passage for the post’s card, of which about 700 characters count. It must be in the shared text. Empty: the default.',
+    ),
+  highlightUnit: unitId.optional().describe('The unit to look for `highlight` in first.'),
   warning: z.string().max(500).optional(),
   quote: postId.optional(),
   keep: z.array(z.string().max(32)).max(MAX_CHOICES).optional().describe('Ids of redactions to undo.'),

@@ -12,7 +12,7 @@ import { compiled } from '../../../util/compiled.ts'
 import { type Checks, checkFields, type Finds } from './check.ts'
 import type { Unit } from './select.ts'
 
-export interface Composed extends Pick<SharePreview, 'content' | 'digest' | 'files' | 'marked'>, Finds {
+export interface Composed extends Pick<SharePreview, 'content' | 'digest' | 'files' | 'marked' | 'unitIds'>, Finds {
   /** One for each of `content.attachments`. */
   bodies: Uint8Array[]
 }
@@ -73,6 +73,7 @@ const speaker = ({ message, role }: Unit): string => `${message} ${role}`
 
 async function collect({ units: chosen, summary = [], readBlob }: Material, source: ShareSource) {
   const units = [...summary]
+  const unitIds: NonNullable<SharePreview['unitIds']> = summary.map(() => null)
   const files: SharePreview['files'] = []
   const attached: { attachment: PostAttachment; report: { text?: string | undefined }; bytes: Uint8Array | undefined }[] = []
   let message: string | undefined
@@ -107,6 +108,7 @@ async function collect({ units: chosen, summary = [], readBlob }: Material, sour
     const shared = unit.file ? await attach(unit, unit.file) : postUnitOf(unit)
     if (!shared) continue
     units.push(speaker(unit) === message ? shared : { ...shared, first: true, model: unit.model })
+    unitIds.push(unit.id)
     message = speaker(unit)
   }
   for (const [index, { blob, alt }] of (source.pictures ?? []).entries()) {
@@ -115,7 +117,7 @@ async function collect({ units: chosen, summary = [], readBlob }: Material, sour
     const name = `picture-${index + 1}.${file.mime.split('/')[1]}`
     attached.push({ attachment: { kind: 'image', name, mime: file.mime, size: 0, alt }, report: {}, bytes: file.bytes })
   }
-  return { units, files, attached }
+  return { units, unitIds, files, attached }
 }
 
 export const digestOf = (json: string, bodies: readonly Uint8Array[]): string =>
@@ -138,11 +140,11 @@ export async function recompose(
     const file = prepareFile(bytes, attachment.mime, '')
     return 'text' in file ? { attachment, report: { text: file.text }, bytes: undefined } : { attachment, report: {}, bytes }
   })
-  return await assemble({ units, files: [], attached }, { ...material, title, stepsNotShared }, source)
+  return await assemble({ units, unitIds: [], files: [], attached }, { ...material, title, stepsNotShared }, source)
 }
 
 async function assemble(
-  { units, files, attached }: Awaited<ReturnType<typeof collect>>,
+  { units, unitIds, files, attached }: Awaited<ReturnType<typeof collect>>,
   material: Checks & Pick<Material, 'title' | 'quote' | 'stepsNotShared'>,
   source: ShareSource,
 ): Promise<Composed> {
@@ -195,5 +197,5 @@ async function assemble(
   const marked = fields.flatMap(({ field: { text, isCopy }, place }, index) =>
     marks[index]?.length && !isCopy ? { place, text, marks: marks[index] } : [],
   )
-  return { content: parsed.data, digest, ...finds, marked, files, bodies }
+  return { content: parsed.data, digest, ...finds, marked, unitIds, files, bodies }
 }

@@ -121,6 +121,8 @@ function separated(
 
 interface Selection {
   units: Unit[]
+  /** The messages of `items` in order, including those of which nothing is shared. */
+  messageIds: MessageId[]
   /** The units that `omit` names. */
   removed: Unit[]
   /** The shared text for each of `units`: nothing, if a program wrote it or the user took it back. */
@@ -154,6 +156,7 @@ export async function selectUnits(
 ): Promise<Selection> {
   await requireShareable(library, call, items)
   const chosen = new Map<string, Unit>()
+  const messageIds = new Set<MessageId>()
   const takenBack = new Set<string>()
   const leafIn = (conversation: ConversationId): MessageId | undefined => (leaf?.startsWith(conversation) ? leaf : undefined)
   const describe = async (conversation: ConversationId) => decoded(await library['conversations.get']({ conversation }, call))
@@ -161,6 +164,7 @@ export async function selectUnits(
   const agentCalls = new Set<string>()
   const sources = new Map<ConversationId, string>()
   const add = (one: Unit, { model }: Unit): void => {
+    messageIds.add(one.message)
     // Not even if it was picked, because it is a copy of other conversations.
     if (one.recalled) omitted++
     else chosen.set(one.id, { ...one, model })
@@ -186,6 +190,7 @@ export async function selectUnits(
     for await (const one of pages((cursor) => library['conversations.units']({ ...path, cursor }, call))) {
       if (message && one.message !== message) return
       if (one.message === last) continue
+      messageIds.add(one.message)
       if (head?.message !== one.message) head = one
       if (one.kind === 'tool-call') callIds.set(one.call, one.id).set(undefined, one.id)
       if (one.kind === 'tool-call' && agentSources.includes(source) && !head.hidden) agentCalls.add(one.id)
@@ -281,6 +286,7 @@ export async function selectUnits(
   const sharedCalls = shared.flat().filter(({ id }) => agentCalls.has(id)).length
   return {
     units,
+    messageIds: [...messageIds],
     agentCalls: { total: agentCalls.size, notShared: agentCalls.size - sharedCalls },
     removed: all.filter(isRemoved),
     shared,

@@ -7,14 +7,16 @@ import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { Output } from '../../../contract/method.ts'
 import { decoded } from '../../../contract/method.ts'
+import { chosenRange } from '../../../contract/social/highlight.ts'
 import type { PostContent } from '../../../contract/social/post.ts'
 import { MAX_FILE_BYTES } from '../../../contract/social/share-file.ts'
 import type { FileSigner } from '../../../library/share-file/index.ts'
 import { createCredentials } from '../../../network/delivery/index.ts'
 import type { PageLanguage } from '../../../render/language.ts'
+import { chooseHighlight } from '../content/highlight.ts'
 import type { AccountCall } from '../content/select.ts'
 import type { SharingDeps } from '../deps.ts'
-import { prepare } from '../editor.ts'
+import { prepare } from '../prepare.ts'
 import { encryptShareFile } from './encrypted.ts'
 import { writeShareFile } from './plain.ts'
 
@@ -33,7 +35,8 @@ export async function exportShare(
 ): Promise<Output<Method>> {
   if (source.stakeholders?.length) throw new VivimError('bad-request', 'A file cannot wait for consent. Ask before you save it.')
   const anonymous = source.anonymous ?? !(withName || withInvite)
-  const { content, bodies, digest: actual, nameModel } = await prepare(deps, call, { ...source, anonymous })
+  const prepared = await prepare(deps, call, { ...source, anonymous })
+  const { content, bodies, digest: actual, nameModel } = prepared
   requireNamesRead({ nameModel })
   if (content.units.length === 0 && !content.comment) throw new VivimError('bad-request', 'There is nothing to share.')
   // A preview that did not ask for `anonymous` still counts: the file lacks only the user's own name.
@@ -43,6 +46,7 @@ export async function exportShare(
   const plain = await writeShareFile(
     {
       content,
+      highlight: chosenRange(chooseHighlight(prepared, source)),
       files: bodies,
       author: profile && { name: profile.name, handle: profile.handle },
       published: deps.context.clock.now(),

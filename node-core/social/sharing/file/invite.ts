@@ -1,4 +1,5 @@
 /** A live share as an HTML file with its one-time invite. The file holds no key of the share or of a circle. */
+
 import { hash } from 'node:crypto'
 import { z } from 'zod'
 import type { FriendConnection } from '../../../contract/api/social/invites.ts'
@@ -6,10 +7,12 @@ import type { shareInvites } from '../../../contract/api/social/share-invites.ts
 import { ignoreErrors, VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import type { Input, Output } from '../../../contract/method.ts'
+import { highlightIn } from '../../../contract/social/highlight.ts'
 import { findInvite } from '../../../contract/social/invite-text.ts'
 import { type PostContent, postContent } from '../../../contract/social/post.ts'
 import { inviteInFile, MAX_FILE_BYTES, shareFileKind } from '../../../contract/social/share-file.ts'
 import { NONCE_BYTES, sealPackage } from '../../../contract/social/share-package.ts'
+import { extentOf } from '../../../contract/social/turns.ts'
 import { blobIdOf } from '../../../crypto/blob-id.ts'
 import { type FilePost, filePost, readShareFile } from '../../../library/share-file/index.ts'
 import { defineStatement, inviterIn } from '../../../network/delivery/index.ts'
@@ -41,11 +44,11 @@ export async function writeInviteFile(
   const { key, policy, snapshot } = access.share
   if (stateOf(access) !== 'active' || policy.maxViews !== null || !policy.permissions.view)
     throw new VivimError('conflict', 'A file cannot wait for consent or a start time, or count views. Send the link instead.')
-  const { content, files } = await open(account, { id, author: account }, snapshot.package)
+  const { content, files, highlight } = await open(account, { id, author: account }, snapshot.package)
   const { name, handle } = await deps.people.requireProfile(account)
   const statement = Buffer.from(await deps.delivery.sign(account, fileStatement, digestOf(key, content))).toString('base64')
   const plain = await writeShareFile(
-    { content, files, author: { name, handle }, published: deps.context.clock.now() },
+    { content, files, highlight, author: { name, handle }, published: deps.context.clock.now() },
     {
       language,
       site: deps.context.config.siteUrl,
@@ -101,7 +104,16 @@ export async function acceptInviteFile(
   // The author's own profile is newer than this, and so is every revision and revocation that they send.
   if (file.author) await deps.people.remember(account, signer, { ...file.author, bio: '', updated: 0 })
   const { statement: _statement, ...fields } = post
-  const first = receivedPost(signer, { ...fields, ...excerptOf(file.content), audience: 'direct', revision: 0, package: ref })
+  const highlight = highlightIn(file.content, file.highlight)
+  const first = receivedPost(signer, {
+    ...fields,
+    highlight,
+    extent: extentOf(file.content.units),
+    ...excerptOf(file.content),
+    audience: 'direct',
+    revision: 0,
+    package: ref,
+  })
   await receiver.store(account, first, [], { inline })
   const isStored = (await deps.posts.find(account, id)) !== undefined
   return { ...connection, person: await deps.people.person(account, signer), post: isStored ? id : undefined }

@@ -1,4 +1,5 @@
 /** Extends a share with what its conversation has gained. The whole text is checked again, because a secret can recur. */
+
 import { whyUnread } from '../../../contract/api/models.ts'
 import type { MarkedText, Redaction } from '../../../contract/api/social/share-preview.ts'
 import type { PauseReason, UpdateChoices, UpdatePreview } from '../../../contract/api/social/share-updates.ts'
@@ -11,8 +12,9 @@ import { countMessages, countTurns } from '../../../contract/social/turns.ts'
 import { fullLists } from '../../../library/redaction/index.ts'
 import type { AccountCall } from '../content/select.ts'
 import type { SharingDeps } from '../deps.ts'
-import { fingerprintOf, prepare, saveShare, snapshotOf } from '../editor.ts'
+import { saveShare, snapshotOf } from '../editor.ts'
 import { needsPackage, type OpenPackage } from '../packages.ts'
+import { fingerprintOf, prepare, wholeOf } from '../prepare.ts'
 import { conversationOf, type Snapshot, type StoredShare } from '../store.ts'
 import { compareUnits, revealedBy, STAND_IN } from './compare.ts'
 
@@ -97,7 +99,7 @@ export async function prepareUpdate(
       if (!isVivimError(error, 'too-large')) throw error
       throw new VivimError('too-large', `${error.detail ?? ''} The share is full, and stays as it is.`.trim(), { cause: error })
     })
-  const { content: before } = old.truncated ? await open(account, { id, author: account }, old.package) : old
+  const { content: before } = await wholeOf(open, account, id, old)
   // The title is checked as it was written, because its finds recur in the text and have the first numbers.
   let { title } = source
   let prepared = await prepareWith(title)
@@ -166,7 +168,7 @@ export async function prepareUpdate(
     // Saving also notes that the user has seen what was not understood.
     isEmpty: added.length + removed.length === 0 && !needsReview['not-understood'],
     async save() {
-      const taken = await snapshotOf(deps, open, account, share, prepared, policy.public ? undefined : GROWING_EXCERPT_BYTES)
+      const taken = await snapshotOf(deps, open, account, share, prepared, {}, policy.public ? undefined : GROWING_EXCERPT_BYTES)
       const { snapshot } = taken
       if (isExtension && digest !== old.digest) {
         const hasBase = needsPackage(old) && needsPackage(snapshot) && policy.maxViews === null

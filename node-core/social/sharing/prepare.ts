@@ -1,0 +1,217 @@
+/** Builds the content of a new share or of an edit, without storing it. */
+
+import { isDeepStrictEqual } from 'node:util'
+import type { Redaction, SharePreview } from '../../contract/api/social/share-preview.ts'
+import type { ShareSource } from '../../contract/api/social/shares.ts'
+import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts'
+import type { Did } from '../../contract/ids.ts'
+import { closedPosts } from '../../contract/scope.ts'
+import { chosenRange, highlightIn } from '../../contract/social/highlight.ts'
+import type { PostContent } from '../../contract/social/post.ts'
+import type { SharePackage } from '../../contract/social/share-package.ts'
+import { scopedId } from '../../crypto/scoped-id.ts'
+import { checksFor } from './content/check.ts'
+import { type Composed, compose, recompose } from './content/compose.ts'
+import { creditedPost } from './content/credit.ts'
+import { quotedText } from './content/excerpt.ts'
+import { chooseHighlight } from './content/highlight.ts'
+import { countNotUnderstood, notUnderstoodIn } from './content/not-understood.ts'
+import { ownTitle } from './content/own-words.ts'
+import { type AccountCall, selectUnits, type Unit } from './content/select.ts'
+import { summaryUnits } from './content/summary.ts'
+import type { SharingDeps } from './deps.ts'
+import { type OpenPackage, readBlob } from './packages.ts'
+import { type Snapshot, type StoredShare, shares } from './store.ts'
+import { hidesPersonal } from './words.ts'
+
+/** The fields to store. How long to wait for the name model is a choice for one request, and a highlight is stored as a range. */
+const definedFields = ({ nameModel: _wait, highlight: _text, highlightUnit: _unit, ...source }: ShareSource): ShareSource =>
+  Object.fromEntries(Object.entries(source).filter(([, value]) => value !== undefined))
+
+export const changesContent = (given: ShareSource): boolean =>
+  Object.keys(definedFields(given)).length > 0 || given.highlight !== undefined
+
+const hashOf = (units: readonly Unit[]): string =>
+  scopedId('selection', ...units.map(({ id, text, file }) => `${id} ${file?.blob} ${text}`))
+
+/** A person's find keeps its id when a surname turns up later, so the spellings count too. */
+export const fingerprintOf = ({ id, text, forms = [] }: Redaction): string =>
+  scopedId('find', id, ...[text, ...forms].sort()).slice(0, 12)
+
+async function quoteOf(deps: SharingDeps, { account, scope }: AccountCall, id: string): Promise<PostContent['quote']> {
+  const post = await deps.posts.find(account, id)
+  if (!post || (await closedPosts(scope)).has(id)) throw new VivimError('not-found', 'The quoted post is gone.')
+  if (post.author !== account && !post.permissions.quote) throw new VivimError('forbidden', 'The author does not allow quoting.')
+  return {
+    id,
+    author: post.author,
+    text: quotedText(post.content),
+    ...(post.url && { url: post.url }),
+  }
+}
+
+/** Those who are known to have a quoted post, unless it is public. */
+export async function privateQuoteOf(deps: SharingDeps, account: Did, id: string): Promise<SharePreview['privateQuote']> {
+  const policy = (await deps.context.records(account).get(shares, id))?.policy
+  if (policy) return policy.public ? undefined : { circles: policy.circles, people: policy.people }
+  const post = await deps.posts.find(account, id)
+  return post?.audience === 'public'
+    ? undefined
+    : { circles: post?.circle ? [post.circle.id] : [], people: post ? [post.author] : [] }
+}
+
+/**
+ * Builds the content for `given`, or for an edit of `old`. An edit keeps the same units unless it selects again.
+ * With `keepsTitle`, even that ignores a new title of the conversation.
+ */
+export async function prepare(
+  deps: SharingDeps,
+  call: AccountCall,
+  given: ShareSource,
+  old?: Snapshot,
+  { textsOnly = false, keepsTitle = false } = {},
+): Promise<
+  Composed &
+    Pick<Snapshot, 'source' | 'selection'> &
+    Pick<SharePreview, 'omitted' | 'parts' | 'steps' | 'notUnderstood' | 'messageIds'>
+> {
+  const source = { ...old?.source, ...definedFields(given) }
+  const credited = old || source.quote ? undefined : await creditedPost(deps, call, source.items?.[0])
+  if (credited) source.quote = credited
+  // The setting is copied, so that turning it off later reveals nothing in an edit.
+  if (!old && source.items?.length && (await hidesPersonal(deps, call.account))) source.hidePersonal ??= true
+  const selectsAgain = given.items || given.omit || given.leaf || given.include || given.toolOutput !== undefined
+  const pinned = selectsAgain ? undefined : old?.selection
+  const after = old?.selection.pastEnd ? old.selection.end : undefined
+  await deps.repairSessions(call.account, source.items)
+  const selected = await selectUnits(deps.library, call, source, after)
+  const notUnderstood = await notUnderstoodIn(deps.library, call, source)
+  const units = selected.units.slice(0, pinned?.count)
+  const hash = hashOf(units)
+  if (pinned && pinned.hash !== hash) throw new VivimError('conflict', 'The conversation has changed. Select the content again.')
+  const { title } = (keepsTitle ? old?.selection : pinned) ?? selected
+  const quote = source.quote === old?.source.quote || !source.quote ? old?.content.quote : await quoteOf(deps, call, source.quote)
+  const shared = selected.shared.slice(0, units.length).flat()
+  // An edit must not add sub-agents' steps that the share did not have.
+  const steps = hashOf(selected.steps.slice(0, units.length).flat())
+  const withSteps = !pinned || pinned.steps === steps
+  const checks = await checksFor(deps, call, given.nameModel)
+  const composed = await compose(
+    {
+      units: withSteps ? units.flatMap((_, at) => [...(selected.shared[at] ?? []), ...(selected.steps[at] ?? [])]) : shared,
+      summary: source.summary ? await summaryUnits(deps.library, call, source, shared, checks.words) : [],
+      title: title && ownTitle(title, [...units, ...selected.removed], shared),
+      quote,
+      stepsNotShared: pinned ? old?.content.stepsNotShared : selected.agentCalls.notShared || undefined,
+      ...checks,
+      textsOnly,
+      readBlob: (id) => readBlob(deps, call.account, id),
+    },
+    source,
+  )
+  const attached = composed.content.attachments.length
+  const count = new Set(shared.flatMap(({ id, file }) => (file ? [] : id))).size + attached
+  return {
+    ...composed,
+    selection: {
+      count: units.length,
+      hash,
+      title,
+      ...(withSteps && { steps }),
+      end: pinned?.end ?? selected.end,
+      pastEnd: (after && selected.end === after) || undefined,
+      notUnderstood: pinned ? pinned.notUnderstood : countNotUnderstood(notUnderstood) || undefined,
+    },
+    notUnderstood,
+    messageIds: selected.messageIds,
+    omitted: selected.omitted,
+    steps: selected.agentCalls.total || undefined,
+    parts: { shared: count, total: Math.max(count, selected.total) },
+  }
+}
+
+/** The fields of an edit that need no conversation. */
+const textFields = new Set([
+  'redact',
+  'accept',
+  'keep',
+  'hidePersonal',
+  'hideSecrets',
+  'region',
+  'title',
+  'comment',
+  'warning',
+  'stakeholders',
+])
+
+/** Like `prepare`. If the conversation has changed or is gone, an edit of the text works on the content that was shared. */
+export async function prepareEdit(
+  deps: SharingDeps,
+  open: OpenPackage,
+  call: AccountCall,
+  given: ShareSource,
+  share: StoredShare | undefined,
+): ReturnType<typeof prepare> {
+  const old = share?.snapshot
+  try {
+    return await prepare(deps, call, given, old)
+  } catch (error) {
+    const isTextEdit = Object.entries(definedFields(given)).every(
+      ([name, value]) => textFields.has(name) || isDeepStrictEqual(value, old?.source[name as keyof ShareSource]),
+    )
+    if (!old || !isTextEdit || !isVivimError(error, 'conflict', 'not-found', 'private-conversation')) throw error
+    const source = { ...old.source, ...definedFields(given) }
+    const stored = await open(call.account, { id: share.id, author: call.account }, old.package)
+    const composed = await recompose(
+      stored,
+      { quote: stored.content.quote, ...(await checksFor(deps, call, given.nameModel)) },
+      source,
+    )
+    const count = composed.content.units.length
+    return { ...composed, selection: old.selection, omitted: 0, parts: { shared: count, total: count } }
+  }
+}
+
+/** A share's whole content, and the range of the highlight that its author chose. */
+export const wholeOf = async (
+  open: OpenPackage,
+  account: Did,
+  id: string,
+  { content, truncated, highlight, package: ref }: Snapshot,
+): Promise<Pick<SharePackage, 'content' | 'highlight'>> =>
+  truncated ? await open(account, { id, author: account }, ref) : { content, highlight: chosenRange(highlight) }
+
+/** Without content changes, an edit keeps the stored snapshot, even if its conversation has changed or is gone. */
+export async function previewOf(
+  deps: SharingDeps,
+  open: OpenPackage,
+  call: AccountCall,
+  given: ShareSource,
+  share: StoredShare | undefined,
+): Promise<Omit<SharePreview, 'stakeholders'> & { source: ShareSource }> {
+  const old = share?.snapshot
+  if (!old || changesContent(given)) {
+    const prepared = await prepareEdit(deps, open, call, given, share)
+    const earlier = old && (await wholeOf(open, call.account, share.id, old).catch(ignoreErrors()))
+    return { ...prepared, highlight: chooseHighlight(prepared, given, earlier) }
+  }
+  // Only a rebuild can list the redactions, because the snapshot does not hold the redacted text.
+  const rebuilt = await prepare(deps, call, given, old).catch(
+    ignoreErrors('not-found', 'conflict', 'private-conversation', 'too-large'),
+  )
+  if (rebuilt?.digest === old.digest) return { ...rebuilt, highlight: highlightIn(rebuilt.content, chosenRange(old.highlight)) }
+  const { content, highlight } = await wholeOf(open, call.account, share.id, old)
+  const parts = { shared: content.units.length, total: content.units.length }
+  return {
+    content,
+    highlight: highlightIn(content, highlight),
+    digest: old.digest,
+    source: old.source,
+    redactions: [],
+    uncertain: [],
+    otherWords: [],
+    files: [],
+    omitted: 0,
+    parts,
+  }
+}
