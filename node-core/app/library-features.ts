@@ -1,7 +1,4 @@
-/**
- * The first features: the library, and what agents ask of it. The agents' node starts with only these, so nothing that they load
- * may load the network's or the social features' modules. `features.ts` has the others.
- */
+/** The first features: the library, and what agents ask of it. `features.ts` has the others. */
 
 import type { Tokens } from '../account/tokens/index.ts'
 import type { Connectors } from '../assistants/connectors/index.ts'
@@ -44,7 +41,7 @@ export interface LibraryCore {
   readonly hooks: FeatureHooks[]
   /** Usable once the features are created. */
   dispatch(): Dispatch
-  /** Like `dispatch`. It creates the other features if they do not exist yet. */
+  /** Resolves once the other features are created. */
   later(): Promise<LaterFeatures>
 }
 

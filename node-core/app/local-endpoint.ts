@@ -6,5 +6,5 @@ import type { Dispatch } from '../dispatch/dispatch.ts'
 export type LocalEndpoint = (
   request: IncomingMessage,
   response: ServerResponse,
-  node: { dispatch: Dispatch; config: Config; isClosing(): boolean },
+  node: { dispatch: Dispatch; config: Config; isClosing(): boolean; hasHttp(): boolean },
 ) => boolean

@@ -3,37 +3,47 @@
  * in `app/` and `bin/`.
  */
 
+import type { Server } from 'node:http'
+import { openNodeKey } from '../account/sessions/node-key.ts'
 import { createProxies } from '../adapters/web/proxies.ts'
 import { withProtectiveMethods } from '../base/allowance.ts'
-import type { FeatureContext, Listeners } from '../base/feature.ts'
+import type { FeatureContext, FeatureHooks, Listeners } from '../base/feature.ts'
 import type { Config } from '../config/config.ts'
+import { settingsDigest } from '../config/settings-digest.ts'
 import { api } from '../contract/api/index.ts'
 import type { Did } from '../contract/ids.ts'
 import { capabilities } from '../contract/method.ts'
 import { signFor } from '../crypto/signing.ts'
 import { createDispatch, type Dispatch } from '../dispatch/dispatch.ts'
-import { publishLocalAddress, type SocketName, withdrawLocalAddress } from '../http/listeners/local.ts'
-import { createHttp, type Http } from '../http/server.ts'
+import { closeServers, type Handler, listenLocally } from '../http/listeners/listener.ts'
+import { OFFLINE_HEADER, publishLocalAddress, withdrawLocalAddress } from '../http/listeners/local.ts'
+import { createMetrics } from '../http/metrics.ts'
+import type { Http } from '../http/server.ts'
 import { sweepStaged } from '../library/imports/staged.ts'
 import type { TransportHost } from '../network/delivery/index.ts'
 import { defaultAccountOf } from '../operations/admin/default-account.ts'
 import type { WorkPolicyState } from '../ports/work-policy.ts'
 import { bearerTokens } from './bearer-tokens.ts'
+import { type CleanupStack, createCleanupStack } from './cleanup.ts'
+import { createFeatureContext } from './feature-context.ts'
 import { features, hostedAccess } from './features.ts'
 import { finishSending } from './finish-sending.ts'
 import { markForegroundCalls } from './foreground-calls.ts'
 import { restrictHostedUsers } from './hosted-access.ts'
-import type { LibraryCore } from './library-features.ts'
-import { type LibraryNode, openLibraryNode, type Whole } from './library-node.ts'
+import { type LaterFeatures, type LibraryCore, libraryFeatures } from './library-features.ts'
 import type { LocalEndpoint } from './local-endpoint.ts'
+import { migrations } from './migrations.ts'
 import { assertWritable, trackCalls } from './monitoring.ts'
 import { createOutbound, type OutboundAdapters } from './network/outbound.ts'
 import { watchProxy } from './network/proxy.ts'
 import type { NodeUrls } from './network/reachable-addresses.ts'
 import type { Core } from './network-features.ts'
+import { openSharedState } from './shared-state.ts'
+import { openAccountFiles } from './storage/account-files.ts'
+import { type Accounts, createAccounts } from './storage/accounts.ts'
 import { stagingDirectory } from './storage/files.ts'
 import { keychainEntries } from './storage/keychain-entries.ts'
-import type { StoreOptions } from './storage/store.ts'
+import { openStore, type StoreOptions } from './storage/store.ts'
 
 /** Dependencies that differ between desktop, server and tests. */
 export interface NodeAdapters extends StoreOptions, Pick<LibraryCore, 'searchModel'> {
@@ -43,17 +53,23 @@ export interface NodeAdapters extends StoreOptions, Pick<LibraryCore, 'searchMod
   endpoint?: LocalEndpoint
 }
 
+/** Whom a running node talks to, besides the callers on its local socket. The two choices are independent. */
+export interface Reach {
+  /** Whether it listens on the configured TCP port. */
+  readonly port: boolean
+  /** Which connections it starts by itself: none, or all that the user's settings allow. */
+  readonly network: 'none' | 'all'
+}
+
 export interface VivimNode extends AsyncDisposable {
   readonly dispatch: Dispatch
   readonly context: FeatureContext
   readonly delivery: TransportHost
   readonly accounts: readonly Did[]
-  /** Listens on the configured address and on the local socket. */
-  listen(): Promise<{ url: string; local: string }>
+  /** Listens on the local socket, and starts the features. `url` is empty without a port. Error: `cannot-listen`. */
+  listen(reach?: Reach): Promise<{ url: string; local: string }>
   /** Instead of `listen`: starts the features without a server, for a node whose transports are in the same process. */
   start(listeners: Listeners): Promise<void>
-  /** Instead of `listen`, for a command: serves agents on their socket, and imports from watched folders. Uses no network. */
-  listenLocally(): Promise<void>
   /** URLs at which other machines can reach this node, best first. */
   readonly addresses: readonly string[]
   /** A one-time sign-in link: path and fragment. */
@@ -81,27 +97,42 @@ export interface VivimNode extends AsyncDisposable {
 
 /** Opens the store, or creates it with a first account. Errors: `keys-missing`, storage and keychain errors. */
 export async function createNode(config: Config, adapters: NodeAdapters): Promise<VivimNode> {
-  const completed = Promise.withResolvers<Whole>()
-  const library = await openLibraryNode(config, adapters, () => completed.promise)
+  const closing = createCleanupStack((error) => adapters.logger.error({ err: error }, 'closing'))
   try {
-    const { store, host } = library
-    const whole = await completeNode(library, adapters)
-    library.completed(whole)
-    completed.resolve(whole)
-    const staging = stagingDirectory(config.dataDirectory)
-    await (whole.cluster ? whole.cluster.sweepStaged(staging) : sweepStaged(store.reader, staging, store.opened, store.keysOf))
-    for (const account of store.opened) await host.start(account)
-    return whole.node
+    return await assemble(config, adapters, closing)
   } catch (error) {
-    await library.closing.close()
+    await closing.close()
     throw error
   }
 }
 
-/** Creates the features that follow the library's. The caller starts the accounts. */
-export async function completeNode(library: LibraryNode, { page, endpoint, ...options }: NodeAdapters) {
-  const { store, host, hooks, closing, metrics, nodeKey, shared, context } = library
-  const { config, logger, reader, keyring, random, clock, workPolicy, first } = store
+async function assemble(config: Config, { page, endpoint, ...options }: NodeAdapters, closing: CleanupStack): Promise<VivimNode> {
+  const store = await openStore(config, migrations, options, closing)
+  const { logger, reader, keyring, random, clock, workPolicy, first } = store
+  const files = await openAccountFiles(store)
+  const { blobs } = files
+  const hooks: FeatureHooks[] = []
+  const host: Accounts = createAccounts({
+    store,
+    files,
+    hooks,
+    createLink: (did) => node.link(did),
+    remote: (...task) => cluster?.callTask(...task),
+  })
+  const metrics = createMetrics()
+  const nodeKey = await openNodeKey(store.keychain, first.device, random)
+  const shared = await openSharedState(store, closing)
+  const context = createFeatureContext(store, { blobs, host, instance: nodeKey, metrics: metrics.registry }, shared)
+  const later = Promise.withResolvers<LaterFeatures>()
+  const library = await libraryFeatures.create(context, {
+    store,
+    blobs,
+    searchModel: options.searchModel,
+    closing,
+    hooks,
+    dispatch: (): Dispatch => dispatch,
+    later: () => later.promise,
+  })
   const { scopeOf } = library.services.scopes
   let address: string | null = null
   let ready = true
@@ -112,8 +143,9 @@ export async function completeNode(library: LibraryNode, { page, endpoint, ...op
   const urls: NodeUrls = { local: () => address, host: () => services.devices.lan.host(), tunnel: () => services.tunnel.url() }
   const proxies = createProxies(config)
   const outbound = createOutbound(config, proxies, urls.local, options.outbound)
-  const core: Core = { ...library.services, nodeKey, accounts: host, outbound, proxies, urls, scopeOf, dispatch: () => dispatch }
+  const core: Core = { ...library.services, nodeKey, accounts: host, outbound, proxies, urls, scopeOf }
   const { services, ...created } = await features.create(context, core)
+  later.resolve(services)
   const handlers = withProtectiveMethods(api, { ...library.handlers, ...created.handlers })
   const { devices, delivery, hosting, tokens } = services
   const { sessions } = devices
@@ -123,9 +155,10 @@ export async function completeNode(library: LibraryNode, { page, endpoint, ...op
   const guarded = cluster?.dispatch(handlers, scopeOf) ?? createDispatch(api, handlers, { scopeOf })
   const dispatch: Dispatch = trackCalls(restrictHostedUsers(guarded, hosting, store, hostedAccess), store.operations)
   const accounts = (): Did[] => keyring.accounts.map((account) => account.did)
-  const served = { dispatch: markForegroundCalls(dispatch), config, isClosing: () => !ready }
-  const openHttp = () =>
-    createHttp({
+  let http: Promise<Http> | undefined
+  const served = { dispatch: markForegroundCalls(dispatch), config, isClosing: () => !ready, hasHttp: () => http !== undefined }
+  const createHttp = async (): Promise<Http> =>
+    (await import('../http/server.ts')).createHttp({
       sessions: bearerTokens(sessions, tokens),
       dispatch: served.dispatch,
       accounts,
@@ -151,14 +184,42 @@ export async function completeNode(library: LibraryNode, { page, endpoint, ...op
       metrics,
     })
 
+  /** The HTTP server is a quarter of a start, and thin clients do not need it. So it loads on first use. */
+  function openHttp(): Promise<Http> {
+    http ??= createHttp()
+    return http
+  }
   async function start(listeners: Listeners): Promise<void> {
     for (const feature of hooks) await feature.start?.(listeners)
   }
-  async function listenOn(http: Http, socket: SocketName): Promise<string> {
-    const local = await publishLocalAddress(config, random, socket)
-    closing.push(() => withdrawLocalAddress(config, socket))
-    await http.listenLocal(local, endpoint && ((request, response) => endpoint(request, response, served)))
-    return local
+  async function listen({ port, network }: Reach = { port: true, network: 'all' }): Promise<{ url: string; local: string }> {
+    const stopping = new AbortController()
+    const servers: Server[] = []
+    closing.push(async () => {
+      stopping.abort()
+      await withdrawLocalAddress(config).catch(store.failed('closing'))
+      await Promise.all([closeServers(servers), http?.then((opened) => opened.close())])
+    })
+    if (port) address = (await (await openHttp()).listen()).url
+    store.operations.logTo((fields, message) => logger.error(fields, message))
+    const digest = network === 'all' ? undefined : settingsDigest(config)
+    const handle: Handler = (request, response) => {
+      if (digest) response.setHeader(OFFLINE_HEADER, digest)
+      if (endpoint?.(request, response, served)) return
+      if (!ready) return void response.destroy()
+      openHttp().then(
+        ({ serveLocal }) => serveLocal(request, response),
+        () => response.destroy(),
+      )
+    }
+    if (network === 'none') for (const feature of hooks) feature.startOffline?.()
+    const local = await publishLocalAddress(config, random)
+    servers.push(await listenLocally(local, handle, stopping.signal, logger))
+    if (network === 'all') {
+      await cluster?.listen(delivery)
+      await start({ ...(await openHttp()), ...(!port && { rebind: undefined }) })
+    }
+    return { url: address ?? '', local }
   }
   const node: VivimNode = {
     dispatch,
@@ -167,24 +228,8 @@ export async function completeNode(library: LibraryNode, { page, endpoint, ...op
     get accounts() {
       return accounts()
     },
-    async listen() {
-      const http = await openHttp()
-      closing.push(() => http.close())
-      const { url } = await http.listen()
-      address = url
-      store.operations.logTo((fields, message) => logger.error(fields, message))
-      const local = await listenOn(http, 'node')
-      await cluster?.listen(delivery)
-      await start(http)
-      return { url, local }
-    },
+    listen,
     start,
-    async listenLocally() {
-      for (const feature of hooks) feature.startOffline?.()
-      const http = await openHttp()
-      closing.push(() => http.close())
-      await listenOn(http, 'idle')
-    },
     get addresses() {
       return devices.reached().addresses
     },
@@ -213,11 +258,8 @@ export async function completeNode(library: LibraryNode, { page, endpoint, ...op
     close,
     [Symbol.asyncDispose]: close,
   }
-  const whole: Whole = {
-    dispatch,
-    features: services,
-    createLink: (did) => node.link(did),
-    remote: (...task) => cluster?.callTask(...task),
-  }
-  return { ...whole, node, cluster, openHttp }
+  const staging = stagingDirectory(config.dataDirectory)
+  await (cluster ? cluster.sweepStaged(staging) : sweepStaged(reader, staging, store.opened, store.keysOf))
+  for (const account of store.opened) await host.start(account)
+  return node
 }

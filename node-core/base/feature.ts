@@ -119,7 +119,7 @@ export interface FeatureHooks {
   closeAccount?(account: OpenAccount): void | Promise<void>
   /** Called once the node is listening. Not called when a CLI command opens the store without serving it. */
   start?(listeners: Listeners): void | Promise<void>
-  /** Called instead of `start` on the agents' node, which must not use the network. */
+  /** Called instead of `start` if the node runs without the network, as when an agent has started it. */
   startOffline?(): void
   /** Called once, before the first `sendWaiting`. */
   prepareStop?(): void

@@ -3,7 +3,6 @@
  * window retains an extra 35 MiB until it exits.
  */
 import { getHeapStatistics } from 'node:v8'
-import { trimMalloc } from '../adapters/malloc-trim.ts'
 import { collect } from '../util/collect.ts'
 
 /** Sampling interval in milliseconds. */
@@ -57,7 +56,6 @@ export function collectWhileIdle(): Disposable {
   const timer = setInterval(() => {
     if (!resting.next({ busy: load(), held: getHeapStatistics().total_heap_size })) return
     resting.collected(collect())
-    void trimMalloc()
   }, SAMPLE_INTERVAL_MS).unref()
   return { [Symbol.dispose]: () => clearInterval(timer) }
 }

@@ -25,7 +25,7 @@ import { encryptedRoutes } from './encrypted/routes.ts'
 import type { After } from './events.ts'
 import { commonHeaders } from './headers.ts'
 import { createHosts, type Hosts, isEveryAddress, isLoopbackAddress, localHosts } from './hosts.ts'
-import { closeServers, type Handler, newLocalServer, newServer, refuseMalformed } from './listeners/listener.ts'
+import { closeServers, type Handler, newServer, refuseMalformed } from './listeners/listener.ts'
 import { createMainPort, type MainPort } from './listeners/main-port.ts'
 import { newPeerServer } from './listeners/peer-server.ts'
 import { createTunnelListener, type TunnelListener } from './listeners/tunnel-listener.ts'
@@ -111,9 +111,7 @@ export interface Http extends AsyncDisposable {
   listen(): Promise<{ url: string; port: number }>
   /** Moves the port to another address and certificate. Connections from this machine stay open. Error: `cannot-listen`. */
   rebind(host: string, tls: Tls | undefined): Promise<void>
-  /** Also listens on the local socket ({@link localAddress}). `first` sees each request, and returns whether it answers it. */
-  listenLocal(address: string, first?: (...call: Parameters<Handler>) => boolean): Promise<void>
-  /** Serves a request that arrived on a local socket of the caller's. */
+  /** Serves a request that arrived on the local socket. */
   readonly serveLocal: Handler
   /** Serves the sync routes on a libp2p stream. */
   acceptPeer(socket: Duplex): void
@@ -341,12 +339,6 @@ export async function createHttp(needs: HttpDeps): Promise<Http> {
     },
     acceptBrowser: (stream, peer) => void servePeerStream(inner, stream, peer),
     serveLocal,
-    async listenLocal(address, first) {
-      const handler: Handler = (request, response) => first?.(request, response) || serveLocal(request, response)
-      const { server, listen } = newLocalServer(handler, stopping.signal, logger)
-      servers.push(server)
-      await listen(address)
-    },
     close,
     [Symbol.asyncDispose]: () => close(),
   }

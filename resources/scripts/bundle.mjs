@@ -38,7 +38,7 @@ const chunkOf = startupChunks({
     'commands/index',
   ].map((name) => source(`bin/${name}.ts`)),
   nodes: [
-    { node: source('app/agents-node.ts'), features: [source('app/library-features.ts')] },
+    { node: source('http/server.ts'), features: [] },
     { node: source('app/node.ts'), features: globSync('app/*features.ts', { cwd: join(root, 'node-core') }).map(source) },
   ],
 })

@@ -32,7 +32,7 @@ const sessions = fillHome(home, size, seed, textOf('sessions'))
 const [cwd] = [...Map.groupBy(sessions, (session) => session.cwd)].sort(([, a], [, b]) => b.length - a.length)[0] ?? []
 await machine.vivim(['setup', '--yes'], plain)
 const place = { dataDirectory: machine.data, shortDirectory: join(machine.folder, 'run'), platform: process.platform }
-const { call } = socketClient(localAddress(place, 'idle'), undefined)
+const { call } = socketClient(localAddress(place), undefined)
 const hook: string = JSON.parse(readFileSync(join(home, '.claude/settings.json'), 'utf8')).hooks.SessionStart[0].hooks[0].command
 
 const samples = new Map<string, number[]>()

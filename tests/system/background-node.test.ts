@@ -64,7 +64,7 @@ it('knows a session that has just ended, or says that it may not', slow, async (
   await expect(mcp.call('search', { query: 1 })).rejects.toThrow(/expected string.*query/s)
 })
 
-it('is used by commands that read, never started by them, and yields to the others', slow, async () => {
+it('is used by commands until their settings differ from its own', slow, async () => {
   await using machine = await machineWithSession()
   await using mcp = await startMcp(machine)
   await expect.poll(() => mcp.call('list_conversations'), longPoll).toContain('walnuts')
@@ -80,7 +80,12 @@ it('is used by commands that read, never started by them, and yields to the othe
   expect((await machine.done(['status', '--json'])).json()).toMatchObject({ running: false, background: 'agents' })
   expect([(await machine.vivim(['link'])).code, await holderOf(machine)]).toEqual([1, first])
 
+  expect((await machine.done(['watch'])).stderr).toContain('while the node runs')
+  await machine.done(['backup', join(machine.folder, 'backup')])
+  expect(await holderOf(machine)).toEqual(first)
+  await machine.done(['config', 'set', 'torOnly', 'true'])
   await machine.done(['watch'])
+  await machine.done(['config', 'unset', 'torOnly'])
   expect([await reads(), await holderOf(machine)]).toEqual([forwarded, undefined])
 
   await mcp.call('list_conversations')
@@ -151,7 +156,7 @@ it('needs the passphrase at “vivim start” once the user has typed one, as th
   for (const file of ['cmdline', 'environ']) expect(readFileSync(`/proc/${pid}/${file}`, 'utf8')).not.toContain(passphrase)
 })
 
-it('answers an agent from the library alone, and loads the other features when a call needs them', slow, async () => {
+it('loads the HTTP server only when a command needs it', slow, async () => {
   await using machine = await machineWithSession()
   await machine.done(['setup', 'claude-code', '--yes'])
   await machine.done(['stop'])
@@ -169,18 +174,17 @@ registerHooks({ load: (url, context, next) => (add(${JSON.stringify(loaded)}, ur
     readFileSync(loaded, 'utf8')
       .split('\n')
       .some((url) => url.startsWith('file:') && readFileSync(new URL(url), 'utf8').includes(code))
-  const others = ['function fastify(', 'function createDelivery(', 'function createFeed(']
 
   await using mcp = await startMcp(machine, machine.line(['mcp', '--write']))
   await expect.poll(() => mcp.call('search', { query: 'walnuts' }), longPoll).toContain('Count the walnuts')
   const input = JSON.stringify({ cwd: machine.folder })
   expect((await machine.done(['recall', '--hook', 'claude-code'], { input })).stdout).toContain('walnuts')
   const [{ id }] = (await machine.done(['list', '--json'])).json().items
-  expect(others.filter(hasLoaded)).toEqual([])
-
   expect(await mcp.call('draft_share', { items: [id] })).toContain('Not sent')
+  expect(hasLoaded('function fastify(')).toBe(false)
+
   expect((await machine.done(['status', '--json'])).json()).toMatchObject({ background: 'agents' })
-  expect([others.filter(hasLoaded), (await holderOf(machine))?.pid]).toEqual([others, child.pid])
+  expect([hasLoaded('function fastify('), (await holderOf(machine))?.pid]).toEqual([true, child.pid])
 })
 
 it('receives a friend’s post after “vivim start”, which “vivim open” shows in a browser', slow, async (context) => {

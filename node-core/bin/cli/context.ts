@@ -2,21 +2,21 @@
 
 import { rm } from 'node:fs/promises'
 import type { Background } from '../../adapters/storage-sqlite/holder.ts'
-import type { AgentsNode } from '../../app/agents-node.ts'
 import type { LocalEndpoint } from '../../app/local-endpoint.ts'
-import type { NodeAdapters, VivimNode } from '../../app/node.ts'
+import type { VivimNode } from '../../app/node.ts'
 import type { WaitingWriter } from '../../app/workers/spawn.ts'
 import { type Config, type Environment, readConfig, type Settings } from '../../config/config.ts'
+import { settingsDigest } from '../../config/settings-digest.ts'
 import { did as didType } from '../../contract/api/fields.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Keychain, MovableKeychain } from '../../ports/keychain.ts'
 import type { NodeClient } from '../client/client.ts'
-import { agentsNode, connect } from '../client/connect.ts'
+import { type AcceptsOffline, connect } from '../client/connect.ts'
 import { type InProcessNode, inProcessClient } from '../client/in-process.ts'
 import { type Place, placeOf, signalFiles } from '../client/place.ts'
 import type { StoreKeychain } from '../secrets/store-keychain.ts'
-import { toolCallEndpoint } from './endpoint.ts'
+import { mcpEndpoint } from './endpoint.ts'
 import { findPage, findVersion } from './installed.ts'
 import type { Globals } from './options.ts'
 import type { Terminal } from './terminal.ts'
@@ -60,27 +60,25 @@ export interface Context {
   readonly place: Place
   /** Reads the configuration. `given` overrides the file. Error: `bad-request`. */
   config(given?: SettingOverrides): Config
-  /** Connects to the running node, or opens one in this process. */
+  /** Connects to the running node, or opens one in this process. A node that agents started with other settings must yield. */
   connect(wishes?: OpenKeychainOptions): Promise<NodeClient>
-  /** Like `connect`, for a command that only reads. It also uses the agents' node, which would otherwise have to yield. */
+  /** Like `connect`, for a command that checks the store or replaces its account or keys. A node that agents started must yield. */
+  takeOver(wishes?: OpenKeychainOptions): Promise<NodeClient>
+  /** Like `connect`, for a command that only reads. Any running node will do. */
   read(wishes?: OpenKeychainOptions): Promise<NodeClient>
   /** The keychain of the data directory. */
   keychain(config: Config, wishes?: OpenKeychainOptions): Promise<OpenStoreKeychain>
   /** Opens the node in this process. */
-  open(config: Config, wishes?: OpenKeychainOptions): Promise<VivimNode>
-  /** Like `open`, but also returns the keychain. */
-  openWith(config: Config, wishes?: OpenKeychainOptions): Promise<{ node: VivimNode; keychain: StoreKeychain }>
-  /** Opens the agents' node in this process, and resolves once it listens. */
-  serveAgents(config: Config, wishes: OpenKeychainOptions): Promise<AgentsNode>
+  open(config: Config, wishes?: OpenKeychainOptions): Promise<OpenedNode>
 }
 
-type Create<Node> = (config: Config, adapters: NodeAdapters) => Promise<Node>
-const loadNode = async (): Promise<Create<VivimNode>> => (await import('../../app/node.ts')).createNode
-async function loadAgentsNode(): Promise<Create<AgentsNode>> {
-  const { startAgentsNode } = await import('../../app/agents-node.ts')
-  return (config, { endpoint, ...adapters }) =>
-    startAgentsNode(config, { ...adapters, endpoint: (...call) => endpoint?.(...call) || toolCallEndpoint(...call) })
+export interface OpenedNode {
+  readonly node: VivimNode
+  /** A cluster has none. */
+  readonly keychain?: StoreKeychain
 }
+
+const loadNode = async () => (await import('../../app/node.ts')).createNode
 
 export function createContext(needs: {
   terminal: Terminal
@@ -104,7 +102,9 @@ export function createContext(needs: {
   const place = placeOf(globals, folder, environment)
   const account = globals.account === undefined ? undefined : didType.parse(globals.account)
   let lastOpened: OpenStoreKeychain | undefined
-  async function withReadersSaid(node: NodeClient): Promise<NodeClient> {
+  async function reach(accepts: AcceptsOffline, wishes?: OpenKeychainOptions): Promise<NodeClient> {
+    const config = context.config()
+    const node = await connect(config, account, accepts, async () => (await context.open(config, wishes)).node)
     if (terminal.interactive && !terminal.json) await (await import('./readers.ts')).sayUnchosenReadersOnce(context, node)
     return node
   }
@@ -126,15 +126,10 @@ export function createContext(needs: {
         },
         environment,
       ),
-    async connect(wishes) {
-      const config = context.config()
-      return withReadersSaid(await connect(config, account, () => context.open(config, wishes)))
-    },
-    async read(wishes) {
-      if (host) return inProcessClient({ dispatch: host.dispatch, close: async () => {} }, account)
-      const node = await agentsNode(context.config(), account)
-      return await (node ? withReadersSaid(node) : context.connect(wishes))
-    },
+    connect: (wishes) => reach((digest) => digest === settingsDigest(context.config()), wishes),
+    takeOver: (wishes) => reach(() => false, wishes),
+    read: async (wishes) =>
+      host ? inProcessClient({ dispatch: host.dispatch, close: async () => {} }, account) : await reach(() => true, wishes),
     async keychain(config, { generate = false, recovering = false, unattended = false, typed, onDeriving } = {}) {
       const { dataDirectory, configDirectory, credentialsDirectory } = config
       if (config.databaseUrl !== undefined) throw new VivimError('bad-request', 'This command does not work in a cluster.')
@@ -171,20 +166,14 @@ export function createContext(needs: {
       }
     },
     async open(config, wishes) {
-      if (config.databaseUrl === undefined) return (await context.openWith(config, wishes)).node
+      if (config.databaseUrl === undefined) return await openLocal(config, wishes)
       const [createNode, { openLog }] = await Promise.all([loadNode(), import('./log.ts')])
       const page = findPage(folder)
-      return await createNode(config, { logger: openLog(config), ...(page ? { page } : {}) })
+      return { node: await createNode(config, { logger: openLog(config), ...(page ? { page } : {}) }) }
     },
-    openWith: (config, wishes) => openLocal(loadNode, config, wishes),
-    serveAgents: async (config, wishes) => (await openLocal(loadAgentsNode, config, wishes)).node,
   }
 
-  async function openLocal<Node>(
-    load: () => Promise<Create<Node>>,
-    config: Config,
-    wishes?: OpenKeychainOptions,
-  ): Promise<{ node: Node; keychain: StoreKeychain }> {
+  async function openLocal(config: Config, wishes?: OpenKeychainOptions): Promise<OpenedNode> {
     const { refuseLostStore, storeState } = await import('../secrets/lost-store.ts')
     const { applyStagedRestore } = await import('../../account/backup/staged-restore.ts')
     const { copyGenerated } = await import('../secrets/generated.ts')
@@ -200,7 +189,7 @@ export function createContext(needs: {
       preloading ??= import('../../app/workers/preload.ts')
         .then(({ preloadWriter }) => {
           const writer = preloadWriter(dataDirectory, wishes?.background)
-          load().catch(() => {})
+          loadNode().catch(() => {})
           return writer
         })
         .catch(() => undefined)
@@ -216,7 +205,7 @@ export function createContext(needs: {
       throw error
     }
     const { keychain, remember } = lastOpened
-    const [createNode, { openLog }] = await Promise.all([load(), import('./log.ts')])
+    const [createNode, { openLog }] = await Promise.all([loadNode(), import('./log.ts')])
     const page = findPage(folder)
     const writer = await preloading
     const files = signalFiles(dataDirectory)
@@ -227,7 +216,7 @@ export function createContext(needs: {
       logger: openLog(config, wishes?.background && files.log),
       endpoint(...call) {
         wishes?.onRequest?.()
-        return endpoint?.(...call) ?? false
+        return endpoint?.(...call) || mcpEndpoint(...call)
       },
       outbound: { systemProxy: desktop?.systemProxy },
       onStart: (what) => terminal.json || terminal.say(what),

@@ -10,7 +10,7 @@ import { readAtMost } from '../../util/bytes.ts'
 import type { InputOf } from '../client/client.ts'
 import { type InProcessNode, inProcessClient } from '../client/in-process.ts'
 import { COMMANDS_PATH, type CommandReply, type CommandRequest } from '../thin/forward.ts'
-import { TOOL_CALLS_PATH } from '../thin/mcp-calls.ts'
+import { PROJECTS_PATH, TOOL_CALLS_PATH } from '../thin/mcp-calls.ts'
 import type { Streams } from './terminal.ts'
 
 const MAX_REQUEST_BYTES = 1 << 20
@@ -79,15 +79,20 @@ export function commandEndpoint(run: Run): LocalEndpoint {
   }
 }
 
-/** Answers `vivim mcp` as the API's route does, so that the agents' node need not load the HTTP server for it. */
-export const toolCallEndpoint: LocalEndpoint = (request, response, { dispatch, isClosing }) => {
+/** Answers `vivim mcp` as the API's routes do, so that the node need not load the HTTP server for it. */
+export const mcpEndpoint: LocalEndpoint = (request, response, { dispatch, isClosing, hasHttp }) => {
   const { url, method, headers } = request
+  const isToolCall = url === TOOL_CALLS_PATH && method === 'POST'
   // A token limits its caller, which only the API checks.
-  if (url !== TOOL_CALLS_PATH || method !== 'POST' || headers.authorization !== undefined) return false
+  if (hasHttp() || headers.authorization !== undefined || !(isToolCall || (url === PROJECTS_PATH && method === 'GET')))
+    return false
   // The client looks the account up, and the node validates the call.
   const node = inProcessClient({ dispatch, close: async () => {} }, headers['vivim-account'] as Did | undefined)
   void answer(request, response, (body, signal) =>
-    node.call('assistant.call', body as InputOf<'assistant.call'>, signal).catch((error: unknown) => {
+    (isToolCall
+      ? node.call('assistant.call', body as InputOf<'assistant.call'>, signal)
+      : node.call('projects.list', { private: false }, signal)
+    ).catch((error: unknown) => {
       throw isClosing() ? new VivimError('unavailable') : error
     }),
   )

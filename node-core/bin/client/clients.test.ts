@@ -9,7 +9,7 @@ import type { Handlers } from '../../contract/method.ts'
 import { createDispatch } from '../../dispatch/dispatch.ts'
 import type { NodeClient } from './client.ts'
 import { inProcessClient } from './in-process.ts'
-import { isResponding, socketClient } from './socket.ts'
+import { probe, socketClient } from './socket.ts'
 
 const [one, two] = [newDid(), newDid()]
 const note = 'a'.repeat(26) as NoteId
@@ -190,12 +190,12 @@ describe('the node’s local socket', () => {
   it('is detected as responding while the node is listening, and as not responding after the node stops', async () => {
     await open('socket')
     const address = server?.socketPath ?? ''
-    expect(await isResponding(address)).toBe(true)
+    expect(await probe(address)).toBeDefined()
     await server?.[Symbol.asyncDispose]()
     server = undefined
-    expect(await isResponding(address)).toBe(false)
+    expect(await probe(address)).toBeUndefined()
     await rm(address, { force: true })
-    expect(await isResponding(address)).toBe(false)
+    expect(await probe(address)).toBeUndefined()
     await expect(client.call('notes.get', { note })).rejects.toMatchObject({ code: 'unavailable' })
   })
 

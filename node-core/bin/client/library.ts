@@ -1,4 +1,5 @@
 /** The library for a command that waits for the watched folders to be imported. */
+import { settingsDigest } from '../../config/settings-digest.ts'
 import { createLock } from '../../util/lock.ts'
 import type { Context, OpenKeychainOptions } from '../cli/context.ts'
 import type { NodeClient } from './client.ts'
@@ -23,14 +24,21 @@ export function openLibrary(context: Context, wishes: OpenKeychainOptions): Libr
 
   async function reach(): Promise<NodeClient> {
     if (held) return held
-    const client = await connect(config, context.account, async () => {
-      await using opening = new AsyncDisposableStack()
-      const node = opening.use(await context.open(config, wishes))
-      if (config.databaseUrl === undefined) await node.listenLocally()
-      opening.move()
-      return node
-    })
-    if (!client.remote) held = client
+    let isOwn = false
+    const client = await connect(
+      config,
+      context.account,
+      (digest) => digest === settingsDigest(config),
+      async () => {
+        await using opening = new AsyncDisposableStack()
+        const node = opening.use((await context.open(config, wishes)).node)
+        if (config.databaseUrl === undefined) await node.listen({ port: false, network: 'none' })
+        opening.move()
+        isOwn = true
+        return node
+      },
+    )
+    if (isOwn) held = client
     return client
   }
   const release = (): Promise<void> =>

@@ -6,7 +6,6 @@ import { search } from '../../contract/api/library/search.ts'
 let loaded: Partial<Api> = search
 
 export async function loadMethod<Name extends keyof Api>(name: Name): Promise<Api[Name]> {
-  if (!loaded[name]) loaded = { ...loaded, ...(await import('../../contract/api/agents-api.ts')).agentsApi }
   const method = loaded[name]
   if (method) return method
   const { api } = await import('../../contract/api/index.ts')

@@ -46,9 +46,9 @@ const SYSTEM =
   'PATH|PATHEXT|HOME|USER|LOGNAME|LANG|LANGUAGE|LC_\\w+|TZ|TMPDIR|TEMP|TMP|XDG_\\w+|DBUS_SESSION_BUS_ADDRESS|DISPLAY|WAYLAND_DISPLAY'
 const WINDOWS = 'SystemRoot|SystemDrive|windir|ComSpec|USERPROFILE|USERNAME|APPDATA|LOCALAPPDATA|ProgramData|ProgramFiles'
 const FOLDERS = 'CODEX_HOME|CLAUDE_CONFIG_DIR|GEMINI_CLI_HOME|CREDENTIALS_DIRECTORY|NODE_COMPILE_CACHE'
-const usual = new RegExp(`^(?:VIVIM_\\w+|NO_COLOR|TERM|${SYSTEM}|${WINDOWS}|${FOLDERS})$`, 'i')
-const ofNetwork = /^(?:HTTPS_PROXY|NO_PROXY|NODE_EXTRA_CA_CERTS|NODE_USE_SYSTEM_CA|SSL_CERT_FILE|SSL_CERT_DIR)$/i
+const NETWORK = 'HTTPS_PROXY|NO_PROXY|NODE_EXTRA_CA_CERTS|NODE_USE_SYSTEM_CA|SSL_CERT_FILE|SSL_CERT_DIR'
+const usual = new RegExp(`^(?:VIVIM_\\w+|NO_COLOR|TERM|${SYSTEM}|${WINDOWS}|${FOLDERS}|${NETWORK})$`, 'i')
 
 /** The variables that a node gets. An agent's environment also holds its provider's keys. */
-export const nodeEnvironment = (environment: Environment, usesNetwork = false): Environment =>
-  Object.fromEntries(Object.entries(environment).filter(([name]) => usual.test(name) || (usesNetwork && ofNetwork.test(name))))
+export const nodeEnvironment = (environment: Environment): Environment =>
+  Object.fromEntries(Object.entries(environment).filter(([name]) => usual.test(name)))

@@ -72,14 +72,14 @@ export function socketClient(address: string, account: Did | undefined): NodeCli
   }
 }
 
-/** Checks whether a node responds at `address`. */
-export const isResponding = (address: string): Promise<boolean> =>
+/** The headers with which a node responds at `address`. Undefined if none does. */
+export const probe = (address: string): Promise<IncomingMessage['headers'] | undefined> =>
   new Promise((resolve) => {
     const request = httpRequest({ ...connectionTo(address), path: '/healthz', headers: { host: 'localhost' } }, (response) => {
       response.resume()
-      resolve(response.statusCode === 200)
+      resolve(response.statusCode === 200 ? response.headers : undefined)
     })
-    request.once('error', () => resolve(false))
+    request.once('error', () => resolve(undefined))
     request.end()
   })
 

@@ -1,8 +1,10 @@
 /** Starts a node in the background, detached from the process that needs it. */
+
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, parse, resolve } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { storeFiles } from '../../adapters/storage-sqlite/files.ts'
+import { readHolder } from '../../adapters/storage-sqlite/holder.ts'
 import { attempt } from '../../contract/attempt.ts'
 import { isVivimError, throwIfCancelled, VivimError } from '../../contract/errors.ts'
 import { type Connection, connectToNode, problemIn } from '../thin/request.ts'
@@ -17,6 +19,7 @@ const LOCKED_WAIT_MS = 15_000
 const STARTING_MS = 20_000
 /** A node can lose the store to a command as soon as it has started. */
 const MAX_STARTS = 3
+const MAX_UNANSWERED = 3
 
 /** A pipe can be read only once, and only by this process. */
 let pipedPassphrase: string | undefined
@@ -38,7 +41,7 @@ export async function startNode(place: Place, { background, more = [], passphras
   const files = signalFiles(dataDirectory)
   const isPiped = file !== undefined && isPipe(file)
   if (isPiped) pipedPassphrase ??= readFileSync(file, 'utf8')
-  const { VIVIM_PASSPHRASE_FILE: _, ...variables } = nodeEnvironment(place.environment, background === 'user')
+  const { VIVIM_PASSPHRASE_FILE: _, ...variables } = nodeEnvironment(place.environment)
   // The node has another working folder.
   for (const [name, value] of Object.entries(variables))
     if (value && /^VIVIM_\w+_(?:FILE|DIR|CERT|KEY)$/.test(name)) Object.assign(variables, { [name]: resolve(value) })
@@ -103,7 +106,7 @@ export const lockedError = (): VivimError =>
 export async function reachNode(place: Place, signal: AbortSignal): Promise<Connection> {
   const { dataDirectory } = place
   const deadline = performance.now() + LOCKED_WAIT_MS
-  for (let starts = 0; ; ) {
+  for (let starts = 0, unanswered = 0; ; ) {
     const found = await connectToNode(place)
     if (found) return found
     throwIfCancelled(signal)
@@ -114,6 +117,9 @@ export async function reachNode(place: Place, signal: AbortSignal): Promise<Conn
     if (isStarting(dataDirectory)) await wait(POLL_MS)
     else if (await isStoreTaken(dataDirectory)) {
       if (performance.now() > deadline) throw new VivimError('store-locked')
+      // A node that agents started and that does not answer, such as that of 0.6.0 on its other socket, is asked to yield.
+      unanswered = (await readHolder(dataDirectory))?.background === 'agents' ? unanswered + 1 : 0
+      if (unanswered === MAX_UNANSWERED) writeFileSync(storeFiles(dataDirectory).wanted, '', { mode: 0o600 })
       await wait(POLL_MS)
     } else if (starts === MAX_STARTS) throw new VivimError('unavailable', 'The node does not stay running.')
     else if (claimStart(dataDirectory)) {

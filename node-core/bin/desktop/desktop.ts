@@ -1,22 +1,19 @@
 /** Lifecycle of the node in the desktop app's utility process. */
 import { PassThrough } from 'node:stream'
 import { clearRestoreNotice, readRestoreNotice } from '../../account/backup/staged-restore.ts'
-import type { VivimNode } from '../../app/node.ts'
-import type { Config, Environment } from '../../config/config.ts'
+import type { Environment } from '../../config/config.ts'
 import type { AccessToken } from '../../contract/api/auth.ts'
 import { type FromNode, type Start, type ToNode, toNode } from '../../contract/desktop/desktop.ts'
 import type { StartKeys } from '../../contract/desktop/desktop-keys.ts'
-import { isVivimError, toProblem } from '../../contract/errors.ts'
+import { toProblem, VivimError } from '../../contract/errors.ts'
 import { isEveryAddress } from '../../http/hosts.ts'
-import { type Context, createContext, type OpenKeychainOptions } from '../cli/context.ts'
+import { createContext, type OpenKeychainOptions } from '../cli/context.ts'
 import { endpointIn } from '../cli/run.ts'
+import { type End, type Running, runNode } from '../cli/run-node.ts'
 import { createTerminal } from '../cli/terminal.ts'
-import { removeAddress, writeAddress } from '../client/address.ts'
 import type { NodeClient } from '../client/client.ts'
 import { inProcessClient } from '../client/in-process.ts'
-import { collectWhileIdle } from '../idle-gc.ts'
 import { generatedPath, readGenerated, removeGenerated } from '../secrets/generated.ts'
-import type { StoreKeychain } from '../secrets/store-keychain.ts'
 import { checkBackup } from './check-backup.ts'
 import { type AppKeys, createAppKeys } from './keys.ts'
 import { setNetwork } from './network.ts'
@@ -136,13 +133,25 @@ async function run(
     await restoreLibrary(start.keys.restore, { context, wishes, post, signal: AbortSignal.any([signal, calledOff.signal]) })
     if (signal.aborted) return
   }
-  const { node, keychain, config, url } = await openAndListen(context, start.port, wishes, orders)
-  start.keys?.passphrase?.fill(0)
-  try {
+  const { host } = context.config()
+  const { unsent } = await runNode(context, {
+    port: 'preferred',
+    network: 'all',
+    // Windows connect over loopback, which a wildcard address includes.
+    overrides: { port: start.port, host: isEveryAddress(host) ? host : '127.0.0.1' },
+    wishes,
+    // Apply any sync pause first, because a listening node contacts its peers immediately.
+    prepare: orders.serve,
+    until: serveApp,
+  })
+  if (unsent > 0) port.postMessage({ type: 'unsent', count: unsent })
+
+  /** After pairing, the app restarts this process. */
+  async function serveApp({ node, keychain, config, url }: Running): Promise<End> {
+    if (!keychain) throw new VivimError('bad-request', 'The app does not work in a cluster.')
+    start.keys?.passphrase?.fill(0)
     // Lower the priority only after startup, which a window is waiting for.
     lowerPriority()
-    using _resting = collectWhileIdle()
-    await writeAddress(config.dataDirectory, url)
     const { place, name } = keychain
     port.postMessage({ type: 'keys-place', place: { backend: place, name } })
     const listens = Number(new URL(url).port || 80)
@@ -182,11 +191,7 @@ async function run(
     }
     const session = (until: AbortSignal) => keepSession(client, give, { now: () => Date.now(), onLook }, until)
     await Promise.all([stopped, lock.keep(session, () => port.postMessage({ type: 'locked' }), signal)])
-    const count = await node.finishSending()
-    if (count > 0) port.postMessage({ type: 'unsent', count })
-  } finally {
-    await removeAddress(config.dataDirectory)
-    await node.close()
+    return 'stop'
   }
 }
 
@@ -210,36 +215,6 @@ const isBusy = (client: Pick<NodeClient, 'call'>): Promise<boolean> =>
     ({ imports }) => imports.running + imports.waiting > 0,
     () => true,
   )
-
-/** Opens the node and listens. Falls back to any free port if the configured one is taken and `port` is not given. */
-async function openAndListen(
-  context: Context,
-  port: number | undefined,
-  wishes: OpenKeychainOptions,
-  orders: SystemEvents,
-): Promise<{ node: VivimNode; keychain: StoreKeychain; config: Config; url: string }> {
-  const own = context.config({ port })
-  // Windows connect over loopback, which a wildcard address includes.
-  const host = isEveryAddress(own.host) ? own.host : '127.0.0.1'
-  const open = async (chosen: number) => {
-    const config = context.config({ port: chosen, host })
-    const { node, keychain } = await context.openWith(config, wishes)
-    try {
-      // Apply any sync pause first, because a listening node contacts its peers immediately.
-      orders.serve(node)
-      return { node, keychain, config, url: (await node.listen()).url }
-    } catch (error) {
-      await node.close()
-      throw error
-    }
-  }
-  try {
-    return await open(own.port)
-  } catch (error) {
-    if (!isVivimError(error, 'cannot-listen') || port !== undefined || own.port === 0) throw error
-    return await open(0)
-  }
-}
 
 /** Stops the node when the app exits, releasing the data directory. */
 function endWithApp(port: Port, app: number, stopping: AbortController): void {

@@ -6,6 +6,7 @@ import type { NodeClient } from '../client/client.ts'
 import type { Place } from '../client/place.ts'
 
 export const TOOL_CALLS_PATH = '/api/v1/assistant/calls'
+export const PROJECTS_PATH = '/api/v1/projects?private=false'
 
 /** The one tool that the client's process serves, because only it knows the agent's folder. */
 export const SESSION_TOOL = 'draft_session_share'

@@ -1,4 +1,5 @@
 /** The MCP server of `vivim mcp`. It lists its tools without the node, and passes each call to the node. */
+import { setTimeout as wait } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { switchedCircles } from '../../assistants/tools/circles.ts'
 import { attempt } from '../../contract/attempt.ts'
@@ -11,10 +12,13 @@ import { knownFolder } from '../cli/working-folder.ts'
 import type { Place } from '../client/place.ts'
 import { reachNode, repeatIfLost } from '../client/start.ts'
 import { serveJsonRpc } from './json-rpc.ts'
-import { type McpOptions, SESSION_TOOL, TOOL_CALLS_PATH, type ToolCall } from './mcp-calls.ts'
+import { type McpOptions, PROJECTS_PATH, SESSION_TOOL, TOOL_CALLS_PATH, type ToolCall } from './mcp-calls.ts'
 import { mcpListing } from './mcp-listing.ts'
-import { connectToNode, send } from './request.ts'
+import { type Connection, connectToNode, send } from './request.ts'
 import { hasStore, isCluster, usesNetwork } from './settings.ts'
+
+/** The list of tools waits this long for a running node's answer. */
+const LIST_WAIT_MS = 300
 
 const sessionTool = {
   name: SESSION_TOOL,
@@ -48,14 +52,6 @@ export async function runThinMcp(place: Place, args: readonly string[], signal: 
   return await serveMcp({ place, write, client, limits, circles: [] }, { input: standardInput(), output: process.stdout }, signal)
 }
 
-/** Whether a running node says that a project's page has opened its circle to assistants. A failure is reported by the first call. */
-async function hasSwitchedCircles({ place, account }: McpOptions, signal: AbortSignal): Promise<boolean> {
-  const node = await connectToNode(place, ['node'])
-  if (!node) return false
-  const page = JSON.parse(await send(node, { path: '/api/v1/projects?private=false', account, signal }))
-  return switchedCircles(page.items).length > 0
-}
-
 async function callTool(given: McpOptions, call: ToolCall, signal: AbortSignal): Promise<string> {
   const { place, account, limits, circles, open } = given
   if (open || circles.length > 0 || call.tool === SESSION_TOOL)
@@ -69,7 +65,7 @@ async function callTool(given: McpOptions, call: ToolCall, signal: AbortSignal):
 }
 
 export async function serveMcp(given: McpOptions, { input, output }: Omit<Streams, 'errors'>, stopping: AbortSignal): Promise<0> {
-  const { place, write, client = '', circles, limits, open } = given
+  const { place, account, write, client = '', circles, limits, open } = given
   const { instructions, protocolVersions, sharedTools, clientsWithSessions } = mcpListing
   const ended = new AbortController()
   const signal = AbortSignal.any([stopping, ended.signal])
@@ -83,13 +79,16 @@ export async function serveMcp(given: McpOptions, { input, output }: Omit<Stream
     [...mcpListing.tools, ...(clientsWithSessions.includes(client) ? [sessionTool] : [])].filter(
       ({ name, annotations }) => (write || annotations?.readOnlyHint) && (mayShare || !sharedTools.includes(name)),
     )
-  /** A node can also be online by its command line, or as a server. */
-  async function askNode(): Promise<void> {
-    if (mayShare || isLimited || !(await hasSwitchedCircles(given, signal))) return
+  /** Adds a team's tools if a project's page has opened its circle to assistants. The first call reports a failure. */
+  async function askNode(node: Connection | undefined): Promise<void> {
+    if (!node || mayShare || isLimited) return void node?.socket.destroy()
+    const { items } = JSON.parse(await send(node, { path: PROJECTS_PATH, account, signal }))
+    if (switchedCircles(items).length === 0) return
     mayShare = true
     if (isListed) output.write(`${JSON.stringify({ jsonrpc: '2.0', method: 'notifications/tools/list_changed' })}\n`)
   }
-  const nodeAsked = askNode().catch(() => {})
+  const running = connectToNode(place).catch(() => undefined)
+  let nodeAsked = running.then(askNode).catch(() => {})
   let name = 'vivim mcp'
   let isStarted = false
 
@@ -97,15 +96,17 @@ export async function serveMcp(given: McpOptions, { input, output }: Omit<Stream
   function startNodeOnce(): void {
     if (isStarted || open || !hasStore(place)) return
     isStarted = true
-    reachNode(place, signal).then(
-      ({ socket }) => socket.destroy(),
-      () => {},
-    )
+    nodeAsked = nodeAsked
+      .then(async () => void ((await running) ?? (await askNode(await reachNode(place, signal)))))
+      .catch(() => {})
   }
 
   /** A failure is a result that the model can read, not a protocol error. */
   async function reply({ name: asked, arguments: input = {} }: Record<string, unknown>): Promise<object> {
-    if (sharedTools.includes(String(asked))) await nodeAsked
+    if (sharedTools.includes(String(asked))) {
+      startNodeOnce()
+      await nodeAsked
+    }
     const tool = listed().find((one) => one.name === asked)
     try {
       if (!tool) throw new VivimError('not-found', `There is no tool “${String(asked).slice(0, 60)}”.`)
@@ -136,7 +137,8 @@ export async function serveMcp(given: McpOptions, { input, output }: Omit<Stream
         }
       },
       'ping': () => ({}),
-      'tools/list'() {
+      async 'tools/list'() {
+        await Promise.race([nodeAsked, wait(LIST_WAIT_MS, undefined, { ref: false })])
         isListed = true
         // The answer goes out first.
         setImmediate(startNodeOnce)

@@ -1,8 +1,8 @@
 /** One request over the local socket. It needs neither the contract's schemas nor Node's HTTP client, which are slow to load. */
 import { connect, type Socket } from 'node:net'
 import { attempt } from '../../contract/attempt.ts'
-import { errorOf, isVivimError, VivimError } from '../../contract/errors.ts'
-import { checkLocal, localAddress, type SocketName } from '../../http/listeners/local.ts'
+import { errorOf, ignoreErrors, VivimError } from '../../contract/errors.ts'
+import { checkLocal, localAddress } from '../../http/listeners/local.ts'
 import type { Place } from '../client/place.ts'
 
 export interface Connection {
@@ -11,23 +11,13 @@ export interface Connection {
 }
 
 /** Undefined if no node listens. Error: `forbidden` if the socket may belong to another user. */
-export async function connectToNode(
-  place: Place,
-  sockets: readonly SocketName[] = ['node', 'idle'],
-): Promise<Connection | undefined> {
-  for (const name of sockets) {
-    const address = localAddress(place, name)
-    try {
-      await checkLocal(address)
-    } catch (error) {
-      if (isVivimError(error, 'unavailable')) continue
-      throw error
-    }
-    const socket = connect({ path: address })
-    const isOpen = await new Promise((resolve) => socket.once('connect', () => resolve(true)).on('error', () => resolve(false)))
-    if (isOpen) return { address, socket }
-  }
-  return undefined
+export async function connectToNode(place: Place): Promise<Connection | undefined> {
+  const address = localAddress(place)
+  if (!(await checkLocal(address).then(() => true, ignoreErrors('unavailable')))) return undefined
+  const socket = connect({ path: address })
+  return await new Promise((resolve) =>
+    socket.once('connect', () => resolve({ address, socket })).on('error', () => resolve(undefined)),
+  )
 }
 
 interface Request {

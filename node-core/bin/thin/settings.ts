@@ -14,7 +14,8 @@ export const isCluster = (place: Place): boolean =>
   Boolean(place.environment['VIVIM_DATABASE_URL'] || saved(place, 'databaseUrl'))
 
 export const usesNetwork = (place: Place): boolean =>
-  (place.environment['VIVIM_NETWORK'] || (saved(place, 'network') ?? 'off')) !== 'off'
+  (place.environment['VIVIM_NETWORK'] || (saved(place, 'network') ?? 'off')) !== 'off' ||
+  ['mail', 'publicUrl'].some((key) => saved(place, key))
 
 export const hasStore = ({ dataDirectory }: Place): boolean =>
   Boolean(attempt(() => statSync(storeFiles(dataDirectory).store).size))

@@ -25,19 +25,13 @@ export function newServer(handler: Handler, stopping: AbortSignal): Server {
   })
 }
 
-/** The server of a local socket ({@link localAddress}). `listen` fails with `cannot-listen` or `forbidden`. */
-export function newLocalServer(
-  handler: Handler,
-  stopping: AbortSignal,
-  logger: Logger,
-): { server: Server; listen(address: string): Promise<void> } {
+/** Listens on a local socket ({@link localAddress}). Errors: `cannot-listen`, `forbidden`. */
+export async function listenLocally(address: string, handler: Handler, stopping: AbortSignal, logger: Logger): Promise<Server> {
   const server = newServer(handler, stopping).on('clientError', refuseMalformed)
-  async function listen(address: string): Promise<void> {
-    await prepareLocal(address)
-    await listening(server, logger, address, () => server.listen(address))
-    if (!address.startsWith('\\\\')) await chmod(address, 0o600)
-  }
-  return { server, listen }
+  await prepareLocal(address)
+  await listening(server, logger, address, () => server.listen(address))
+  if (!address.startsWith('\\\\')) await chmod(address, 0o600)
+  return server
 }
 
 /** Gives running requests `grace` milliseconds to finish. */

@@ -8,8 +8,8 @@ import type { RandomBytes } from '../../ports/clock.ts'
 /** Unix sockets have names of at most 104 (macOS) or 108 (Linux) bytes. */
 const MAX_SOCKET_PATH_BYTES = 100
 
-/** `node` is the socket of a running node, and `idle` that of the agents' node. Equal lengths keep both in one directory. */
-export type SocketName = 'node' | 'idle'
+/** A node that runs without the network sends this header on the local socket. Its value is the digest of the node's settings. */
+export const OFFLINE_HEADER = 'vivim-offline'
 
 interface LocalConfig {
   dataDirectory: string
@@ -21,38 +21,33 @@ interface LocalConfig {
  * The socket path, shared by the node and its clients. Uses the data directory, or `shortDirectory` (XDG_RUNTIME_DIR or the
  * temp directory) if that path is too long. On Windows it is the running node's named pipe, or empty if there is none.
  */
-export function localAddress({ dataDirectory, shortDirectory, platform }: LocalConfig, socket: SocketName = 'node'): string {
-  if (platform === 'win32') return publishedPipe(pipeFile(dataDirectory, socket))
-  const usual = join(resolve(dataDirectory), 'run', `${socket}.sock`)
+export function localAddress({ dataDirectory, shortDirectory, platform }: LocalConfig): string {
+  if (platform === 'win32') return publishedPipe(pipeFile(dataDirectory))
+  const usual = join(resolve(dataDirectory), 'run', 'node.sock')
   if (Buffer.byteLength(usual) <= MAX_SOCKET_PATH_BYTES) return usual
   // Thin clients seldom need this module, which is slow to load.
   const name = process.getBuiltinModule('node:crypto').hash('sha256', resolve(dataDirectory)).slice(0, 16)
-  return join(shortDirectory, `vivim-${name}`, `${socket}.sock`)
+  return join(shortDirectory, `vivim-${name}`, 'node.sock')
 }
 
-const pipeFile = (dataDirectory: string, socket: SocketName): string =>
-  join(dataDirectory, 'run', socket === 'node' ? 'pipe' : `${socket}-pipe`)
+const pipeFile = (dataDirectory: string): string => join(dataDirectory, 'run', 'pipe')
 
 /**
  * Chooses the address that this process will listen on. Any Windows user can list pipes and claim a free name, so each start
  * uses a random name, which clients read from the private data directory.
  */
-export async function publishLocalAddress(
-  config: LocalConfig,
-  random: RandomBytes,
-  socket: SocketName = 'node',
-): Promise<string> {
+export async function publishLocalAddress(config: LocalConfig, random: RandomBytes): Promise<string> {
   if (config.platform === 'win32') {
-    const file = pipeFile(config.dataDirectory, socket)
+    const file = pipeFile(config.dataDirectory)
     await mkdir(dirname(file), { recursive: true, mode: 0o700 })
     await writeFile(file, `${process.pid}-${Buffer.from(random(16)).toString('hex')}`, { mode: 0o600 })
   }
-  return localAddress(config, socket)
+  return localAddress(config)
 }
 
 /** Withdraws the published pipe name. Call it before the pipe closes. */
-export const withdrawLocalAddress = ({ dataDirectory }: LocalConfig, socket: SocketName = 'node'): Promise<void> =>
-  rm(pipeFile(dataDirectory, socket), { force: true })
+export const withdrawLocalAddress = ({ dataDirectory }: LocalConfig): Promise<void> =>
+  rm(pipeFile(dataDirectory), { force: true })
 
 function publishedPipe(file: string): string {
   try {

@@ -39,7 +39,7 @@ export interface StatusDeps {
   /** Options that point a `vivim` command at this node and account. */
   commandOptions(account: Did): string
   started: number
-  /** The same moment on the monotonic clock. The agents' node creates these handlers much later. */
+  /** The same moment on the monotonic clock. */
   startedMonotonic: number
   clock: Clock
   reader: Reader

@@ -1,4 +1,5 @@
 /** The HTTP server on real sockets, with sessions in memory and handlers of the test's choice. */
+
 import { generateKeyPairSync } from 'node:crypto'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { request as httpRequest, type IncomingHttpHeaders, type OutgoingHttpHeaders } from 'node:http'
@@ -15,6 +16,7 @@ import { didOf } from '../../../node-core/crypto/ed25519.ts'
 import { signFor } from '../../../node-core/crypto/signing.ts'
 import { createDispatch } from '../../../node-core/dispatch/dispatch.ts'
 import type { After } from '../../../node-core/http/events.ts'
+import { closeServers, listenLocally } from '../../../node-core/http/listeners/listener.ts'
 import { publishLocalAddress } from '../../../node-core/http/listeners/local.ts'
 import { createHttp, type HttpConfig } from '../../../node-core/http/server.ts'
 import type { LiveChannel } from '../../../node-core/ports/live.ts'
@@ -160,7 +162,7 @@ export async function startHttpServer({
     { dataDirectory: directory, shortDirectory: tmpdir(), platform: process.platform },
     systemRandom,
   )
-  await http.listenLocal(socketPath)
+  const local = await listenLocally(socketPath, http.serveLocal, new AbortController().signal, { info() {}, error() {} })
 
   const send = (target: object, path: string, { method = 'GET', headers = {}, body, token }: Ask = {}) =>
     new Promise<Answer>((resolve, reject) => {
@@ -211,7 +213,7 @@ export async function startHttpServer({
       return sessions.redeemLink(link.slice('/#link='.length), undefined, undefined)
     },
     async [Symbol.asyncDispose]() {
-      await http.close(0)
+      await Promise.all([http.close(0), closeServers([local], 0)])
       await rm(directory, { recursive: true, force: true })
     },
   }

@@ -184,7 +184,7 @@ const passphrase = command({
     }
     const current = generated?.trim() ?? (await terminal.askHidden('Current passphrase: ', signal)).normalize('NFKC')
     // Reuse the passphrase to open the store if no node is running, avoiding a second prompt.
-    await using node = await context.connect(generated === undefined ? { typed: passphraseBytes(current) } : {})
+    await using node = await context.takeOver(generated === undefined ? { typed: passphraseBytes(current) } : {})
     const next = ((await askNewPassphrase(terminal, false, signal)) ?? '').normalize('NFKC')
     await node.call('keychain.change-passphrase', { current, next }, signal)
     // Remove the generated passphrase last, because the store needs it until the change succeeds.

@@ -60,7 +60,7 @@ const add = command({
       )
       return 0
     }
-    await using node = await context.connect()
+    await using node = await context.takeOver()
     if (isComputerLink(url) && (await replaceAccount(context, node, url))) return 0
     const added = await addNode(context, node, request, values.changes)
     terminal.report(

@@ -22,28 +22,26 @@ function start(background: Background, refusals = 0) {
   const files = storeFiles(dataDirectory)
   writeFileSync(files.store, 'a library')
   const stopping = new AbortController()
-  const failure = Promise.withResolvers<void>()
   const seen = { tries: [] as number[], said: '', isServing: false, code: undefined as number | undefined, request() {} }
   async function open(_config: unknown, { onRequest = () => {} }: OpenKeychainOptions) {
     if (seen.tries.push(Date.now()) <= refusals) throw new VivimError('keychain-unavailable', 'It is locked.')
     writeFileSync(files.running, '')
     Object.assign(seen, { isServing: true, request: onRequest })
-    return {
+    const node = {
       listen: async () => ({ url: 'http://127.0.0.1:1' }),
-      failed: failure.promise,
       replaced: new Promise(() => {}),
       finishSending: async () => 0,
       [Symbol.asyncDispose]: async () => Object.assign(seen, { isServing: false }),
     }
+    return { node }
   }
   const terminal = { streams: { input: Readable.from([]) }, say: (text: string) => (seen.said += text) }
   const context: object = {
     dataDirectory,
     terminal,
     signal: stopping.signal,
-    config: () => ({ roles: ['pds'] }),
+    config: () => ({ dataDirectory, roles: ['pds'] }),
     open,
-    serveAgents: open,
   }
   const own = { closeInherited() {}, limitHeap() {}, tellStarter() {} }
   const ended = runInBackground(context as Context, background, {}, own).then((code) => Object.assign(seen, { code }))
@@ -51,7 +49,7 @@ function start(background: Background, refusals = 0) {
     stopping.abort()
     await ended
   }
-  return { seen, stop, fail: failure.resolve }
+  return { seen, stop }
 }
 
 /** Lets real files be read between the fake seconds. */
@@ -76,13 +74,6 @@ it('ends the agents’ node four hours after its last request', async () => {
   await skip(4 * HOUR - MINUTE)
   expect(seen.isServing).toBe(true)
   await skip(MINUTE)
-  expect(seen).toMatchObject({ isServing: false, code: 0, tries: [expect.any(Number)] })
-})
-
-it('ends the agents’ node when its other features fail to load', async () => {
-  const { seen, fail } = start('agents')
-  await passUntil(() => seen.isServing)
-  fail()
   await passUntil(() => seen.code !== undefined)
   expect(seen).toMatchObject({ isServing: false, code: 0, tries: [expect.any(Number)] })
 })

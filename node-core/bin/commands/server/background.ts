@@ -6,7 +6,6 @@ import { closeSync, existsSync, readdirSync, readFileSync, rmSync, watch, writeS
 import { text as readText } from 'node:stream/consumers'
 import { storeFiles } from '../../../adapters/storage-sqlite/files.ts'
 import type { Background } from '../../../adapters/storage-sqlite/holder.ts'
-import type { Config } from '../../../config/config.ts'
 import { attempt } from '../../../contract/attempt.ts'
 import { HOUR, MINUTE } from '../../../contract/durations.ts'
 import { isVivimError, toProblem, VivimError } from '../../../contract/errors.ts'
@@ -14,12 +13,11 @@ import { passphraseBytes } from '../../../crypto/passphrase.ts'
 import type { ExitCode } from '../../cli/arguments.ts'
 import type { Context, SettingOverrides } from '../../cli/context.ts'
 import { openLog } from '../../cli/log.ts'
-import { removeAddress, writeAddress } from '../../client/address.ts'
+import { type End, type Running, runNode } from '../../cli/run-node.ts'
 import { signalFiles } from '../../client/place.ts'
 import { READY } from '../../client/start.ts'
 import { liveHolder } from '../../client/stop.ts'
 import { limitHeap } from '../../heap-limits.ts'
-import { collectWhileIdle } from '../../idle-gc.ts'
 import { storeState } from '../../secrets/lost-store.ts'
 
 /** The agents' node ends after this long without a request. */
@@ -32,9 +30,6 @@ const POLL_MS = 1000
 const FREE_MS = 2000
 /** At login, the service can be earlier than the keychain. Each try may show a prompt, so there are few. */
 const KEYCHAIN_RETRIES_MS = [15_000, MINUTE, 5 * MINUTE]
-
-/** Pairing ends a turn with the secret of the browser's next sign-in link. */
-type End = 'stopped' | 'wanted' | { secret: string; port: string }
 
 /** Resolves with the first truthy result of `check`, which runs when a signal file changes or `signal` aborts. */
 async function until<T>({ dataDirectory, signal }: Context, check: () => T | false, other?: Promise<T>): Promise<T> {
@@ -96,54 +91,26 @@ export async function runInBackground(
     own.tellStarter(text)
   }
 
-  const wishes = () => ({ background, unattended: true, ...(passphrase && { typed: passphraseBytes(passphrase) }) })
-  const reasonToEnd = (): End | false =>
-    isStopped() || !existsSync(files.running) ? 'stopped' : existsSync(files.wanted) && 'wanted'
-
-  function configWith(port?: string): Config {
-    const config = context.config({ ...overrides, ...(port !== undefined && { port }) })
-    if (config.databaseUrl !== undefined || !config.roles.includes('pds'))
-      throw new VivimError('bad-request', 'Only a node with a library of its own runs in the background. Use “vivim serve”.')
-    return config
+  const isForAgents = background === 'agents'
+  let usedAt = Date.now()
+  function onRequest(): void {
+    usedAt = Date.now()
   }
 
-  async function serveAgents(): Promise<End> {
-    let usedAt = Date.now()
-    const onRequest = (): void => {
-      usedAt = Date.now()
-    }
-    await using node = await context.serveAgents(configWith(), { ...wishes(), onRequest })
+  function reasonToEnd(): End | false {
+    if (isStopped() || !existsSync(files.running) || (isForAgents && Date.now() - usedAt > IDLE_MS)) return 'stop'
+    return existsSync(files.wanted) && 'yield'
+  }
+
+  function serve({ node, config }: Running): Promise<End> {
+    if (!hasServed) setTimeout(own.limitHeap, isForAgents ? FIRST_CALLS_MS : 0, { usesMail: config.mail === true }).unref()
     hasServed = true
     answer(READY)
-    setTimeout(own.limitHeap, FIRST_CALLS_MS).unref()
-    using _resting = collectWhileIdle()
-    const failed = node.failed.then((): End => 'stopped')
-    return await until<End>(context, () => (Date.now() - usedAt > IDLE_MS ? 'stopped' : reasonToEnd()), failed)
-  }
-
-  async function serve(paired?: Extract<End, object>, port = paired?.port): Promise<End> {
-    const config = configWith(port)
-    await using node = await context.open(config, wishes())
-    if (paired) node.acceptLink(paired.secret)
-    try {
-      const { url } = await node.listen()
-      await writeAddress(dataDirectory, url)
-      if (!hasServed) own.limitHeap({ usesMail: config.mail === true })
-      hasServed = true
-      answer(READY)
-      using _resting = collectWhileIdle()
-      const replaced = node.replaced.then((secret) => ({ secret, port: new URL(url).port || String(config.port) }))
-      const end = await until<End>(context, reasonToEnd, replaced)
-      if (end === 'stopped') await node.finishSending()
-      return end
-    } catch (error) {
-      // Like the app, it takes any free port if another program has the configured one.
-      if (!isVivimError(error, 'cannot-listen') || (port ?? overrides.port) !== undefined) throw error
-      await node.close()
-    } finally {
-      await removeAddress(dataDirectory)
-    }
-    return await serve(paired, '0')
+    return until<End>(
+      context,
+      reasonToEnd,
+      node.replaced.then(() => 'paired'),
+    )
   }
 
   /** False if this node should end instead. */
@@ -168,10 +135,19 @@ export async function runInBackground(
 
   const retries = [...KEYCHAIN_RETRIES_MS]
   let goesOn = background === 'service' ? await waitForStore(0) : !isStopped()
-  for (let end: End | undefined; goesOn; ) {
+  while (goesOn) {
     try {
-      end = background === 'agents' ? await serveAgents() : await serve(typeof end === 'object' ? end : undefined)
-      goesOn = background !== 'agents' && end !== 'stopped' && (end !== 'wanted' || (await waitForStore(FREE_MS)))
+      const { databaseUrl, roles } = context.config(overrides)
+      if (databaseUrl !== undefined || !roles.includes('pds'))
+        throw new VivimError('bad-request', 'Only a node with a library of its own runs in the background. Use “vivim serve”.')
+      const { end } = await runNode(context, {
+        port: isForAgents ? 'none' : 'preferred',
+        network: isForAgents ? 'none' : 'all',
+        overrides,
+        wishes: { background, unattended: true, onRequest, ...(passphrase && { typed: passphraseBytes(passphrase) }) },
+        until: serve,
+      })
+      goesOn = !isForAgents && end === 'yield' && (await waitForStore(FREE_MS))
     } catch (error) {
       const delay = isVivimError(error, 'store-locked') ? 0 : isVivimError(error, 'keychain-unavailable') && retries.shift()
       if (delay !== 0) log.error({ err: error }, 'starting')

@@ -26,7 +26,7 @@ export async function openOrDiagnose(context: Context, onlyReads: boolean): Prom
   if ((await storeState(dataDirectory)) === 'new')
     throw new VivimError('not-found', `There is no store in ${dataDirectory} yet; “vivim serve” creates one.`)
   try {
-    return await (onlyReads ? context.read() : context.connect())
+    return await (onlyReads ? context.read() : context.takeOver())
   } catch (error) {
     const damages = await diagnose(error, dataDirectory)
     if (damages.length === 0) throw error

@@ -2,19 +2,18 @@
 import { once } from 'node:events'
 import { backgrounds } from '../../../adapters/storage-sqlite/holder.ts'
 import { commandOptions } from '../../../app/command-options.ts'
-import type { Config } from '../../../config/config.ts'
 import { isVivimError, VivimError } from '../../../contract/errors.ts'
 import { command, type ExitCode } from '../../cli/arguments.ts'
 import { openInBrowser } from '../../cli/browser.ts'
 import type { Context } from '../../cli/context.ts'
 import { pluralize } from '../../cli/format.ts'
+import { type End, type Running, runNode } from '../../cli/run-node.ts'
 import { validators } from '../../cli/values/validators.ts'
-import { readAddress, removeAddress, writeAddress } from '../../client/address.ts'
+import { readAddress } from '../../client/address.ts'
 import type { NodeClient } from '../../client/client.ts'
 import { foregroundNode } from '../../client/connect.ts'
 import { inProcessClient } from '../../client/in-process.ts'
 import { limitHeap } from '../../heap-limits.ts'
-import { collectWhileIdle } from '../../idle-gc.ts'
 import { clusterOptions, clusterOverrides } from './serve-cluster.ts'
 import { serveEdge } from './serve-edge.ts'
 import { networkOptions, networkOverrides, serveRelayOnly } from './serve-network.ts'
@@ -118,69 +117,54 @@ export const serveCommand = command({
     if (!config.roles.includes('pds')) return await serveRelayOnly(context, config)
     const running = await foregroundNode(config, context.account)
     if (running) return await alreadyRunning(context, running, config.dataDirectory, values.open)
-    let restart = await serveNode(context, config, values)
-    while (restart) {
-      const next = context.config({ ...overrides, port: restart.port })
-      restart = await serveNode(
-        { ...context, account: undefined },
-        next,
-        { ...values, 'open': false, 'phrase-file': undefined },
-        restart.secret,
+    const { terminal } = context
+    if (config.allowLoopbackPeers)
+      terminal.say(
+        'Warning: loopback peers are allowed, so other nodes can make this one call local services. Use this only for demos and tests.',
       )
-    }
+    const { unsent } = await runNode(context, {
+      port: 'exact',
+      network: 'all',
+      overrides,
+      wishes: { generate: values['generate-passphrase'] },
+      async prepare(node, isPaired) {
+        if (phraseFile !== undefined && !isPaired)
+          await (await import('./serve-identity.ts')).requireIdentity(context, phraseFile, inProcessClient(node, undefined))
+      },
+      until: (started) => serveInTerminal(started.isPaired ? { ...context, account: undefined } : context, started, values),
+    })
+    if (unsent > 0)
+      terminal.say(
+        `${pluralize(unsent, 'message')} could not be sent yet. VIVIM tries again at the next start; see “vivim delivery”.`,
+      )
     return 0
   },
 })
 
-/** Runs the node until it is told to stop, or until pairing replaces its account. In that case it returns how to restart. */
-async function serveNode(
+/** Says where the node runs, and waits until it is told to stop or pairing replaces its account. */
+async function serveInTerminal(
   context: Context,
-  config: Config,
-  values: Record<'generate-passphrase' | 'no-link' | 'open', boolean> & { 'phrase-file'?: string | undefined },
-  promisedLink?: string,
-): Promise<{ port: string; secret: string } | undefined> {
+  { node, config, url, isPaired }: Running,
+  values: Record<'no-link' | 'open', boolean>,
+): Promise<End> {
   const { terminal, signal } = context
-  await using node = await context.open(config, { generate: values['generate-passphrase'], again: promisedLink !== undefined })
-  if (values['phrase-file'] !== undefined)
-    await (await import('./serve-identity.ts')).requireIdentity(context, values['phrase-file'], inProcessClient(node, undefined))
-  if (promisedLink) node.acceptLink(promisedLink)
-  if (config.allowLoopbackPeers)
-    terminal.say(
-      'Warning: loopback peers are allowed, so other nodes can make this one call local services. Use this only for demos and tests.',
-    )
-  const { url } = await node.listen()
-  await writeAddress(config.dataDirectory, url)
-  limitHeap({ usesMail: config.mail === true })
-  using _resting = collectWhileIdle()
-  try {
-    const link = values['no-link'] ? undefined : await node.signInUrl(url, context.account)
-    if (terminal.json) terminal.printJson({ url, link })
-    else {
-      terminal.say(`Your node runs at ${url}. Ctrl-C stops it.`)
-      for (const address of node.addresses.filter((one) => one !== url))
-        terminal.say(`  ${address === config.publicUrl ? 'Public address' : 'In your network'}: ${address}`)
-      if (link) {
-        terminal.say('Sign in with this link; it works once, within five minutes (“vivim link” makes another):')
-        terminal.print(link)
-      } else terminal.say('“vivim link” makes a sign-in link.')
-      if (!config.databaseUrl) await remindOfPhrase(context, inProcessClient(node, context.account))
-    }
-    if (values.open) await openInBrowser(link ?? (await node.signInUrl(url, context.account)) ?? url, terminal, signal)
-    const secret = signal.aborted || (await Promise.race([once(signal, 'abort'), node.replaced]))
-    if (typeof secret === 'string') {
-      terminal.say('This computer is paired. Opening your account …')
-      return { port: new URL(url).port || String(config.port), secret }
-    }
-    terminal.say('Stopping …')
-    const left = await node.finishSending()
-    if (left > 0)
-      terminal.say(
-        `${pluralize(left, 'message')} could not be sent yet. VIVIM tries again at the next start; see “vivim delivery”.`,
-      )
-  } finally {
-    await removeAddress(config.dataDirectory)
+  if (!isPaired) limitHeap({ usesMail: config.mail === true })
+  const link = values['no-link'] ? undefined : await node.signInUrl(url, context.account)
+  if (terminal.json) terminal.printJson({ url, link })
+  else {
+    terminal.say(`Your node runs at ${url}. Ctrl-C stops it.`)
+    for (const address of node.addresses.filter((one) => one !== url))
+      terminal.say(`  ${address === config.publicUrl ? 'Public address' : 'In your network'}: ${address}`)
+    if (link) {
+      terminal.say('Sign in with this link; it works once, within five minutes (“vivim link” makes another):')
+      terminal.print(link)
+    } else terminal.say('“vivim link” makes a sign-in link.')
+    if (!config.databaseUrl) await remindOfPhrase(context, inProcessClient(node, context.account))
   }
-  return undefined
+  if (values.open && !isPaired) await openInBrowser(link ?? (await node.signInUrl(url, context.account)) ?? url, terminal, signal)
+  const isReplaced = !signal.aborted && typeof (await Promise.race([once(signal, 'abort'), node.replaced])) === 'string'
+  terminal.say(isReplaced ? 'This computer is paired. Opening your account …' : 'Stopping …')
+  return isReplaced ? 'paired' : 'stop'
 }
 
 async function alreadyRunning(
