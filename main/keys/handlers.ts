@@ -24,8 +24,8 @@ export interface KeysHandlerDeps {
   readonly again: () => void
   /** Shows the OS authentication prompt (Touch ID) with a reason. Rejects unless it succeeds. */
   readonly touch: (why: 'locks.touch' | 'phrase.touch') => Promise<void>
-  /** Shows the recovery phrase in a dialog on the caller's window, until dismissed or `closing` aborts. */
-  readonly showPhrase: (phrase: string, asker: IpcCaller, closing: AbortSignal) => Promise<void>
+  /** Shows the recovery phrase in a dialog on the caller's window, until dismissed or `closing` aborts. True if the user saved it as a sheet. */
+  readonly showPhrase: (phrase: string, asker: IpcCaller, closing: AbortSignal, backups: string | null) => Promise<boolean>
 }
 
 export function keysHandlers({ keys, locks, settings, state, again, touch, showPhrase }: KeysHandlerDeps): KeysHandlers {
@@ -73,7 +73,7 @@ export function keysHandlers({ keys, locks, settings, state, again, touch, showP
           : { do: 'move-to-passphrase', next: bytesOf(move.next) },
       )
     },
-    async 'phrase.show'({ passphrase }, asker) {
+    async 'phrase.show'({ passphrase, backups = null }, asker) {
       while_('open')
       // The phrase is more sensitive than the library, so authenticate again. Require the OS prompt even with a passphrase,
       // because anyone at an unlocked window can put keychain keys under a passphrase of their own.
@@ -87,7 +87,8 @@ export function keysHandlers({ keys, locks, settings, state, again, touch, showP
       while_('open')
       const closing = new AbortController()
       const end = locks.on(() => closing.abort())
-      await showPhrase(text, asker, closing.signal).finally(end)
+      const isSaved = await showPhrase(text, asker, closing.signal, backups).finally(end)
+      if (isSaved) await keys.task({ do: 'confirm-phrase', phrase: bytesOf(text) })
     },
     async 'phrase.confirm'({ phrase }) {
       while_('open')

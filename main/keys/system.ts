@@ -1,8 +1,10 @@
 /** Electron bindings for keys and locks. No other file in this folder imports Electron. */
+import { writeFile } from 'node:fs/promises'
 import { BrowserWindow, dialog, powerMonitor, safeStorage, systemPreferences } from 'electron'
 import type { KeysState } from '../../node-core/contract/desktop/shell-keys.ts'
 import { shellChannels } from '../../node-core/contract/desktop/shell-names.ts'
 import { VivimError } from '../../node-core/contract/errors.ts'
+import { isBesideBackups, recoverySheet, SHEET_NAME } from '../../node-core/contract/recovery-sheet.ts'
 import type { Words } from '../messages/index.ts'
 import type { IpcCaller } from './handlers.ts'
 import type { KeyringDeps } from './index.ts'
@@ -28,8 +30,24 @@ export function electronKeyringDeps(
     sealedBy: () => (process.platform === 'linux' ? safeStorage.getSelectedStorageBackend() : process.platform),
     screen: powerMonitor,
     touch: touch ? (why) => systemPreferences.promptTouchID(words()(why)) : undefined,
-    async showPhrase(phrase, asker, signal) {
-      await dialog.showMessageBox(windowOf(asker), { type: 'none', noLink: true, signal, ...phraseDialog(words(), phrase) })
+    async showPhrase(phrase, asker, signal, backups) {
+      const [say, window] = [words(), windowOf(asker)]
+      const shown = await dialog.showMessageBox(window, {
+        type: 'none',
+        noLink: true,
+        cancelId: 0,
+        signal,
+        ...phraseDialog(say, phrase),
+      })
+      const path = shown.response === 1 && (await chooseSheetPath(say, window, backups))
+      // A lock does not close the save dialog.
+      if (!path || signal.aborted) return false
+      await writeFile(path, recoverySheet(phrase, backups, say('phrase.sheet.language')), { mode: 0o600, flush: true }).catch(
+        (cause: unknown) => {
+          throw new VivimError('not-writable', undefined, { cause })
+        },
+      )
+      return true
     },
     async chooseBackup(kind, asker) {
       const say = words()
@@ -89,4 +107,22 @@ function windowOf({ sender }: IpcCaller): BrowserWindow {
   const window = BrowserWindow.fromWebContents(sender)
   if (!window) throw new VivimError('forbidden')
   return window
+}
+
+async function chooseSheetPath(say: Words, window: BrowserWindow, backups: string | null): Promise<string | undefined> {
+  for (;;) {
+    const { filePath } = await dialog.showSaveDialog(window, {
+      defaultPath: SHEET_NAME,
+      properties: ['showOverwriteConfirmation'],
+    })
+    if (!filePath || !isBesideBackups(filePath, backups)) return filePath
+    const { response } = await dialog.showMessageBox(window, {
+      type: 'warning',
+      message: say('phrase.sheet.beside'),
+      buttons: [say('phrase.sheet.other'), say('phrase.sheet.anyway')],
+      cancelId: 0,
+      noLink: true,
+    })
+    if (response === 1) return filePath
+  }
 }

@@ -1,4 +1,5 @@
 /** Builds the tray menu as localized data. */
+import { problemKindOf } from '../../node-core/contract/problem-kinds.ts'
 import type { Words } from '../messages/index.ts'
 import type { TrayState } from './state.ts'
 
@@ -24,13 +25,18 @@ export interface TrayMenuDeps {
 /** Maximum title length in characters. */
 const longest = 48
 
-export function trayMenu(say: Words, { line, recent, unread }: TrayState, { paused, syncs, lockable }: TrayMenuDeps): TrayItem[] {
+export function trayMenu(
+  say: Words,
+  { line, recent, unread, problems }: TrayState,
+  { paused, syncs, lockable }: TrayMenuDeps,
+): TrayItem[] {
   const between: TrayItem = {}
   const stuck = line === 'failed' || line === 'given-up'
   const open = line !== 'locked' && !stuck && line !== 'stopped'
   return [
     { id: 'status', label: say(`tray.line.${line}`) },
     ...(stuck ? [{ id: 'again', label: say('tray.again'), action: { do: 'again' } as const }] : []),
+    ...problemItems(say, problems),
     between,
     { id: 'show', label: say('tray.show'), action: { do: 'show' } },
     ...(unread > 0
@@ -61,6 +67,16 @@ export function trayMenu(say: Words, { line, recent, unread }: TrayState, { paus
     between,
     { id: 'quit', label: say('tray.quit'), action: { do: 'quit' } },
   ]
+}
+
+/** One item for each label. It names no folder or computer, because anyone at the screen can open the menu. */
+function problemItems(say: Words, problems: TrayState['problems']): TrayItem[] {
+  const byLabel = Map.groupBy(problems.map(problemKindOf), (kind) => kind?.tray ?? (kind?.losesHistory ? 'import' : 'other'))
+  return [...byLabel].map(([label, [kind]]) => ({
+    id: `problem-${label}`,
+    label: say(`tray.problem.${label}`),
+    action: { do: 'show', path: kind?.isPrecaution ? kind.screen : '/settings/status' },
+  }))
 }
 
 /** Truncates a title to one line and escapes it for a menu. */

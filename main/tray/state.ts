@@ -1,4 +1,5 @@
 /** Derives the tray's icon and status from the node's state. */
+import { problemKindOf } from '../../node-core/contract/problem-kinds.ts'
 import type { NodeState } from '../node/node-state.ts'
 import type { NodeView } from './watch.ts'
 
@@ -40,19 +41,26 @@ export interface TrayState {
   readonly line: TrayLine
   readonly recent: NodeView['recent']
   readonly unread: number
+  readonly problems: NodeView['problems']
 }
 
 export function trayState({ node, locked, paused, view, titles }: TrayFacts): TrayState {
   const recent = locked || !titles || node.state !== 'ready' ? [] : (view?.recent ?? [])
   const line = lineOf(node, locked, paused, view)
-  return { line, picture: pictureOf(line), recent, unread: locked ? 0 : (view?.unread ?? 0) }
+  return {
+    line,
+    picture: pictureOf(line),
+    recent,
+    unread: locked ? 0 : (view?.unread ?? 0),
+    problems: locked ? [] : (view?.problems ?? []),
+  }
 }
 
 function lineOf(node: NodeState, locked: boolean, paused: boolean, view: NodeView | undefined): TrayLine {
   if (locked) return 'locked'
   if (node.state !== 'ready') return node.state
   if (!view) return 'starting'
-  if (view.trouble) return 'trouble'
+  if (view.problems.some((kind) => !problemKindOf(kind)?.isPrecaution)) return 'trouble'
   if (view.importing) return 'importing'
   if (paused) return 'paused'
   if (view.nodes.some(({ trouble }) => trouble)) return 'unreached'

@@ -9,7 +9,7 @@ import { type TrayFacts, trayIcons, trayState } from './state.ts'
 import { createWatch, type NodeView } from './watch.ts'
 
 const id = 'abcdefghijklmnopqrstuvwxya'
-const calm: NodeView = { network: false, importing: false, trouble: false, nodes: [], recent: [{ id, title: 'Lisbon' }] }
+const calm: NodeView = { network: false, importing: false, problems: [], nodes: [], recent: [{ id, title: 'Lisbon' }] }
 const facts: TrayFacts = { node: { state: 'ready' }, locked: false, paused: false, view: calm, titles: true }
 const failed: NodeState = { state: 'failed', error: new VivimError('store-locked'), again: true }
 
@@ -24,7 +24,8 @@ describe('the system tray', () => {
     [{ view: { ...calm, nodes: [{ behind: true, trouble: false }] } }, 'syncing', 'syncing'],
     [{ view: { ...calm, nodes: [{ behind: false, trouble: true }] } }, 'unreached', 'trouble'],
     [{ view: { ...calm, nodes: [{ behind: true, trouble: true }] } }, 'unreached', 'trouble'],
-    [{ view: { ...calm, trouble: true, importing: true } }, 'trouble', 'trouble'],
+    [{ view: { ...calm, problems: ['no-backup'] } }, 'local', 'on'],
+    [{ view: { ...calm, problems: ['damage'], importing: true } }, 'trouble', 'trouble'],
     [{ paused: true, view: { ...calm, nodes: [{ behind: true, trouble: false }] } }, 'paused', 'paused'],
     [{ locked: true, paused: true }, 'locked', 'locked'],
     [{ view: undefined }, 'starting', 'on'],
@@ -96,13 +97,21 @@ describe('the tray’s menu', () => {
   })
 })
 
+it('lists problems in the tray’s menu, once for each label', () => {
+  const view = { ...calm, problems: ['disk-full', 'folder-unreadable', 'of-a-later-release', 'no-backup'] }
+  const state = trayState({ node: { state: 'ready' }, locked: false, paused: false, titles: false, view })
+  expect(trayMenu(wordsFor(['en']), state, { paused: false, syncs: false, lockable: true }).slice(1, 4)).toMatchObject([
+    { label: 'Importing has stopped' },
+    { label: 'Show problems' },
+    { label: 'No recent backup', action: { path: '/protect' } },
+  ])
+})
+
 describe('the node’s status in the tray', () => {
   const status = {
     reach: 'machine',
     imports: { running: 0, waiting: 1 },
-    integrity: { state: 'sound' },
     nodes: [{ behind: { here: 0, there: 2 }, trouble: null }],
-    warnings: [{ code: 'phrase-unconfirmed' }],
   }
   /** A node whose answers the test gives, and timers that it moves. */
   function stage() {
@@ -124,6 +133,7 @@ describe('the node’s status in the tray', () => {
         })
         return new Response(body)
       }
+      if (path.endsWith('/problems')) return Response.json({ items: [{ kind: 'no-backup' }] })
       if (path.endsWith('/tunnel')) return Response.json({ state: 'connecting' })
       if (path.endsWith('/network')) return Response.json({ state: 'running' })
       return Response.json(path.endsWith('/status') ? status : { items: [{ id, title: 'Lisbon', more: 1 }] })
@@ -174,7 +184,7 @@ describe('the node’s status in the tray', () => {
       .toEqual({
         network: false,
         importing: true,
-        trouble: false,
+        problems: ['no-backup'],
         nodes: [{ behind: true, trouble: false }],
         connection: 'tunnel-down',
         recent: [{ id, title: 'Lisbon' }],

@@ -12,8 +12,8 @@ export interface NodeView {
   /** Unread notifications. Absent if there are none. */
   readonly unread?: number
   readonly importing: boolean
-  /** Whether a problem needs the user's attention. */
-  readonly trouble: boolean
+  /** The kinds in the list of problems. */
+  readonly problems: readonly string[]
   readonly nodes: readonly { readonly behind: boolean; readonly trouble: boolean }[]
   /** Recently updated conversations. Empty if titles are turned off. */
   readonly recent: readonly { readonly id: string; readonly title: string | null }[]
@@ -40,12 +40,11 @@ const maxRecent = 7
 const statusShape = z.object({
   reach: z.string(),
   imports: z.object({ running: z.number(), waiting: z.number() }),
-  integrity: z.object({ state: z.string() }),
   nodes: z.array(
     z.object({ behind: z.object({ here: z.number(), there: z.number() }).nullable(), trouble: z.unknown().nullable() }),
   ),
-  warnings: z.array(z.object({ code: z.string() })),
 })
+const problemsShape = z.object({ items: z.array(z.object({ kind: z.string() })) })
 const stateShape = z.object({ state: z.string() })
 const unreadShape = z.object({ unread: z.number() })
 const recentShape = z.object({
@@ -89,7 +88,9 @@ export function createWatch({ node, send, later, titles, onChange }: WatchDeps):
       const connection = connectionOf(await stateAt('/api/v1/tunnel'), await stateAt('/api/v1/network'))
       const notices = await json(send, address, '/api/v1/notifications?limit=1', signal)
       const unread = unreadShape.safeParse(notices).data?.unread
-      if (!signal.aborted) become({ ...viewOf(status, items), ...(connection && { connection }), ...(unread && { unread }) })
+      const problems = problemsShape.parse(await json(send, address, '/api/v1/problems', signal)).items.map(({ kind }) => kind)
+      if (!signal.aborted)
+        become({ ...viewOf(status, items, problems), ...(connection && { connection }), ...(unread && { unread }) })
     } catch {
       // The node is stopped or busy. Keep the last status.
     } finally {
@@ -160,13 +161,13 @@ function connectionOf(tunnel: string, peer: string): NodeView['connection'] {
 }
 
 const viewOf = (
-  { reach, imports, integrity, nodes, warnings }: z.output<typeof statusShape>,
+  { reach, imports, nodes }: z.output<typeof statusShape>,
   recent: NodeView['recent'],
+  problems: NodeView['problems'],
 ): NodeView => ({
   network: reach === 'network',
   importing: imports.running + imports.waiting > 0,
-  // The UI has its own reminder for an unconfirmed recovery phrase, so the tray ignores it.
-  trouble: integrity.state === 'damaged' || warnings.some(({ code }) => code !== 'phrase-unconfirmed'),
+  problems,
   nodes: nodes.map(({ behind, trouble }) => ({
     behind: (behind?.here ?? 0) + (behind?.there ?? 0) > 0,
     trouble: trouble !== null,

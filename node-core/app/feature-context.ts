@@ -56,7 +56,7 @@ export function createFeatureContext(
     instance,
     blobs: meteredBlobs(blobs, { reader, accountOf, write, beforeProtective: () => makeRoom(config.dataDirectory) }),
     sharedRows: createSharedRows(),
-    problems: createProblems({ ...store, changed: (account) => publishRefresh(pubsub, account, 'notifications') }),
+    problems: createProblems({ ...store, changed: (account) => publishRefresh(pubsub, account, 'network') }),
     pubsub,
     presence,
     accounts: () => store.keyring.accounts,

@@ -123,9 +123,17 @@ export const features = socialFeatures
     },
   })
   .add('status', {
-    hosted: ['status.get', 'account.get', 'storage.get', 'problems'],
+    hosted: ['status.get', 'account.get', 'storage.get'],
     create: async (context, { store, blobs, imports, sync, urls }) =>
       (await import('./status.ts')).createStatus(context, { store, blobs, imports, sync, urls }),
+  })
+  .add('problems', {
+    hosted: ['problems'],
+    create: async (context, { status: { optionsFor }, dispatch }) =>
+      (await import('./problems.ts')).createProblemList(context, {
+        optionsFor,
+        apiOf: (account) => internalApi(dispatch(), account),
+      }),
   })
   .add('firstRun', {
     async create(context, { store: { keychain }, devices: { sessions }, status, backups }) {

@@ -1,8 +1,10 @@
 /** Applies the hosted user's role to every API call: the rate limit, suspension, permitted methods and what they reveal. */
+
 import type { Api } from '../contract/api/index.ts'
 import { VivimError } from '../contract/errors.ts'
 import type { Did } from '../contract/ids.ts'
 import type { FilesBody, Output, UploadBody } from '../contract/method.ts'
+import { problemKindOf } from '../contract/problem-kinds.ts'
 import type { Answer, Dispatch } from '../dispatch/dispatch.ts'
 import { stagedBytes } from '../library/imports/staged.ts'
 import type { Hosting } from '../operations/hosting/hosting.ts'
@@ -65,6 +67,7 @@ export function restrictHostedUsers(
       throw new VivimError('forbidden', 'Only the node’s operator can do this.')
     if (body && name.startsWith('imports.')) return await uploadWithinQuota(account, body, ...call)
     const answer = await dispatch.call(...call)
+    if (name === 'problems.list') return ownProblems(answer as ProblemList)
     return name === 'status.get' ? withoutNodeDetails(answer as Status) : answer
   }
 
@@ -100,3 +103,14 @@ function withoutNodeDetails({ commandOptions = '', ...status }: Status): Status 
       .map(({ code, text }) => ({ code, text: commandOptions ? text.replaceAll(commandOptions, '') : text })),
   }
 }
+
+type ProblemList = Output<Api['problems.list']>
+
+/** Removes the node's own problems, and the server's paths from the commands. */
+const ownProblems = ({ items, next }: ProblemList): ProblemList => ({
+  next,
+  items: items.flatMap((problem) => {
+    const kind = problemKindOf(problem.kind)
+    return kind && !kind.isOfNode ? { ...problem, action: kind.action } : []
+  }),
+})

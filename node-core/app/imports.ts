@@ -2,6 +2,7 @@
 
 import { freeBytes } from '../adapters/storage-sqlite/free-disk.ts'
 import type { OpenAccount } from '../base/accounts.ts'
+import type { Problems } from '../base/problems/index.ts'
 import type { FindOutdatedShares } from '../contract/api/library/imports.ts'
 import { archiveOf } from '../library/export/archive.ts'
 import { importHandlers } from '../library/imports/handlers.ts'
@@ -41,7 +42,7 @@ export function createImports(
     | 'write'
     | 'writer'
   >,
-  { blobs, library }: { blobs: Blobs; library: Pick<LibraryFeature, 'countSeals' | 'projects'> },
+  { blobs, library, problems }: { blobs: Blobs; problems: Problems; library: Pick<LibraryFeature, 'countSeals' | 'projects'> },
 ) {
   const { config, reader, writer, write, keyring, keysOf, accountOf, accountAt, append, random, clock, workPolicy, scheduler } =
     store
@@ -95,6 +96,7 @@ export function createImports(
     clock,
     workPolicy,
     scheduler,
+    problems,
     after: store.after,
     recognise: importers.recognise,
     free: () => freeBytes(dataDirectory),

@@ -61,7 +61,8 @@ export const libraryFeatures = featureList<LibraryCore>()
       (verb) => `imports.${verb}`,
     ),
     tables: { 22: importedSessionsMigration },
-    create: async (_, { store, blobs, library }) => (await import('./imports.ts')).createImports(store, { blobs, library }),
+    create: async ({ problems }, { store, blobs, library }) =>
+      (await import('./imports.ts')).createImports(store, { blobs, library, problems }),
   })
   .add('repair', {
     async create(context, { library: { library } }) {
@@ -71,10 +72,19 @@ export const libraryFeatures = featureList<LibraryCore>()
   })
   .add('backups', {
     hosted: ['backups.get'],
-    async create({ blobs, failed }, { store }) {
+    async create({ blobs, failed, problems, accounts }, { store }) {
       const { createBackups } = await import('../account/backup/handlers.ts')
       const clustered = store.cluster !== undefined
-      const { handlers, close } = await createBackups(store, { clustered, blobs, onError: failed('backing up') })
+      function onChange(): void {
+        for (const { did } of accounts()) problems.changed(did)
+      }
+      const { handlers, close } = await createBackups(store, {
+        clustered,
+        blobs,
+        problems,
+        onChange,
+        onError: failed('backing up'),
+      })
       return { handlers, stop: close }
     },
   })

@@ -4,7 +4,6 @@ import type { ContextWith } from '../base/feature.ts'
 import type { Did } from '../contract/ids.ts'
 import { isLoopbackAddress } from '../http/hosts.ts'
 import { stagedBytes } from '../library/imports/staged.ts'
-import { problemHandlers } from '../operations/admin/problems.ts'
 import { statusHandlers } from '../operations/admin/status.ts'
 import type { Blobs } from '../ports/blobs.ts'
 import { commandOptions } from './command-options.ts'
@@ -46,8 +45,8 @@ export function createStatus(
   registerMetrics(metrics, store, imports, sync)
   const optionsFor = (did: Did): string => commandOptions(config, keyring.accounts.length + missing.length > 1 ? did : undefined)
   return {
+    optionsFor,
     handlers: {
-      ...problemHandlers(problems, optionsFor),
       'doctor.proxy': async () => ({ publicUrl: config.publicUrl ?? null, trustedProxies: [...config.trustedProxies] }),
       ...statusHandlers({
         reader,
@@ -62,6 +61,7 @@ export function createStatus(
         started,
         startedMonotonic: store.startedMonotonic,
         integrity,
+        onPhraseConfirmed: problems.changed,
         jobs: imports.jobs,
         instance: instance.did,
         find: store.accountOf,

@@ -77,7 +77,7 @@ export const catalogue = {
   'passphrase-needed': entry(503, 'A passphrase is required to unlock the keys.'),
   'keychain-absent': entry(503, 'No keychain is available. Use a passphrase to protect the keys instead.'),
   'keychain-corrupt': entry(500, 'The key file is damaged.'),
-  'keys-missing': entry(503, 'The keys of this store are not in the keychain. Nothing is lost: recover with the 24-word phrase.'),
+  'keys-missing': entry(503, 'The keys of this store are not in the keychain. Only the 24-word phrase can replace them.'),
   'phrase-invalid': entry(400, 'Those words are not a recovery phrase.'),
   'phrase-mismatch': entry(403, 'That phrase belongs to another account.'),
   'phrase-confirmed': entry(410, 'The phrase was confirmed and is no longer kept here.'),

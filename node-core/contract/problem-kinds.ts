@@ -10,6 +10,12 @@ interface ProblemKind {
   readonly screen: string
   /** Set if new conversations are not being kept, which agents are told. */
   readonly losesHistory?: true
+  /** Nothing has failed yet. It is listed once there is something to lose. */
+  readonly isPrecaution?: true
+  /** It is about the whole node, so hosted users do not see it. */
+  readonly isOfNode?: true
+  /** The tray's short label. `losesHistory` implies `import`. */
+  readonly tray?: 'backup' | 'damage' | 'import' | 'phrase' | 'sync'
 }
 
 const kinds = {
@@ -17,9 +23,28 @@ const kinds = {
     text: 'Some stored data is damaged.',
     action: 'Run “vivim doctor --repair”.',
     screen: '/settings/status',
+    tray: 'damage',
+  },
+  'device-revoked': {
+    text: 'This computer was revoked, so it is read-only.',
+    action: 'Pair it again with “vivim device add-node LINK”, or stop the node and run “vivim account recover”.',
+    screen: '/settings/devices',
+    losesHistory: true,
+  },
+  'device-forked': {
+    text: 'This computer is read-only, because its key was used in two places, as by a copy of its data folder.',
+    action: 'Pair it again with “vivim device add-node LINK”, or stop the node and run “vivim account recover”.',
+    screen: '/settings/devices',
+    losesHistory: true,
+  },
+  'keys-missing': {
+    text: 'The keys of an account on this node are not in the keychain.',
+    action: 'Its owner can sign in with the recovery phrase, or run “vivim account recover”.',
+    screen: '/settings/status',
+    isOfNode: true,
   },
   'disk-full': {
-    text: 'Importing has stopped, because the disk is almost full.',
+    text: 'Importing from {subject} has stopped, because the disk is almost full.',
     action: 'Free up space: imports leave 1 GiB free.',
     screen: '/settings/storage',
     losesHistory: true,
@@ -51,20 +76,99 @@ const kinds = {
     action: 'Run “vivim project questions”.',
     screen: '/import',
   },
+  'site-stopped': {
+    text: 'Saving from {subject} has stopped.',
+    action: 'Open a chat there, and click the VIVIM icon.',
+    screen: '/import',
+    tray: 'import',
+  },
+  'data-folder-synced': {
+    text: 'The data folder is inside {subject}. Syncing a database that is in use can damage it.',
+    action: 'Stop VIVIM, and move the data folder out. Backups are safe to sync.',
+    screen: '/settings/storage',
+    isOfNode: true,
+  },
+  'backup-failed': {
+    text: 'The backup into {subject} failed.',
+    action: 'When that is fixed, run “vivim backups now”.',
+    screen: '/settings/backup',
+    isOfNode: true,
+    tray: 'backup',
+  },
+  'backup-old': {
+    text: 'There is no recent backup in {subject}. Backups are made only while VIVIM runs.',
+    action: 'Run “vivim backups now”.',
+    screen: '/settings/backup',
+    isOfNode: true,
+    tray: 'backup',
+  },
+  'clock-differs': {
+    text: 'The clocks of this computer and another of your devices differ, so changes cannot sync.',
+    action: 'Turn on automatic date and time on both.',
+    screen: '/settings/status',
+  },
+  'clock-was-ahead': {
+    text: 'The latest change is dated in the future: the clock was fast then, or is slow now.',
+    action: 'Turn on automatic date and time, and run “vivim doctor --redate”.',
+    screen: '/settings/status',
+  },
+  'clock-ahead': {
+    text: 'This computer’s clock is ahead of your contacts’, so messages may wait.',
+    action: 'Turn on automatic date and time.',
+    screen: '/settings/status',
+  },
+  'clock-behind': {
+    text: 'This computer’s clock is behind your contacts’, so messages may wait.',
+    action: 'Turn on automatic date and time.',
+    screen: '/settings/status',
+  },
+  'not-synced': {
+    text: 'Your computer “{subject}” has not synced for over two weeks.',
+    action: 'Open VIVIM there. If it is gone, revoke it: “vivim device list” shows its id.',
+    screen: '/settings/devices',
+    tray: 'sync',
+  },
+  'no-backup': {
+    text: 'Automatic backups are off, and VIVIM may hold the only copy of your conversations.',
+    action: 'Run “vivim backups set FOLDER”, or decline with “vivim backups off”.',
+    screen: '/protect',
+    isOfNode: true,
+    isPrecaution: true,
+    tray: 'backup',
+  },
+  'phrase-unconfirmed': {
+    text: 'Your recovery phrase is not saved. If the keychain is lost, nothing else opens your library or its backups.',
+    action: 'Run “vivim account sheet FILE”.',
+    screen: '/protect',
+    isPrecaution: true,
+    tray: 'phrase',
+  },
 } as const satisfies Record<string, ProblemKind>
 
 export type ProblemKindName = keyof typeof kinds
 export const problemKinds: Readonly<Record<ProblemKindName, ProblemKind>> = kinds
+/** Undefined for a kind of a later release. */
+export const problemKindOf = (name: string): ProblemKind | undefined =>
+  Object.hasOwn(kinds, name) ? problemKinds[name as ProblemKindName] : undefined
+
+/** The causes that no error code states. */
+const causes = new Map([
+  ['folder-missing', 'The folder is not there. Is its disk connected?'],
+  ['signed-out', 'You are signed out there.'],
+  ['challenge', 'The site asked for a browser check or a pause.'],
+  ['changed', 'The site has changed. Update VIVIM and its extension.'],
+  ['site-failed', 'The site did not send your chats.'],
+])
 
 export interface UserProblem {
   readonly kind: ProblemKindName
   /** Tells problems of one kind apart. */
   readonly subject?: string | undefined
-  /** An error code, which the window translates, or a short English sentence. */
+  /** An error code or one of `causes`, which the window translates, or a short English sentence. */
   readonly cause?: string | undefined
 }
 
 export function describeProblem({ kind, subject = '', cause = '' }: UserProblem): string {
-  const why = Object.hasOwn(catalogue, cause) ? catalogue[cause as ErrorCode].title : cause
+  const why = Object.hasOwn(catalogue, cause) ? catalogue[cause as ErrorCode].title : (causes.get(cause) ?? cause)
   return `${problemKinds[kind].text.replace('{subject}', () => subject)} ${why}`.trim()
 }

@@ -17,6 +17,7 @@ const ShareCaptured = lazy(() => import('../screens/imports/share-captured.tsx')
 const Settings = lazy(() => import('../screens/settings/settings.tsx'))
 const Welcome = lazy(() => import('../screens/welcome/welcome.tsx'))
 const Join = lazy(() => import('../screens/welcome/join.tsx'))
+const Protect = lazy(() => import('../screens/welcome/protect.tsx'))
 const Restore = lazy(() => import('../screens/restore/restore.tsx'))
 const Help = lazy(() => import('../screens/help/help.tsx'))
 const Feed = lazyComponent(() => import('../screens/feed/feed.tsx')).Part
@@ -76,6 +77,9 @@ export const Routes = () => (
       <Welcome />
     </Route>
     <Route path="/join" component={Join} />
+    <Route path="/protect">
+      <Protect />
+    </Route>
     <Route path="/restore">
       <Restore />
     </Route>

@@ -15,13 +15,13 @@ const logTopics: Readonly<Record<string, readonly string[]>> = {
 /** A social resource that is not listed here is reloaded for every one of these topics. */
 const socialTopics: Readonly<Record<RefreshTopic, readonly string[]>> = {
   notifications: ['notifications', 'requests', 'consents'],
-  people: ['people', 'profile', 'requests', 'reports', 'feed', 'notifications', 'chats', 'circles'],
+  people: ['people', 'profile', 'requests', 'reports', 'feed', 'notifications', 'chats', 'circles', 'problems'],
   feed: ['feed', 'retention'],
   circles: ['circles'],
   shares: ['shares', 'followed-shares', 'feed'],
   consent: ['consents', 'shares'],
   messages: ['chats', 'safety-numbers'],
-  network: ['network', 'mail', 'delivery', 'shares'],
+  network: ['network', 'mail', 'delivery', 'shares', 'problems'],
 }
 const listed = new Set(Object.values(socialTopics).flat())
 const nodeResources = new Set([
@@ -58,6 +58,7 @@ export function createInvalidator(queries: QueryClient, signal: AbortSignal): (t
   }
   const log = batch(delaysMs.log, (resources) => {
     for (const resource of resources) void queries.invalidateQueries({ queryKey: [resource] })
+    if (resources.has('status') || resources.has('devices')) void queries.invalidateQueries({ queryKey: ['social', 'problems'] })
     // Projects follow from both the library and records.
     if (resources.has('facets')) void queries.invalidateQueries({ queryKey: ['social', 'projects'] })
   })

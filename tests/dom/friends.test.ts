@@ -21,7 +21,7 @@ it('opens People on friends, without those who do not follow back', async () => 
 })
 
 it('focuses the paste field in the first run', async () => {
-  await openApp(cy, '/welcome?step=phrase')
+  await openApp(cy, '/welcome?step=backup')
   await press('Back')
   await waitFor(() => expect(document.activeElement).toBe(screen.getByRole('textbox')))
 })

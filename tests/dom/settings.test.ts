@@ -15,8 +15,8 @@ const sessionIds = async () => (await node.call('sessions.list', {})).items.map(
 
 it('shows the node’s address, the number of conversations, and a warning about the recovery phrase', async () => {
   for (const title of ['Rye', 'Barley']) await node.call('library.capture', { title, text: 'More water' })
-  await openSetting(node, 'One thing needs your attention.')
-  screen.getByRole('link', { name: 'Confirm recovery phrase' })
+  await openSetting(node, '2 things need your attention.')
+  screen.getByRole('link', { name: 'Save your recovery phrase' })
   await shows(`VIVIM runs at ${node.url}, where only programs on this machine can reach it directly.`)
   await screen.findByRole('link', { name: /^2 conversations/ })
 })

@@ -9,7 +9,6 @@ import { setUpWith } from '../kit/requires.ts'
 
 let node: Serving
 let page: Page
-let authorization: string
 setUpWith('chromium', async (cleanup) => {
   const machine = cleanup.use(await newMachine())
   node = await machine.serve()
@@ -19,7 +18,6 @@ setUpWith('chromium', async (cleanup) => {
   await page.addInitScript(() => Reflect.deleteProperty(window, 'showSaveFilePicker'))
   page.setDefaultTimeout(20_000)
   const { token } = await signIn(node.link)
-  authorization = `Bearer ${token}`
   await bridgeTo(page, token, {})
 })
 
@@ -31,25 +29,23 @@ it('the first-run setup downloads a .backup file when the user presses “Create
   await page.getByText('File saved', { exact: false }).waitFor()
 })
 
-/** The node's status, changed to include a rare condition. */
-async function withStatus(some: object, act: () => Promise<void>): Promise<void> {
-  const status = await (await fetch(`${node.origin}/api/v1/status`, { headers: { authorization } })).json()
-  await page.route('**/api/v1/status', (route) => route.fulfill({ json: { ...status, ...some } }))
+/** Shows the status screen with a rare problem. */
+async function withProblem(kind: string, act: () => Promise<void>): Promise<void> {
+  const items = [{ kind, subject: '', cause: '', since: null, text: '', action: '' }]
+  await page.route('**/api/v1/problems', (route) => route.fulfill({ json: { items, next: null } }))
   await page.goto(`${node.origin}/settings/status`)
   await act()
-  await page.unroute('**/api/v1/status')
+  await page.unroute('**/api/v1/problems')
 }
 
-it('the status screen shows an alert that links to the restore screen when the database is damaged', () =>
-  withStatus({ integrity: { state: 'damaged', checked: 1, problems: ['page 7'] } }, async () => {
-    const notice = page.getByRole('alert').filter({ hasText: 'page 7' })
-    expect(await notice.locator('code').count()).toBe(0)
-    await notice.getByRole('link', { name: 'Restore your data' }).click()
+it('the status screen links to the restore screen when data is damaged', () =>
+  withProblem('damage', async () => {
+    await page.getByRole('link', { name: 'Restore your data' }).click()
     await page.getByRole('button', { name: 'Choose the backup' }).waitFor()
   }))
 
 it('the “fix timestamps” button of the wrong-clock warning asks the node to correct event timestamps', () =>
-  withStatus({ warnings: [{ code: 'clock-was-ahead', text: '' }] }, async () => {
+  withProblem('clock-was-ahead', async () => {
     const answered = page.waitForResponse('**/api/v1/doctor/redate')
     await page.getByRole('button', { name: 'fix timestamps' }).click()
     expect(await (await answered).json()).toEqual({ events: 0 })

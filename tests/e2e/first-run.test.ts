@@ -1,5 +1,6 @@
 /** A new user secures the account and turns on notifications, in a browser and without a terminal. */
-import { mkdir } from 'node:fs/promises'
+import { phraseOnSheet } from '../../node-core/contract/recovery-sheet.ts'
+import { mkdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { expect, it } from 'vitest'
@@ -19,29 +20,10 @@ setUpWith('chromium', async (cleanup) => {
 
 const accessible = async () => expect(await axeFindings(page)).toEqual([])
 
-it('guides a new user through confirming the recovery phrase and choosing a backup folder to the library', async () => {
+it('guides a new user through a backup folder and the recovery sheet to the library', async () => {
   await page.getByRole('textbox').first().fill('Ada')
   await press(page, 'Continue')
   await press(page, 'Skip for now')
-  await press(page, 'Show recovery phrase')
-  const list = page.getByRole('list', { name: 'Your recovery phrase' }).getByRole('listitem')
-  await expect.poll(() => list.count()).toBe(24)
-  const words = await list.allTextContents()
-  await accessible()
-  await press(page, 'I have written it down')
-  await page
-    .getByLabel(/^Word /)
-    .first()
-    .waitFor()
-  const fields = await page.getByLabel(/^Word /).all()
-  for (const field of fields) await field.fill('wrong')
-  await press(page, 'Confirm recovery phrase')
-  await page.getByText('does not match').waitFor()
-  for (const field of fields) await field.fill(words[Number(await field.getAttribute('name'))] ?? '')
-  await press(page, 'Confirm recovery phrase')
-  await expect.poll(async () => (await ada.call('status.get', {})).warnings).toEqual([])
-
-  await press(page, 'Continue')
   await press(page, 'Choose a backup folder')
   const home = (await page.getByRole('dialog').getByRole('status').filter({ hasText: /[/\\]/ }).textContent()) ?? ''
   expect(home).toContain(ada.machine.folder)
@@ -60,6 +42,28 @@ it('guides a new user through confirming the recovery phrase and choosing a back
       .getByText(/^vivim /)
       .count(),
   ).toBe(0)
+
+  await press(page, 'Continue')
+  await press(page, 'Show recovery phrase')
+  const list = page.getByRole('list', { name: 'Your recovery phrase' }).getByRole('listitem')
+  await expect.poll(() => list.count()).toBe(24)
+  const words = await list.allTextContents()
+  await accessible()
+  const [download] = await Promise.all([page.waitForEvent('download'), press(page, 'Save recovery sheet')])
+  const sheet = await readFile(await download.path(), 'utf8')
+  expect([phraseOnSheet(sheet), sheet]).toEqual([words.join(' '), expect.stringContaining(join(home, 'Cloud', 'VIVIM Backups'))])
+  await press(page, 'I have written it down')
+  await page
+    .getByLabel(/^Word /)
+    .first()
+    .waitFor()
+  const fields = await page.getByLabel(/^Word /).all()
+  for (const field of fields) await field.fill('wrong')
+  await press(page, 'Confirm recovery phrase')
+  await page.getByText('does not match').waitFor()
+  for (const field of fields) await field.fill(words[Number(await field.getAttribute('name'))] ?? '')
+  await press(page, 'Confirm recovery phrase')
+  await expect.poll(async () => (await ada.call('status.get', {})).warnings).toEqual([])
 
   await press(page, 'Open your library')
   await page.getByText('Your library is empty').waitFor()

@@ -103,7 +103,7 @@ it('leads from an invite link through the site and the welcome to the friend’s
   await ada.call('shares.create', { comment: 'Take the ferry', policy: { circles: [circle] } })
   await page.getByText('Take the ferry').waitFor()
   // This path has no backup step, and the library is still empty.
-  await page.getByRole('link', { name: 'Save your recovery phrase' }).waitFor()
+  await page.getByRole('link', { name: 'Protect your library' }).waitFor()
 })
 
 it('opens the welcome with a linked invite in a new installation, and keeps the name when the rest is skipped', async () => {

@@ -173,7 +173,7 @@ describe('importing, searching, annotating and exporting in the browser', () => 
       await past(page, claude.path).waitFor()
       expect(await progress.jsonValue()).toEqual({ bar: true, figures: true })
       await method.press(button(page, 'Continue'))
-      await heading(page, 'Write down your recovery phrase').waitFor()
+      await heading(page, 'Create a backup').waitFor()
       await method.press(button(page, 'Skip for now'))
       await method.press(button(page, 'Open your library'))
 

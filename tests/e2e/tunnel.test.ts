@@ -46,7 +46,6 @@ it('the Network page warns that an unnamed Cloudflare tunnel’s address changes
   await page.getByText('Your web address is on, but VIVIM can’t check it from here.').waitFor()
   await page.getByText('Cloudflare can read and change the traffic.').waitFor()
   await page.getByRole('img', { name: ADDRESS }).waitFor()
-  await page.getByText('Local only').waitFor({ state: 'detached' })
   expect(await axeFindings(page)).toEqual([])
   await press(page, 'Done')
   expect(await page.getByRole('radio', { name: /^Also links/ }).isChecked()).toBe(true)

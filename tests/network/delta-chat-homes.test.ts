@@ -144,7 +144,7 @@ it('takes a phone’s link while the computer is off, and keeps a friend after a
     await page.goto(new URL('/feed', page.url()).href)
     await page.getByRole('link', { name: 'Set up networking' }).click()
     await press(page, 'Connect over the internet')
-    await page.getByRole('banner').getByText('Reachable').waitFor()
+    await page.getByText('Friends can reach you over the internet.').waitFor()
     await exchangeWithBea(page, 'the restored post')
     await laptop.visit((second) => pairThroughScreens(page, second))
   })

@@ -78,7 +78,6 @@ it.for(soak ? (['symmetric', 'cone'] as const) : (['symmetric'] as const))(
       await press(page, 'Add a friend')
       await press(page, 'Connect over the internet')
       await page.getByText('Friends can reach you over the internet.').waitFor()
-      await page.locator('header').getByText('Reachable').waitFor()
       return page
     }
     const [ada, bo] = await Promise.all([

@@ -366,6 +366,8 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'retention.get': 'read',
   'retention.set': 'admin',
   'accounts.unlock': 'own user',
+  'backups.places': 'admin',
+  'backups.run': 'admin',
   'problems.list': 'admin',
   'upgrade-copies.list': 'read',
   'upgrade-copies.remove': 'admin',

@@ -93,14 +93,16 @@ const backupOf = (node: TestStore, path: string, signal?: AbortSignal) =>
 
 const handlersOf = async (node: TestStore) => {
   const { storage: reader, writer, clock } = node
-  const config = { dataDirectory: at('data'), version: '1' }
+  const config = { dataDirectory: at('data'), version: '1', agentFolders: { home: at('home') } }
   const fail = (error: unknown) => {
     throw error
   }
   const account = { keysOf: node.keyring.keysOf, accountOf: () => node.account }
   const background = { workPolicy: { allows: () => true }, scheduler: testScheduler().scheduler }
   const store = { config, reader, writer, clock, random, ...account, ...background }
-  return (await createBackups(store, { clustered: false, blobs: node.blobs, onError: fail })).handlers
+  return (
+    await createBackups(store, { clustered: false, blobs: node.blobs, problems: { derive() {} }, onChange() {}, onError: fail })
+  ).handlers
 }
 
 const partsFor = (phrase: string, keychain: Keychain = new MemoryKeychain(), dataDirectory = at('restored')) =>

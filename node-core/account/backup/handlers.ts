@@ -1,6 +1,8 @@
 /** Handlers for `contract/api/backups.ts`, and scheduled backups. */
 
+import { makeFolder } from '../../adapters/durable-file.ts'
 import { isFolder } from '../../adapters/optional-file.ts'
+import type { Problems } from '../../base/problems/index.ts'
 import type { Scheduler } from '../../base/scheduler.ts'
 import type { backups } from '../../contract/api/backups.ts'
 import { VivimError } from '../../contract/errors.ts'
@@ -13,13 +15,15 @@ import { createLock } from '../../util/lock.ts'
 import { accountBackupBytes } from './account-create.ts'
 import { type BackupDeps, type BackupResult, backupBytes, createBackup } from './create.ts'
 import { backUpInto, checkFolder } from './folder.ts'
+import { backupPlaces } from './places.ts'
 import { readPlan, savePlan } from './plan.ts'
+import { backupProblems } from './problems.ts'
 import { createBackupSchedule } from './schedule.ts'
 
 interface BackupStore extends Pick<BackupDeps, 'reader' | 'writer' | 'clock' | 'random'> {
   keysOf: KeysOf
   accountOf(did: Did): { id: number; did: Did }
-  config: { readonly dataDirectory: string; readonly version: string }
+  config: { readonly dataDirectory: string; readonly version: string; readonly agentFolders: { readonly home: string } }
   workPolicy: Pick<WorkPolicy, 'allows'>
   scheduler: Scheduler
   operations?: { succeeded(operation: 'backup'): void; failed(operation: 'backup', error: unknown): void }
@@ -28,6 +32,9 @@ interface BackupHandlerDeps {
   /** Whether the database is a cluster's, which has no snapshot of the whole store. */
   clustered: boolean
   blobs: Blobs
+  problems: Pick<Problems, 'derive'>
+  /** Called when the schedule or its last result has changed. */
+  onChange(): void
   onError(error: unknown): void
 }
 export interface Backups {
@@ -38,7 +45,7 @@ export interface Backups {
 /** Creates the handlers and resumes the saved schedule. */
 export async function createBackups(
   { config, reader, writer, clock, random, keysOf, accountOf, workPolicy, scheduler, operations }: BackupStore,
-  { clustered, blobs, onError }: BackupHandlerDeps,
+  { clustered, blobs, problems, onChange, onError }: BackupHandlerDeps,
 ): Promise<Backups> {
   const { dataDirectory } = config
   const whole = { reader, writer, clock, random, keysOf, blobs, dataDirectory, product: config.version }
@@ -52,15 +59,17 @@ export async function createBackups(
     )
     return own
   }
+  const saving = createLock()
   const schedule = createBackupSchedule({
-    ...(await readPlan(dataDirectory)),
+    stored: await readPlan(dataDirectory),
     clock,
     workPolicy,
     make: ({ folder, keep }, signal) => inTurn(() => backUpInto(whole, folder, { keep }, signal)),
-    keep: (currentState) => savePlan(dataDirectory, currentState),
+    keep: (state) => saving(() => savePlan(dataDirectory, state)).finally(onChange),
     scheduler,
     onError,
   })
+  if (!clustered) problems.derive(async () => backupProblems(schedule.state(), clock.now()))
   const hasOthers = async (account: Did): Promise<boolean> =>
     (await reader.get('SELECT id FROM account WHERE did <> ? LIMIT 1', [account])) !== undefined
   /** On a multi-account node, only local callers may manage the schedule. */
@@ -82,11 +91,14 @@ export async function createBackups(
     handlers: {
       async 'backups.create'({ path }, { signal }) {
         refuseInCluster()
-        return await inTurn(async () =>
+        if (path === schedule.state().folder && (await isFolder(path))) return await schedule.runNow(signal)
+        const made = await inTurn(async () =>
           (await isFolder(path))
             ? backUpInto(whole, path, { keep: schedule.status().keep }, signal)
             : createBackup(whole, path, signal),
         )
+        await schedule.noteManual()
+        return made
       },
       async 'backups.get'({ accountOnly }, { caller, account }) {
         const created = clock.now()
@@ -104,6 +116,7 @@ export async function createBackups(
               if (single) yield* accountBackupBytes(whole, accountOf(account), created, signal)
               else yield* backupBytes(whole, { copy: 'handing-out.db', created, ...limits }, signal)
               operations?.succeeded('backup')
+              if (!single) await schedule.noteManual()
             } catch (error) {
               operations?.failed('backup', error)
               throw error
@@ -117,10 +130,24 @@ export async function createBackups(
         await only(caller, account)
         return schedule.status()
       },
+      async 'backups.places'(_, { caller, account }) {
+        await only(caller, account)
+        return { items: clustered ? [] : await backupPlaces(config.agentFolders.home), next: null }
+      },
+      async 'backups.run'(_, { caller, account, signal }) {
+        await only(caller, account)
+        await schedule.runNow(signal)
+        return schedule.status()
+      },
       async 'backups.set-schedule'(plan, { caller, account }) {
         await only(caller, account)
         if (plan.folder !== null) {
           refuseInCluster()
+          if (
+            !(await isFolder(plan.folder)) &&
+            (await backupPlaces(config.agentFolders.home)).some(({ path }) => path === plan.folder)
+          )
+            await makeFolder(plan.folder)
           await checkFolder(plan.folder, dataDirectory)
         }
         await schedule.change(plan)

@@ -1,1 +1,2 @@
 export { verifyBackup } from './chain.ts'
+export { disks } from './places.ts'

@@ -31,8 +31,7 @@ function setUp(plan: BackupPlan, last: BackupStatus['last'] = null) {
     // Fractional milliseconds, like the real monotonic clock.
     clock: { now: clock.now, monotonic: () => clock.monotonic() + 0.25 },
     workPolicy: { allows: () => !power.saving },
-    plan,
-    last,
+    stored: { ...plan, last, trouble: null },
     scheduler,
     async make({ folder }) {
       if (state.fails) throw state.fails

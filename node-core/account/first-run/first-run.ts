@@ -7,6 +7,7 @@ import { mkdir, rmdir } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import type { ContextWith, Feature } from '../../base/feature.ts'
 import { elsewhere, ownSession } from '../../base/own-computer.ts'
+import { BACKUP_FOLDER } from '../../contract/api/backups.ts'
 import type { firstRun } from '../../contract/api/first-run.ts'
 import type { Api } from '../../contract/api/index.ts'
 import { MINUTE } from '../../contract/durations.ts'
@@ -28,7 +29,6 @@ interface FirstRunDeps {
 
 const PROOF_MS = 30 * MINUTE
 const ATTEMPTS_PER_HOUR = 10
-const BACKUP_FOLDER = 'VIVIM Backups'
 
 export function createFirstRun(
   { clock, config }: ContextWith<'clock' | 'config'>,

@@ -28,21 +28,13 @@ async function foldersIn(parent: string): Promise<Folder[]> {
   return folders
 }
 
-async function disks(): Promise<Folder[]> {
-  if (process.platform === 'win32') {
-    const drives = [...'CDEFGHIJKLMNOPQRSTUVWXYZ'].map((letter) => ({ name: `${letter}:`, path: `${letter}:\\` }))
-    return (await Promise.all(drives.map(async (drive) => ((await isFolder(drive.path)) ? [drive] : [])))).flat()
-  }
-  const user = basename(homedir())
-  const mounts = ['/Volumes', `/media/${user}`, `/run/media/${user}`, '/mnt']
-  return (await Promise.all(mounts.map((mount) => foldersIn(mount).catch(() => [])))).flat()
-}
-
 export async function listFolders(given = homedir()) {
   const path = absolute(given)
   const folders = await foldersIn(path).catch((cause: unknown) => {
     throw new VivimError('not-found', 'There is no such folder, or it cannot be read.', { cause })
   })
+  const { disks } = await import('../backup/index.ts')
+  const others = (await disks(homedir())).map(({ name, path }) => ({ name, path }))
   const home = { name: basename(homedir()) || homedir(), path: homedir() }
-  return { path, parent: dirname(path) === path ? null : dirname(path), folders, places: [home, ...(await disks())] }
+  return { path, parent: dirname(path) === path ? null : dirname(path), folders, places: [home, ...others] }
 }

@@ -132,11 +132,13 @@ export async function openAccounts(parts: AccountDeps): Promise<{ opened: OpenAc
 /** Errors: `keys-missing`, `seal-broken`, keychain errors. */
 export async function openAccount(parts: AccountDeps, row: AccountRow): Promise<OpenAccount> {
   const stored = await parts.keychain.get(keychainEntryName(row.device))
-  if (!stored)
-    throw new VivimError(
-      'keys-missing',
-      `Run “vivim account recover” and enter the recovery phrase for ${row.did}. (Keychain: ${parts.keychain.name}.)`,
-    )
+  if (!stored) {
+    const isSaved = await parts.reader.get('SELECT id FROM account WHERE id = ? AND phrase_confirmed = 1', [row.id])
+    const advice = isSaved
+      ? `Run “vivim account recover” and enter the recovery phrase for ${row.did}.`
+      : `The phrase of ${row.did} was never confirmed as saved, and VIVIM’s copy was in that keychain. If you have it, run “vivim account recover”. If not, only the earlier keychain opens this library and its backups: keep the data directory, and restore the keychain from a system backup.`
+    throw new VivimError('keys-missing', `${advice} (Keychain: ${parts.keychain.name}.)`)
+  }
   const bundle = decodeBundle(stored)
   const keys = openDataKeys(row.did, await dataKeysOf(parts.reader, row.id), createSecretKey(bundle.kek))
   return startAccount(parts, row, bundle, keys)

@@ -15,7 +15,7 @@ import { conversationIdFor } from '../../library/conversations/index.ts'
 import { currentBranch } from '../../library/projects/index.ts'
 import { briefMarks } from '../../text/recalled.ts'
 import type { ApiCall } from '../host.ts'
-import { type Assistant, NOT_CURRENT, type ToolResult } from '../tools/index.ts'
+import type { Assistant, ToolResult } from '../tools/index.ts'
 
 type BriefRequest = Input<(typeof brief)['agents.brief']>
 
@@ -122,8 +122,8 @@ async function writeBrief(
   const listTool: ListTool = (input) =>
     run(account, { name: 'vivim recall', scopes: ['read'], reads, tags, projects }, 'list_conversations', input)
   const tools = `When earlier work matters, use the vivim MCP tools: read_conversation takes an id. search and list_conversations also reach other projects${reads === 'sessions' ? '. Web chats are closed to you' : ' and web chats'}.`
-  const isCurrent = await catchUp(account)
-  const empty = isCurrent ? '' : [briefMarks.start, NOT_CURRENT, tools, briefMarks.end].join('\n')
+  const missing = await catchUp(account)
+  const empty = missing ? [briefMarks.start, missing, tools, briefMarks.end].join('\n') : ''
   const { project } = await call('projects.resolve', { folder: request.folder })
   if (!project) return empty
   const { session } = request
@@ -151,8 +151,8 @@ async function writeBrief(
         : []),
       ...lines.map(({ text }) => text),
       ...(posts > 0 ? [`New posts from the team about this project: ${posts}. search_shared finds what they shared.`] : []),
-      ...(isCurrent ? [] : [NOT_CURRENT]),
       ...(unanswered ? [unanswered] : []),
+      ...(missing ? [missing] : []),
       tools,
       briefMarks.end,
     ].join('\n')

@@ -10,6 +10,7 @@ import type { Access, AssistantActivity, assistant } from '../../contract/api/to
 import { isVivimError, toProblem, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
 import { decoded, type Handler } from '../../contract/method.ts'
+import { problemKinds } from '../../contract/problem-kinds.ts'
 import { type Limits, readWithin, type ScopeOf } from '../../contract/scope.ts'
 import { type Groups, isSession, shownQuestions } from '../../library/projects/index.ts'
 import type { AssistantText } from '../../library/redaction/index.ts'
@@ -17,7 +18,7 @@ import { entryLimit } from '../../util/lru-limit.ts'
 import { type Connectors, MCP_PATH } from '../connectors/index.ts'
 import type { ApiCall, CatchUp } from '../host.ts'
 import { withSwitchedCircles } from './circles.ts'
-import { DOWNLOAD_CLOSED, NOT_CURRENT, SESSIONS_CLOSED, type ToolResult } from './results.ts'
+import { DISK_FULL, DOWNLOAD_CLOSED, NOT_CURRENT, NOT_KEPT, SESSIONS_CLOSED, type ToolResult } from './results.ts'
 import type { SessionReads } from './session-tools.ts'
 import { isSharedTool, refusalOf, type ToolName, toolDefinitions } from './tool-definitions.ts'
 import { createTools, type ToolDeps } from './tools.ts'
@@ -39,9 +40,10 @@ type Detail = Pick<typeof conversations, 'conversations.get'>
 
 export interface Assistant extends Feature<typeof assistant & Detail> {
   readonly apiOf: AssistantDeps['apiOf']
-  readonly catchUp: CatchUp
   /** Says that something waits for the user's answer. It depends on no query, so it tells nothing of what is closed. */
   unansweredNote(account: Did, limits: Limits): Promise<AssistantText | undefined>
+  /** Imports the newest sessions. Returns what to tell an assistant if some are missing. */
+  catchUp(account: Did): Promise<AssistantText | undefined>
   /** Runs a tool, and adds that to the user's activity log. */
   run(account: Did, access: Access, tool: ToolName, input: Record<string, unknown>): Promise<ToolResult>
 }
@@ -55,8 +57,8 @@ function conversationsReadIn({ conversation, items }: ToolResult): string[] {
 }
 
 export function createAssistant(
-  context: ContextWith<'clock' | 'config' | 'random' | 'storage'>,
-  { tokens, connectors, sessions, groupsOf, detailOf, scopeOf, catchUp, apiOf }: AssistantDeps,
+  context: ContextWith<'clock' | 'config' | 'problems' | 'random' | 'storage'>,
+  { tokens, connectors, sessions, groupsOf, detailOf, scopeOf, catchUp: importNewest, apiOf }: AssistantDeps,
 ): Assistant {
   const activity = createCache<AssistantActivity & { read?: string[] }>(context, {
     name: 'assistant.activity',
@@ -96,6 +98,13 @@ export function createAssistant(
     return questions.length > 0 && reads !== 'sessions' ? DOWNLOAD_CLOSED : undefined
   }
 
+  async function catchUp(account: Did): Promise<AssistantText | undefined> {
+    const isCurrent = await importNewest(account)
+    const stops = (await context.problems.reported(account)).filter(({ kind }) => problemKinds[kind].losesHistory)
+    if (stops.length > 0) return stops.some(({ kind }) => kind === 'disk-full') ? DISK_FULL : NOT_KEPT
+    return isCurrent ? undefined : NOT_CURRENT
+  }
+
   async function run(
     account: Did,
     given: Access,
@@ -122,12 +131,12 @@ export function createAssistant(
       if (refusal) throw new VivimError('forbidden', refusal)
       const parsed = toolDefinitions[tool].input.safeParse(input)
       if (!parsed.success) throw new VivimError('bad-request', 'The input does not match the tool’s schema.')
-      const isCurrent = isSharedTool(tool) || toolDefinitions[tool].scope !== 'read' || (await catchUp(account))
+      const notCurrent = !isSharedTool(tool) && toolDefinitions[tool].scope === 'read' && (await catchUp(account))
       // The cast is safe: the schema and the tool were looked up by the same name.
       const work = () => createTools(depsOf(account, access, grant), access)[tool](parsed.data as never)
       const result = await (toolDefinitions[tool].scope === 'read' ? readWithin(scopeOf(account, access), work) : work())
       await log(input.query ?? input.path ?? result.conversation ?? result.draft ?? input.post, null, conversationsReadIn(result))
-      return isCurrent ? result : { ...result, notCurrent: NOT_CURRENT }
+      return notCurrent ? { ...result, notCurrent } : result
     } catch (error) {
       await log(input.query ?? input.path ?? input.conversation ?? input.post, toProblem(error).code)
       throw error

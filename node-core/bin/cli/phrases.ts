@@ -10,15 +10,16 @@ export const phraseOption = {
     type: 'string',
     value: 'FILE',
     takes: validators.file,
-    summary: 'reads the recovery phrase from FILE',
+    summary: 'reads the recovery phrase from FILE, such as your recovery sheet',
   },
 } as const satisfies Options
 
 /** Returns the phrase with case and whitespace normalized. Error: `bad-request` without a terminal or a readable file. */
 export async function readRecoveryPhrase(terminal: Terminal, file: string | undefined, signal: AbortSignal): Promise<string> {
   if (file !== undefined) {
+    const { phraseOnSheet } = await import('../../contract/recovery-sheet.ts')
     try {
-      return tidy(await readFile(file, 'utf8'))
+      return tidy(phraseOnSheet(await readFile(file, 'utf8')))
     } catch (cause) {
       throw new VivimError('bad-request', `The phrase file ${file} cannot be read.`, { cause })
     }

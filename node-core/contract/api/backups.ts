@@ -2,11 +2,14 @@
 import { z } from 'zod'
 import { catalogue, type ErrorCode } from '../errors.ts'
 import { defineMethods } from '../method.ts'
-import { bytes, time } from './fields.ts'
+import { bytes, pageOf, time } from './fields.ts'
+
+/** The folder that VIVIM creates in the place that the user chooses. */
+export const BACKUP_FOLDER = 'VIVIM Backups'
 
 /** Hours between backups, and the number of full backups to keep. */
-export const backupEvery = z.int().min(1).max(720)
-export const backupKeep = z.int().min(1).max(100)
+const backupEvery = z.int().min(1).max(720)
+const backupKeep = z.int().min(1).max(100)
 
 const kind = z
   .enum(['whole', 'increment'])
@@ -16,11 +19,11 @@ const code = z.enum(Object.keys(catalogue) as [ErrorCode, ...ErrorCode[]])
 const plan = {
   folder: path
     .nullable()
-    .describe('An absolute path on the node’s machine, outside its data directory; null disables scheduled backups.'),
+    .describe('An absolute path on the node’s machine, outside its data directory; null declines scheduled backups.'),
   every: backupEvery.describe('Hours between backups.'),
   keep: backupKeep.describe('Number of full backups to keep, each with its increments.'),
 }
-const backupSchedule = z
+export const backupSchedule = z
   .object({
     ...plan,
     last: z.object({ path, kind, bytes, created: time }).nullable().describe('The latest scheduled backup.'),
@@ -61,6 +64,26 @@ export const backups = defineMethods({
     input: z.strictObject({}),
     output: backupSchedule,
     errors: [],
+  },
+  'backups.places': {
+    http: 'GET /api/v1/backups/places',
+    summary: 'Suggests a backup folder in each synced folder and on each other disk. Scheduling backups there creates it.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'admin',
+    input: z.strictObject({}),
+    output: pageOf(z.object({ name: z.string(), path })),
+    errors: [],
+  },
+  'backups.run': {
+    http: 'POST /api/v1/backups/schedule/run',
+    summary: 'Makes the next scheduled backup now, and responds when it is written.',
+    kind: 'json',
+    callers: 'session',
+    capability: 'admin',
+    input: z.strictObject({}),
+    output: backupSchedule,
+    errors: ['storage-full', 'storage-corrupt'],
   },
   'backups.set-schedule': {
     http: 'POST /api/v1/backups/schedule',

@@ -22,7 +22,9 @@ export const problems = defineMethods({
     kind: 'json',
     callers: 'session',
     capability: 'admin',
-    input: z.strictObject({}),
+    input: z.strictObject({
+      all: z.boolean().optional().describe('Also lists missing precautions while there is nothing to lose.'),
+    }),
     output: pageOf(listedProblem),
     errors: [],
   },

@@ -101,7 +101,10 @@ export const keysMethods = {
    * Shows the recovery phrase in a native dialog and resolves when it closes. Needs `passphrase` if the user set one.
    * Errors: `passphrase-needed`, `keychain-wrong-passphrase`, `phrase-confirmed`, `cancelled`.
    */
-  'phrase.show': { input: z.object({ passphrase: passphrase.optional() }), output: nothing },
+  'phrase.show': {
+    input: z.object({ passphrase: passphrase.optional(), backups: z.string().max(4096).optional() }),
+    output: nothing,
+  },
   /**
    * Confirms the recovery phrase and deletes the node's copy. Errors: `phrase-invalid`, `phrase-mismatch`,
    * `phrase-confirmed`.

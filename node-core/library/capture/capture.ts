@@ -45,7 +45,7 @@ async function* wrapped(bytes: Bytes, time: number, isAutomatic: boolean): Async
 }
 
 export function createCapture(
-  context: ContextWith<'after' | 'clock' | 'config' | 'storage'>,
+  context: ContextWith<'after' | 'clock' | 'config' | 'problems' | 'storage'>,
   { jobs, web, importedBy, stoppedFolders }: CaptureDeps,
 ): Feature<typeof capture> {
   const sources = createSources(context)

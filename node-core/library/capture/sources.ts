@@ -7,6 +7,7 @@ import { type ChatSite, chatSites, type StopReason } from '../../contract/captur
 import { sources } from '../../contract/content.ts'
 import { DAY } from '../../contract/durations.ts'
 import type { Did } from '../../contract/ids.ts'
+import { sourceFacts } from '../../contract/library/sources.ts'
 import { type ScopedCall, states, whereOpen } from '../conversations/index.ts'
 
 /** The extension repeats its report whenever a chat is opened, so only the report of a removed or unused one expires. */
@@ -26,12 +27,23 @@ export interface Sources {
   report(account: Did, site: ChatSite, reason: StopReason | null): Promise<void>
 }
 
-export function createSources(context: ContextWith<'clock' | 'storage'>): Sources {
+export function createSources(context: ContextWith<'clock' | 'problems' | 'storage'>): Sources {
   const stopped = createCache<SourceList['stoppedSites'][number]>(context, {
     name: 'capture.stopped-site',
     time: ({ at }) => at,
     limits: () => ({ items: 100, bytes: 1024 * 1024 }),
   })
+  const stoppedSites = async (account: Did) =>
+    (await stopped.getMany(account, chatSites)).flatMap((report) =>
+      report && context.clock.now() - report.at < REPORT_MS ? report : [],
+    )
+  context.problems.derive(async (account) =>
+    (await stoppedSites(account)).map(({ site, reason }) => ({
+      kind: 'site-stopped',
+      subject: sourceFacts.find(({ source }) => source === site)?.name,
+      cause: reason,
+    })),
+  )
   return {
     async list(call) {
       const { account } = call
@@ -43,16 +55,17 @@ export function createSources(context: ContextWith<'clock' | 'storage'>): Source
         ...open.parameters,
         id,
       ])
-      const reports = await stopped.getMany(account, chatSites)
       return {
         items: rows.map(({ source, latest }) => ({ source: sources[source] ?? 'transcript', last: Number(latest) })),
         next: null,
-        stoppedSites: reports.flatMap((report) => (report && context.clock.now() - report.at < REPORT_MS ? report : [])),
+        stoppedSites: await stoppedSites(account),
       }
     },
     async report(account, site, reason) {
       if (reason) await stopped.put(account, site, { site, reason, at: context.clock.now() })
       else if (await stopped.get(account, site)) await stopped.delete(account, site)
+      else return
+      context.problems.changed(account)
     },
   }
 }

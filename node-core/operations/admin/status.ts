@@ -55,6 +55,7 @@ export interface StatusDeps {
   /** Bytes of an account's staged files. */
   stagingBytes(account: number): Promise<number>
   accountDeps: AccountDeps
+  onPhraseConfirmed(account: Did): void
   /** The nodes an account replicates with. */
   nodes(account: number): Promise<Output<(typeof accounts)['status.get']>['nodes']>
   /** Any clock problem detected for an account. */
@@ -164,6 +165,7 @@ export function statusHandlers(
     'account.phrase': async (_, { account }) => ({ phrase: await phraseOf({ keychain }, find(account).device) }),
     async 'account.confirm-phrase'({ phrase }, { account }) {
       await confirmPhrase(parts.accountDeps, find(account), phrase)
+      parts.onPhraseConfirmed(account)
       return {}
     },
     async 'account.set-quota'({ quota }, { account }) {

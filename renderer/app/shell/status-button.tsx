@@ -1,47 +1,29 @@
 import { useQueryClient } from '@tanstack/react-query'
-import {
-  CircleAlert,
-  CloudOff,
-  Download,
-  Globe,
-  House,
-  KeyRound,
-  Link2Off,
-  type LucideIcon,
-  Monitor,
-  Unplug,
-  WifiOff,
-} from 'lucide-react'
+import { CircleAlert, CloudOff, Download, Link2Off, type LucideIcon, Unplug, WifiOff } from 'lucide-react'
 import { lazy, Suspense, useEffect, useRef } from 'react'
 import { Link } from 'wouter'
 import { connection } from '../../../node-core/contract/api/connection.ts'
 import { ErrorBoundary } from '../../components/boundary.tsx'
 import type { CacheStats } from '../../offline/offline.ts'
 import { useRead } from '../../queries/api.ts'
-import { sampleName, useImports } from '../../queries/library/imports.ts'
 import { useStatus } from '../../queries/status.ts'
 import { useText } from '../language/language.tsx'
 import { useReachable } from '../live-context.tsx'
 import { useOfflineState } from '../offline-context.tsx'
 import css from './status-button.module.css'
 
-const IfContacts = lazy(() => import('./if-contacts.tsx'))
+const ProblemsButton = lazy(() => import('./problems-button.tsx'))
 
 /** Each state has its own icon, because a phone shows no words. */
 const looks = {
   'offline': [CloudOff, 'danger', '/settings/status'],
-  'trouble': [CircleAlert, 'warning', '/settings/status'],
   'no-connection': [WifiOff, 'danger', '/settings/network'],
   'relay-down': [Unplug, 'warning', '/settings/network'],
   'address-down': [Link2Off, 'warning', '/settings/network'],
   'importing': [Download, 'busy', '/import'],
-  'network': [Globe, 'good', '/settings/network'],
-  'lan': [House, 'plain', '/settings/network'],
-  'local': [Monitor, 'plain', '/settings/network'],
-  'phrase': [KeyRound, 'warning', '/settings/keys'],
 } as const satisfies Record<string, readonly [icon: LucideIcon, tone: string, path: string]>
 
-/** The node's state in one line, and beside it the reminder of the recovery phrase. Each links to its details. */
+/** Shows problems, a connection that is wrong and a running import. It is empty while all is well. */
 export function StatusButton({ settled }: { settled: boolean }) {
   const reachable = useReachable()
   const { data: status } = useStatus()
@@ -60,7 +42,6 @@ export function StatusButton({ settled }: { settled: boolean }) {
       void queries.invalidateQueries({ queryKey: ['social', 'shares'] })
     lastTrouble.current = own?.trouble
   }, [own?.trouble, queries])
-  const { runs } = useImports()
   const { figures } = useOfflineState()
   if (figures && (figures.away || figures.waiting + figures.refused.length > 0))
     return (
@@ -68,30 +49,19 @@ export function StatusButton({ settled }: { settled: boolean }) {
         <OfflineStatus figures={figures} />
       </div>
     )
-  // The recovery phrase reminder waits until there are conversations or contacts to lose. The sample can be imported again.
-  const sample = runs?.find(({ name, state }) => name === sampleName && (state === 'done' || state === 'importing'))
-  const hasOwn = runs && sample?.state !== 'importing' && (status?.account.conversations ?? 0) > (sample?.conversations ?? 0)
-  const codes = status?.warnings.map(({ code }) => code) ?? []
-  const reminder = reachable && codes.includes('phrase-unconfirmed') && <State state="phrase" />
 
-  function stateOf(): keyof typeof looks {
+  function stateOf(): keyof typeof looks | undefined {
     if (!reachable) return 'offline'
-    if (status?.integrity.state === 'damaged' || codes.some((code) => code !== 'phrase-unconfirmed')) return 'trouble'
     if (own?.trouble) return own.trouble === 'relay-down' || own.trouble === 'address-down' ? own.trouble : 'no-connection'
-    if (status && status.imports.running + status.imports.waiting > 0) return 'importing'
-    if (!own) return status?.reach === 'network' ? 'network' : 'local'
-    return ({ internet: 'network', lan: 'lan', none: 'local' } as const)[own.reach]
+    return status && status.imports.running + status.imports.waiting > 0 ? 'importing' : undefined
   }
+  const state = stateOf()
   return (
     <div className={css.states}>
-      {hasOwn ? (
-        reminder
-      ) : (
-        <ErrorBoundary fallback={null}>
-          <Suspense>{settled && reminder && <IfContacts>{reminder}</IfContacts>}</Suspense>
-        </ErrorBoundary>
-      )}
-      <State state={stateOf()} />
+      {state && <State state={state} />}
+      <ErrorBoundary fallback={null}>
+        <Suspense>{settled && reachable && <ProblemsButton />}</Suspense>
+      </ErrorBoundary>
     </div>
   )
 }
@@ -100,9 +70,9 @@ function State({ state }: { state: keyof typeof looks }) {
   const words = useText()(`app.status.${state}`)
   const [Icon, tone, path] = looks[state]
   return (
-    <Link href={path} className={css.status} data-tone={tone} data-reminder={state === 'phrase' || undefined} title={words}>
+    <Link href={path} className={css.status} data-tone={tone} title={words}>
       <Icon size={16} aria-hidden />
-      <span className={css.words} role={state === 'phrase' ? undefined : 'status'}>
+      <span className={css.words} role="status">
         {words}
       </span>
     </Link>

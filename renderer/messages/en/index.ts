@@ -27,6 +27,7 @@ import phone from './phone.json' with { type: 'json' }
 import places from './places.json' with { type: 'json' }
 import problems from './problems.json' with { type: 'json' }
 import projects from './projects.json' with { type: 'json' }
+import protect from './protect.json' with { type: 'json' }
 import push from './push.json' with { type: 'json' }
 import reader from './reader.json' with { type: 'json' }
 import readers from './readers.json' with { type: 'json' }
@@ -77,6 +78,7 @@ export default {
   ...phone,
   ...problems,
   ...projects,
+  ...protect,
   ...push,
   ...reader,
   ...realtime,

@@ -9,8 +9,7 @@ export type ImportState = ImportRun['state']
 export type ImportFinding = ImportReport['warnings'][number]
 export type ImportReport = Output<(typeof imports)['imports.report']>
 
-/** The sample import's name. Not translated. */
-export const sampleName = 'VIVIM sample'
+export { sampleName } from '../../../node-core/contract/api/library/imports.ts'
 
 const activeStates: readonly ImportState[] = ['receiving', 'waiting', 'checking', 'importing']
 /** Whether an import is queued or running. */

@@ -10,6 +10,7 @@ import { SampleOffer } from '../../components/sample-offer.tsx'
 import { ServiceSteps } from '../../components/service-steps.tsx'
 import { useImports } from '../../queries/library/imports.ts'
 import { Sources } from '../library/sources.tsx'
+import { ProtectOffer } from '../welcome/protect.tsx'
 import { ActiveImports } from './active-imports.tsx'
 import css from './imports.module.css'
 import { OneConversation } from './one-conversation.tsx'
@@ -29,6 +30,7 @@ export default function Imports() {
         <SampleOffer offer={runs?.length === 0} />
       </div>
       <ActiveImports />
+      {runs?.length === 1 && <ProtectOffer />}
       <OneConversation />
       <Deferred>
         <WatchedFolders />

@@ -4,7 +4,6 @@ import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import { useText } from '../../app/language/language.tsx'
 import { lazyComponent } from '../../app/lazy-component.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
-import { useSettled } from '../../app/preload.ts'
 import { Button } from '../../components/button.tsx'
 import { countFilters, libraryDefaults } from '../../components/filters/filters.ts'
 import { useWindowKey } from '../../components/hooks/use-window-key.ts'
@@ -18,7 +17,6 @@ import css from './library.module.css'
 import { useLibraryState } from './library-state.ts'
 import { useList } from './list.tsx'
 import { LibraryHead, OriginLink } from './list-head.tsx'
-import { StoppedSources } from './sources.tsx'
 
 const bulkBar = lazyComponent(() => import('./bulk-bar.tsx'))
 const screenful = 40
@@ -45,7 +43,6 @@ export function ListPane({ open, scroller, isPage, held, children }: ListPanePro
   const [{ sidebarFolded }, prefer] = usePreference()
   const [{ filters, words, active }, change] = useLibraryState()
   const { origin, entries, isFound, minor, hasMore, isLoading, error, again, loadMore, handle } = useList()
-  const isSettled = useSettled()
   const field = useRef<HTMLInputElement>(null)
   const [status, tell] = useState<StatusMessage>()
   useEffect(() => {
@@ -136,7 +133,6 @@ export function ListPane({ open, scroller, isPage, held, children }: ListPanePro
           </LibraryHead>
         )}
       </header>
-      {!origin && isSettled && <StoppedSources />}
       {filters.starred && !isFound && !origin && (
         <div className={css.passages}>
           <StarredPassages first={entries?.length === 0 ? 12 : 3} />

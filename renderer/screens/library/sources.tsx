@@ -1,11 +1,9 @@
-/** When each source last brought something, and which ones have stopped working. */
+/** When each source last brought something. */
 import { useIntl } from 'react-intl'
-import { Link } from 'wouter'
 import { useNow } from '../../app/clock.tsx'
 import { useText } from '../../app/language/language.tsx'
 import { formatWhen } from '../../components/format/day.ts'
 import { sourceName } from '../../components/format/source-name.ts'
-import { Notice } from '../../components/notice.tsx'
 import { useSources } from '../../queries/library/sources.ts'
 import css from './sources.module.css'
 
@@ -29,29 +27,5 @@ export function Sources() {
         ))}
       </dl>
     </section>
-  )
-}
-
-export function StoppedSources() {
-  const text = useText()
-  const { stoppedSites = [], stoppedFolders = [] } = useSources().data ?? {}
-  if (stoppedSites.length + stoppedFolders.length === 0) return null
-  return (
-    <div className={css.stopped}>
-      <Notice kind="warning">
-        {stoppedSites.map(({ site, reason }) => (
-          <p key={site}>
-            <strong>{text('library.sources.stopped', { name: sourceName(site, text) })}</strong>{' '}
-            {text(`library.sources.${reason}`)}
-          </p>
-        ))}
-        {[...new Set(stoppedFolders.map(({ name }) => name))].map((name) => (
-          <p key={name}>
-            <strong>{text('library.sources.stopped', { name })}</strong>{' '}
-            <Link href="/import">{text('library.sources.folder')}</Link>
-          </p>
-        ))}
-      </Notice>
-    </div>
   )
 }

@@ -6,11 +6,13 @@ import { useCapability } from '../../app/session/session-context.tsx'
 import { Command } from '../../components/command.tsx'
 import { TimeAgo } from '../../components/format/time-ago.tsx'
 import { Loading } from '../../components/loading.tsx'
-import { ErrorNotice, Notice } from '../../components/notice.tsx'
+import { ErrorNotice } from '../../components/notice.tsx'
 import { Fact, Facts, PageSection } from '../../components/parts.tsx'
+import { ProblemList } from '../../components/problem-list.tsx'
 import { useAddedComputers } from '../../queries/devices.ts'
 import { useIsHostedUser } from '../../queries/hosting.ts'
 import { useOtherNodes } from '../../queries/nodes.ts'
+import { useProblems } from '../../queries/problems.ts'
 import { type Status, useStatus } from '../../queries/status.ts'
 import { useNetworkStatus } from '../network/connect.tsx'
 import { Maintenance, Redate } from './data/maintenance.tsx'
@@ -25,6 +27,7 @@ export function StatusSection() {
   const hosted = useIsHostedUser()
   const may = useCapability('admin') && !hosted
   const { data: status, error, refetch } = useStatus()
+  const problems = useProblems()
   if (!status)
     return (
       <PageSection title={text('settings.status')}>
@@ -33,13 +36,18 @@ export function StatusSection() {
         {error && <UpdatesPart />}
       </PageSection>
     )
-  const troubles = status.warnings.length + (status.integrity.state === 'damaged' ? 1 : 0)
-  const lead = reachable ? text('settings.status.lead', { troubles }) : text('settings.status.offline')
+  const has = (kind: string): boolean => problems?.some((problem) => problem.kind === kind) ?? false
+  const lead = reachable
+    ? problems && text('settings.status.lead', { troubles: problems.length })
+    : text('settings.status.offline')
   return (
     <>
       <PageSection title={text('settings.status')}>
         <p role="status">{lead}</p>
-        <StatusWarnings status={status} />
+        {problems?.[0] && <ProblemList items={problems} />}
+        {may && has('damage') && <Link href="/restore">{text('restore.title')}</Link>}
+        {may && has('clock-was-ahead') && <Redate />}
+        {has('keys-missing') && <Command line="vivim account recover" hint={text('settings.keys.recover')} />}
         <StatusFacts status={status} />
       </PageSection>
       <UpdatesPart />
@@ -48,55 +56,6 @@ export function StatusSection() {
           <Maintenance kind="verify" />
           <Maintenance kind="rebuild" />
         </Part>
-      )}
-    </>
-  )
-}
-
-/** Warnings with their remedies. */
-function StatusWarnings({ status: { warnings, integrity } }: { status: Status }) {
-  const text = useText()
-  if (warnings.length === 0 && integrity.state !== 'damaged') return null
-  return (
-    <>
-      {integrity.state === 'damaged' && (
-        <Notice kind="danger">
-          <p>{text('settings.status.damaged')}</p>
-          <ul lang="en" dir="ltr">
-            {integrity.problems.slice(0, 5).map((problem) => (
-              <li key={problem}>{problem}</li>
-            ))}
-          </ul>
-          <Command line="vivim restore FILE --data DIR" hint={text('settings.status.damaged.restore')} />
-          <p>
-            <Link href="/restore">{text('restore.title')}</Link>
-          </p>
-        </Notice>
-      )}
-      {warnings.map(({ code, text: label }) => (
-        <Notice kind="warning" key={label}>
-          <p>{text(`settings.warning.${code}`)}</p>
-          <Remedy code={code} />
-        </Notice>
-      ))}
-    </>
-  )
-}
-
-/** The action or command that resolves a warning. */
-function Remedy({ code }: { code: Status['warnings'][number]['code'] }) {
-  const text = useText()
-  const may = useCapability('admin')
-  if (code === 'phrase-unconfirmed') return <Link href="/settings/keys">{text('settings.keys.words.app.confirm')}</Link>
-  if (code === 'clock-was-ahead') return may && <Redate />
-  if (code === 'clock-differs') return null
-  return (
-    <>
-      <Command line="vivim account recover" hint={text('settings.keys.recover')} />
-      {code !== 'keys-missing' && (
-        <p>
-          <Link href="/restore">{text('restore.title')}</Link>
-        </p>
       )}
     </>
   )

@@ -1,5 +1,7 @@
 import { CornerLeftUp, Folder, HardDrive } from 'lucide-react'
-import { useEffect, useRef, useState } from 'react'
+import { type ReactNode, useEffect, useRef, useState } from 'react'
+import { Link } from 'wouter'
+import { backups } from '../../../node-core/contract/api/backups.ts'
 import { firstRun } from '../../../node-core/contract/api/first-run.ts'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language/language.tsx'
@@ -9,13 +11,14 @@ import dialog from '../../components/overlays/dialog.module.css'
 import { Modal } from '../../components/overlays/modal.tsx'
 import { Actions } from '../../components/parts.tsx'
 import { Pending } from '../../components/social/controls.tsx'
-import { useSnapshot, useWrite } from '../../queries/api.ts'
+import { useItems, useSnapshot, useWrite } from '../../queries/api.ts'
 import { useScheduledBackups, useSetBackupSchedule } from '../../queries/backup.ts'
 import { ActionError, useAsyncAction } from '../locked/use-async-action.tsx'
 import { OwnerGate, useOwnerState, useProofCheck } from './owner-gate.tsx'
 import css from './welcome.module.css'
 
-export function BackupFolder() {
+/** `children` are further buttons. */
+export function BackupFolder({ children }: { children?: ReactNode }) {
   const text = useText()
   const host = useHost()
   const { state } = useOwnerState()
@@ -23,11 +26,15 @@ export function BackupFolder() {
   const schedule = useSetBackupSchedule()
   const [run, pending, error] = useAsyncAction()
   const [browsing, setBrowsing] = useState(false)
+  const places = useItems(backups['backups.places'], { enabled: plan?.folder === null, fresh: true }).data
   const isNative = host.offers('folders.choose')
-  if (!plan || !(isNative || (state && state !== 'elsewhere'))) return null
+  if (!plan) return null
+  const mayBrowse = isNative || (state && state !== 'elsewhere')
+  const choose = async (folder: string): Promise<void> =>
+    void (await schedule.mutateAsync({ folder, every: plan.every, keep: plan.keep }))
   const chooseNatively = async (): Promise<void> => {
     const { path } = await host.call('folders.choose', undefined)
-    if (path !== null) await schedule.mutateAsync({ folder: path, every: plan.every, keep: plan.keep })
+    if (path !== null) await choose(path)
   }
   return (
     <>
@@ -41,9 +48,20 @@ export function BackupFolder() {
       </p>
       <ActionError error={error} />
       <Actions>
-        <Button disabled={pending} onClick={() => (isNative ? run(chooseNatively) : setBrowsing(true))}>
-          {text(plan.folder === null ? 'welcome.folder' : 'welcome.folder.change')}
-        </Button>
+        {plan.folder === null &&
+          places?.map(({ name, path }) => (
+            <Button key={path} title={path} disabled={pending} onClick={() => run(() => choose(path))}>
+              {text('protect.place', { name })}
+            </Button>
+          ))}
+        {mayBrowse ? (
+          <Button disabled={pending} onClick={() => (isNative ? run(chooseNatively) : setBrowsing(true))}>
+            {text(plan.folder === null ? 'welcome.folder' : 'welcome.folder.change')}
+          </Button>
+        ) : (
+          <Link href="/settings/backup">{text('problems.backup-old.action')}</Link>
+        )}
+        {children}
       </Actions>
       {browsing && (
         <Modal title={text('welcome.folder')} close={() => setBrowsing(false)}>

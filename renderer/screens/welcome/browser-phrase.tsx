@@ -1,13 +1,17 @@
 import { useState } from 'react'
+import { useIntl } from 'react-intl'
 import { firstRun } from '../../../node-core/contract/api/first-run.ts'
+import { recoverySheet, SHEET_NAME } from '../../../node-core/contract/recovery-sheet.ts'
 import { useText } from '../../app/language/language.tsx'
 import { useRandom } from '../../app/random-context.tsx'
 import { Button } from '../../components/button.tsx'
 import { handleSubmit } from '../../components/forms/handle-submit.ts'
 import { ErrorNotice, Notice } from '../../components/notice.tsx'
 import { Actions } from '../../components/parts.tsx'
+import { downloadBlob } from '../../components/save-file.ts'
 import { Field } from '../../components/social/controls.tsx'
 import { useReload, useWrite } from '../../queries/api.ts'
+import { useScheduledBackups } from '../../queries/backup.ts'
 import { OwnerGate, useOwnerState, useProofCheck } from './owner-gate.tsx'
 import css from './welcome.module.css'
 
@@ -42,6 +46,8 @@ export function BrowserPhrase({ kind }: { kind: 'plain' | 'primary' }) {
 function Steps({ kind }: { kind: 'plain' | 'primary' }) {
   const text = useText()
   const random = useRandom()
+  const { locale } = useIntl()
+  const backups = useScheduledBackups().data?.folder ?? null
   const [asked, setAsked] = useState<number[]>()
   // Not cached: the phrase is forgotten when the screen closes.
   const show = useWrite(firstRun['first-run.phrase'], { onError: useProofCheck(), gcTime: 0 })
@@ -78,7 +84,11 @@ function Steps({ kind }: { kind: 'plain' | 'primary' }) {
         <Button kind="primary" onClick={() => setAsked(Array.from(random(3), (byte, third) => third * THIRD + (byte % THIRD)))}>
           {text('settings.keys.words.app.written')}
         </Button>
+        <Button onClick={() => downloadBlob(new Blob([recoverySheet(words.join(' '), backups, locale)]), SHEET_NAME)}>
+          {text('protect.sheet.save')}
+        </Button>
       </Actions>
+      <p className={css.soft}>{text('protect.sheet.keep')}</p>
     </>
   )
 }

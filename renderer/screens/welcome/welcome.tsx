@@ -1,4 +1,4 @@
-/** The first run asks one thing on each screen: a name, any agents, a conversation, the recovery phrase and a backup folder. All are optional. */
+/** The first run asks one thing on each screen: a name, any agents, a conversation, a backup folder and the recovery phrase. All are optional. */
 
 import { ClipboardPaste, Import } from 'lucide-react'
 import { lazy, type ReactNode, Suspense, useEffect, useRef, useState } from 'react'
@@ -13,6 +13,7 @@ import { Page } from '../../components/page.tsx'
 import type { MessageId } from '../../messages/shape.ts'
 import { useAccount } from '../../queries/account.ts'
 import { useReaders, useSetupPlan } from '../../queries/agents.ts'
+import { useScheduledBackups } from '../../queries/backup.ts'
 import { useImports } from '../../queries/library/imports.ts'
 import { PasteAndShare } from '../imports/paste-and-share.tsx'
 import { MakeBackup } from '../settings/data/make-backup.tsx'
@@ -46,13 +47,14 @@ export default function Welcome() {
   const { runs } = useImports()
   const { data: account } = useAccount()
   const { data: plan, isLoading, refetch } = useSetupPlan()
+  const hasFolder = Boolean(useScheduledBackups().data?.folder)
   const [pasted, setPasted] = useState<ConversationId>()
   const [hasAnswered, setAnswered] = useState(false)
   const title = useRef<HTMLHeadingElement>(null)
   const paste = useRef<HTMLDivElement>(null)
   const shown = useRef(step)
   const hasAgents = useLatch(step === 'agents' || (plan && !isSetUp(plan)))
-  const steps: Step[] = ['name', ...(hasAgents ? ['agents' as const] : []), 'paste', 'phrase', 'backup']
+  const steps: Step[] = ['name', ...(hasAgents ? ['agents' as const] : []), 'paste', 'backup', 'phrase']
 
   // Screen readers announce the step when its heading takes the focus.
   useEffect(() => {
@@ -109,7 +111,7 @@ export default function Welcome() {
           <PasteLead />
           <Ways chosen={step} />
           <PasteAndShare kind="primary" saved={setPasted} />
-          {buttons('name', 'phrase')}
+          {buttons('name', 'backup')}
         </div>
       )}
       {step === 'import' && (
@@ -117,7 +119,7 @@ export default function Welcome() {
           <ChatsStep>
             <Ways chosen={step} />
           </ChatsStep>
-          {buttons('name', 'phrase', Boolean(runs?.length), false)}
+          {buttons('name', 'backup', Boolean(runs?.length), false)}
         </>
       )}
       {step === 'phrase' && (
@@ -126,15 +128,17 @@ export default function Welcome() {
             {text(account?.phraseConfirmed ? 'welcome.phrase.confirmed' : 'welcome.phrase.text')}
           </p>
           {account && !account.phraseConfirmed && <PhraseSteps kind="primary" />}
-          {buttons('paste', 'backup', account?.phraseConfirmed)}
+          {buttons('backup', undefined, account?.phraseConfirmed)}
         </div>
       )}
       {step === 'backup' && (
         <div className={css.first}>
-          <p className={css.lead}>{text('welcome.backup.text')}</p>
+          <p className={css.lead}>
+            {text('protect.lead')} {text('welcome.backup.text')}
+          </p>
           <BackupFolder />
           <MakeBackup kind="plain" />
-          {buttons('phrase', undefined, true)}
+          {buttons('paste', 'phrase', hasFolder)}
         </div>
       )}
       <Suspense>
@@ -144,7 +148,7 @@ export default function Welcome() {
             share={undefined}
             close={() => {
               setPasted(undefined)
-              go(pathOf('phrase'))
+              go(pathOf('backup'))
             }}
           />
         )}

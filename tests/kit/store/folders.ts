@@ -1,5 +1,7 @@
 /** Watched folders over a test store, with a fake clock. */
+
 import { setImmediate } from 'node:timers/promises'
+import { createProblems } from '../../../node-core/base/problems/problems.ts'
 import { createScheduler } from '../../../node-core/base/scheduler.ts'
 import { VivimError } from '../../../node-core/contract/errors.ts'
 import type { StartImport } from '../../../node-core/library/imports/job.ts'
@@ -62,7 +64,18 @@ export function folderKit(store: TestStore, jobs: ImportJobs, clock: FakeClock, 
   }
   const scheduler = createScheduler({ clock, after, failed: () => (error) => void errors.push(error) })
   const scans = scheduler.scope('scans')
+  const problems = createProblems({
+    reader: store.reader,
+    clock,
+    keysOf: store.keyring.keysOf,
+    accountOf: () => store.account,
+    write: (queries) => store.writer.write(queries),
+    onClose() {},
+    changed() {},
+    failed: () => (error) => void errors.push(error),
+  })
   const watching = createWatching({
+    problems,
     reader: store.reader,
     keysOf: store.keyring.keysOf,
     write: (queries) => store.writer.write(queries),
@@ -129,6 +142,7 @@ export function folderKit(store: TestStore, jobs: ImportJobs, clock: FakeClock, 
   }
   return {
     watching,
+    problems,
     workPolicy,
     jobs,
     errors,

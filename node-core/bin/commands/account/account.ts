@@ -1,5 +1,6 @@
 /** `vivim account`: manages accounts, recovery phrases and the key file's passphrase. */
 
+import { resolve } from 'node:path'
 import { commandOptions } from '../../../app/command-options.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import { command } from '../../cli/arguments.ts'
@@ -94,6 +95,24 @@ const phrase = command({
   },
 })
 
+const sheet = command({
+  name: 'account sheet',
+  summary: 'saves a recovery sheet: the phrase, where your backups are, and the steps',
+  words: 'FILE',
+  least: 1,
+  examples: [['account sheet ~/sheet.txt', 'then print it, or move it off this computer']],
+  more: 'This confirms the phrase, so the node deletes its own copy.',
+  async run({ words: [file = ''], context }) {
+    // An agent that follows the advice of “vivim status” would leave the only copy where the user never sees it.
+    if (!context.terminal.interactive || context.terminal.json)
+      throw new VivimError('bad-request', 'The recovery sheet is saved from a terminal only.')
+    const { saveSheet } = await import('../../cli/recovery-sheet.ts')
+    await using node = await connectToExisting(context)
+    if (!(await saveSheet(context, node, resolve(file)))) throw new VivimError('cancelled', 'Nothing was saved.')
+    return 0
+  },
+})
+
 const confirm = command({
   name: 'account confirm',
   summary: 'confirms the recovery phrase and deletes it from the node',
@@ -132,7 +151,7 @@ const recover = command({
     if (terminal.json) terminal.printJson({ did, keychain, anew: isNew })
     else if (isNew)
       terminal.say(
-        `${did} was recovered on this machine as a new device with an empty library (keys in: ${keychain}). To get your data, sync with another of your nodes, or restore a backup into an empty data directory: vivim restore FILE --data DIR\nWith networking on, contacts who reach this node return your profile, follows, circles and their posts. They cannot return your library, blocks, link shares or own chat messages.`,
+        `${did} was recovered on this machine as a new device with an empty library (keys in: ${keychain}). To get your data, sync with another of your nodes, or restore a backup: vivim restore FILE\nWith networking on, contacts who reach this node return your profile, follows, circles and their posts. They cannot return your library, blocks, link shares or own chat messages.`,
       )
     else terminal.say(`The keys of ${did} were recovered to: ${keychain}. This node is a new device of the account.`)
     return 0
@@ -245,4 +264,4 @@ const publish = command({
   },
 })
 
-export const accountCommands = [list, create, phrase, confirm, recover, signOut, publish, passphrase, quota]
+export const accountCommands = [list, create, phrase, sheet, confirm, recover, signOut, publish, passphrase, quota]

@@ -164,6 +164,8 @@ async function setUpAll(context: Context, choices: Choices): Promise<ExitCode> {
   )
   const failures = await waitForHistory(context, library)
   const search = await library.use((node) => firstSearch(context, node), true)
+  const { protectLibrary } = await import('../../cli/setup/protection.ts')
+  notes.push(...(await library.use((node) => protectLibrary(context, node, asksFirst))))
   await library.release()
 
   if (atLogin)
@@ -191,7 +193,6 @@ async function setUpAll(context: Context, choices: Choices): Promise<ExitCode> {
     for (const problem of problems) terminal.print(`${terminal.bold('!!')}  ${oneLine(problem)}`)
     if (added.length > 0) terminal.say(`Added to ${added.map(nameOf).join(', ')}. Restart them. “vivim setup --undo” removes it.`)
     terminal.say('Claude’s and ChatGPT’s own apps can connect too: “vivim setup connector”.')
-    if (isNew) terminal.say('Write down your recovery phrase: “vivim account phrase” shows it.')
   }
   sayNextSteps(context, added, notes)
   return problems.length > 0 ? 3 : 0

@@ -135,9 +135,20 @@ const set = command({
   },
 })
 
+const now = command({
+  name: 'backups now',
+  summary: 'makes the next automatic backup now',
+  examples: [['backups now', 'after connecting the backup disk']],
+  async run({ context }) {
+    await using node = await context.connect()
+    printSchedule(context, await node.call('backups.run', {}, context.signal))
+    return 0
+  },
+})
+
 const off = command({
   name: 'backups off',
-  summary: 'turns off automatic backups; existing backups are kept',
+  summary: 'turns off automatic backups and their reminder; existing backups are kept',
   examples: [['backups off', '“vivim backups set” turns them back on']],
   async run({ context }) {
     await using node = await context.connect()
@@ -147,4 +158,4 @@ const off = command({
   },
 })
 
-export const backupCommands = [backup, show, set, off, ...upgradeCopyCommands]
+export const backupCommands = [backup, show, set, now, off, ...upgradeCopyCommands]

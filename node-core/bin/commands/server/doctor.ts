@@ -12,11 +12,12 @@ import type { Did } from '../../../contract/ids.ts'
 import { command, type ExitCode } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
 import { bytes, duration, number, oneLine, pluralize } from '../../cli/format.ts'
+import { listProblems } from '../../cli/problems.ts'
 import { describeUpgradeCopies } from '../../cli/upgrade-copies.ts'
 import { validateArgument, validators } from '../../cli/values/validators.ts'
 import type { NodeClient } from '../../client/client.ts'
 import { liveHolder, stopBackground } from '../../client/stop.ts'
-import { deliveryWarnings } from '../social/reconcile.ts'
+import { groupWarnings } from '../social/reconcile.ts'
 import { checkAgents } from './doctor-agents.ts'
 import { openOrDiagnose, printDamage } from './doctor-damages.ts'
 import { checkProxy, type Finding } from './doctor-proxy.ts'
@@ -99,9 +100,9 @@ async function quickCheck(context: Context, node: NodeClient, state: NodeState):
         ]
       : []),
     ...(await describeUpgradeCopies(config.dataDirectory)).map((what) => ({ ok: true, what })),
-    ...(await deliveryWarnings(node, signal)).map((warning) => ({ ok: false, ...warning })),
+    ...(await groupWarnings(node, signal)).map((warning) => ({ ok: false, ...warning })),
     ...(node.remote ? await checkDeltaChat(node, signal) : []),
-    ...status.warnings.map(({ text }) => ({ ok: false, what: oneLine(text) })),
+    ...(await listProblems(node, signal)).map(({ text, action }) => ({ ok: false, what: oneLine(text), remedy: action })),
   ]
   // The agents' commands need the store.
   await node[Symbol.asyncDispose]()

@@ -3,6 +3,7 @@
 import { listUpgradeCopies } from '../../../adapters/storage-sqlite/upgrade-copies.ts'
 import { command } from '../../cli/arguments.ts'
 import { bytes, duration, formatDateTime, oneLine, pluralize } from '../../cli/format.ts'
+import { listProblems } from '../../cli/problems.ts'
 import { describeReaders, listReaders } from '../../cli/readers.ts'
 import { describeUpgradeCopy } from '../../cli/upgrade-copies.ts'
 import { backgroundNames, describeFailures, readNodeState } from './node-state.ts'
@@ -22,8 +23,9 @@ export const statusCommand = command({
     const status = await node.call('status.get', {}, signal)
     const storage = await node.call('storage.get', {}, signal)
     const upgradeCopies = await listUpgradeCopies(dataDirectory)
+    const problems = await listProblems(node, signal)
     if (terminal.json) {
-      terminal.printJson({ running: node.remote, ...state, dataDirectory, status, storage, upgradeCopies })
+      terminal.printJson({ running: node.remote, ...state, dataDirectory, status, storage, upgradeCopies, problems })
       return 0
     }
     const { account, imports, integrity } = status
@@ -58,7 +60,7 @@ export const statusCommand = command({
     for (const sentence of describeReaders(readers)) line('Readers', sentence)
     for (const failure of describeFailures(state)) line('Agents', failure)
     for (const copy of upgradeCopies) line('Note', describeUpgradeCopy(copy))
-    for (const { text } of status.warnings) line('Note', oneLine(text))
+    for (const { text, action } of problems) line('Problem', oneLine(`${text} ${action}`))
     return 0
   },
 })

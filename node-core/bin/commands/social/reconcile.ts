@@ -10,12 +10,15 @@ const revokedWarning = {
   remedy: 'To use it again, pair it with another of your computers: vivim device add-node LINK',
 }
 
-/** A revocation, a wrong clock, held circles and groups, and contacts who sent something invalid. */
-export async function deliveryWarnings(node: NodeClient, signal: AbortSignal): Promise<{ what: string; remedy: string }[]> {
-  const { clock, revoked } = await node.call('delivery.status', {}, signal)
-  if (revoked) return [revokedWarning]
+interface Warning {
+  what: string
+  remedy: string
+}
+
+/** Held circles and groups, and contacts who sent something invalid. */
+export async function groupWarnings(node: NodeClient, signal: AbortSignal): Promise<Warning[]> {
   const { held, problems } = await node.call('reconcile.status', {}, signal)
-  const warnings = [
+  return [
     ...held.map(({ id, name, reason, silent }) => ({
       what: `${reason === 'away' ? 'After more than 20 days away' : 'Since the restore'}, nothing is sent to “${oneLine(name)}”. Its members are not confirmed by: ${oneLine(silent.map((one) => one.name).join(', '))}.`,
       remedy: `Wait until they have opened VIVIM, or check the members and run: vivim delivery resume ${id}`,
@@ -25,6 +28,13 @@ export async function deliveryWarnings(node: NodeClient, signal: AbortSignal): P
       remedy: 'Nothing invalid was stored. To try again: vivim delivery reconcile',
     })),
   ]
+}
+
+/** Also a revocation and a wrong clock. */
+export async function deliveryWarnings(node: NodeClient, signal: AbortSignal): Promise<Warning[]> {
+  const { clock, revoked } = await node.call('delivery.status', {}, signal)
+  if (revoked) return [revokedWarning]
+  const warnings = await groupWarnings(node, signal)
   if (!clock) return warnings
   const what = `This computer’s clock is ${approximateDuration(clock.aheadMs)} ${clock.aheadMs > 0 ? 'ahead of' : 'behind'} those of its contacts and relays.`
   return [

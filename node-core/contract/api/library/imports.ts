@@ -252,3 +252,6 @@ export const imports = defineMethods({
     errors: ['not-found'],
   },
 })
+
+/** The name of the sample conversations' import. */
+export const sampleName = 'VIVIM sample'

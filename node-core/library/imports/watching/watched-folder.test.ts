@@ -26,6 +26,7 @@ it('scans a watched folder a second time when a file changes while a scan is run
       return { cover: () => ++scans > 0, close: () => {} }
     },
     onReady: () => {},
+    onScanned: async () => {},
     onError: (error) => expect(error).toBeUndefined(),
   })
   folder.begin()

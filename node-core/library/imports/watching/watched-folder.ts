@@ -39,6 +39,7 @@ export interface WatchedFolderDeps {
   version: string
   /** Called when files are ready to import. */
   onReady(): void
+  onScanned(): Promise<void>
   onError(error: unknown, what: string): void
 }
 /** A pending file with its path hash (`file`) and metadata hash (`known`). */
@@ -168,6 +169,7 @@ export function watchedFolder(parts: WatchedFolderDeps) {
     const took = clock.monotonic() - from
     notBefore = clock.monotonic() + took * SCAN_PAUSE_FACTOR
     plan(next)
+    await parts.onScanned()
     if (ready.length > 0) parts.onReady()
   }
 

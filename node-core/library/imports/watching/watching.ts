@@ -14,6 +14,7 @@ import type { WorkPolicy } from '../../../ports/work-policy.ts'
 import type { ImportOwner } from '../records.ts'
 import { type AutoImportDeps, type AutoImportState, importNext } from './auto-import.ts'
 import type { ChangeWatcherFactory } from './changes.ts'
+import { type FolderProblems, reportFolder } from './problems.ts'
 import { growsByLines } from './rules.ts'
 import { scanFolder } from './scan.ts'
 import { dropFolder, type Owner, putFolder, readFolders, type StoredFolder } from './store.ts'
@@ -32,6 +33,7 @@ export interface WatchingDeps extends AutoImportDeps {
   after(milliseconds: number, run: () => void): () => void
   listen: ChangeWatcherFactory
   version: string
+  problems: FolderProblems
   onError(error: unknown, what: string): void
 }
 export interface WatchedFolderStatus extends StoredFolder {
@@ -102,6 +104,12 @@ export function createWatching(parts: WatchingDeps): Watching {
   const keyOf = (account: ImportOwner, path: string): string => `${account.id}\0${path}`
   const ownerOf = (account: ImportOwner): Owner => ({ id: account.id, keys: keysOf(account.id) })
 
+  async function report({ account, folder }: Watched, hasImported: boolean): Promise<void> {
+    if (!all.has(keyOf(account, folder.path)) || tasks.signal.aborted) return
+    const health = folder.stoppedBy() ?? (hasImported || folder.ready().length === 0 ? 'working' : 'readable')
+    await reportFolder(parts.problems, account.did, folder.path, health)
+  }
+
   function take(account: ImportOwner, kept: StoredFolder): Watched {
     const folder = watchedFolder({
       reader,
@@ -113,6 +121,7 @@ export function createWatching(parts: WatchingDeps): Watching {
       listen: parts.listen,
       version: parts.version,
       onReady: () => turnIn(0),
+      onScanned: () => report(watched, false),
       onError: parts.onError,
     })
     const watched: Watched = {
@@ -168,6 +177,7 @@ export function createWatching(parts: WatchingDeps): Watching {
         next.notBefore = clock.monotonic() + FAILURE_RETRY_MS
         parts.onError(error, 'importing from a watched folder')
       } finally {
+        await report(next, true)
         importing = undefined
         turnEnd.resolve()
         turnEnd = Promise.withResolvers()
@@ -182,6 +192,8 @@ export function createWatching(parts: WatchingDeps): Watching {
     await new Promise((resolve) => setImmediate(resolve))
     await folder.refresh()
     const changed = new Set(folder.ready().map(({ path }) => path))
+    // Checking for free space costs nothing, and the user may just have made some.
+    if (folder.stoppedBy() === 'storage-full') watched.notBefore = 0
     watched.askers++
     try {
       while (folder.ready().some(({ path }) => changed.has(path))) {
@@ -260,6 +272,7 @@ export function createWatching(parts: WatchingDeps): Watching {
       all.delete(keyOf(account, path))
       await watched.folder.close(true)
       await write(dropFolder(ownerOf(account), path))
+      await reportFolder(parts.problems, account.did, path, 'working')
     },
     async forget({ id }) {
       const own = [...all].filter(([, one]) => one.account.id === id)

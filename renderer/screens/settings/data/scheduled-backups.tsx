@@ -1,5 +1,6 @@
 import { useId, useState } from 'react'
 import { useIntl } from 'react-intl'
+import { backups } from '../../../../node-core/contract/api/backups.ts'
 import { isVivimError } from '../../../../node-core/contract/errors.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
@@ -11,6 +12,7 @@ import { handleSubmit } from '../../../components/forms/handle-submit.ts'
 import { Loading } from '../../../components/loading.tsx'
 import { ErrorNotice, Notice } from '../../../components/notice.tsx'
 import { Actions, Fact, Facts, HelpText, PageSection } from '../../../components/parts.tsx'
+import { useWrite } from '../../../queries/api.ts'
 import { type ScheduledBackups, useScheduledBackups, useSetBackupSchedule } from '../../../queries/backup.ts'
 import { Choice } from '../choice.tsx'
 import css from './scheduled-backups.module.css'
@@ -99,12 +101,13 @@ function ScheduleForm({ own }: { own: ScheduledBackups }) {
 function BackupStatus({ own: { last, next, trouble } }: { own: ScheduledBackups }) {
   const text = useText()
   const intl = useIntl()
+  const run = useWrite(backups['backups.run'])
   return (
     <>
       {trouble && (
         <Notice kind="warning">
           <p>{text('settings.backup.own.trouble')}</p>
-          <p>{text(`error.${trouble.code}`)}</p>
+          <p>{text(trouble.code === 'bad-request' ? 'problems.cause.folder-missing' : `error.${trouble.code}`)}</p>
         </Notice>
       )}
       <Facts>
@@ -123,6 +126,11 @@ function BackupStatus({ own: { last, next, trouble } }: { own: ScheduledBackups 
           </Fact>
         )}
       </Facts>
+      <Actions>
+        <Button disabled={run.isPending} onClick={() => run.mutate({})}>
+          {text('protect.now')}
+        </Button>
+      </Actions>
     </>
   )
 }

@@ -5,6 +5,8 @@ import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
 import { useToast } from '../../../components/overlays/toasts.tsx'
 import { Actions } from '../../../components/parts.tsx'
+import { useReload } from '../../../queries/api.ts'
+import { useScheduledBackups } from '../../../queries/backup.ts'
 import { useConfirmPhrase } from '../../../queries/locks.ts'
 import { PassphraseForm } from '../../locked/passphrase-form.tsx'
 import { PhraseForm } from '../../locked/phrase-form.tsx'
@@ -23,9 +25,13 @@ function DesktopPhraseSteps({ kind }: { kind: 'plain' | 'primary' }) {
   const [asks, setAsks] = useState(false)
   const [written, setWritten] = useState(false)
   const [run, pending, error] = useAsyncAction()
+  const backups = useScheduledBackups().data?.folder
+  const reload = useReload('account', 'status')
   const show = async (given: { passphrase?: string }) => {
     try {
-      await host.call('phrase.show', given)
+      await host.call('phrase.show', { ...given, ...(backups && { backups }) })
+      // Saving the sheet confirms the phrase.
+      await reload()
       setAsks(false)
     } catch (error) {
       if (isVivimError(error, 'passphrase-needed')) setAsks(true)

@@ -1,0 +1,82 @@
+/** Serves the list of problems, and adds those that follow from the state of several features. */
+import { realpath } from 'node:fs/promises'
+import type { ApiCall } from '../assistants/host.ts'
+import type { ContextWith, Feature } from '../base/feature.ts'
+import { sampleName } from '../contract/api/library/imports.ts'
+import type { problems as methods } from '../contract/api/problems.ts'
+import { DAY } from '../contract/durations.ts'
+import type { Did } from '../contract/ids.ts'
+import { describeProblem, problemKinds, type UserProblem } from '../contract/problem-kinds.ts'
+import { syncServiceOf } from '../contract/synced-folders.ts'
+
+interface ProblemListDeps {
+  apiOf(account: Did): ApiCall
+  /** The options that point a `vivim` command at this node and account. */
+  optionsFor(account: Did): string
+}
+
+/** Shorter than the time for which a relay keeps the mail between computers. */
+const NOT_SYNCED_MS = 14 * DAY
+
+/** The sample can be imported again. */
+async function hasSomethingToLose(call: ApiCall): Promise<boolean> {
+  const { conversations } = (await call('status.get', {})).account
+  const sample = (await call('imports.list', { limit: 5 })).items.find(
+    ({ name, state }) => name === sampleName && (state === 'done' || state === 'importing'),
+  )
+  if (sample?.state !== 'importing' && conversations > (sample?.conversations ?? 0)) return true
+  const { profile } = await call('profile.get', {})
+  return Boolean(profile && profile.following + profile.followers > 0)
+}
+
+async function deviceProblems(call: ApiCall): Promise<UserProblem[]> {
+  const kinds = new Set<UserProblem['kind']>((await call('status.get', {})).warnings.map(({ code }) => code))
+  const { revoked, clock } = await call('delivery.status', {})
+  if (revoked) kinds.add('device-revoked')
+  if (clock) kinds.add(clock.aheadMs > 0 ? 'clock-ahead' : 'clock-behind')
+  return [...kinds].map((kind) => ({ kind }))
+}
+
+async function silentComputers(call: ApiCall, now: number): Promise<UserProblem[]> {
+  const others = (await call('devices.list', {})).items.filter(
+    ({ current, state, kind }) => !current && state === 'active' && (kind === 'desktop' || kind === 'server'),
+  )
+  const byMail = others.length > 0 ? (await call('computers.list', {})).items : []
+  return others.flatMap(({ did, name, granted, lastSeen, lastSynced }) => {
+    const heard = Math.max(granted, lastSeen ?? 0, lastSynced ?? 0, byMail.find(({ id }) => id === did)?.lastHeard ?? 0)
+    return now - heard > NOT_SYNCED_MS ? { kind: 'not-synced' as const, subject: name, since: heard } : []
+  })
+}
+
+export function createProblemList(
+  { problems, clock, config }: ContextWith<'clock' | 'config' | 'problems'>,
+  { apiOf, optionsFor }: ProblemListDeps,
+): Feature<typeof methods> {
+  problems.derive((account) => deviceProblems(apiOf(account)))
+  problems.derive((account) => silentComputers(apiOf(account), clock.now()))
+  problems.derive(async () => {
+    const subject = syncServiceOf(await realpath(config.dataDirectory))
+    return subject ? [{ kind: 'data-folder-synced', subject }] : []
+  })
+  return {
+    handlers: {
+      async 'problems.list'(input, { account }) {
+        const all = await problems.list(account)
+        const faults = all.filter(({ kind }) => !problemKinds[kind].isPrecaution)
+        // A library that is too damaged to be counted must still get its list.
+        const showsAll = faults.length < all.length && (input.all || (await hasSomethingToLose(apiOf(account)).catch(() => true)))
+        return {
+          items: (showsAll ? all : faults).map(({ kind, subject = '', cause = '', since = null }) => ({
+            kind,
+            subject,
+            cause,
+            since,
+            text: describeProblem({ kind, subject, cause }),
+            action: problemKinds[kind].action.replaceAll(/“vivim [^”]+/g, (line) => line + optionsFor(account)),
+          })),
+          next: null,
+        }
+      },
+    },
+  }
+}

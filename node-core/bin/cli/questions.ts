@@ -1,0 +1,11 @@
+import type { Context } from './context.ts'
+
+/** Asks for yes or no. Enter gives `byDefault`. Error: `cancelled`. */
+export async function agrees(
+  { terminal, signal }: Pick<Context, 'signal' | 'terminal'>,
+  question: string,
+  byDefault = false,
+): Promise<boolean> {
+  const answer = (await terminal.ask(`${question} ${byDefault ? '[Y/n]' : '[y/N]'} `, signal)).trim()
+  return answer === '' ? byDefault : /^y(es)?$/i.test(answer)
+}

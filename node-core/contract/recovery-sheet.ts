@@ -1,0 +1,35 @@
+/** The recovery sheet: plain text, so that anything can print it and `--phrase-file` can read it. */
+import { BACKUP_FOLDER } from './api/backups.ts'
+import { sheetMessages } from './recovery-sheet-messages.ts'
+import { syncServiceOf } from './synced-folders.ts'
+
+export const SHEET_NAME = 'VIVIM Recovery Sheet.txt'
+const WORDS_PER_ROW = 4
+const rowPattern = new RegExp(`^(?: *\\d{1,2}\\. [a-z]+){${WORDS_PER_ROW}} *$`, 'gm')
+
+/** `backups` is their folder. A language without a translation gets English. */
+export function recoverySheet(phrase: string, backups: string | null, language = 'en'): string {
+  const text = Object.entries(sheetMessages).find(([code]) => language.startsWith(code))?.[1] ?? sheetMessages.en
+  const cells = phrase.split(' ').map((word, at) => `${String(at + 1).padStart(4)}. ${word.padEnd(9)}`)
+  const rows = [...Map.groupBy(cells, (_, at) => Math.floor(at / WORDS_PER_ROW)).values()].map((row) => row.join('').trimEnd())
+  const folder = backups?.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}]/gu, ' ') ?? '_'.repeat(50)
+  return `${[text.title, text.keep, text.phrase, rows.join('\n'), text.backups, `   ${folder}`, text.steps].join('\n\n')}\n`
+}
+
+/** The words on a sheet. Any other text is returned as it is. */
+export const phraseOnSheet = (text: string): string =>
+  text
+    .match(rowPattern)
+    ?.join(' ')
+    .match(/[a-z]+/g)
+    ?.join(' ') ?? text
+
+/** Whether whoever gets the backups probably gets this file too. Both paths are absolute. */
+export function isBesideBackups(file: string, backups: string | null): boolean {
+  if (backups === null) return false
+  const service = syncServiceOf(backups)
+  if (service && service === syncServiceOf(file)) return true
+  const [own = [], theirs = []] = [file, backups].map((path) => path.split(/[\\/]/).filter(Boolean))
+  const isSibling = own.length === theirs.length
+  return (isSibling || theirs.at(-1) === BACKUP_FOLDER ? theirs.slice(0, -1) : theirs).every((name, at) => own[at] === name)
+}
