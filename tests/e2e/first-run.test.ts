@@ -1,9 +1,10 @@
 /** A new user secures the account and turns on notifications, in a browser and without a terminal. */
-import { phraseOnSheet } from '../../node-core/contract/recovery-sheet.ts'
+
 import { mkdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { expect, it } from 'vitest'
+import { phraseOnSheet } from '../../node-core/contract/recovery-sheet.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { launchChromium } from '../kit/browser/chromium.ts'
 import { press, type SocialUser, socialUser } from '../kit/browser/social-browser.ts'

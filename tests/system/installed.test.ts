@@ -117,7 +117,9 @@ it('opens only coding sessions to an agent if the user keeps the preselected ans
   mkdirSync(inHome(machine, '.claude'))
   const { code, screen } = await atTerminal(machine.line(['setup']), machine.environment, [
     ['Choose 1 or 2.', ''],
-    ['Make these changes?', 'y'], ['Backup folder', 'n'], ['Recovery sheet:', 'n'],
+    ['Make these changes?', 'y'],
+    ['Backup folder', 'n'],
+    ['Recovery sheet:', 'n'],
   ])
   expect([code, screen]).toEqual([0, expect.stringMatching(/No service can run here.*can read your coding sessions/s)])
   expect(entryOf(machine).slice(-2)).toEqual(['--reads', 'sessions'])
@@ -132,7 +134,11 @@ it('installs VIVIM without any agent only for a person who confirms it', { timeo
     stderr: expect.stringContaining('has been used here'),
   })
   expect(existsSync(command)).toBe(false)
-  const { code, screen } = await atTerminal(machine.line(['setup']), machine.environment, [['Make these changes?', 'y'], ['Backup folder', 'n'], ['Recovery sheet:', 'n']])
+  const { code, screen } = await atTerminal(machine.line(['setup']), machine.environment, [
+    ['Make these changes?', 'y'],
+    ['Backup folder', 'n'],
+    ['Recovery sheet:', 'n'],
+  ])
   expect([code, screen]).toEqual([0, expect.stringContaining('No coding agent was found')])
   expect(existsSync(command)).toBe(true)
 })

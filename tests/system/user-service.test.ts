@@ -94,7 +94,9 @@ it('keeps VIVIM on through a crash, another node and a new sign-in, until it is 
   const answering = (keepOn: string) =>
     atTerminal(inside(machine.line(['setup', '--reads', 'all'])), env, [
       ['Keep VIVIM on?', keepOn],
-      ['Make these changes?', 'y'], ['Backup folder', 'n'], ['Recovery sheet:', 'n'],
+      ['Make these changes?', 'y'],
+      ['Backup folder', 'n'],
+      ['Recovery sheet:', 'n'],
     ])
   expect([(await answering('')).code, unit('MainPID')]).toEqual([0, '0'])
   expect((await answering('y')).screen).toContain('VIVIM is on')
