@@ -55,9 +55,29 @@ it('lists an old post with a new reply before a new post, also after the feed wa
   await reply(bo, old, 'Late answer')
   const fresh = await publish(cy, 'Fresh', { circles })
   const { since, ...counts } = await ada.call('feed.unread', {})
-  expect(counts).toEqual({ posts: 1, replies: 1 })
+  expect(counts).toMatchObject({ posts: 1, replies: 1 })
   await ada.call('feed.mark-seen', {})
   expect(await feedIds(ada, { since })).toEqual([old, fresh])
+})
+
+it('counts a circle’s posts until that circle is marked as seen', async () => {
+  const [choir, chess] = [await circleOf(ada, 'Choir', [bo]), await circleOf(ada, 'Chess', [bo])]
+  const counts = async (node = ada) => {
+    const { posts, circles: unread = {} } = await node.call('feed.unread', {})
+    return { posts, choir: unread[choir], chess: unread[chess] }
+  }
+  await ada.call('feed.mark-seen', {})
+  for (const circle of [choir, choir, chess]) await publish(bo, 'News', { circles: [circle] })
+  expect(await counts()).toEqual({ posts: 3, choir: 2, chess: 1 })
+  expect((await counts(bo)).choir).toBeUndefined()
+  await ada.call('feed.mark-seen', { circle: choir })
+  expect(await counts()).toEqual({ posts: 1, chess: 1 })
+  await ada.call('feed.mark-seen', {})
+  await publish(bo, 'More news', { circles: [choir] })
+  expect(await counts()).toEqual({ posts: 1, choir: 1, chess: 1 })
+  await ada.call('people.mute', { who: bo.did })
+  expect(await counts()).toEqual({ posts: 0 })
+  await ada.call('people.unmute', { who: bo.did })
 })
 
 it('shows on a card the latest reply whose writer is not muted', async () => {

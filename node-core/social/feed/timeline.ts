@@ -150,6 +150,19 @@ export function createTimeline(
     find: async (account: Did, id: string) => (await findEntry(account, id))?.post,
     remove,
     scan,
+    /** The newest private and own posts, however many public ones came after them. */
+    async newestLogged(account: Did, limit: number): Promise<TimelineEntry[]> {
+      const rows = await mergePages<Scanned>(
+        [(cursor) => records(account).scan(loggedPosts, { cursor, limit })],
+        undefined,
+        limit,
+      )
+      const opened = await decrypted.open(
+        account,
+        rows.map(({ row }) => row),
+      )
+      return opened.flatMap((one) => (one && 'key' in one && 'post' in one.value ? one.value : []))
+    },
     byUrl: async (account: Did, url: string) => (await cache.list(account, { group: lists.url(url), limit: 1 })).items[0]?.post,
     async getMany(account: Did, ids: readonly string[]): Promise<(TimelineEntry | undefined)[]> {
       const [logged, cached] = await Promise.all([records(account).getMany(loggedPosts, ids), cache.getMany(account, ids)])

@@ -1,7 +1,10 @@
-/** Finds the posts and replies that have arrived since the user last looked at the feed on this node. */
+/** Finds the posts and replies that have arrived since the user last looked at the feed on this node, or at a circle on any device. */
 
+import { z } from 'zod'
 import { createCache } from '../../base/cache/index.ts'
+import { defineCollection } from '../../base/records/index.ts'
 import type { feed } from '../../contract/api/social/feed.ts'
+import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import { closedPosts } from '../../contract/scope.ts'
 import type { ProjectLink } from '../../contract/social/post.ts'
@@ -12,6 +15,11 @@ import { lists } from './timeline.ts'
 import type { Feed } from './types.ts'
 
 const POSTS_COUNTED = 100
+
+/** By circle: when the last post that the user has seen there arrived. */
+const circleMarks = defineCollection({ name: 'feed.circle-seen', schema: z.number(), merge: Math.max })
+/** Circles without a mark count from the time under this key, so that posts which were read before an upgrade stay read. */
+const FIRST_MARK = 'circles'
 
 /** Ids of posts, newest first. `replied` has one for each reply that the user was notified of. */
 export async function newsSince(
@@ -46,12 +54,39 @@ export async function newsSince(
 export function createUnread(
   deps: FeedDeps,
 ): Pick<Feed, 'countUnread'> & Pick<Handlers<typeof feed>, 'feed.unread' | 'feed.mark-seen'> {
-  const { context, notifications } = deps
+  const { context, notifications, people, timeline } = deps
   const seen = createCache<number>(context, {
     name: 'feed.seen',
     time: (time) => time,
-    limits: () => ({ items: 1, bytes: Infinity }),
+    limits: () => ({ items: 2, bytes: Infinity }),
   })
+  const firstMark = async (account: Did): Promise<number> =>
+    (await seen.get(account, FIRST_MARK)) ?? (await seen.get(account, '')) ?? 0
+
+  /** Other people's posts in circles, and whether each circle's mark covers them. */
+  async function circlePosts(account: Did) {
+    const now = context.clock.now()
+    const posts = (await timeline.newestLogged(account, POSTS_COUNTED)).flatMap(({ post, arrived }) =>
+      post.circle && arrived && arrived <= now && !isExpired(post, now) ? { post, arrived, circle: post.circle.id } : [],
+    )
+    const circles = [...new Set(posts.map(({ circle }) => circle))]
+    const [marks, first] = await Promise.all([context.records(account).getMany(circleMarks, circles), firstMark(account)])
+    return posts.map((one) => ({ ...one, isSeen: one.arrived <= (marks[circles.indexOf(one.circle)] ?? first) }))
+  }
+
+  async function markCircle(account: Did, circle: string): Promise<void> {
+    const arrivals = (await circlePosts(account)).flatMap((one) => (one.circle === circle && !one.isSeen ? one.arrived : []))
+    if (arrivals.length === 0) return
+    await context.records(account).update(async (batch) => {
+      batch.put(circleMarks, circle, Math.max((await batch.get(circleMarks, circle)) ?? 0, ...arrivals))
+    })
+  }
+
+  async function markFeed(account: Did): Promise<void> {
+    if ((await seen.get(account, FIRST_MARK)) === undefined) await seen.put(account, FIRST_MARK, await firstMark(account))
+    await seen.put(account, '', context.clock.now())
+  }
+
   return {
     async countUnread(call, project, since) {
       return (await newsSince(deps, call, Math.max(since, (await seen.get(call.account, '')) ?? 0), project)).arrived.length
@@ -59,10 +94,25 @@ export function createUnread(
     async 'feed.unread'(_, call) {
       const since = (await seen.get(call.account, '')) ?? 0
       const { arrived, replied } = await newsSince(deps, call, since)
-      return { posts: arrived.length, ...(replied.length > 0 && { replies: replied.length }), since }
+      const [inCircles, closed] = await Promise.all([circlePosts(call.account), closedPosts(call.scope)])
+      const unseen = inCircles.filter(({ post, isSeen }) => !isSeen && !isClosed(post, closed))
+      const relationOf = await people.relations(
+        call.account,
+        unseen.map(({ post }) => post.author),
+      )
+      const byCircle = Map.groupBy(
+        unseen.filter(({ post }) => !relationOf(post.author).hidden),
+        ({ circle }) => circle,
+      )
+      return {
+        posts: arrived.filter((id) => !inCircles.some(({ post, isSeen }) => isSeen && post.id === id)).length,
+        ...(replied.length > 0 && { replies: replied.length }),
+        ...(byCircle.size > 0 && { circles: Object.fromEntries([...byCircle].map(([circle, { length }]) => [circle, length])) }),
+        since,
+      }
     },
-    async 'feed.mark-seen'(_, { account }) {
-      await seen.put(account, '', context.clock.now())
+    async 'feed.mark-seen'({ circle }, { account }) {
+      await (circle ? markCircle(account, circle) : markFeed(account))
       notifications.refresh(account, 'feed')
       return {}
     },

@@ -168,16 +168,24 @@ export const feed = defineMethods({
     summary: 'Counts the posts, among the newest 100, and the replies that arrived after `feed.mark-seen`.',
     reads: 'library',
     input: z.strictObject({}),
-    output: z.object({ posts: count, replies: count.optional(), since: time.optional().describe('For `feed.list`.') }),
+    output: z.object({
+      posts: count,
+      replies: count.optional(),
+      since: time.optional().describe('For `feed.list`.'),
+      circles: z
+        .record(z.string(), count)
+        .optional()
+        .describe('Unread posts by circle, among the newest 100 private or own posts.'),
+    }),
     errors: [],
   },
   'feed.mark-seen': {
     ...read,
     capability: 'write',
     http: 'POST /api/v1/feed/seen',
-    summary: 'Notes on this node that you have looked at the feed.',
+    summary: 'Notes on this node that you have looked at the feed, or on all your devices that you have looked at a circle.',
     reads: 'nothing',
-    input: z.strictObject({}),
+    input: z.strictObject({ circle: circleId.optional() }),
     output: nothing,
     errors: [],
   },
