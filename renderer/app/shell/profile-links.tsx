@@ -1,5 +1,6 @@
 import { CircleHelp, type LucideIcon, Search, Send, Settings, UserRound } from 'lucide-react'
 import { Link } from 'wouter'
+import menu from '../../components/overlays/menu.module.css'
 import type { MessageId } from '../../messages/shape.ts'
 import { useText } from '../language/language.tsx'
 
@@ -14,8 +15,8 @@ const entries: readonly (readonly [path: string, name: MessageId, icon: LucideIc
 export default function ProfileLinks({ close }: { close: () => void }) {
   const text = useText()
   return entries.map(([path, name, Icon]) => (
-    <Link key={path} href={path} onClick={close}>
-      <Icon size={16} aria-hidden />
+    <Link key={path} href={path} className={menu.item} onClick={close}>
+      <Icon className={menu.icon} size={16} aria-hidden />
       {text(name)}
     </Link>
   ))

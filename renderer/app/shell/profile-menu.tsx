@@ -1,6 +1,7 @@
 import { CircleUserRound } from 'lucide-react'
 import { lazy, Suspense, useId, useRef, useState } from 'react'
 import { ErrorBoundary } from '../../components/boundary.tsx'
+import menus from '../../components/overlays/menu.module.css'
 import { useText } from '../language/language.tsx'
 import css from './shell.module.css'
 
@@ -21,7 +22,7 @@ export function ProfileMenu({ settled }: { settled: boolean }) {
           <Suspense fallback={blank}>{settled ? <OwnAvatar blank={blank} /> : blank}</Suspense>
         </ErrorBoundary>
       </button>
-      <div id={id} ref={menu} popover="auto" onToggle={() => setOpened(true)} className={css.menu}>
+      <div id={id} ref={menu} popover="auto" onToggle={() => setOpened(true)} className={`${menus.menu} ${css.menu}`}>
         <ErrorBoundary fallback={null}>
           <Suspense>{(settled || opened) && <ProfileLinks close={() => menu.current?.hidePopover()} />}</Suspense>
         </ErrorBoundary>

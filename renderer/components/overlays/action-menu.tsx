@@ -1,19 +1,8 @@
-import { MenuButton, MenuItem, MenuItemCheckbox, MenuProvider, MenuSeparator } from '@ariakit/react'
-import { Check, Ellipsis, type LucideIcon } from 'lucide-react'
-import { type ReactNode, type RefObject, useEffect, useRef, useState } from 'react'
+import { MenuButton, MenuProvider } from '@ariakit/react'
+import { Ellipsis } from 'lucide-react'
+import { type RefObject, useEffect, useRef, useState } from 'react'
 import buttons from '../button.module.css'
-import css from './menu.module.css'
-import { PopupMenu } from './popup-menu.tsx'
-
-export interface Action {
-  readonly name: string
-  readonly icon?: LucideIcon
-  readonly danger?: boolean
-  /** Makes the item a checkbox. */
-  readonly checked?: boolean
-  readonly keys?: string
-  readonly act: () => void
-}
+import { type Action, PopupMenu } from './popup-menu.tsx'
 
 /** An overflow menu with separators between `groups`. Each message has one, so it is a plain button until its first press. */
 export function ActionMenu(props: {
@@ -59,43 +48,7 @@ export function ActionMenu(props: {
   return (
     <MenuProvider placement="bottom-end">
       <MenuButton {...button} />
-      <PopupMenu>
-        {groups.map((group, at) => (
-          <Group key={group[0]?.name ?? at} first={at === 0}>
-            {group.map((action) => (
-              <Item key={action.name} action={action} />
-            ))}
-          </Group>
-        ))}
-      </PopupMenu>
+      <PopupMenu groups={groups} />
     </MenuProvider>
-  )
-}
-
-const Group = ({ first, children }: { first: boolean; children: ReactNode }) => (
-  <>
-    {!first && <MenuSeparator className={css.separator} />}
-    {children}
-  </>
-)
-
-function Item({ action: { name, icon: Icon, danger, checked, keys, act } }: { action: Action }) {
-  const inside = (
-    <>
-      <span className={css.icon}>{checked ? <Check size={16} aria-hidden /> : Icon && <Icon size={16} aria-hidden />}</span>
-      <span>{name}</span>
-      {keys && <kbd>{keys}</kbd>}
-    </>
-  )
-  if (checked === undefined)
-    return (
-      <MenuItem className={css.item} data-danger={danger} onClick={act}>
-        {inside}
-      </MenuItem>
-    )
-  return (
-    <MenuItemCheckbox className={css.item} name={name} checked={checked} onClick={act} hideOnClick>
-      {inside}
-    </MenuItemCheckbox>
   )
 }

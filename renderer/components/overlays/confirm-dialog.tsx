@@ -1,8 +1,9 @@
-import { Dialog, DialogDescription, DialogHeading } from '@ariakit/react'
+import { DialogDescription } from '@ariakit/react'
 import type { ReactNode } from 'react'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../button.tsx'
 import css from './dialog.module.css'
+import { Modal } from './modal.tsx'
 
 export interface ConfirmProps {
   readonly title: string
@@ -19,8 +20,7 @@ export interface ConfirmProps {
 export default function ConfirmDialog(props: ConfirmProps) {
   const text = useText()
   return (
-    <Dialog open onClose={props.close} className={css.dialog} backdrop={<div className={css.backdrop} />} role="alertdialog">
-      <DialogHeading className={css.heading}>{props.title}</DialogHeading>
+    <Modal title={props.title} close={props.close} role="alertdialog">
       <DialogDescription render={<div />} className={css.text}>
         {props.children}
       </DialogDescription>
@@ -30,6 +30,6 @@ export default function ConfirmDialog(props: ConfirmProps) {
           {props.action}
         </Button>
       </div>
-    </Dialog>
+    </Modal>
   )
 }

@@ -1,34 +1,40 @@
 import { Dialog, DialogDismiss, DialogHeading } from '@ariakit/react'
 import { X } from 'lucide-react'
-import type { ReactNode } from 'react'
+import { type ReactNode, useRef } from 'react'
 import { useText } from '../../app/language/language.tsx'
 import { IconButton } from '../button.tsx'
+import { useFocusFallback } from '../hooks/use-focus-fallback.ts'
 import { useReturnFocus } from '../hooks/use-return-focus.ts'
-import css from '../social/social.module.css'
-import dialog from './dialog.module.css'
+import css from './dialog.module.css'
 
 interface ModalProps {
   title: string
   close: () => void
+  /** `alertdialog` is a short question. It has no input to lose, so a press outside closes it. */
+  role?: 'dialog' | 'alertdialog'
   className?: string | undefined
   children: ReactNode
 }
 
-/** Focus starts on the element with `data-autofocus`, if there is one. */
-export function Modal({ title, close, className = '', children }: ModalProps) {
+/** The app's dialog. Focus starts on the element with `data-autofocus`, and moves to the title if its element is removed. */
+export function Modal({ title, close, role = 'dialog', className = '', children }: ModalProps) {
   const text = useText()
+  const heading = useRef<HTMLHeadingElement>(null)
+  const focusHandlers = useFocusFallback(heading)
   useReturnFocus()
   return (
     // Key presses must not reach the shortcuts of the screen that opened the dialog.
     <Dialog
       open
+      role={role}
       onClose={close}
-      hideOnInteractOutside={false}
+      hideOnInteractOutside={role === 'alertdialog'}
       onKeyDown={(event) => event.key !== 'Escape' && event.stopPropagation()}
-      className={`${dialog.dialog} ${css.modal} ${className}`}
-      backdrop={<div className={dialog.backdrop} />}
+      className={`${css.dialog} ${className}`}
+      backdrop={<div className={css.backdrop} />}
+      {...focusHandlers}
     >
-      <DialogHeading className={`${dialog.heading} ${css.modalTitle}`} aria-live="polite">
+      <DialogHeading ref={heading} tabIndex={-1} className={css.heading} aria-live="polite">
         {title}
       </DialogHeading>
       {children}

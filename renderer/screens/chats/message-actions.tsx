@@ -1,7 +1,7 @@
 /** The buttons beside a message, and its menu. */
-import { MenuButton, MenuItem, MenuItemCheckbox, MenuProvider } from '@ariakit/react'
+import { MenuButton, MenuItemCheckbox, MenuProvider } from '@ariakit/react'
 import { Copy, Ellipsis, Pencil, Reply, Trash2 } from 'lucide-react'
-import { type ReactNode, useState } from 'react'
+import { useState } from 'react'
 import { type ChatMessage, chats } from '../../../node-core/contract/api/social/chats.ts'
 import { useText } from '../../app/language/language.tsx'
 import { IconButton } from '../../components/button.tsx'
@@ -45,13 +45,15 @@ export function MessageActions({ message, controls: { active, compose, run }, op
   const text = useText()
   const [deleting, setDeleting] = useState<'me' | 'everyone'>()
   const answerable = active && !message.deleted
-  const item = (label: string, icon: ReactNode, choose: () => void, danger = false) => (
-    <MenuItem className={menu.item} data-danger={danger} onClick={choose}>
-      <span className={menu.icon}>{icon}</span>
-      {label}
-    </MenuItem>
-  )
   const reply = (): void => compose({ mode: 'reply', message })
+  const actions = [
+    answerable && { name: text('chat.reply'), icon: Reply, act: reply },
+    active && isEditable(message) && { name: text('chat.edit'), icon: Pencil, act: () => compose({ mode: 'edit', message }) },
+    message.text !== '' && { name: text('chat.copy'), icon: Copy, act: () => void copyText(message.text) },
+    { name: text('chat.erase.me'), icon: Trash2, danger: true, act: () => setDeleting('me') },
+    answerable &&
+      message.own && { name: text('chat.erase.everyone'), icon: Trash2, danger: true, act: () => setDeleting('everyone') },
+  ]
   return (
     <div className={css.actions} data-open={open || undefined}>
       {answerable && (
@@ -68,7 +70,7 @@ export function MessageActions({ message, controls: { active, compose, run }, op
           }
         />
         {open && (
-          <PopupMenu>
+          <PopupMenu groups={[actions]}>
             {answerable && (
               <div className={css.emojis}>
                 {quickReactions.map((emoji) => (
@@ -85,15 +87,6 @@ export function MessageActions({ message, controls: { active, compose, run }, op
                 ))}
               </div>
             )}
-            {answerable && item(text('chat.reply'), <Reply size={16} />, reply)}
-            {active &&
-              isEditable(message) &&
-              item(text('chat.edit'), <Pencil size={16} />, () => compose({ mode: 'edit', message }))}
-            {message.text && item(text('chat.copy'), <Copy size={16} />, () => void copyText(message.text))}
-            {item(text('chat.erase.me'), <Trash2 size={16} />, () => setDeleting('me'), true)}
-            {answerable &&
-              message.own &&
-              item(text('chat.erase.everyone'), <Trash2 size={16} />, () => setDeleting('everyone'), true)}
           </PopupMenu>
         )}
       </MenuProvider>

@@ -1,13 +1,10 @@
-import { Dialog, DialogDismiss, DialogHeading } from '@ariakit/react'
-import { X } from 'lucide-react'
 import type { ReactNode } from 'react'
 import { useIntl } from 'react-intl'
 import { Link } from 'wouter'
 import type { MessageId } from '../../../node-core/contract/ids.ts'
 import { useText } from '../../app/language/language.tsx'
-import buttons from '../../components/button.module.css'
 import { sourceName } from '../../components/format/source-name.ts'
-import dialogs from '../../components/overlays/dialog.module.css'
+import { Modal } from '../../components/overlays/modal.tsx'
 import type { Conversation } from '../../queries/library/conversation.ts'
 import { useImport } from '../../queries/library/imports.ts'
 import css from './details.module.css'
@@ -26,13 +23,7 @@ export function Details(props: {
     conversation
   const when = (time: number) => intl.formatDate(time, { dateStyle: 'long', timeStyle: 'short' })
   return (
-    <Dialog open onClose={close} className={dialogs['dialog']} backdrop={<div className={dialogs['backdrop']} />}>
-      <div className={css.top}>
-        <DialogHeading className={dialogs['heading']}>{text('reader.details')}</DialogHeading>
-        <DialogDismiss className={buttons['icon']} aria-label={text('reader.close')}>
-          <X size={16} aria-hidden />
-        </DialogDismiss>
-      </div>
+    <Modal title={text('reader.details')} close={close}>
       <dl className={css.facts}>
         <Fact name={text('reader.details.source')}>{sourceName(source, text)}</Fact>
         <Fact name={text('reader.details.key')}>
@@ -75,7 +66,7 @@ export function Details(props: {
           )}
         </section>
       )}
-    </Dialog>
+    </Modal>
   )
 }
 

@@ -1,4 +1,3 @@
-import { Dialog, DialogHeading } from '@ariakit/react'
 import { useState } from 'react'
 import type { ConnectorRequest } from '../../../../node-core/contract/api/connectors.ts'
 import type { AssistantReads } from '../../../../node-core/contract/api/fields.ts'
@@ -7,6 +6,7 @@ import { ReadsChoice } from '../../../components/assistants/reads-choice.tsx'
 import { Button } from '../../../components/button.tsx'
 import { ErrorNotice, Notice } from '../../../components/notice.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
+import { Modal } from '../../../components/overlays/modal.tsx'
 import { useChangeConnectors } from '../../../queries/connectors.ts'
 import { Option } from '../../pair/option.tsx'
 import css from './connect.module.css'
@@ -21,8 +21,7 @@ export function Consent(props: { number: string; request: ConnectorRequest; appr
   // The approval ends the ten minutes and so unmounts this dialog, after which `mutate` would call nothing back.
   const approve = (): void => void answer.mutateAsync({ number, approve: true, reads, save }).then(props.approved, () => {})
   return (
-    <Dialog open onClose={close} className={dialog.dialog} backdrop={<div className={dialog.backdrop} />}>
-      <DialogHeading className={dialog.heading}>{text('connect.ask')}</DialogHeading>
+    <Modal title={text('connect.ask')} close={close}>
       <dl className={css.request}>
         <dt>{text('connect.ask.host')}</dt>
         <dd>
@@ -52,6 +51,6 @@ export function Consent(props: { number: string; request: ConnectorRequest; appr
           {text('connect.allow')}
         </Button>
       </div>
-    </Dialog>
+    </Modal>
   )
 }

@@ -1,5 +1,4 @@
-import { Dialog, DialogHeading } from '@ariakit/react'
-import { type ComponentProps, useId, useRef, useState } from 'react'
+import { type ComponentProps, useId, useState } from 'react'
 import { useLocation } from 'wouter'
 import { isVivimError } from '../../../../node-core/contract/errors.ts'
 import { isComputerLink, readCode } from '../../../../node-core/contract/pairing.ts'
@@ -7,9 +6,9 @@ import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
 import fields from '../../../components/forms/fields.module.css'
 import { handleSubmit } from '../../../components/forms/handle-submit.ts'
-import { useFocusFallback } from '../../../components/hooks/use-focus-fallback.ts'
 import { ErrorNotice, Notice } from '../../../components/notice.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
+import { Modal } from '../../../components/overlays/modal.tsx'
 import { useOtherComputers } from '../../../queries/computers.ts'
 import { type AddNodeState, type NodeRequest, useAddNode } from '../../../queries/nodes.ts'
 import { nodeName } from './node-name.ts'
@@ -32,13 +31,8 @@ export function AddNode({ begin, close }: { begin: PendingNode; close: () => voi
   const computers = useOtherComputers()
   const [url, setUrl] = useState(begin.url)
   const [code, setCode] = useState(begin.code)
-  const heading = useRef<HTMLHeadingElement>(null)
-  const kept = useFocusFallback(heading)
   return (
-    <Dialog open onClose={close} className={dialog.dialog} backdrop={<div className={dialog.backdrop} />} {...kept}>
-      <DialogHeading ref={heading} tabIndex={-1} className={dialog.heading}>
-        {text(titles[adding.step])}
-      </DialogHeading>
+    <Modal title={text(titles[adding.step])} close={close}>
       {adding.step === 'form' ? (
         <Fields url={url} setUrl={setUrl} code={code} setCode={setCode} error={adding.error} send={ask} close={close} />
       ) : (
@@ -82,7 +76,7 @@ export function AddNode({ begin, close }: { begin: PendingNode; close: () => voi
           </div>
         </>
       )}
-    </Dialog>
+    </Modal>
   )
 }
 

@@ -1,4 +1,3 @@
-import { Dialog, DialogHeading } from '@ariakit/react'
 import { useState } from 'react'
 import { useIntl } from 'react-intl'
 import { useText } from '../../../app/language/language.tsx'
@@ -14,6 +13,7 @@ import { Loading } from '../../../components/loading.tsx'
 import { ErrorNotice, Notice } from '../../../components/notice.tsx'
 import { Confirm } from '../../../components/overlays/confirm.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
+import { Modal } from '../../../components/overlays/modal.tsx'
 import { Actions, Entries, Entry, EntryFact, Page, PageSection } from '../../../components/parts.tsx'
 import { WasItLost } from '../../../components/social/delta-chat/notices.tsx'
 import { type Device, type Pairing, useDevices, usePairings, useRenameDevice, useRevokeDevice } from '../../../queries/devices.ts'
@@ -186,8 +186,7 @@ function Rename({ device, close }: { device: Device; close: () => void }) {
   const [name, setName] = useState(device.name)
   const save = handleSubmit(() => rename.mutate({ device: device.did, name: name.trim() }, { onSuccess: close }))
   return (
-    <Dialog open onClose={close} className={dialog.dialog} backdrop={<div className={dialog.backdrop} />}>
-      <DialogHeading className={dialog.heading}>{text('devices.rename.title')}</DialogHeading>
+    <Modal title={text('devices.rename.title')} close={close}>
       <form className={fields.form} onSubmit={save}>
         <NameField label={text('devices.rename.field')} value={name} change={setName} />
         {rename.error && <ErrorNotice error={rename.error} />}
@@ -198,6 +197,6 @@ function Rename({ device, close }: { device: Device; close: () => void }) {
           </Button>
         </div>
       </form>
-    </Dialog>
+    </Modal>
   )
 }

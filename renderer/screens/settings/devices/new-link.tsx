@@ -1,4 +1,3 @@
-import { Dialog, DialogHeading } from '@ariakit/react'
 import { useId, useState } from 'react'
 import { useIntl } from 'react-intl'
 import type { Capability } from '../../../../node-core/contract/method.ts'
@@ -10,6 +9,7 @@ import { CopyButton } from '../../../components/copy-button.tsx'
 import fields from '../../../components/forms/fields.module.css'
 import { ErrorNotice } from '../../../components/notice.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
+import { Modal } from '../../../components/overlays/modal.tsx'
 import { useCreateLink } from '../../../queries/sessions.ts'
 import { useStatus } from '../../../queries/status.ts'
 import { Choice } from '../choice.tsx'
@@ -23,8 +23,7 @@ export function NewLink({ own, close }: { own: readonly Capability[]; close: () 
   const [right, setRight] = useState<Right>(offered.at(-1) ?? 'read')
   const make = useCreateLink()
   return (
-    <Dialog open onClose={close} className={dialog.dialog} backdrop={<div className={dialog.backdrop} />}>
-      <DialogHeading className={dialog.heading}>{text('settings.link.title')}</DialogHeading>
+    <Modal title={text('settings.link.title')} close={close}>
       {make.data ? (
         <MadeLink behind={make.data.link} expires={make.data.expiresAt} />
       ) : (
@@ -51,7 +50,7 @@ export function NewLink({ own, close }: { own: readonly Capability[]; close: () 
           </Button>
         )}
       </div>
-    </Dialog>
+    </Modal>
   )
 }
 

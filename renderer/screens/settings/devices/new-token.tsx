@@ -1,4 +1,3 @@
-import { Dialog, DialogHeading } from '@ariakit/react'
 import { useIntl } from 'react-intl'
 import { assistantReads } from '../../../../node-core/contract/api/fields.ts'
 import { tokenScopes } from '../../../../node-core/contract/api/tokens.ts'
@@ -10,6 +9,7 @@ import fields from '../../../components/forms/fields.module.css'
 import { handleSubmit } from '../../../components/forms/handle-submit.ts'
 import { ErrorNotice } from '../../../components/notice.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
+import { Modal } from '../../../components/overlays/modal.tsx'
 import { useStatus } from '../../../queries/status.ts'
 import { useCreateToken } from '../../../queries/tokens.ts'
 import css from './new-token.module.css'
@@ -41,8 +41,7 @@ export function NewToken({ close }: { close: () => void }) {
     })
   }
   return (
-    <Dialog open onClose={close} className={dialog.dialog} backdrop={<div className={dialog.backdrop} />}>
-      <DialogHeading className={dialog.heading}>{text('tokens.new')}</DialogHeading>
+    <Modal title={text('tokens.new')} close={close}>
       <form
         className={css.form}
         autoComplete="off"
@@ -76,7 +75,7 @@ export function NewToken({ close }: { close: () => void }) {
           )}
         </div>
       </form>
-    </Dialog>
+    </Modal>
   )
 }
 

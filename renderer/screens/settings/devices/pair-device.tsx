@@ -1,4 +1,3 @@
-import { Dialog, DialogHeading } from '@ariakit/react'
 import { useEffect, useState } from 'react'
 import { canHaveFullAccess, hasFinishedPairing } from '../../../../node-core/contract/pairing.ts'
 import { useHost } from '../../../app/host-context.tsx'
@@ -7,6 +6,7 @@ import { Button } from '../../../components/button.tsx'
 import { Loading } from '../../../components/loading.tsx'
 import { ErrorNotice } from '../../../components/notice.tsx'
 import dialog from '../../../components/overlays/dialog.module.css'
+import { Modal } from '../../../components/overlays/modal.tsx'
 import { type Device, type Pairing, useChangePairing, useDevices, usePairings } from '../../../queries/devices.ts'
 import { useChangeNetwork } from '../../../queries/network.ts'
 import { Choice } from '../choice.tsx'
@@ -77,10 +77,7 @@ export function PairDevice(props: {
   const isComputer = confirm.data !== undefined && canHaveFullAccess(confirm.data.kind)
   const waits = pairing?.device && !confirm.isSuccess
   return (
-    <Dialog open onClose={close} className={dialog.dialog} backdrop={<div className={dialog.backdrop} />}>
-      <DialogHeading className={dialog.heading}>
-        {text(waits ? 'devices.confirm.title' : confirm.isSuccess ? `devices.${outcome}.title` : title)}
-      </DialogHeading>
+    <Modal title={text(waits ? 'devices.confirm.title' : confirm.isSuccess ? `devices.${outcome}.title` : title)} close={close}>
       {confirm.data ? (
         <>
           <p role="status">
@@ -136,7 +133,7 @@ export function PairDevice(props: {
           <Button onClick={close}>{text(confirm.isSuccess ? 'app.done' : over ? 'app.close' : 'app.cancel')}</Button>
         )}
       </div>
-    </Dialog>
+    </Modal>
   )
 }
 
