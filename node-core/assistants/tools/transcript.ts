@@ -7,7 +7,7 @@ import { type UnitId, unitIdOf } from '../../contract/ids.ts'
 import { authorsOf, categoryOf } from '../../contract/library/authors.ts'
 import { type PathMessage, type Unit, unitsOf } from '../../library/conversations/index.ts'
 import { type AssistantFilter, type AssistantText, fromChecked } from '../../library/redaction/index.ts'
-import { pairResults, stepOf, type ToolUnit } from '../../text/tools/steps.ts'
+import { stepOf, stepsIn, type ToolUnit, toolUnitOf } from '../../text/tools/steps.ts'
 
 export interface TranscriptUnit<Text = AssistantText> {
   unit: UnitId
@@ -38,7 +38,10 @@ const STEP_LINE = 160
 
 /** A command as it was typed, an edit as a diff, and any other input as JSON. */
 function callText(call: ToolUnit): string {
-  const step = stepOf(call)
+  // The filter keeps no stated diff, so an edit is read from the checked input.
+  const step = stepOf(
+    call.steps?.length && call.steps.every(({ kind }) => kind === 'shell') ? call : { ...call, steps: undefined },
+  )
   if (step.kind === 'shell') return step.command
   if (step.kind === 'edit') return step.changes.map(({ path, lines }) => [path, ...lines].join('\n')).join('\n\n')
   return typeof call.data === 'string' ? call.data : JSON.stringify(call.data)
@@ -68,12 +71,13 @@ function unitTexts(part: Part, count: number): string[] {
 }
 
 function unitsOfMessage(stored: PathMessage, { id, role, hidden, folded, parts }: PathMessage): TranscriptUnit<string>[] {
-  const tools = parts.map((part): ToolUnit => {
-    const call = 'id' in part ? part.id : undefined
-    const data = part.type === 'tool-call' ? part.input : undefined
-    return { kind: part.type, text: '', name: nameOf(part), data, call, error: part.type === 'tool-result' && part.error }
-  })
-  const results = pairResults(tools)
+  const tools = parts.map((part): ToolUnit => ({ ...toolUnitOf(part), name: nameOf(part) }))
+  const storedTools = stored.parts.map(toolUnitOf)
+  const failures = new Set(
+    stepsIn(storedTools).flatMap(({ state, call, result }) =>
+      state === 'failed' || result?.error ? [call, result ?? call] : [],
+    ),
+  )
   const authors = authorsOf(stored)
   return [...Map.groupBy(unitsOf(stored), ({ part }) => part)].flatMap(([at, units]) => {
     const [part, tool] = [parts[at], tools[at]]
@@ -83,7 +87,7 @@ function unitsOfMessage(stored: PathMessage, { id, role, hidden, folded, parts }
     return units.map(({ index, kind, recalled = false }, n) => {
       const text = kind === 'tool-call' ? callText(tool) : (texts[n] ?? '')
       const talk = kind === 'tool-call' ? stepLine(tool, text) : isTalk ? (kind === 'attachment' ? '' : text) : undefined
-      const failed = (results.get(tool) ?? tool).error === true
+      const failed = tool.error === true || failures.has(storedTools[at] ?? tool)
       return { unit: unitIdOf(id, index), role, kind, name: tool.name, text, talk, failed, hidden, recalled }
     })
   })

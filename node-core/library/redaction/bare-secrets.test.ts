@@ -68,6 +68,60 @@ describe('a command’s whole output', () => {
   })
 })
 
+describe('a step', () => {
+  it.each([
+    `Lookup finished in 2 s\n${KEY}\nBye`,
+    `Script completed\nOutput:\n{"chunk_id":"a1","output":"${KEY}\\n"}`,
+    `${'A long report.\n'.repeat(500)}${KEY}`,
+  ])('that is unknown loses a secret inside framing %#', async (output) => {
+    expect(await lastText(ran('new_tool', {}, output))).toBe(output.replace(KEY, REMOVED))
+  })
+
+  it('that its source stated is judged by its own command and output', async () => {
+    const steps: Part['steps'] = [
+      { kind: 'shell', command: 'cat master.key', output: KEY },
+      { kind: 'shell', command: 'git rev-parse HEAD', output: COMMIT },
+      { kind: 'shell', command: `deploy ${KEY}`, output: '' },
+      { kind: 'edit', changes: [{ path: 'a', lines: [`+${KEY}`] }] },
+    ]
+    const parts: Part[] = [
+      { type: 'tool-call', name: 'exec', id: 'a', input: 'script', steps },
+      { type: 'tool-result', id: 'a', text: `Got ${KEY}\n${COMMIT}` },
+    ]
+    const given = JSON.stringify(await filter.messages([{ role: 'assistant', parts }]))
+    expect([KEY, COMMIT, 'cat master.key'].map((text) => given.includes(text))).toEqual([false, true, true])
+  })
+})
+
+describe('a weak find', () => {
+  const ID = 'kT9vQx2LmZ7pRw4BnY6cHs3Jd8'
+  const finds = [ran('Bash', { command: './start-job' }, ID), said('assistant', `Then ${ID} appeared.`)]
+
+  it.each([`/home/ada/jobs/${ID}/log`, `import a from '${ID}'`, `On branch ${ID}`, `def ${ID}():`])(
+    'stays if the session also has %s',
+    async (use) => {
+      for (const find of finds) expect(await lastText(said('assistant', use), find)).toContain(ID)
+    },
+  )
+
+  it.each([`https://example.org/home/${ID}`, `GET /hooks/${ID}`, `changed from '${ID}'`])('goes despite %s', async (use) => {
+    for (const find of finds) expect(await lastText(said('assistant', use), find)).not.toContain(ID)
+  })
+
+  it('is not one that a label or a command calls a secret', async () => {
+    for (const find of [ran('Bash', { command: 'cat master.key' }, ID), said('user', `API_KEY=${ID}`)])
+      expect(await lastText(said('assistant', `/tmp/${ID}`), find)).not.toContain(ID)
+  })
+
+  it.each([
+    "web/api-keys.ts: Cannot find the key module 'drizzle-orm/pg-core'.",
+    'rows.push(<li key={key++}>{pier[2]}</li>);',
+    'Checking app v0.1.0 (/Users/kb40718825/ferrydesk/src-tauri)',
+    'tries one route (pass E2E_ROUTE=<name> to choose it)',
+    "sizes = ['m-8vcpu-64gb-200gb-intel']",
+  ])('is not made in %s', async (text) => expect(await removeCredentials([text])).toEqual([text]))
+})
+
 describe('a reply', () => {
   it.each([
     ['What is the database password?', 'plum7orbit', REMOVED],

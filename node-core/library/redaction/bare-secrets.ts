@@ -2,13 +2,16 @@
  * Finds secrets that have no label, by what they answer: a command's whole output, or the reply to a question for a password.
  * The other rules read plain text, which does not say what a line answers, so they are given these finds.
  */
+
+import { attempt } from '../../contract/attempt.ts'
 import type { Message, Part } from '../../contract/content.ts'
 import { withoutInjected } from '../../text/injected.ts'
-import { pairResults, type ToolUnit } from '../../text/tools/steps.ts'
+import { stepsIn, type ToolUnit, toolUnitOf } from '../../text/tools/steps.ts'
 import { passwordWords } from './detect/labelled.ts'
 import { asksForSecret, commandOf, printsNoSecret } from './detect/printed.ts'
 import { anyOf } from './detect/spans.ts'
 import { isDescription } from './detect/spoken-secrets.ts'
+import { usedAsNames } from './detect/used-as-name.ts'
 import { isCode, isLocation, isPasswordLike, isPlaceholder, isRandom } from './detect/values.ts'
 
 type Said = ToolUnit & { readonly role?: string | undefined }
@@ -26,6 +29,7 @@ const framing = new RegExp(
   )}.*`,
   'gm',
 )
+const isOutput = ({ kind, role }: Said): boolean => kind === 'tool-result' || role === 'tool'
 const unquoted = (text: string): string => text.trim().replace(/^(\*\*|["'`])(.+)\1$/, '$2')
 const isValue = (word: string): boolean => /^[!-~]{6,}$/.test(word) && !isPlaceholder(word) && !isLocation(word)
 /** Settings, JSON, rows, calls, versions, times and file names. */
@@ -37,15 +41,40 @@ const isStructured = (word: string): boolean =>
 /** Both cases, a digit and a symbol, as password rules demand. */
 const isMixed = (word: string): boolean => [/[a-z]/, /[A-Z]/, /\d/, /[!@#$%^&*]/].every((kind) => kind.test(word))
 
-/** `command` is a function because few outputs get far enough to need it. */
-function inOutput(output: string, command: () => string): string[] {
+/** The lines of an output that holds nothing but secrets. `isAsked`: something that only looks like a password counts too. */
+function inOutput(output: string, isAsked: boolean): string[] {
   if (output.length > MAX_OUTPUT) return []
   const lines = output.replaceAll(framing, '').split('\n').map(unquoted).filter(Boolean)
-  if (lines.length === 0 || !lines.every((line) => isValue(line) && !isStructured(line))) return []
-  const isAsked = asksForSecret(command())
   const isSecret = (line: string): boolean =>
     isRandom(line) || isMixed(line) || (isAsked && isPasswordLike(line) && /\D/.test(line))
-  return lines.every(isSecret) && !printsNoSecret(command()) ? lines : []
+  return lines.every((line) => isValue(line) && !isStructured(line) && isSecret(line)) ? lines : []
+}
+
+const outputField = /"(?:\w*output|stdout|text|content|result|value|data|body)": ?("(?:[^"\\\n]|\\.){6,4000}")/gi
+const loneWord = /(?<=^[ \t]{0,8})[\w+/=!@#$%^&*.~"'-]{10,200}(?=[ \t\r]{0,8}$)/gm
+
+/** The strictest rule. What the tool writes around its output is not known, so each line and each JSON field for output counts alone. */
+function inUnknownOutput(output: string): string[] {
+  const fields = Array.from(output.matchAll(outputField), ([, json = '']) => String(attempt(() => JSON.parse(json)) ?? ''))
+  const lines = [output, ...fields].flatMap((text) => text.match(loneWord) ?? []).filter((line) => /\d/.test(line))
+  return [...inOutput(output, true), ...[...fields, ...lines].flatMap((piece) => inOutput(piece, false))]
+}
+
+function inSteps(units: readonly Said[]): string[] {
+  const steps = stepsIn(units)
+  const [sure, weak]: [string[][], string[][]] = [[], []]
+  for (const taken of steps) {
+    const command = commandOf(taken)
+    const isAsked = asksForSecret(command)
+    const found = taken.step.kind === 'other' ? inUnknownOutput(taken.output) : inOutput(taken.output, isAsked)
+    if (found.length > 0 && !printsNoSecret(command)) (isAsked ? sure : weak).push(found)
+  }
+  const answered = new Set(steps.map(({ result }) => result))
+  for (const unit of units) if (isOutput(unit) && !answered.has(unit)) weak.push(inUnknownOutput(unit.text))
+  const unsure = weak.flat()
+  const texts = unsure.length > 0 ? [...units.map(({ text }) => text), ...steps.map(commandOf)] : []
+  const names = usedAsNames(texts.join('\0'), unsure)
+  return [...sure.flat(), ...unsure.filter((one) => !names.has(one))]
 }
 
 const credential = String.raw`(?:${passwordWords}|\b(?:pin|secret|token|credentials?|(?:api|access|secret|private|license|master|encryption)[ _-]?key)\b|_(?:key|token|secret)\b)`
@@ -82,19 +111,13 @@ function inReply(reply: string, question: string): string[] {
 const answeredQuestion = /"([^"\n]{1,600})"="([^"\n]{1,200})"/g
 const notProse = /^(?:tool-call|reasoning|unknown|attachment|artifact)$/
 
-/** `units` are in the order of the conversation. Output whose call is not among them is taken for that of an unknown command. */
+/** `units` are in the order of the conversation. Output whose call is not among them is taken for that of an unknown step. */
 export function bareSecrets(units: readonly Said[]): string[] {
-  let calls: Map<Said, Said> | undefined
-  function commandFor(result: Said): string {
-    calls ??= new Map([...pairResults(units)].map(([call, answer]) => [answer, call]))
-    return commandOf(calls.get(result))
-  }
-  const found: string[] = []
+  const found = inSteps(units)
   let turn = { role: '', end: '' }
   for (const unit of units) {
     const { kind, role = 'user', text } = unit
-    if (kind === 'tool-result' || role === 'tool') {
-      found.push(...inOutput(text, () => commandFor(unit)))
+    if (isOutput(unit)) {
       for (const [, question = '', answer = ''] of text.length > MAX_OUTPUT ? [] : text.matchAll(answeredQuestion))
         found.push(...inReply(answer, question))
     } else if (role !== 'system' && !notProse.test(kind)) {
@@ -108,13 +131,7 @@ export function bareSecrets(units: readonly Said[]): string[] {
   return [...new Set(found)]
 }
 
-const unitOf = (role: string, part: Part): Said => ({
-  role,
-  kind: part.type,
-  text: ('text' in part && part.text) || '',
-  ...((part.type === 'tool-call' || part.type === 'tool-result') && { name: part.name, call: part.id }),
-  data: part.type === 'tool-call' ? part.input : undefined,
-})
+const unitOf = (role: string, part: Part): Said => ({ ...toolUnitOf(part), role })
 
 export const bareSecretsIn = (messages: Messages): string[] =>
   bareSecrets(messages.flatMap(({ role, parts }) => parts.map((part) => unitOf(role, part))))

@@ -1,16 +1,30 @@
 /** Removes credentials from whole messages. Their parts keep their number and order. */
 import type { Json, Part } from '../../contract/content.ts'
+import type { Step } from '../../text/tools/step-types.ts'
 import { bareSecretsIn, type Messages } from './bare-secrets.ts'
 import { removeCredentials } from './credentials.ts'
 
 /** A tool's input is read as JSON, because a field's name often tells that its value is secret. */
 const inputText = (input: Json): string => (typeof input === 'string' ? input : JSON.stringify(input, null, 2))
 
+/** Steps repeat a call's input and its result unchecked. An assistant gets only their commands and the paths that they changed. */
+const textsOfStep = (step: Step): string[] =>
+  step.kind === 'shell' ? [step.command] : step.kind === 'edit' ? step.changes.map(({ path }) => path) : []
+
+function stepsWith(steps: readonly Step[], texts: readonly string[]): Step[] {
+  const left = [...texts]
+  return steps.map((step) => {
+    const own = left.splice(0, textsOfStep(step).length)
+    if (step.kind === 'shell') return { kind: 'shell', command: own.join('') }
+    return step.kind === 'edit' ? { kind: 'edit', changes: own.map((path) => ({ path, lines: [] })) } : { kind: 'other' }
+  })
+}
+
 /** The texts of a part that an assistant can get. */
 export function textsOfPart(part: Part): string[] {
   switch (part.type) {
     case 'tool-call':
-      return [inputText(part.input)]
+      return [...(part.steps ?? []).flatMap(textsOfStep), inputText(part.input)]
     case 'attachment':
       return [part.name, part.text ?? '']
     case 'unknown':
@@ -20,12 +34,17 @@ export function textsOfPart(part: Part): string[] {
   }
 }
 
-function withTexts(part: Part, [first = '', second = '']: readonly string[]): Part {
+function withTexts({ steps, ...part }: Part, texts: readonly string[]): Part {
+  const [first = '', last = ''] = [texts[0], texts.at(-1)]
   switch (part.type) {
     case 'tool-call':
-      return { ...part, input: typeof part.input === 'string' ? first : JSON.parse(first) }
+      return {
+        ...part,
+        input: typeof part.input === 'string' ? last : JSON.parse(last),
+        ...(steps && { steps: stepsWith(steps, texts) }),
+      }
     case 'attachment':
-      return { ...part, name: first, text: second }
+      return { ...part, name: first, text: last }
     case 'unknown':
       return part
     default:
@@ -46,7 +65,7 @@ export async function messagesWithoutCredentials<Message extends Messages[number
       const old = before[at]?.[n] ?? []
       const texts = after.slice(next, next + old.length)
       next += old.length
-      return texts.every((text, index) => text === old[index]) ? part : withTexts(part, texts)
+      return !part.steps && texts.every((text, index) => text === old[index]) ? part : withTexts(part, texts)
     }),
   }))
 }

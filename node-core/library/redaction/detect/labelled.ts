@@ -173,7 +173,7 @@ function valueAfter(text: string, start: number, end: number, label: Label): Val
     const value = joint === undefined ? undefined : valueAt(text, end + joint.length)
     if (!value || !joint || (form === 'quoted' && !value.quoted)) continue
     // The next alternative of a regular expression.
-    if (joint === '|' && /\(\?[:=!]|\[\^|\/[gim]{1,3}$/.test(value.text)) return undefined
+    if (joint === '|' && /\(\?[:=!]|\(\w+\||\[\^|\/[gim]{1,3}$/.test(value.text)) return undefined
     const lead = before(text, start, 40)
     const isFlag =
       /^--?\w/.test(name) && /^[ =]$/.test(joint) && !value.text.startsWith('-') && /\d|[a-z]-[a-z]|^[a-z]{8,}$/.test(value.text)
@@ -273,6 +273,7 @@ export function isOtherWord(text: string, start: number, word: string): boolean 
   if (word === 'PASS') return before(text, start, 4) === '--- ' || testReport.test(text.slice(start + 4, start + 200))
   // The verb.
   if (/^pass (?:the|their|your|its|them|these|those|an?) /i.test(text.slice(start, start + 12))) return true
+  if (/^pass [`"']?(?:--[a-z]|[A-Z][A-Z\d]*(?:_[A-Z\d]+)+=)/.test(text.slice(start, start + 60))) return true
   // One of a pattern's alternatives.
   if (
     /^\|[a-z]+[|)]/.test(text.slice(start + word.length, start + word.length + 20)) &&

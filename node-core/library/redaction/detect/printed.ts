@@ -1,5 +1,5 @@
 /** Tells the commands that are known to print a commit, a checksum, an id or a name. Any other may print a secret. */
-import { stepOf, type ToolUnit } from '../../../text/tools/steps.ts'
+import type { TakenStep, ToolUnit } from '../../../text/tools/steps.ts'
 import { anyOf } from './spans.ts'
 
 const program = (names: string): RegExp => new RegExp(String.raw`^${anyOf(names)}(?![\w-])`, 'i')
@@ -30,12 +30,11 @@ function isKnownPipeline(pipeline: string): boolean {
   return asksForId.test(pipeline) && !namesSecret.test(pipeline)
 }
 
-/** The shell command that does what a tool call did. Empty if there is none. */
-export function commandOf(call: ToolUnit | undefined): string {
-  const step = call && stepOf(call)
-  if (step?.kind === 'shell') return step.command
-  if (step?.kind === 'read') return `cat ${step.paths.join(' ')}`
-  return step?.kind === 'search' && /glob|^l|file/i.test(call?.name ?? '') ? 'ls' : ''
+/** The shell command that does what a step did. Empty if there is none. */
+export function commandOf({ step, call }: TakenStep<ToolUnit>): string {
+  if (step.kind === 'shell') return step.command
+  if (step.kind === 'read') return `cat ${step.paths.join(' ')}`
+  return step.kind === 'search' && /glob|^l|file/i.test(call.name ?? '') ? 'ls' : ''
 }
 
 export function printsNoSecret(command: string): boolean {

@@ -7,6 +7,7 @@ import { findPasswords } from './passwords.ts'
 import { before, occurrences, type Span, withRecurrences } from './spans.ts'
 import { findSpokenSecrets } from './spoken-secrets.ts'
 import { findPhrases, findRandomStrings, findVendorTokens, lintSecrets, unwrapped } from './tokens.ts'
+import { usedAsNames } from './used-as-name.ts'
 
 /** Gives a rule's finds in the whole text, perhaps from a cache. */
 type RunRule<Result> = (name: string, rule: (text: string) => Result) => Result
@@ -37,6 +38,12 @@ function acrossLines(text: string): Span[] {
   return [...findLabelled(plain.text), ...findSecretData(plain.text)].map(plain.source)
 }
 
+function withoutNames(text: string, spans: readonly Span[]): Span[] {
+  const weakText = ({ kind, start, end }: Span): string => (kind === 'uncertain' ? text.slice(start, end) : '')
+  const names = usedAsNames(text, spans.map(weakText).filter(Boolean))
+  return spans.filter((span) => !names.has(weakText(span)))
+}
+
 /** `text` is decoded. `known` are the finds of `bareSecrets`. The spans have the kind `secret` or `uncertain`, and may overlap. */
 export async function findSecrets(
   text: string,
@@ -64,12 +71,12 @@ export async function findSecrets(
       return extended
     })
   const sureStarts = new Set(whole.map(({ start }) => start))
-  return [
+  return withoutNames(text, [
     ...whole,
     ...placesOfKnown(text, known),
     ...recurrences(text, secrets),
     ...withRecurrences(text, spoken, (found) => [found.replace(/^[#*]|[#*!]$/g, '')]),
     ...scanText('doubtful secrets', findDoubtfulSecrets).filter(({ start }) => !sureStarts.has(start)),
     ...scanText('seed phrases', findPhrases),
-  ]
+  ])
 }

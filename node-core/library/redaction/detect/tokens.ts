@@ -6,7 +6,7 @@ import { secretLintProfiler } from '@secretlint/profiler'
 import { rules } from '@secretlint/secretlint-rule-preset-recommend'
 import { findInTables, findLabelled } from './labelled.ts'
 import { anyOf, before, matchAt, matchSpans, type Span } from './spans.ts'
-import { base64Text, isHex, isPlaceholder, isRandom, isUuid } from './values.ts'
+import { base64Text, isHex, isPatterned, isPlaceholder, isRandom, isUuid } from './values.ts'
 
 /**
  * `filter-comments` would let a "secretlint-disable" comment in the text turn scanning off. The others report a whole URL or
@@ -152,7 +152,7 @@ function classify(text: string, start: number, end: number): Span['kind'] | unde
       : undefined
   // Part of a URL, a path or a file name.
   if (/[.:@]/.test(text[start - 1] ?? '') && found.includes('/')) return undefined
-  if (/^\.[a-z]{2}/.test(text.slice(end, end + 3)) || /^\/[a-z]+\/|[a-z]{3}\/[a-z]{3,}\//.test(found)) return undefined
+  if (/^\.[a-z]{2}/.test(text.slice(end, end + 3)) || /^\/(?:[a-z]+|Users)\/|[a-z]{3}\/[a-z]{3,}\//.test(found)) return undefined
   // A path of UUIDs.
   if (found[36] === '/' && isUuid(found.slice(0, 36))) return undefined
   // A package and its version.
@@ -176,7 +176,7 @@ function classify(text: string, start: number, end: number): Span['kind'] | unde
     isHex(body || found) ||
     /(?:^|[+-])[\da-f]{40}(?:[\da-f]{24})?(?:[+-]|$)/.test(found) ||
     /[\da-f]{8}(?:-[\da-f]{4}){3}-/i.test(found)
-  return found.length >= 24 && found.length <= 200 && !isHash ? 'uncertain' : undefined
+  return found.length >= 24 && found.length <= 200 && !isHash && !isPatterned(found) ? 'uncertain' : undefined
 }
 
 export function findRandomStrings(text: string): Span[] {

@@ -2,7 +2,7 @@
 import { anyOf } from './spans.ts'
 
 const placeholderPart =
-  /x{4}|\*{3}|•{3}|\.{3}|…|example|placeholder|redacted|change[_ -]?(?:me|this)|replace[_ -]?(?:me|this|with)|\$\{|\{\{|\$\(|<%|#\{|^your|(?:^|[\W_])(?:your|dummy|fake|sample|insert|enter|paste)[_ -]|[_ -]here$/i
+  /x{4}|\*{3}|•{3}|\.{3}|…|example|placeholder|redacted|change[_ -]?(?:me|this)|replace[_ -]?(?:me|this|with)|\$\{|\{\{|\$\(|<%|#\{|\{[a-z_.]+\(\)\}|^(?:[a-z]{2,4}\d{0,2}-){2,3}$|^your|(?:^|[\W_])(?:your|dummy|fake|sample|insert|enter|paste)[_ -]|[_ -]here$/i
 const reference =
   /^(?:<.*>|\[.*\]|\{[\w.:[\]'" ]*\}?|\([a-z ]*\)|\$(?:[A-Z_][A-Z_\d]*|[a-z_]+(?:[A-Z][a-z]+)*|\d|env:\w+)(?:->\w+)*|%\w+%|%\(?\w*\)?[sdv]|[:@!][a-z_]+|__\w+__|(?:op|vault|arn):.*|(.)\1*)$/
 const notValue = new RegExp(
@@ -19,9 +19,11 @@ export const isPlaceholder = (value: string): boolean =>
 export const isUuid = (value: string): boolean => /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i.test(value)
 export const isHex = (value: string): boolean => /^(?:0x)?[\da-f]+$/i.test(value)
 export const isLocation = (value: string): boolean =>
-  /^(?:\(?[a-z]{2,10}:\/\/|(?:\$[A-Z_]{3,}|~?\.{0,2})\/[a-z._][\w.-]*(?:\/[\w.-]*)*$|[A-Z]:\\)|^[\w./-]+\.(?:pem|key|json|txt|ya?ml|env|crt|pub|[jt]sx?|py|md|pdf|png|jpe?g|csv|zip|gz|tfstate)$|^(?:SHA256|sha256|MD5):|^[a-z_-]+@\d{1,3}(?:\.\d{1,3}){3}$/.test(
+  /^\/(?:Users|home)\/[\w.-]+\/[\w./-]*$/.test(value) ||
+  (/^(?:\(?[a-z]{2,10}:\/\/|(?:\$[A-Z_]{3,}|~?\.{0,2})\/[a-z._][\w.-]*(?:\/[\w.-]*)*$|[A-Z]:\\)|^[\w./-]+\.(?:pem|key|json|txt|ya?ml|env|crt|pub|[jt]sx?|py|md|pdf|png|jpe?g|csv|zip|gz|tfstate)$|^(?:SHA256|sha256|MD5):|^[a-z_-]+@\d{1,3}(?:\.\d{1,3}){3}$/.test(
     value,
-  ) && !/^\/.*[A-Z].*\d/.test(value)
+  ) &&
+    !/^\/.*[A-Z].*\d/.test(value))
 
 /** Shannon entropy, in bits per character. */
 function entropy(value: string): number {
@@ -61,12 +63,24 @@ export function isRandom(whole: string): boolean {
   if (isIdentifier(value) || /^[A-Z]+(?:_[A-Z]+)+=$/.test(value) || setting.test(value)) return false
   // Dated names, such as those of models, sessions and Go modules' versions.
   if (/(?:^|[/-])20\d\d-\d\d-\d\d\b|-20\d{6}-v\d$|^(?:\d+[.-])?20\d{12}-[\da-f]{12}\b/.test(value)) return false
-  if (/^(?:(?:[a-z]+|\d+|\w{1,3})[_.-]){2,}(?:[a-z]+|\d+)$/.test(value)) return false
+  if (/^(?:(?:[a-z]+|\d+|\w{1,3})[_./-]){2,}(?:[a-z]+|\d+)$/.test(value)) return false
   let inWords = 0
   for (const [word] of value.matchAll(/[A-Z]?[a-z]{3,}[_/.-]?|(?<![A-Za-z\d])[A-Z]{3,}(?:[_-]|$)/g))
     if (isPronounceable(word)) inWords += word.length
   const separators = value.length - value.replaceAll(/[_/.-]/g, '').length
   return inWords < value.length * 0.6 && separators < value.length * 0.2 && entropy(value) > 2.8
+}
+
+/** An alphabet, a ULID, or a name of words and numbers such as `s-8vcpu-16gb-intel`. With a label, it can still be a secret. */
+export function isPatterned(value: string): boolean {
+  if (/ABCDEFGH|abcdefgh|^01[\dA-HJKMNP-TV-Z]{24}$/.test(value)) return true
+  const pieces = value.split(/[_/-]+/).filter(Boolean)
+  const isWord = (piece: string): boolean => /^\d{0,8}(?:[a-z]{0,12}|[A-Z]{1,10}|(?:[A-Z][a-z]{2,10}){1,4})\d{0,8}$/.test(piece)
+  return (
+    pieces.length >= 3 &&
+    pieces.every(isWord) &&
+    pieces.some((piece) => /^[A-Z]?[a-z]{5,}$/.test(piece) && isPronounceable(piece))
+  )
 }
 
 /** Whether a word in prose could be a password: it mixes letters with digits or symbols, or is a long number. */
@@ -79,6 +93,7 @@ export const isPasswordLike = (value: string): boolean =>
 
 /** Whether an unquoted value is an expression: a call, an index, a member, a type or a struct's literal. */
 export const isCode = (value: string): boolean =>
+  /^\{[a-z][A-Za-z.]*(?:\+\+|\[\w+\])?\}\/?>/.test(value) ||
   /^[a-z_]+![[(]|^&?[a-z]+\.[A-Z][A-Za-z]+\{[A-Za-z]*$/.test(value) ||
   (/^[&*!(]?[A-Za-z_$][\w$]*(?:(?:[?!]?\.|::|->)[A-Za-z_$][\w$]*)*(?:[([<](?:[\w.,:=[\]()<>*&$-]*|(?:\+\+\w+|\w+\+[+\d])\]|["'].*)|!)?$/.test(
     value,
@@ -90,6 +105,6 @@ export const isCode = (value: string): boolean =>
 /** The text in a base64 value, unless it is binary. */
 export function base64Text(value: string): string | undefined {
   if (!/^[\w+/-]{8,}={0,2}$/.test(value)) return undefined
-  const text = Buffer.from(value, 'base64').toString('latin1')
-  return /^[\s -~]+$/.test(text) ? text : undefined
+  const text = Buffer.from(value, 'base64').toString()
+  return /^[\s -~]+$|^[\s -~]{30}[^\uFFFD]*.$/.test(text) ? text : undefined
 }

@@ -1,0 +1,19 @@
+/** A weak find is no secret if the conversation also uses it as a path, a module, a branch or a name in code. */
+import { before, occurrences } from './spans.ts'
+
+/** Only a path on a disk counts: a URL or a route can hold a token. */
+const inPath = /(?:^|[\s\0"'`=(>])(?:~|\.{1,2}|\/(?:Users|home|root|tmp|var|private|mnt|workspaces?)|[A-Z]:)[\\/][\w.@\\/-]*$/
+const asModule = /(?:\b(?:import|module|package) |(?:\}|\bimport \w+) from |\b(?:require|import)\()["']@?$|\bnode_modules\/@?$/
+const asBranch = /(?:\b(?:On branch|git (?:checkout|switch)(?: -[bcB])?) |\b(?:refs\/heads|origin)\/)(?:[\w-]+\/)?$/
+const asRepository = /(?<![\w.])git(?:hub|lab)\.com[/:]$/
+const declared = /\b(?:def|function|func|fn|class|struct|interface|const|let|var) $/
+
+/** Those of `finds` that `text` uses in one of these ways. */
+export function usedAsNames(text: string, finds: Iterable<string>): Set<string> {
+  const uses = occurrences(text, new Set(finds), 'word', 3, ({ start, end }) => {
+    const lead = before(text, start, 200)
+    if (declared.test(lead)) return /^ ?[(:={<]/.test(text.slice(end, end + 2))
+    return [inPath, asModule, asBranch, asRepository].some((use) => use.test(lead))
+  })
+  return new Set(uses.map(({ start, end }) => text.slice(start, end)))
+}
