@@ -1,4 +1,5 @@
 /** Derives a title from text that has none. */
+import { sourceFacts } from './sources.ts'
 
 const MAX_LENGTH = 80
 
@@ -30,7 +31,13 @@ export const isSmallTalk = (line: string): boolean => !/\p{L}/u.test(line) || sm
 /** The placeholders that services use until a conversation is named. */
 const placeholder =
   /^(?:new (?:chat|conversation|session|thread|task)(?: - \d{4}-[\d:.TZ-]+| \(?\d+\)?)?|untitled(?: (?:chat|conversation|session))?|neuer chat|neue unterhaltung|nuevo chat|nueva conversación|nouveau chat|nouvelle (?:conversation|discussion)|novo chat|nova conversa|nuova chat|новый чат|新しいチャット|新对话|新聊天|새 채팅|(?:دردشة|محادثة) جديدة)$/i
-export const isPlaceholderTitle = (title: string): boolean => placeholder.test(title.trim())
+const programs = ['Copilot', 'Cline', ...sourceFacts.map(({ name }) => name)].join('|')
+/** What an exporter writes above every conversation, such as “Codex conversation”. */
+const fixedHeading = new RegExp(
+  String.raw`^[^\p{L}\d]{0,8}(?:(?:${programs})(?: CLI)? )?(?:chat|conversation|session|transcript)(?: (?:export|log|history|transcript))?$`,
+  'iu',
+)
+export const isPlaceholderTitle = (title: string): boolean => placeholder.test(title.trim()) || fixedHeading.test(title.trim())
 
 /** The words of a reply that only points at something said before. */
 const pointing = new Set(
@@ -46,6 +53,17 @@ const onlyPoints = (line: string): boolean =>
 const notice =
   /^\s*(?:Operation stopped by hook|(?:Stop|UserPromptSubmit) (?:hook feedback|operation blocked)|\[Request interrupted)/
 
+/** One of these characters says about as much as two or three letters. */
+const dense = /[\p{sc=Han}\p{sc=Hangul}\p{sc=Hiragana}\p{sc=Katakana}]/gu
+const lengthOf = (line: string): number => line.replace(dense, 'aa').replace(/[^\p{L}\p{M}\d]/gu, '').length
+const wordsIn = (line: string): number => line.trim().split(/\s+/).length
+
+/** A word or two, a label for what follows, or a bare address. In any language, it is a title only for want of a better one. */
+export const isSlight = (line: string): boolean =>
+  (wordsIn(line) <= 2 && lengthOf(line) <= 12) ||
+  (/[:：]\**$/.test(line) && wordsIn(line) <= 4 && lengthOf(line) <= 32) ||
+  /^<?https?:\/\/\S+$/.test(line)
+
 /** Whether a title says nothing about its conversation, or begins with clutter. */
 export const isWeakTitle = (title: string): boolean =>
   isSmallTalk(title) ||
@@ -56,9 +74,8 @@ export const isWeakTitle = (title: string): boolean =>
   pastedLeadIn.test(title) ||
   /^\/[\w:-]+$/.test(title)
 
-/** The whole line that says what a prompt is about: a plan's heading, or else the first line with substance. */
-export function subjectOf(prompt: string): string | undefined {
-  if (notice.test(prompt)) return undefined
+function* subjectsIn(prompt: string): Generator<string, undefined> {
+  if (notice.test(prompt)) return
   const isPlan = planLeadIn.test(prompt)
   for (const written of prompt.trimStart().split('\n', 20)) {
     const line = written
@@ -66,7 +83,14 @@ export function subjectOf(prompt: string): string | undefined {
       .replace(/^#+\s+/, '')
       .replace(pastedLeadIn, '')
     if (line.startsWith('```') || isWeakTitle(line.slice(0, 2 * MAX_LENGTH)) || (isPlan && planSection.test(line))) continue
-    return isPlan ? line.replace(/^(?:implementation )?plan ?[:–—-]\s+/i, '') : line
+    yield isPlan ? line.replace(/^(?:implementation )?plan ?[:–—-]\s+/i, '') : line
+    if (isPlan) return
   }
-  return undefined
 }
+
+/** The whole line at which a prompt starts to say what it is about: a plan's heading, or else the first line with substance. */
+export const subjectOf = (prompt: string): string | undefined => subjectsIn(prompt).next().value
+
+/** Like `subjectOf`, for a line that must stand alone. A slight one gives way to a later one before any code. */
+export const titleLineOf = (prompt: string): string | undefined =>
+  [...subjectsIn(prompt.split('```', 1)[0] ?? '')].find((line) => !isSlight(line.slice(0, 2 * MAX_LENGTH))) ?? subjectOf(prompt)

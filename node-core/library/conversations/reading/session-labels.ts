@@ -6,9 +6,9 @@ import { LRUCache } from 'lru-cache'
 import type { Message, Source } from '../../../contract/content.ts'
 import { isVivimError } from '../../../contract/errors.ts'
 import { sourceFacts } from '../../../contract/library/sources.ts'
-import { isPlaceholderTitle, isSmallTalk, isWeakTitle } from '../../../contract/library/title.ts'
+import { isPlaceholderTitle, isSlight, isSmallTalk, isWeakTitle } from '../../../contract/library/title.ts'
 import { isObject } from '../../../util/is-object.ts'
-import { promptsIn, subjectIn, TITLE_WITHIN, titleFromAnswers, titleFromPrompts } from '../text/prompt-titles.ts'
+import { isFromPrompt, promptsIn, subjectIn, TITLE_WITHIN, titleFromAnswers, titleFromPrompts } from '../text/prompt-titles.ts'
 import type { VisibleConversation } from './visible.ts'
 
 export interface SessionLabels {
@@ -45,6 +45,9 @@ const asksNothing = (messages: readonly Message[]): boolean =>
   promptsIn(messages).every(({ text, command, isSetting }) => isSetting || (!command && isSmallTalk(text))) &&
   !messages.some(({ parts }) => parts.some(({ type }) => type === 'attachment'))
 
+/** A command, or two words such as “Fix login”, say more than the first line of most answers. */
+const yieldsToAnswer = (subject: string): boolean => isSlight(subject) && /^[^/\s]\S*$|[:：]$/.test(subject)
+
 /** Caches `read` until the conversation changes. Damaged content gives undefined, so that it can still be listed and deleted. */
 function remembered<T extends object | boolean>(read: (shown: VisibleConversation) => Promise<T>) {
   const known = new LRUCache<string, T>({ maxSize: REMEMBERED, sizeCalculation: () => 1 })
@@ -66,11 +69,14 @@ export function createSessionLabels({ extra, firstMessages }: SessionContent): S
   const subagents = remembered(async (shown) => isSubagent(shown.head.key, await extra(shown)))
   const openings = remembered(async (shown): Promise<Opening> => {
     const start = await firstMessages(shown, FEW_MESSAGES)
-    const messages = subjectIn(start) ? start : await firstMessages(shown, TITLE_WITHIN)
+    const stored = shown.head.title ?? ''
+    const messages = isSlight(subjectIn(start) ?? '') ? await firstMessages(shown, TITLE_WITHIN) : start
+    // A short name that the user or the program gave a session stays.
+    if (!isWeakTitle(stored) && !isFromPrompt(stored, messages)) return {}
     const subject = subjectIn(messages)
-    if (subject) return { subject }
+    if (subject) return { subject: (yieldsToAnswer(subject) && titleFromAnswers(messages)) || subject }
     const isEmpty = shown.row.messages <= FEW_MESSAGES && asksNothing(start)
-    const first = isPlaceholderTitle(shown.head.title ?? '') ? titleFromPrompts(messages) : undefined
+    const first = isPlaceholderTitle(stored) ? titleFromPrompts(messages) : undefined
     return { subject: (isEmpty ? undefined : titleFromAnswers(messages)) ?? first, isEmpty }
   })
   const isUnnamedSession = ({ source, head, row }: VisibleConversation): boolean =>
@@ -78,8 +84,9 @@ export function createSessionLabels({ extra, firstMessages }: SessionContent): S
   async function openingOf(shown: VisibleConversation): Promise<Opening | undefined> {
     const { head, row } = shown
     const isChosen = row.document || head.edits.title?.value != null
-    const needsTitle = isUnnamedSession(shown) ? isWeakTitle : isPlaceholderTitle
-    return !isChosen && needsTitle(head.title ?? '') ? await openings.of(shown) : undefined
+    const title = head.title ?? ''
+    const needsTitle = isUnnamedSession(shown) ? isWeakTitle(title) || isSlight(title) : isPlaceholderTitle(title)
+    return !isChosen && needsTitle ? await openings.of(shown) : undefined
   }
   return {
     async titled(shown) {

@@ -1,6 +1,6 @@
 /** Titles from what the user typed. Imports, stored sessions and shares all use these rules. Pure. */
 import type { Message } from '../../../contract/content.ts'
-import { subjectOf, titleFromText } from '../../../contract/library/title.ts'
+import { isSlight, subjectOf, titleFromText, titleLineOf } from '../../../contract/library/title.ts'
 import { withoutInjected } from '../../../text/injected.ts'
 import { withoutRecalled } from '../../../text/recalled.ts'
 
@@ -35,15 +35,23 @@ export function* promptsIn(messages: readonly Said[]): Generator<Prompt> {
   }
 }
 
-const subjectTitle = (text: string): string | undefined => titleFromText(subjectOf(text) ?? '')
+const subjectTitle = (text: string): string | undefined => titleFromText(titleLineOf(text) ?? '')
+const commandTitle = (command: string, text: string): string | undefined => titleFromText(`${command} ${text}`)
 
-/** A plan's heading, or the first prompt with substance. */
+/** The programs' own commands that get an answer, but name no task. */
+const housekeeping = /^\/(?:clear|compact|context|cost|exit|help|login|mcp|model|new|resume|status|usage)$/
+
+/** A plan's heading, the first prompt with substance or the user's own command. Failing those, a slight prompt. */
 export function subjectIn(messages: readonly Said[]): string | undefined {
-  for (const { text, isSetting } of promptsIn(messages.slice(0, TITLE_WITHIN))) {
-    const title = !isSetting && subjectTitle(text)
-    if (title) return title
+  let slight: string | undefined
+  for (const { text, command, isSetting } of promptsIn(messages.slice(0, TITLE_WITHIN))) {
+    if (isSetting) continue
+    const title = subjectTitle(text)
+    if (title && !isSlight(title)) return title
+    if (command && !housekeeping.test(command)) return commandTitle(command, text)
+    slight ??= title
   }
-  return undefined
+  return slight
 }
 
 /** An answer's first sentence is often an acknowledgement, which is shorter than this. */
@@ -75,4 +83,11 @@ export function titleFromPrompts(messages: readonly Said[]): string | undefined 
 
 /** Whether this or an earlier release would derive `title` from one of the prompts. */
 export const isFromPrompt = (title: string, messages: readonly Said[]): boolean =>
-  promptsIn(messages).some(({ text, command }) => [titleFromText(text) ?? command, subjectTitle(text)].includes(title))
+  promptsIn(messages).some(({ text, command }) =>
+    [
+      titleFromText(text) ?? command,
+      subjectTitle(text),
+      titleFromText(subjectOf(text) ?? ''),
+      command && commandTitle(command, text),
+    ].includes(title),
+  )
