@@ -29,10 +29,10 @@ jobs:
         with:
           init-shell: none
       - if: runner.os == 'Linux'
-        run: sh resources/scripts/ci-debian.sh
+        run: sh resources/scripts/ci-debian.sh ${{ matrix.group }}
       - run: npm run test:release -- ${{ matrix.group }}
       # Network namespaces need root, so these tests were skipped above.
-      - if: runner.os == 'Linux' && contains(fromJSON('["releases", "delta-chat", "mail", "network"]'), matrix.group)
+      - if: runner.os == 'Linux' && contains(fromJSON('["releases", "delta-chat", "mail", "network", "agents"]'), matrix.group)
         run: sudo env CI=true "PATH=$PATH" node resources/scripts/run.mjs test:release ${{ matrix.group }}
 
   # The tests start their own servers from the programs in the makers' image.

@@ -1,5 +1,6 @@
 #!/bin/sh
 # Installs the programs that the full test suite needs on Debian or Ubuntu, apart from Node and git. Requires root or sudo.
+# With the argument `agents`, it also installs four coding agents, which only the release suite runs.
 set -eu
 
 # Chromium's libraries, a Secret Service, network namespaces, certificate tools and a virtual display.
@@ -72,6 +73,12 @@ delta_chat_core() {
   $as_root install -D "$download/deltachat_rpc_server/deltachat-rpc-server" "$folder/deltachat-rpc-server"
   rm -rf "$download"
 }
+
+# The real agent programs, for the release suite's group `agents`.
+if [ "${1:-}" = agents ]; then
+  $as_root env "PATH=$PATH" npm install --global --prefix /opt/vivim-tools/agents \
+    @anthropic-ai/claude-code@2.1.358 @openai/codex@0.177.4 @google/gemini-cli@0.72.0 opencode-ai@1.19.5
+fi
 
 missing=''
 for package in $packages; do

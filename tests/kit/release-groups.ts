@@ -26,7 +26,8 @@ export const releaseGroups = {
   },
   'agents': {
     tests: /^system\/(agent|authors|recall|followed-session)/,
-    sources: /^node-core\/(assistants|library\/(sessions|projects|imports\/watching)|bin\/(client|commands\/library))\//,
+    sources:
+      /^node-core\/(assistants|library\/(sessions|projects|imports\/(watching|formats))|bin\/(client|commands\/library))\//,
   },
   'system': {
     tests: /^(system|package)\//,

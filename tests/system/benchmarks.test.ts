@@ -39,6 +39,7 @@ const setups: Record<string, { size?: number; args?: string[]; needs?: Requireme
   'peer-crowd': { needs: ['network', 'nat', 'kubo'] },
   'peer-start': { needs: ['network'] },
   'redact': { size: 32_000, needs: ['release'] },
+  'redactions': { needs: ['release'] },
   'scope': { size: 60 },
   'search': { size: 10 * LIBRARY },
   'share-page': { size: 200, needs: ['chromium'] },

@@ -21,8 +21,9 @@ const commands = {
 export type Program = keyof typeof commands
 
 const origin = 'http://127.0.0.1:8099'
-const settings = {
-  '.codex/config.toml': `model = "mock"
+/** `ownModels` leaves each program its default model, which decides the tools that it has. */
+const settingsFor = (ownModels: boolean) => ({
+  '.codex/config.toml': `${ownModels ? '' : 'model = "mock"'}
 model_provider = "mock"
 check_for_update_on_startup = false
 mcp_optional_startup_grace_ms = 0
@@ -36,17 +37,21 @@ base_url = "${origin}/v1"
 wire_api = "responses"
 `,
   '.config/opencode/opencode.json': JSON.stringify({
-    model: 'mock/mock',
     share: 'disabled',
-    provider: { mock: { npm: '@ai-sdk/openai-compatible', options: { baseURL: `${origin}/v1` }, models: { mock: {} } } },
+    ...(ownModels
+      ? { enabled_providers: ['anthropic'], provider: { anthropic: { options: { baseURL: `${origin}/v1` } } } }
+      : {
+          model: 'mock/mock',
+          provider: { mock: { npm: '@ai-sdk/openai-compatible', options: { baseURL: `${origin}/v1` }, models: { mock: {} } } },
+        }),
   }),
   '.gemini/settings.json': JSON.stringify({
-    model: { name: 'gemini-2.5-flash' },
+    ...(!ownModels && { model: { name: 'gemini-2.5-flash' } }),
     security: { auth: { selectedType: 'gemini-api-key' }, folderTrust: { enabled: false } },
     privacy: { usageStatisticsEnabled: false },
     general: { enableAutoUpdate: false, enableAutoUpdateNotification: false },
   }),
-}
+})
 const variables = [
   `PATH=${dirname(process.execPath)}:/usr/bin:/bin`,
   'OPENCODE_DISABLE_MODELS_FETCH=1',
@@ -60,6 +65,8 @@ const variables = [
   'GEMINI_API_KEY=made-up',
 ]
 
+export const executableOf = (program: Program): string => commands[program][0]
+
 export async function requiresPrograms(context: TestContext, ...programs: Program[]): Promise<void> {
   if (!soak) leaveOut(context, 'runs in the soak suite')
   for (const program of programs) if (!findProgram(commands[program][0])) leaveOut(context, `${program} is not installed`)
@@ -67,8 +74,8 @@ export async function requiresPrograms(context: TestContext, ...programs: Progra
 }
 
 /** Points the programs in the home folder of a machine at the mock model. */
-export async function configureMockModel(folder: string): Promise<void> {
-  for (const [name, content] of Object.entries(settings)) {
+export async function configureMockModel(folder: string, { ownModels = false } = {}): Promise<void> {
+  for (const [name, content] of Object.entries(settingsFor(ownModels))) {
     const path = join(folder, 'home', name)
     await mkdir(dirname(path), { recursive: true })
     await writeFile(path, content)

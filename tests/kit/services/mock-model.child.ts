@@ -4,6 +4,7 @@
  * Usage: node mock-model.child.ts LOG ANSWER PROGRAM ARGUMENT…. An ANSWER of `call:NAME` first calls the tool of that name. Its
  * second line is then the tool's arguments, and its third the answer. `vivim:STEPS` calls VIVIM's tools in turn. STEPS is a JSON
  * list of `[tool, arguments]`, in which `$FOUND` and `$UNIT` stand for the first conversation and unit in the previous result.
+ * `tools:STEPS` calls the program's own tools. Arguments that are text are the input of a free-form tool.
  */
 import { spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
@@ -13,7 +14,7 @@ import { createServer } from 'node:http'
 import { json } from 'node:stream/consumers'
 
 const [log = '', script = '', program = '', ...args] = process.argv.slice(2)
-const steps: [string, object][] = script.startsWith('vivim:') ? JSON.parse(script.slice(6)) : []
+const steps: [string, object | string][] = /^(?:vivim|tools):/.test(script) ? JSON.parse(script.slice(6)) : []
 let [name, input = '{}', answer = 'Done.'] = script.startsWith('call:')
   ? script.slice(5).split('\n')
   : [undefined, '', steps.length > 0 ? undefined : script]
@@ -21,6 +22,7 @@ let [name, input = '{}', answer = 'Done.'] = script.startsWith('call:')
 let namespace: string | undefined
 const requests: unknown[] = []
 let called = false
+let isFreeForm = false
 
 type Events = (id: string, calls: boolean) => Record<string, unknown>[]
 
@@ -29,7 +31,12 @@ const responses: Events = (id, calls) => [
   {
     type: 'response.output_item.done',
     item: calls
-      ? { type: 'function_call', call_id: id, namespace, name, arguments: input }
+      ? {
+          call_id: id,
+          namespace,
+          name,
+          ...(isFreeForm ? { type: 'custom_tool_call', input } : { type: 'function_call', arguments: input }),
+        }
       : { type: 'message', role: 'assistant', content: [{ type: 'output_text', text: answer }] },
   },
   { type: 'response.completed', response: { id, usage: { input_tokens: 9, output_tokens: 1, total_tokens: 10 } } },
@@ -59,6 +66,9 @@ const generated: Events = (_, calls) => {
   const parts = [calls ? { functionCall: { name, args: JSON.parse(input) } } : { text: answer }]
   return [{ candidates: [{ content: { role: 'model', parts }, finishReason: 'STOP' }], usageMetadata: { promptTokenCount: 1 } }]
 }
+/** By default, Gemini CLI first asks a small model which model should answer. */
+const route = { complexity_reasoning: 'Routine.', complexity_score: 10, reasoning: 'Routine.', model_choice: 'flash' }
+const routed = { candidates: [{ content: { role: 'model', parts: [{ text: JSON.stringify(route) }] }, finishReason: 'STOP' }] }
 const apis: [RegExp, Events][] = [
   [/\/responses$/, responses],
   [/\/completions$/, completions],
@@ -79,13 +89,28 @@ function takeStep(request: { tools?: { name?: string }[]; input?: unknown[]; mes
   return true
 }
 
+/** Prepares the next call of the program's own tool, if the request offers it. */
+function takeOwnStep(request: object): boolean {
+  const [tool, given] = steps[0] ?? []
+  if (!tool || !JSON.stringify(request).includes(`"name":"${tool}"`)) return false
+  steps.shift()
+  name = tool
+  isFreeForm = typeof given === 'string'
+  input = typeof given === 'string' ? given : JSON.stringify(given)
+  return true
+}
+
 const server = createServer(async (request, response) => {
   const path = request.url?.split('?')[0] ?? ''
   const api = apis.find(([pattern]) => pattern.test(path))?.[1]
   if (request.method !== 'POST' || !api) return void response.writeHead(404).end()
   const body = (await json(request)) as object
   requests.push(body)
-  const calls = takeStep(body) || (!called && name !== undefined && JSON.stringify(body).includes(`"name":"${name}"`))
+  if (JSON.stringify(body).includes('"responseMimeType":"application/json"'))
+    return void response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(routed))
+  const calls =
+    (script.startsWith('tools:') ? takeOwnStep : takeStep)(body) ||
+    (!called && name !== undefined && JSON.stringify(body).includes(`"name":"${name}"`))
   called ||= calls
   const events = api(randomUUID(), calls)
   if (path.endsWith(':generateContent'))

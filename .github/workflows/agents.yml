@@ -1,0 +1,24 @@
+# Agent programs change their tools and files often, so their sessions are also read from the newest versions.
+name: Newest agents
+on:
+  schedule:
+    - cron: "17 5 * * 1"
+  workflow_dispatch:
+permissions:
+  contents: read
+
+jobs:
+  newest-agents:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      - run: npm install --global @anthropic-ai/claude-code @openai/codex @google/gemini-cli opencode-ai
+      - run: npm run build
+      # Each program runs in a network namespace, which needs root.
+      - run: sudo env CI=true "PATH=$PATH" node resources/scripts/run.mjs test tests/system/agent-steps.test.ts
