@@ -6,6 +6,8 @@ import { setTimeout } from 'node:timers/promises'
 import type { InputOf, NodeClient } from '../../node-core/bin/client/client.ts'
 import { did } from '../../node-core/contract/api/fields.ts'
 import { seedFollowedSession } from './followed-session.ts'
+import { importSession } from './import-session.ts'
+import { longSession, longTurns } from './long-session.ts'
 
 const PATIENCE_MS = 60_000
 /** Enough of a session description to ring. Nobody answers. */
@@ -34,6 +36,12 @@ async function until(what: string, condition: () => Promise<boolean>): Promise<v
     await setTimeout(25)
   }
 }
+
+async function importFrom(node: NodeClient, path: string): Promise<void> {
+  const { id } = await node.call('imports.open', { paths: [path] })
+  for await (const { event } of node.events('imports.events', { import: id })) if (event === 'done') break
+}
+const written = (name: string): string => join(import.meta.dirname, 'conversations', `${name}.md`)
 
 export async function seedDemo({ nodes, sample, hoursAgo }: Demo): Promise<void> {
   const { alice, bob, emi, samir } = nodes
@@ -71,8 +79,7 @@ export async function seedDemo({ nodes, sample, hoursAgo }: Demo): Promise<void>
     Object.entries(nodes).map(async ([handle, node]) => {
       // A throwaway account needs no reminder to write down its phrase.
       await node.call('account.confirm-phrase', await node.call('account.phrase', {}))
-      const { id } = await node.call('imports.open', { paths: [sample] })
-      for await (const { event } of node.events('imports.events', { import: id })) if (event === 'done') break
+      await importFrom(node, sample)
       await node.call('profile.set', { handle, ...profiles[handle as keyof typeof profiles] })
     }),
   )
@@ -129,6 +136,36 @@ export async function seedDemo({ nodes, sample, hoursAgo }: Demo): Promise<void>
     policy: { public: true },
   })
   for (const reader of [alice, emi]) await reader.call('feed.like', { id: savings })
+  await at(20)
+  await importFrom(alice, written('bicycle'))
+  await share(alice, 'A click', [bob], {
+    comment: 'Before you order that part: try this. It cost me a spoonful of grease.',
+    highlight:
+      'Ride the same hill twice, once seated and once standing on the pedals. If the click stops when you stand, look at the saddle and the seat post, however much it sounds like the cranks.',
+    policy: { people: [await idOf(bob)] },
+  })
+  await at(9)
+  await importFrom(bob, written('buses'))
+  await share(bob, 'the bus', [alice], { comment: 'I was not imagining it. #maths', policy: { public: true } })
+  await at(7)
+  await importFrom(emi, written('bread'))
+  const bread = await share(emi, 'sourdough', [alice, bob], {
+    comment: 'I blamed the flour for two months. #cooking',
+    highlight:
+      'Dough ferments roughly half as fast for every 8 °C that it cools. Your five hours in August are about ten hours now, so you have been baking it half risen.',
+    policy: { public: true },
+  })
+  await at(6)
+  await bob.call('feed.reply', {
+    id: bread,
+    quote: 'half as fast for every 8 °C',
+    text: 'So in my kitchen it would be ready on Thursday.',
+  })
+  await alice.call('feed.reply', {
+    id: bread,
+    quote: 'a narrow jar with straight sides',
+    text: 'An empty spice jar is just right.',
+  })
   await at(5)
   const loop = await share(alice, 'loop skip', [bob, emi, samir], {
     comment: 'This bug cost me an hour. The three-step explanation finally made it click. #python',
@@ -160,5 +197,11 @@ export async function seedDemo({ nodes, sample, hoursAgo }: Demo): Promise<void>
   const app = await circleOf(bob, [alice], 'Side project', 'A small app that splits costs.')
   await alice.call('circles.accept', { circle: app })
   await delivered()
+  await share(alice, undefined, [bob], {
+    items: await importSession(alice, longSession, longTurns, Date.now() - 600_000),
+    include: ['tools'],
+    comment: 'One wrong date turned out to be two bugs.',
+    policy: { circles: [app] },
+  })
   await seedFollowedSession(bob, alice, app, delivered)
 }

@@ -1,0 +1,39 @@
+import { Readable } from 'node:stream'
+import type { NodeClient } from '../../node-core/bin/client/client.ts'
+
+export interface Turn {
+  prompt: string
+  tools?: { tool: string; state: object }[]
+  answer: string
+}
+
+export const edit = (filePath: string, oldString: string, newString: string) => ({
+  tool: 'edit',
+  state: { input: { filePath, oldString, newString }, output: 'Edit applied.' },
+})
+export const run = (command: string, output: string, exit = 0) => ({
+  tool: 'bash',
+  state: { input: { command }, output, metadata: { exit } },
+})
+
+/** Imports a session as opencode would export it, and returns the ids to share. */
+export async function importSession(node: NodeClient, session: { id: string; title: string }, turns: Turn[], now: number) {
+  const messages = turns.flatMap(({ prompt, tools = [], answer }, n) => [
+    {
+      info: { id: `msg_${session.id}_${n}a`, role: 'user', time: { created: now + 2 * n } },
+      parts: [{ type: 'text', text: prompt }],
+    },
+    {
+      info: { id: `msg_${session.id}_${n}b`, role: 'assistant', time: { created: now + 2 * n + 1, completed: now + 2 * n + 1 } },
+      parts: [...tools.map((tool) => ({ type: 'tool', ...tool })), { type: 'text', text: answer }],
+    },
+  ])
+  const info = { ...session, time: { created: now, updated: now + 2 * turns.length } }
+  const { id } = await node.upload(
+    'imports.upload',
+    { name: 'session.json' },
+    Readable.from([Buffer.from(JSON.stringify({ info, messages }))]),
+  )
+  for await (const { event } of node.events('imports.events', { import: id })) if (event === 'done') break
+  return (await node.call('conversations.list', { import: id })).items.map((one) => one.id)
+}
