@@ -66,7 +66,7 @@ async function postWithSummary() {
 it('leads a post’s card with the outcome of its summary', async () => {
   await postWithSummary()
   await openApp(node, '/feed')
-  await screen.findByRole('link', { name: /Basket.*The sum skips holes/ })
+  await shows(/Basket.*The sum skips holes/, screen.getByRole('main'))
 })
 
 it('folds a post’s fix under its error', async () => {

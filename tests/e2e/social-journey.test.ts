@@ -68,7 +68,7 @@ it('after a user adds a friend and shares part of a conversation, the friend can
   await accessible(bo.page)
   await bo.page.keyboard.press('Enter')
   await keyboard.write(bo.page.getByRole('textbox', { name: 'Your reply' }), 'Count me in')
-  expect(await bo.page.getByRole('article').textContent()).toMatch(/Where should we go.*Cacilhas\.(?!.*door code)/s)
+  expect(await bo.page.getByRole('feed').textContent()).toMatch(/Where should we go.*Cacilhas\.(?!.*door code)/s)
   await accessible(bo.page)
   await ada.call('notifications.read', {})
   await press(bo.page, 'Send')

@@ -85,11 +85,11 @@ it('follows a session for five turns, pauses on a key, and gives the reply and t
   await author.getByText('Paused for your review: a new redaction.').waitFor()
   expect(await author.getByText('Following live').count()).toBe(0)
   expect(await friend.getByText('The upload works.').count()).toBe(0)
-  await press(author, 'Add 1 new turn')
+  await press(author, 'Add 2 new messages')
   const dialog = author.getByRole('dialog', { name: 'Update the post' })
   await dialog.getByText('[redacted secret]').waitFor()
   expect(await axeFindings(author)).toEqual([])
-  await press(dialog, 'Add 1 new turn')
+  await press(dialog, 'Add 2 new messages')
   await friend.getByText('The upload works.').waitFor()
   await turn(
     'Commit it',

@@ -1,4 +1,4 @@
-import { Quote, Share2, SquarePen } from 'lucide-react'
+import { Highlighter, Quote, Share2, SquarePen } from 'lucide-react'
 import { lazy, Suspense, useState } from 'react'
 import type { Share, ShareSource } from '../../../node-core/contract/api/social/shares.ts'
 import { Button, type ButtonProps, IconButton } from '../button.tsx'
@@ -22,7 +22,8 @@ export function ShareButton({ label, source, share, circle, kind = 'quiet', onOp
     setOpen(true)
     onOpen?.()
   }
-  const Icon = source.quote && !share ? Quote : source.items && !share ? Share2 : SquarePen
+  const Icon =
+    source.highlight && !share ? Highlighter : source.quote && !share ? Quote : source.items && !share ? Share2 : SquarePen
   const icon = <Icon size={16} aria-hidden />
   return (
     <>

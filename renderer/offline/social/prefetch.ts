@@ -109,7 +109,8 @@ export async function startPrefetch({ call, download, copies, self, opened, chan
         post.replies === 0 && !post.truncated ? { post, replies: [] } : await ask(feed['feed.thread'], { id, stored: true }),
     )
     meet([author, ...(thread?.replies ?? []).map((reply) => reply.author)])
-    if (!thread) return
+    // A view limit may be newer than the list.
+    if (!thread || thread.post.limited) return
     // `post` may be only a card.
     const { truncated, content: start } = thread.post
     async function keepContent(): Promise<void> {

@@ -25,8 +25,14 @@ function textNodesOf(element: Element): { text: string; nodes: { node: Text; sta
 /** The ranges of a query within an element. */
 export const rangesIn = (element: Element, query: string): Range[] => rangesOf(element, (text) => matchRanges(text, query))
 
+/** The ranges of a pattern from `searchedPattern` within an element. */
+export const rangesMatching = (element: Element, source: string): Range[] =>
+  rangesOf(element, (text) =>
+    [...text.matchAll(new RegExp(source, 'giu'))].map(({ index, 0: word }) => [index, index + word.length]),
+  )
+
 /** The ranges of the places that `find` gives for an element's text. */
-export function rangesOf(element: Element, find: (text: string) => [from: number, to: number][]): Range[] {
+function rangesOf(element: Element, find: (text: string) => [from: number, to: number][]): Range[] {
   const { text, nodes } = textNodesOf(element)
   const pointAt = (place: number, end: boolean) => {
     const one = nodes.findLast(({ start, node }) => (end ? start < place : start <= place) && place <= start + node.length)

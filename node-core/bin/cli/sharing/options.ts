@@ -64,8 +64,8 @@ export const shareOptions = {
   },
   'hide-personal': { type: 'boolean', summary: 'redacts all names, employers, schools, health and money details' },
   'skip-name-model': { type: 'boolean', summary: 'does not wait for the name model, so names may be missed' },
-  'follow': { type: 'boolean', summary: 'watches the conversation; new turns wait for “share update”' },
-  'auto': { type: 'boolean', summary: 'follows, and sends new turns that need no review; never to the public' },
+  'follow': { type: 'boolean', summary: 'watches the conversation; new messages wait for “share update”' },
+  'auto': { type: 'boolean', summary: 'follows, and sends new messages that need no review; never to the public' },
   'preview': { type: 'boolean', summary: 'shows what recipients would get, and sends nothing' },
   'yes': { type: 'boolean', summary: 'skips the confirmation prompt' },
 } as const

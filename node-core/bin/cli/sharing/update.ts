@@ -25,11 +25,11 @@ const isEmpty = ({ turns, removed, notUnderstood }: UpdatePreview): boolean => t
 
 export function updateLines(preview: UpdatePreview): string[] {
   if (isEmpty(preview)) return ['The share is up to date.']
-  const { removed, removedTurns, turns } = preview
+  const { removed, messages, turns } = preview
   return [
     ...previewLines({ ...preview, omitted: 0, parts: { shared: 0, total: 0 } }),
-    ...(turns > 0 ? [`Adds ${pluralize(turns, 'new turn')}.`] : []),
-    ...(removed.length > 0 ? [`Removes text that was undone or changed, in ${pluralize(removedTurns, 'turn')}:`] : []),
+    ...(turns > 0 ? [`Adds ${messages > 0 ? pluralize(messages, 'new message') : 'new steps'}.`] : []),
+    ...(removed.length > 0 ? ['Removes text that was undone or changed:'] : []),
     ...removed.map(({ role, text }) => `  ${role}: ${truncate(oneLine(text), 100)}`),
   ]
 }
@@ -78,7 +78,9 @@ export async function chooseEarlierShare(
     const names = [...circles, ...people.filter((one) => !policy.except.includes(one.id))].map(({ name }) => name)
     const readers = [...(policy.public ? ['everyone'] : names), ...(policy.link ? ['a link'] : [])]
     const audience = oneLine(readers.join(', ')) || (noRecipients === 'invited' ? 'someone you invited' : 'nobody')
-    terminal.say(`This conversation is already shared with ${audience}. “vivim share update ${id}” adds new turns to that post.`)
+    terminal.say(
+      `This conversation is already shared with ${audience}. “vivim share update ${id}” adds new messages to that post.`,
+    )
     if (asks && (await agrees(context, 'Update that post instead?'))) return id
   }
   return undefined
@@ -102,11 +104,11 @@ const endings: Record<NonNullable<Following['ended']>, string> = {
 
 export function describeFollowing({ id, automatic, waiting, ended }: Following): string {
   if (ended) return `Stopped following: ${endings[ended]}.`
-  const state = automatic ? 'Following, and sending new turns automatically.' : 'Following. New turns wait for you.'
+  const state = automatic ? 'Following, and sending new messages automatically.' : 'Following. New messages wait for you.'
   if (!waiting) return state
   const why =
     automatic && waiting.reasons.length > 0 ? ` Paused for ${waiting.reasons.map((one) => reasons[one]).join(', ')}.` : ''
-  const what = waiting.turns > 0 ? pluralize(waiting.turns, 'new turn') : 'the change'
+  const what = waiting.messages ? pluralize(waiting.messages, 'new message') : 'the change'
   return `${state}${waiting.namesUnread ? ` Paused. ${waiting.namesUnread}` : why} Review ${what} with “vivim share update ${id}”.`
 }
 
@@ -121,7 +123,7 @@ export async function startFollowing(
     throw error
   })
   if (terminal.json) return following
-  if (!following.onDisk) terminal.say('New turns are noticed when the conversation is captured or imported again.')
+  if (!following.onDisk) terminal.say('New messages are noticed when the conversation is captured or imported again.')
   if (!node.remote) terminal.say('Following works while VIVIM runs: start the app, or “vivim serve”.')
   return following
 }

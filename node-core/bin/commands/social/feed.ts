@@ -15,7 +15,7 @@ function postLines(item: FeedItem, text: string): string[] {
   const { id, author, circle, audience, published, resharedBy, quoteAuthor, content } = item
   return [
     `${id}  ${nameOf(author)}  ${circle ? `circle ${oneLine(circle.name)}` : item.followersOnly ? 'followers' : audience}  ${formatDateTime(published)}`,
-    ...(item.unread ? [pluralize(item.unread.turns, 'new turn')] : []),
+    ...(item.unread ? [item.unread.messages ? pluralize(item.unread.messages, 'new message') : 'new messages'] : []),
     ...(resharedBy ? [`Reshared by ${nameOf(resharedBy)}`] : []),
     ...(content.warning ? [`Content warning: ${oneLine(content.warning)}`] : []),
     ...indented(text),

@@ -223,7 +223,7 @@ export const shareCommands: readonly Command[] = [
   }),
   command({
     name: 'share update',
-    summary: 'adds a conversation’s new turns to the post that shares it',
+    summary: 'adds a conversation’s new messages to the post that shares it',
     words: 'ID',
     least: 1,
     options: {
@@ -232,7 +232,7 @@ export const shareCommands: readonly Command[] = [
       accept: shareOptions.accept,
       'hide-personal': shareOptions['hide-personal'],
       'skip-name-model': shareOptions['skip-name-model'],
-      replace: { type: 'boolean', summary: 'with --yes, also removes turns that were undone or changed' },
+      replace: { type: 'boolean', summary: 'with --yes, also removes messages that were undone or changed' },
       preview: shareOptions.preview,
       yes: shareOptions.yes,
     },
@@ -241,11 +241,11 @@ export const shareCommands: readonly Command[] = [
   }),
   command({
     name: 'share follow',
-    summary: 'watches a shared conversation for new turns, until it is quiet for a day',
+    summary: 'watches a shared conversation for new messages, until it is quiet for a day',
     words: 'ID',
     least: 1,
     options: { auto: shareOptions.auto, stop: { type: 'boolean', summary: 'stops following' } },
-    examples: [['share follow ID --auto', 'sends each new turn, and pauses for secrets and files']],
+    examples: [['share follow ID --auto', 'sends each new message, and pauses for secrets and files']],
     run: ({ words: [share = ''], values, context }) =>
       values.stop
         ? printResult(

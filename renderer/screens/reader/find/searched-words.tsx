@@ -1,7 +1,7 @@
 import { type RefObject, useEffect } from 'react'
 import type { ConversationId } from '../../../../node-core/contract/ids.ts'
 import { useList } from '../../library/list.tsx'
-import { rangesOf } from '../highlight.ts'
+import { rangesMatching } from '../highlight.ts'
 import { searchedPattern } from './find.ts'
 
 const name = 'searched'
@@ -16,15 +16,16 @@ export function SearchedWords({ open, scroller }: { open: ConversationId; scroll
 }
 
 /** `source` is a pattern from `searchedPattern`. */
-export function useSearchedWords(scroller: RefObject<HTMLElement | null>, source: string | undefined): void {
+export function useSearchedWords(
+  scroller: RefObject<HTMLElement | null>,
+  source: string | undefined,
+  within = 'h1, [data-unit]',
+): void {
   useEffect(() => {
     const box = scroller.current
     if (!box || !source || !('highlights' in CSS)) return
-    const pattern = new RegExp(source, 'giu')
-    const places = (text: string) =>
-      [...text.matchAll(pattern)].map(({ index, 0: word }): [number, number] => [index, index + word.length])
     const paint = () => {
-      const ranges = [...box.querySelectorAll('h1, [data-unit]')].flatMap((part) => rangesOf(part, places))
+      const ranges = [...box.querySelectorAll(within)].flatMap((part) => rangesMatching(part, source))
       const highlight = new Highlight()
       for (const range of ranges) highlight.add(range)
       CSS.highlights.set(name, highlight)
@@ -38,5 +39,5 @@ export function useSearchedWords(scroller: RefObject<HTMLElement | null>, source
       watch.disconnect()
       CSS.highlights.delete(name)
     }
-  }, [scroller, source])
+  }, [scroller, source, within])
 }

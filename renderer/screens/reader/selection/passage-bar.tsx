@@ -1,5 +1,6 @@
 import { Copy, FileDown, MessageSquarePlus } from 'lucide-react'
 import { type RefObject, useEffect, useEffectEvent, useState } from 'react'
+import { MAX_HIGHLIGHT_INPUT, type ShareSource } from '../../../../node-core/contract/api/social/shares.ts'
 import { useClient } from '../../../app/client-context.tsx'
 import { isTyping } from '../../../app/commands/shortcuts.ts'
 import { useText } from '../../../app/language/language.tsx'
@@ -13,6 +14,7 @@ import { readSaid } from '../copy/said.ts'
 import type { Copying } from '../copy/use-copy.tsx'
 import type { SelectedUnit } from '../markdown-text.ts'
 import type { Stars } from '../stars.ts'
+import { isSaid } from '../transcript/answers.ts'
 import { isDialogOpen } from '../use-keys.ts'
 import { type Passage, passageIn } from './passage.ts'
 import css from './selection-bar.module.css'
@@ -21,6 +23,17 @@ import { StarButton } from './star-button.tsx'
 /** The bar follows the selection once that has rested for this many milliseconds. */
 const restMs = 150
 const icon = { size: 16, strokeWidth: 1.75, 'aria-hidden': true } as const
+
+/** The selected text of the first message, unless it is a step, which a share leaves out by default. */
+function asHighlight(units: readonly SelectedUnit[], cut: Passage['cut']): ShareSource | undefined {
+  const first = units[0]?.unit
+  if (!first || !isSaid(first, first)) return undefined
+  const texts = units.flatMap(({ unit, index }) =>
+    unit.message === first.message ? (cut.get(index) ?? unit.code ?? unit.text) : [],
+  )
+  const highlight = texts.join('\n').trim().slice(0, MAX_HIGHLIGHT_INPUT)
+  return highlight ? { highlight, highlightUnit: first.id } : undefined
+}
 
 /** Actions for selected text. It also takes over the browser's Copy where that would miss rows. */
 export function PassageBar(props: {
@@ -90,6 +103,7 @@ export function PassageBar(props: {
   if (!selected || props.hidden) return null
   const ids = selected === 'all' ? [] : selected.units.map(({ unit }) => unit.id)
   const [first] = ids
+  const highlight = selected !== 'all' && asHighlight(selected.units, selected.cut)
   function clear(): void {
     document.getSelection()?.removeAllRanges()
     setSelected(undefined)
@@ -127,6 +141,12 @@ export function PassageBar(props: {
             <span>{text('reader.chosen.note')}</span>
           </Button>
           {props.canShare && <ShareButton label={text('social.share')} source={{ items: ids }} />}
+          {props.canShare && highlight && (
+            <ShareButton
+              label={text('reader.share.highlight')}
+              source={{ items: [path.conversation], leaf: path.leaf, ...highlight }}
+            />
+          )}
         </>
       )}
     </div>

@@ -13,7 +13,7 @@ import {
 } from 'react'
 import { useSearchParams } from 'wouter'
 import { assistantName } from '../../../../node-core/contract/library/assistant-name.ts'
-import { type HighlightRange, type PostContent, textOf } from '../../../../node-core/contract/social/post.ts'
+import { type Highlight, type PostContent, textOf } from '../../../../node-core/contract/social/post.ts'
 import { shownTitle } from '../../../../node-core/text/shown-title.ts'
 import { withChips } from '../../../../node-core/view/hidden-detail.ts'
 import { useCommands } from '../../../app/commands/command-registry.ts'
@@ -41,14 +41,14 @@ import { useReaderKeys } from '../use-keys.ts'
 import css from './shared.module.css'
 import { SharedHead } from './shared-head.tsx'
 import { SharedRow } from './shared-row.tsx'
-import { outlineOf, readerUnits, unitAtOffset } from './units.ts'
+import { outlineOf, patternOf, readerUnits, unitAtOffset } from './units.ts'
 import { useAllRows } from './use-all-rows.ts'
 
 const marginRem = 17
 /** A jump leaves this many pixels of what leads up to its target in view. */
 const leadIn = 120
-/** A highlight after no more text than this is on the first screen. */
-const firstScreen = { units: 3, characters: 500 }
+/** A highlight after no more text than this, by the window's width, is on the first screen. */
+const firstScreen = { units: 2, charactersPerPixel: 0.3 }
 const noAsides: ReadonlyMap<number, ReactNode> = new Map()
 
 export interface SharedReaderProps {
@@ -59,7 +59,7 @@ export interface SharedReaderProps {
   length: number | undefined
   /** The name of the person who asked the questions. */
   asker: string
-  highlight: HighlightRange | undefined
+  highlight: Highlight | undefined
   /** Where Back leads if the page was opened directly. */
   parent: string
   /** The unit that a link or news leads to. */
@@ -102,14 +102,17 @@ export function SharedReader(props: SharedReaderProps) {
       ),
     }
   }, [search, content])
+  const passage = useMemo(() => highlight && patternOf(highlight), [highlight])
   const [opening] = useState(() => {
     const left = positionOfEntry(currentEntryKey(path))
     const goal = found?.unit ?? props.goal
     const position = left ?? (goal === undefined ? props.kept : undefined)
     if (position) return { position }
     const before = units.slice(0, highlight?.unit ?? 0)
-    const isNear = before.length <= firstScreen.units && textOf({ ...content, units: before }).length <= firstScreen.characters
-    return { unit: goal ?? (isNear ? undefined : highlight?.unit) }
+    const isNear =
+      before.length <= firstScreen.units &&
+      textOf({ ...content, units: before }).length <= firstScreen.charactersPerPixel * window.innerWidth
+    return { unit: goal ?? (isNear && !highlight?.start ? undefined : highlight?.unit) }
   })
   const [isAfterText, setAfterText] = useState(false)
   const noted = useMemo(() => new Set([...asides.keys()].flatMap((index) => units[index] ?? [])), [asides, units])
@@ -131,7 +134,8 @@ export function SharedReader(props: SharedReaderProps) {
     if (!unit) return
     if (rows.at(index).kind !== 'unit') reveal(unit.message)
     if (focus && isCovered) props.closePane?.()
-    void jump.go(index, { focus, mark: true, margin })
+    const words = index === found?.unit ? found.pattern : index === highlight?.unit ? passage : undefined
+    void jump.go(index, { focus, mark: true, margin, words })
   }
   useImperativeHandle(props.ref, () => show)
   const arrive = useEffectEvent((index: number | undefined) => index !== undefined && show(index, false))
@@ -143,7 +147,8 @@ export function SharedReader(props: SharedReaderProps) {
   useEffect(() => {
     for (const index of asides.keys()) unfold(index)
   }, [asides])
-  useSearchedWords(scroller, finding.open ? undefined : found?.pattern)
+  const marked = found?.pattern ?? (highlight?.chosen ? passage : undefined)
+  useSearchedWords(scroller, finding.open ? undefined : marked, found ? undefined : '[data-highlight] > [data-unit]')
 
   const [hasAllRows, renderAllRows] = useAllRows()
   function find(): boolean {
@@ -187,7 +192,12 @@ export function SharedReader(props: SharedReaderProps) {
           <div className={css.back}>
             <Back to={props.parent} />
           </div>
-          <span className={tools.title} dir="auto" aria-hidden data-shown={reading.titled || isCovered}>
+          <span
+            className={tools.title}
+            dir="auto"
+            aria-hidden
+            data-shown={reading.titled || isCovered || opening.unit !== undefined}
+          >
             <b>{asker}</b> {withChips(title)}
           </span>
           {highlight && (

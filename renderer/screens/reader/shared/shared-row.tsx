@@ -31,7 +31,7 @@ export function SharedRow({ isHighlight, isStep, file, aside, reply, ...frame }:
   const { row, index, name, current } = frame
   const { unit, named, around, under, result } = row
   return (
-    <RowFrame {...frame}>
+    <RowFrame {...frame} marked={frame.marked && !isHighlight}>
       <div className={`${rows.content} ${css.content}`} data-highlight={isHighlight || undefined} data-step={isStep || undefined}>
         {named && (
           <div className={heads.head}>

@@ -1,10 +1,12 @@
 /** Shared content in the form that the reader shows. A unit keeps its index, by which replies and the highlight name it. */
+
 import type { MessageId, UnitId } from '../../../../node-core/contract/ids.ts'
-import type { PostContent, PostUnit } from '../../../../node-core/contract/social/post.ts'
+import type { Highlight, PostContent, PostUnit } from '../../../../node-core/contract/social/post.ts'
 import { headingOf, oneLine } from '../../../../node-core/text/outline-text.ts'
 import { isSummaryUnit } from '../../../../node-core/text/tools/shared-summary.ts'
 import { isTool } from '../../../../node-core/text/tools/steps.ts'
 import type { Unit } from '../../../queries/library/units.ts'
+import { searchedPattern } from '../find/find.ts'
 import type { Heading } from '../outline.tsx'
 
 /** Tools work within the assistant's answer. */
@@ -17,7 +19,7 @@ export function readerUnits(id: string, { units, model }: PostContent, summary: 
   return units.map((unit, index) => {
     const before = units[index - 1]
     const role = roleOf(unit)
-    const first = !before || unit.first === true || role !== roleOf(before) || unit.step !== before.step
+    const first = !before || (unit.first === true && !isSummaryUnit(unit)) || role !== roleOf(before) || unit.step !== before.step
     if (first) start = index
     if (!unit.step) writer = unit.model ?? writer
     return {
@@ -54,3 +56,7 @@ export function unitAtOffset({ title, comment, units }: PostContent, offset: num
   })
   return part < 2 ? undefined : part - 2
 }
+
+/** Matches each line of a highlight in the rendered text, which has no fences, list numbers or link targets. */
+export const patternOf = ({ text }: Highlight): string | undefined =>
+  searchedPattern('', text.replace(/^ *(?:```.*|\d+[.)] )|\]\([^()\s]*\)/gm, '').split('\n'))

@@ -4,6 +4,7 @@ import type { VirtualizerHandle } from 'virtua'
 import { useClient } from '../../../app/client-context.tsx'
 import { isTyping } from '../../../app/commands/shortcuts.ts'
 import { loadPages, pagesAround, type UnitSource } from '../../../queries/library/units.ts'
+import { rangesMatching } from '../highlight.ts'
 
 export interface JumpOptions {
   /** Moves focus to the unit. */
@@ -14,6 +15,8 @@ export interface JumpOptions {
   readonly align?: 'start' | 'nearest'
   /** Space above the target, in pixels. */
   readonly margin?: number
+  /** A pattern from `searchedPattern`. In a long unit, the jump continues to its first match. */
+  readonly words?: string | undefined
 }
 
 /** Highlight duration in milliseconds, matching the animation. */
@@ -74,7 +77,7 @@ export function useJump(options: {
   }, [])
 
   const go = useCallback(
-    async (index: number, { focus = false, mark = false, align = 'start', margin = 16 }: JumpOptions = {}) => {
+    async (index: number, { focus = false, mark = false, align = 'start', margin = 16, words }: JumpOptions = {}) => {
       const { path, total } = latest.current
       const from = document.activeElement
       const mine = focus ? aim(index) : undefined
@@ -88,6 +91,8 @@ export function useJump(options: {
       const side = align === 'nearest' && !tall ? 'nearest' : 'start'
       virtual.current?.scrollToIndex(index, { align: side, offset: side === 'start' ? -margin : 0 })
       if (mine) focusRow(mine, from)
+      const depth = words ? await depthOf(latest.current.scroller.current, index, words) : 0
+      if (depth > (virtual.current?.viewportSize ?? 0) / 3) virtual.current?.scrollToIndex(index, { offset: depth - margin })
     },
     [queries, client, aim, focusRow],
   )
@@ -101,6 +106,16 @@ export function useJump(options: {
   /** Whether the scroller has focus while the target row renders. */
   const underWay = () => goal.current !== undefined && document.activeElement === latest.current.scroller.current
   return { go, focus, focused, underWay, current, marked: mark?.index }
+}
+
+/** How many pixels below the top of a row the words are, once the row has rendered. */
+async function depthOf(box: HTMLElement | null, index: number, words: string): Promise<number> {
+  for (let frames = 0; frames < maxFrames; frames++) {
+    await new Promise(requestAnimationFrame)
+    const row = box?.querySelector(`article[data-index="${index}"]`)
+    if (row) return (rangesMatching(row, words)[0]?.getBoundingClientRect().top ?? -Infinity) - row.getBoundingClientRect().top
+  }
+  return 0
 }
 
 const isFocusLost = () => document.activeElement === document.body || document.activeElement === null

@@ -1,0 +1,146 @@
+/** Posts in the reader and in chats, and what the node keeps for them. `e2e/post-reader` has the scrolling. */
+import { afterAll, expect, it } from 'vitest'
+import { createCache } from '../../node-core/base/cache/index.ts'
+import type { InputOf } from '../../node-core/bin/client/client.ts'
+import { unitAtOffset } from '../../renderer/screens/reader/shared/units.ts'
+import { testFolder } from '../kit/cleanup.ts'
+import { fill, hides, loaded, openApp, press, screen, shows, user } from '../kit/dom/app.ts'
+import { settled, socialNode } from '../kit/nodes/social-node.ts'
+import { feedIds, follow, publish } from '../kit/social/feed.ts'
+import { claudeSession } from '../kit/social/sessions.ts'
+
+const all = await Promise.all(['ada', 'bo', 'cy'].map((handle) => socialNode({ handle })))
+const [ada, bo, cy] = all
+afterAll(() => Promise.all(all.map((node) => node.close())))
+await follow(bo, ada)
+
+async function conversation(answer = 'The moon pulls the sea.') {
+  const session = claudeSession(testFolder())
+  session.turn('Why are there tides?', answer)
+  session.turn('How often?', 'Twice a day.')
+  return [await session.importInto(ada)]
+}
+const share = async (policy: InputOf<'shares.create'>['policy'] = {}, more: InputOf<'shares.create'> = {}) =>
+  publish(ada, 'Look', { people: [bo.did], ...policy }, { items: more.items ?? (await conversation()), title: 'Tides', ...more })
+const positionIn = async (id: string) => (await bo.call('feed.thread', { id, stored: true })).position
+
+it('moves a kept position with its unit when the author trims the post', async () => {
+  const items = await conversation()
+  const id = await share({}, { items })
+  await bo.call('feed.set-position', { id, index: 3, above: 12 })
+  const [first] = (await ada.call('conversations.units', { conversation: items[0] })).items
+  await ada.call('shares.edit', { share: id, omit: [first.message] })
+  await expect.poll(() => positionIn(id)).toEqual({ index: 2, above: 12 })
+})
+
+it('leaves neither text nor a position when an open post is revoked', async () => {
+  const id = await share()
+  const stored = createCache(bo.context, {
+    name: 'feed.position',
+    time: () => 0,
+    limits: () => ({ items: 200, bytes: Infinity }),
+  })
+  await bo.call('feed.set-position', { id, index: 2 })
+  await openApp(bo, `/post/${id}`)
+  await shows('Twice a day.')
+  expect(await stored.get(bo.did, id)).toBeDefined()
+  await ada.call('shares.revoke', { share: id })
+  await hides('Twice a day.')
+  await expect(bo.call('feed.set-position', { id, index: 1 })).rejects.toMatchObject({ code: 'not-found' })
+  expect(await stored.get(bo.did, id)).toBeUndefined()
+})
+
+it('spends a view only on the press that says so', async () => {
+  const id = await share({ maxViews: 5 })
+  const views = async () => (await ada.call('shares.get', { share: id })).views
+  await openApp(bo, `/post/${id}`)
+  expect(await views()).toBe(0)
+  await press('Open (uses one view)')
+  await shows('Twice a day.')
+  await press('Like')
+  await screen.findByRole('button', { name: /^Like/, pressed: true })
+  await loaded()
+  expect(await views()).toBe(1)
+  expect(screen.queryByRole('button', { name: 'Reply to this passage' })).toBe(null)
+})
+
+it('shows nothing under a content warning until it is opened', async () => {
+  await openApp(bo, `/post/${await share({}, { warning: 'Floods' })}`)
+  await shows('Content warning: Floods')
+  expect(document.body.textContent).not.toMatch(/tides|moon/i)
+  await press('Show the conversation')
+  await shows('The moon pulls the sea.')
+})
+
+it('offers only what the policy permits', async () => {
+  const offered = () =>
+    ['Like', 'Save to library', /^Continue/, 'Send', 'Reply to this passage'].filter(
+      (name) => screen.queryAllByRole('button', { name })[0],
+    )
+  await openApp(bo, `/post/${await share()}`)
+  await shows('Twice a day.')
+  expect(offered()).toHaveLength(5)
+  await openApp(bo, `/post/${await share({ permissions: { react: false, comment: false, save: false } })}`)
+  await shows('Twice a day.')
+  expect(offered()).toEqual([])
+})
+
+it('puts a reply beside the passage on which N was pressed', async () => {
+  await openApp(bo, `/post/${await share()}`)
+  const row = (await screen.findByText('Twice a day.')).closest('article')
+  await user.click(row)
+  await user.keyboard('n')
+  await fill(screen.getByRole('textbox', { name: 'Your reply' }), 'Not everywhere')
+  await press('Send')
+  await shows('Not everywhere', row)
+})
+
+it('places a search hit in its unit', async () => {
+  const id = await share({}, { items: await conversation('The moon.\n\nAlso the sun, at syzygy.') })
+  const found = async () => (await bo.call('search.find', { q: 'syzygy', in: 'all' })).items[0]?.social?.found
+  await expect.poll(found).toHaveLength(1)
+  expect(unitAtOffset(await bo.call('posts.open', { post: id }), (await found())[0][0])).toBe(2)
+})
+
+it('transfers only the card that got a reply', async () => {
+  const id = await share()
+  await share()
+  const sent = new Set<string>()
+  async function intercept(route: string, send: () => Promise<Response>): Promise<Response> {
+    const response = await send()
+    if (route.includes('/feed?')) for (const item of (await response.clone().json()).items) sent.add(item.id)
+    return response
+  }
+  await settled(...all)
+  await openApp(bo, '/feed', { intercept })
+  expect(sent.size).toBeGreaterThan(1)
+  sent.clear()
+  await ada.call('feed.reply', { id, text: 'One more thing' })
+  await shows('One more thing')
+  expect([...sent]).toEqual([id])
+})
+
+it('lists a direct share only with the person who got it', async () => {
+  const id = await share({ people: [cy.address] })
+  await share()
+  await publish(ada, 'For everyone')
+  expect(await feedIds(ada, { with: cy.did })).toEqual([id])
+  expect(await feedIds(ada, { with: bo.did })).not.toContain(id)
+})
+
+it('shows a direct share in the chat until it is revoked', async () => {
+  const id = await share({}, { title: 'Spring tides' })
+  await openApp(bo, `/messages/${(await bo.call('chats.open', { who: ada.did })).id}`)
+  await shows('Spring tides', screen.getByRole('log'))
+  await ada.call('shares.revoke', { share: id })
+  await hides('Spring tides')
+})
+
+it('opens library content from its card in a chat', async () => {
+  const { id: chat } = await ada.call('chats.create', { name: 'Notes', members: [] })
+  await ada.call('chats.send', { chat, share: { items: await conversation('The moon\ufffc pulls the sea.') } })
+  await openApp(ada, `/messages/${chat}`)
+  await shows('4 messages', screen.getByRole('log'))
+  await user.click(screen.getByRole('link', { name: 'Why are there tides?' }))
+  await shows(/The moon pulls the sea.*Twice a day/, await screen.findByRole('feed'))
+})
