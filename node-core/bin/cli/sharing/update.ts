@@ -58,7 +58,7 @@ export async function updateShare(
       throw new VivimError('cancelled', 'Nothing was changed.')
   }
   const updated = await node.call('shares.update', { ...input, digest: preview.digest, replace: true }, signal)
-  return { ...updated, added: preview.turns, removed: preview.removedTurns }
+  return { ...updated, added: preview.turns, addedMessages: preview.messages, removed: preview.removedTurns }
 }
 
 /** Before a conversation is shared again: the earlier share that the user wants to update instead. Scripts only get a hint. */
