@@ -25,7 +25,7 @@ export interface Keys {
   /** Makes the next start recover the keys from the phrase. Needs a passphrase if there is no OS keychain. */
   recover(phrase: string, passphrase: string | undefined): void
   /** Makes the next start replace the library, using a recovery phrase and an optional backup. */
-  restore(phrase: string, backup: string | undefined): void
+  restore(phrase: string, backup: string | undefined, merge?: boolean): void
   /** Runs a key operation on the node and rethrows its errors. Error: `unavailable` if it is not running. */
   task(task: KeysTask): Promise<KeysAnswer>
   /** Verifies the passphrase, against the retained copy if the node is not running. Error: `keychain-wrong-passphrase`. */
@@ -52,7 +52,7 @@ export function createKeys({ proxy, say, windowsLocked, changed }: KeysDeps): Ke
   let backend: KeyLocation['backend'] | undefined
   let passphrase: Buffer | undefined
   let phrase: Buffer | undefined
-  let restore: { phrase: Buffer; backup?: string } | undefined
+  let restore: { phrase: Buffer; backup?: string; merge?: boolean } | undefined
   let generate = false
   let recovering = false
   /** Secrets sent at startup, zeroed once the port has copied them. */
@@ -153,9 +153,9 @@ export function createKeys({ proxy, say, windowsLocked, changed }: KeysDeps): Ke
       keep(next)
       backend = undefined
     },
-    restore(words, backup) {
+    restore(words, backup, merge) {
       restore?.phrase.fill(0)
-      restore = { phrase: bytesOf(words), ...(backup !== undefined && { backup }) }
+      restore = { phrase: bytesOf(words), ...(backup !== undefined && { backup }), ...(merge && { merge }) }
     },
     task,
     async check(text) {

@@ -43,7 +43,7 @@ function stage({ holds = false, file = '/media/usb/a.backup' as string | null, a
     },
     mayPutAside: async () => {
       did.push('ask')
-      return agrees
+      return agrees && 'replace'
     },
     mayGiveUp: async () => {
       did.push('ask to stop')

@@ -18,8 +18,8 @@ export interface RestoreDeps {
   readonly shown: () => KeysState
   /** Shows a backup picker. Resolves to undefined if cancelled. */
   readonly chooseBackup: (kind: 'file' | 'folder', asker: IpcCaller) => Promise<string | undefined>
-  /** Asks the user to confirm moving the current library aside. */
-  readonly mayPutAside: (asker: IpcCaller) => Promise<boolean>
+  /** Asks what becomes of the current library. It is moved aside in both cases. */
+  readonly mayPutAside: (asker: IpcCaller) => Promise<'merge' | 'replace' | false>
   /** Asks the user to confirm abandoning the restore. */
   readonly mayGiveUp: () => Promise<boolean>
   readonly changed: () => void
@@ -94,13 +94,14 @@ export function createRestore(parts: RestoreDeps): Restore {
           mayBegin().is === 'open' ? await keys.task({ do: 'check-phrase', phrase: bytesOf(phrase), alone }) : { holds: false }
         const backup = alone ? undefined : await chooseBackup(from, asker)
         if (!alone && backup === undefined) throw new VivimError('cancelled')
-        if (holds && !(await mayPutAside(asker))) throw new VivimError('cancelled')
+        const choice = holds ? await mayPutAside(asker) : 'replace'
+        if (!choice) throw new VivimError('cancelled')
         // Check again: the app may have locked, or another window may have started a restore.
         const now = mayBegin()
         asked = Promise.withResolvers()
         // Stay on this screen so that the form keeps its input.
         if (now.is === 'failed') become(now)
-        keys.restore(phrase, backup)
+        keys.restore(phrase, backup, choice === 'merge')
         await Promise.all([asked.promise, node.restart()])
       },
       'restore.cancel': () => void node.post({ type: 'cancel-restore' }),

@@ -72,12 +72,12 @@ export function electronKeyringDeps(
         type: 'question',
         message: say('restore.aside'),
         detail: say('restore.aside.text'),
-        buttons: [say('dialog.cancel'), say('restore.aside.agree')],
+        buttons: [say('dialog.cancel'), say('restore.aside.agree'), say('restore.aside.merge')],
         defaultId: 0,
         cancelId: 0,
         noLink: true,
       })
-      return response === 1
+      return response > 0 && (response === 1 ? 'replace' : 'merge')
     },
     async mayGiveUp() {
       const say = words()

@@ -30,6 +30,7 @@ import { features, hostedAccess } from './features.ts'
 import { finishSending } from './finish-sending.ts'
 import { markForegroundCalls } from './foreground-calls.ts'
 import { restrictHostedUsers } from './hosted-access.ts'
+import { internalApi } from './internal-api.ts'
 import { type LaterFeatures, type LibraryCore, libraryFeatures } from './library-features.ts'
 import type { LocalEndpoint } from './local-endpoint.ts'
 import { migrations } from './migrations.ts'
@@ -38,6 +39,7 @@ import { createOutbound, type OutboundAdapters } from './network/outbound.ts'
 import { watchProxy } from './network/proxy.ts'
 import type { NodeUrls } from './network/reachable-addresses.ts'
 import type { Core } from './network-features.ts'
+import type { MergeSide } from './restore/merge.ts'
 import { openSharedState } from './shared-state.ts'
 import { openAccountFiles } from './storage/account-files.ts'
 import { type Accounts, createAccounts } from './storage/accounts.ts'
@@ -80,6 +82,7 @@ export interface VivimNode extends AsyncDisposable {
   readonly replaced: Promise<string>
   /** Makes a sign-in link from a secret that the user's browser already has. */
   acceptLink(secret: string): void
+  forMerging(): MergeSide
   /** Sets the background-work policy. */
   setWorkPolicy(workPolicy: WorkPolicyState): void
   /** Syncs with other nodes now, for example after waking or a network change. */
@@ -238,6 +241,15 @@ async function assemble(config: Config, { page, endpoint, ...options }: NodeAdap
       cluster ? await cluster.signInUrl(url, account) : url + sessions.createLink(account, capabilities, true).link,
     replaced: services.replacement.replaced,
     acceptLink: (secret) => void sessions.createLink(first.did, capabilities, false, secret),
+    forMerging: () => ({
+      context,
+      scopeOf,
+      account: context.accountOf(first.did),
+      library: services.library.library,
+      groupsOf: services.library.projects.index.groups,
+      jobs: services.imports.jobs,
+      call: internalApi(dispatch, first.did),
+    }),
     setWorkPolicy: workPolicy.set,
     syncNow: workPolicy.requestPoll,
     async settle() {

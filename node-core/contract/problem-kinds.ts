@@ -43,6 +43,12 @@ const kinds = {
     screen: '/settings/status',
     isOfNode: true,
   },
+  'merge-failed': {
+    text: 'The previous library in {subject} was not merged, so its Private rules may not apply here.',
+    action: 'Restart VIVIM to try again, or move that folder away to give up.',
+    screen: '/settings/status',
+    isOfNode: true,
+  },
   'disk-full': {
     text: 'Importing from {subject} has stopped, because the disk is almost full.',
     action: 'Free up space: imports leave 1 GiB free.',

@@ -18,6 +18,7 @@ const Settings = lazy(() => import('../screens/settings/settings.tsx'))
 const Welcome = lazy(() => import('../screens/welcome/welcome.tsx'))
 const Join = lazy(() => import('../screens/welcome/join.tsx'))
 const Protect = lazy(() => import('../screens/welcome/protect.tsx'))
+const FinishRestore = lazy(() => import('../screens/restore/finish.tsx'))
 const Restore = lazy(() => import('../screens/restore/restore.tsx'))
 const Help = lazy(() => import('../screens/help/help.tsx'))
 const Feed = lazyComponent(() => import('../screens/feed/feed.tsx')).Part
@@ -79,6 +80,9 @@ export const Routes = () => (
     <Route path="/join" component={Join} />
     <Route path="/protect">
       <Protect />
+    </Route>
+    <Route path="/restore/finish">
+      <FinishRestore />
     </Route>
     <Route path="/restore">
       <Restore />

@@ -14,7 +14,7 @@ export type JoinState = JoinEvent | { event: 'asking' } | { event: 'form'; failu
 const RESTART = { pollMs: 400, mostMs: 120_000 }
 
 /** Copies the user's account from another computer, and then loads the app again in that account. Unmounting cancels the copy. */
-export function useJoin(): { state: JoinState; start(link: string): void; cancel(): void } {
+export function useJoin(): { state: JoinState; start(link: string, merge?: boolean): void; cancel(): void } {
   const { listen, call } = useClient()
   const isBrowser = useSession() !== undefined
   const [, prefer] = usePreference()
@@ -34,12 +34,12 @@ export function useJoin(): { state: JoinState; start(link: string): void; cancel
     location.replace(isBrowser ? link.replace('#', '?paired#') : '/')
   }
 
-  async function start(link: string): Promise<void> {
+  async function start(link: string, merge = false): Promise<void> {
     running.current = new AbortController()
     const { signal } = running.current
     setState({ event: 'asking' })
     try {
-      for await (const next of listen(joining['nodes.join'], { link, discardProfile: true }, signal)) {
+      for await (const next of listen(joining['nodes.join'], { link, discardProfile: true, merge }, signal)) {
         setState(next)
         if (next.event === 'done') return void open(next.data)
       }
@@ -51,7 +51,7 @@ export function useJoin(): { state: JoinState; start(link: string): void; cancel
 
   return {
     state,
-    start: (link) => void start(link),
+    start: (link, merge) => void start(link, merge),
     cancel() {
       running.current?.abort()
       setState({ event: 'form' })

@@ -123,7 +123,7 @@ it('asks before a restore replaces the library, and leaves the library unchanged
   await app.drive.answerNextDialog(chosen(damaged))
   await button(page, 'Choose the backup…').click()
   await expect.poll(() => app.drive.dialogs()).toHaveLength(1)
-  expect((await app.drive.dialogs())[0]?.options).toMatchObject({ buttons: ['Cancel', 'Move it and continue'] })
+  expect((await app.drive.dialogs())[0]?.options).toMatchObject({ buttons: ['Cancel', 'Move it and continue', 'Merge them'] })
   await app.drive.answerDialog({ response: 1 })
   await heading(page, 'Restore failed').waitFor()
   await page.getByText('damaged or incomplete').waitFor()

@@ -367,6 +367,7 @@ const table: Record<string, 'anyone' | 'any session' | Capability | 'own user'> 
   'retention.set': 'admin',
   'accounts.unlock': 'own user',
   'backups.places': 'admin',
+  'continuations.find-session': 'own user',
   'backups.run': 'admin',
   'problems.list': 'admin',
   'upgrade-copies.list': 'read',

@@ -26,3 +26,9 @@ export async function readPlan(dataDirectory: string): Promise<BackupState> {
 /** Error: `storage-full`. */
 export const savePlan = (dataDirectory: string, state: BackupState): Promise<void> =>
   replaceFile(fileIn(dataDirectory), Buffer.from(`${JSON.stringify(state, null, 2)}\n`))
+
+/** Keeps the schedule for a store that replaces another, whose backups do not count for it. */
+export async function forgetBackups(dataDirectory: string): Promise<void> {
+  const { manual, ...state } = await readPlan(dataDirectory)
+  if (state.last || manual) await savePlan(dataDirectory, { ...state, last: null })
+}

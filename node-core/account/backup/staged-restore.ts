@@ -5,7 +5,7 @@
  */
 import { copyFile, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { makeFolder, syncFolder } from '../../adapters/durable-file.ts'
+import { makeFolder, replaceFile, syncFolder } from '../../adapters/durable-file.ts'
 import { pathExists, readIfThere, unlessMissing } from '../../adapters/optional-file.ts'
 import { rename } from '../../adapters/rename.ts'
 import { storeParts } from './members.ts'
@@ -22,13 +22,33 @@ export const restoreStages = (dataDirectory: string) => ({
 /** Staging subfolder that holds the previous store. */
 const previousStoreFolder = 'before'
 /** File naming the previous store's final folder. Stays in the data directory until the user is notified. */
-export const restoreNoticeFile = 'restored.txt'
-/** Starts that folder's name if the store held only an unused account, which pairing replaced. The user gets no notice. */
+const restoreNoticeFile = 'restored.txt'
+/** Starts that folder's name if pairing replaced the store. The user gets no notice. */
 export const BEFORE_PAIRING = 'before-pairing-'
+/** Like that file, if the previous store is to be merged. Stays in the data directory until that is done. */
+const mergeFile = 'merge.txt'
+/** The name of the import that a merge starts. */
+export const MERGE_IMPORT = 'Previous library.zip'
 /** Backup chain state is specific to a store, so it moves with it. */
 const storeFiles = [...storeParts, 'backup-chains']
 /** Key files needed to reopen the previous store. */
 const keyFiles = ['keychain.txt', 'keychain.json']
+
+/** Marks the store in `stage` as complete. `name` is the folder that will hold the previous one. */
+export async function finishStaging(dataDirectory: string, stage: string, name: string, merges: boolean): Promise<void> {
+  await replaceFile(join(stage, restoreNoticeFile), Buffer.from(name))
+  await (merges ? replaceFile(join(stage, mergeFile), Buffer.from(name)) : endMerge(stage))
+  await rename(stage, restoreStages(dataDirectory).arrived)
+  await syncFolder(dataDirectory)
+}
+
+/** The folder of the previous store, if it is still to be merged. */
+export async function pendingMerge(dataDirectory: string): Promise<string | undefined> {
+  const name = await readIfThere(join(dataDirectory, mergeFile))
+  return name ? join(dataDirectory, name) : undefined
+}
+
+export const endMerge = (dataDirectory: string): Promise<void> => rm(join(dataDirectory, mergeFile), { force: true })
 
 /**
  * Swaps in the staged store, if any. Call before opening the node. After a restore, returns the previous store's new folder,
@@ -63,6 +83,8 @@ export async function applyStagedRestore(
     const kept = join(dataDirectory, name)
     await keepKeys(kept)
     await move(join(settling, previousStoreFolder), kept)
+    await move(join(settling, mergeFile), join(dataDirectory, mergeFile))
+    await (await import('./plan.ts')).forgetBackups(dataDirectory)
     if (isRestore) await copyFile(join(settling, restoreNoticeFile), join(dataDirectory, restoreNoticeFile))
     await syncFolder(dataDirectory)
     // Rename first, so a partly deleted folder is not mistaken for a swap in progress.

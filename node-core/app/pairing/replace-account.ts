@@ -1,12 +1,11 @@
 /**
  * `nodes.join`: replaces the unused account of a fresh install with a copy from another computer. The copy is made beside the
- * store, and the node's next start swaps it in. Invariant: an account that holds data is never replaced.
+ * store, and the node's next start swaps it in. Invariant: an account that holds data is replaced only with `merge`.
  */
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { BEFORE_PAIRING, restoreNoticeFile, restoreStages } from '../../account/backup/staged-restore.ts'
-import { makeFolder, replaceFile, syncFolder } from '../../adapters/durable-file.ts'
-import { rename } from '../../adapters/rename.ts'
+import { BEFORE_PAIRING, finishStaging } from '../../account/backup/staged-restore.ts'
+import { makeFolder } from '../../adapters/durable-file.ts'
 import type { Feature } from '../../base/feature.ts'
 import { requireOwnComputer } from '../../base/own-computer.ts'
 import type { joining } from '../../contract/api/nodes.ts'
@@ -55,14 +54,16 @@ export function createAccountReplacement(
   let attempt: AbortController | undefined
   let isStaged = false
 
-  async function assertUnused(account: Did, { discardProfile }: JoinRequest): Promise<void> {
+  async function assertUnused(account: Did, { discardProfile, merge }: JoinRequest): Promise<void> {
+    const hasOthers = (await reader.all('SELECT id FROM account LIMIT 2')).length > 1
+    if (merge && !hasOthers) return
     const call = internalApi(dispatch(), account)
     const { devices, phraseConfirmed } = await call('account.get', {})
     const { imports } = await call('status.get', {})
     const records = await reader.all<{ collection: string }>('SELECT DISTINCT collection FROM record')
     const events = await reader.all<{ type: string }>('SELECT DISTINCT type FROM event')
     const holdsData =
-      (await reader.all('SELECT id FROM account LIMIT 2')).length > 1 ||
+      hasOthers ||
       devices.length > 1 ||
       imports.running + imports.waiting > 0 ||
       records.some(({ collection }) => !SETUP_RECORDS.includes(collection)) ||
@@ -79,7 +80,7 @@ export function createAccountReplacement(
     await makeFolder(folder)
     const joined = await joinStore(
       folder,
-      { url: request.link, code: undefined },
+      { url: request.link, code: request.code },
       {
         keychain,
         clock,
@@ -89,7 +90,7 @@ export function createAccountReplacement(
         proxies: config,
         mail: { network: mail, settingsIn: config.dataDirectory },
         wait: (milliseconds, ended) => setTimeout(milliseconds, undefined, { signal: ended }),
-        agree: async () => false,
+        agree: async (fingerprint) => fingerprint === request.authority?.toUpperCase(),
         onFingerprint: (fingerprint) => tell({ event: 'confirm', data: { fingerprint } }),
         onApproved: () => tell({ event: 'copying', data: { events: 0 } }),
         onProgress: (events) => tell({ event: 'copying', data: { events } }),
@@ -100,9 +101,7 @@ export function createAccountReplacement(
       signal,
     )
     if (!joined) throw new VivimError('internal')
-    await replaceFile(join(folder, restoreNoticeFile), Buffer.from(`${BEFORE_PAIRING}${clock.now()}`))
-    await rename(folder, restoreStages(config.dataDirectory).arrived)
-    await syncFolder(config.dataDirectory)
+    await finishStaging(config.dataDirectory, folder, `${BEFORE_PAIRING}${clock.now()}`, request.merge)
     isStaged = true
     const secret = Buffer.from(random(32)).toString('base64url')
     tell({ event: 'done', data: { ...joined, previousInstance: instance, link: `/#link=${secret}` } })

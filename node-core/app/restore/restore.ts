@@ -119,7 +119,7 @@ async function clearUnfinished(dataDirectory: string, stage: string): Promise<vo
   await rm(stage, { recursive: true })
 }
 
-/** Resets state that must not survive a restore: sync cursors, sessions and watched folders. */
+/** Resets state that must not survive a restore: sync cursors, sessions, watched folders and the computer's problems. */
 export async function resetMachineState(storage: Transactor, random: RandomBytes, created: number): Promise<void> {
   await storage.transaction(async (tx) => {
     for (const { sql, parameters } of markRestoredQueries(created)) await tx.run(sql, parameters)
@@ -134,6 +134,7 @@ export async function resetMachineState(storage: Transactor, random: RandomBytes
       'DELETE FROM api_token',
       'DELETE FROM watched_folder',
       'DELETE FROM watched_file',
+      'DELETE FROM problem',
     ])
       await tx.run(ofMachine)
   })

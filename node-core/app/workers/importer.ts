@@ -13,6 +13,7 @@ import { sessionRecords } from '../../library/imports/incremental/store.ts'
 import { fileStore } from '../../library/imports/intake/file-store.ts'
 import { createIntake } from '../../library/imports/intake/intake.ts'
 import type { StartImport } from '../../library/imports/job.ts'
+import { readMergedDeletions } from '../../library/imports/merged-deletions.ts'
 import { fileAccess } from '../../library/imports/reading/local.ts'
 import { type Input, openSource } from '../../library/imports/reading/source.ts'
 import { type RunProgress, type RunReport, runImport } from '../../library/imports/run.ts'
@@ -119,6 +120,8 @@ async function run(data: ImporterData): Promise<RunReport> {
       isWatched: 'within' in data.input && data.input.within !== undefined,
       isRepair: 'repair' in data.input,
       isAutomatic: 'automatic' in data.input,
+      wasDeletedBeforeMerge:
+        'automatic' in data.input ? await readMergedDeletions({ reader, account: account.id, keys: () => keys }) : undefined,
       intake,
       records: sessionRecords({ account: account.id, reader, keys, write, version }),
       store: files.store,

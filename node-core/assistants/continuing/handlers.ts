@@ -13,15 +13,17 @@ import type { Limits } from '../../contract/scope.ts'
 import { assistantFilter, ownText } from '../../library/redaction/index.ts'
 import { withoutRecalled } from '../../text/recalled.ts'
 import { type ApiCall, assertOwnComputer } from '../host.ts'
+import { findSession } from './find-session.ts'
 import { continuationOf, type HistoryMessage } from './history.ts'
 import { writeSession } from './new-session.ts'
 
 type Prepare = (typeof agents)['continuations.prepare']
 
 export function continuingHandlers(
-  { config, clock, random }: ContextWith<'clock' | 'config' | 'random'>,
+  context: ContextWith<'clock' | 'config' | 'random' | 'storage'>,
   apiOf: (account: Did, limits: Limits) => ApiCall,
-): Pick<Handlers<typeof agents>, 'continuations.prepare' | 'agents.continue'> {
+): Pick<Handlers<typeof agents>, 'continuations.prepare' | 'continuations.find-session' | 'agents.continue'> {
+  const { config, clock, random } = context
   async function prepare(
     { id, leaf, budget, showSecrets }: Input<Prepare>,
     { account, capabilities }: Call<Prepare>,
@@ -52,6 +54,7 @@ export function continuingHandlers(
 
   return {
     'continuations.prepare': prepare,
+    'continuations.find-session': ({ session }, { account }) => findSession(context, account, session),
     async 'agents.continue'({ program, ...source }, call) {
       assertOwnComputer(config)
       const history = await prepare(source, call)

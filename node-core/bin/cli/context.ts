@@ -175,7 +175,7 @@ export function createContext(needs: {
 
   async function openLocal(config: Config, wishes?: OpenKeychainOptions): Promise<OpenedNode> {
     const { refuseLostStore, storeState } = await import('../secrets/lost-store.ts')
-    const { applyStagedRestore } = await import('../../account/backup/staged-restore.ts')
+    const { applyStagedRestore, pendingMerge } = await import('../../account/backup/staged-restore.ts')
     const { copyGenerated } = await import('../secrets/generated.ts')
     const { dataDirectory, configDirectory } = config
     const aside = await applyStagedRestore(dataDirectory, (kept) => copyGenerated(configDirectory, dataDirectory, kept))
@@ -223,6 +223,9 @@ export function createContext(needs: {
       ...(page ? { page } : {}),
     })
     await remember()
+    const previous = await pendingMerge(dataDirectory)
+    if (previous)
+      terminal.say(await (await import('../../app/restore/pending-merge.ts')).runPendingMerge(node, previous, keychain))
     // The app's node starts only when the user has unlocked it.
     if (desktop) await rm(files.locked, { force: true })
     for (const line of await describeUpgradeCopies(dataDirectory))

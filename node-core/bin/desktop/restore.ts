@@ -17,7 +17,7 @@ export interface RestoreLibraryDeps {
 
 /** Stages the restored library for the next open. A failure is reported to the app and leaves the current store unchanged. */
 export async function restoreLibrary(
-  { phrase: typed, backup }: NonNullable<StartKeys['restore']>,
+  { phrase: typed, backup, merge }: NonNullable<StartKeys['restore']>,
   { context, wishes, post, signal }: RestoreLibraryDeps,
 ): Promise<void> {
   const phrase = new TextDecoder().decode(typed)
@@ -34,7 +34,11 @@ export async function restoreLibrary(
     const config = context.config()
     const { dataDirectory, deviceName: name, deviceKind: kind } = config
     const { keychain } = await context.keychain(config, wishes)
-    await stageRestore({ dataDirectory, phrase, keychain, clock, random, device: { name, kind }, onProgress, signal }, backup)
+    await stageRestore(
+      { dataDirectory, phrase, keychain, clock, random, device: { name, kind }, onProgress, signal },
+      backup,
+      merge,
+    )
     post({ type: 'restoring', done: 0, total: 0 })
   } catch (error) {
     const { code, title, detail } = toProblem(error)

@@ -3,7 +3,7 @@
  * so a copy of the data directory alone cannot be decrypted.
  */
 import { createHash } from 'node:crypto'
-import { rm } from 'node:fs/promises'
+import { readdir, rm } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
 import { makeFolder, replaceFile } from '../../adapters/durable-file.ts'
 import { readIfThere } from '../../adapters/optional-file.ts'
@@ -22,6 +22,16 @@ export async function readGenerated(path: string): Promise<string | undefined> {
   return await readIfThere(path).catch((cause: unknown) => {
     throw new VivimError('keychain-unavailable', `The passphrase file ${path} cannot be read.`, { cause })
   })
+}
+
+/** Trying one costs a key derivation. */
+const MAX_TRIED = 16
+
+/** All generated passphrases of this user. A data directory that has moved no longer gives its own file's name. */
+export async function allGenerated(configDirectory: string): Promise<string[]> {
+  const names = (await readdir(configDirectory).catch(() => [])).filter((name) => /^passphrase-[0-9a-f]{16}$/.test(name))
+  const texts = await Promise.all(names.map((name) => readIfThere(join(configDirectory, name)).catch(() => undefined)))
+  return [...new Set(texts.flatMap((text) => (text?.trim() ? text : [])))].slice(0, MAX_TRIED)
 }
 
 /** Returns the existing passphrase or generates one. */

@@ -3,15 +3,17 @@
  * Invariant: a store keeps the backend that holds its keys. An unavailable backend is an error, with no fallback. Only
  * recovery from the phrase selects a new one.
  */
+
 import { join } from 'node:path'
+import { replaceFile } from '../../adapters/durable-file.ts'
 import { hasFileKeychain, openFileKeychain } from '../../adapters/keychain-file/keychain.ts'
 import { rename } from '../../adapters/rename.ts'
-import { isVivimError, VivimError } from '../../contract/errors.ts'
+import { ignoreErrors, isVivimError, VivimError } from '../../contract/errors.ts'
 import { type KdfCost, passphraseBytes, randomCost } from '../../crypto/passphrase.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 import type { Keychain } from '../../ports/keychain.ts'
 import type { Terminal } from '../cli/terminal.ts'
-import { generatedPath, makeGenerated, readGenerated } from './generated.ts'
+import { allGenerated, generatedPath, makeGenerated, readGenerated } from './generated.ts'
 import { type Backend, readMarker, writeMarker } from './marker.ts'
 import { askNewPassphrase, askPassphrase, givenPassphrase, minPassphraseLength } from './passphrase.ts'
 
@@ -119,6 +121,12 @@ async function openFileBackend(needs: KeychainDeps): Promise<Keychain> {
     } catch (error) {
       if (!isVivimError(error, 'keychain-wrong-passphrase') || !terminal.interactive) throw error
     }
+  }
+  for (const text of generated === undefined ? await allGenerated(configDirectory) : []) {
+    const keychain = await open(passphraseBytes(text)).catch(ignoreErrors('keychain-wrong-passphrase'))
+    if (!keychain) continue
+    await replaceFile(generatedPath(configDirectory, directory), Buffer.from(text))
+    return keychain
   }
   if (!terminal.interactive) {
     throw new VivimError(

@@ -123,6 +123,12 @@ export const joining = defineMethods({
         .boolean()
         .default(false)
         .describe('Also replaces an account that has a profile or a confirmed recovery phrase, and nothing else.'),
+      merge: z
+        .boolean()
+        .default(false)
+        .describe('Replaces an account that is in use, and imports its conversations and Private rules.'),
+      code: z.string().max(100).optional().describe('The pairing code, if `link` is only an address.'),
+      authority: authorityFingerprint.optional().describe('Trusts the other node’s root certificate with this SHA-256.'),
     }),
     output: z.discriminatedUnion('event', [
       z.object({ event: z.literal('confirm'), data: z.object({ fingerprint: z.string() }) }),

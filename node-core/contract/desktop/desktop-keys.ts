@@ -28,7 +28,9 @@ export const startKeys = z.object({
    * Before opening, replaces the library with this phrase's account: from a backup (a file, or the newest in a folder) or
    * empty. Reported through `restoring` and `not-restored`.
    */
-  restore: z.object({ phrase: secretInput, backup: z.string().min(1).max(4096).optional() }).optional(),
+  restore: z
+    .object({ phrase: secretInput, backup: z.string().min(1).max(4096).optional(), merge: z.boolean().optional() })
+    .optional(),
 })
 export type StartKeys = z.output<typeof startKeys>
 

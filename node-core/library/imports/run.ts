@@ -40,6 +40,8 @@ export interface RunDeps {
   isWatched?: boolean
   /** The user did not start the import, so it restores no session that they deleted. */
   isAutomatic?: boolean
+  /** Whether the user deleted it in an account that was later merged into this one. */
+  wasDeletedBeforeMerge?: ((...session: Parameters<Intake['keepDeleted']>) => boolean) | undefined
   /** The files have not changed, so it only updates what the library still has of them. */
   isRepair?: boolean
   intake: Intake
@@ -74,6 +76,7 @@ async function importSource(
     answer,
     isWatched = false,
     isAutomatic,
+    wasDeletedBeforeMerge,
     isRepair,
     intake,
     records,
@@ -133,6 +136,8 @@ async function importSource(
     if (isAutomatic && agentNameOf(format?.source ?? '') && (await intake.keepDeleted(conversation.source, conversation.key)))
       return tally.note({ type: 'warning', ref, reason: importReason('capture-deleted') })
     const isStored = async (): Promise<boolean> => (await intake.find(conversation.source, conversation.key)) !== undefined
+    if (wasDeletedBeforeMerge?.(conversation.source, conversation.key) && !(await isStored()))
+      return tally.note({ type: 'warning', ref, reason: importReason('capture-deleted') })
     if (isRepair && !(await isStored())) return
     const { findings, shapes } = await finishConversation(item, format, intake)
     if (format?.source === 'codex' && (await linkCopy(conversation, intake.findPrompted)) && !(await isStored()))

@@ -95,14 +95,17 @@ interface Home {
   direct?: { id: string; earlier: string[] }
 }
 
+export const projectIdFor = (account: GroupInput['account'], key: readonly string[]): string =>
+  toBase32(hash('sha256', JSON.stringify(['vivim project', account, ...key]), 'buffer').subarray(0, 16))
+
 export function group(input: GroupInput): Groups {
   const homeFolders = homesOf(input)
   const placed = withPlacedSessions(input, homeFolders)
   const { account, origins, repositories, settings, choices } = placed
   const ids = new Map<string, string>()
   function idOf(...key: string[]): string {
-    const seed = JSON.stringify(['vivim project', account, ...key])
-    const id = ids.get(seed) ?? toBase32(hash('sha256', seed, 'buffer').subarray(0, 16))
+    const seed = JSON.stringify(key)
+    const id = ids.get(seed) ?? projectIdFor(account, key)
     ids.set(seed, id)
     return id
   }

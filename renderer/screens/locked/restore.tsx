@@ -56,21 +56,6 @@ export function Restore({ state, host }: { state: RestoreState; host: Host }) {
       )
     }
     case 'restored': {
-      const library = (
-        <Button key="open" kind={state.holds ? 'primary' : 'plain'} disabled={pending} onClick={open('/', state.devices)}>
-          {text('restore.done.open')}
-        </Button>
-      )
-      const others = (
-        <Button
-          key="devices"
-          kind={state.holds ? 'plain' : 'primary'}
-          disabled={pending}
-          onClick={open('/settings/devices', state.devices)}
-        >
-          {text('restore.done.devices')}
-        </Button>
-      )
       return (
         <Gate>
           <h1>{text(state.holds ? 'restore.done' : 'restore.done.empty')}</h1>
@@ -81,7 +66,18 @@ export function Restore({ state, host }: { state: RestoreState; host: Host }) {
             {text('restore.done.aside')} <bdi dir="ltr">{state.aside}</bdi>
           </HelpText>
           <ActionError error={error} />
-          <Actions>{state.holds ? [library, others] : [others, library]}</Actions>
+          <Actions>
+            <Button
+              kind="primary"
+              disabled={pending}
+              onClick={open(state.holds ? '/restore/finish' : '/settings/devices', state.devices)}
+            >
+              {text(state.holds ? 'restore.finish' : 'restore.done.devices')}
+            </Button>
+            <Button disabled={pending} onClick={open('/', state.devices)}>
+              {text('restore.done.open')}
+            </Button>
+          </Actions>
         </Gate>
       )
     }

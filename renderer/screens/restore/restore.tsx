@@ -17,10 +17,10 @@ export default function Restore() {
   )
 }
 
-/** This node's data directory already holds an account, so every command names a new one. */
+/** This node's data directory already holds an account, so the phrase alone needs a new one. */
 const Commands = () => (
   <>
-    <CliStep words="restore.typed.backup" command="restore FILE --data DIR" />
+    <CliStep words="restore.typed.backup" command="restore FOLDER" />
     <CliStep words="restore.typed.words" command="account recover --data DIR" />
     <CliStep words="restore.typed.start" command="serve --data DIR" />
   </>

@@ -25,6 +25,7 @@ export default function Join() {
   const profile = useProfile().data?.profile
   const isElsewhere = useOwnerState().state === 'elsewhere'
   const [link, setLink] = useState('')
+  const merges = state.event === 'form' && isVivimError(state.failure?.error, 'store-exists')
   useEffect(() => {
     const take = (): void => {
       const handed = takePendingNode()
@@ -41,7 +42,7 @@ export default function Join() {
       ) : isElsewhere ? (
         <p>{text('nodes.join.elsewhere')}</p>
       ) : (
-        <form className={css.first} onSubmit={handleSubmit(() => start(link))}>
+        <form className={css.first} onSubmit={handleSubmit(() => start(link, merges))}>
           <p className={css.lead}>{text('nodes.join.how')}</p>
           <TextArea
             label={text('nodes.join.link')}
@@ -54,12 +55,11 @@ export default function Join() {
             onChange={({ target }) => setLink(target.value)}
           />
           {state.failure && <Failure {...state.failure} />}
-          {profile && !isVivimError(state.failure?.error, 'store-exists') && (
-            <p>{text('nodes.join.replaces', { name: profile.name || profile.username })}</p>
-          )}
+          {merges && <p>{text('restore.merge.text')}</p>}
+          {profile && !merges && <p>{text('nodes.join.replaces', { name: profile.name || profile.username })}</p>}
           <div>
             <Button kind="primary" type="submit">
-              {text('nodes.join.start')}
+              {text(merges ? 'restore.merge' : 'nodes.join.start')}
             </Button>
           </div>
           <p className={pairing.soft}>{text('nodes.join.connects')}</p>

@@ -81,7 +81,7 @@ export function sayNextSteps(context: Context, added: readonly Setup[], notes: r
 export function planLines({ programs, folders }: SetupPlan, { given }: Choices, newStore: string | undefined): string[] {
   const keys =
     'Its keys go to the system’s keychain or, without one, behind a random passphrase in a file that only you can read.'
-  const joining = 'If you have an account on another computer, join it first: run “vivim setup command”, then “vivim open”.'
+  const joining = 'Already have an account? “vivim restore FOLDER” or “vivim device add-node LINK” brings it here, also later.'
   const folderLine = ({ program, path, kind, sessions, bytes: size }: SetupPlan['folders'][number]): string =>
     kind === 'exports'
       ? `  Exports of web chats in ${oneLine(path)}; other files are ignored. Agents read an export only once you allow it.`

@@ -7,6 +7,7 @@ import { isComputerLink } from '../../../contract/pairing.ts'
 import { command } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
 import { formatDateTime, oneLine, pluralize } from '../../cli/format.ts'
+import { asksToMerge, mergeOption, waitForMerge } from '../../cli/merge.ts'
 import { askAboutRevokedChanges, changesOption } from '../../cli/revoked-changes.ts'
 import { validators } from '../../cli/values/validators.ts'
 import type { NodeClient } from '../../client/client.ts'
@@ -38,6 +39,7 @@ const add = command({
       summary: 'the CA fingerprint from “vivim tls status” on the other node; skips the prompt',
     },
     ...changesOption,
+    ...mergeOption,
     'generate-passphrase': {
       type: 'boolean',
       summary: 'generates and stores a passphrase if there is no keychain or terminal',
@@ -61,7 +63,17 @@ const add = command({
       return 0
     }
     await using node = await context.takeOver()
-    if (isComputerLink(url) && (await replaceAccount(context, node, url))) return 0
+    if (!values.merge && isComputerLink(url) && (await replaceAccount(context, node, request, false))) return 0
+    // An account that never had a second device cannot be the other node's.
+    const isAlone = (await node.call('account.get', {}, context.signal)).devices.length === 1
+    if (values.merge || (isAlone && (await asksToMerge(context)))) {
+      const started = Date.now()
+      await replaceAccount(context, node, request, true)
+      await node[Symbol.asyncDispose]()
+      await using merged = await context.connect()
+      await waitForMerge(context, merged, started)
+      return 0
+    }
     const added = await addNode(context, node, request, values.changes)
     terminal.report(
       added,
@@ -77,12 +89,17 @@ interface Request {
   readonly authority: string | undefined
 }
 
-/** Replaces the account of a fresh install. Returns false if that account is in use. */
-async function replaceAccount(context: Context, node: NodeClient, link: string): Promise<boolean> {
+/** Replaces this node's account. Without `merge`, returns false if that account is in use. */
+async function replaceAccount(
+  context: Context,
+  node: NodeClient,
+  { url: link, ...proof }: Request,
+  merge: boolean,
+): Promise<boolean> {
   const { terminal, signal } = context
   const progress = terminal.progress()
   try {
-    for await (const { event, data } of node.events('nodes.join', { link }, signal)) {
+    for await (const { event, data } of node.events('nodes.join', { link, ...(merge && { merge, ...proof }) }, signal)) {
       if (event === 'confirm') terminal.say(waiting(data.fingerprint))
       else if (event === 'copying') progress.show({ stage: 'Syncing events', done: data.events, total: null })
       else {
@@ -94,7 +111,7 @@ async function replaceAccount(context: Context, node: NodeClient, link: string):
       }
     }
   } catch (error) {
-    if (isVivimError(error, 'store-exists')) return false
+    if (!merge && isVivimError(error, 'store-exists')) return false
     throw error
   } finally {
     progress.end()

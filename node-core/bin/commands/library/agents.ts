@@ -1,7 +1,9 @@
 /** `vivim continue`. It writes files as the user who runs it, not as the node. */
+
 import { systemRandom } from '../../../adapters/clock.ts'
 import { continuingPrograms } from '../../../contract/api/library/agents.ts'
 import { VivimError } from '../../../contract/errors.ts'
+import { entityPattern } from '../../../contract/ids.ts'
 import { continuationBudgets } from '../../../contract/library/continuation.ts'
 import { type Command, command } from '../../cli/arguments.ts'
 import { number } from '../../cli/format.ts'
@@ -33,13 +35,22 @@ const continueCommand = command({
   },
   examples: [
     ['continue ID --in codex', 'prints the command that resumes it in this folder'],
+    ['continue SESSION-ID', 'by the agent’s own id, even if it has deleted the session'],
     ['continue ID --in prompt', 'prints text to paste into a web chat'],
   ],
-  async run({ words: [id = ''], values, context: { terminal, signal, config, connect } }) {
-    if (!values.in) throw new VivimError('bad-request', 'Choose --in codex, opencode, claude-code or prompt.')
-    const program = continuingPrograms.find((one) => one === values.in)
-    const budget = Number(values.budget ?? continuationBudgets[program ? 'session' : 'prompt'])
+  async run({ words: [given = ''], values, context: { terminal, signal, config, connect } }) {
+    const unchosen = new VivimError('bad-request', 'Choose --in codex, opencode, claude-code or prompt.')
+    const isOurs = entityPattern.test(given)
+    if (isOurs && !values.in) throw unchosen
+    if (!/^\w[\w-]{19,199}$/.test(given))
+      throw new VivimError('bad-request', 'ID must be the id of a conversation, a post or an agent’s session.')
     await using node = await connect()
+    const { id, source } = isOurs
+      ? { id: given, source: '' }
+      : await node.call('continuations.find-session', { session: given }, signal)
+    const program = continuingPrograms.find((one) => one === (values.in ?? source))
+    if (!program && !values.in) throw unchosen
+    const budget = Number(values.budget ?? continuationBudgets[program ? 'session' : 'prompt'])
     const history = await node.call(
       'continuations.prepare',
       { id, budget, showSecrets: values['show-secrets'] || undefined },

@@ -1,4 +1,5 @@
 /** `vivim setup`. It writes the programs' settings as the user who runs it, not as the node. */
+
 import type { EventEmitter } from 'node:events'
 import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
@@ -23,6 +24,7 @@ import {
   WARNING,
   withReads,
 } from '../../cli/setup/messages.ts'
+import { followMovedHome } from '../../cli/setup/moved-home.ts'
 import { openLibrary } from '../../client/library.ts'
 import { storeState } from '../../secrets/lost-store.ts'
 import { checkAgents } from '../server/doctor-agents.ts'
@@ -159,6 +161,7 @@ async function setUpAll(context: Context, choices: Choices): Promise<ExitCode> {
   // If the store does not open, nothing is changed.
   await using library = await openOrCreate(context)
   const notes = await installProgram(config)
+  await library.use((node) => followMovedHome(context, node), true)
   const done = await applyPlan(config, plan, given, (folder) =>
     library.use((node) => node.call('watching.set', folder, signal), true),
   )

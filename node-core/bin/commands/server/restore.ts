@@ -1,85 +1,149 @@
-/** `vivim restore`: restores a backup into an empty data directory. */
-import { resolve } from 'node:path'
+/** `vivim restore`: restores a backup, and in a terminal sets this computer up again. */
+import { readdir } from 'node:fs/promises'
+import { join, resolve } from 'node:path'
+import { storeParts } from '../../../account/backup/members.ts'
+import { isFolder, pathExists } from '../../../adapters/optional-file.ts'
+import type { Restored } from '../../../app/restore/restore.ts'
 import { dataDirectoryOf } from '../../../config/config.ts'
+import { BACKUP_FOLDER } from '../../../contract/api/backups.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import { command } from '../../cli/arguments.ts'
+import type { Context } from '../../cli/context.ts'
 import { bytes, formatDateTime, pluralize } from '../../cli/format.ts'
+import { asksToMerge, mergeOption, waitForMerge } from '../../cli/merge.ts'
 import { phraseOption, readRecoveryPhrase } from '../../cli/phrases.ts'
 import { foregroundNode } from '../../client/connect.ts'
+import { storeState } from '../../secrets/lost-store.ts'
 
 export const restoreCommand = command({
   name: 'restore',
-  summary: 'restores a backup into an empty data directory; asks for the recovery phrase',
+  summary: 'restores a backup, and sets this computer up again; asks for the recovery phrase',
   words: 'FILE|FOLDER',
   least: 1,
-  options: phraseOption,
+  options: {
+    ...phraseOption,
+    ...mergeOption,
+    yes: { type: 'boolean', summary: 'also sets up agents, watched folders and backups, without asking' },
+  },
   examples: [
-    ['restore /media/usb/vivim-2024-03-01.backup', 'on a new machine'],
+    ['restore /media/usb', 'on a new computer, from the newest backup in a folder'],
+    ['restore /media/usb --phrase-file sheet.txt --merge --yes', 'without questions'],
     ['restore vivim.backup --data ~/restored', 'into a separate data directory'],
-    ['restore /media/usb', 'the newest backup in a folder'],
   ],
-  more: 'This node becomes a new device of the account: backups contain no device keys.',
+  more: 'This node becomes a new device of the account: backups contain no device keys. Exit code 3: a step after the restore failed.',
   async run({ values, words: [file = ''], context }) {
     const { terminal, signal } = context
     const config = context.config()
+    if (values.yes && terminal.json) throw new VivimError('bad-request', 'With --json, run “vivim setup --yes” afterwards.')
     if (await foregroundNode(config))
-      throw new VivimError('store-locked', 'A node is running on that data directory; restore into an empty one (--data DIR).')
+      throw new VivimError(
+        'store-locked',
+        'A node is running on that data directory. Stop it, or restore into another (--data DIR).',
+      )
+    const merges = await hasLibrary(config.dataDirectory)
+    if (merges && !values.merge && !(await asksToMerge(context)))
+      throw new VivimError(
+        'store-exists',
+        `${config.dataDirectory} already contains a library. Give --merge to keep its conversations, or restore into another directory (--data DIR).`,
+      )
     const phrase = await readRecoveryPhrase(terminal, values['phrase-file'], signal)
-    const { keychain, remember } = await context.keychain(config, { recovering: true })
-    const { restoreBackup } = await import('../../../app/restore/restore.ts')
-    const { systemClock: clock, systemRandom: random } = await import('../../../adapters/clock.ts')
-    const progress = terminal.progress()
-    try {
-      const { isAccountBackup, ...restored } = await restoreBackup(resolve(file), {
-        dataDirectory: config.dataDirectory,
-        phrase,
-        keychain,
-        clock,
-        random,
-        device: { name: config.deviceName, kind: config.deviceKind },
-        signal,
-        onProgress: (done, total) => progress.show({ stage: 'Restoring', done, total, detail: bytes(done) }),
-      })
-      await remember()
-      progress.end()
-      const remaining = remainingSteps(restored.others)
-      if (terminal.json) terminal.printJson({ ...restored, remaining })
-      else {
-        const isDefault = config.dataDirectory === dataDirectoryOf(undefined, process.env)
-        const start = `“vivim serve”${isDefault ? '' : ' with the same --data'} starts it.`
-        terminal.say(
-          `Restored into ${config.dataDirectory}, as of ${formatDateTime(restored.created)} (${bytes(restored.bytes)}). ${start}`,
-        )
-        if (isAccountBackup)
-          terminal.say(
-            'This node sends nothing and serves no share links until it is the home node. If your earlier home node is gone, run: vivim home set',
-          )
-        terminal.say(
-          'Once it runs, contacts return later posts, replies, shares, revocations and member lists. Nothing is sent to a circle or group until its members confirm who is in it; “vivim delivery” lists those that wait.',
-        )
-        terminal.say(
-          'Library changes, blocks, link shares and your own chat messages from after the backup do not come back from contacts.',
-        )
-        terminal.say(
-          'A friend on Delta Chat whom you removed after the backup is back. Check your friends and circles before you share.',
-        )
-        terminal.say('Left to do:')
-        for (const step of remaining) terminal.say(`- ${step}`)
-      }
-      return 0
-    } finally {
-      progress.end()
+    const isDefault = config.dataDirectory === dataDirectoryOf(undefined, process.env)
+    // A copy in another directory should not take over the agents.
+    const setsUp = values.yes || (terminal.interactive && !terminal.json && isDefault)
+    const source = await backupsAt(resolve(file))
+    const started = Date.now()
+    const { isAccountBackup, ...restored } = await restore(context, source, phrase, { merges, setsUp })
+    if (!terminal.json) {
+      const start = setsUp ? '' : ` “vivim serve”${isDefault ? '' : ' with the same --data'} starts it.`
+      terminal.say(
+        `Restored into ${config.dataDirectory}, as of ${formatDateTime(restored.created)} (${bytes(restored.bytes)}).${start}`,
+      )
     }
+    let hasProfile = true
+    if (merges || setsUp) {
+      await using node = await context.connect()
+      await waitForMerge(context, node, started)
+      hasProfile = Boolean((await node.call('profile.get', {}, signal)).profile)
+    }
+    const remaining = remainingSteps(restored.others, setsUp)
+    if (terminal.json) {
+      terminal.printJson({ ...restored, remaining })
+      return 0
+    }
+    for (const note of hasProfile ? [...(isAccountBackup ? [NOT_HOME] : []), ...SOCIAL_NOTES] : []) terminal.say(note)
+    const folder = (await isFolder(source)) ? source : undefined
+    const code = setsUp ? await (await import('../../cli/setup/after-restore.ts')).afterRestore(context, folder, values.yes) : 0
+    terminal.say('Left to do:')
+    for (const step of remaining) terminal.say(`- ${step}`)
+    return code
   },
 })
 
-function remainingSteps(locked: readonly string[]): string[] {
-  const steps = [
-    'A backup holds no settings. Before you start the node, set publicUrl, trustedProxies and any others again with “vivim config set”.',
-    'Networking is off. If this node used “vivim connect”, run that again once it has started.',
-    'Automatic backups are off. Turn them on with “vivim backups set FOLDER”.',
-    'Create API tokens, pair phones and add watched folders again.',
-  ]
+/** A store whose database is lost still has its files. */
+async function hasLibrary(directory: string): Promise<boolean> {
+  const state = await storeState(directory)
+  if (state !== 'lost') return state === 'there'
+  return (await Promise.all(storeParts.map((name) => pathExists(join(directory, name))))).includes(true)
+}
+
+/** The user may name the disk, in which VIVIM made a folder of its own. */
+async function backupsAt(path: string): Promise<string> {
+  const names = (await isFolder(path)) ? await readdir(path) : []
+  return names.includes(BACKUP_FOLDER) && !names.some((name) => name.endsWith('.backup')) ? join(path, BACKUP_FOLDER) : path
+}
+
+async function restore(
+  context: Context,
+  source: string,
+  phrase: string,
+  { merges, setsUp }: { merges: boolean; setsUp: boolean },
+): Promise<Restored> {
+  const { terminal, signal } = context
+  const config = context.config()
+  // Recovering may set a key file aside, which the present library needs. A typed passphrase would keep agents out.
+  const wishes = merges ? {} : { recovering: true, generate: setsUp, unattended: setsUp }
+  const { keychain, remember } = await context.keychain(config, wishes)
+  const { restoreBackup } = await import('../../../app/restore/restore.ts')
+  const { stageRestore } = await import('../../../app/restore/restore-in-place.ts')
+  const { systemClock: clock, systemRandom: random } = await import('../../../adapters/clock.ts')
+  const progress = terminal.progress()
+  const parts = {
+    dataDirectory: config.dataDirectory,
+    phrase,
+    keychain,
+    clock,
+    random,
+    device: { name: config.deviceName, kind: config.deviceKind },
+    signal,
+    onProgress: (done: number, total: number) => progress.show({ stage: 'Restoring', done, total, detail: bytes(done) }),
+  }
+  try {
+    const restored = await (merges ? stageRestore(parts, source, true) : restoreBackup(source, parts))
+    if (!restored) throw new VivimError('internal')
+    await remember()
+    return restored
+  } finally {
+    progress.end()
+  }
+}
+
+const NOT_HOME =
+  'This node sends nothing and serves no share links until it is the home node. If your earlier home node is gone, run: vivim home set'
+const SOCIAL_NOTES = [
+  'Once it runs, contacts return later posts, replies, shares, revocations and member lists. Nothing is sent to a circle or group until its members confirm who is in it; “vivim delivery” lists those that wait.',
+  'Library changes, blocks, link shares and your own chat messages from after the backup do not come back from contacts.',
+  'A friend on Delta Chat whom you removed after the backup is back. Check your friends and circles before you share.',
+]
+
+function remainingSteps(locked: readonly string[], isSetUp: boolean): string[] {
+  const steps = isSetUp
+    ? ['If you had API tokens, phones or settings of your own, add them again. “vivim open” shows your library.']
+    : [
+        'A backup holds no settings. Before you start the node, set publicUrl, trustedProxies and any others again with “vivim config set”.',
+        'If this node used “vivim connect”, run that again once it has started.',
+        'Check that automatic backups are on, or run “vivim backups set FOLDER”.',
+        'Create API tokens and pair phones again. “vivim setup” adds your agents and watched folders.',
+      ]
   if (locked.length > 0)
     steps.push(
       `Unlock ${pluralize(locked.length, 'other account')}, which “vivim hosting accounts” lists as locked. Start the node, and ask each invited user to sign in with their recovery phrase. For an account of your own, run “vivim account recover”.`,

@@ -85,6 +85,15 @@ export const agents = defineMethods({
     output: continuation,
     errors: ['not-found'],
   },
+  'continuations.find-session': {
+    http: 'GET /api/v1/continuations/session',
+    summary: 'Finds a conversation by the id that its agent gave the session.',
+    kind: 'json',
+    callers: 'local',
+    input: z.strictObject({ session: z.string().min(1).max(200) }),
+    output: z.object({ id: z.string().regex(entityPattern), source: z.string() }),
+    errors: ['not-found'],
+  },
   'agents.continue': {
     http: 'POST /api/v1/agents/sessions',
     summary: 'Writes a conversation or a post as a new session of an agent program on the node’s computer. Starts nothing.',

@@ -113,7 +113,7 @@ function AddDevice() {
   )
 }
 
-function DeviceEntry({ device, own, may }: { device: Device; own: boolean; may: boolean }) {
+export function DeviceEntry({ device, own, may }: { device: Device; own: boolean; may: boolean }) {
   const text = useText()
   const intl = useIntl()
   const [asking, setAsking] = useState<'rename' | 'revoke'>()

@@ -1,0 +1,48 @@
+import { useText } from '../../app/language/language.tsx'
+import { BackLink } from '../../components/back-link.tsx'
+import { useLatch } from '../../components/hooks/use-latch.ts'
+import { Page, PageHead } from '../../components/page.tsx'
+import { Entries, PageSection } from '../../components/parts.tsx'
+import { useSetupPlan } from '../../queries/agents.ts'
+import { useDevices } from '../../queries/devices.ts'
+import { WatchedFolders } from '../imports/watched-folders.tsx'
+import { ConnectOverInternet } from '../network/connect.tsx'
+import { DeviceEntry } from '../settings/devices/devices.tsx'
+import { isSetUp, RecallOffer } from '../settings/recall-offer.tsx'
+import { BackupFolder } from '../welcome/backup-folder.tsx'
+
+/** Offers everything that a backup does not hold. */
+export default function FinishRestore() {
+  const text = useText()
+  const { data: plan } = useSetupPlan()
+  const hasAgents = useLatch(plan && !isSetUp(plan))
+  const computers = useDevices().data?.filter(
+    ({ current, state, kind }) => !current && state === 'active' && (kind === 'desktop' || kind === 'server'),
+  )
+  return (
+    <Page back={<BackLink to="/" name={text('app.library')} />}>
+      <PageHead title={text('restore.finish')} />
+      <PageSection title={text('settings.backup.own')}>
+        <BackupFolder />
+      </PageSection>
+      {plan && hasAgents && (
+        <PageSection title={text('recall.title')}>
+          <RecallOffer plan={plan} />
+        </PageSection>
+      )}
+      {plan && !hasAgents && <WatchedFolders />}
+      {computers?.[0] && (
+        <PageSection title={text('restore.finish.lost')}>
+          <Entries>
+            {computers.map((device) => (
+              <DeviceEntry key={device.did} device={device} own={false} may />
+            ))}
+          </Entries>
+        </PageSection>
+      )}
+      <PageSection title={text('restore.finish.connect')}>
+        <ConnectOverInternet />
+      </PageSection>
+    </Page>
+  )
+}
