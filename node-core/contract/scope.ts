@@ -1,6 +1,6 @@
 /**
- * What a caller may read. `dispatch` gives each call its scope, and every read of the library takes one, so a handler never holds
- * what its caller may not see. Whatever is closed is absent: it is not found, listed or counted.
+ * What a caller may read. `dispatch` gives each call its scope, which the library's methods take. Plain SQL must apply it
+ * itself. Whatever is closed is absent: it is not found, listed or counted.
  */
 import { VivimError } from './errors.ts'
 import type { Did } from './ids.ts'

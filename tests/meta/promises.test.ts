@@ -43,6 +43,8 @@ const defences = {
     'tests/security/private: is absent from every MCP tool',
     'tests/security/private-work: becomes private when it grows by a /cd, and stays so after a restart',
     'tests/security/private-work: is private if it continues a conversation that became private',
+    'tests/security/private-unknown: is closed to assistants while any project is private',
+    'tests/security/private-unknown: is closed to assistants until the user opens it',
     'tests/security/private: gives a token nothing private',
     'tests/social/meaning: as if closed conversations did not exist',
     'tests/security/scope: is refused if it does not declare what it reads',

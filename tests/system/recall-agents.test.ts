@@ -1,6 +1,6 @@
 /** One `vivim setup`, and then the real Claude Code and Codex against a mock model that asks VIVIM four questions. */
 import { execFile } from 'node:child_process'
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, it } from 'vitest'
@@ -45,11 +45,7 @@ async function prepareHome(folder: string): Promise<string> {
   const times = { created_at: dayOf(1), updated_at: dayOf(1) }
   const said = (sender: string, text: string) => ({ uuid: sender, sender, text, content: [{ type: 'text', text }], ...times })
   const chat_messages = [said('human', 'Help me plan the spring'), said('assistant', 'Move the beehives in March.')]
-  mkdirSync(join(home, 'Downloads'))
-  writeFileSync(
-    join(home, 'Downloads/conversations.json'),
-    JSON.stringify([{ uuid: 'c', name: 'Spring', ...times, chat_messages }]),
-  )
+  writeFileSync(join(home, 'conversations.json'), JSON.stringify([{ uuid: 'c', name: 'Spring', ...times, chat_messages }]))
   await configureMockModel(folder)
   return secret
 }
@@ -90,6 +86,7 @@ it('lets Claude Code and Codex recall after one setup, with VIVIM closed and ope
   const secret = await prepareHome(machine.folder)
   const plain = { passphraseFile: null }
   await machine.done(['setup', '--yes'], plain)
+  await machine.done(['import', join(machine.folder, 'home/conversations.json')], plain)
   await expectRecall(machine.folder, secret)
   await machine.serve([], plain)
   await expectRecall(machine.folder, secret)
@@ -159,5 +156,6 @@ it('lets Claude Code and Codex recall through the desktop app while it runs', { 
   await expect.poll(() => vivim('status'), longPoll).toBeDefined()
   const { stderr } = await vivim('setup', '--yes')
   expect(stderr).toContain('only while the VIVIM app runs')
+  await vivim('import', join(app.home, 'conversations.json'))
   await expectRecall(app.folder, secret)
 })
