@@ -25,6 +25,15 @@ const belowFeatures = ['log', 'ports', 'crypto', 'contract', 'text', 'util', 're
 const fileHelpers = 'adapters/(durable-file|optional-file|rename|random-access-file|storage-sqlite/(free-disk|lock))'
 const anyFeatureLayer = `(?:${featureLayers.join('|')})`
 
+const ownerScopeUsers = [
+  'dispatch/dispatch',
+  'app/(sync|restore/merge)',
+  'library/conversations/(snippets|reading/search-results)',
+  'library/projects/(locate|scopes)',
+  'library/search/meaning/openings',
+  'social/(export/export|feed/save|feed/views|projects/links|sharing/updates/following)',
+]
+
 /** @param {string[]} folders */
 const within = (folders) => folders.map((folder) => `^node-core/${folder}(/|\\.ts$)`)
 
@@ -109,6 +118,13 @@ export default {
       comment: 'A feature imports other features only through their index.ts.',
       from: { path: `^node-core/(${anyFeatureLayer}/[^/]+)/`, pathNot: test },
       to: { path: `^node-core/${anyFeatureLayer}/[^/]+/`, pathNot: ['^node-core/$1/', '^node-core/[^/]+/[^/]+/index\\.ts$'] },
+    },
+    {
+      name: 'owner-scope-confined',
+      severity: 'error',
+      comment: 'The owner’s scope reads private conversations. Add a file only if nothing that it reads so can reach a token.',
+      from: { path: '^node-core/', pathNot: [...within(ownerScopeUsers), test] },
+      to: { path: '^node-core/contract/owner-scope\\.ts$' },
     },
     {
       name: 'holds-behind-the-send-gate',

@@ -29,12 +29,6 @@ export interface Visible {
 export type Scope = () => Promise<Visible>
 export type ScopeOf = (account: Did, limits: Limits) => Scope
 
-const noPosts: ReadonlySet<string> = new Set()
-const whole: Visible = { open: undefined, isWhole: true, closedPosts: async () => noPosts }
-
-/** The owner's scope, also for the node's own work. */
-export const everything: Scope = async () => whole
-
 export const isOpen = ({ open }: Pick<Visible, 'open'>, local: number): boolean => open === undefined || open[local] === 1
 
 export const closedPosts = async (scope: Scope): Promise<ReadonlySet<string>> => await (await scope()).closedPosts()
@@ -42,8 +36,8 @@ export const closedPosts = async (scope: Scope): Promise<ReadonlySet<string>> =>
 /** Error: `not-found` if one of these posts is closed. */
 export async function requireOpenPosts(scope: Scope, ...ids: (string | undefined)[]): Promise<void> {
   const given = ids.filter((id) => id !== undefined)
-  const closed = given.length > 0 ? await closedPosts(scope) : noPosts
-  if (given.some((id) => closed.has(id))) throw new VivimError('not-found')
+  const closed = given.length > 0 ? await closedPosts(scope) : undefined
+  if (given.some((id) => closed?.has(id))) throw new VivimError('not-found')
 }
 
 const MAX_READS = 3

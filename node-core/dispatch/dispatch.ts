@@ -18,7 +18,8 @@ import {
   type SessionId,
   type UploadBody,
 } from '../contract/method.ts'
-import { everything, type Limits, readWithin, type Scope, type ScopeOf } from '../contract/scope.ts'
+import { everything } from '../contract/owner-scope.ts'
+import { type Limits, readWithin, type Scope, type ScopeOf } from '../contract/scope.ts'
 
 /** The caller, as authenticated by the transport. */
 export type Caller =

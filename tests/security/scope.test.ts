@@ -1,7 +1,7 @@
 /** A method gives a token nothing unless it declares what it reads, and reads within the caller's scope. */
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { everything } from '../../node-core/contract/scope.ts'
+import { everything } from '../../node-core/contract/owner-scope.ts'
 import { createDispatch } from '../../node-core/dispatch/dispatch.ts'
 import { fileFolder } from '../kit/cleanup.ts'
 import { plantedChatgpt } from '../kit/exports/planted.ts'

@@ -11,9 +11,9 @@ import { attempt } from '../../contract/attempt.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import { eventTypes } from '../../contract/events.ts'
 import { type ConversationId, toBase32 } from '../../contract/ids.ts'
+import { asOwner } from '../../contract/owner-scope.ts'
 import type { ScopeOf } from '../../contract/scope.ts'
 import {
-  asOwner,
   conversationHash,
   conversationIdFor,
   findRow,

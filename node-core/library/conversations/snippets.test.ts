@@ -4,7 +4,7 @@ import { opened } from '../../../tests/kit/store/exported.ts'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
 import { MAX_SNIPPET_LENGTH } from '../../contract/api/library/snippets.ts'
 import { toBase32 } from '../../contract/ids.ts'
-import { everything } from '../../contract/scope.ts'
+import { everything } from '../../contract/owner-scope.ts'
 import { exportHandlers } from '../export/export.ts'
 
 let store: TestStore

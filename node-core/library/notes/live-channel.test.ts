@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import * as Y from 'yjs'
 import { testStore } from '../../../tests/kit/store/store.ts'
 import type { Capability } from '../../contract/method.ts'
-import { everything } from '../../contract/scope.ts'
+import { everything } from '../../contract/owner-scope.ts'
 import { noteChannel } from './live-channel.ts'
 import { createLiveNotes } from './live-notes.ts'
 

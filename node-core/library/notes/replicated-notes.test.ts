@@ -9,7 +9,7 @@ import { backfillerOf, clocksOf } from '../../../tests/kit/sync/synced-stores.ts
 import { createReplication } from '../../account/sync/replication.ts'
 import { httpPeerTransport } from '../../adapters/peer-http/transport.ts'
 import type { NoteId } from '../../contract/ids.ts'
-import { everything } from '../../contract/scope.ts'
+import { everything } from '../../contract/owner-scope.ts'
 import { createWakeups } from '../../log/tail.ts'
 import { createWorkPolicy } from '../../operations/admin/work-policy.ts'
 import { noteChannel } from './live-channel.ts'

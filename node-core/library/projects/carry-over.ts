@@ -3,7 +3,7 @@ import type { RecordBatch } from '../../base/records/index.ts'
 import type { Did } from '../../contract/ids.ts'
 import { normalFolder, withParents } from './folders.ts'
 import { type Groups, projectIdFor } from './group.ts'
-import { conversationChoices, foundRepositories, projectSettings } from './records.ts'
+import { conversationChoices, foundFolders, foundRepositories, projectSettings } from './records.ts'
 
 /** Returns a function that gives a project's id in `account`. A project that the user created keeps its random one. */
 function projectIdsIn(account: Did, { input: { account: former, origins, repositories } }: Groups): (id: string) => string {
@@ -41,6 +41,8 @@ export async function carryOverPrivate(
   // A folder that is gone from the disk is known only by these.
   for (const [folder, repository] of from.input.repositories)
     if (normalFolder(folder) && !into.input.repositories.has(folder)) batch.put(foundRepositories, folder, repository)
+  for (const [folder, { wasUnreadable }] of from.input.folders)
+    if (wasUnreadable && !into.input.folders.has(folder)) batch.put(foundFolders, folder, { wasUnreadable })
   for (const id of from.privateIds) {
     const { name, folders = [], repositories = [] } = from.find(id) ?? {}
     await close(idOf(id), name)

@@ -1,8 +1,9 @@
 /** Finds out which repository the folders of conversations belong to. The answers are recorded, because worktrees get deleted. */
 import { isDeepStrictEqual } from 'node:util'
 import { toBase32 } from '../../contract/ids.ts'
+import { asOwner } from '../../contract/owner-scope.ts'
 import { isObject } from '../../util/is-object.ts'
-import { type AccountRef, asOwner, type Library } from '../conversations/index.ts'
+import type { AccountRef, Library } from '../conversations/index.ts'
 import { findImport } from '../imports/index.ts'
 import type { FindRepository, Found } from './git-files.ts'
 import { matchFolders } from './group.ts'

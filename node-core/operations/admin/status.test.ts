@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { testStore } from '../../../tests/kit/store/store.ts'
 import { accounts } from '../../contract/api/account.ts'
-import { everything } from '../../contract/scope.ts'
+import { everything } from '../../contract/owner-scope.ts'
 import { statusHandlers } from './status.ts'
 
 it('counts the uptime from before the status feature was created, even if the clock is set back an hour', async () => {

@@ -8,7 +8,7 @@ import type { people } from '../../contract/api/social/people.ts'
 import type { shares } from '../../contract/api/social/shares.ts'
 import type { Cursor, Did } from '../../contract/ids.ts'
 import { decoded, type Encoded, type Handlers } from '../../contract/method.ts'
-import { everything } from '../../contract/scope.ts'
+import { everything } from '../../contract/owner-scope.ts'
 import { ignoreCorrupt } from '../../library/export/index.ts'
 import type { Feed } from '../feed/index.ts'
 

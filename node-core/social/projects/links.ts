@@ -3,9 +3,10 @@ import { z } from 'zod'
 import { defineCollection, type RecordBatch } from '../../base/records/index.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import type { ConversationId } from '../../contract/ids.ts'
+import { asOwner } from '../../contract/owner-scope.ts'
 import { MAX_POST_PROJECTS, type ProjectLink } from '../../contract/social/post.ts'
 import { scopedId } from '../../crypto/scoped-id.ts'
-import { type AccountRef, asOwner, type Library } from '../../library/conversations/index.ts'
+import type { AccountRef, Library } from '../../library/conversations/index.ts'
 import type { Group, Groups } from '../../library/projects/index.ts'
 
 export interface ProjectReads {

@@ -56,11 +56,7 @@ export default function PrivateQuestions({ about }: { about?: Project }) {
           <bdi>{newest.title ?? text('library.untitled')}</bdi>
         </Link>
       </p>
-      {source && conversations > 1 && (
-        <p>
-          <Link href={`/?source=${source}`}>{text('projects.question.each')}</Link>
-        </p>
-      )}
+      {source && conversations > 1 && <p className={social.soft}>{text('projects.question.each')}</p>}
       <div className={social.row}>
         {answer(true)}
         {answer(false)}

@@ -3,7 +3,7 @@
 import * as Y from 'yjs'
 import type { NoteId } from '../../../node-core/contract/ids.ts'
 import { capabilities } from '../../../node-core/contract/method.ts'
-import { everything } from '../../../node-core/contract/scope.ts'
+import { everything } from '../../../node-core/contract/owner-scope.ts'
 import type { LiveNotes } from '../../../node-core/library/notes/live-notes.ts'
 import type { RoomMessage } from '../../../node-core/library/notes/live-updates.ts'
 import type { TestStore } from '../store/store.ts'

@@ -7,7 +7,7 @@ import { fillOf, outboundOf, transportOf } from '../../../../tests/kit/sync/sync
 import { backfillOnce } from '../../../account/sync/fill-peer.ts'
 import { syncOnce, unknownPeer } from '../../../account/sync/outbound.ts'
 import type { BlobId } from '../../../contract/ids.ts'
-import { everything } from '../../../contract/scope.ts'
+import { everything } from '../../../contract/owner-scope.ts'
 import { blobHandlers } from './handlers.ts'
 
 const signal = new AbortController().signal

@@ -1,6 +1,6 @@
 /** An account together with what its reader may see. The library's reads take nothing else. */
 import type { Did } from '../../../contract/ids.ts'
-import { everything, type Scope } from '../../../contract/scope.ts'
+import type { Scope } from '../../../contract/scope.ts'
 import type { Query } from '../../../ports/storage.ts'
 import type { AccountRef } from './visible.ts'
 
@@ -17,9 +17,6 @@ export const scoped = (accountOf: (did: Did) => { id: number }, { account, scope
   did: account,
   scope,
 })
-
-/** For the node's own work. A handler uses `scoped`. */
-export const asOwner = ({ id, did }: AccountRef): ScopedAccount => ({ id, did, scope: everything })
 
 const OPEN = Uint8Array.of(1)
 

@@ -2,11 +2,11 @@
 
 import type { Json, Message } from '../../../contract/content.ts'
 import { fromBase32, type NoteId, toBase32, type UnitId, unitIdOf } from '../../../contract/ids.ts'
+import { asOwner } from '../../../contract/owner-scope.ts'
 import { documentRoles, isMessageRole } from '../../../ports/documents.ts'
 import type { MatchedDocument, MatchSource } from '../../../ports/search-results.ts'
 import type { Query } from '../../../ports/storage.ts'
 import type { FacetLookup } from '../facets/facet-index.ts'
-import { asOwner } from '../reading/scoped.ts'
 import { rowsAt } from '../store/load.ts'
 import { openNote, textIn } from '../store/notes.ts'
 import { states } from '../store/tables.ts'

@@ -5,11 +5,11 @@ import { type Message, roles } from '../../../contract/content.ts'
 import { isVivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { isPlaceholderTitle, subjectOf } from '../../../contract/library/title.ts'
+import { asOwner } from '../../../contract/owner-scope.ts'
 import type { Visible } from '../../../contract/scope.ts'
 import { withoutRecalled } from '../../../text/recalled.ts'
 import {
   agentSources,
-  asOwner,
   type Library,
   promptsIn,
   scoped,
