@@ -11,10 +11,8 @@ const shape = z.object({
   /** How much of an agent's work the last share included: no tool calls, the calls, or their output too. */
   sharedSteps: z.enum(['none', 'calls', 'output']).catch('none'),
   sidebarFolded: z.boolean().optional().catch(undefined),
-  projectsFolded: z.boolean().optional().catch(undefined),
-  /** How many rows the sidebar's projects and circles took, so that it can keep room for them while they load. */
+  /** How many rows the sidebar's projects took, so that it can keep room for them while they load. */
   projectRows: z.int().min(0).max(10).optional().catch(undefined),
-  circleRows: z.int().min(0).max(10).optional().catch(undefined),
   /** Whether the user closed the outline that stands beside a conversation in a wide window. */
   outlineClosed: z.boolean().optional().catch(undefined),
   /** Whether onboarding was completed or skipped. */

@@ -7,7 +7,7 @@ import { Library } from '../screens/library/library.tsx'
 import { lazyComponent } from './lazy-component.tsx'
 
 const Search = lazy(() => import('../screens/search/search.tsx'))
-const Notes = lazy(() => import('../screens/notes/notes.tsx'))
+const Notes = lazyComponent(() => import('../screens/notes/notes.tsx')).Part
 const Capture = lazy(() => import('../screens/capture/capture.tsx'))
 const Imports = lazy(() => import('../screens/imports/imports.tsx'))
 const ImportReport = lazy(() => import('../screens/imports/report.tsx'))
@@ -50,18 +50,18 @@ export const Routes = () => (
     </Route>
     <Route path="/post/:id">{({ id }) => <lazyThread.Part key={id} id={id} meanwhile={<Loading />} />}</Route>
     <Route path="/messages/:chat/:id">
-      {({ chat, id }) => <MessageReader key={id} chat={chat} id={id} meanwhile={<Loading />} />}
+      {({ chat, id }) => <Chats id={chat} page={<MessageReader key={id} chat={chat} id={id} meanwhile={<Loading />} />} />}
     </Route>
     <Route path="/messages/:id?">{({ id }) => <Chats id={id} meanwhile={<Loading />} />}</Route>
     <Route path="/circles/:id">{({ id }) => <Circle key={id} id={id} />}</Route>
     <Route path="/shares/:id?">{({ id }) => <Shares key={id} id={id} />}</Route>
-    <Route path="/projects/:id">{({ id }) => <Project key={id} id={id} meanwhile={<Loading />} />}</Route>
+    <Route path="/projects/:id">{({ id }) => <Library page={<Project key={id} id={id} meanwhile={<Loading />} />} />}</Route>
     <Route path="/offers" component={Offers} />
     <Route path="/search">
       <Search />
     </Route>
     <Route path="/notes">
-      <Notes />
+      <Library page={<Notes meanwhile={<Loading />} />} />
     </Route>
     <Route path="/capture">
       <Capture />

@@ -4,6 +4,7 @@ import { isAgentSession } from '../../node-core/contract/library/agent-sources.t
 import { useText } from '../app/language/language.tsx'
 import { useOutcome } from '../queries/library/outcomes.ts'
 import css from './outcome-line.module.css'
+import { RowLine } from './row.tsx'
 
 export const OutcomeLine = ({ conversation, source }: { conversation: ConversationId; source: string }) =>
   isAgentSession(source) ? <Line conversation={conversation} /> : null
@@ -12,12 +13,7 @@ function Line({ conversation }: { conversation: ConversationId }) {
   const text = useText()
   const found = useOutcome(conversation)
   const state = found?.failing ? text('team.session.failing') : found?.unfinished && text('team.session.unfinished')
-  return (
-    <span className={css.outcome} dir="auto">
-      {state && <b>{state}. </b>}
-      {found?.outcome[0]}
-    </span>
-  )
+  return <RowLine label={state && `${state}.`}>{found?.outcome[0]}</RowLine>
 }
 
 /** An outcome that is already loaded, on up to two lines. */

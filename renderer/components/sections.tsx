@@ -1,7 +1,7 @@
 import type { LucideIcon } from 'lucide-react'
-import type { ReactNode } from 'react'
-import { Link } from 'wouter'
-import css from './sections.module.css'
+import { createPortal } from 'react-dom'
+import { useSidebar } from '../app/shell/sidebar-context.ts'
+import { ListHeading, Row } from './row.tsx'
 
 export interface SectionLink {
   /** A route or URL fragment. */
@@ -11,31 +11,22 @@ export interface SectionLink {
   readonly current?: boolean
 }
 
-/** Section navigation beside the content. On phones it is above the content, or alone. */
-export const Sections = ({ children }: { children: ReactNode }) => <div className={css.sections}>{children}</div>
+interface SectionListProps {
+  readonly title: string
+  readonly name: string
+  readonly links: readonly SectionLink[]
+}
 
-/** On a phone, when no section is open. */
-export const SectionsAlone = ({ children }: { children: ReactNode }) => <div className={css.alone}>{children}</div>
-
-export const SectionList = ({ name, links }: { name: string; links: readonly SectionLink[] }) => (
-  <nav className={css.list} aria-label={name}>
-    {links.map(({ to, name, icon: Icon, current }) => {
-      const content = (
-        <>
-          {Icon && <Icon size={16} aria-hidden />}
-          {name}
-        </>
-      )
-      // Let the browser handle fragment links.
-      return to.startsWith('#') ? (
-        <a key={to} href={to} className={css.entry}>
-          {content}
-        </a>
-      ) : (
-        <Link key={to} href={to} className={css.entry} aria-current={current ? 'page' : undefined}>
-          {content}
-        </Link>
-      )
-    })}
-  </nav>
-)
+/** A screen's sections. They stand in the sidebar under `title`, or here if it has no room. */
+export function SectionList({ title, name, links }: SectionListProps) {
+  const { hasRoom, element } = useSidebar()
+  const list = (
+    <nav aria-label={name}>
+      {hasRoom && <ListHeading name={title} />}
+      {links.map(({ to, name, icon: Icon, current }) => (
+        <Row key={to} href={to} name={name} current={current} large={!hasRoom} icon={Icon && <Icon size={16} aria-hidden />} />
+      ))}
+    </nav>
+  )
+  return hasRoom ? element && createPortal(list, element) : list
+}

@@ -198,7 +198,7 @@ it('shows the “VIVIM is still running” notification only once on closing to 
   await window.keyboard.press('Control+k')
   await window.getByRole('combobox').fill('Privacy')
   await window.keyboard.press('Enter')
-  await window.getByRole('main').getByRole('link', { name: 'Notifications' }).click()
+  await window.getByRole('navigation', { name: 'Settings sections' }).getByRole('link', { name: 'Notifications' }).click()
   const choice = window.getByRole('radio', { name: 'Hide details' })
   // It shows what the app has kept.
   await choice.click()

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { beforeEach, expect, it } from 'vitest'
 import { HOUR } from '../../node-core/contract/durations.ts'
 import { forTest, testFolder } from '../kit/cleanup.ts'
-import { loaded, openApp, press, screen, shows, within } from '../kit/dom/app.ts'
+import { loaded, openApp, press, screen, shows, user, within } from '../kit/dom/app.ts'
 import { conversation, raw } from '../kit/exports/chatgpt.ts'
 import { makeRepository } from '../kit/nodes/projects.ts'
 import { type SocialNode, settled, socialNode } from '../kit/nodes/social-node.ts'
@@ -85,6 +85,26 @@ it('shows a library of web chats by their last messages, with no empty section',
   expect(headings(document.querySelector('[data-home]') as HTMLElement)).toEqual(['Your latest chats', 'A year ago'])
 })
 
+it.each([
+  [1, ['Your latest chats', 'What your agents did']],
+  [9, ['What your agents did', 'Your latest chats']],
+])('puts the newer first of a chat from %i days ago and a session from 5', async (days, order) => {
+  await importChats(chat('Tea', 'How long?', daysAgo(days)))
+  await session('acme/cli', daysAgo(5), 'Fix the cart').importInto(node)
+  await openApp(node)
+  await shows('Tea', await section('Your latest chats'))
+  expect(headings(screen.getByRole('main')).filter((name) => order.includes(name))).toEqual(order)
+})
+
+it('counts a circle’s unread posts in the sidebar until the circle is opened', async () => {
+  const bo = forTest(await socialNode({ handle: 'bo' }))
+  await publish(bo, 'Tea?', { circles: [await circleOf(node, 'Tea', [bo])] })
+  await openApp(node, '/feed')
+  const sidebar = within(await section('Sidebar'))
+  await user.click(await sidebar.findByRole('link', { name: /^Tea.*1.*unread/ }))
+  await sidebar.findByRole('link', { name: 'Tea' })
+})
+
 it('leads to the sessions that wait to be shared', async () => {
   const id = await session('acme/cli', Date.now() - HOUR, 'Fix the cart').importInto(node)
   const project = (await node.call('conversations.get', { conversation: id })).projectId ?? ''
@@ -105,7 +125,7 @@ it('shows a friend’s unread reply without marking it as read', async () => {
   })
   await settled(bo, node)
   await openApp(node)
-  await within(await section('From your friends')).findByRole('link', { name: /replied.*Try three minutes/ })
+  await within(await section('From your friends')).findByRole('link', { name: /Try three minutes.*replied/ })
   await loaded()
   expect((await node.call('notifications.list', {})).items.find(({ kind }) => kind === 'reply')?.read).toBe(false)
 })
@@ -134,6 +154,7 @@ it('says in the filter how many projects are not shown', async () => {
   for (let n = 0; n < 10; n++) session(`acme/app${n}`, daysAgo(1), `Fix bug ${n}`)
   await importSessions()
   await openApp(node)
+  await press('Find in the list')
   await press(/^Filter/)
   await press('Show all 10', await screen.findByRole('dialog'))
   expect(screen.getAllByRole('checkbox', { name: /^app/ })).toHaveLength(10)

@@ -50,6 +50,7 @@ it('shows the shortcuts when “?” is pressed', async () => {
 
 it('selects all that match beyond the loaded page, without the sessions that are folded away', async () => {
   await openApp(await nodeWith('ls', ...Array.from({ length: 70 }, (_, n) => `Fix bug ${n}`)))
+  await press('List options')
   await press('Select')
   await press('Select all')
   await shows('70 selected')

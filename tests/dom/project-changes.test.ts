@@ -23,6 +23,7 @@ const choose = async (label: string, option: string) =>
 
 it('moves the selected conversations into a new project', async () => {
   await openApp(node, '/')
+  await press('List options')
   await press('Select')
   await press('Select all')
   await press('Move to a project')
@@ -34,6 +35,15 @@ it('moves the selected conversations into a new project', async () => {
   await waitFor(() => expect(screen.queryByRole('dialog')).toBeNull())
   await shows(/Thesis.*Thesis/)
   expect(await titlesByProject(node)).toEqual([['Thesis', ['Cart', 'Monday']]])
+})
+
+it('closes the sidebar’s dialog once the new project is created', async () => {
+  await openApp(node, '/')
+  await press('New project', await sidebar())
+  await fill(screen.findByRole('textbox', { name: 'Name' }), 'Thesis')
+  await press('Create')
+  await screen.findByRole('heading', { level: 1, name: 'Thesis' })
+  expect(screen.queryByRole('dialog')).toBeNull()
 })
 
 it('shows in the open list what another program changed', async () => {

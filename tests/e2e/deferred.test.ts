@@ -2,6 +2,7 @@
 import type { Page } from 'playwright-core'
 import { expect, it } from 'vitest'
 import type { Message } from '../../node-core/contract/content.ts'
+import { showFilters } from '../kit/browser/navigate.ts'
 import { type SignedInBrowser, signedInBrowser } from '../kit/browser/signed-in.ts'
 import { writeOwnExport } from '../kit/exports/own-export.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
@@ -68,6 +69,7 @@ it('opens the conversation matching a title filter when Enter is pressed before 
   const rows = page.locator('[data-conversation]')
   await rows.waitFor()
   await delaySlices(page, 1000)
+  await showFilters(page)
   await page.getByRole('searchbox', { name: 'Filter by title' }).fill('prun')
   // Without the heading of its month.
   await expect.poll(() => page.getByRole('region', { name: 'Conversations' }).locator('li').count()).toBe(1)

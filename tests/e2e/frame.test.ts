@@ -4,6 +4,7 @@ import type { Page } from 'playwright-core'
 import { beforeEach, expect, it, vi } from 'vitest'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { launchChromium } from '../kit/browser/chromium.ts'
+import { goTo } from '../kit/browser/navigate.ts'
 import { press, type SocialUser, socialUser } from '../kit/browser/social-browser.ts'
 import { put } from '../kit/nodes/projects.ts'
 import { setUpWith } from '../kit/requires.ts'
@@ -176,8 +177,10 @@ it('shows a table of six columns whole beside the sidebar and the outline at 1,2
   expect(await page.locator('.v-table').evaluate((box) => box.scrollWidth - box.clientWidth)).toBe(0)
 })
 
-it('lets nothing stick out with a title of 500 characters and 300 projects', { timeout: 240_000 }, async () => {
+it('lets nothing stick out with a title of 500 characters, 300 projects and 50 circles', { timeout: 240_000 }, async () => {
   for (let n = 0; n < 300; n++) await ada.call('projects.create', { name: `${n} ${longTitle.slice(0, 60)}` })
+  await ada.call('profile.set', { name: 'Ada', handle: 'ada' })
+  for (let n = 0; n < 50; n++) await ada.call('circles.create', { name: `Circle ${n} ${longTitle.slice(0, 60)}` })
   const sticksOut = () =>
     page.evaluate(() =>
       [...document.querySelectorAll('html, header, main, [data-scroller], [data-text], [role="toolbar"], [data-home]')]
@@ -193,7 +196,7 @@ it('lets nothing stick out with a title of 500 characters and 300 projects', { t
     await page.setViewportSize({ width, height })
     await open('/')
     await page
-      .getByRole('button', { name: width > 960 ? /^Show all 30\d/ : 'Projects' })
+      .getByRole('button', { name: /^Projects · 30\d/ })
       .first()
       .click()
     await page
@@ -204,14 +207,20 @@ it('lets nothing stick out with a title of 500 characters and 300 projects', { t
     await open(`/c/${ids.get(longTitle)}`)
     await reads(ids.get(longTitle))
     expect(await sticksOut()).toEqual([])
+    await goTo(page, 'Circles')
+    await page
+      .getByRole('link', { name: /^Circle 49/ })
+      .first()
+      .waitFor()
+    expect(await sticksOut()).toEqual([])
   }
 })
 
-it('shows seven conversations below the projects and circles in a window of 800 px', async () => {
+it('has room for twelve conversations below the projects in a window of 800 px', async () => {
   for (const name of ['Kitchen', 'Cellar', 'Attic', 'Shed', 'Porch']) await ada.call('projects.create', { name })
-  await ada.call('profile.set', { name: 'Ada', handle: 'ada' })
-  for (const name of ['Family', 'Choir', 'Neighbours']) await ada.call('circles.create', { name })
   await open('/')
-  await page.locator('#sidebar').getByRole('link', { name: 'Choir' }).waitFor()
-  expect(await row(longTitle).evaluate((last) => last.getBoundingClientRect().bottom)).toBeLessThanOrEqual(800)
+  await page.locator('#sidebar').getByRole('link', { name: 'Porch' }).waitFor()
+  expect(await row('Pears').evaluate((first) => first.getBoundingClientRect().top + 12 * first.clientHeight)).toBeLessThanOrEqual(
+    800,
+  )
 })

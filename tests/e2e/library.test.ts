@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { describe, expect, it } from 'vitest'
 import { axeFindings } from '../kit/browser/axe.ts'
-import { goTo } from '../kit/browser/navigate.ts'
+import { goTo, showFilters } from '../kit/browser/navigate.ts'
 import { type SignedInBrowser, signedInBrowser } from '../kit/browser/signed-in.ts'
 import { writeExport } from '../kit/exports/written-exports.ts'
 import { newMachine } from '../kit/nodes/machine.ts'
@@ -99,6 +99,7 @@ describe('the library', () => {
 
   it('keeps the chosen filters active after the user navigates away and back', async () => {
     const page = await open()
+    await showFilters(page)
     await page.getByRole('button', { name: 'Filter', exact: true }).click()
     const filters = page.getByRole('dialog', { name: 'Filter' })
     await filters.getByRole('checkbox', { name: /ChatGPT/ }).check()
@@ -123,6 +124,7 @@ describe('the library', () => {
 
   it('filters by title as the user types, and leaves the query out of the URL, history and web storage', async () => {
     const page = await open()
+    await showFilters(page)
     await page.getByRole('searchbox', { name: 'Filter by title' }).fill('quin')
     await list(page).locator('mark').getByText('quince').waitFor()
     await page.keyboard.press('Enter')
@@ -199,6 +201,7 @@ describe('the library', () => {
     const page = await open()
     await page.locator('[data-home]').waitFor()
     expect(await axeFindings(page)).toEqual([])
+    await showFilters(page)
     await page.getByRole('button', { name: 'Filter', exact: true }).click()
     await page
       .getByRole('dialog', { name: 'Filter' })

@@ -96,7 +96,7 @@ const pointed = (method: InputMethod, find: Ways['find']): Ways => ({
   async toExport(page) {
     await method.press(button(page, 'Profile and settings'))
     await method.press(page.getByRole('banner').getByRole('link', { name: 'Settings' }))
-    await method.press(page.getByRole('main').getByRole('link', { name: 'Storage' }))
+    await method.press(page.getByRole('navigation', { name: 'Settings sections' }).getByRole('link', { name: 'Storage' }))
   },
 })
 

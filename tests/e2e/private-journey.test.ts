@@ -3,6 +3,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { socketClient } from '../../node-core/bin/client/socket.ts'
 import { axeFindings } from '../kit/browser/axe.ts'
 import { launchChromium } from '../kit/browser/chromium.ts'
+import { goTo } from '../kit/browser/navigate.ts'
 import { press } from '../kit/browser/social-browser.ts'
 import { LOOPBACK } from '../kit/network/bare-peer.ts'
 import { newMachine, type ServedRole } from '../kit/nodes/machine.ts'
@@ -83,10 +84,7 @@ it('shows a member’s anonymous post in a circle, and lets the owner delete the
   async function circleScreen({ node, call }: User) {
     const page = await (await browser.newContext()).newPage()
     await page.goto(node.origin + (await call('links.create', {})).link)
-    await page
-      .getByRole('link', { name: /^Circles/ })
-      .first()
-      .click()
+    await goTo(page, 'Circles')
     await page
       .getByRole('main')
       .getByRole('link', { name: `Team ${MARK}` })

@@ -19,7 +19,7 @@ it('hides everyone in a letter with one press, and sends a document in a chat on
   await press(page, 'Share')
   await press(dialog, 'Show list')
   await dialog.getByRole('checkbox', { name: /my landlord, Gareth Pembleton ?, that .* 2×/ }).waitFor()
-  const offer = await dialog.getByRole('region', { name: 'Name model' }).boundingBox()
+  const offer = await dialog.getByText('Find more names').boundingBox()
   const preview = await dialog.getByText('Recipients will see').boundingBox()
   expect(offer.x + offer.width).toBeLessThan(preview.x)
   await press(dialog, 'Hide all')

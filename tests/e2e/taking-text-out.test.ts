@@ -177,7 +177,8 @@ it('shows one checkbox at a time under the pointer', async () => {
 
 it('shows a selection’s buttons in one row, all of one width', async () => {
   const page = await open()
-  await page.getByRole('button', { name: 'Select', exact: true }).click()
+  await page.getByRole('button', { name: 'List options' }).click()
+  await page.getByRole('menuitem', { name: 'Select' }).click()
   const boxes = []
   for (const name of ['Archive', 'Move to a project', 'Make private', 'Export …', 'Delete'])
     boxes.push(await page.getByRole('button', { name }).boundingBox())
@@ -186,7 +187,8 @@ it('shows a selection’s buttons in one row, all of one width', async () => {
 
 it('exports the conversations that are selected in the list', async () => {
   const page = await open()
-  await page.getByRole('button', { name: 'Select', exact: true }).click()
+  await page.getByRole('button', { name: 'List options' }).click()
+  await page.getByRole('menuitem', { name: 'Select' }).click()
   for (const name of ['Trams', 'Buses']) await page.getByRole('checkbox', { name }).click()
   const { content } = await saved(page, 'Export …')
   expect(['trams', 'buses', 'ferries'].map((name) => content.toLowerCase().includes(name))).toEqual([true, true, false])

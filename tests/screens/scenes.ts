@@ -1,6 +1,7 @@
 /** Every screen and state that is worth a look: which node it plays on, and how to get there. */
 
 import { pageIds } from '../../renderer/screens/settings/pages.ts'
+import { showFilters } from '../kit/browser/navigate.ts'
 import { appScenes } from './app-scenes.ts'
 import { deviceLanguageScenes, deviceScenes } from './device-scenes.ts'
 import { homeScenes } from './home-scenes.ts'
@@ -34,14 +35,17 @@ export const scenes: readonly Scene[] = [
   screen('library-full', 'full', '/'),
   screen('library-larger', 'full', '/', { textSize: 'larger' }),
   acted('library-nothing', 'sample', '/', async (page) => {
+    await showFilters(page)
     await page.getByRole('searchbox', { name: 'Filter by title' }).fill('qqqq')
     await page.getByRole('heading', { name: 'No matching titles' }).waitFor()
   }),
   acted('library-filter', 'sample', '/', async (page) => {
+    await showFilters(page)
     await page.getByRole('button', { name: 'Filter', exact: true }).click()
     await page.getByRole('dialog', { name: 'Filter' }).waitFor()
   }),
   acted('library-filtered', 'full', '/', async (page) => {
+    await showFilters(page)
     await page.getByRole('button', { name: 'Filter', exact: true }).click()
     await page.getByRole('checkbox', { name: /^Claude/ }).check()
     await page.keyboard.press('Escape')

@@ -14,13 +14,13 @@ const behind = (name: string, path: string, words: string, shown: string, prefer
     'social',
     path,
     async (page) => {
-      await main(page).getByRole('link').filter({ hasText: words }).first().click()
+      await page.getByRole('link').filter({ hasText: words }).first().click()
       await main(page).getByText(shown).last().waitFor()
     },
     preferences,
   )
 const showing = (name: string, path: string, shown: string, preferences?: Scene['preferences']): Scene =>
-  acted(`social-${name}`, 'social', path, (page) => main(page).getByText(shown).first().waitFor(), preferences)
+  acted(`social-${name}`, 'social', path, (page) => page.getByText(shown).first().waitFor(), preferences)
 
 async function share(page: Page): Promise<void> {
   await page.getByRole('button', { name: 'Share', exact: true }).first().click()
@@ -73,7 +73,7 @@ export const socialScenes: readonly Scene[] = [
   showing('circles', '/circles', 'Lisbon trip'),
   behind('circle', '/circles', 'Lisbon trip', 'too much walking'),
   acted('social-circle-members', 'social', '/circles', async (page) => {
-    await page.getByRole('link', { name: 'Lisbon trip' }).click()
+    await main(page).getByRole('link', { name: 'Lisbon trip' }).click()
     await page.getByRole('button', { name: /^Members/ }).click()
   }),
   showing('notifications', '/notifications', 'Weeknight dinners'),

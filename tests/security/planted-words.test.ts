@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { chromiumMissing, launchChromiumWithProfile } from '../kit/browser/chromium.ts'
-import { goTo } from '../kit/browser/navigate.ts'
+import { goTo, showFilters } from '../kit/browser/navigate.ts'
 import { fileFolder } from '../kit/cleanup.ts'
 import { type Needles, needlesOf } from '../kit/exports/needles.ts'
 import { allPlants, plant, plantedChatgpt, plantedClaude, plantedClaudeCode, plantsOf } from '../kit/exports/planted.ts'
@@ -333,6 +333,7 @@ async function usedByAPerson(page: Page, link: string): Promise<void> {
   await written()
   await page.keyboard.press('Escape')
   await page.getByRole('navigation').getByRole('link', { name: 'Library' }).click()
+  await showFilters(page)
   await page.getByRole('searchbox', { name: 'Filter by title' }).fill(word('edited-title'))
   await page.locator('[data-conversation]', { hasText: word('edited-title') }).click()
   await page.locator('[data-unit]').first().waitFor()

@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
 import { chromiumMissing, launchChromium } from '../kit/browser/chromium.ts'
+import { showFilters } from '../kit/browser/navigate.ts'
 import { showOutline } from '../kit/browser/outline.ts'
 import { pushRoute } from '../kit/browser/push-route.ts'
 import { hostileFormats, hostileLine, hostileText, writeHostileExport } from '../kit/exports/hostile.ts'
@@ -301,6 +302,7 @@ it('runs no script injected into import reports, or into the names of tags, mode
     await shows('Statistics')
   }
   await page.goto(`${node.origin}/`)
+  await showFilters(page)
   await page.getByRole('button', { name: 'Filter', exact: true }).click()
   await page.getByRole('dialog').waitFor()
   await shows('onerror=')

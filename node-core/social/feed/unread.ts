@@ -4,6 +4,7 @@ import { z } from 'zod'
 import { createCache } from '../../base/cache/index.ts'
 import { defineCollection } from '../../base/records/index.ts'
 import type { feed } from '../../contract/api/social/feed.ts'
+import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers } from '../../contract/method.ts'
 import { closedPosts } from '../../contract/scope.ts'
@@ -75,6 +76,8 @@ export function createUnread(
   }
 
   async function markCircle(account: Did, circle: string): Promise<void> {
+    if ((await timeline.count(account, lists.circle(circle))) === 0)
+      throw new VivimError('not-found', 'You have no posts of such a circle.')
     const arrivals = (await circlePosts(account)).flatMap((one) => (one.circle === circle && !one.isSeen ? one.arrived : []))
     if (arrivals.length === 0) return
     await context.records(account).update(async (batch) => {

@@ -1,13 +1,16 @@
 import { CircleDashed, LibraryBig, type LucideIcon, MessageCircle, Newspaper, Users } from 'lucide-react'
 import { lazy, type Ref, Suspense } from 'react'
-import { Link, useLocation } from 'wouter'
+import { useLocation } from 'wouter'
 import { ErrorBoundary } from '../../components/boundary.tsx'
+import { Row } from '../../components/row.tsx'
 import type { MessageId } from '../../messages/shape.ts'
-import { Views } from '../../screens/library/views.tsx'
+import { ProjectLinks } from '../../screens/library/project-links.tsx'
 import { useText } from '../language/language.tsx'
+import { lazyComponent } from '../lazy-component.tsx'
 import css from './sidebar.module.css'
 
 const UnreadCount = lazy(() => import('./unread-count.tsx'))
+const CircleLinks = lazyComponent(() => import('./circle-links.tsx')).Part
 
 interface Place {
   readonly to: string
@@ -18,53 +21,66 @@ interface Place {
 }
 
 const places: readonly Place[] = [
-  { to: '/feed', name: 'social.nav.feed', icon: Newspaper, paths: /^\/(?:feed$|post\/)/ },
-  { to: '/', name: 'app.library', icon: LibraryBig, paths: /^\/(?:$|notes$|c\/|import|overview|projects\/)/ },
+  { to: '/feed', name: 'social.nav.feed', icon: Newspaper, paths: /^\/(?:feed$|post\/|circles)/ },
+  {
+    to: '/',
+    name: 'app.library',
+    icon: LibraryBig,
+    paths: /^\/(?:$|notes$|c\/|import|overview|search|offers|capture|projects\/)/,
+  },
   { to: '/messages', name: 'chat.title', icon: MessageCircle, paths: /^\/messages/ },
   { to: '/circles', name: 'social.nav.circles', icon: CircleDashed, paths: /^\/circles/ },
   { to: '/people', name: 'social.nav.people', icon: Users, paths: /^\/people/ },
 ]
+const withConversations = /^\/(?:$|notes$|c\/|overview|projects\/)/
+const withCircles = /^\/(?:feed|post|circles|people|profile|shares|notifications)/
 
 interface SidebarProps {
   /** Whether the first screen has its data. */
   readonly settled: boolean
   readonly isFolded: boolean
-  /** The scrolling part below the places, to which the library adds its list. A narrow window has none. */
+  /** The scrolling part below the places, to which a screen adds its list. A narrow window has none. */
   readonly scroller: Ref<HTMLDivElement> | undefined
 }
 
-/** The places, and below them the library's views, the projects and the circles. */
+/** One list: the places, and beneath them what belongs to the current one. */
 export function Sidebar({ settled, isFolded, scroller }: SidebarProps) {
   const text = useText()
   const [path] = useLocation()
+  const isCompact = isFolded || !scroller
+  // With room for lists, the circles are listed in the feed.
+  const shown = places.filter(({ to }) => isCompact || to !== '/circles')
+  const current = shown.findLast(({ paths }) => paths.test(path))?.to
   return (
-    <div id="sidebar" className={css.sidebar} data-folded={isFolded || undefined}>
-      <nav className={css.places} aria-label={text('app.places')}>
-        {places.map(({ to, name, icon: Icon, paths }) => (
-          <Link
+    <div id="sidebar" className={css.sidebar}>
+      <nav className={css.places} aria-label={text('app.places')} data-compact={isCompact || undefined}>
+        {shown.map(({ to, name, icon: Icon }) => (
+          <Row
             key={to}
             href={to}
-            className={css.place}
+            name={text(name)}
             title={isFolded ? text(name) : undefined}
-            aria-current={paths.test(path) ? 'page' : undefined}
-          >
-            <Icon size={20} aria-hidden />
-            <span>{text(name)}</span>
-            {(to === '/feed' || to === '/messages') && settled && (
-              <ErrorBoundary fallback={null}>
-                <Suspense>
-                  <UnreadCount place={to} />
-                </Suspense>
-              </ErrorBoundary>
-            )}
-          </Link>
+            current={to === current}
+            icon={<Icon size={isCompact ? 20 : 16} aria-hidden />}
+            aside={
+              (to === '/feed' || to === '/messages') &&
+              settled && (
+                <ErrorBoundary fallback={null}>
+                  <Suspense>
+                    <UnreadCount place={to} />
+                  </Suspense>
+                </ErrorBoundary>
+              )
+            }
+          />
         ))}
       </nav>
       {scroller && (
         <div ref={scroller} className={css.scroller} data-scroller>
-          <section className={css.views} aria-label={text('app.sidebar')}>
+          <section className={css.links} aria-label={text('app.sidebar')}>
             <ErrorBoundary fallback={null}>
-              <Views settled={settled} />
+              {current === '/' && <ProjectLinks first={withConversations.test(path) ? 3 : 12} />}
+              {withCircles.test(path) && <CircleLinks />}
             </ErrorBoundary>
           </section>
         </div>

@@ -1,5 +1,6 @@
 import { useEffect } from 'react'
 import { notifications } from '../../../node-core/contract/api/social/notifications.ts'
+import row from '../../components/row.module.css'
 import { useProfile, useRead } from '../../queries/social.ts'
 import css from './shell.module.css'
 
@@ -16,5 +17,5 @@ export default function UnreadBadge() {
       document.title = title
     }
   }, [count])
-  return count ? <b className={css.unread}>{count}</b> : null
+  return count ? <b className={`${row.count} ${css.unread}`}>{count}</b> : null
 }

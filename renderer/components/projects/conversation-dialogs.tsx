@@ -39,16 +39,7 @@ function Move({ conversations, done, close }: Props) {
   const { data, error } = useProjects()
   const [chosen, choose] = useState('')
   const [isCreating, setCreating] = useState(false)
-  if (isCreating)
-    return (
-      <NewProject
-        close={() => setCreating(false)}
-        created={(id) => {
-          choose(id)
-          setCreating(false)
-        }}
-      />
-    )
+  if (isCreating) return <NewProject close={() => setCreating(false)} created={choose} />
   const input = chosen ? { conversations, project: chosen === IMPORTED ? null : chosen } : undefined
   return (
     <Modal title={text('projects.move')} close={close}>

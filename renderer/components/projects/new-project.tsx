@@ -9,7 +9,10 @@ export default function NewProject({ created, close }: { created(id: string): vo
     <Modal title={text('projects.new')} close={close}>
       <Form
         submit={text('projects.create')}
-        action={async (call, field) => created((await call(projects['projects.create'], { name: field('name') })).id)}
+        action={async (call, field) => {
+          created((await call(projects['projects.create'], { name: field('name') })).id)
+          close()
+        }}
       >
         <Field label={text('projects.name')} name="name" required maxLength={200} data-autofocus />
       </Form>

@@ -40,24 +40,6 @@ export function ModelInstallation({ model, isOffer = false }: { model: ListedMod
   )
 }
 
-/** The offer of the name model, on one line. */
-export function ModelOffer({ model: { id, hub, downloadBytes } }: { model: ListedModel }) {
-  const text = useText()
-  return (
-    <section className={css.offer} aria-label={text('redaction.model')}>
-      <p title={text('redaction.model.absent', { hub })}>{text('redaction.model.offer', { hub })}</p>
-      {(['install', 'decline'] as const).map((verb) => (
-        <ActionButton
-          key={verb}
-          kind="quiet"
-          label={text(`redaction.model.${verb}`, { size: megabytes(downloadBytes) })}
-          action={(call) => call(models[`models.${verb}`], { model: id })}
-        />
-      ))}
-    </section>
-  )
-}
-
 export function ModelSettings({ id }: { id: ModelId }) {
   const text = useText()
   const model = useModel(id)

@@ -5,15 +5,20 @@ import { useText } from '../../app/language/language.tsx'
 import type { NameSearch } from '../../queries/share-preview.ts'
 import { ErrorNotice, Notice } from '../notice.tsx'
 import { Progress } from '../progress.tsx'
-import { Checkbox } from './controls.tsx'
-import { ModelInstallation, ModelOffer } from './model-installation.tsx'
+import { Checkbox, Fold } from './controls.tsx'
+import { ModelInstallation } from './model-installation.tsx'
 import css from './social.module.css'
 
 export function NameModelNotice({ search: { model, progress, isUnfinished, isSkipped, setSkipped } }: { search: NameSearch }) {
   const text = useText()
   if (!progress || !(isUnfinished || model?.offered)) return null
   const { state, read, total, error } = progress
-  if (model?.state === 'absent' && model.mayInstall && !model.error && !isUnfinished) return <ModelOffer model={model} />
+  if (model?.state === 'absent' && !model.error && !isUnfinished)
+    return (
+      <Fold title={text('redaction.model.offer')}>
+        <ModelInstallation model={model} isOffer />
+      </Fold>
+    )
   return (
     <Notice kind={state === 'failed' || state === 'too-long' ? 'warning' : 'note'}>
       <section className={css.stack} aria-label={text('redaction.model')}>

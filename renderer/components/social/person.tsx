@@ -7,7 +7,7 @@ import { shortHandle } from '../format/short-handle.ts'
 import css from './social.module.css'
 import { useImage } from './use-image.ts'
 
-type Size = 'small' | 'large'
+type Size = 'icon' | 'small' | 'large'
 
 export const profilePath = (id: string): string => `/people?${new URLSearchParams({ id })}`
 

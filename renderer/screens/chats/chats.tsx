@@ -1,15 +1,18 @@
-import { SquarePen } from 'lucide-react'
-import { useEffect, useState } from 'react'
+import { MessageCircle, SquarePen } from 'lucide-react'
+import { type ReactNode, useEffect, useState } from 'react'
+import { createPortal } from 'react-dom'
 import { useIntl } from 'react-intl'
 import { Link, useLocation, useSearch } from 'wouter'
 import { type Chat, chats } from '../../../node-core/contract/api/social/chats.ts'
 import { useNow } from '../../app/clock.tsx'
 import { useHost } from '../../app/host-context.tsx'
 import { useText } from '../../app/language/language.tsx'
-import { Button } from '../../components/button.tsx'
+import { useSidebar } from '../../app/shell/sidebar-context.ts'
+import { Button, IconButton } from '../../components/button.tsx'
 import { Empty } from '../../components/empty.tsx'
 import { formatWhen } from '../../components/format/day.ts'
 import { PresenceDot } from '../../components/realtime/presence-dot.tsx'
+import { Count, ListHeading, Row, RowLine } from '../../components/row.tsx'
 import { Pending } from '../../components/social/controls.tsx'
 import { SocialPage } from '../../components/social/social-page.tsx'
 import { canPush } from '../../offline/push.ts'
@@ -21,8 +24,10 @@ import { eventText } from './event-line.tsx'
 import { NewChat } from './new-chat.tsx'
 import { Thread } from './thread.tsx'
 
-export default function ChatsScreen({ id }: { id: string | undefined }) {
+/** The list of chats, beside the open chat or a `page` that belongs to it. */
+export default function ChatsScreen({ id, page }: { id: string | undefined; page?: ReactNode }) {
   const text = useText()
+  const { hasRoom, element: sidebar } = useSidebar()
   const host = useHost()
   const to = new URLSearchParams(useSearch()).get('to')
   const [composing, setComposing] = useState(false)
@@ -34,44 +39,47 @@ export default function ChatsScreen({ id }: { id: string | undefined }) {
       {text('chat.new')}
     </Button>
   )
+  const list = (
+    <nav aria-label={text('chat.title')}>
+      <ListHeading as={hasRoom ? 'h2' : 'h1'} name={text(hasRoom ? 'chat.chats' : 'chat.title')}>
+        <IconButton label={text('chat.new')} onClick={() => setComposing(true)}>
+          <SquarePen size={16} aria-hidden />
+        </IconButton>
+      </ListHeading>
+      {!!requests.items?.length && (
+        <div className={css.requests}>
+          <ListHeading name={text('chat.requests')} />
+          <Rows pages={requests} current={id} large={!hasRoom} />
+        </div>
+      )}
+      <Rows pages={accepted} current={id} large={!hasRoom} />
+      {accepted.items?.length === 0 && !requests.items?.length && <p className={css.hint}>{text('chat.none')}</p>}
+      {!!accepted.items?.length && !host.offers('notifications.get') && canPush() && Notification.permission === 'default' && (
+        <p className={css.hint}>
+          <Link href="/settings/notifications">{text('push.offer')}</Link>
+        </p>
+      )}
+    </nav>
+  )
   return (
-    <div className={css.screen} data-full-height data-open={id || to ? '' : undefined}>
-      <div className={css.list}>
-        <header className={css.bar}>
-          <h1>{text('chat.title')}</h1>
-          <Button kind="quiet" onClick={() => setComposing(true)}>
-            <SquarePen size={16} aria-hidden />
-            {text('chat.new')}
-          </Button>
-        </header>
-        <nav aria-label={text('chat.title')}>
-          {!!requests.items?.length && (
-            <>
-              <h2 className={css.section}>{text('chat.requests')}</h2>
-              <Rows pages={requests} current={id} />
-              {!!accepted.items?.length && <h2 className={css.section}>{text('chat.chats')}</h2>}
-            </>
-          )}
-          <Rows pages={accepted} current={id} />
-          {accepted.items?.length === 0 && !requests.items?.length && <p className={css.hint}>{text('chat.none')}</p>}
-        </nav>
-        {!!accepted.items?.length && !host.offers('notifications.get') && canPush() && Notification.permission === 'default' && (
-          <p className={css.offer}>
-            <Link href="/settings/notifications">{text('push.offer')}</Link>
-          </p>
-        )}
-      </div>
-      <div className={css.pane}>
-        {id ? (
-          <Thread key={id} id={id} />
-        ) : to ? (
-          <OpenDirect who={to} />
-        ) : (
-          <Empty title={text('chat.empty')} actions={start}>
+    <div className={css.pane} data-full-height data-alone={!hasRoom || undefined}>
+      {sidebar && createPortal(list, sidebar)}
+      {page ? (
+        page
+      ) : id ? (
+        <Thread key={id} id={id} />
+      ) : to ? (
+        <OpenDirect who={to} />
+      ) : hasRoom ? (
+        <>
+          <h1 className="visually-hidden">{text('chat.title')}</h1>
+          <Empty title={text('chat.empty')} icon={MessageCircle} actions={start}>
             {text('chat.encrypted')}
           </Empty>
-        )}
-      </div>
+        </>
+      ) : (
+        list
+      )}
       {composing && <NewChat close={() => setComposing(false)} />}
     </div>
   )
@@ -86,20 +94,28 @@ function OpenDirect({ who }: { who: string }) {
   return <Pending error={error} />
 }
 
-function Rows({ pages: { items, error, more }, current }: { pages: Pages<Chat>; current: string | undefined }) {
+function Rows({
+  pages: { items, error, more },
+  current,
+  large,
+}: {
+  pages: Pages<Chat>
+  current: string | undefined
+  large: boolean
+}) {
   const text = useText()
   if (!items) return <Pending error={error} />
   return (
     <>
       {items.map((chat) => (
-        <Row key={chat.id} chat={chat} current={chat.id === current} />
+        <ChatRow key={chat.id} chat={chat} large={large} current={chat.id === current} />
       ))}
       {more && <Button onClick={more}>{text('social.more')}</Button>}
     </>
   )
 }
 
-function Row({ chat, current }: { chat: Chat; current: boolean }) {
+function ChatRow({ chat, current, large }: { chat: Chat; current: boolean; large: boolean }) {
   const text = useText()
   const intl = useIntl()
   const now = useNow(60_000)
@@ -113,30 +129,42 @@ function Row({ chat, current }: { chat: Chat; current: boolean }) {
         (last.notShown ? text('delta.not-shown', { what: last.notShown }) : text('chat.shared')))
   const sender = last?.own ? text('chat.you') : kind === 'group' && last?.from.name
   return (
-    <Link href={`/messages/${id}`} className={css.row} aria-current={current ? 'page' : undefined}>
-      <ChatAvatar chat={chat} />
-      <b>
-        <bdi>{name}</bdi> {kind === 'direct' && chat.members[0] && <PresenceDot id={chat.members[0].id} />}
-      </b>
-      <span className={css.when}>{last && formatWhen(last.time, now, intl)}</span>
-      <span className={css.last}>
-        {typing.length > 0 ? (
+    <Row
+      href={`/messages/${id}`}
+      className={css.row}
+      current={current}
+      large={large}
+      icon={<ChatAvatar chat={chat} />}
+      name={
+        <>
+          {name} {kind === 'direct' && chat.members[0] && <PresenceDot id={chat.members[0].id} />}
+        </>
+      }
+      aside={
+        <>
+          {last && formatWhen(last.time, now, intl)} <Count unread={unread} />
+        </>
+      }
+    >
+      {typing.length > 0 ? (
+        <RowLine>
           <i>{text('chat.typing')}</i>
-        ) : last?.event ? (
-          eventText(last, last.event, text)
-        ) : (
-          <>
-            {sender && <bdi>{sender}: </bdi>}
-            <bdi>{content}</bdi>
-          </>
-        )}
-      </span>
-      {unread > 0 && (
-        <span className={css.count}>
-          {unread > 99 ? '99+' : unread}
-          <span className="visually-hidden"> {text('chat.unread')}</span>
-        </span>
+        </RowLine>
+      ) : last?.event ? (
+        <RowLine>{eventText(last, last.event, text)}</RowLine>
+      ) : (
+        <RowLine
+          label={
+            sender && (
+              <>
+                <bdi>{sender}</bdi>:
+              </>
+            )
+          }
+        >
+          {content}
+        </RowLine>
       )}
-    </Link>
+    </Row>
   )
 }

@@ -17,6 +17,7 @@ import { Posts } from '../../components/social/posts.tsx'
 import { ShareButton } from '../../components/social/share-button.tsx'
 import css from '../../components/social/social.module.css'
 import { SocialPage } from '../../components/social/social-page.tsx'
+import { useMarkSeen } from '../../queries/circles.ts'
 import { useAction, useRead } from '../../queries/social.ts'
 import { AddFriendButton } from '../network/add-friend.tsx'
 import { AnonymousPosts } from './anonymous-posts.tsx'
@@ -48,6 +49,7 @@ function CirclePage({ circle, opensMembers }: { circle: CircleDetail; opensMembe
   const [, navigate] = useLocation()
   const { id, name, description, members, memberCount, invitedCount, openLinks, can } = circle
   const [tab, setTab] = useState<'posts' | 'members' | 'settings'>(members.length > 1 && !opensMembers ? 'posts' : 'members')
+  useMarkSeen(id, tab === 'posts')
   const ending = circle.role === 'owner' ? 'delete' : 'leave'
   return (
     <>

@@ -1,6 +1,5 @@
 import { Plus } from 'lucide-react'
-import { useState } from 'react'
-import { Link, useLocation } from 'wouter'
+import { Link, useLocation, useSearch } from 'wouter'
 import { type Circle, circles } from '../../../node-core/contract/api/social/circles.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
@@ -17,7 +16,8 @@ import { useConnections } from '../network/connections.tsx'
 export default function CirclesScreen() {
   const text = useText()
   const [, navigate] = useLocation()
-  const [creating, setCreating] = useState(false)
+  const creating = new URLSearchParams(useSearch()).has('new')
+  const setCreating = (on: boolean): void => navigate(on ? '/circles?new' : '/circles', { replace: true })
   const pages = usePages(circles['circles.list'], {})
   const awaited = useConnections().filter(
     ({ id, circleName }) =>
@@ -57,6 +57,7 @@ export default function CirclesScreen() {
               submit={text('social.circle.create')}
               action={async (call, field) => {
                 const { id } = await call(circles['circles.create'], { name: field('name'), description: field('description') })
+                setCreating(false)
                 navigate(`/circles/${id}`)
               }}
             >

@@ -2,10 +2,10 @@ import { type ReactNode, useEffect } from 'react'
 import { Link } from 'wouter'
 import { builtSiteUrl } from '../../../node-core/contract/site.ts'
 import { useText } from '../../app/language/language.tsx'
-import { useMedia } from '../../components/hooks/use-media.ts'
 import { keepInView } from '../../components/keep-in-view.ts'
+import { Page as Column } from '../../components/page.tsx'
 import { HelpText, NestedSections, Page, PageSection } from '../../components/parts.tsx'
-import { SectionList, Sections } from '../../components/sections.tsx'
+import { SectionList } from '../../components/sections.tsx'
 import { DataFolder } from '../settings/data/data-folder.tsx'
 import css from './help.module.css'
 import { KeysHelp } from './keys.tsx'
@@ -37,7 +37,6 @@ type Topic = (typeof topics)[number]
 /** The help screen. */
 export default function Help() {
   const text = useText()
-  const narrow = useMedia('(max-width: 44rem)')
   // This screen loads lazily, after the browser has tried to scroll to the fragment.
   useEffect(() => keepInView(document.getElementById(location.hash.slice(1))), [])
   const answers: Readonly<Record<Topic, ReactNode>> = {
@@ -82,13 +81,13 @@ export default function Help() {
   }
   const list = (
     <SectionList
+      title={text('app.help')}
       name={text('help.topics')}
       links={topics.map((topic) => ({ to: `#help-${topic}`, name: text(`help.${topic}`) }))}
     />
   )
   return (
-    <Sections>
-      {!narrow && list}
+    <Column>
       <Page title={text('app.help')} lead={text('help.lead')}>
         <p>
           {builtSiteUrl ? (
@@ -99,7 +98,7 @@ export default function Help() {
             text('help.guide.source')
           )}
         </p>
-        {narrow && list}
+        {list}
         {topics.map((topic) => (
           <div key={topic} id={`help-${topic}`} className={css.topic}>
             <PageSection title={text(`help.${topic}`)}>
@@ -108,7 +107,7 @@ export default function Help() {
           </div>
         ))}
       </Page>
-    </Sections>
+    </Column>
   )
 }
 

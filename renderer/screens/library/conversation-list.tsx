@@ -11,6 +11,7 @@ import type { Entry } from './entries.ts'
 import { firstDayOf, type Row, rowsOf } from './groups.ts'
 import css from './library.module.css'
 import { useList } from './list.tsx'
+import { openFrom } from './list-origin.ts'
 import { ConversationRow } from './row.tsx'
 import { useSpanName } from './span-name.ts'
 import { useListEdges } from './use-list-edges.ts'
@@ -20,14 +21,15 @@ const scrollPositions = recentMap<{ offset: number; cache: CacheSnapshot; rows: 
 /** Load more when this many rows remain. */
 const prefetchRows = 20
 /** A row's usual height in pixels. */
-const rowHeight = 48
+const rowHeights = { page: 62, sidebar: 30 }
 /** The height of the date that stays above the rows. */
 const stuckHeight = 28
 
 interface ListProps {
   readonly entries: readonly Entry[]
   readonly scroller: HTMLElement
-  readonly heading: 'h2' | 'h3'
+  /** Whether the list is the page, rather than a part of the sidebar. */
+  readonly isPage: boolean
   readonly open: ConversationId | undefined
   readonly active: ConversationId | undefined
   readonly setActive: (id: ConversationId) => void
@@ -43,8 +45,10 @@ interface ListProps {
 
 /** A virtualized conversation list with date headings and keyboard navigation. */
 export function ConversationList(props: ListProps) {
-  const { entries, scroller, open, active, setActive, heading: Heading } = props
-  const { name, isFound, loadMore, isLoadingMore, handle } = useList()
+  const { entries, scroller, open, active, setActive, isPage } = props
+  const Heading = isPage ? 'h2' : 'h3'
+  const rowHeight = isPage ? rowHeights.page : rowHeights.sidebar
+  const { origin, name, isFound, loadMore, isLoadingMore, handle } = useList()
   const grouped = !isFound
   const now = useNow(60_000)
   const { locale } = useIntl()
@@ -145,8 +149,8 @@ export function ConversationList(props: ListProps) {
     toEnd.current++
     if (event.key === 'ArrowDown' || event.key === 'j') goTo(entries[row.at + 1])
     else if (event.key === 'ArrowUp' || event.key === 'k') row.at === 0 ? props.leave() : goTo(entries[row.at - 1])
-    else if (event.key === 'PageDown') goTo(entries[Math.min(entries.length - 1, row.at + pageOf(virtual.current))])
-    else if (event.key === 'PageUp') goTo(entries[Math.max(0, row.at - pageOf(virtual.current))])
+    else if (event.key === 'PageDown') goTo(entries[Math.min(entries.length - 1, row.at + pageOf(virtual.current, rowHeight))])
+    else if (event.key === 'PageUp') goTo(entries[Math.max(0, row.at - pageOf(virtual.current, rowHeight))])
     else if (event.key === 'Home') goTo(entries[0])
     else if (event.key === 'End') void goToEnd()
     else if (!props.press(event.key, row.item)) return
@@ -157,7 +161,7 @@ export function ConversationList(props: ListProps) {
   const place = scrollPositions.get(name)
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: handles key events from child links.
-    <div className={css.list} ref={list} tabIndex={-1} onKeyDown={onKeyDown}>
+    <div className={css.list} ref={list} tabIndex={-1} onKeyDown={onKeyDown} onClickCapture={() => openFrom(origin)}>
       {head?.kind === 'heading' && top > 0 && (
         <div className={css.stuck} style={{ insetBlockStart: edges.head }} aria-hidden>
           <div>{spanName(head.span)}</div>
@@ -188,6 +192,7 @@ export function ConversationList(props: ListProps) {
               entry={row.item}
               now={now}
               grouped={grouped}
+              large={isPage}
               open={row.item.id === open}
               active={row.item.id === current}
               onActive={setActive}
@@ -208,7 +213,7 @@ export function ConversationList(props: ListProps) {
 }
 
 /** Rows per viewport. */
-const pageOf = (virtual: VirtualizerHandle | null): number =>
+const pageOf = (virtual: VirtualizerHandle | null, rowHeight: number): number =>
   Math.max(1, Math.floor((virtual?.viewportSize ?? 600) / rowHeight) - 1)
 
 const List = ({ ref, ...rest }: React.ComponentProps<'div'>) => (

@@ -1,4 +1,4 @@
-import { use, useEffect, useLayoutEffect, useState } from 'react'
+import { type ReactNode, use, useEffect, useLayoutEffect, useState } from 'react'
 import { createPortal } from 'react-dom'
 import { Link, Redirect, useLocation } from 'wouter'
 import { conversationId } from '../../../node-core/contract/api/fields.ts'
@@ -25,7 +25,7 @@ import css from './library.module.css'
 import { ListProvider } from './list.tsx'
 import { OriginLink } from './list-head.tsx'
 import { ListPane } from './list-pane.tsx'
-import { Views } from './views.tsx'
+import { ProjectLinks } from './project-links.tsx'
 
 /** Idle time before preloading, in milliseconds. */
 const preloadDelayMs = 150
@@ -34,8 +34,8 @@ const preloadComponents = async () => {
   await Promise.all([preloadFilters(), preloadMenu(), preloadConfirm()])
 }
 
-/** The home or the reader, with the list in the sidebar. In a narrow window, the list is a page of its own. */
-export function Library({ conversation }: { conversation?: string | undefined }) {
+/** The home, the reader or another `page`, with the list in the sidebar. In a narrow window, the list is a page of its own. */
+export function Library({ conversation, page }: { conversation?: string | undefined; page?: ReactNode }) {
   const text = useText()
   const [{ welcomed }, prefer] = usePreference()
   const { data: status, isPending: statusPending } = useStatus()
@@ -48,7 +48,7 @@ export function Library({ conversation }: { conversation?: string | undefined })
   const isOverview = useLocation()[0] === '/overview' && isNarrow
   const beside = conversation !== undefined || isOverview
   const sidebar = use(SidebarScroller)
-  const [page, setPage] = useState<HTMLElement | null>(null)
+  const [side, setSide] = useState<HTMLElement | null>(null)
   // From here on, keys are no longer for the list. The reader takes the focus once it has its text.
   useLayoutEffect(() => {
     if (open && document.activeElement instanceof HTMLElement) document.activeElement.blur()
@@ -62,9 +62,9 @@ export function Library({ conversation }: { conversation?: string | undefined })
   }, [has, welcomed, prefer])
 
   // Decide on onboarding before showing the list.
-  if (!welcomed && conversation === undefined && (statusPending || importsPending)) return <Loading />
+  if (!page && !welcomed && conversation === undefined && (statusPending || importsPending)) return <Loading />
   const empty = status?.account.conversations === 0 && conversation === undefined
-  if (empty && imports?.length === 0) {
+  if (!page && empty && imports?.length === 0) {
     if (!welcomed && !has) return <Redirect to="/welcome" replace />
     return (
       <div className={css.empty}>
@@ -78,63 +78,64 @@ export function Library({ conversation }: { conversation?: string | undefined })
       <OriginLink />
     </div>
   )
-  const scroller = isNarrow ? page : sidebar
+  const scroller = isNarrow ? side : sidebar
   const list = scroller && (
-    <ListPane open={open} scroller={scroller} isPage={isNarrow} held={!empty}>
+    <ListPane open={open} scroller={scroller} isPage={isNarrow} held={!empty} hasArrows={!open && !page}>
       {isNarrow && !empty && <HomeStrip />}
-      {isNarrow && <Views compact />}
+      {isNarrow && <ProjectLinks first={0} />}
     </ListPane>
   )
   return (
     <ListProvider open={open}>
-      <div className={css.library} data-full-height data-open={beside || undefined}>
-        {isNarrow ? (
-          <div ref={setPage} className={css.side} data-scroller>
-            {list}
-          </div>
-        ) : (
-          sidebar && createPortal(list, sidebar)
-        )}
-        <div className={css.reading}>
-          {isOverview && back}
-          {conversation === undefined && (isOverview || !isNarrow) && (
-            <h1 className="visually-hidden">{text(isOverview ? 'library.home' : 'app.library')}</h1>
+      {!isNarrow && sidebar && !(page && empty) && createPortal(list, sidebar)}
+      {page ?? (
+        <div className={css.library} data-full-height data-open={beside || undefined}>
+          {isNarrow && (
+            <div ref={setSide} className={css.side} data-scroller>
+              {list}
+            </div>
           )}
-          {/* The home renders nothing until it has its data, so deferring it would only delay its requests. */}
-          {conversation === undefined && (isOverview || !isNarrow) && <Home />}
-          <Deferred>
-            {open ? (
-              <div className={css.reader}>
-                <ScreenBoundary>
-                  <reader.Part key={open} conversation={open} leading={back} meanwhile={<Loading />} />
-                </ScreenBoundary>
-              </div>
-            ) : (
-              conversation !== undefined && (
-                <>
-                  {back}
-                  <h1 className="visually-hidden">{text('reader')}</h1>
-                  <Empty
-                    title={text('reader.gone.title')}
-                    actions={
-                      <>
-                        <Link href="/search" className={[buttons['button'], buttons['plain']].join(' ')}>
-                          {text('library.nothing.search')}
-                        </Link>
-                        <Link href="/import" className={[buttons['button'], buttons['plain']].join(' ')}>
-                          {text('reader.gone.imports')}
-                        </Link>
-                      </>
-                    }
-                  >
-                    {text('reader.gone.text')}
-                  </Empty>
-                </>
-              )
+          <div className={css.reading}>
+            {isOverview && back}
+            {conversation === undefined && (isOverview || !isNarrow) && (
+              <h1 className="visually-hidden">{text(isOverview ? 'library.home' : 'app.library')}</h1>
             )}
-          </Deferred>
+            {/* The home renders nothing until it has its data, so deferring it would only delay its requests. */}
+            {conversation === undefined && (isOverview || !isNarrow) && <Home />}
+            <Deferred>
+              {open ? (
+                <div className={css.reader}>
+                  <ScreenBoundary>
+                    <reader.Part key={open} conversation={open} leading={back} meanwhile={<Loading />} />
+                  </ScreenBoundary>
+                </div>
+              ) : (
+                conversation !== undefined && (
+                  <>
+                    {back}
+                    <h1 className="visually-hidden">{text('reader')}</h1>
+                    <Empty
+                      title={text('reader.gone.title')}
+                      actions={
+                        <>
+                          <Link href="/search" className={[buttons['button'], buttons['plain']].join(' ')}>
+                            {text('library.nothing.search')}
+                          </Link>
+                          <Link href="/import" className={[buttons['button'], buttons['plain']].join(' ')}>
+                            {text('reader.gone.imports')}
+                          </Link>
+                        </>
+                      }
+                    >
+                      {text('reader.gone.text')}
+                    </Empty>
+                  </>
+                )
+              )}
+            </Deferred>
+          </div>
         </div>
-      </div>
+      )}
     </ListProvider>
   )
 }

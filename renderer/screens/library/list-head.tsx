@@ -1,19 +1,25 @@
-import { ArrowLeft } from 'lucide-react'
-import { type ReactNode, type RefObject, useCallback } from 'react'
+import { ArrowLeft, ListFilter, Plus } from 'lucide-react'
+import { type RefObject, useCallback } from 'react'
 import { Link, useLocation } from 'wouter'
 import { useText } from '../../app/language/language.tsx'
+import { lazyComponent } from '../../app/lazy-component.tsx'
+import { useSettled } from '../../app/preload.ts'
 import buttons from '../../components/button.module.css'
-import { Button } from '../../components/button.tsx'
+import { Button, IconButton } from '../../components/button.tsx'
 import { FilterButton } from '../../components/filters/filter-button.tsx'
 import { FilterChips } from '../../components/filters/filter-chips.tsx'
 import { libraryDefaults } from '../../components/filters/filters.ts'
 import { Radios } from '../../components/filters/radios.tsx'
 import { SearchField } from '../../components/forms/search-field.tsx'
+import { ListHeading } from '../../components/row.tsx'
 import { maxQueryLength, useWarmUpSearch } from '../../queries/library/search.ts'
 import { setPendingQuery } from '../search/pending-query.ts'
 import css from './library.module.css'
 import { useLibraryState } from './library-state.ts'
 import { useList } from './list.tsx'
+
+const ListMenu = lazyComponent(() => import('./list-menu.tsx')).Part
+const menuRoom = <span className={buttons['icon']} />
 
 interface LibraryHeadProps {
   /** Whether the list is the page, rather than a part of the sidebar. */
@@ -21,69 +27,88 @@ interface LibraryHeadProps {
   readonly isSelecting: boolean
   readonly toggleSelecting: () => void
   readonly field: RefObject<HTMLInputElement | null>
-  readonly children: ReactNode
+  /** Whether the user has asked for the filters. */
+  readonly isFinding: boolean
+  readonly setFinding: (on: boolean) => void
 }
 
 /** The title, actions and filters of the library's own list. */
-export function LibraryHead({ isPage, isSelecting, toggleSelecting, field, children }: LibraryHeadProps) {
+export function LibraryHead({ isPage, isSelecting, toggleSelecting, field, isFinding, setFinding }: LibraryHeadProps) {
   const text = useText()
   const [{ filters, order, words }, change] = useLibraryState()
   const { entries, handle } = useList()
-  const Title = useLocation()[0] === '/' && isPage ? 'h1' : 'h2'
+  const isSettled = useSettled()
+  const showsFilters = isFinding || words !== ''
+  function toggleFilters(): void {
+    change({ words: '' })
+    setFinding(!showsFilters)
+  }
   const warmUp = useWarmUpSearch('library')
   return (
     <>
-      <div className={css.titles}>
-        <Title className={isPage ? css.name : css.label}>{text(isPage ? 'app.library' : 'library.list')}</Title>
-        <span className={css.tools}>
-          <Link href="/import" className={`${buttons['button']} ${buttons['quiet']}`}>
-            {text('app.import')}
-          </Link>
-          <Button kind="quiet" onClick={toggleSelecting}>
-            {text(isSelecting ? 'app.cancel' : 'library.bulk.select')}
+      <ListHeading as={isPage ? 'h1' : 'h2'} name={text(isPage ? 'app.library' : 'library.list')}>
+        <IconButton label={text('library.narrow')} aria-expanded={showsFilters} aria-keyshortcuts="F" onClick={toggleFilters}>
+          <ListFilter size={16} aria-hidden />
+        </IconButton>
+        {isSelecting ? (
+          <Button kind="quiet" autoFocus onClick={toggleSelecting}>
+            {text('app.cancel')}
           </Button>
-        </span>
-      </div>
-      {children}
-      <div className={css.find}>
-        <SearchField
-          ref={field}
-          label={text('library.find')}
-          value={words}
-          maxLength={maxQueryLength}
-          change={(next) => change({ words: next })}
-          onFocus={warmUp}
-          onKeyDown={(event) => {
-            if (event.nativeEvent.isComposing) return
-            if (event.key === 'ArrowDown' || (event.key === 'Enter' && entries?.length)) {
-              event.preventDefault()
-              handle.current?.enter()
-            } else if (event.key === 'Escape' && words !== '') {
-              event.preventDefault()
-              change({ words: '' })
-            }
-          }}
-        />
-        <FilterButton
-          label={text('library.filter')}
-          filters={filters}
-          defaults={libraryDefaults}
-          change={(next) => change({ filters: next })}
-        >
-          <div className={css.order}>
-            <Radios
-              name={text('library.order')}
-              titled
-              choices={[
-                { value: 'updated', label: text('library.order.updated') },
-                { value: 'created', label: text('library.order.created') },
-              ]}
-              chosen={order}
-              choose={(next) => change({ order: next })}
-            />
-          </div>
-        </FilterButton>
-      </div>
+        ) : (
+          <>
+            {isSettled ? <ListMenu select={toggleSelecting} meanwhile={menuRoom} /> : menuRoom}
+            <Link href="/import" className={buttons['icon']} aria-label={text('app.import')} title={text('app.import')}>
+              <Plus size={16} aria-hidden />
+            </Link>
+          </>
+        )}
+      </ListHeading>
+      {showsFilters && (
+        <div className={css.find}>
+          <SearchField
+            ref={field}
+            label={text('library.find')}
+            value={words}
+            maxLength={maxQueryLength}
+            change={(next) => {
+              if (!isFinding) setFinding(true)
+              change({ words: next })
+            }}
+            onFocus={warmUp}
+            onKeyDown={(event) => {
+              if (event.nativeEvent.isComposing) return
+              if (event.key === 'ArrowDown' || (event.key === 'Enter' && entries?.length)) {
+                event.preventDefault()
+                handle.current?.enter()
+              } else if (event.key === 'Escape') {
+                event.preventDefault()
+                if (words !== '') return change({ words: '' })
+                setFinding(false)
+                handle.current?.enter()
+              }
+            }}
+          />
+          <FilterButton
+            label={text('library.filter')}
+            filters={filters}
+            defaults={libraryDefaults}
+            change={(next) => change({ filters: next })}
+          >
+            <div className={css.order}>
+              <Radios
+                name={text('library.order')}
+                titled
+                choices={[
+                  { value: 'updated', label: text('library.order.updated') },
+                  { value: 'created', label: text('library.order.created') },
+                ]}
+                chosen={order}
+                choose={(next) => change({ order: next })}
+              />
+            </div>
+          </FilterButton>
+        </div>
+      )}
       <FilterChips filters={filters} defaults={libraryDefaults} change={(next) => change({ filters: next })} />
     </>
   )

@@ -9,6 +9,7 @@ import { countFilters, libraryDefaults } from '../../components/filters/filters.
 import { useWindowKey } from '../../components/hooks/use-window-key.ts'
 import { Loading } from '../../components/loading.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
+import { ListHeading } from '../../components/row.tsx'
 import { type StatusMessage, useActions } from './actions.tsx'
 import { ConversationList } from './conversation-list.tsx'
 import { EmptyList } from './empty-states.tsx'
@@ -33,12 +34,14 @@ interface ListPaneProps {
   readonly isPage: boolean
   /** Whether the library has any conversations. */
   readonly held: boolean
+  /** Whether the arrow keys lead into the list, rather than scroll the page beside it. */
+  readonly hasArrows: boolean
   /** Stands below the title. */
   readonly children?: ReactNode
 }
 
 /** The list with its head, its actions and its empty states. */
-export function ListPane({ open, scroller, isPage, held, children }: ListPaneProps) {
+export function ListPane({ open, scroller, isPage, held, hasArrows, children }: ListPaneProps) {
   const text = useText()
   const [{ sidebarFolded }, prefer] = usePreference()
   const [{ filters, words, active }, change] = useLibraryState()
@@ -66,8 +69,10 @@ export function ListPane({ open, scroller, isPage, held, children }: ListPanePro
   const unfold = useCallback(() => {
     if (sidebarFolded && !isPage) flushSync(() => prefer({ sidebarFolded: false }))
   }, [sidebarFolded, isPage, prefer])
+  const [isFinding, setFinding] = useState(false)
   const toField = useCallback(() => {
     unfold()
+    flushSync(() => setFinding(true))
     field.current?.focus()
   }, [unfold])
   useWindowKey('f', toField, !origin)
@@ -78,8 +83,8 @@ export function ListPane({ open, scroller, isPage, held, children }: ListPanePro
   }, [unfold, handle])
   useWindowKey('j', toList, !open)
   useWindowKey('k', toList, !open)
-  useWindowKey('ArrowDown', toList, !open)
-  useWindowKey('ArrowUp', toList, !open)
+  useWindowKey('ArrowDown', toList, hasArrows)
+  useWindowKey('ArrowUp', toList, hasArrows)
 
   // When the focused row is removed, focus its neighbour. A deleted row can go before its dialog does.
   // biome-ignore lint/correctness/useExhaustiveDependencies: after each change of the list.
@@ -119,20 +124,19 @@ export function ListPane({ open, scroller, isPage, held, children }: ListPanePro
     >
       <header className={css.head}>
         {origin ? (
-          <h2 className={css.label}>
-            <OriginLink />
-          </h2>
+          <ListHeading name={<OriginLink />} />
         ) : (
           <LibraryHead
             isPage={isPage}
             isSelecting={selection !== undefined}
             toggleSelecting={() => setSelection(selection ? undefined : new Set())}
             field={field}
-          >
-            {children}
-          </LibraryHead>
+            isFinding={isFinding}
+            setFinding={(on) => (on ? toField() : setFinding(false))}
+          />
         )}
       </header>
+      {!origin && !selection && !isFinding && children}
       {filters.starred && !isFound && !origin && (
         <div className={css.passages}>
           <StarredPassages first={entries?.length === 0 ? 12 : 3} />
@@ -149,7 +153,7 @@ export function ListPane({ open, scroller, isPage, held, children }: ListPanePro
           key={`${origin?.kind} ${isFound}`}
           entries={entries}
           scroller={scroller}
-          heading={isPage ? 'h2' : 'h3'}
+          isPage={isPage}
           open={open}
           active={active}
           setActive={setActive}

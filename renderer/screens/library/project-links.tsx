@@ -1,53 +1,69 @@
-import { Lock, Plus } from 'lucide-react'
-import { useMemo, useState } from 'react'
+import { ChevronDown, Folder, Lock, Plus } from 'lucide-react'
+import { memo, useEffect, useMemo, useState } from 'react'
 import { useIntl } from 'react-intl'
 import { useLocation } from 'wouter'
 import { useText } from '../../app/language/language.tsx'
 import { lazyComponent } from '../../app/lazy-component.tsx'
+import { usePreference } from '../../app/preferences-context.tsx'
 import { IconButton } from '../../components/button.tsx'
-import { ErrorNotice } from '../../components/notice.tsx'
 import { distinctNames } from '../../components/projects/names.ts'
+import { ListHeading, Row } from '../../components/row.tsx'
 import { useProjects } from '../../queries/library/projects.ts'
-import { Room, useKeptRows, ViewLink } from './view-links.tsx'
-import css from './views.module.css'
 
 const NewProject = lazyComponent(() => import('../../components/projects/new-project.tsx')).Part
-const firstProjects = 3
+const MAX_KEPT_ROWS = 10
 
-/** Links to the projects' pages, the most recently active first. The sidebar shows a few, and the one that is open. */
-export function ProjectLinks({ compact }: { compact: boolean }) {
+/** Links to the `first` most recently active projects, and to the one that is open. The heading shows the rest. */
+export const ProjectLinks = memo(function ProjectLinks({ first }: { first: number }) {
   const text = useText()
-  const [path, go] = useLocation()
-  const { data, error } = useProjects()
-  const [isCreating, setCreating] = useState(false)
-  const [showsAll, setShowsAll] = useState(compact)
-  useKeptRows('projectRows', data && Math.min(data.length, firstProjects + 1))
   const intl = useIntl()
+  const [path, go] = useLocation()
+  const { data } = useProjects()
+  const [isCreating, setCreating] = useState(false)
+  const [showsAll, setShowsAll] = useState(false)
   const names = useMemo(() => distinctNames(data ?? [], (id, values) => intl.formatMessage({ id }, values)), [data, intl])
-  if (!data) return compact && error ? <ErrorNotice error={error} /> : <Room of="projectRows" />
-  const hasMore = !compact && data.length > firstProjects + 1
-  return (
-    <>
-      {names.map(
-        ([id, name], at) =>
-          (showsAll || !hasMore || at < firstProjects || path === `/projects/${id}`) && (
-            <ViewLink
-              key={id}
-              to={`/projects/${id}`}
-              name={name}
-              after={data[at]?.rule === 'private' && <Lock size={16} role="img" aria-label={text('projects.rule.private')} />}
-            />
-          ),
-      )}
-      {hasMore && (
-        <button type="button" aria-expanded={showsAll} onClick={() => setShowsAll(!showsAll)}>
-          {showsAll ? text('search.fewer') : text('library.views.all', { count: data.length })}
-        </button>
-      )}
-      <IconButton className={css.add} label={text('projects.new')} onClick={() => setCreating(true)}>
-        <Plus size={16} aria-hidden />
-      </IconButton>
-      {isCreating && <NewProject created={(id) => go(`/projects/${id}`)} close={() => setCreating(false)} />}
-    </>
+  // Room is kept for as many rows as last time, so that the list below does not move when they load.
+  const [{ projectRows = 0 }, prefer] = usePreference()
+  const rows = data ? Math.min(data.length, MAX_KEPT_ROWS) : projectRows
+  useEffect(() => {
+    if (rows !== projectRows) prefer({ projectRows: rows })
+  }, [rows, projectRows, prefer])
+  const title = text('library.views.projects')
+  const toggle = (
+    <button
+      type="button"
+      aria-expanded={showsAll}
+      title={showsAll ? text('search.fewer') : text('library.views.all', { count: names.length })}
+      onClick={() => setShowsAll(!showsAll)}
+    >
+      {title} · {intl.formatNumber(names.length)}
+      <ChevronDown size={12} aria-hidden />
+    </button>
   )
-}
+  return (
+    <div>
+      <ListHeading name={names.length > first ? toggle : title}>
+        <IconButton label={text('projects.new')} onClick={() => setCreating(true)}>
+          <Plus size={16} aria-hidden />
+        </IconButton>
+      </ListHeading>
+      <div style={{ minBlockSize: `calc(${Math.min(rows, first)} * var(--target))` }}>
+        {names.map(
+          ([id, name], at) =>
+            (showsAll || at < first || path === `/projects/${id}`) && (
+              <Row
+                key={id}
+                href={`/projects/${id}`}
+                name={name}
+                title={name}
+                current={path === `/projects/${id}`}
+                icon={<Folder size={16} aria-hidden />}
+                aside={data?.[at]?.rule === 'private' && <Lock size={12} role="img" aria-label={text('projects.rule.private')} />}
+              />
+            ),
+        )}
+      </div>
+      {isCreating && <NewProject created={(id) => go(`/projects/${id}`)} close={() => setCreating(false)} />}
+    </div>
+  )
+})

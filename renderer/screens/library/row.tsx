@@ -1,14 +1,15 @@
 import { Archive, Ellipsis, Lock, Square, SquareCheck, Star } from 'lucide-react'
 import { memo } from 'react'
 import { useIntl } from 'react-intl'
-import { Link } from 'wouter'
 import type { ConversationId } from '../../../node-core/contract/ids.ts'
 import type { Snippet } from '../../../node-core/text/strip-markdown.ts'
 import { useText } from '../../app/language/language.tsx'
+import { DotSeparated } from '../../components/dotted.tsx'
 import { formatWhen } from '../../components/format/day.ts'
 import { sourceName } from '../../components/format/source-name.ts'
 import { Highlighted } from '../../components/highlighted.tsx'
 import { OutcomeLine } from '../../components/outcome-line.tsx'
+import { Row } from '../../components/row.tsx'
 import { useSummary } from '../../queries/library/conversations.ts'
 import { useTitle } from '../../queries/library/first-words.ts'
 import { readableSnippet, replaced } from '../search/readable-snippet.ts'
@@ -20,6 +21,8 @@ export interface RowProps {
   readonly now: number
   /** Whether a date heading already shows the year. */
   readonly grouped: boolean
+  /** A large row has a line of facts. In the sidebar they are its tooltip. */
+  readonly large: boolean
   /** Whether this conversation is open in the reader. */
   readonly open: boolean
   /** Whether this row is the tab stop. */
@@ -35,13 +38,13 @@ export interface RowProps {
 /** One conversation in the list. */
 export const ConversationRow = memo(function ConversationRow(props: RowProps) {
   // Even a disabled query doubles a row's cost, so only rows without a summary use one.
-  return props.entry.summary || props.entry.matched ? <Row {...props} /> : <FoundRow {...props} />
+  return props.entry.summary || props.entry.matched ? <LoadedRow {...props} /> : <FoundRow {...props} />
 })
 
 /** Fetches the summary for a hit in a title. */
 function FoundRow(props: RowProps) {
   const { data: summary } = useSummary(props.entry.id)
-  return <Row {...props} entry={{ ...props.entry, summary }} />
+  return <LoadedRow {...props} entry={{ ...props.entry, summary }} />
 }
 
 /** A row has room for few words, so they start shortly before the first match. */
@@ -52,20 +55,41 @@ function fromFirstMark(snippet: Snippet): Snippet {
 
 const FirstWords = ({ id }: { id: ConversationId }) => useTitle(id, null)
 
-function Row({ entry, now, grouped, open, active, onActive, onMenu, selected, onSelect, onTag }: RowProps) {
+function LoadedRow({ entry, now, grouped, large, open, active, onActive, onMenu, selected, onSelect, onTag }: RowProps) {
   const text = useText()
   const intl = useIntl()
   const { title, summary } = entry
   const selecting = selected !== undefined
   const Box = selected ? SquareCheck : Square
+  const facts = [
+    entry.time !== null && formatWhen(entry.time, now, intl, !grouped),
+    sourceName(entry.source, text),
+    summary !== undefined && text('library.messages', { count: summary.messages }),
+    Boolean(summary?.projectId) && (summary?.projectName ?? text('projects.unnamed')),
+  ]
   return (
     <>
-      <Link
+      <Row
         href={entry.href}
-        className={css.row}
+        large={large}
+        title={large ? undefined : `${title ?? ''}\n${facts.filter(Boolean).join(' · ')}`.trim()}
+        icon={selecting && <Box size={16} aria-hidden />}
+        name={
+          title ? (
+            <Highlighted text={title} marks={entry.marks} />
+          ) : (
+            <i>
+              <FirstWords id={entry.id} />
+            </i>
+          )
+        }
+        aside={
+          summary &&
+          (summary.private || summary.archived || summary.starred || summary.tags.length > 0) && <Signs summary={summary} />
+        }
         data-conversation={entry.id}
         tabIndex={active ? 0 : -1}
-        aria-current={open ? 'page' : undefined}
+        current={open}
         onFocus={() => onActive(entry.id)}
         {...(selecting && { role: 'checkbox', 'aria-checked': selected })}
         onKeyDown={(event) => {
@@ -84,10 +108,6 @@ function Row({ entry, now, grouped, open, active, onActive, onMenu, selected, on
           event.preventDefault()
         }}
       >
-        {selecting && <Box className={css.box} size={16} aria-hidden />}
-        <span className={css.title} data-untitled={!title || undefined} dir="auto">
-          {title ? <Highlighted text={title} marks={entry.marks} /> : <FirstWords id={entry.id} />}
-        </span>
         {entry.snippet ? (
           <span className={css.snippet} dir="auto">
             <Highlighted {...fromFirstMark(readableSnippet(entry.snippet, text('places.formula')))} />
@@ -95,36 +115,10 @@ function Row({ entry, now, grouped, open, active, onActive, onMenu, selected, on
         ) : (
           <OutcomeLine conversation={entry.id} source={entry.source} />
         )}
-        <span className={css.facts}>
-          <span>{sourceName(entry.source, text)}</span>
-          {summary && <span>{text('library.messages', { count: summary.messages })}</span>}
-          {/* Isolate user text so separators follow the page direction. */}
-          {summary?.projectId && (
-            <span>
-              <bdi>{summary.projectName ?? text('projects.unnamed')}</bdi>
-            </span>
-          )}
-          {summary && summary.tags.length > 0 && (
-            <span className={css.tags}>
-              {summary.tags.map((tag) => (
-                <span key={tag}>
-                  <bdi data-tag={tag}>{tag}</bdi>
-                </span>
-              ))}
-            </span>
-          )}
+        <span className={large ? css.facts : 'visually-hidden'}>
+          <DotSeparated facts={facts} />
         </span>
-        <span className={css.signs}>
-          {summary?.private && <Lock size={16} role="img" aria-label={text('projects.rule.private')} />}
-          {summary?.archived && <Archive size={16} role="img" aria-label={text('library.is-archived')} />}
-          {summary?.starred && <Star size={16} fill="currentColor" role="img" aria-label={text('library.is-starred')} />}
-        </span>
-        {entry.time !== null && (
-          <time className={css.when} dateTime={new Date(entry.time).toISOString()}>
-            {formatWhen(entry.time, now, intl, !grouped)}
-          </time>
-        )}
-      </Link>
+      </Row>
       <button
         type="button"
         className={css.more}
@@ -135,6 +129,22 @@ function Row({ entry, now, grouped, open, active, onActive, onMenu, selected, on
       >
         <Ellipsis size={16} aria-hidden />
       </button>
+    </>
+  )
+}
+
+function Signs({ summary }: { summary: NonNullable<Entry['summary']> }) {
+  const text = useText()
+  return (
+    <>
+      {summary.private && <Lock size={12} role="img" aria-label={text('projects.rule.private')} />}
+      {summary.archived && <Archive size={12} role="img" aria-label={text('library.is-archived')} />}
+      {summary.starred && <Star size={12} fill="currentColor" role="img" aria-label={text('library.is-starred')} />}
+      {summary.tags.map((tag) => (
+        <bdi key={tag} className={css.tag} data-tag={tag}>
+          {tag}
+        </bdi>
+      ))}
     </>
   )
 }

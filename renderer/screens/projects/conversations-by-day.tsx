@@ -1,5 +1,4 @@
 import { useIntl } from 'react-intl'
-import { Link } from 'wouter'
 import { conversations } from '../../../node-core/contract/api/library/conversations.ts'
 import { lastMessageOf } from '../../../node-core/contract/library/last-message.ts'
 import { useText } from '../../app/language/language.tsx'
@@ -8,6 +7,7 @@ import { DotSeparated } from '../../components/dotted.tsx'
 import { Empty } from '../../components/empty.tsx'
 import { sourceName } from '../../components/format/source-name.ts'
 import { OutcomeLine } from '../../components/outcome-line.tsx'
+import { Row } from '../../components/row.tsx'
 import { Pending } from '../../components/social/controls.tsx'
 import { usePages } from '../../queries/api.ts'
 import css from './project.module.css'
@@ -30,19 +30,18 @@ export function ConversationsByDay({ project }: { project: string }) {
           <ul className={css.list}>
             {ofDay.map(({ id, title, source, messages, time }) => (
               <li key={id}>
-                <Link href={`/c/${id}`} className={css.row} data-conversation={id}>
-                  <span dir="auto">{title ?? text('team.untitled')}</span>
+                <Row
+                  large
+                  href={`/c/${id}`}
+                  name={title ?? text('team.untitled')}
+                  aside={time !== null && intl.formatTime(time, { timeStyle: 'short' })}
+                  data-conversation={id}
+                >
                   <OutcomeLine conversation={id} source={source} />
-                  <small>
-                    <DotSeparated
-                      facts={[
-                        time !== null && intl.formatTime(time, { timeStyle: 'short' }),
-                        sourceName(source, text),
-                        text('library.messages', { count: messages }),
-                      ]}
-                    />
+                  <small className={css.source}>
+                    <DotSeparated facts={[sourceName(source, text), text('library.messages', { count: messages })]} />
                   </small>
-                </Link>
+                </Row>
               </li>
             ))}
           </ul>

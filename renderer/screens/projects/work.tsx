@@ -1,14 +1,13 @@
 /** What a project's sessions changed, and the tokens that they used. */
 import { type ReactNode, useEffect } from 'react'
 import { useIntl } from 'react-intl'
-import { Link } from 'wouter'
 import { sessions } from '../../../node-core/contract/api/library/sessions.ts'
 import type { Output } from '../../../node-core/contract/method.ts'
 import { Counts } from '../../../node-core/view/tools/diff.ts'
 import { useText } from '../../app/language/language.tsx'
-import { DotSeparated } from '../../components/dotted.tsx'
 import { Empty } from '../../components/empty.tsx'
 import { ErrorNotice } from '../../components/notice.tsx'
+import { Row, RowLine } from '../../components/row.tsx'
 import { Pending } from '../../components/social/controls.tsx'
 import social from '../../components/social/social.module.css'
 import { TokenTable } from '../../components/token-table.tsx'
@@ -90,12 +89,13 @@ function Place({ place, children }: { place: ProjectWork['files'][number]['lates
   const title = place.title ?? text('team.untitled')
   return (
     <li>
-      <Link href={readerUrl(conversation, { unit })} className={css.row}>
-        <span dir="auto">{children ?? title}</span>
-        <small>
-          <DotSeparated facts={[time !== null && intl.formatDate(time, { dateStyle: 'medium' }), Boolean(children) && title]} />
-        </small>
-      </Link>
+      <Row
+        href={readerUrl(conversation, { unit })}
+        name={children ?? title}
+        aside={time !== null && intl.formatDate(time, { dateStyle: 'medium' })}
+      >
+        {children && <RowLine>{title}</RowLine>}
+      </Row>
     </li>
   )
 }

@@ -1,8 +1,9 @@
 import { type ComponentType, lazy } from 'react'
 import { useText } from '../../app/language/language.tsx'
+import { useSidebar } from '../../app/shell/sidebar-context.ts'
 import { BackLink } from '../../components/back-link.tsx'
-import { useMedia } from '../../components/hooks/use-media.ts'
-import { SectionList, Sections, SectionsAlone } from '../../components/sections.tsx'
+import { Page } from '../../components/page.tsx'
+import { SectionList } from '../../components/sections.tsx'
 import { StartAtTop } from '../../components/social/social-page.tsx'
 import { AdvancedSection } from './advanced.tsx'
 import { AppearanceSection } from './appearance.tsx'
@@ -32,14 +33,15 @@ const screens: Readonly<Record<PageId, ComponentType>> = {
 /** Its steps need a screen of their own. The list marks the page that links to it. */
 const ConnectSection = lazy(() => import('./connect/connect.tsx'))
 
-/** The settings screen. Phones show either the list or one page. */
+/** The settings screen. Without the sidebar, it shows either the list or one page. */
 export default function Settings({ section }: { section: string | undefined }) {
   const text = useText()
-  const narrow = useMedia('(max-width: 44rem)')
+  const narrow = !useSidebar().hasRoom
   const chosen = isSection(section) ? section : undefined
   const shown = pageOf(chosen ?? 'profile')
   const list = (
     <SectionList
+      title={text('app.settings')}
       name={text('settings.sections')}
       links={pageIds.map((id) => ({
         to: `/settings/${id}`,
@@ -51,17 +53,17 @@ export default function Settings({ section }: { section: string | undefined }) {
   )
   if (narrow && !chosen)
     return (
-      <SectionsAlone>
+      <Page>
         <h1>{text('app.settings')}</h1>
         {list}
-      </SectionsAlone>
+      </Page>
     )
   const Section = chosen === 'connect' ? ConnectSection : screens[shown]
   return (
-    <Sections>
-      {narrow ? <BackLink to="/settings" name={text('app.settings')} /> : list}
+    <Page back={narrow && <BackLink to="/settings" name={text('app.settings')} />}>
+      {!narrow && list}
       <StartAtTop key={chosen} />
       <Section />
-    </Sections>
+    </Page>
   )
 }

@@ -187,7 +187,7 @@ export const feed = defineMethods({
     reads: 'nothing',
     input: z.strictObject({ circle: circleId.optional() }),
     output: nothing,
-    errors: [],
+    errors: ['not-found'],
   },
   'feed.mark-read': {
     ...read,

@@ -9,6 +9,7 @@ import { isAgentSession } from '../../../../node-core/contract/library/agent-sou
 import { lastMessageOf } from '../../../../node-core/contract/library/last-message.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
+import { Row } from '../../../components/row.tsx'
 import { usePages } from '../../../queries/api.ts'
 import type { Summary } from '../../../queries/library/listing.ts'
 import { useOutcome } from '../../../queries/library/outcomes.ts'
@@ -113,11 +114,17 @@ function Session({ session, isNew }: { session: Summary; isNew: boolean }) {
   const found = useOutcome(session.id)
   const state = found?.failing ? 'failing' : found?.unfinished && 'unfinished'
   return (
-    <Link href={`/c/${session.id}`}>
-      <TitleOf conversation={session.id} title={session.title} />
-      <small className={css.when}>
-        {isNew && <b>{text('library.home.unread')}</b>} {intl.formatTime(lastMessageOf(session) ?? 0, { timeStyle: 'short' })}
-      </small>
+    <Row
+      large
+      href={`/c/${session.id}`}
+      name={<TitleOf conversation={session.id} title={session.title} />}
+      aside={
+        <>
+          {isNew && <b className={css.new}>{text('library.home.unread')}</b>}{' '}
+          {intl.formatTime(lastMessageOf(session) ?? 0, { timeStyle: 'short' })}
+        </>
+      }
+    >
       <span className={css.outcome}>
         {found?.outcome.map((line) => (
           <span key={line} dir="auto">
@@ -126,6 +133,6 @@ function Session({ session, isNew }: { session: Summary; isNew: boolean }) {
         ))}
         {state && <b data-state={state}>{text(`team.session.${state}`)}</b>}
       </span>
-    </Link>
+    </Row>
   )
 }

@@ -4,9 +4,10 @@ import { withChips } from '../../../../node-core/view/hidden-detail.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { plainText } from '../../../components/format/plain-text.ts'
 import { TimeAgo } from '../../../components/format/time-ago.tsx'
+import { Row, RowLine } from '../../../components/row.tsx'
+import { Avatar } from '../../../components/social/person.tsx'
 import { useProfile, useRead } from '../../../queries/social.ts'
 import { pathOf } from '../../feed/notice-groups.ts'
-import css from './home.module.css'
 import { Section } from './section.tsx'
 
 /** These have something to read. */
@@ -24,15 +25,16 @@ export default function FromFriends() {
   return (
     <Section title={text('library.home.friends')} action={all} first={3} layout="rows">
       {unread?.map((one) => (
-        <Link key={one.id} href={pathOf(one)}>
-          <span className={css.title}>{text(`social.notice.${one.kind}`, { name: one.from.name })}</span>
-          <small>
-            <TimeAgo time={one.written ?? one.time} />
-          </small>
-          <span className={css.excerpt} dir="auto">
-            {withChips(plainText(one.text, text('places.formula')))}
-          </span>
-        </Link>
+        <Row
+          large
+          key={one.id}
+          href={pathOf(one)}
+          icon={<Avatar person={one.from} />}
+          name={one.text ? withChips(plainText(one.text, text('places.formula'))) : one.from.name}
+          aside={<TimeAgo time={one.written ?? one.time} />}
+        >
+          <RowLine>{text(`social.notice.${one.kind}`, { name: one.from.name })}</RowLine>
+        </Row>
       ))}
     </Section>
   )

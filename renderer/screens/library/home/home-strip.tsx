@@ -18,7 +18,9 @@ export function HomeStrip() {
       {last && (
         <Link href={`/c/${last.conversation}`}>
           <small>{text('library.home.continue')}</small>
-          <TitleOf {...last} />
+          <span className={css.title} dir="auto">
+            <TitleOf {...last} />
+          </span>
         </Link>
       )}
     </div>

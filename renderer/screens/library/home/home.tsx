@@ -5,14 +5,17 @@ import { Link } from 'wouter'
 import { projects as projectMethods } from '../../../../node-core/contract/api/library/projects.ts'
 import { MINUTE } from '../../../../node-core/contract/durations.ts'
 import { isAgentSession } from '../../../../node-core/contract/library/agent-sources.ts'
+import { lastMessageOf } from '../../../../node-core/contract/library/last-message.ts'
 import { useNow } from '../../../app/clock.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import { useSettled } from '../../../app/preload.ts'
+import buttons from '../../../components/button.module.css'
 import { DotSeparated } from '../../../components/dotted.tsx'
 import { formatWhen } from '../../../components/format/day.ts'
 import { sourceName } from '../../../components/format/source-name.ts'
 import { useLatch } from '../../../components/hooks/use-latch.ts'
 import { distinctNames } from '../../../components/projects/names.ts'
+import { Row } from '../../../components/row.tsx'
 import { useItems } from '../../../queries/api.ts'
 import { useNews, useRecentlyRead } from '../../../queries/library/bookmarks.ts'
 import { sampleName, useImports } from '../../../queries/library/imports.ts'
@@ -21,7 +24,7 @@ import { useStatus } from '../../../queries/status.ts'
 import { isFolded } from '../entries.ts'
 import { SampleOffer } from '../sample-offer.ts'
 import { AgentsWork, useSessions } from './agents-work.tsx'
-import { Chats, PastChats, useChats } from './chats.tsx'
+import { Chats, latestChats, PastChats, useChats } from './chats.tsx'
 import css from './home.module.css'
 import { Section, TitleOf } from './section.tsx'
 import { StaleSources } from './stale-sources.tsx'
@@ -36,8 +39,8 @@ const OfferedSessions = lazy(() => import('./offered-sessions.tsx'))
 export const firstStars = 3
 
 /**
- * The day's page: what waits for the user and what their agents did, and beside it what to come back to. A section that is
- * empty or cannot be loaded is left out.
+ * The day's page: what waits for the user, then their sessions and chats, the newer first. Beside it is what to come back to.
+ * A section that is empty or cannot be loaded is left out.
  */
 export function Home() {
   const text = useText()
@@ -47,10 +50,12 @@ export function Home() {
   const { runs } = useImports()
   const [read, news, starred, projects] = [useRecentlyRead(), useNews(), useStarredPassages(firstStars), useProjects()]
   const sessions = useSessions()
+  const latest = useChats(latestChats)
   const { data: questions = [] } = useItems(projectMethods['projects.questions'], { fresh: true })
   // The sections appear together, so that none moves under the pointer.
   const isReady = useLatch(
-    [read, news, projects].every(({ data, error }) => data || error) &&
+    latest !== undefined &&
+      [read, news, projects].every(({ data, error }) => data || error) &&
       [starred, sessions].every(({ items, error }) => items || error),
   )
   const isSettled = useSettled()
@@ -58,14 +63,28 @@ export function Home() {
   const names = new Map(distinctNames(projects.data ?? [], text))
   const unread = news.data?.items ?? []
   const newChats = unread.filter(({ source }) => !isAgentSession(source))
+  const chats = newChats.length > 0 ? newChats : (latest ?? [])
+  const chatList = (
+    <Chats title={text(newChats.length > 0 ? 'library.home.new' : 'library.home.latest')} chats={chats} now={now} />
+  )
+  const lastSession = sessions.items?.find((one) => !isFolded(one))
+  const areChatsNewer = (latest?.[0]?.time ?? 0) > ((lastSession && lastMessageOf(lastSession)) ?? 0)
   return (
     <div className={css.home} data-home>
       <header className={css.head}>
-        <p>{intl.formatDate(now, { weekday: 'long', day: 'numeric', month: 'long' })}</p>
-        <small>
-          {status &&
-            text('library.home.holds', { conversations: status.account.conversations, messages: status.account.messages })}
-        </small>
+        <div>
+          <p>{intl.formatDate(now, { weekday: 'long', day: 'numeric', month: 'long' })}</p>
+          <small>
+            {status &&
+              text('library.home.holds', { conversations: status.account.conversations, messages: status.account.messages })}
+          </small>
+        </div>
+        <Link href="/notes" className={`${buttons['button']} ${buttons['plain']}`}>
+          {text('notes.title')}
+        </Link>
+        <Link href="/import" className={`${buttons['button']} ${buttons['plain']}`}>
+          {text('library.empty.import')}
+        </Link>
       </header>
       <div className={css.columns}>
         <div>
@@ -75,15 +94,18 @@ export function Home() {
             {isSettled && <WaitingDrafts />}
           </Suspense>
           <Suspense>{projects.data?.some(({ rule }) => rule === 'offer') && <OfferedSessions />}</Suspense>
+          {areChatsNewer && chatList}
           <AgentsWork now={now} unread={new Set(unread.map(({ conversation }) => conversation))} names={names} />
-          <Chats title={text('library.home.new')} chats={newChats} now={now} />
-          {(sessions.items ?? []).every(isFolded) && <PastChats now={now} shown={newChats} />}
+          {!areChatsNewer && chatList}
+          {areChatsNewer && <PastChats now={now} shown={chats} />}
         </div>
         <div>
           <Section title={text('library.home.continue')} first={3} layout="cards">
             {read.data?.items.slice(0, 3).map((one) => (
               <Link key={one.conversation} href={`/c/${one.conversation}`}>
-                <TitleOf {...one} />
+                <span className={css.title} dir="auto">
+                  <TitleOf {...one} />
+                </span>
                 <small>
                   <DotSeparated facts={[sourceName(one.source, text), formatWhen(one.time, now, intl)]} />
                 </small>
@@ -95,16 +117,21 @@ export function Home() {
           </Section>
           <StarredPassages first={firstStars} />
           <StarredChats />
-          <Section title={text('library.views.projects')} first={8} layout="chips">
+          <Section title={text('library.views.projects')} first={8} layout="rows">
             {projects.data?.map(({ id, rule, conversations }) => (
-              <Link key={id} href={`/projects/${id}`}>
-                {rule === 'private' ? (
-                  <Lock size={16} role="img" aria-label={text('projects.rule.private')} />
-                ) : (
-                  <Folder size={16} aria-hidden />
-                )}
-                <bdi className={css.title}>{names.get(id)}</bdi> <small>{intl.formatNumber(conversations)}</small>
-              </Link>
+              <Row
+                key={id}
+                href={`/projects/${id}`}
+                name={names.get(id)}
+                aside={intl.formatNumber(conversations)}
+                icon={
+                  rule === 'private' ? (
+                    <Lock size={16} role="img" aria-label={text('projects.rule.private')} />
+                  ) : (
+                    <Folder size={16} aria-hidden />
+                  )
+                }
+              />
             ))}
           </Section>
           {isSettled && <StaleSources now={now} />}
@@ -119,12 +146,14 @@ export function Home() {
 function StarredChats() {
   const text = useText()
   return (
-    <Section title={text('library.home.starred.chats')} first={5} layout="chips">
+    <Section title={text('library.home.starred.chats')} first={5} layout="rows">
       {useChats({ starred: true, limit: 5 })?.map((one) => (
-        <Link key={one.conversation} href={`/c/${one.conversation}`}>
-          <Star size={16} fill="currentColor" aria-hidden />
-          <TitleOf {...one} />
-        </Link>
+        <Row
+          key={one.conversation}
+          href={`/c/${one.conversation}`}
+          name={<TitleOf {...one} />}
+          icon={<Star size={16} aria-hidden />}
+        />
       ))}
     </Section>
   )

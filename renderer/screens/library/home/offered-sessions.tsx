@@ -2,6 +2,7 @@ import { Link } from 'wouter'
 import { team } from '../../../../node-core/contract/api/social/team.ts'
 import { useText } from '../../../app/language/language.tsx'
 import buttons from '../../../components/button.module.css'
+import { Row } from '../../../components/row.tsx'
 import { useItems } from '../../../queries/api.ts'
 import { Section, TitleOf } from './section.tsx'
 
@@ -17,10 +18,13 @@ export default function OfferedSessions() {
   return (
     <Section title={text('team.offers')} action={review} first={3} layout="rows">
       {data?.map((one) => (
-        <Link key={one.conversation} href={`/c/${one.conversation}`}>
-          <TitleOf {...one} />
-          <small>{text('team.offers.to', { circle: one.circle.name })}</small>
-        </Link>
+        <Row
+          large
+          key={one.conversation}
+          href={`/c/${one.conversation}`}
+          name={<TitleOf {...one} />}
+          aside={text('team.offers.to', { circle: one.circle.name })}
+        />
       ))}
     </Section>
   )

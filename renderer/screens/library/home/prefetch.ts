@@ -8,12 +8,14 @@ import { pagesOptions, readOptions } from '../../../queries/api.ts'
 import { recentlyRead } from '../../../queries/library/bookmarks.ts'
 import { listOptions } from '../../../queries/library/conversations.ts'
 import { latestSessions } from './agents-work.tsx'
+import { latestChats } from './chats.tsx'
 import { firstStars } from './home.tsx'
 
 /** Asks for the list and the home before the app's first render, so that the node answers meanwhile. */
 export function prefetchHome(queries: QueryClient, client: Client): void {
   void queries.prefetchQuery(listOptions(client.call, queries, { archived: false }, 'updated', () => 0))
   void queries.prefetchInfiniteQuery(pagesOptions(client, conversations['conversations.list'], latestSessions))
+  void queries.prefetchQuery(readOptions(client, conversations['conversations.list'], latestChats))
   void queries.prefetchInfiniteQuery(pagesOptions(client, stars['stars.list'], { limit: firstStars }))
   void queries.prefetchQuery(readOptions(client, positions['positions.list'], recentlyRead))
   void queries.prefetchQuery(readOptions(client, visits['visits.news'], {}))

@@ -9,7 +9,7 @@ const STEP = 20
 
 interface ListProps {
   first: number
-  layout: 'cards' | 'rows' | 'chips' | 'passages' | 'hints' | 'groups'
+  layout: 'cards' | 'rows' | 'passages' | 'hints' | 'groups'
   /** Loads more items. */
   more?: (() => void) | undefined
   children: readonly ReactElement[]
@@ -59,8 +59,5 @@ export function Section({
   )
 }
 
-export const TitleOf = ({ conversation, title }: { conversation: ConversationId; title: string | null }) => (
-  <span className={css.title} dir="auto">
-    {useTitle(conversation, title)}
-  </span>
-)
+export const TitleOf = ({ conversation, title }: { conversation: ConversationId; title: string | null }) =>
+  useTitle(conversation, title)

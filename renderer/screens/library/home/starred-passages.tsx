@@ -32,7 +32,9 @@ export function StarredPassages({ first }: { first: number }) {
           </span>
           <small>
             <Star size={12} fill="currentColor" aria-hidden />
-            <TitleOf {...one} />
+            <span className={css.title} dir="auto">
+              <TitleOf {...one} />
+            </span>
           </small>
         </Link>
       ))}

@@ -1,4 +1,5 @@
 import { useIntl } from 'react-intl'
+import { useHost } from '../../../app/host-context.tsx'
 import { useText } from '../../../app/language/language.tsx'
 import { formatBytes } from '../../../components/format/bytes.ts'
 import { Loading } from '../../../components/loading.tsx'
@@ -16,6 +17,7 @@ const kinds = ['log', 'blobs', 'library', 'search', 'staging'] as const
 export function StorageSection() {
   const text = useText()
   const { data: use, error, isLoading, refetch } = useStorage()
+  const command = useHost().offers('data.show') ? text('computer.quit') : 'vivim stop'
   return (
     <Page title={text('settings.storage')}>
       {use ? <DiskUsage use={use} /> : error ? <ErrorNotice error={error} again={() => void refetch()} /> : <Loading />}
@@ -24,7 +26,7 @@ export function StorageSection() {
         <>
           <ExportPart />
           <PageSection title={text('settings.delete')}>
-            <HelpText>{text('settings.delete.all')}</HelpText>
+            <HelpText>{text('settings.delete.all', { command })}</HelpText>
             <DataFolder />
           </PageSection>
         </>
