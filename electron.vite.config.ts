@@ -17,9 +17,12 @@ const smallestFonts = {
     /katex[^/]*\.css$/.test(id) ? code.replace(/,url\([^)]+\) format\("(?:woff|truetype)"\)/g, '') : undefined,
 } as const
 
-/** The typeface's licence must accompany its files. */
-const fontLicence = {
-  name: 'font-licence',
+/** Inter's licence must accompany its files. Its symbols are left out, because they would replace the system's emoji. */
+const typeface = {
+  name: 'typeface',
+  enforce: 'pre' as const,
+  transform: (code: string, id: string): string | undefined =>
+    id.endsWith('/inter/wght.css') ? code.replace(/@font-face \{[^}]*inter-extra[^}]*\}/, '') : undefined,
   generateBundle(this: Emitter) {
     const source = readFileSync(join(root, 'node_modules/@fontsource-variable/inter/LICENSE'))
     this.emitFile({ type: 'asset', fileName: 'inter-licence.txt', source })
@@ -114,7 +117,7 @@ export default defineConfig({
       splitMessages,
       react(),
       smallestFonts,
-      fontLicence,
+      typeface,
       liveArtifactPage,
       withoutNodeCrypto,
       { name: 'absolute-addresses', enforce: 'post', config: () => ({ base: '/' }) },

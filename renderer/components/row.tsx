@@ -15,7 +15,7 @@ interface RowProps extends Omit<ComponentProps<'a'>, 'ref'> {
   large?: boolean
 }
 
-/** A link with a name on one line. `children` are further lines. */
+/** A link with a name. `children` are further lines. */
 export function Row({ name, icon, aside, current, large, className = '', children, ...link }: RowProps) {
   // The browser scrolls to a fragment itself.
   const Anchor = link.href.startsWith('#') ? 'a' : Link

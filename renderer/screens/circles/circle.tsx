@@ -62,18 +62,20 @@ function CirclePage({ circle, opensMembers }: { circle: CircleDetail; opensMembe
             {invitedCount > 0 ? text('places.circle.invited-count', { count: invitedCount }) : text('places.circle.private')}
           </span>
         </div>
+        <span className={css.row}>
+          {can.includes('invite') && <Button onClick={() => setTab('members')}>{text('social.circle.add')}</Button>}
+          {can.includes('share') && <ShareButton kind="primary" label={text('social.feed.new')} source={{}} circle={id} />}
+        </span>
       </header>
-      {description && <p dir="auto">{description}</p>}
-      <WaitingForOwner circle={circle} />
       <div className={css.row}>
-        {can.includes('share') && <ShareButton kind="primary" label={text('social.feed.new')} source={{}} circle={id} />}
-        {can.includes('invite') && <Button onClick={() => setTab('members')}>{text('social.circle.add')}</Button>}
+        {description && <p dir="auto">{description}</p>}
         <span className={css.faces}>
           {members.slice(0, MAX_FACES).map(({ person }) => (
             <Avatar key={person.id} person={person} size="small" />
           ))}
         </span>
       </div>
+      <WaitingForOwner circle={circle} />
       <Tabs<typeof tab>
         chosen={tab}
         choose={setTab}

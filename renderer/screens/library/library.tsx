@@ -82,7 +82,11 @@ export function Library({ conversation, page }: { conversation?: string | undefi
   const list = scroller && (
     <ListPane open={open} scroller={scroller} isPage={isNarrow} held={!empty} hasArrows={!open && !page}>
       {isNarrow && !empty && <HomeStrip />}
-      {isNarrow && <ProjectLinks first={0} />}
+      {isNarrow && (
+        <div className={css.projects}>
+          <ProjectLinks first={0} />
+        </div>
+      )}
     </ListPane>
   )
   return (

@@ -62,9 +62,9 @@ export function ListPane({ open, scroller, isPage, held, hasArrows, children }: 
   // On phones, refocus the list when the conversation closes.
   const before = useRef(open)
   useEffect(() => {
-    if (before.current && !open && document.activeElement === document.body) handle.current?.enter()
+    if (before.current && hasArrows && document.activeElement === document.body) handle.current?.enter()
     before.current = open
-  }, [open, handle])
+  }, [open, hasArrows, handle])
   const setActive = useCallback((id: ConversationId) => change({ active: id }), [change])
   const unfold = useCallback(() => {
     if (sidebarFolded && !isPage) flushSync(() => prefer({ sidebarFolded: false }))

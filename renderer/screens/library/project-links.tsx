@@ -41,7 +41,7 @@ export const ProjectLinks = memo(function ProjectLinks({ first }: { first: numbe
     </button>
   )
   return (
-    <div>
+    <>
       <ListHeading name={names.length > first ? toggle : title}>
         <IconButton label={text('projects.new')} onClick={() => setCreating(true)}>
           <Plus size={16} aria-hidden />
@@ -64,6 +64,6 @@ export const ProjectLinks = memo(function ProjectLinks({ first }: { first: numbe
         )}
       </div>
       {isCreating && <NewProject created={(id) => go(`/projects/${id}`)} close={() => setCreating(false)} />}
-    </div>
+    </>
   )
 })
