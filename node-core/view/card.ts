@@ -42,7 +42,7 @@ export function CardView({ card, link, hashtags, action, children }: CardProps):
       h(
         'div',
         { className: 'v-card-box' },
-        title && h('p', { className: 'v-card-title', dir: 'auto' }, linked(withChips(title))),
+        title && h(link ? 'h2' : 'p', { className: 'v-card-title', dir: 'auto' }, linked(withChips(title))),
         question && h('p', { className: 'v-card-question', dir: 'auto' }, withChips(question)),
         highlight?.prompt && h('p', { className: 'v-card-question' }, text('content.speaker.user')),
         highlight &&

@@ -57,7 +57,7 @@ async function growShare(author: ProcessNode, old: ProcessNode) {
     session.turn('And then?', answer)
     return (await author.machine.done(['share', 'update', id, '--yes'])).stdout
   }
-  expect(await add('Two.')).toContain('Added 1 turn.')
+  expect(await add('Two.')).toContain('Added 2 messages.')
   await expect.poll(lastText).toBe('Two.')
   await add('Three.')
   await expect.poll(lastText).toBe('Three.')

@@ -34,13 +34,13 @@ export function updateLines(preview: UpdatePreview): string[] {
   ]
 }
 
-/** Returns the share and the number of turns that were added. */
+/** Returns the share and the numbers of turns and messages that were added. */
 export async function updateShare(
   context: Context,
   node: NodeClient,
   share: string,
   values: UpdateValues,
-): Promise<Share & { added: number; removed: number }> {
+): Promise<Share & { added: number; addedMessages: number; removed: number }> {
   const { terminal, signal } = context
   if (!values.yes && !terminal.interactive)
     throw new VivimError('bad-request', 'Check the update with --preview, then confirm with --yes.')

@@ -162,10 +162,10 @@ function update(context: Context, share: string, values: UpdateValues & Partial<
   return printResult(
     context,
     async (node) => withFollowing(context, node, await updateShare(context, node, share, values), values),
-    ({ added, removed, ...updated }) => [
+    ({ added, addedMessages, removed, ...updated }) => [
       ...followedLines(updated),
-      ...(added > 0 ? [`Added ${pluralize(added, 'turn')}.`] : []),
-      ...(removed > 0 ? [`Removed text from ${pluralize(removed, 'turn')}.`] : added > 0 ? [] : ['The share is up to date.']),
+      ...(added > 0 ? [`Added ${addedMessages > 0 ? pluralize(addedMessages, 'message') : 'new steps'}.`] : []),
+      ...(removed > 0 ? ['Removed text that was undone or changed.'] : added > 0 ? [] : ['The share is up to date.']),
     ],
   )
 }

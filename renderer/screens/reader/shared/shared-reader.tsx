@@ -196,7 +196,7 @@ export function SharedReader(props: SharedReaderProps) {
             className={tools.title}
             dir="auto"
             aria-hidden
-            data-shown={reading.titled || isCovered || opening.unit !== undefined}
+            data-shown={reading.titled || isCovered || (opening.unit ?? opening.position?.index ?? -1) >= 0}
           >
             <b>{asker}</b> {withChips(title)}
           </span>

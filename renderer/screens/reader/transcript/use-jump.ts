@@ -113,7 +113,12 @@ async function depthOf(box: HTMLElement | null, index: number, words: string): P
   for (let frames = 0; frames < maxFrames; frames++) {
     await new Promise(requestAnimationFrame)
     const row = box?.querySelector(`article[data-index="${index}"]`)
-    if (row) return (rangesMatching(row, words)[0]?.getBoundingClientRect().top ?? -Infinity) - row.getBoundingClientRect().top
+    const found = row && rangesMatching(row, words)[0]
+    if (found) return found.getBoundingClientRect().top - row.getBoundingClientRect().top
+    // A closed step does not render its text.
+    const step = row?.querySelector('details')
+    if (step) step.open = true
+    else if (row) break
   }
   return 0
 }
