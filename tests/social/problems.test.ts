@@ -1,15 +1,71 @@
 /** The one list of problems, on a whole node. */
-import { expect, test } from 'vitest'
-import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
+import { mkdir, rename } from 'node:fs/promises'
+import { join } from 'node:path'
+import { afterAll, expect, it } from 'vitest'
+import { systemClock } from '../../node-core/adapters/clock.ts'
+import { DAY } from '../../node-core/contract/durations.ts'
+import { fileFolder, testFolder } from '../kit/cleanup.ts'
+import { socialNode } from '../kit/nodes/social-node.ts'
 
-const listed = async (node: SocialNode) => (await node.call('problems.list', {})).items
+const home = fileFolder()
+let ahead = 0
+const node = await socialNode({ home, clock: { ...systemClock, now: () => Date.now() + ahead } })
+afterAll(node.close)
+const listed = async (on = node) => (await on.call('problems.list', {})).items
+const kinds = async () => (await listed()).map(({ kind }) => kind)
+const schedule = (folder: string | null) => node.call('backups.set-schedule', { folder, every: 24, keep: 3 })
+const backups = join(home, 'Dropbox', 'VIVIM Backups')
 
-test('a reported problem outlives the node until it is cleared', async () => {
-  await using node = await socialNode()
-  await node.context.problems.report(node.did, { kind: 'damage', subject: 'a', cause: 'A file is cut.' })
-  await node.context.problems.report(node.did, { kind: 'damage', subject: 'b' })
-  await node.context.problems.clear(node.did, 'damage', 'b')
+it('asks for precautions only once there is something to lose', async () => {
+  expect(await kinds()).toEqual([])
+  await node.call('library.capture', { text: 'More water' })
+  expect(await kinds()).toEqual(['no-backup', 'phrase-unconfirmed'])
+})
+
+it('drops the precautions when the phrase is confirmed and backups are declined', async () => {
+  await node.call('account.confirm-phrase', await node.call('account.phrase', {}))
+  await schedule(null)
+  expect(await kinds()).toEqual([])
+})
+
+it('suggests a synced folder for backups', async () => {
+  await mkdir(join(home, 'Dropbox'))
+  expect((await node.call('backups.places', {})).items[0]).toEqual({ name: 'Dropbox', path: backups })
+})
+
+it('keeps problems across a restart, until there is evidence against them', async () => {
+  await schedule(backups)
+  await rename(backups, join(home, 'unplugged'))
+  await expect(node.call('backups.run', {})).rejects.toMatchObject({ code: 'bad-request' })
+  for (const subject of ['a', 'b']) await node.context.problems.report(node.did, { kind: 'import-stopped', subject })
+  await node.context.problems.clear(node.did, 'import-stopped', 'b')
   await node.stop()
+  await rename(join(home, 'unplugged'), backups)
   await node.start()
-  expect(await listed(node)).toMatchObject([{ subject: 'a', text: 'Some stored data is damaged. A file is cut.' }])
+  await schedule(backups)
+  expect(await listed()).toMatchObject([
+    { text: 'Importing from a has stopped.' },
+    { kind: 'backup-failed', subject: backups, text: expect.stringContaining('Is its disk connected?') },
+  ])
+  await node.call('backups.run', {})
+  await node.context.problems.clear(node.did, 'import-stopped')
+  expect(await kinds()).toEqual([])
+})
+
+it('tells an agent in one line, without the folder, that the disk is too full to keep sessions', async () => {
+  await node.context.problems.report(node.did, { kind: 'disk-full', subject: '/secret-client' })
+  const { text } = await node.call('agents.brief', { folder: home })
+  await node.context.problems.clear(node.did, 'disk-full')
+  expect(text).toContain('not keeping new sessions, because the disk is almost full')
+  expect(text).not.toMatch(/Ask again|secret-client/)
+})
+
+it('lists a backup that is over a week old', async () => {
+  ahead = 8 * DAY
+  expect(await kinds()).toEqual(['backup-old'])
+})
+
+it('lists a data folder inside a synced folder', async () => {
+  await using synced = await socialNode({ store: join(testFolder(), 'OneDrive - Contoso', 'vivim') })
+  expect(await listed(synced)).toMatchObject([{ kind: 'data-folder-synced', subject: 'OneDrive' }])
 })

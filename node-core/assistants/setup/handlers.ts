@@ -14,7 +14,7 @@ type PlanCall = Call<(typeof agents)['agents.plan']>
 export function setupHandlers(
   context: ContextWith<'accounts' | 'config'>,
   apiOf: (account: Did) => ApiCall,
-): Omit<Handlers<typeof agents>, 'continuations.prepare' | 'agents.continue'> {
+): Omit<Handlers<typeof agents>, `continuations.${string}` | 'agents.continue'> {
   const { config } = context
   const exclusive = createLock()
   /** The parsers are loaded only when needed. */

@@ -22,6 +22,7 @@ async function watchedSessions(options: FolderKitOptions = {}) {
   await kit.run(0)
   return {
     ...kit,
+    reported: () => kit.problems.reported(store.account.did),
     write(name: string, text: string) {
       writeFileSync(join(path, name), text)
       if (options.isCovered) kit.notify(join(path, name))
@@ -76,4 +77,15 @@ it('is not current while the disk is too full to import', async () => {
   await using folder = await watchedSessions({ free: async () => 0 })
   folder.write('s1.jsonl', session('s1', 'Warp the loom'))
   expect(await folder.catchUp()).toEqual({ isCurrent: false, took: 0 })
+})
+
+it('reports a disk with under 1 GiB free, until an import has succeeded', async () => {
+  let free = 2 ** 29
+  await using folder = await watchedSessions({ free: async () => free })
+  folder.write('s1.jsonl', session('s1', 'Warp the loom'))
+  await folder.catchUp()
+  expect(await folder.reported()).toMatchObject([{ kind: 'disk-full' }])
+  free = 2 ** 31
+  await folder.catchUp()
+  expect([await folder.reported(), await folder.messages()]).toEqual([[], [2]])
 })
