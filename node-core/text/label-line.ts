@@ -150,3 +150,15 @@ export function labelIn(written: string): Label | undefined {
           .trimStart(),
   }
 }
+
+/** Empties the lines that a command printed between an agent's tags, because none of them is a speaker's label. */
+export function withoutOutput(lines: readonly string[]): string[] {
+  const own = [...lines]
+  let start: number | undefined
+  for (const [at, line] of lines.entries())
+    for (const [, closes] of line.includes('-std') ? line.matchAll(/(?<!`)<(\/?)(?:local-command|bash)-std(?:out|err)>/g) : []) {
+      if (closes && start !== undefined) own.fill('', start + 1, at + 1)
+      start = closes ? undefined : at
+    }
+  return own
+}

@@ -15,6 +15,7 @@ interface AnyPart {
   readonly name?: string | undefined
   readonly id?: string | undefined
   readonly input?: unknown
+  readonly steps?: readonly { readonly kind: string; readonly command?: string }[] | undefined
 }
 export interface RecalledRange {
   readonly start: number
@@ -39,11 +40,11 @@ const WHOLE: RecalledRange = { start: 0, end: Number.POSITIVE_INFINITY }
 
 const isReply = (text: string): boolean => toolReply.test(text) || text.includes(projectsMark)
 
-function callsVivim({ name = '', input }: AnyPart): boolean {
+function callsVivim({ name = '', input, steps }: AnyPart): boolean {
   if (mcpTool.test(name)) return true
   const command: unknown =
     typeof input === 'object' && input ? (Reflect.get(input, 'command') ?? Reflect.get(input, 'cmd')) : undefined
-  const line = Array.isArray(command) ? command.join(' ') : command
+  const line = Array.isArray(command) ? command.join(' ') : (command ?? steps?.map((step) => step.command).join('\n'))
   return typeof line === 'string' && line.includes('vivim') && vivimCommand.test(line.slice(0, RESULT_START))
 }
 

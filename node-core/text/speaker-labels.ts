@@ -2,7 +2,7 @@
  * Infers who speaks in a saved chat. Lines of one shape that take turns are labels. If they name the two roles, the text is split
  * at once. Otherwise the person is asked, so that notes and interviews are never cut up by a guess.
  */
-import { type Label, type LabelRole, labelIn } from './label-line.ts'
+import { type Label, type LabelRole, labelIn, withoutOutput } from './label-line.ts'
 import { markdownLines } from './markdown-lines.ts'
 
 /** Two speakers that take turns, in the order in which they first speak. */
@@ -104,7 +104,7 @@ export class Labels {
   }
 
   static of(text: string): Labels {
-    return new Labels(markdownLines(text, { findsStray: true }).map(({ line, fenced }) => (fenced ? '' : line)))
+    return new Labels(withoutOutput(markdownLines(text, { findsStray: true }).map(({ line, fenced }) => (fenced ? '' : line))))
   }
 
   /** The speakers, if the text leaves no doubt about them. `isExport`: its header shows that it is a chat. */

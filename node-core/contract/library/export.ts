@@ -11,6 +11,7 @@ import { MAX_STARRED_PARTS } from '../api/library/bookmarks.ts'
 import { authors, type Json, type JsonObject, roles, sources } from '../content.ts'
 import { MAX_EDITABLE_LENGTH } from '../events.ts'
 import { blobPattern } from '../ids.ts'
+import { steps } from './steps.ts'
 
 export const exportFormat = 'vivim-export'
 export const exportVersion = 1
@@ -39,7 +40,7 @@ export const exportManifest = z.object({
 })
 export type ExportManifest = z.output<typeof exportManifest>
 
-const written = z.object({ author: z.enum(authors).exactOptional() })
+const written = z.object({ author: z.enum(authors).exactOptional(), steps: steps.exactOptional() })
 
 const attachment = written.extend({
   type: z.literal('attachment'),

@@ -17,6 +17,9 @@ export type Original = z.output<typeof original>
 
 /** What a program records of a session's folders, besides `project.id` and its steps. With none of them, they are unknown. */
 export interface StatedFolders {
+  /** The folder that it started in, if its reader gave no project. */
+  start?: string | undefined
+  branch?: string | undefined
   paths?: readonly (string | undefined)[]
   /** The SHA-256 of a path, in hexadecimal. */
   hashes?: readonly (string | undefined)[]

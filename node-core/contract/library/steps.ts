@@ -23,6 +23,8 @@ export const steps: z.ZodType<readonly Step[], readonly Step[]> = z.array(
     ending.extend({ kind: z.literal('read'), paths: z.array(text) }),
     ending.extend({ kind: z.literal('plan'), items: z.array(planItem), note: text.optional() }),
     ending.extend({ kind: z.literal('agent'), task: text.optional(), prompt: text }),
+    ending.extend({ kind: z.literal('commit'), hash: text, subject: text }),
+    ending.extend({ kind: z.literal('report'), text }),
     ending.extend({ kind: z.enum(['search', 'question', 'other']) }),
   ]),
 )

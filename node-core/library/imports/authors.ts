@@ -2,15 +2,17 @@
  * States the authors that a reader cannot know line by line. It uses only what is kept with a conversation, so it works on stored
  * ones too, and changes nothing the second time.
  */
+
 import type { Conversation, Message, Part } from '../../contract/content.ts'
 import type { Intake } from '../../ports/intake.ts'
-import { claudeCodePrompts, isFromProgram, isStoredNotice } from './formats/claude-code/authors.ts'
+import { claudeCodePrompts, isFromProgram, isStoredNotice, isTaskRecord } from './formats/claude-code/authors.ts'
 import { isReminder } from './formats/claude-code/lines.ts'
 import { stateCodexAuthors } from './formats/codex/authors.ts'
 import { copiedMessages, restoreCopy } from './formats/codex/copies.ts'
 import { obj, objects, text } from './formats/fields.ts'
 import { markResultLines, stateGeminiAuthors } from './formats/gemini-cli/authors.ts'
-import { type Prompts, separateInjected } from './formats/shared/injected.ts'
+import { markInjected, type Prompts, separateInjected } from './formats/shared/injected.ts'
+import { isUnattended } from './formats/shared/replies.ts'
 import { addUnknown, unknownIn } from './formats/shared/unknown.ts'
 import { attributeTo, hasUnknownSpeaker } from './formats/speakers.ts'
 
@@ -32,6 +34,7 @@ function asResult(part: Part): Part {
 export function stateAuthors(conversation: Conversation): void {
   for (const message of conversation.messages) {
     if (hasUnknownSpeaker(message)) attributeTo('program', message)
+    if (isTaskRecord(message) || isUnattended(message)) markInjected(message)
     if (message.parts.some(isServerResult)) message.parts = message.parts.map(asResult)
   }
   const { source } = conversation
@@ -56,7 +59,8 @@ function recountUnknown(conversation: Conversation, reopened: number): void {
   const { notUnderstood: _before, ...extra } = conversation.extra ?? {}
   const known = unknownIn(conversation)
   const isNowKnown = (shape: string): boolean =>
-    /^\{[^{]*type: "\w+_tool_result"/.test(shape) || isReminder(/attachment: \{[^{]*type: "(\w+)"/.exec(shape)?.[1] ?? '')
+    /^\{[^{]*type: "\w+_tool_result"|type: "additional_tools"/.test(shape) ||
+    isReminder(/attachment: \{[^{]*type: "(\w+)"/.exec(shape)?.[1] ?? '')
   const {
     tagged = [],
     understood = [],

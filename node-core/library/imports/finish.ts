@@ -16,6 +16,7 @@ import { lossesIn } from './lost-text.ts'
 import { recordOrigins } from './origins.ts'
 import { matchPositionalIds } from './positional-ids.ts'
 import { activePath } from './rules.ts'
+import { stateSteps, workOf } from './steps.ts'
 import { fallbackTitle } from './titles.ts'
 
 interface Noticed {
@@ -37,12 +38,13 @@ export async function finishConversation(
   const isExported = format?.source === 'vivim' && agentNameOf(conversation.source) !== undefined
   if (isExported) restateAuthors(conversation)
   else if (format?.source !== 'vivim') stateAuthors(conversation)
-  if (isExported) recordOrigins(conversation)
+  stateSteps(conversation)
+  if (format?.source === 'vivim' && workOf(conversation)) recordOrigins(conversation)
   const endedCalls = program ? showReplies(conversation) : undefined
   const { findings, shapes }: Noticed = program ? unknownInSession(conversation, program, repaired) : { findings: [], shapes: [] }
   findings.push(...repaired)
   if (format?.source !== 'vivim') {
-    if (program || conversation.project?.id.match(/[\\/]/)) recordOrigins(conversation)
+    if (program || workOf(conversation) || conversation.project?.id.match(/[\\/]/)) recordOrigins(conversation)
     linkContinuation(conversation)
     showCarried(conversation, endedCalls)
     removeStrayMarkers(conversation)

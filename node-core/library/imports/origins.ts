@@ -4,10 +4,13 @@
  */
 
 import { posix, win32 } from 'node:path'
-import type { Conversation, Json, JsonObject } from '../../contract/content.ts'
-import { MAX_FOLDERS } from '../../contract/library/origins.ts'
+import type { Conversation, Json, JsonObject, Part } from '../../contract/content.ts'
+import { MAX_FOLDERS, type StatedFolders } from '../../contract/library/origins.ts'
+import { commandInput, folderIn } from '../../text/tools/inputs.ts'
 import { isCopy } from './formats/codex/copies.ts'
-import { arr, obj, objects, text } from './formats/fields.ts'
+import { obj, objects, text } from './formats/fields.ts'
+import { projectAt, put } from './formats/message-builders.ts'
+import { workOf } from './steps.ts'
 
 const MAX_PATH_LENGTH = 1000
 const MAX_ORIGINALS = 16
@@ -41,7 +44,20 @@ export const listFolders = (folders: Iterable<string>, project: string | undefin
     .sort()
     .slice(0, MAX_FOLDERS + 1)
 
-function foldersIn({ messages, project, extra }: Conversation): Set<string> {
+interface Command {
+  command: string
+  folder?: string | undefined
+}
+
+/** An unknown tool counts too if its input has a command or a folder, because a missed folder would leave a session open. */
+function commandsOf(part: Part): Command[] {
+  const stated = part.steps?.filter((step) => step.kind === 'shell') ?? []
+  if (stated.length > 0 || part.type !== 'tool-call') return stated
+  const step = commandInput(obj(part.input))
+  return [step?.kind === 'shell' ? step : { command: '', folder: folderIn(part.input) }]
+}
+
+function foldersIn({ messages, project, extra }: Conversation, { paths = [] }: StatedFolders): Set<string> {
   const folders = new Set<string>()
   let current = project?.id
   function add(path: Json | undefined, from = current): string | undefined {
@@ -54,22 +70,22 @@ function foldersIn({ messages, project, extra }: Conversation): Set<string> {
     current = add(record['relocatedCwd'] ?? record['cwd'] ?? obj(record['payload'])?.['cwd']) ?? current
     add(obj(record['data'])?.['cwd'])
   }
-  function addCall(input: JsonObject): void {
-    let folder = add(input['workdir'] ?? input['working_directory'] ?? input['dir_path'] ?? input['cwd']) ?? current
-    const command = input['command'] ?? input['cmd']
-    const script = text(arr(command)?.at(-1) ?? command)?.slice(0, MAX_COMMAND_LENGTH) ?? ''
+  function addCommand({ command, folder: given }: Command): void {
+    let folder = add(given) ?? current
+    const script = command.slice(0, MAX_COMMAND_LENGTH)
     for (const [, option, double, single, bare] of script.matchAll(changeOfFolder)) {
       const added = add(double ?? single ?? bare, folder)
       if (added && !option) folder = added
     }
   }
+  for (const path of paths) add(path)
   for (const line of objects(extra?.['lines'])) addRecord(line)
   for (const message of messages) {
     addRecord(message.extra)
     add(obj(message.extra?.['subagent'])?.['cwd'])
     for (const part of message.parts) {
-      if (part.type === 'tool-call') addCall(obj(part.input) ?? {})
-      else if (part.type === 'tool-result') addRecord(obj(part.raw))
+      for (const command of commandsOf(part)) addCommand(command)
+      if (part.type === 'tool-result') addRecord(obj(part.raw))
     }
     for (const line of objects(message.extra?.['lines'])) addRecord(line)
   }
@@ -102,17 +118,35 @@ function savedSnippets({ messages }: Conversation): string[] {
     .flatMap((part) => {
       if (part.type === 'tool-result') return (calls.delete(part.id) && conversationId.exec(part.text)?.[0]) || []
       if (part.type !== 'tool-call') return []
-      const command = obj(part.input)?.['command'] ?? obj(part.input)?.['cmd']
-      if (part.name.endsWith('save_snippet') || text(arr(command)?.at(-1) ?? command)?.includes('vivim capture'))
+      const isInScript = text(part.input)?.includes('save_snippet(')
+      if (
+        part.name.endsWith('save_snippet') ||
+        isInScript ||
+        commandsOf(part).some(({ command }) => command.includes('vivim capture'))
+      )
         calls.add(part.id)
       return []
     })
 }
 
+/** Gives a session its project, or else records what little is known of it. */
+function recordStart(conversation: Conversation, { start, branch, ...stated }: StatedFolders): void {
+  put(conversation, 'project', conversation.project ?? projectAt(start))
+  if (branch) conversation.extra = { ...conversation.extra, gitBranch: branch }
+  if (conversation.project) return
+  const [hashes = [], names = []] = [stated.hashes, stated.names].map((some) => some?.flatMap((one) => one ?? []))
+  conversation.extra = {
+    ...conversation.extra,
+    startedIn: hashes.length + names.length > 0 ? { hashes, names } : { isUnknown: true },
+  }
+}
+
 /** Changes the conversation in place. */
 export function recordOrigins(conversation: Conversation): void {
+  const stated = workOf(conversation)?.folders(conversation)
+  if (stated) recordStart(conversation, stated)
   const { source, key, project, extra } = conversation
-  const workedIn = listFolders(foldersIn(conversation), project?.id)
+  const workedIn = listFolders(foldersIn(conversation, stated ?? {}), project?.id)
   const keys = new Set(forkedFrom(conversation).flatMap((one) => text(one) ?? []))
   keys.delete(key)
   const copyOf: JsonObject[] = [...keys].slice(0, MAX_ORIGINALS).map((one) => ({ source, key: one }))

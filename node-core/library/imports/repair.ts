@@ -10,7 +10,7 @@ import type { ContextWith, FeatureHooks } from '../../base/feature.ts'
 import type { Conversation, Message } from '../../contract/content.ts'
 import { ignoreErrors } from '../../contract/errors.ts'
 import { type Did, fromBase32 } from '../../contract/ids.ts'
-import { agentNameOf } from '../../contract/library/not-understood.ts'
+import { isAgentSession, isSpecStory } from '../../contract/library/agent-sources.ts'
 import { hexOf } from '../../util/bytes.ts'
 import { createLocks } from '../../util/lock.ts'
 import {
@@ -64,7 +64,7 @@ export function createRepair(
     const extra = (await library.extra(tree)) as Conversation['extra']
     if (hasExtra && !extra) return undefined
     const conversation: Conversation = { source, key: head.key, asOf, messages: [], ...(extra && { extra }) }
-    if (!agentNameOf(source)) return conversation
+    if (!isAgentSession(source) && !isSpecStory(extra)) return conversation
     Object.assign(conversation, { created: created?.[0], updated: updated?.[0], model: model?.[0], project: project?.[0] })
     const stored = new Map<string, Message>()
     for (let at = 0; at < entries.length; at += MESSAGES_PER_STEP, await setImmediate())

@@ -1,12 +1,12 @@
 /** Finds the turns that wrote given lines, among the stored edits of sessions. It never looks at a file or at git. */
 import type { Blame, BlameItem } from '../../contract/api/library/sessions.ts'
 import { type ConversationId, splitMessageId, splitUnitId } from '../../contract/ids.ts'
-import { pairResults, stepOf } from '../../text/tools/steps.ts'
+import { changesOf as changesOfCall, pairResults, toolUnitOf } from '../../text/tools/steps.ts'
 import { hexOf } from '../../util/bytes.ts'
 import { type Library, unitsOf, type VisibleConversation } from '../conversations/index.ts'
 import { attribute, type Candidate, sharedNames, touchedLines, type Written, writtenBy } from './blame-match.ts'
 import type { SessionTurns } from './facts.ts'
-import { type Edit, type TurnRecord, toolUnitOf } from './turn.ts'
+import type { Edit, TurnRecord } from './turn.ts'
 import { valueAt } from './usage.ts'
 import { mayHold, pairsIn } from './word-pairs.ts'
 
@@ -47,11 +47,10 @@ export function createBlame(library: Library, { path, text, before, after }: Bla
     const { message } = await library.message(await library.indexed(shown), hexOf(splitMessageId(id).message))
     const tools = message.parts.map(toolUnitOf)
     const call = tools[unitsOf(message)[index]?.part ?? -1]
-    const step = call && stepOf(call)
-    if (!call || step?.kind !== 'edit') return []
+    if (!call) return []
     const result = message.parts[tools.indexOf(pairResults(tools).get(call) ?? call)]
     const replaced = valueAt(result, 'raw', 'toolUseResult', 'originalFile')
-    return step.changes.map((change) =>
+    return changesOfCall(call).map((change) =>
       writtenBy(change, change.written !== undefined && typeof replaced === 'string' ? replaced : ''),
     )
   }
@@ -94,7 +93,8 @@ export function createBlame(library: Library, { path, text, before, after }: Bla
         if (!shown) continue
         sessions.set(session, shown)
         const own: Candidate<Source>[] = []
-        for (const source of sources)
+        // The edits of one script have one unit.
+        for (const source of new Map(sources.map((one) => [one.edit.unit, one])).values())
           for (const change of await changesOf(shown, source))
             if (touchedLines(change, lines).length > 0)
               own.push({ ...change, source, time: source.edit.time ?? 0, isUndone: !source.turn.isActive })

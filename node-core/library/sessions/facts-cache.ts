@@ -38,7 +38,7 @@ export interface FactsCache {
 }
 
 /** Raise the first number when a rule of the summary changes. */
-const REVISION = `3.${READERS_REVISION}`
+const REVISION = `4.${READERS_REVISION}`
 const SWEEP_DELAY_MS = 1000
 const ROWS_PER_STEP = 200
 const IDS = 2 ** 31

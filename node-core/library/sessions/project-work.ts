@@ -39,7 +39,7 @@ export function mostChangedFiles(sessions: readonly SessionFacts[], folders: rea
 /** `sessions` are newest first. A commit that a fork repeats belongs to the oldest session that has it. */
 export function latestCommits(sessions: readonly SessionFacts[]): (SessionFacts['commits'][number] & Place)[] {
   const all = sessions.flatMap(({ conversation, commits }) => commits.map((commit) => ({ ...commit, conversation })))
-  return [...new Map(all.map((commit) => [commit.hash, commit])).values()]
+  return [...new Map(all.map((commit) => [commit.hash || `${commit.time} ${commit.subject}`, commit])).values()]
     .sort((a, b) => (b.time ?? 0) - (a.time ?? 0))
     .slice(0, shown.commits)
 }

@@ -3,9 +3,10 @@
 import type { Fix, SessionSummary, SummaryTurn } from '../../contract/api/library/sessions.ts'
 import { substanceOf } from '../../text/substance.ts'
 import type { ChangedFile } from '../../text/tools/changes.ts'
-import { repeats } from './commands.ts'
+import { isSameCommit } from '../../text/tools/work.ts'
 import { oneLine } from './gist.ts'
 import { pathInProject } from './paths.ts'
+import { repeats } from './runs.ts'
 import type { Edit, Event, Origin, Run, TurnRecord } from './turn.ts'
 
 type Commit = Extract<Event, { kind: 'commit' }> & { edits: Edit[] }
@@ -18,10 +19,10 @@ export const limits = { files: 1000, editsOfFile: 50, editsOfFix: 10, commits: 5
 const SECOND_LINE = 0.2
 const NAMED_FILES = 4
 const NEARBY_STEPS = 6
+const NEARBY_EDITS = 6
 const testFile = /(?:^|[/._-])(?:tests?|spec)[/._]/
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, one) => total + one, 0)
-const isSameCommit = (a: string, b: string): boolean => a.startsWith(b) || b.startsWith(a)
 
 /** The commits that still stand at the end, and the edits that were thrown away. */
 function historyOf(events: readonly Event[]): { commits: Commit[]; discarded: Set<Edit> } {
@@ -78,14 +79,19 @@ function fixOf(
   named: (path: string) => string,
 ) {
   const between = events.slice(at + 1, until)
-  const edits = between.filter((event) => event.kind === 'edit')
+  const { error, said, result } = run.failure
+  const all = between.filter((event) => event.kind === 'edit')
+  // Among much other work, only a file that the error names can be tied to it.
+  const isNear = all.length <= NEARBY_EDITS && !between.some(({ kind }) => kind === 'commit')
+  const edits = all.filter(({ files }) => isNear || files.some(({ path }) => error.includes(path.replace(/^.*[\\/]/, ''))))
   const commands = between.flatMap((event) =>
-    event.kind === 'run' && !event.failure && event.command && event.signature.checks.length === 0 ? event : [],
+    event.kind === 'run' && !event.failure && event.command && event.signature.mayRepair ? event : [],
   )
-  const [first] = edits.length > 0 ? edits : commands
+  const [first] = all.length > 0 || between.length > NEARBY_STEPS ? edits : commands
   // A command that passes with nothing in between was not fixed. One that is no check may pass much later for any reason.
   if (!first || (run.signature.checks.length === 0 && between.length > NEARBY_STEPS)) return []
-  const { error, said, result } = run.failure
+  // A formatter repairs its own complaints.
+  if (run.signature.checks[0]?.kind === 'format' && run.signature.checks.length === 1) return []
   const why = edits.find((edit) => edit.why)?.why ?? ''
   const remarks = why && why !== said && substanceOf(why) >= 8 ? [why] : [...new Set([said, why])]
   return {
@@ -112,7 +118,7 @@ function failuresOf(events: readonly Event[], named: (path: string) => string): 
   let open: OpenFailure[] = []
   for (const [at, event] of events.entries()) {
     if (event.kind !== 'run') continue
-    const again = open.filter(({ run }) => repeats(event.signature, run.signature))
+    const again = open.filter(({ run }) => repeats(event.signature, run.signature, run.failure.error))
     if (!event.failure) {
       fixes.push(...again.flatMap((one) => fixOf({ until: at, ...one }, event, events, named)))
       open = open.filter((one) => !again.includes(one))
@@ -139,8 +145,8 @@ function outcomeOf(turns: readonly TurnRecord[], commits: readonly Commit[], wei
   let carried: Edit[] = []
   for (const [at, turn] of turns.entries()) {
     const edits = [...carried, ...editsOf(turn).filter((edit) => !committed.has(edit))]
-    // A prompt that is typed while the agent works splits a turn. The next answer covers both halves.
-    carried = !turn.isClosed && turns[at + 1]?.calls ? edits : []
+    // A reply, or a prompt that is typed while the agent works, splits a turn. The next answer covers both halves.
+    carried = !turn.isClosed && (turns[at + 1]?.calls || (turn.endsInQuestion && turns[at + 1])) ? edits : []
     if (carried.length > 0) continue
     // An answer that tells of work which was thrown away later is no outcome.
     const isIntact = editsOf(turn).every((edit) => edit.files.length === 0 || weigh(edit) > 0)

@@ -3,30 +3,25 @@
  * records that it has.
  * Invariant: every quoted text loses its credentials while it is whole, and is cut afterwards.
  */
+import { stripVTControlCharacters } from 'node:util'
 import type { Message, Part } from '../../contract/content.ts'
 import { type MessageId, type UnitId, unitIdOf } from '../../contract/ids.ts'
 import { withoutRecalled } from '../../text/recalled.ts'
 import { type ChangedFile, type FileChange, totalChanges } from '../../text/tools/changes.ts'
-import { isTool, pairResults, stepOf, type ToolUnit } from '../../text/tools/steps.ts'
+import type { Step } from '../../text/tools/step-types.ts'
+import { isTool, stepOf, stepsIn, type TakenStep, type ToolUnit, toolUnitOf } from '../../text/tools/steps.ts'
 import { unitsOf } from '../conversations/index.ts'
 import { bareSecretsIn, removeCredentials } from '../redaction/index.ts'
-import {
-  errorIn,
-  failedPart,
-  type GitStep,
-  gitStepsIn,
-  opensPullRequest,
-  pullRequestIn,
-  resultOf,
-  type Signature,
-  signatureOf,
-} from './commands.ts'
+import { errorIn, type GitStep, gitStepsIn, opensPullRequest, pullRequestIn } from './commands.ts'
 import { gistOf, oneLine, remarkOf, requestOf } from './gist.ts'
+import { failedPart, resultOf, type Signature, signatureOf } from './runs.ts'
 import { valueAt } from './usage.ts'
 import { filterOf } from './word-pairs.ts'
 
 export interface TurnMessage extends Pick<Message, 'role' | 'parts' | 'time' | 'hidden' | 'folded' | 'extra'> {
   id: MessageId
+  /** The id that its reader gave it. */
+  key?: string | undefined
   /** It is beside the conversation's path, as a subagent's messages are. */
   isAside?: boolean
 }
@@ -61,6 +56,7 @@ export interface TurnRecord extends Origin {
   answer: UnitId | undefined
   /** False if the last thing in it is a prompt, a tool call or the announcement of one. */
   isClosed: boolean
+  endsInQuestion: boolean
   /** The agent's own recap of the session, or else the finished items of its plan. */
   recap: string
   done: string
@@ -81,14 +77,6 @@ type Item = ToolUnit & Origin & { part: Part; message: TurnMessage; isRecalled: 
 const STEPS_OF_FIX = 4
 const CHANGED_LINES = 8
 const MAX_PATH = 1000
-const failedPatch =
-  /^(?:apply_patch verification failed|patch rejected|Failed to )|^(?:Exit code:|Process exited with code) [1-9]/
-
-export function toolUnitOf(part: Part): ToolUnit {
-  if (part.type === 'tool-call') return { kind: part.type, text: '', name: part.name, call: part.id, data: part.input }
-  if (part.type === 'tool-result') return { kind: part.type, text: part.text, name: part.name, call: part.id, error: part.error }
-  return { kind: part.type, text: '' }
-}
 
 function itemsOf(message: TurnMessage): Item[] {
   const firstUnits = new Map(
@@ -100,6 +88,10 @@ function itemsOf(message: TurnMessage): Item[] {
     const { index = 0, recalled = false } = firstUnits.get(at) ?? {}
     const place = { unit: unitIdOf(message.id, index), time: message.time ?? null }
     const item = { ...toolUnitOf(part), ...place, part, message, isRecalled: recalled }
+    const report = part.steps?.find((step) => step.kind === 'report')
+    if (report) return [{ ...item, kind: 'text', text: report.text, steps: undefined }]
+    // A call that is written as XML ends the agent's remark.
+    if (part.type === 'text' && part.steps) return [{ ...item, text: item.text.split(/<\w+_\w+>/, 1)[0] ?? '' }]
     if (part.type === 'text') return [{ ...item, text: withoutRecalled([part])[0]?.text ?? '' }]
     return isTool(item) ? [item] : []
   })
@@ -143,7 +135,7 @@ function createQuotes() {
 type Quotes = ReturnType<typeof createQuotes>
 
 function readSteps(items: readonly Item[], record: TurnRecord, quotes: Quotes): void {
-  const results = pairResults(items)
+  const stepsAt = Map.groupBy(stepsIn(items), ({ call }) => call)
   let [remark, sinceFailure, plan] = ['', 0, '']
   let unexplained: { failure: NonNullable<Run['failure']>; isBeforeEdits: boolean }[] = []
   let hasEdited = false
@@ -169,26 +161,32 @@ function readSteps(items: readonly Item[], record: TurnRecord, quotes: Quotes): 
     hasEdited = true
   }
 
-  function addRun({ unit, time, message }: Item, command: string, result: Item): void {
-    const signature = signatureOf(command)
-    const state = resultOf(signature, result.text, result.error === true)
-    if (state === 'not run') return
-    if (opensPullRequest(command)) record.pullRequest = pullRequestIn(result.text) ?? record.pullRequest
-    const steps = gitStepsIn(command, result.text, state === 'passed').map((step) => ({ ...step, unit, time }))
+  function addGitSteps({ step, state, output, call: { unit, time } }: TakenStep<Item>, command: string): void {
+    const steps = gitStepsIn({ step, state, output }).map((one) => ({ ...one, unit, time }))
     record.events.push(...steps)
-    const commits = steps.filter((step) => step.kind === 'commit')
-    if (commits.length > 0)
-      quotes.add([command, result.text], (typed = '', output = '') => {
-        const checked = gitStepsIn(typed, output, false).filter((step) => step.kind === 'commit')
-        for (const commit of commits) commit.subject = checked.find(({ hash }) => hash === commit.hash)?.subject ?? ''
-      })
-    if (signature.steps.length === 0) return
+    const commits = steps.filter((one) => one.kind === 'commit')
+    if (commits.length === 0) return
+    quotes.add([command, output], (typed = '', printed = '') => {
+      const own: Step = step.kind === 'commit' ? { ...step, subject: typed } : { kind: 'shell', command: typed }
+      const checked = gitStepsIn({ step: own, state, output: printed }).filter((one) => one.kind === 'commit')
+      for (const [at, commit] of commits.entries()) commit.subject = checked[at]?.subject ?? ''
+    })
+  }
+
+  function addRun(taken: TakenStep<Item>, { command, folder }: Extract<Step, { kind: 'shell' }>): void {
+    const { call, result, output } = taken
+    const { unit, time, message } = call
+    if (opensPullRequest(command)) record.pullRequest = pullRequestIn(output) ?? record.pullRequest
+    addGitSteps(taken, command)
+    const signature = signatureOf(command, folder)
+    const state = resultOf(signature, { ...taken, output: stripVTControlCharacters(output) })
+    if (!state || signature.steps.length === 0) return
     const run: Run = { kind: 'run', unit, time, signature, command: '' }
     record.events.push(run)
     if (state === 'failed') {
-      const failure = { error: '', said: '', result: result.unit, isAside: message.isAside === true }
-      Object.assign(run, { failure, signature: failedPart(signature, result.text) })
-      quotes.add([result.text], (output = '') => void Object.assign(failure, { error: errorIn(output) }))
+      const failure = { error: '', said: '', result: (result ?? call).unit, isAside: message.isAside === true }
+      Object.assign(run, { failure, signature: failedPart(signature, output) })
+      quotes.add([output], (checked = '') => void Object.assign(failure, { error: errorIn(checked) }))
       unexplained.push({ failure, isBeforeEdits: !hasEdited })
       ;[remark, sinceFailure] = ['', 0]
     }
@@ -203,25 +201,30 @@ function readSteps(items: readonly Item[], record: TurnRecord, quotes: Quotes): 
         quotes.add([remark], (said = '') => void Object.assign(failure, { said: remarkOf(said) }))
       unexplained = []
     }
-    if (item.kind !== 'tool-call') continue
-    record.calls++
-    const [step, result] = [stepOf(item), results.get(item)]
-    // Some programs record no results at all. In the others, a call without one did not run.
-    const isMade = result ? !result.error && !failedPatch.test(result.text) : results.size === 0 && item.call === undefined
-    if (step.kind === 'edit' && isMade) addEdit(item, step.changes)
-    else if (step.kind === 'shell' && result && !item.isRecalled) addRun(item, step.command, result)
-    else if (step.kind === 'plan' && step.items.length > 0 && !item.message.isAside)
-      plan = step.items.flatMap(({ text, state }) => (state === 'done' ? `- ${text}` : [])).join('\n')
+    for (const taken of stepsAt.get(item) ?? []) {
+      const { step, state } = taken
+      record.calls++
+      if (step.kind === 'edit' && (state === 'done' || state === 'unknown')) addEdit(item, step.changes)
+      else if (step.kind === 'shell' && !item.isRecalled) addRun(taken, step)
+      else if (step.kind === 'commit') addGitSteps(taken, step.subject)
+      else if (step.kind === 'plan' && step.items.length > 0 && !item.message.isAside)
+        plan = step.items.flatMap((one) => (one.state === 'done' ? `- ${one.text}` : [])).join('\n')
+    }
   }
   quotes.add([plan], (text = '') => void Object.assign(record, { done: gistOf(text) }))
 }
+
+/** An import shows a question that was asked through a tool, with its choices, as a message. It reports nothing. */
+const isQuestion = ({ message }: Item): boolean => /-question-\d+$/.test(message.key ?? '')
 
 /** The answer's texts after its last tool call. */
 function closingOf(items: readonly Item[]): Item[] {
   const own = items.filter(({ message }) => !message.isAside)
   // Agents tick off their plan after they have answered.
-  const lastCall = own.findLastIndex((item) => item.kind === 'tool-call' && stepOf(item).kind !== 'plan')
-  const closing = own.slice(lastCall + 1).filter((item) => isSaid(item, 'assistant'))
+  const lastCall = own.findLastIndex(
+    (item) => (item.kind === 'tool-call' || (item.steps && item.message.role === 'assistant')) && stepOf(item).kind !== 'plan',
+  )
+  const closing = own.slice(lastCall + 1).filter((item) => isSaid(item, 'assistant') && !isQuestion(item))
   return closing.slice(0, closing.findLastIndex(({ text }) => !/[:：]\s*$/.test(text)) + 1)
 }
 
@@ -243,6 +246,7 @@ export async function readTurn(messages: readonly TurnMessage[], before: readonl
     ended: '',
     answer: (answer ?? answers.at(-1))?.unit,
     isClosed: answer !== undefined,
+    endsInQuestion: answers.slice(-1).some(isQuestion),
     recap: '',
     done: '',
     events: [],

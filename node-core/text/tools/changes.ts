@@ -24,6 +24,12 @@ const ended = (text: string): string => (text === '' || text.endsWith('\n') ? te
 export const joinHunks = (hunks: readonly (readonly string[])[]): string[] =>
   hunks.flatMap((lines, index) => (index > 0 ? ['@', ...lines] : lines)).filter((line) => !line.startsWith('\\'))
 
+/** The lines of one file's unified diff, whose counts need not be right. */
+export function hunkLines(diff: string): string[] {
+  const hunks = diff.replace(/^--- .*\n\+\+\+ .*\n/, '').split(/^@@.*\r?\n?/m)
+  return joinHunks(hunks.map((hunk) => linesOf(hunk).filter((line) => /^[-+ ]/.test(line))).filter(({ length }) => length > 0))
+}
+
 export function replacementLines(before: string, after: string): string[] {
   const patch = structuredPatch('', '', ended(before), ended(after), '', '', { context: 3, maxEditLength: MAX_EDIT_LENGTH })
   if (patch) return joinHunks(patch.hunks.map(({ lines }) => lines))

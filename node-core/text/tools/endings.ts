@@ -21,6 +21,12 @@ export const exitAtEnd =
     return found ? exited(Number(found[1]), text.slice(0, -found[0].length)) : undefined
   }
 
+/** The same for a program that adds the line only to a result that it marks as an error. */
+export const failureAtEnd =
+  (pattern: RegExp): Frame =>
+  (result) =>
+    result.error ? exitAtEnd(pattern)(result) : undefined
+
 export const claudeCodeFrame: Frame = ({ text, error }) => {
   if (text.startsWith('Command running in background')) return { state: 'unknown', output: '' }
   const found = error && /^(?:Error: )?Exit code (-?\d{1,10})\n?/.exec(text)

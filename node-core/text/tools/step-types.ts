@@ -23,6 +23,10 @@ type Action =
   | { readonly kind: 'read'; readonly paths: readonly string[] }
   | { readonly kind: 'plan'; readonly items: readonly PlanItem[]; readonly note?: string | undefined }
   | { readonly kind: 'agent'; readonly task?: string | undefined; readonly prompt: string }
+  /** A commit that the program made itself. */
+  | { readonly kind: 'commit'; readonly hash: string; readonly subject: string }
+  /** A closing answer that is given through a tool. */
+  | { readonly kind: 'report'; readonly text: string }
   /** `other` is an unknown step. */
   | { readonly kind: 'search' | 'question' | 'other' }
 

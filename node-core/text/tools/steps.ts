@@ -84,9 +84,10 @@ export function pairResults<T extends ToolUnit>(units: readonly T[]): Map<T, T> 
       waiting.push(unit)
     } else if (unit.kind === 'tool-result') {
       answered = true
-      const index = waiting.findIndex(({ call, name }) =>
-        call !== undefined && unit.call !== undefined ? call === unit.call : !unit.name || unit.name === name,
-      )
+      const fits = ({ name }: T): boolean => !unit.name || unit.name === name
+      const same = waiting.findIndex((one) => one.call === unit.call && (unit.call !== undefined || fits(one)))
+      const index =
+        same >= 0 ? same : waiting.findIndex((one) => (one.call === undefined || unit.call === undefined) && fits(one))
       const [call] = index < 0 ? [] : waiting.splice(index, 1)
       if (call) results.set(call, unit)
     }
@@ -153,6 +154,6 @@ export function tallyOf(units: readonly ToolUnit[]): Tally {
     tests,
     agents: count('agent'),
     plans: count('plan'),
-    others: count('other') + count('question'),
+    others: count('other') + count('question') + count('report'),
   }
 }

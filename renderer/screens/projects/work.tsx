@@ -70,7 +70,7 @@ function Changes({ files, commits }: ProjectWork) {
           <h2 className={css.heading}>{text('team.work.commits')}</h2>
           <ul className={css.list}>
             {commits.map((commit) => (
-              <Place key={commit.hash} place={commit}>
+              <Place key={commit.hash || commit.unit + commit.subject} place={commit}>
                 <code>{commit.hash.slice(0, 7)}</code> {commit.subject}
               </Place>
             ))}

@@ -5,6 +5,7 @@
 
 import { z } from 'zod'
 import { authors } from '../../content.ts'
+import { steps } from '../../library/steps.ts'
 import { defineMethods } from '../../method.ts'
 import {
   blobId,
@@ -153,6 +154,7 @@ export const unit = z
     data: z.unknown().optional().describe('Raw tool input or output, or a part of unknown type.'),
     call: z.string().optional().describe('Pairs a tool call with its result, if the provider gave an id.'),
     error: z.boolean().optional().describe('True if the tool reported an error.'),
+    steps: steps.optional().describe('What an agent did here, if the call’s name, input and result do not tell.'),
     recalled: z.boolean().optional().describe('True if VIVIM told an agent this. It is not indexed, recalled or shared.'),
     file: z
       .object({

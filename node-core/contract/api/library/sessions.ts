@@ -30,7 +30,12 @@ const ofProject = z.strictObject({
   private: z.literal(false).optional().describe('Leaves out private conversations.'),
 })
 
-const commit = z.object({ hash: z.string(), subject: z.string(), unit: unitId, time: time.nullable() })
+const commit = z.object({
+  hash: z.string().describe('Empty if the session did not print it.'),
+  subject: z.string(),
+  unit: unitId,
+  time: time.nullable(),
+})
 const failure = z.object({ command: z.string(), error: z.string().describe('Up to three lines of its output.'), unit: unitId })
 const fix = failure.extend({
   explanation: z.string().describe('What the agent said before the change. May be empty.'),

@@ -4,10 +4,10 @@ import type { Transaction } from '../../../ports/storage.ts'
 import type { ContributionValue } from '../store/content.ts'
 
 /**
- * Raise it when the readers state authors or origins differently. Watched sessions are then read again, and
+ * Raise it when the readers state authors, steps or origins differently. Watched sessions are then read again, and
  * tokens are counted again. The release's migration must list the stored conversations.
  */
-export const READERS_REVISION = 1
+export const READERS_REVISION = 2
 
 export const outdatedMigration: string = `
 CREATE TABLE conversation_outdated (
@@ -16,6 +16,11 @@ CREATE TABLE conversation_outdated (
   PRIMARY KEY (account, conversation)
 ) STRICT, WITHOUT ROWID;
 INSERT INTO conversation_outdated SELECT account, id FROM conversation;
+`
+
+/** Revision 2 states steps and folders. SQLite needs the WHERE to parse ON CONFLICT. */
+export const stepsMigration: string = `
+INSERT INTO conversation_outdated SELECT account, id FROM conversation WHERE true ON CONFLICT DO NOTHING;
 `
 
 /** No reader makes a snippet. */

@@ -84,6 +84,7 @@ export function unitView(
   siblings: UnitView['siblings'],
 ): UnitView {
   const id = idOfEntry(conversation, entry.id)
+  const steps = one.start === 0 && message.parts[one.part]?.steps
   return {
     id: unitIdOf(id, one.index),
     message: id,
@@ -95,6 +96,7 @@ export function unitView(
     part: one.part,
     ...authorFields(message, one.part),
     ...(one.recalled && { recalled: true }),
+    ...(steps && { steps }),
     ...partFields(message.parts[one.part]),
     ...citationsIn(message.parts[one.part], one),
     ...(one.index === 0 ? firstFields(entry, message, siblings) : {}),

@@ -1,11 +1,13 @@
 /** The interfaces of a source and its formats. Formats have no direct access to the file system, the store or the network. */
 
-import type { Conversation, Json, JsonObject, Source } from '../../../contract/content.ts'
+import type { Conversation, Json, JsonObject, Message, Part, Source } from '../../../contract/content.ts'
 import type { ImportFault, ImportReason } from '../../../contract/library/import-reasons.ts'
 import type { UnknownShape } from '../../../contract/library/not-understood.ts'
+import type { StatedFolders } from '../../../contract/library/origins.ts'
 import type { SourceFacts } from '../../../contract/library/source-facts.ts'
 import type { SpeakerAnswer } from '../../../contract/library/speakers.ts'
 import type { ExistingThread, Intake, PersonalRecord } from '../../../ports/intake.ts'
+import type { Step } from '../../../text/tools/step-types.ts'
 import type { FileVersion, Pieces } from '../reading/access.ts'
 
 /** A file of an export: an entry of an archive, a file of a folder, or the single file that was given. */
@@ -143,8 +145,17 @@ export interface Format {
   read(source: ExportSource, context: FormatContext): AsyncIterable<ImportItem>
 }
 
-/** All that VIVIM knows of one source. */
-export interface SourceDescriptor extends SourceFacts {
+/** What a source of sessions states about them. It reads only what its readers keep, so it also repairs stored sessions. */
+export interface SessionWork {
+  /** Gives a message's calls and results the ids that pair them, if its reader does not. */
+  link?(message: Message): void
+  /** The steps of each part that the fallback would read otherwise. */
+  steps(messages: readonly Message[]): ReadonlyMap<Part, readonly Step[] | undefined>
+  folders(conversation: Conversation): StatedFolders
+}
+
+/** All that VIVIM knows of one source. An agent program must state its work. */
+export type SourceDescriptor = SourceFacts & {
   /** Its readers. Earlier ones win ties. */
   readonly formats: readonly Format[]
-}
+} & ({ readonly work: SessionWork } | { readonly work?: never; readonly folders?: never })

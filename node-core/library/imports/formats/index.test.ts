@@ -35,7 +35,7 @@ describe('detectFormat', () => {
 })
 
 describe('the registry of sources', () => {
-  const facts = descriptors.map(({ formats: _, ...rest }) => rest).sort((a, b) => a.number - b.number)
+  const facts = descriptors.map(({ formats: _, work: _work, ...rest }) => rest).sort((a, b) => a.number - b.number)
 
   it('keeps the numbers that released stores refer to', () => {
     const released =

@@ -13,6 +13,8 @@ const joined = new Set(['text', 'content', 'summary', 'value'])
 const address = new Set(['url', 'image_url', 'filepath'])
 /** Fields with file content, which is stored as a blob. */
 const bytes = new Set(['data', 'base64', 'result'])
+/** Steps are stated from these, so they are kept even if the message has the same number elsewhere. */
+const exitCodes = new Set(['exit', 'exitCode'])
 const looksBase64 = /^[A-Za-z0-9+/_\s-]{8,}=*$/
 /** Default flag values, which need not be preserved. */
 const usual: ReadonlyMap<string, boolean> = new Map([
@@ -90,7 +92,8 @@ export function keepLeftovers(
       }
     } else if (typeof value === 'number') {
       const at = time(value)
-      if (held.has(String(value)) || (at !== undefined && (at === message.time || at === message.updated))) return
+      const isRepeated = held.has(String(value)) && !exitCodes.has(field)
+      if (isRepeated || (at !== undefined && (at === message.time || at === message.updated))) return
       keep(path, field, value)
     } else if (typeof value === 'boolean') {
       if (!flags.has(field) && usual.get(field) !== value && !setFlags.has(`${field}=${value}`)) keep(path, field, value)

@@ -56,7 +56,7 @@ function unitsOf({ outcome, files, commits, fixes }: Summary, phrases: readonly 
     ),
     ...block(
       summaryNames.commit,
-      commits.slice(-shown.commits).map(({ hash, subject }) => `${hash} ${subject}`),
+      commits.slice(-shown.commits).map(({ hash, subject }) => `${hash} ${subject}`.trim()),
     ),
     ...fixes
       .slice(-shown.fixes)
@@ -91,11 +91,12 @@ async function withoutCredentials(summary: Summary, messages: readonly TurnMessa
 }
 
 /** The API passes the stored parts and fields on, but describes them loosely. */
-function turnMessageOf({ id, role, time, hidden, folded, parts, extra }: ApiMessage): TurnMessage {
+function turnMessageOf({ id, key, role, time, hidden, folded, parts, extra }: ApiMessage): TurnMessage {
   const loose: { type: string }[] = parts
   const flags = { hidden: hidden === true, folded: folded === true }
   return {
     id,
+    key,
     role,
     ...flags,
     ...(time ? { time } : {}),

@@ -4,7 +4,7 @@ import { Link } from 'wouter'
 import { conversations } from '../../../../node-core/contract/api/library/conversations.ts'
 import { type Fix, type SessionSummary, sessions } from '../../../../node-core/contract/api/library/sessions.ts'
 import type { ConversationId, UnitId } from '../../../../node-core/contract/ids.ts'
-import { stepOf } from '../../../../node-core/text/tools/steps.ts'
+import { changesOf } from '../../../../node-core/text/tools/steps.ts'
 import { KitContext } from '../../../../node-core/view/kit.ts'
 import { Change, Counts } from '../../../../node-core/view/tools/diff.ts'
 import { useText } from '../../../app/language/language.tsx'
@@ -132,8 +132,7 @@ function Rows<T>({ name, items, children }: { name: string; items: readonly T[];
 function Edit({ unit, files }: { unit: UnitId; files: readonly File[] }) {
   const { data, error } = useRead(conversations['units.get'], { unit })
   if (!data) return <Pending error={error} />
-  const step = stepOf(data)
-  return (step.kind === 'edit' ? step.changes : []).map((change) => {
+  return changesOf(data).map((change) => {
     const file = files.find(({ path }) => path === change.path)
     return file && <Change key={file.path} change={{ ...change, path: file.name }} id={`${unit} ${file.path}`} />
   })

@@ -2,10 +2,13 @@
  * Imports `.aider.chat.history.md`. A heading starts each session. Prompts start with `####` and Aider's own output with
  * `>`; the rest is the model's.
  */
+
 import type { Message, Role } from '../../../../contract/content.ts'
 import { markdownLines } from '../../../../text/markdown-lines.ts'
+import { repositoryOf } from '../../reading/beside.ts'
 import { time } from '../fields.ts'
 import type { Format } from '../format.ts'
+import { projectAt } from '../message-builders.ts'
 import { fileFormat } from '../shared/file-format.ts'
 import { buildMessage, digestOf, linearConversation } from '../shared/linear.ts'
 import { markdownText } from '../shared/markdown-lines.ts'
@@ -25,6 +28,7 @@ export const aider: Format = fileFormat({
       const created = time(pieces[at]?.trim())
       yield linearConversation('aider', messages, {
         created,
+        project: projectAt(repositoryOf(file)),
         key: digestOf([created, messages.find(({ role }) => role !== 'tool')?.parts]),
       })
     }

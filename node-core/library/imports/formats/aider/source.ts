@@ -1,5 +1,6 @@
 import type { SourceDescriptor } from '../format.ts'
 import { aider } from './aider.ts'
+import { aiderWork } from './work.ts'
 
 export const aiderSource: SourceDescriptor = {
   number: 20,
@@ -7,5 +8,6 @@ export const aiderSource: SourceDescriptor = {
   name: 'Aider',
   steps: { messages: ['aider', 'hidden'] },
   files: { hidden: ['.aider.chat.history.md'] },
+  work: aiderWork,
   formats: [aider],
 }

@@ -1,7 +1,9 @@
 /** Reads who wrote a message from Claude Code's records. */
+
 import type { Conversation, JsonObject, Message } from '../../../../contract/content.ts'
 import { obj, text } from '../fields.ts'
 import type { Prompts } from '../shared/injected.ts'
+import { taggedBlocks, textBeside } from '../shared/tagged-blocks.ts'
 
 /** A prompt that was typed while the agent worked has its origin in its attachment. */
 const originOf = (line: JsonObject): string | undefined =>
@@ -24,13 +26,23 @@ const everything = new RegExp(`^<(?:${commandTags}|${contextTags}|${noticeTags})
 const isFromTerminal = ({ extra, parts }: Message): boolean =>
   extra?.['promptSource'] === 'typed' && parts.filter(({ type }) => type === 'text').length === 1
 
+const isAllTags = (written: string): boolean => textBeside(written, taggedBlocks(written)).length === 0
+
+/** Claude Code queues a record for each task that it starts. */
+export const isTaskRecord = ({ id, parts: [part] }: Message): boolean =>
+  id.startsWith('queued-') && part?.type === 'text' && /^\{\s*"task_id":[\s\S]*\}$/.test(part.text)
+
 export function claudeCodePrompts({ extra: session }: Conversation): Prompts {
-  // Scripts use the SDK too.
+  // Scripts use the SDK too, and may add blocks to a prompt. With nothing beside them, the blocks are the prompt.
   const isApp = /vscode|desktop/.test(text(session?.['entrypoint']) ?? '')
   return {
-    typed({ extra = {} }) {
+    typed({ extra = {}, parts }, written) {
       const source = text(extra['promptSource']) ?? ''
-      return originOf(extra) === 'human' || /^(?:typed|queued|suggestion)/.test(source) || (isApp && source === 'sdk')
+      return (
+        originOf(extra) === 'human' ||
+        /^(?:typed|queued|suggestion)/.test(source) ||
+        (source === 'sdk' && (isApp || (parts.length === 1 && isAllTags(written))))
+      )
     },
     adds: (message) => (isFromTerminal(message) ? commands : everything),
   }

@@ -2,6 +2,7 @@ import type { SourceDescriptor } from '../format.ts'
 import { editorStorage } from '../shared/folders.ts'
 import { cline } from './cline.ts'
 import { clineSessions } from './sessions.ts'
+import { clineWork } from './work.ts'
 
 const tasksOf = (extension: string): string[] =>
   ['Code', 'Cursor', 'VSCodium'].flatMap(editorStorage).map((storage) => `${storage}/${extension}/tasks`)
@@ -22,5 +23,6 @@ export const clineSource: SourceDescriptor = {
     companions: String.raw`(?:ui_messages|task_metadata|history_item|context_history)\.json|hooks\.jsonl`,
     hidden: ['.cline'],
   },
+  work: clineWork,
   formats: [cline, clineSessions],
 }

@@ -1,5 +1,5 @@
 /** Reads who wrote a message from Codex's records. */
-import type { Conversation, JsonObject, Message } from '../../../../contract/content.ts'
+import type { Conversation, JsonObject, Message, Part } from '../../../../contract/content.ts'
 import { withoutInjected } from '../../../../text/injected.ts'
 import { obj, objects, text } from '../fields.ts'
 import { buildMessage } from '../shared/linear.ts'
@@ -100,8 +100,21 @@ function addCommands(conversation: Conversation): void {
     conversation.messages = conversation.messages.flatMap((message) => [prompts.get(message) ?? [], message].flat())
 }
 
+const isToolList = (part: Part): part is Extract<Part, { type: 'unknown' }> =>
+  part.type === 'unknown' && part.kind === 'additional_tools'
+
+/** The list of tools is a setting. Its message stays, hidden, because earlier releases stored it. */
+function setToolListAside(message: Message): void {
+  const tools = message.parts.filter(isToolList).map(({ raw }) => raw)
+  if (tools.length === 0) return
+  message.extra = { ...message.extra, tools }
+  message.parts = message.parts.filter((part) => !isToolList(part))
+  if (message.parts.length === 0) Object.assign(message, { role: 'system', folded: true, hidden: true })
+}
+
 /** Changes the conversation in place. Call it once the messages are linked. */
 export function stateCodexAuthors(conversation: Conversation): void {
+  for (const message of conversation.messages) setToolListAside(message)
   restoreCopy(conversation)
   markPictures(conversation)
   addCommands(conversation)

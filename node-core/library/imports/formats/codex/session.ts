@@ -122,7 +122,8 @@ export function codexSession(context: FormatContext, stem: string, until = Numbe
       seen.add(part.text.trim())
     }
     const left = added.some((part) => part.type === 'unknown') ? undefined : unmappedFields(item, itemFields)
-    if (left) note({ type: item['type'] ?? null, ...left })
+    // A script's place among the lines tells which commands are its own.
+    if (left || item['type'] === 'custom_tool_call') note({ type: item['type'] ?? null, ...left })
   }
 
   const addMeta = (payload: JsonObject): void => {

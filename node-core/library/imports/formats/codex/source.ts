@@ -1,6 +1,7 @@
 import type { SourceDescriptor } from '../format.ts'
 import { codexAppCopy } from './app-copy.ts'
 import { codex } from './codex.ts'
+import { codexWork } from './work.ts'
 
 export const codexSource: SourceDescriptor = {
   number: 5,
@@ -12,5 +13,6 @@ export const codexSource: SourceDescriptor = {
     { program: 'codex-archive', name: 'Codex (archived)', paths: ['{CODEX_HOME|~/.codex}/archived_sessions'] },
   ],
   files: { sessions: String.raw`rollout-.*\.json`, companions: String.raw`session_index\.jsonl`, hidden: ['.codex'] },
+  work: codexWork,
   formats: [codex, codexAppCopy],
 }

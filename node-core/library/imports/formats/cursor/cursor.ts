@@ -2,12 +2,14 @@
 
 import type { Conversation, JsonObject, Message, Part } from '../../../../contract/content.ts'
 import { MINUTE } from '../../../../contract/durations.ts'
+import { placeOf, textBeside } from '../../reading/beside.ts'
 import { parseWrittenTime } from '../../reading/dates.ts'
 import { filesByHead } from '../detect.ts'
 import { damaged } from '../documents.ts'
-import { obj, time } from '../fields.ts'
-import type { ExportFile, Format, FormatContext, ImportItem } from '../format.ts'
+import { nonEmptyObject, obj, time } from '../fields.ts'
+import type { ExportFile, ExportSource, Format, FormatContext, ImportItem } from '../format.ts'
 import { anyHead, candidates, fileStem, shapeOf } from '../heads.ts'
+import { parsedJson, projectAt } from '../message-builders.ts'
 import { contentParts } from '../shared/content-parts.ts'
 import { allRecords } from '../shared/file-format.ts'
 import { separateInjected } from '../shared/injected.ts'
@@ -38,7 +40,7 @@ export const cursor: Format = {
       sessions,
       async function* ({ file }) {
         try {
-          return yield* readTranscript(file, context)
+          return yield* readTranscript(file, context, source)
         } catch (error) {
           return void (yield damaged(source.files.length === 1, error))
         }
@@ -48,7 +50,11 @@ export const cursor: Format = {
   },
 }
 
-async function* readTranscript(file: ExportFile, context: FormatContext): AsyncGenerator<ImportItem, Conversation | undefined> {
+async function* readTranscript(
+  file: ExportFile,
+  context: FormatContext,
+  from: ExportSource,
+): AsyncGenerator<ImportItem, Conversation | undefined> {
   const messages: Message[] = []
   const lines: JsonObject[] = []
   const written = new Map<Message, Part[]>()
@@ -64,9 +70,17 @@ async function* readTranscript(file: ExportFile, context: FormatContext): AsyncG
     messages.push(message)
     written.set(message, parts)
   }
+  const below = /(?:^|\/)(agent-transcripts\/(?:[^/]+\/){0,2})[^/]+$/.exec(placeOf(file))?.[1]
+  const trusted = below && (await textBeside(file, `${below.replace(/[^/]+/g, '..')}.workspace-trusted`, from))
+  // A window without a folder is named by a number, and one with several folders by its workspace file.
+  const workspace =
+    /(?:^|\/)projects\/(?!\d+\/|empty-window\/)([^/]+)(?<!code-workspace|workspace-json)\/agent-transcripts\//.exec(
+      placeOf(file),
+    )?.[1]
   const conversation = linearConversation('cursor', messages, {
     key: /^[\da-f-]{36}$/i.exec(fileStem(file.path))?.[0],
-    extra: lines.length > 0 ? { lines } : undefined,
+    project: projectAt(obj(parsedJson(trusted))?.['workspacePath']),
+    extra: nonEmptyObject({ ...(lines.length > 0 && { lines }), ...(workspace && { workspace }) }),
   })
   noteUnknown(
     conversation,

@@ -2,16 +2,19 @@
  * Imports the Cursor editor's `state.vscdb`. A chat is the row `composerData:<chat>`. It lists its messages, which are the
  * rows `bubbleId:<chat>:<message>`; older versions hold them inline.
  */
+
 import type { JsonObject, Message, Part } from '../../../../contract/content.ts'
 import { jsonIn } from '../../reading/database.ts'
 import { arr, obj, objects, str, text, time } from '../fields.ts'
 import type { Format } from '../format.ts'
+import { projectAt } from '../message-builders.ts'
 import { toolParts } from '../shared/content-parts.ts'
 import { brokenRow, databaseFormat } from '../shared/database-format.ts'
 import { separateInjected } from '../shared/injected.ts'
 import { buildMessage, linearConversation } from '../shared/linear.ts'
 import { withSubagents } from '../shared/subagents.ts'
 import { unknownMessage } from '../shared/unknown.ts'
+import { pathOf } from '../shared/uris.ts'
 
 export const cursorDatabase: Format = databaseFormat({
   source: 'cursor',
@@ -50,6 +53,7 @@ export const cursorDatabase: Format = databaseFormat({
         return separateInjected(
           linearConversation('cursor', messages, {
             key: id,
+            project: projectAt(pathOf(obj(chat['workspaceIdentifier'])?.['uri'])),
             title: text(chat['name']),
             created: time(chat['createdAt']),
             updated: Math.max(time(chat['lastUpdatedAt']) ?? 0, messages.at(-1)?.time ?? 0) || undefined,

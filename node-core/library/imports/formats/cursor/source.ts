@@ -2,6 +2,7 @@ import type { SourceDescriptor } from '../format.ts'
 import { editorStorage } from '../shared/folders.ts'
 import { cursor } from './cursor.ts'
 import { cursorDatabase } from './database.ts'
+import { cursorWork } from './work.ts'
 
 export const cursorSource: SourceDescriptor = {
   number: 17,
@@ -10,11 +11,13 @@ export const cursorSource: SourceDescriptor = {
   steps: { messages: ['folder', 'hidden'], folder: '~/.cursor/projects' },
   folders: [{ program: 'cursor', name: 'Cursor', paths: [...editorStorage('Cursor'), '~/.cursor/projects'] }],
   files: {
-    hidden: ['.cursor'],
+    companions: String.raw`\.workspace-trusted`,
+    hidden: ['.cursor', '.workspace-trusted'],
     database: {
       name: String.raw`state\.vscdb`,
       sessionIds: { 'cursorDiskKV': "SELECT key FROM cursorDiskKV WHERE key > 'composerData:' AND key < 'composerData;'" },
     },
   },
+  work: cursorWork,
   formats: [cursor, cursorDatabase],
 }

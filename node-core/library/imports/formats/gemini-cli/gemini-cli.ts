@@ -3,10 +3,13 @@
  * for header changes, `$rewindTo`, and `$patch` for changes to what the model is sent. Rewound messages are kept as a branch. A record that repeats another becomes an
  * empty hidden message, which also replaces a copy that is already stored.
  */
+
 import type { Json, JsonObject, Message, Part } from '../../../../contract/content.ts'
+import { placeOf, textBeside } from '../../reading/beside.ts'
 import { arr, ident, obj, objects, str, text, time } from '../fields.ts'
 import type { Format, FormatContext } from '../format.ts'
 import { shapeOf } from '../heads.ts'
+import { projectAt } from '../message-builders.ts'
 import { contentParts, toolParts } from '../shared/content-parts.ts'
 import { allRecords, fileFormat } from '../shared/file-format.ts'
 import { markInjected, separateInjected } from '../shared/injected.ts'
@@ -18,7 +21,7 @@ export const geminiCli: Format = fileFormat({
   source: 'gemini-cli',
   endings: ['.json', '.jsonl'],
   matches: (head) => shapeOf(head).has('sessionId') && shapeOf(head).has('projectHash'),
-  async *read(file, context) {
+  async *read(file, context, from) {
     const { header, entries, leaf, unknown } = replay(yield* allRecords(file, context.signal))
     const messages: Message[] = []
     for (const [id, { raw, repeats, injected }] of entries) {
@@ -28,6 +31,9 @@ export const geminiCli: Format = fileFormat({
       else if (responseIds(raw['content']).length > 0 && message.role === 'user') markInjected(message, 'tool')
       messages.push(message)
     }
+    // A subagent's file is one folder deeper.
+    const inChats = /(?:^|\/)chats\/([^/]+\/)?[^/]+$/.exec(placeOf(file))
+    const root = inChats ? await textBeside(file, `${inChats[1] ? '../' : ''}../.project_root`, from) : undefined
     const session = text(header['sessionId'])
     const conversation = linearConversation('gemini-cli', messages, {
       // Subagents and cleared chats can share a session id.
@@ -35,6 +41,7 @@ export const geminiCli: Format = fileFormat({
       title: text(header['summary']),
       created: time(header['startTime']),
       updated: time(header['lastUpdated']),
+      project: projectAt(root?.trim()),
       extra: header,
     })
     for (const message of messages) message.parent = entries.get(message.id)?.parent ?? null

@@ -1,5 +1,7 @@
 /** Imports GitHub Copilot CLI sessions: JSON Lines of `{type, data, id, timestamp}` events. */
+
 import type { JsonObject, Message, Part, Role } from '../../../../contract/content.ts'
+import { textBeside } from '../../reading/beside.ts'
 import { ident, obj, objects, str, text, time } from '../fields.ts'
 import type { Format, FormatContext } from '../format.ts'
 import { shapeOf } from '../heads.ts'
@@ -21,7 +23,7 @@ export const copilotCli: Format = fileFormat({
   name: 'github-copilot-cli',
   endings: ['.jsonl'],
   matches: (head) => shapeOf(head).has('data') && /^(?:session\.\w+|user\.message)$/.test(shapeOf(head).get('type') ?? ''),
-  async *read(file, context) {
+  async *read(file, context, from) {
     const messages: Message[] = []
     const events: JsonObject[] = []
     const agents = new Map<Message, string>()
@@ -50,7 +52,10 @@ export const copilotCli: Format = fileFormat({
       key: text(start['sessionId']),
       created: time(start['startTime']),
       model: text(start['selectedModel']),
-      project: projectAt(obj(start['context'])?.['cwd']),
+      project: projectAt(
+        obj(start['context'])?.['cwd'] ??
+          /^cwd: ["']?(.+?)["']?$/m.exec((await textBeside(file, 'workspace.yaml', from)) ?? '')?.[1],
+      ),
       extra: { events },
     })
     if (conversation) foldSubagents(conversation, agents, callers)

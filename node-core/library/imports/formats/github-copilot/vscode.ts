@@ -1,20 +1,24 @@
 /** Imports VS Code chat sessions: an exported or stored JSON object, or the newer JSON Lines log of changes to it. */
+
 import type { JsonObject, Message, Part } from '../../../../contract/content.ts'
 import { importReason } from '../../../../contract/library/import-reasons.ts'
+import { placeOf, textBeside } from '../../reading/beside.ts'
 import { baseName } from '../detect.ts'
 import { arr, ident, num, obj, objects, refOf, str, text, time } from '../fields.ts'
 import type { Format } from '../format.ts'
 import { shapeOf } from '../heads.ts'
+import { parsedJson, projectAt } from '../message-builders.ts'
 import { toolParts } from '../shared/content-parts.ts'
 import { allRecords, fileFormat } from '../shared/file-format.ts'
 import { buildMessage, linearConversation } from '../shared/linear.ts'
+import { pathOf } from '../shared/uris.ts'
 
 export const vscodeChat: Format = fileFormat({
   source: 'github-copilot',
   endings: ['.json', '.jsonl'],
   matches: (head) =>
     ['responderUsername', 'requests[].message.text', 'v.responderUsername', 'v.requests'].some((path) => shapeOf(head).has(path)),
-  async *read(file, context) {
+  async *read(file, context, from) {
     let session: JsonObject = {}
     for (const [index, record] of (yield* allRecords(file, context.signal)).entries()) {
       if (!record['kind']) session = obj(record['v']) ?? record
@@ -22,9 +26,11 @@ export const vscodeChat: Format = fileFormat({
         yield { type: 'unreadable', ref: refOf(file.path, index), reason: importReason('not-of-export', { place: 'k' }) }
     }
     const { requests, ...extra } = session
+    const workspace = /(?:^|\/)chatSessions\/[^/]+$/.test(placeOf(file)) && (await textBeside(file, '../workspace.json', from))
     // An export has no session id, so the first exchange identifies both it and the stored session.
     yield linearConversation('github-copilot', objects(requests).flatMap(readRequest), {
       title: text(session['customTitle']),
+      project: projectAt(pathOf(obj(parsedJson(workspace))?.['folder'])),
       extra,
     })
   },

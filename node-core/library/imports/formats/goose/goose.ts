@@ -65,14 +65,22 @@ async function readMessage(row: JsonObject, content: Json, context: FormatContex
 
 async function blockParts(value: Json, context: FormatContext): Promise<Part[]> {
   const block = obj(value) ?? {}
+  const id = text(block['id'])
   if (block['type'] === 'toolRequest') {
     const call = obj(obj(block['toolCall'])?.['value'])
-    return toolParts(call?.['name'], call?.['arguments'])
+    return toolParts(call?.['name'], call?.['arguments']).map((part) => ({ ...part, ...(id && { id }) }))
   }
   if (block['type'] !== 'toolResponse') return await contentParts(value, context)
   const { value: result, error } = obj(block['toolResult']) ?? { value: block['toolResult'], error: undefined }
   const texts = objects(obj(result)?.['content'] ?? result).flatMap((piece) => text(piece['text']) ?? [])
   // A result may be written twice, for the model and for the person.
   const output = texts.length > 0 ? [...new Set(texts)].join('\n') : outputText(error ?? result)
-  return [{ type: 'tool-result', text: output, ...(error !== undefined && { error: true }) }]
+  return [
+    {
+      type: 'tool-result',
+      text: output,
+      ...(id && { id }),
+      ...((error !== undefined || obj(result)?.['isError'] === true) && { error: true }),
+    },
+  ]
 }

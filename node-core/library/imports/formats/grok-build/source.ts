@@ -1,5 +1,6 @@
 import type { SourceDescriptor } from '../format.ts'
 import { grokBuild } from './grok-build.ts'
+import { grokBuildWork } from './work.ts'
 
 export const grokBuildSource: SourceDescriptor = {
   number: 34,
@@ -12,5 +13,6 @@ export const grokBuildSource: SourceDescriptor = {
     companions: String.raw`(?:updates|rewind_points|prompt_history|hunk_records)\.jsonl|[\da-f-]{36}/(?:events\.jsonl|(?:signals|prompt_context|resources_state|plan|meta)\.json|system_prompt\.txt)`,
     hidden: ['.grok'],
   },
+  work: grokBuildWork,
   formats: [grokBuild],
 }

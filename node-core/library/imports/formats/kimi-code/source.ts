@@ -1,5 +1,6 @@
 import type { SourceDescriptor } from '../format.ts'
 import { kimiCode } from './kimi-code.ts'
+import { kimiCodeWork } from './work.ts'
 
 export const kimiCodeSource: SourceDescriptor = {
   number: 32,
@@ -8,5 +9,6 @@ export const kimiCodeSource: SourceDescriptor = {
   steps: { messages: ['folder', 'hidden'], folder: '~/.kimi-code/sessions' },
   folders: [{ program: 'kimi-code', name: 'Kimi Code', paths: ['{KIMI_CODE_HOME|~/.kimi-code}/sessions'] }],
   files: { manifest: String.raw`state\.json`, hidden: ['.kimi-code'] },
+  work: kimiCodeWork,
   formats: [kimiCode],
 }

@@ -1,4 +1,5 @@
 import type { SourceDescriptor } from '../format.ts'
+import { piWork } from '../pi/work.ts'
 import { openclaw, openclawDatabase } from './openclaw.ts'
 
 export const openclawSource: SourceDescriptor = {
@@ -15,5 +16,6 @@ export const openclawSource: SourceDescriptor = {
       sessionIds: { 'transcript_events': 'SELECT DISTINCT session_id FROM transcript_events' },
     },
   },
+  work: piWork,
   formats: [openclaw, openclawDatabase],
 }

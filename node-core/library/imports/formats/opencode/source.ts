@@ -2,6 +2,7 @@ import type { SourceDescriptor } from '../format.ts'
 import { DATA } from '../shared/folders.ts'
 import { opencodeDatabase } from './database.ts'
 import { opencode } from './opencode.ts'
+import { opencodeWork } from './work.ts'
 
 export const opencodeSource: SourceDescriptor = {
   number: 19,
@@ -18,5 +19,6 @@ export const opencodeSource: SourceDescriptor = {
       },
     },
   },
+  work: opencodeWork,
   formats: [opencode, opencodeDatabase],
 }

@@ -1,5 +1,6 @@
 import type { SourceDescriptor } from '../format.ts'
 import { qwenCode } from './qwen-code.ts'
+import { qwenCodeWork } from './work.ts'
 
 export const qwenCodeSource: SourceDescriptor = {
   number: 14,
@@ -8,5 +9,6 @@ export const qwenCodeSource: SourceDescriptor = {
   steps: { messages: ['folder', 'hidden'], folder: '~/.qwen/projects' },
   folders: [{ program: 'qwen-code', name: 'Qwen Code', paths: ['~/.qwen/projects'] }],
   files: { hidden: ['.qwen'] },
+  work: qwenCodeWork,
   formats: [qwenCode],
 }

@@ -2,11 +2,13 @@
  * Shows what the person said through a tool as their own message: answers to the agent's questions, and the reason for a refusal.
  * Invariant: a tool's output is never taken for their words. An answer needs a question tool, and a refusal needs a failed call.
  */
+
 import type { Conversation, Json, Message, Part, Role } from '../../../../contract/content.ts'
 import { withoutInjected } from '../../../../text/injected.ts'
 import { arr, obj, objects, str } from '../fields.ts'
 import { emptyMessage, parsedJson, put } from '../message-builders.ts'
 import { choicesOf, isQuestionTool, wordingOf } from './carried.ts'
+import { markInjected } from './injected.ts'
 
 type Call = Extract<Part, { type: 'tool-call' }>
 type Result = Extract<Part, { type: 'tool-result' }>
@@ -26,6 +28,10 @@ const refusalNote = /\n\nNote: The user's next message[\s\S]*$/
 /** Gemini CLI's result when the person asks for changes to a plan. */
 const planFeedback = /^Plan rejected\. User feedback: ([\s\S]*?)(?:\n\nThe plan is stored at[\s\S]*)?$/
 const MAX_QUESTIONS = 50
+
+/** Copilot answers the agent's question itself when nobody attends. */
+export const isUnattended = ({ id, parts: [part] }: Message): boolean =>
+  /-reply-\d+$/.test(id) && part?.type === 'text' && part.text.startsWith('The user is not available to respond')
 
 /** An answer is a string, a list, or an object with the chosen options and free text. */
 function wordsIn(answer: Json | undefined, depth = 0): string[] {
@@ -83,6 +89,7 @@ function followersOf(message: Message, replies: readonly Reply[], end: number): 
     put(next, 'time', message.time)
     if (role === 'assistant') put(next, 'model', message.model)
     if (message.folded && message.role === 'assistant') next.folded = true
+    if (isUnattended(next)) markInjected(next)
     added.push(next)
   }
   for (const [at, { question, answer }] of replies.entries()) {

@@ -8,6 +8,7 @@ const marker = new RegExp(
     // ChatGPT
     String.raw`【\d+(?::\d+)?†[^】\n]{0,200}】| ?:contentReference\[oaicite:\d+\]\{index=\d+\}| ?(?<![\ue200-\ue202])(?:file)?cite(?:turn\d+[a-z]+\d+)+`,
     String.raw` ?::?chatgpt-content-reference\{[^{}\n]{0,200}\}`,
+    String.raw`(?<![^\n]):::contextList(?:\{\})? *\n|【\{"image_fetch":[^】\n]{0,300}】\n?|(?=\n::: *(?![^\n]))(?<=:::contextList(?:(?!:::)[\s\S]){0,5000})\n::: *`,
     // Gemini
     String.raw`\[cite_(?:start|end)\]| ?\[cite:\s?\d[\d,\s-]{0,200}\]|<(?:FollowUp|Elicitation) [^<>]{0,1000}\/>|<\/?ElicitationsGroup\b[^<>]{0,500}>`,
     // Perplexity's list of the sources that it did not cite
@@ -15,7 +16,7 @@ const marker = new RegExp(
   ].join('|'),
 )
 /** A much faster test than `marker`, which almost every answer fails. */
-const hint = /†|cite|:chatgpt-|<(?:span|FollowUp|Elicit)/
+const hint = /†|cite|:::contextList|image_fetch|:chatgpt-|<(?:span|FollowUp|Elicit)/
 const placeFields = ['start_ix', 'start_idx', 'start_index', 'matched_text', 'at']
 
 /** Changes the conversation in place. The written text stays in `extra.written`. */

@@ -27,6 +27,8 @@ async function adoptSubagent(
 ): Promise<Conversation | undefined> {
   if (await context.find?.(child.source, child.key)) return { ...child, archived: true }
   const starter = starterOf(parent, child)?.id ?? null
+  const cwd = child.project?.id
+  const subagent = cwd && cwd !== parent.project?.id ? { ...child.extra, cwd } : child.extra
   const idOf = (id: string): string => `${child.key}/${id}`
   for (const [at, message] of child.messages.entries())
     parent.messages.push({
@@ -35,7 +37,7 @@ async function adoptSubagent(
       parent: message.parent === null ? starter : idOf(message.parent),
       folded: true,
       ...(message.role === 'assistant' && { author: child.title ?? child.key }),
-      ...(at === 0 && child.extra && { extra: { ...message.extra, subagent: child.extra } }),
+      ...(at === 0 && subagent && { extra: { ...message.extra, subagent } }),
     })
   addUnknown(parent, { ...unknownIn(child), missingHistory: false })
   if (child.updated !== undefined) parent.updated = Math.max(parent.updated ?? 0, child.updated)

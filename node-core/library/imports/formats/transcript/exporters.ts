@@ -24,7 +24,7 @@ const blocks = new RegExp(
     String.raw`^${thinkingHeading}(?:(?<outer>\x60{4,})\w* *\n(?<thought>[\s\S]*?)(?:^\k<outer> *$|(?![\s\S]))|(?<quotedThought>>[\s\S]*?(?=\n(?!>)|(?![\s\S]))))`,
     String.raw`^(?:(?:\*\*(?<tool>[^*\n]+)\*\* *\n+)?\*(?<side>Request|Response)\* *\n+)?(?<fence>\x60{3,})(?<language>[^\x60\n]*)\n(?<code>[\s\S]*?)(?:^\k<fence> *$|(?![\s\S]))`,
     String.raw`(?<quote>^>[\s\S]*?(?=\n(?!>)|(?![\s\S])))`,
-    String.raw`^<(?<tag>details|think|thinking|tool-use)\b[^<>\n]*>\s*(?:<summary>(?<summary>[^\n]{0,300}?)<\/summary>)?(?<folded>[\s\S]*?)(?:<\/\k<tag>>|(?![\s\S]))`,
+    String.raw`^<(?<tag>details|think|thinking|tool-use)\b(?<attributes>(?:"[^"]{0,1000000}"|[^<>\n"]){0,500})>\s*(?:<summary>(?<summary>[^\n]{0,300}?)<\/summary>)?(?<folded>[\s\S]*?)(?:<\/\k<tag>>|(?![\s\S]))`,
   ].join('|'),
   'gm',
 )
@@ -68,10 +68,19 @@ function quotedPart(quote: string, leads: boolean): Part | undefined {
   return isSteps ? { type: 'reasoning', text } : undefined
 }
 
-function foldedPart({ tag, summary = '', folded = '' }: Groups): Part | undefined {
+function foldedPart({ tag, attributes = '', summary = '', folded = '' }: Groups): Part | undefined {
   const title = summary.replace(/<[^<>]*>/g, '').trim()
+  // Open WebUI names the kind of step, and keeps a tool's input and result in attributes.
+  const kind = /^ type="(\w+)"/.exec(attributes)?.[1]
+  if (kind === 'tool_calls' || kind === 'code_interpreter')
+    return { type: 'tool-result', name: title, text: `${attributes}\n${folded}`.trim() }
   if (tag === 'tool-use') return { type: 'tool-result', text: folded.trim() }
-  if (tag !== 'details' || thinkingTitle.test(title) || /^\P{L}*(?:Reasoning|Thinking)(?: \(.*\))?$/iu.test(title))
+  if (
+    tag !== 'details' ||
+    kind === 'reasoning' ||
+    thinkingTitle.test(title) ||
+    /^\P{L}*(?:Reasoning|Thinking)(?: \(.*\))?$/iu.test(title)
+  )
     return { type: 'reasoning', text: folded.trim() }
   return /^\P{L}*Tool(?::| (?:use|call|result|output))/iu.test(title)
     ? { type: 'tool-result', name: title, text: folded.trim() }

@@ -2,12 +2,13 @@
 
 import type { Conversation, Source } from '../../../../contract/content.ts'
 import { importReason } from '../../../../contract/library/import-reasons.ts'
-import { type Label, labelIn } from '../../../../text/label-line.ts'
+import { type Label, labelIn, withoutOutput } from '../../../../text/label-line.ts'
 import { type MarkdownLine, markdownLines } from '../../../../text/markdown-lines.ts'
 import { isMarkup, isOtherPrompt, Labels, rolesOf, type Speakers } from '../../../../text/speaker-labels.ts'
+import { placeOf } from '../../reading/beside.ts'
 import { fallbackTitle } from '../../titles.ts'
 import type { Format, FormatContext } from '../format.ts'
-import { put } from '../message-builders.ts'
+import { projectAt, put } from '../message-builders.ts'
 import { fileFormat } from '../shared/file-format.ts'
 import { separateInjected } from '../shared/injected.ts'
 import { buildMessage } from '../shared/linear.ts'
@@ -19,7 +20,7 @@ import { separateSummaries, withLabelsOnOwnLines, withoutControls } from './copi
 import { agentIn, isBrowserExport, separateExported } from './exporters.ts'
 import { markQuotedLabels } from './fences.ts'
 import { isOpencodeExport } from './opencode.ts'
-import { separateBlocks, specStoryLines } from './specstory.ts'
+import { separateBlocks, specStoryAgent, specStoryLines } from './specstory.ts'
 import { adoptStoredIds, nameService, wholeText } from './stored-ids.ts'
 import { type Cut, transcriptOf, turnAt } from './turns.ts'
 
@@ -62,7 +63,7 @@ function isExport(text: string): boolean {
 }
 
 function speakersIn(text: string, lines: readonly MarkdownLine[], answer?: FormatContext['answer']): Speakers | undefined {
-  const labels = new Labels(lines.map(({ line, fenced }) => (fenced ? '' : line)))
+  const labels = new Labels(withoutOutput(lines.map(({ line, fenced }) => (fenced ? '' : line))))
   return (answer?.me === undefined ? undefined : labels.chosen(answer.me, answer.assistant)) ?? labels.certain(isExport(text))
 }
 
@@ -74,7 +75,7 @@ function cutsIn(
 ): { cuts: Cut[]; possible: Cut[]; doubts: number } {
   const { user, assistant } = speakers
   const family = ({ shape }: Label): string => shape.slice(0, 1)
-  const labels = read.map(({ line }) => {
+  const labels = withoutOutput(read.map(({ line }) => line)).map((line) => {
     // SpecStory's label of a subagent starts a block inside the answer.
     const label = line === '' || /^_\*\*\w+ - sidechain/.test(line) ? undefined : labelIn(line)
     if (!label || label.key === user.key || label.key === assistant.key || speakers.others?.includes(label.key)) return label
@@ -123,6 +124,7 @@ export async function readTranscript(text: string, context: FormatContext): Prom
   if (isSpecStory(text)) {
     for (const message of conversation.messages) separateBlocks(message)
     showReplies(separateInjected(conversation, text.includes('<user_query>') ? { wrapper: 'user_query' } : {}))
+    await nameService(conversation, specStoryAgent(before.join('\n')), context)
     return conversation
   }
   const preamble = before.join('\n').trim()
@@ -156,6 +158,8 @@ export const markdown: Format = fileFormat({
   async *read(file, context) {
     const sourceText = await markdownText(file, context.signal)
     const conversation = await readTranscript(sourceText, context)
+    const folder = /^((?:\w:)?\/.*)\/\.specstory\/history\/[^/]+$/.exec(placeOf(file))?.[1]
+    if (conversation) put(conversation, 'project', projectAt(folder))
     yield conversation
       ? { type: 'conversation', ref: file.path, conversation, sourceText }
       : { type: 'unreadable', ref: file.path, reason: importReason('file-unknown') }

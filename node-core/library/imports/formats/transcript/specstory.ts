@@ -1,6 +1,8 @@
 /** SpecStory writes tool calls, reasoning and subagents' messages into an answer's Markdown. This sets them apart. */
-import type { Message, Part } from '../../../../contract/content.ts'
+
+import type { Message, Part, Source } from '../../../../contract/content.ts'
 import { type MarkdownLine, markdownLines } from '../../../../text/markdown-lines.ts'
+import { lookUp } from '../fields.ts'
 import { isRefusal } from '../shared/replies.ts'
 
 /** A speaker's label, which no message holds by chance. Older versions continue an answer under an empty one. */
@@ -13,6 +15,21 @@ const bareDetails = /^\s*<details>\s*<summary>(?:Tool use:|Listed |Searched |Gre
 /** The oldest have no tags at all. The call then fills the section between two rules. */
 const bareCall = /^(?:Tool use: \*\*|Read file: )/
 const summary = /<summary>([^\n]{0,2000}?)<\/summary>/
+
+const agents: Readonly<Record<string, Source>> = {
+  cursor: 'cursor',
+  claude: 'claude-code',
+  codex: 'codex',
+  gemini: 'gemini-cli',
+  factory: 'droid',
+  droid: 'droid',
+  vscode: 'github-copilot',
+  copilot: 'github-copilot',
+  antigravity: 'antigravity',
+}
+/** The program that the header names. */
+export const specStoryAgent = (header: string): Source | undefined =>
+  lookUp(agents, /^<!-- (\w+)[\w -]{0,30} Session /m.exec(header)?.[1]?.toLowerCase())
 
 interface Section {
   /** The tag of a block. Undefined for other text. */
