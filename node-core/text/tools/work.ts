@@ -38,7 +38,8 @@ export const withoutData = (command: string): string =>
       shell ? `;${quoted.slice(1, -1)}` : quoted.replace(/[\s|;&<>]/g, '_'),
     )
 
-const committing = /\bgit(?:\.exe)?(?: +-[cC] +\S+| +--\S+)* +(commit|cherry-pick|revert|merge)(?![\w-])/g
+const committing =
+  /\b(?=git)(?<!(?:\b(?:echo|printf)|#) [^\n;&|]{0,200})git(?:\.exe)?(?: +-[cC] +\S+| +--\S+)* +(commit|cherry-pick|revert|merge)(?![\w-])/g
 /** Some agents return a command's output inside JSON, where a line break is `\n`. */
 const commitLine = /(?:^|\\n|"output": ?")(\[[^\]\n]{1,300} ([\da-f]{7,64})\]((?:(?!\\n)[^\n]){0,200}))/gm
 /** The first hash that a wrapper, `git log` or `git rev-parse` prints. */
@@ -60,7 +61,11 @@ export function commitsIn({
   const calls = [...command.matchAll(committing)]
   const last = calls.at(-1)
   if (!last) return []
-  const reported = [...output.matchAll(commitLine)].map(([, line = '', hash = '', subject = '']) => ({ line, hash, subject: subject.trim() }))
+  const reported = [...output.matchAll(commitLine)].map(([, line = '', hash = '', subject = '']) => ({
+    line,
+    hash,
+    subject: subject.trim(),
+  }))
   if (reported.length > 0) return reported
   const rest = command.slice(last.index).trim()
   if (last[1] !== 'commit' || noCommit.test(output) || /^[^&;\n]* (?:--dry-run|--help|-h)\b/.test(rest)) return []

@@ -7,7 +7,7 @@ import type { Step } from '../../../../text/tools/step-types.ts'
 import { arr, obj, objects } from '../fields.ts'
 import type { SessionWork } from '../format.ts'
 import { parsedJson } from '../message-builders.ts'
-import { byTool, onlyProject, type ToolReader } from '../shared/work.ts'
+import { byTool, type ToolReader } from '../shared/work.ts'
 
 /** Most versions write each argument as JSON text, and may cut it short. */
 const decoded = (value: Json): Json =>
@@ -43,5 +43,16 @@ export const antigravityWork: SessionWork = {
       return body.startsWith('Encountered error') ? { state: 'failed', output: result.text } : undefined
     },
   }),
-  folders: onlyProject,
+  // It does not record its workspace, so the folders of its files count beside those of its commands.
+  folders({ messages }) {
+    const steps = messages.flatMap(({ parts }) => parts.flatMap((part) => part.steps ?? []))
+    const files = steps.flatMap((step) =>
+      step.kind === 'edit' ? step.changes.map(({ path }) => path) : step.kind === 'read' ? step.paths : [],
+    )
+    const folders = steps.flatMap((step) => (step.kind === 'shell' && step.folder) || [])
+    return {
+      start: folders.find((folder) => /^(?:\w:)?[\\/]/.test(folder)),
+      paths: files.map((path) => /^(.+)[\\/]/.exec(path)?.[1]),
+    }
+  },
 }

@@ -24,14 +24,16 @@ function blocksIn(body: string): Block[] {
   })
 }
 
-function commandIn(heading: string, body: string): Step | undefined {
+function commandIn(name: string, heading: string, body: string): Step | undefined {
   const blocks = blocksIn(body)
   const inline = /(?:^|\*\* |command: )`(.+)`$/m.exec(`${heading}\n${blocks[0]?.above ?? body}`)?.[1]
   const command = /^(?:bash|sh|powershell)$/.test(blocks[0]?.language ?? '') ? blocks.shift()?.code : inline
   if (!command) return undefined
   const output = blocks.map(({ code }) => code).join('\n')
   const ending = claudeCodeFrame({ text: output, error: true }) ?? endingOf({ text: output })
-  return { kind: 'shell', command, ...ending, ...(ending.state === 'done' && ending.exit === undefined && { state: 'unknown' }) }
+  // Claude Code reports every failure. Of the other agents, SpecStory may keep only the output.
+  const isUnknown = ending.state === 'done' && ending.exit === undefined && !(name === 'Bash' && output)
+  return { kind: 'shell', command, ...ending, ...(isUnknown && { state: 'unknown' }) }
 }
 
 /** Cursor's diffs are escaped as HTML, and have a space after each sign. */
@@ -80,7 +82,7 @@ function stepIn({ part: { name, input }, result }: Call): Step | undefined {
   if (/^(?:Edit|MultiEdit|Write)$/.test(name)) return claudeCodeEdit(name, body)
   if (name === 'apply_patch') return codexPatch(body)
   const isCommand = /^(?:bash|powershell|shell(?:_command)?|exec(?:ute|_command)?|run_\w*(?:terminal|command)\w*)$/i.test(name)
-  return isCommand ? (commandIn(heading, body) ?? { kind: 'other' }) : undefined
+  return isCommand ? (commandIn(name, heading, body) ?? { kind: 'other' }) : undefined
 }
 
 export const specStoryWork: SessionWork = {
