@@ -157,8 +157,9 @@ export function withoutOutput(lines: readonly string[]): string[] {
   let start: number | undefined
   for (const [at, line] of lines.entries())
     for (const [, closes] of line.includes('-std') ? line.matchAll(/(?<!`)<(\/?)(?:local-command|bash)-std(?:out|err)>/g) : []) {
-      if (closes && start !== undefined) own.fill('', start + 1, at + 1)
-      start = closes ? undefined : at
+      if (closes && start !== undefined) own.fill('', start, at + 1)
+      // A label may stand before the opening tag.
+      start = closes ? undefined : line.trimStart().startsWith('<') ? at : at + 1
     }
   return own
 }
