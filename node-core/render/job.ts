@@ -1,12 +1,13 @@
 /** The render thread's input. */
-import type { PostContent } from '../contract/social/post.ts'
+import type { CardSource } from '../contract/social/card.ts'
 import type { BylineProps, FrameProps } from '../view/page.ts'
 import type { PageLanguage } from './language.ts'
 
-export interface PostBlock extends BylineProps {
+export interface PostBlock extends BylineProps, CardSource {
   /** The page's subject, or one of a list. */
   readonly kind: 'article' | 'card'
-  readonly content: PostContent
+  /** The address to follow in order to reply. */
+  readonly replyTo?: string | undefined
   /** The URL of each attachment. With null, the page only names it. */
   readonly files: readonly (string | null)[]
   readonly hashtags?: string | undefined

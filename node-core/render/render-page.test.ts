@@ -50,7 +50,9 @@ it('escapes HTML in a post’s title, comment, messages and tool calls, so that 
   ]
   const elements = DomUtils.findAll(() => true, parseDocument(staticPage(jobOf(units, text))))
   expect(
-    elements.filter(({ name, attribs }) => /^(?:script|style|img)$/.test(name) || 'onerror' in attribs || 'href' in attribs),
+    elements.filter(
+      ({ name, attribs }) => /^(?:script|style|img)$/.test(name) || 'onerror' in attribs || /^[^#]/.test(attribs['href'] ?? ''),
+    ),
   ).toEqual([])
 })
 

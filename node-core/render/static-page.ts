@@ -1,13 +1,15 @@
 /** Renders the shared components to HTML that works without script. Slow, so only the render thread calls it. */
+
 import { createElement as h, type ReactNode, Suspense } from 'react'
 import { renderToStaticMarkup } from 'react-dom/server'
 import { IntlProvider } from 'react-intl'
+import { cardOf } from '../contract/social/card.ts'
 import type { PostAttachment } from '../contract/social/post.ts'
+import { CardView } from '../view/card.ts'
 import { CodeFrame, coloured, countLines, LONG_CODE_LINES, LONGEST_HIGHLIGHTED } from '../view/code/frame.ts'
 import { highlight } from '../view/code/highlight.ts'
 import { type CodeProps, type FormulaProps, type Kit, KitContext, useKit, useText } from '../view/kit.ts'
-import { Article, Byline, Frame } from '../view/page.ts'
-import { Post } from '../view/post.ts'
+import { Article, Byline, Frame, HowToReply } from '../view/page.ts'
 import { type Block, isImage, type RenderJob } from './job.ts'
 import { pageMessages } from './language.ts'
 import { mathml } from './mathml.ts'
@@ -60,20 +62,21 @@ function File({ file: { name, mime, alt }, url, index }: { file: PostAttachment;
 // biome-ignore lint/security/noDangerouslySetInnerHtml: callers build this HTML with a template that escapes every value.
 const raw = (html: string): ReactNode => h('div', { dangerouslySetInnerHTML: { __html: html } })
 
-function BlockView({ block }: { block: Block }): ReactNode {
+function BlockView({ block, invite }: { block: Block } & Pick<RenderJob, 'invite'>): ReactNode {
   if (block.kind === 'html') return raw(block.html)
-  const { kind, content, files, hashtags, after, ...byline } = block
+  const { kind, content, files, hashtags, after, replyTo, author, published, url: page } = block
   function file(index: number): ReactNode {
     const [attachment, url] = [content.attachments[index], files[index]]
     if (attachment && url === null) return h('p', { dir: 'auto' }, `📎 ${attachment.name}`)
     return attachment && url && h(File, { file: attachment, url, index })
   }
-  if (kind === 'article') return h(Article, { ...byline, content, file, hashtags })
+  if (kind === 'article') return h(Article, { ...block, file, reply: h(HowToReply, { invite, address: replyTo }) })
   return h(
     'article',
     { className: 'v-card' },
-    h(Byline, { ...byline, model: content.model }),
-    h(Post, { content, file, hashtags, limit: content.units.length }),
+    h(Byline, { author, published, url: page }),
+    h(CardView, { card: cardOf(block), hashtags, link: page ? (label) => h('a', { href: page }, label) : undefined }),
+    !content.warning && file(0),
     after && raw(after),
   )
 }
@@ -83,7 +86,7 @@ export function staticPage({ language, blocks, plain, home, invite, site }: Rend
   const page = h(
     Frame,
     { home, invite, site },
-    blocks.map((block, key) => h(BlockView, { key, block })),
+    blocks.map((block, key) => h(BlockView, { key, block, invite })),
   )
   return renderToStaticMarkup(
     h(

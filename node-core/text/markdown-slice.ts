@@ -1,8 +1,8 @@
 /** Cuts Markdown so that the piece renders as it did in its place. Pure. */
 
-/** What has no meaning in part: a link, a formula, a stand-in for redacted text, or a surrogate pair. */
+/** What has no meaning in part: a link, a provider's marker, a formula, a stand-in for redacted text, or a surrogate pair. */
 const indivisible =
-  /!?\[[^[\]\n]{0,200}\]\([^()\s]{0,300}\)|\[redacted[ a-z\d]{0,40}\]|\$\$[^$]{1,300}\$\$|\\\(.{1,200}?\\\)|\\\[[\s\S]{1,300}?\\\]|\$(?![\s\d])[^$\n]{1,100}\$|[\ud800-\udbff][\udc00-\udfff]/g
+  /\ue200[^\ue200\ue201]{0,300}\ue201|!?\[[^[\]\n]{0,200}\]\([^()\s]{0,300}\)|\[redacted[ a-z\d]{0,40}\]|\$\$[^$]{1,300}\$\$|\\\(.{1,200}?\\\)|\\\[[\s\S]{1,300}?\\\]|\$(?![\s\d])[^$\n]{1,100}\$|[\ud800-\udbff][\udc00-\udfff]/g
 const NEARBY = 600
 
 /** Moves a position that is inside something indivisible to its start or its end. */

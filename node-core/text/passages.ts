@@ -18,10 +18,10 @@ export function quotableText(unit: Quotable): string {
 }
 
 /** What rendering removes or adds: spaces, Markdown's marks, link targets, list numbers and the signs of a diff. */
-const ignored = /\]\([^()\s]{0,2000}\)|^[ \t]{0,20}\d{1,9}[.)] |[\s*_`~#>|[\]\\+@⋯-]/gm
+const markup = /\]\([^()\s]{0,2000}\)|^[ \t]{0,20}\d{1,9}[.)] |[\s*_`~#>|[\]\\+@⋯-]/gm
 
 /** The text without `ignored`, and the place in `text` of each character that is left. */
-function skeletonOf(text: string): { skeleton: string; places: number[] } {
+function skeletonOf(text: string, ignored: RegExp): { skeleton: string; places: number[] } {
   const places: number[] = []
   let [skeleton, at] = ['', 0]
   const keepUpTo = (end: number): void => {
@@ -37,11 +37,11 @@ function skeletonOf(text: string): { skeleton: string; places: number[] } {
 }
 
 /** The first place of `passage`, as it is written or as it is rendered. */
-export function rangeIn(text: string, passage: string): [start: number, end: number] | undefined {
+export function rangeIn(text: string, passage: string, ignored = markup): [start: number, end: number] | undefined {
   const exact = text.indexOf(passage)
   if (exact >= 0) return [exact, exact + passage.length]
-  const wanted = skeletonOf(passage).skeleton
-  const { skeleton, places } = skeletonOf(text)
+  const wanted = skeletonOf(passage, ignored).skeleton
+  const { skeleton, places } = skeletonOf(text, ignored)
   const at = wanted ? skeleton.indexOf(wanted) : -1
   return at < 0 ? undefined : [places[at] ?? 0, (places[at + wanted.length - 1] ?? 0) + 1]
 }

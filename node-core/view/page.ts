@@ -1,8 +1,12 @@
 /** The page around a share, for people without VIVIM: the link page, the public page and a shared file. */
-import { createElement as h, type ReactNode } from 'react'
+import { Reply } from 'lucide-react'
+import { createElement as h, type ReactNode, useId, useMemo } from 'react'
 import { useIntl } from 'react-intl'
+import { assistantName } from '../contract/library/assistant-name.ts'
+import { type CardSource, cardOf } from '../contract/social/card.ts'
+import { CardView } from './card.ts'
 import { useText } from './kit.ts'
-import { Post, type PostProps } from './post.ts'
+import { jumpTo, Post, type PostProps } from './post.ts'
 
 export interface BylineProps {
   author?: { name: string; address?: string | undefined; url?: string | undefined; avatar?: string | undefined } | undefined
@@ -62,12 +66,10 @@ export function Frame({ home, invite, site, children }: FrameProps): ReactNode {
       h('p', null, text('content.page.about')),
       site && h('p', null, h('a', { href: `${site}/`, rel: 'noreferrer' }, text('content.page.get'))),
       invite &&
-        h('p', null, h('a', { href: invite.link, rel: 'noreferrer' }, text('content.page.invite', { name: invite.name }))),
-      invite?.canReply &&
         h(
           'p',
-          { 'data-from': encodeURIComponent(invite.name.toWellFormed()) },
-          text('content.page.reply', { name: invite.name }),
+          { 'data-from': invite.canReply ? encodeURIComponent(invite.name.toWellFormed()) : undefined },
+          h('a', { href: invite.link, rel: 'noreferrer' }, text('content.page.invite', { name: invite.name })),
         ),
       site === null &&
         h('details', null, h('summary', null, text('content.page.computer')), h('p', null, text('content.page.source'))),
@@ -101,20 +103,57 @@ export function Byline({ author, published, model, url }: BylineProps): ReactNod
         ' ',
         author?.address && h('bdi', null, `@${author.address}`),
       ),
-      h('p', null, url ? h('a', { href: url }, date) : date, model && ' · ', model && h('bdi', null, model)),
+      h('p', null, url ? h('a', { href: url }, date) : date, model && ' · ', model && h('bdi', null, assistantName(model))),
     ),
   )
 }
 
-/** A whole share under its byline. */
-export function Article({ author, published, ...post }: Pick<BylineProps, 'author' | 'published'> & PostProps): ReactNode {
+/** Says how to reply: by following the author's public address, or with the invite of a file. */
+export function HowToReply({ address, invite }: { address: string | undefined } & Pick<FrameProps, 'invite'>): ReactNode {
   const text = useText()
-  const { title, warning, model } = post.content
+  const words = address
+    ? text('content.page.follow', { address: `@${address}` })
+    : invite?.canReply && text('content.page.reply', { name: invite.name })
+  return words && h('p', { className: 'v-reply' }, h(Reply, { 'aria-hidden': true }), words)
+}
+
+/** In characters. A shorter conversation fits on a screen, where a default highlight would only repeat it. */
+const ONE_SCREEN = 1500
+
+interface ArticleProps
+  extends Pick<BylineProps, 'author' | 'published'>,
+    Pick<PostProps, 'file' | 'hashtags' | 'reply'>,
+    CardSource {}
+
+/** A whole share under its byline. It leads with its highlight, how to reply, and its outline. */
+export function Article({
+  author,
+  published,
+  content,
+  truncated,
+  extent,
+  highlight: given,
+  file,
+  hashtags,
+  reply,
+}: ArticleProps): ReactNode {
+  const text = useText()
+  const id = useId()
+  const { title, warning, model, units } = content
+  const card = useMemo(() => cardOf({ content, truncated, extent, highlight: given }), [content, truncated, extent, given])
+  const isLong = units.reduce((sum, unit) => sum + unit.text.length, 0) > ONE_SCREEN
+  const highlight = isLong || card.highlight?.chosen ? card.highlight : undefined
+  const lead =
+    highlight &&
+    h(CardView, {
+      card: { ...card, title: undefined, comment: undefined },
+      action: highlight.unit < units.length && h('a', jumpTo(id), text('content.card.in-place')),
+    })
   return h(
     'article',
     { className: 'v-article' },
     (warning || !title) && h('h1', { className: 'visually-hidden' }, text('content.page.shared')),
-    h(Byline, { author, published, model }),
-    h(Post, { ...post, main: true }),
+    h(Byline, { author, published, model: lead ? undefined : model }),
+    h(Post, { content, file, hashtags, main: true, lead, reply, marked: highlight && { ...highlight, id } }),
   )
 }

@@ -4,8 +4,11 @@ import { FilePen, List } from 'lucide-react'
 import { Fragment, createElement as h, type ReactNode, useId, useMemo } from 'react'
 import type { MessageId, UnitId } from '../contract/ids.ts'
 import { assistantName } from '../contract/library/assistant-name.ts'
-import type { PostContent, PostUnit } from '../contract/social/post.ts'
+import { subjectOf } from '../contract/library/title.ts'
+import { highlightLimits, type PostContent, type PostUnit } from '../contract/social/post.ts'
 import { afterTitle } from '../text/after-title.ts'
+import { shownTitle } from '../text/shown-title.ts'
+import { plainLine } from '../text/strip-markdown.ts'
 import { totalChanges } from '../text/tools/changes.ts'
 import { isSummaryUnit } from '../text/tools/shared-summary.ts'
 import { changesIn, isTool, pairResults } from '../text/tools/steps.ts'
@@ -16,14 +19,13 @@ import { isLongTitle } from './long-title.ts'
 import { Markdown } from './markdown/markdown.ts'
 import { ToolRun } from './tools/call.ts'
 import { ChangedFiles, Counts } from './tools/diff.ts'
-import { firstLine } from './tools/summary.ts'
 import type { Unit } from './unit.ts'
 import { UnitContent } from './unit-content.ts'
 
 /** A conversation with this many prompts gets an outline. */
 const OUTLINE_PROMPTS = 4
 
-type SharedUnit = Unit & Pick<PostUnit, 'attachment'> & { steps?: SharedUnit[]; index?: number }
+type SharedUnit = Unit & Pick<PostUnit, 'attachment'> & { steps?: SharedUnit[]; index?: number; mark?: { id?: string } }
 /** Consecutive units of one speaker. Tool results belong to the assistant's turn. */
 interface Turn {
   readonly role: Exclude<PostUnit['role'], 'tool'>
@@ -42,14 +44,20 @@ export interface PostProps {
   main?: boolean | undefined
   /** Links each hashtag in the comment to this URL followed by the tag. */
   hashtags?: string | undefined
+  /** The highlight's card and how to reply. They stand before the outline. */
+  lead?: ReactNode
+  reply?: ReactNode
+  /** The units of the highlight, and an id for the first. */
+  marked?: { unit: number; lastUnit: number; id: string } | undefined
 }
 
-function turnsOf(units: readonly PostUnit[], prefix: string): Turn[] {
+function turnsOf(units: readonly PostUnit[], prefix: string, marked: PostProps['marked']): Turn[] {
   const turns: Turn[] = []
   let message = ''
   for (const [index, shared] of units.entries()) {
     if (shared.first) message = `${prefix}${index}`
-    const unit = { ...shared, index, id: `${prefix}-${index}` as UnitId, message: message as MessageId, part: 0 }
+    const unit: SharedUnit = { ...shared, index, id: `${prefix}-${index}` as UnitId, message: message as MessageId, part: 0 }
+    if (marked && index >= marked.unit && index <= marked.lastUnit) unit.mark = index === marked.unit ? { id: marked.id } : {}
     const role = unit.role === 'tool' || isTool(unit) ? 'assistant' : unit.role
     const last = turns.at(-1)
     const caller = shared.step ? last?.units.at(-1) : undefined
@@ -66,18 +74,18 @@ function turnsOf(units: readonly PostUnit[], prefix: string): Turn[] {
   return turns
 }
 
-export function Post({ content, file, expanded, limit, main, hashtags }: PostProps): ReactNode {
+export function Post({ content, file, expanded, limit, main, hashtags, lead, reply, marked }: PostProps): ReactNode {
   const text = useText()
   const id = useId()
   const { title, comment, warning, model, attachments, quote, units, stepsNotShared } = content
-  const turns = useMemo(() => turnsOf(units.slice(0, limit), id), [units, limit, id])
-  const isRepeated = afterTitle(title, units.find(({ kind }) => kind !== 'attachment')?.text ?? '') !== undefined
+  const turns = useMemo(() => turnsOf(units.slice(0, limit), id, marked), [units, limit, id, marked])
+  const isRepeated = !lead && afterTitle(title, units.find(({ kind }) => kind !== 'attachment')?.text ?? '') !== undefined
   const heading =
     title &&
     h(
       main ? 'h1' : 'h2',
       { 'className': isRepeated ? 'visually-hidden' : 'v-title', 'data-long': isLongTitle(title) || undefined, 'dir': 'auto' },
-      withChips(title),
+      withChips(shownTitle(title)),
     )
   const loose = [...attachments.keys()].filter((index) => !units.some(({ attachment }) => attachment === index))
   const body = (): ReactNode =>
@@ -88,10 +96,13 @@ export function Post({ content, file, expanded, limit, main, hashtags }: PostPro
       comment && h('div', { className: 'v-comment' }, h(Markdown, { text: comment, id, hashtags })),
       quote && h('blockquote', { className: 'v-prompt', dir: 'auto' }, withChips(quote.text)),
       !main && heading,
-      limit === undefined && h(Overview, { turns, id }),
+      lead,
+      units.length > 0 && reply,
+      limit === undefined && h(Overview, { turns, id, startsOpen: main === true }),
       turns.map((turn) => h(TurnView, { key: turn.units[0].id, turn, model, file, main })),
       stepsNotShared ? h('p', { className: 'v-not-shared' }, text('content.not-shared', { count: stepsNotShared })) : null,
       loose.map((index) => h(Fragment, { key: index }, file(index))),
+      units.length === 0 && reply,
     )
   if (!warning) return body()
   return h(
@@ -106,18 +117,26 @@ export function Post({ content, file, expanded, limit, main, hashtags }: PostPro
   )
 }
 
-function Overview({ turns, id }: { turns: readonly Turn[]; id: string }): ReactNode {
+/** The props of a link within the page. A link page keeps its key in the fragment, so the app scrolls without following the link. */
+export const jumpTo = (id: string) => ({
+  href: `#${id}`,
+  onClick(event: { preventDefault(): void; currentTarget: unknown }): void {
+    event.preventDefault()
+    ;(event.currentTarget as Anchor).ownerDocument.getElementById(id)?.scrollIntoView()
+  },
+})
+
+function Overview({ turns, id, startsOpen }: { turns: readonly Turn[]; id: string; startsOpen: boolean }): ReactNode {
   const text = useText()
   const files = useMemo(() => changedIn(turns), [turns])
   const prompts = turns.filter(({ role }) => role === 'user')
   const entry = ({ units }: Turn): ReactNode => {
-    const label = firstLine(units.find((unit) => unit.text.trim())?.text ?? '') ?? text('content.file')
-    // A link page keeps its key in the fragment, so the app scrolls without following the link.
-    const onClick = (event: { preventDefault(): void; currentTarget: unknown }): void => {
-      event.preventDefault()
-      ;(event.currentTarget as Anchor).ownerDocument.getElementById(units[0].id)?.scrollIntoView()
-    }
-    return h('li', { key: units[0].id }, h('a', { href: `#${units[0].id}`, dir: 'auto', onClick }, withChips(label)))
+    const prompt = units
+      .slice(0, 5)
+      .map((unit) => unit.text.slice(0, 1000))
+      .join('\n')
+    const label = plainLine(subjectOf(prompt) ?? prompt, highlightLimits.question) || text('content.file')
+    return h('li', { key: units[0].id }, h('a', { ...jumpTo(units[0].id), dir: 'auto' }, withChips(label)))
   }
   if (prompts.length < OUTLINE_PROMPTS && files.length === 0) return null
   return h(
@@ -127,7 +146,8 @@ function Overview({ turns, id }: { turns: readonly Turn[]; id: string }): ReactN
       h(Fold, {
         id: `${id} outline`,
         icon: List,
-        title: text('content.outline', { count: prompts.length }),
+        title: text('content.outline'),
+        startsOpen,
         inside: () => h('ol', { className: 'v-outline' }, prompts.map(entry)),
       }),
     h(Changes, { id, files }),
@@ -191,7 +211,10 @@ export function UnitList({ units, file }: { units: readonly SharedUnit[] } & Pic
     const steps = unit.steps && h(UnitList, { units: withoutReport(unit.steps, result?.text), file })
     return h(UnitContent, { key: unit.id, unit, result, steps, around: definitions.get(unit.message) })
   }
-  const show = (unit: SharedUnit): ReactNode => (paired.has(unit) ? null : content(unit))
+  const show = (unit: SharedUnit): ReactNode => {
+    const shown = paired.has(unit) ? null : content(unit)
+    return unit.mark ? h('div', { key: unit.id, className: 'v-marked', ...unit.mark }, shown) : shown
+  }
   return groupsOf(units).flatMap((group): ReactNode[] => {
     const id = group[0]?.id ?? ''
     if (group.filter(({ kind }) => kind === 'tool-call').length < 2) return group.map(show)

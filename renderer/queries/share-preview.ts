@@ -1,11 +1,13 @@
 /** A share's preview. The rules' result comes first, and the request repeats while the name model reads. */
+
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { useEffect, useState } from 'react'
 import type { z } from 'zod'
 import type { ModelProgress } from '../../node-core/contract/api/models.ts'
 import type { SharePreview } from '../../node-core/contract/api/social/share-preview.ts'
 import type { shareUpdates } from '../../node-core/contract/api/social/share-updates.ts'
-import type { shares } from '../../node-core/contract/api/social/shares.ts'
+import { HIGHLIGHT_MISSING, type shares } from '../../node-core/contract/api/social/shares.ts'
+import { isVivimError } from '../../node-core/contract/errors.ts'
 import { useClient } from '../app/client-context.tsx'
 import { type ListedModel, useModel } from './models.ts'
 
@@ -27,7 +29,11 @@ export function usePreview<M extends PreviewMethod>(name: string, method: M, inp
     queryKey: ['snapshot', name, input],
     queryFn({ client, queryKey, signal }) {
       const nameModel = client.getQueryData(queryKey) && !isSkipped ? 'step' : 'skip'
-      return call(method, { ...input, nameModel }, signal)
+      return call(method, { ...input, nameModel }, signal).catch((error: unknown) => {
+        // Trimming or hiding can take the chosen passage away. The dialog then shows the default, and says so.
+        if (!isVivimError(error) || error.detail !== HIGHLIGHT_MISSING) throw error
+        return call(method, { ...input, nameModel, highlight: '' }, signal)
+      })
     },
     enabled,
     gcTime: 0,

@@ -62,7 +62,7 @@ it('saves an edit of a share whose only audience is an unused invite', async () 
   const dialog = await screen.findByRole('dialog')
   await fill(within(dialog).findByRole('textbox', { name: 'Your post' }), 'Without a typo')
   await press('Save', dialog)
-  await press('Done')
+  await screen.findByRole('link', { name: 'Manage' })
   expect(await ada.call('shares.get', { share: id })).toMatchObject({ summary: 'Without a typo', noRecipients: 'invited' })
 })
 

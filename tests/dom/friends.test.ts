@@ -35,7 +35,7 @@ it('says a pasted chat’s first line once on its card, with a chip for a hidden
   await press('Add to library')
   await user.click(await screen.findByRole('checkbox', { name: 'All my friends' }))
   await press('Share', screen.getByRole('dialog'))
-  await press('Done')
+  await screen.findByRole('link', { name: 'Manage' })
   await settled(...all)
   await openApp(bo, '/feed')
   const card = await screen.findByRole('article')

@@ -1,10 +1,12 @@
 /** The share dialog's options and invite, and a circle's rarely used settings. */
+
 import { createHash } from 'node:crypto'
 import { afterAll, expect, it } from 'vitest'
 import { fill, loaded, navigate, openApp, press, screen, shows, user, waitFor, within } from '../kit/dom/app.ts'
 import { axeFindings } from '../kit/dom/axe.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 import { circleOf } from '../kit/social/feed.ts'
+import { importChat } from '../kit/social/import-chat.ts'
 
 const [ada, bo] = await Promise.all(['ada', 'bo'].map((handle) => socialNode({ handle })))
 afterAll(() => Promise.all([ada.close(), bo.close()]))
@@ -35,14 +37,6 @@ it('shows a share’s view limit at once when the share is edited', async () => 
   await press('Edit')
   await waitFor(() => expect(viewLimit()).toHaveProperty('value', '3'))
   expect(consentRule()).toBeNull()
-})
-
-it('offers “Anyone with the link” only with a web address', async () => {
-  await newPost()
-  expect(screen.queryByLabelText('Anyone with the link')).toBeNull()
-  await using server = await socialNode({ handle: 'cy', settings: { publicUrl: 'https://vivim.example' } })
-  await newPost(server)
-  await screen.findByLabelText('Anyone with the link')
 })
 
 it('offers an invite as a file, with its link folded away', async () => {
@@ -92,9 +86,8 @@ it('replaces the user’s “Words to remove” and a possible secret in a share
   await navigate(`/c/${id}`)
   await press('Share')
   await shows('A possible secret is visible.')
-  await user.click(screen.getByText('Options'))
-  await press('More', screen.getByRole('dialog'))
-  await tick(/^Create a link/)
+  await tick('Anyone with the link')
+  await shows('Links need a web address.')
   await shows('[redacted secret]')
   await press('Share', screen.getByRole('dialog'))
   await press('Done')
@@ -122,4 +115,42 @@ it('offers to revoke a conversation’s shares before it is deleted', async () =
   await press('Revoke these shares')
   await shows('The shares were revoked')
   expect((await ada.call('shares.get', { share })).state).toBe('revoked')
+})
+
+async function shareThreeTurns(subject: string) {
+  const messages = ['ferry', 'tram', 'train'].flatMap((way) => [`By ${way} to the ${subject}?`, `The ${way} leaves hourly.`])
+  const id = await importChat(ada, subject, messages)
+  const { items } = await ada.call('conversations.units', { conversation: id })
+  await ada.call('stars.add', { target: items[5].message })
+  await openApp(ada, `/c/${id}`)
+  await press('Share')
+  return await screen.findByRole('figure', { name: 'The post’s card' })
+}
+const cardShows = (card: HTMLElement, words: string) =>
+  waitFor(() => expect(card.querySelector('.v-card-highlight')?.textContent).toContain(words))
+
+it('sends a starred passage as the highlight of a conversation that was trimmed by turn', async () => {
+  const card = await shareThreeTurns('coast')
+  await press('The train leaves hourly.', card)
+  await user.click(screen.getAllByRole('button', { name: 'Trim' })[1])
+  await press('From here')
+  await shows('4 messages', card)
+  await tick('Travellers')
+  await press('Share', screen.getByRole('dialog'))
+  await shows('Shared · Delivered')
+  const [post] = (await bo.call('feed.list', {})).items
+  expect(post.highlight?.text).toBe('The train leaves hourly.')
+  expect(post.text).not.toContain('ferry')
+})
+
+it('shows the default highlight until the trimming that removed the chosen one is undone', async () => {
+  const card = await shareThreeTurns('hills')
+  await press('Try another')
+  await cardShows(card, 'tram')
+  await user.click(screen.getAllByRole('button', { name: 'Trim' })[1])
+  await press('Leave out')
+  await shows('Your passage is not in the shared text')
+  await cardShows(card, 'ferry')
+  await press('Undo')
+  await cardShows(card, 'tram')
 })

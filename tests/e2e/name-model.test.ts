@@ -52,7 +52,7 @@ it(
     expect(await axeFindings(page)).toEqual([])
 
     await share.click()
-    await press(dialog, 'Done')
+    await dialog.waitFor({ state: 'detached' })
     const post = (await call('shares.list', {})).items[0]?.id ?? ''
     const copy = async () => JSON.stringify(await bo.call('posts.open', { post }))
     await expect.poll(copy, slowly).toContain('said the keys')

@@ -34,7 +34,7 @@ it('hides everyone in a letter with one press, and sends a document in a chat on
   expect(await axeFindings(page)).toEqual([])
   await dialog.getByRole('checkbox', { name: 'Public' }).check()
   await press(dialog, 'Share')
-  await press(dialog, 'Done')
+  await dialog.waitFor({ state: 'detached' })
   const { content } = await call('shares.get', { share: (await call('shares.list', {})).items[0]?.id ?? '' })
   expect(content?.title).toBe('Letter to [redacted name 1]')
   expect(JSON.stringify(content)).not.toMatch(/Pembleton|Alderney|Theo|asthma|Brightwell/)

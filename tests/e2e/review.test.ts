@@ -48,7 +48,7 @@ const select = (first: string, last: string) =>
 async function sendPublicly(): Promise<string> {
   await dialog.getByRole('checkbox', { name: 'Public' }).check()
   await press(dialog, 'Share')
-  await press(dialog, 'Done')
+  await dialog.waitFor({ state: 'detached' })
   return JSON.stringify((await ada.call('shares.get', { share: (await ada.call('shares.list', {})).items[0]?.id ?? '' })).content)
 }
 

@@ -38,7 +38,7 @@ it('leaves out messages added to a conversation after sharing when the user chan
   expect(await axeFindings(page)).toEqual([])
   await dialog.getByRole('checkbox', { name: 'Public' }).check()
   await press(dialog, 'Save')
-  await press(dialog, 'Done')
+  await dialog.waitFor({ state: 'detached' })
   expect(await call('shares.get', { share })).toMatchObject({
     policy: { public: true },
     content: { units: [{ text: 'Meant to be shared' }] },

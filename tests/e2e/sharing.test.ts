@@ -75,8 +75,7 @@ it('delivers one selected message, encrypted, to a circle’s members only, and 
   await dialog.getByRole('region').getByText('Questions to [redacted email]').waitFor()
   await accessible(ada.page)
   await press(dialog, 'Share')
-  await dialog.getByRole('heading', { name: 'Delivered' }).waitFor()
-  await press(dialog, 'Done')
+  await ada.page.getByText('Shared · Delivered').waitFor()
 
   await bo.go('Feed')
   await bo.page.getByRole('article').getByText('Lisbon.').waitFor()
@@ -145,7 +144,7 @@ it('restores a draft post with its picture and recipient after the user closes t
   await ada.page.reload()
   await press(ada.page, 'New post')
   await press(dialog, 'Share')
-  await press(dialog, 'Done')
+  await dialog.waitFor({ state: 'detached' })
   await expect.poll(() => feedOf(bo)).toContain('The view')
   await bo.go('Feed')
   await bo.page.reload()

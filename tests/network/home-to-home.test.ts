@@ -49,7 +49,7 @@ async function importAndShare(page: Page, name: string, buffer: Buffer, title: s
   const dialog = page.getByRole('dialog')
   await dialog.getByRole('checkbox', { name: 'Bo', exact: true }).check()
   await press(dialog, 'Share')
-  await press(dialog, 'Done')
+  await dialog.waitFor({ state: 'detached' })
 }
 
 it.for(soak ? (['symmetric', 'cone'] as const) : (['symmetric'] as const))(

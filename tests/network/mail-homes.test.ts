@@ -146,7 +146,7 @@ it('two users connect from one invite, and exchange a conversation with a 5 MB p
     const dialog = page.getByRole('dialog')
     await dialog.getByRole('checkbox', { name: 'Bo', exact: true }).check()
     await press(dialog, 'Share')
-    await press(dialog, 'Done')
+    await dialog.waitFor({ state: 'detached' })
     await goTo(page, 'My shares')
     await page
       .getByRole('main')

@@ -1,4 +1,4 @@
-/** Posts with a project or a summary, in a circle whose other member runs a release that knows neither. */
+/** Posts with a project, a summary or a highlight, in a circle whose other member runs a release without them. */
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { testFolder } from '../kit/cleanup.ts'
@@ -7,7 +7,7 @@ import { makeRepository } from '../kit/nodes/projects.ts'
 import { releasedMachine, releases } from '../kit/nodes/released-node.ts'
 import { type SocialNode, socialNode } from '../kit/nodes/social-node.ts'
 import { requires } from '../kit/requires.ts'
-import { replyTexts } from '../kit/social/feed.ts'
+import { joinCircle, replyTexts } from '../kit/social/feed.ts'
 import { claudeSession } from '../kit/social/sessions.ts'
 import { cartError, cartFix, commit } from '../kit/social/steps.ts'
 
@@ -61,4 +61,28 @@ it('lets a node of 0.5.0 read a post’s summary as text', { timeout: 240_000 },
   await expect
     .poll(async () => (await old.call('search.find', { q: cartError, in: 'posts' })).items)
     .toMatchObject([{ social: { post: id } }])
+})
+
+it('shows the chosen highlights of a short and a long post that only a member on 0.6.0 passed on', {
+  timeout: 240_000,
+}, async (context) => {
+  await requires(context, 'release')
+  await using old = await userOn(await releasedMachine({}, releases['0.6.0']), 'old')
+  await using author = await socialNode({ handle: 'author' })
+  await using late = await socialNode({ handle: 'late' })
+  const circle = await circleWith(author, old)
+  await joinCircle(author, circle, late)
+  await late.stop()
+
+  const highlight = 'Rest the dough overnight.'
+  for (const paragraphs of [3, 600]) {
+    const text = `${'Rye needs a sour starter to rise.\n\n'.repeat(paragraphs)}${highlight}`
+    const items = [(await author.call('library.capture', { text })).id]
+    const { id } = await author.call('shares.create', { items, highlight, policy: { circles: [circle] } })
+    await expect.poll(async () => (await old.call('posts.open', { post: id })).units.at(-1)?.text).toBe(highlight)
+  }
+  await author.stop()
+  await late.start()
+  const shown = async () => (await late.call('feed.list', { cards: true })).items.map((item) => item.highlight?.text)
+  await expect.poll(shown, { timeout: 60_000 }).toEqual([highlight, highlight])
 })

@@ -46,9 +46,8 @@ export const socialScenes: readonly Scene[] = [
   }),
   talk('social-share-parts', 'social', trip, async (page) => {
     await share(page)
-    await dialog(page).getByText('Options', { exact: true }).click()
-    await dialog(page).getByRole('button', { name: 'Choose messages' }).click()
-    await dialog(page).locator('fieldset[aria-label]').last().getByRole('checkbox').first().uncheck()
+    await dialog(page).getByRole('button', { name: 'Trim' }).first().click()
+    await dialog(page).getByRole('button', { name: 'Leave out paragraph' }).last().click()
     await dialog(page).getByText('Part of the conversation').first().waitFor()
   }),
   acted('social-share-review', 'social', '/import/paste', async (page) => {

@@ -134,6 +134,23 @@ it('refuses an altered post, and does not bring back a revoked one under a highe
   expect(await feedIds(ada)).toEqual([])
 })
 
+it('shows the package’s highlight when a member passes a post on with an altered copy', async () => {
+  await using world = await start()
+  const [owner, ada, faulty] = world.machines
+  ada.side = 1
+  const highlight = 'Rest the dough overnight.'
+  const items = [(await owner.call('library.capture', { text: `Rye needs a sour starter.\n\n${highlight}` })).id]
+  const { id } = await owner.call('shares.create', { items, highlight, policy: toCircle })
+  await world.quiet()
+  const [item] = itemsIn(await ask(faulty, owner))
+  const body = decode<{ post: { highlight: { text: string } } }>(item?.body ?? new Uint8Array())
+  body.post.highlight.text = 'Never said'
+  faulty.side = 1
+  await send(faulty, ada, pageMessage, pageWith({ ...item, body: encode(body) }))
+  await world.quiet()
+  expect((await ada.call('feed.thread', { id, stored: true })).post.highlight?.text).toBe(highlight)
+})
+
 it('counts a post as delivered only to the person who confirms exactly its id and version', async () => {
   await using world = await start()
   const [owner, ada, faulty] = world.machines

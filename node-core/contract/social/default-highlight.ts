@@ -96,6 +96,10 @@ function answersIn(units: readonly PostUnit[]): Answer[] {
   )
 }
 
+/** A passage of each turn's last answer, for the author to choose from. */
+export const answerRanges = (units: readonly PostUnit[]): HighlightRange[] =>
+  answersIn(units).flatMap(({ indexes, isLast }) => (isLast && passageOf(units, indexes)) || [])
+
 /** The report that ends the most work. A remark between steps counts for little. */
 function outcomeOf(answers: readonly Answer[]): Answer | undefined {
   const weight = ({ work, length, isLast }: Answer): number =>

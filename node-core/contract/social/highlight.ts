@@ -1,7 +1,9 @@
 /** A post's highlight: the passage for which it was shared. It is always derived from a range of the shared units. Pure. */
+
 import { breakWithin, outsideSpans, sliceMarkdown, sliceTable } from '../../text/markdown-slice.ts'
 import { quotableText } from '../../text/passages.ts'
 import { plainLine } from '../../text/strip-markdown.ts'
+import { withoutMarkers } from '../library/inline-markers.ts'
 import { subjectOf } from '../library/title.ts'
 import { defaultRange } from './default-highlight.ts'
 import { type Highlight, type HighlightRange, highlightLimits, type PostContent, type PostUnit } from './post.ts'
@@ -27,6 +29,7 @@ function markdownOf(unit: PostUnit, text: string, start: number, end: number, is
   if (whole && whole.length <= end - start + highlightLimits.text - PASSAGE_CHARACTERS) return whole
   if (whole || isCode) return fenced(text.slice(start, end) + (isCut ? '\n…' : ''), unit.language)
   const piece = sliceMarkdown(text, outsideSpans(text, start, 'start'), outsideSpans(text, end, 'end'))
+  if (isCut && piece.endsWith('\n```')) return `${piece.slice(0, -3)}…\n\`\`\``
   return isCut && text[end] !== '\n' && /[\p{L}\p{N},]$/u.test(piece) ? `${piece}…` : piece
 }
 
@@ -66,7 +69,11 @@ export function highlightAt(units: readonly PostUnit[], range: HighlightRange): 
     const end = start + breakWithin(wanted, room)
     const isCut = end < start + wanted.length
     const piece = markdownOf(unit, text, start, end, isCut || (index === range.lastUnit && text.slice(end).trim() !== ''))
-    Object.assign(found, { lastUnit: index, end, text: `${found.text}\n\n${piece}`.replaceAll('\ufffc', '').trim() })
+    Object.assign(found, {
+      lastUnit: index,
+      end,
+      text: `${found.text}\n\n${withoutMarkers(piece)}`.replaceAll('\ufffc', '').trim(),
+    })
     if (isCut) break
   }
   if (!found.text) return undefined
@@ -93,3 +100,10 @@ export function chosenRange(highlight: Highlight | undefined): HighlightRange | 
   const { unit, start, lastUnit, end } = highlight
   return { unit, start, lastUnit, end }
 }
+
+/** A range's text as it is written, by which a share's `highlight` names it. */
+export const textIn = (units: readonly PostUnit[], { unit, start, lastUnit, end }: HighlightRange): string =>
+  units
+    .slice(unit, lastUnit + 1)
+    .map((one, offset) => quotableText(one).slice(offset === 0 ? start : 0, unit + offset === lastUnit ? end : undefined))
+    .join('\n\n')

@@ -1,8 +1,10 @@
 /** A share as a message on a phone: a short text, with the page as its HTML part. Files that the page cannot hold follow it. */
+
 import { hash } from 'node:crypto'
 import { VivimError } from '../../contract/errors.ts'
+import type { Card } from '../../contract/social/card.ts'
 import type { PostContent } from '../../contract/social/post.ts'
-import { afterTitle } from '../../text/after-title.ts'
+import { stripMarkdown } from '../../text/strip-markdown.ts'
 import type { PhoneShare } from '../sharing/index.ts'
 import type { DeltaChatDeps } from './deps.ts'
 import type { FormerChats } from './former.ts'
@@ -15,25 +17,28 @@ import { type Draft, shorten } from './wire/compose.ts'
 /** A page or a file of this size still fits into a relay's largest mail. */
 export const MAX_SENT_BYTES = 15 * 1024 * 1024
 /** The apps cut a text at 38 lines of 100 characters. */
-const lengths = { comment: 1000, title: 200, question: 300 }
+const lengths = { comment: 1000, warning: 200 }
+const PASSAGE_LINES = 8
 
 export const titleOf = ({ warning, title, comment }: PostContent): string => warning || title || comment || ''
 
-function shareText({ warning, comment = '', title = '', units }: PostContent, language: Language): string {
-  const question = units.find(({ role, kind }) => role === 'user' && kind === 'prose')?.text ?? ''
-  const opening = shorten(question, lengths.question)
-  const heading = afterTitle(title, question) === undefined ? shorten(title, lengths.title) : ''
+function shareText({ warning, comment = '', title, question, highlight, assistant, length }: Card, language: Language): string {
+  const passage = stripMarkdown({ text: highlight?.text ?? '', marks: [] })
+    .text.trim()
+    .split(/\s*\n/)
+  const shown = passage.length > PASSAGE_LINES ? [...passage.slice(0, PASSAGE_LINES), '…'] : passage
+  const facts = [assistant, length && texts[language].length(length)].filter(Boolean).join(' · ')
   const lines = warning
-    ? [`⚠️ ${shorten(warning, lengths.title)}`]
-    : [shorten(comment, lengths.comment), heading, opening && `“${opening}”`]
+    ? [`⚠️ ${shorten(warning, lengths.warning)}`]
+    : [shorten(comment, lengths.comment), title, question && `“${question}”`, shown.join('\n'), facts]
   return [...lines, texts[language].shareHint].filter(Boolean).join('\n\n')
 }
 
 /** The `draft` is undefined if the page is too large for a mail. */
 export async function shareMails(id: string, share: PhoneShare, language: Language) {
   // The apps would show a picture that is sent apart, whatever the warning says.
-  const { html, files } = await share.page(language, share.excerpt.warning ? Infinity : LARGE_FILE_BYTES)
-  const draft: Draft = { id, text: shareText(share.excerpt, language), html }
+  const { html, files } = await share.page(language, share.card.warning ? Infinity : LARGE_FILE_BYTES)
+  const draft: Draft = { id, text: shareText(share.card, language), html }
   return {
     draft: Buffer.byteLength(html) > MAX_SENT_BYTES ? undefined : draft,
     files: new Map(files.map((file) => [hash('sha256', file.name + hash('sha256', file.bytes)).slice(0, 32), file])),

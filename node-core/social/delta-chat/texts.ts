@@ -4,6 +4,7 @@ import type { fileLanguages } from '../../contract/social/share-file.ts'
 export type Language = (typeof fileLanguages)[number]
 
 const en = {
+  length: (count: number) => (count === 1 ? '1 message' : `${count} messages`),
   shareHint: 'Tap “Show Full Message” to read it. Swipe this message to reply.',
   keeps: 'A note from VIVIM: messages here disappear only on your phone. VIVIM keeps what it receives.',
   approve: 'Approve this phone in VIVIM on your computer. It shows the code {code}.',
@@ -28,6 +29,7 @@ const en = {
 export const texts: Record<Language, typeof en> = {
   en,
   de: {
+    length: (count: number) => (count === 1 ? '1 Nachricht' : `${count} Nachrichten`),
     shareHint: 'Tippe zum Lesen auf „Ganze Nachricht anzeigen“. Wische über diese Nachricht, um zu antworten.',
     keeps: 'Hinweis von VIVIM: Nachrichten verschwinden hier nur auf deinem Handy. VIVIM behält, was es empfängt.',
     approve: 'Bestätige dieses Handy in VIVIM auf deinem Computer. Dort steht der Code {code}.',
@@ -49,6 +51,7 @@ export const texts: Record<Language, typeof en> = {
     postFrom: 'Beitrag von {name}',
   },
   es: {
+    length: (count: number) => (count === 1 ? '1 mensaje' : `${count} mensajes`),
     shareHint: 'Toca «Mostrar mensaje completo» para leerlo. Desliza este mensaje para responder.',
     keeps: 'Aviso de VIVIM: aquí los mensajes solo desaparecen en tu teléfono. VIVIM conserva lo que recibe.',
     approve: 'Aprueba este teléfono en VIVIM en tu ordenador. Allí aparece el código {code}.',
@@ -71,6 +74,7 @@ export const texts: Record<Language, typeof en> = {
   },
   ar: {
     // The apps have no Arabic text for this button.
+    length: (count: number) => `عدد الرسائل: ${count}`,
     shareHint: 'اضغط على «Show Full Message» لقراءتها. اسحب هذه الرسالة للرد.',
     keeps: 'ملاحظة من VIVIM: تختفي الرسائل هنا من هاتفك فقط. يحتفظ VIVIM بما يستلمه.',
     approve: 'وافق على هذا الهاتف في VIVIM على حاسوبك. يظهر هناك الرمز {code}.',
@@ -90,6 +94,7 @@ export const texts: Record<Language, typeof en> = {
     postFrom: 'منشور من {name}',
   },
   ja: {
+    length: (count: number) => `${count}件のメッセージ`,
     shareHint: '「メッセージ全体を表示」をタップすると読めます。返信するにはこのメッセージをスワイプしてください。',
     keeps:
       'VIVIM からのお知らせ: ここのメッセージが消えるのはあなたのスマートフォン上だけです。VIVIM は受信した内容を保存します。',

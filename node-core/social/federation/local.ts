@@ -2,7 +2,9 @@
 
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
+import { highlightOf } from '../../contract/social/card.ts'
 import type { StoredPost } from '../../contract/social/post.ts'
+import { extentOf } from '../../contract/social/turns.ts'
 import { isDid } from '../../network/delivery/index.ts'
 import type { PostRef, ReplyBody } from '../feed/index.ts'
 import type { OwnProfile } from '../people/index.ts'
@@ -98,6 +100,9 @@ export async function postView(deps: BridgeDeps, { account, view }: Author, post
     model: content.model,
     units: content.units,
     truncated: post.truncated,
+    highlight: highlightOf(post),
+    extent: post.truncated ? post.extent : extentOf(content.units),
+    stepsNotShared: content.stepsNotShared,
     files: content.attachments.map(({ name, mime, alt = '' }, index) => ({
       url: `${id}/files/${index}`,
       name,

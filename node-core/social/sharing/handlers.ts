@@ -195,7 +195,7 @@ export function shareHandlers(
     async 'shares.get'({ share }, { account, scope }) {
       const access = await find(account, share)
       await requireOpenPosts(scope, access.share.snapshot?.content.quote?.id)
-      const { source = {}, digest = '' } = access.share.snapshot ?? {}
+      const { source = {}, digest = '', highlight } = access.share.snapshot ?? {}
       const histories = await Promise.all(
         (await deps.context.records(account).all(consentHistories, share)).map(async ({ value: { from, answers } }) => {
           const person = await people.person(account, from)
@@ -208,7 +208,7 @@ export function shareHandlers(
         }),
       )
       const history = histories.flat().sort((a, b) => a.time - b.time)
-      return { ...(await viewOf(access)), source, digest, content: await contentOf(access), history }
+      return { ...(await viewOf(access)), source, digest, highlight, content: await contentOf(access), history }
     },
     async 'shares.view-as'({ share, who, link }, { account, scope }) {
       const access = await find(account, share)

@@ -3,8 +3,9 @@
 import type { RecordBatch } from '../../base/records/index.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Download } from '../../contract/method.ts'
+import type { Card } from '../../contract/social/card.ts'
 import type { Action, Decision } from '../../contract/social/policy.ts'
-import type { PostContent, StoredPost } from '../../contract/social/post.ts'
+import type { StoredPost } from '../../contract/social/post.ts'
 import type { SharePackage } from '../../contract/social/share-package.ts'
 import type { ActorId } from '../../network/delivery/index.ts'
 import type { PageLanguage } from '../../render/language.ts'
@@ -39,7 +40,7 @@ export interface PostEvents {
 export interface PhoneShare {
   /** Changes with the content. */
   readonly edition: string
-  readonly excerpt: PostContent
+  readonly card: Card
   readonly hasStakeholders: boolean
   readonly isPublic: boolean
   /** The page holds pictures of up to `pictureBytes` in all. It only names the other attachments, which are in `files`. */

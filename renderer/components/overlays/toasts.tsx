@@ -6,7 +6,7 @@ import { Button, IconButton } from '../button.tsx'
 import css from './toasts.module.css'
 
 export interface Toast {
-  readonly words: string
+  readonly words: ReactNode
   /** A link to details. */
   readonly link?: { readonly to: string; readonly words: string }
   /** A toast with an action stays until dismissed. */

@@ -12,7 +12,7 @@ import { usePreference } from '../../app/preferences-context.tsx'
 import { usePhoneLink } from '../../queries/delta-chat.ts'
 import { usePreview } from '../../queries/share-preview.ts'
 import { type Action, useProfile, useRead } from '../../queries/social.ts'
-import { useHasWebAddress, useWebAddress } from '../../queries/web-address.ts'
+import { useWebAddress } from '../../queries/web-address.ts'
 import { Button } from '../button.tsx'
 import { useReturnFocus } from '../hooks/use-return-focus.ts'
 import { useThrottled } from '../hooks/use-throttled.ts'
@@ -26,16 +26,15 @@ import { ContentOptions, includesOtherParts } from './content-options.tsx'
 import { Checkbox, Field, Fold, Select, TextArea } from './controls.tsx'
 import { AttachConversation } from './conversation-picker.tsx'
 import { usePhonesLeftOut } from './delta-chat/notices.tsx'
-import { conversationOf } from './part-selection.ts'
 import { NeedsProfile } from './profile-form.tsx'
 import { ReviewDialog, SendButton } from './review/review-dialog.tsx'
+import { conversationOf } from './review/trim.ts'
 import { useReview } from './review/use-review.ts'
 import own from './share.module.css'
 import { defaultRule, type InviteChoice, localRegion, placeOf, type ShareDraft, useShareDraft } from './share-draft.ts'
 import { ShareAsFile } from './share-file.tsx'
 import { Invitees, SendShareInvite, type SentShare, useLacksAddress } from './share-invite.tsx'
 import { NeedsAddress, ShareLink } from './share-link.tsx'
-import { extentOf, ShareParts } from './share-parts.tsx'
 import { Pictures } from './share-pictures.tsx'
 import { Audience, changedIn, PeopleField, PolicyFields } from './share-policy.tsx'
 import { Recipients, useShareState } from './share-state.tsx'
@@ -135,8 +134,11 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
     // The share exists now, so a failure to follow must not invite sending it again.
     if (follow !== 'off' && sent.conversation)
       await setFollowing(call, sent.id, follow, policy).catch((error) => toast({ words: errorText(error, text) }))
-    onSent(sent)
     save(undefined)
+    // An invite or a new link has yet to be passed on.
+    if (invite || (sent.link && sent.link !== share?.link)) return onSent(sent)
+    toast({ words: <LiveState sent={sent} />, link: { to: `/shares/${sent.id}`, words: text('social.manage') } })
+    close()
   }
   // A plain post is its own preview, unless something in it changes or needs attention.
   const needsPreview =
@@ -146,10 +148,10 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
     source,
     change,
     isCurrent: preview.isCurrent && previewed === changes,
+    keepsSelection: share !== undefined,
   })
   const lacksAddress = useLacksAddress(invite !== undefined)
   const isOnWeb = useWebAddress(policy.public === true)?.state !== 'none'
-  const hasAddress = useHasWebAddress()
   const asksConsent = Boolean(source.stakeholders?.length) || (shown !== undefined && rule !== defaultRule(shown))
   const hasOptions =
     asksConsent || Boolean(source.warning) || includesOtherParts(source) || Object.values(changedIn(policy)).includes(true)
@@ -174,7 +176,6 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
       search={preview.search}
       policy={invite ? { ...policy, link: true } : policy}
       isWide={hasItems}
-      extent={hasItems && shown && extentOf(shown.parts, text)}
       notice={preview.error && !isAway ? <ErrorNotice error={preview.error} /> : hasItems && preview.isLoading && <Loading />}
       hint={
         isAway || isSearching ? (
@@ -223,6 +224,13 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
           {!share && !isAway && <AttachConversation isAttached={hasItems} attach={attach} />}
         </>
       )}
+      {shown?.steps && (conversation || share?.conversation) && (
+        <Checkbox
+          label={text('redaction.summary')}
+          checked={source.summary ?? false}
+          onChange={({ target }) => change({ summary: target.checked })}
+        />
+      )}
       {involved.length > 0 && (
         <p className={css.soft}>
           {text('social.rule')}: {text(`social.rule.${rule}`)}
@@ -230,7 +238,6 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
       )}
       <div className={own.more}>
         <Fold title={text('social.share.options')} isSet={hasOptions}>
-          {conversation && <ShareParts conversation={conversation} parts={shown?.parts} source={source} change={change} />}
           {shown?.steps && <ShareSteps count={shown.steps} source={source} change={change} />}
           {conversation && source.items?.includes(conversation) && (
             <FollowChoice mode={follow} change={setFollow} policy={policy} />
@@ -257,15 +264,6 @@ function Editor({ initial, share, circle, close, draft, hasDraft, save, onSent }
                 options={consentRule.options.map((one) => [one, text(`social.rule.${one}`)])}
               />
             </Rare>
-            {!hasAddress && (
-              <Rare>
-                <Checkbox
-                  label={text('social.share.add-link')}
-                  checked={policy.link ?? false}
-                  onChange={({ target }) => setPolicy({ ...policy, link: target.checked })}
-                />
-              </Rare>
-            )}
           </More>
         </Fold>
         {hasDraft && (
@@ -284,7 +282,15 @@ function readersOf(policy: PolicyInput, isOnWeb: boolean) {
   return policy.link ? 'social.share.by-link' : 'social.share.private'
 }
 
-/** Follows the share's delivery while it is open. */
+/** A share's state, which follows its delivery. */
+function LiveState({ sent }: { sent: Share }) {
+  const text = useText()
+  const share = useRead(shares['shares.get'], { share: sent.id }).data ?? sent
+  const [state] = useShareState(share)
+  return share.delivery?.total ? `${text('social.state.active')} · ${state}` : state
+}
+
+/** Hands out the link or the invite. */
 function Sent({ sent, close }: { sent: SentShare; close: () => void }) {
   const text = useText()
   const share = useRead(shares['shares.get'], { share: sent.id }).data ?? sent

@@ -23,9 +23,16 @@ const shareDraft = z.object({
 export type ShareDraft = z.output<typeof shareDraft>
 
 /** The place of a dialog's draft. Each selection has its own, so choices made for one never apply to another. */
-export function placeOf({ items = [], quote, leaf }: ShareSource, share: Share | undefined, circle: string | undefined): string {
+export function placeOf(
+  { items = [], quote, leaf, highlight = '' }: ShareSource,
+  share: Share | undefined,
+  circle: string | undefined,
+): string {
   if (share) return `edit ${share.id} ${share.updated}`
-  const selection = [...items.join()].reduce((sum, character) => (Math.imul(sum, 31) + character.charCodeAt(0)) >>> 0, 0)
+  const selection = [...items.join(), ...highlight].reduce(
+    (sum, character) => (Math.imul(sum, 31) + character.charCodeAt(0)) >>> 0,
+    0,
+  )
   return ['share', circle, quote, leaf, items[0], selection].filter(Boolean).join(' ')
 }
 

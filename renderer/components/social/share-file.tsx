@@ -4,6 +4,7 @@ import { FileDown } from 'lucide-react'
 import { useState } from 'react'
 import { useIntl } from 'react-intl'
 import { type ShareSource, shares } from '../../../node-core/contract/api/social/shares.ts'
+import { textIn } from '../../../node-core/contract/social/highlight.ts'
 import { fileLanguages, MIN_FILE_PASSPHRASE, suggestPassphrase } from '../../../node-core/contract/social/share-file.ts'
 import { useText } from '../../app/language/language.tsx'
 import { usePreview } from '../../queries/share-preview.ts'
@@ -45,7 +46,8 @@ export function ShareAsFile({ disabled, ...subject }: Subject & { disabled?: boo
 function SharedBefore({ share, close }: { share: string; close: () => void }) {
   const { data, error } = useSnapshot('share-source', shares['shares.get'], { share })
   const text = useText()
-  if (data) return <FileForm initial={data.source} close={close} />
+  const highlight = data?.content && data.highlight?.chosen ? textIn(data.content.units, data.highlight) : undefined
+  if (data) return <FileForm initial={{ ...data.source, highlight }} close={close} />
   return (
     error && (
       <Modal title={text('file.title')} close={close}>

@@ -9,9 +9,7 @@ import { actions, defaultPermissions } from '../../../node-core/contract/social/
 import { useText } from '../../app/language/language.tsx'
 import { isFriend, useContacts } from '../../queries/contacts.ts'
 import { useRead } from '../../queries/social.ts'
-import { useHasWebAddress } from '../../queries/web-address.ts'
 import { Button } from '../button.tsx'
-import { useLatch } from '../hooks/use-latch.ts'
 import { Rare } from '../more.tsx'
 import { Checkbox, Field } from './controls.tsx'
 import { PersonPicker } from './person-picker.tsx'
@@ -57,7 +55,6 @@ export function Audience({ policy, change, focused, someoneNew }: AudienceProps)
   const joined = useRead(circles['circles.list'], { limit: 200 }).data?.items.filter(
     ({ state, can }) => state === 'active' && can.includes('share'),
   )
-  const offersLink = useLatch(useHasWebAddress() || policy.link)
   const chosen = policy.people ?? []
   const contacts = useContacts().filter(({ vivim, deltaChat }) => vivim || deltaChat)
   const hasFriends = contacts.some(isFriend)
@@ -88,14 +85,12 @@ export function Audience({ policy, change, focused, someoneNew }: AudienceProps)
           />
         )}
         {someoneNew && <Chip name={text('friends.share.someone')} icon={UserRoundPlus} {...someoneNew} />}
-        {offersLink && (
-          <Chip
-            name={text('social.share.link')}
-            icon={Link2}
-            checked={policy.link ?? false}
-            toggle={() => change({ ...policy, link: !policy.link })}
-          />
-        )}
+        <Chip
+          name={text('social.share.link')}
+          icon={Link2}
+          checked={policy.link ?? false}
+          toggle={() => change({ ...policy, link: !policy.link })}
+        />
         <Chip
           name={text('social.audience.public')}
           icon={Globe}

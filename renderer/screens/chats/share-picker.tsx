@@ -10,7 +10,6 @@ import { ActionButton } from '../../components/social/controls.tsx'
 import { ConversationPicker } from '../../components/social/conversation-picker.tsx'
 import { ReviewDialog } from '../../components/social/review/review-dialog.tsx'
 import { useReview } from '../../components/social/review/use-review.ts'
-import { ShareParts } from '../../components/social/share-parts.tsx'
 import { usePreview } from '../../queries/share-preview.ts'
 
 export function SharePicker({ chat, close }: { chat: string; close: () => void }) {
@@ -30,13 +29,13 @@ function Confirmation({ chat, conversation, close }: { chat: string; conversatio
     region: /-([A-Z]{2})\b/.exec(navigator.language)?.[1],
   })
   const change = (changes: ShareSource): void => setSource({ ...source, ...changes })
-  const { items, omit, keep, accept, hidePersonal, hideSecrets, redact, region } = source
-  const share = { items, omit, keep, accept, hidePersonal, hideSecrets, redact, region }
+  const { items, omit, include, keep, accept, hidePersonal, hideSecrets, redact, region } = source
+  const share = { items, omit, include, keep, accept, hidePersonal, hideSecrets, redact, region }
   const enabled = Boolean(items?.length)
   const request = { ...share, attachments: false }
   const preview = usePreview('chat-share-preview', shares['shares.preview'], request, enabled)
   const shown = enabled ? preview.data : undefined
-  const review = useReview({ preview: shown, source, change, isCurrent: preview.isCurrent })
+  const review = useReview({ preview: shown, source, change, isCurrent: preview.isCurrent, keepsHighlight: true })
   return (
     <ReviewDialog
       title={text('chat.share')}
@@ -44,7 +43,6 @@ function Confirmation({ chat, conversation, close }: { chat: string; conversatio
       review={review}
       search={preview.search}
       policy={{}}
-      isWide
       notice={preview.error && <ErrorNotice error={preview.error} />}
       hint={text('chat.share.copy')}
       actions={
@@ -62,8 +60,6 @@ function Confirmation({ chat, conversation, close }: { chat: string; conversatio
           }}
         />
       }
-    >
-      <ShareParts conversation={conversation} parts={shown?.parts} source={share} change={change} />
-    </ReviewDialog>
+    />
   )
 }

@@ -1,6 +1,10 @@
 import { type ConsentRequest, consents } from '../../../node-core/contract/api/social/consents.ts'
+import { cardOf } from '../../../node-core/contract/social/card.ts'
 import type { ConsentAnswer } from '../../../node-core/contract/social/policy.ts'
+import { CardView } from '../../../node-core/view/card.ts'
+import { KitContext } from '../../../node-core/view/kit.ts'
 import { useText } from '../../app/language/language.tsx'
+import { appKit } from '../../components/content/kit.ts'
 import { ActionButton, Fold } from '../../components/social/controls.tsx'
 import { PersonRow } from '../../components/social/person.tsx'
 import { ReceivedPost } from '../../components/social/received-post.tsx'
@@ -16,7 +20,16 @@ export function Consent({ request }: { request: ConsentRequest }) {
       action={(call) => call(consents['consents.answer'], { share, terms, answer: given })}
     />
   )
-  const content = <ReceivedPost post={request} review />
+  const content = (
+    <>
+      {request.highlight && (
+        <KitContext value={appKit}>
+          <CardView card={{ ...cardOf(request), comment: undefined }} />
+        </KitContext>
+      )}
+      <ReceivedPost post={request} review />
+    </>
+  )
   return (
     <article className={css.card}>
       <PersonRow person={author}>{answer && <span className={css.badge}>{text(`social.answer.${answer}`)}</span>}</PersonRow>

@@ -3,6 +3,7 @@ import { QueryClient, QueryClientProvider, useQuery } from '@tanstack/react-quer
 import type { ComponentProps } from 'react'
 import { useEffect, useState } from 'react'
 import { isVivimError, VivimError } from '../../../node-core/contract/errors.ts'
+import { highlightIn } from '../../../node-core/contract/social/highlight.ts'
 import { symmetricKey } from '../../../node-core/contract/social/post.ts'
 import { openLinkPackage } from '../../../node-core/contract/social/share-package.ts'
 import { KitContext } from '../../../node-core/view/kit.ts'
@@ -62,6 +63,7 @@ function Shared({ id, fetch }: { id: string; fetch: Fetch }) {
   return (
     <Article
       content={content}
+      highlight={highlightIn(content, data.highlight)}
       author={author && { name: author.name || author.handle, address: author.handle }}
       published={published}
       file={filesOf(content, async (index) => new Blob([new Uint8Array(files[index] ?? [])]))}

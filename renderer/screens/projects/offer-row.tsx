@@ -20,7 +20,6 @@ import { ReviewDialog } from '../../components/social/review/review-dialog.tsx'
 import { useFindsLine } from '../../components/social/review/review-line.tsx'
 import { useReview } from '../../components/social/review/use-review.ts'
 import { defaultRule, localRegion } from '../../components/social/share-draft.ts'
-import { extentOf } from '../../components/social/share-parts.tsx'
 import { ShareSteps, withSteps } from '../../components/social/share-steps.tsx'
 import social from '../../components/social/social.module.css'
 import { usePreview } from '../../queries/share-preview.ts'
@@ -131,7 +130,6 @@ export function OfferRow({ offer, isNext, refusal, report, skip }: Props) {
           review={review}
           search={preview.search}
           policy={policy}
-          extent={data && extentOf(data.parts, text)}
           hint={text('team.offers.to', { circle: circle.name })}
           actions={
             <Button kind="primary" onClick={() => setOpen(false)}>

@@ -46,9 +46,6 @@ export type SocialUser = Awaited<ReturnType<typeof socialUser>>
 
 export const press = (within: Page | Locator, name: string) => within.getByRole('button', { name, exact: true }).first().click()
 
-/** In the share dialog of a node that has no web address. */
 export async function chooseLink(dialog: Locator): Promise<void> {
-  await dialog.getByText('Options', { exact: true }).click()
-  await press(dialog, 'More')
-  await dialog.getByRole('checkbox', { name: 'Create a link' }).check()
+  await dialog.getByRole('checkbox', { name: 'Anyone with the link' }).check()
 }

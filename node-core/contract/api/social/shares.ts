@@ -4,7 +4,7 @@ import { z } from 'zod'
 import { defineMethods } from '../../method.ts'
 import { person, who } from '../../social/person.ts'
 import { actions, circleId, consentAnswer, consentRule, decision, permissions, policy } from '../../social/policy.ts'
-import { postContent, postId, postLimits } from '../../social/post.ts'
+import { highlight, postContent, postId, postLimits } from '../../social/post.ts'
 import { fileLanguages, MIN_FILE_PASSPHRASE } from '../../social/share-file.ts'
 import { blobId, conversationId, count, cursor, limitOf, messageId, nothing, pageOf, targetId, time, unitId } from '../fields.ts'
 import { modelWait } from '../models.ts'
@@ -331,6 +331,7 @@ export const shares = defineMethods({
       source: shareSource,
       digest,
       content: postContent.nullable().describe('Null once revoked.'),
+      highlight: highlight.optional(),
       history: z.array(z.object({ person, answer: consentAnswer, time, statement: z.base64url() })),
     }),
     errors: ['not-found'],

@@ -5,7 +5,7 @@ import { count } from '../../../contract/api/fields.ts'
 import { HOUR } from '../../../contract/durations.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
-import { postLimits, postUnit } from '../../../contract/social/post.ts'
+import { highlight, postExtent, postLimits, postUnit } from '../../../contract/social/post.ts'
 import { verifyDocument } from '../../../network/delivery/index.ts'
 
 export const STATEMENT_PREFIX = '/edge'
@@ -26,6 +26,9 @@ const post = z.object({
   /** An origin of the first release sends only `turns`. */
   units: z.array(postUnit).max(postLimits.units).readonly().optional(),
   unitsTruncated: z.boolean().optional(),
+  highlight: highlight.optional(),
+  extent: postExtent.optional(),
+  stepsNotShared: count.optional(),
   model: text.optional(),
   turns: z.array(z.object({ prompt: z.boolean(), label: text, markdown: text })).readonly(),
   truncated: z.boolean().optional(),

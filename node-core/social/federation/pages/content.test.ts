@@ -51,20 +51,16 @@ it.each(['code', 'prose'] as const)('marks a code block that was cut, in a unit 
   expect(portableHtml({ ...post, units: [{ role: 'assistant', kind, text }] })).toMatch(/print\(1\)\n…\n<\/code>/)
 })
 
-const MARK = '<p><em>[…] The conversation continues at the link above.</em></p>'
-const sentences = (word: string, count: number) => `${word} is a word. `.repeat(count).trim()
-
-it.each([
-  [
-    'the second answer does not fit',
-    [prompt('Why?'), answer('Because.'), prompt('And then?'), answer(sentences('Later', 40))],
-    'Because.',
-  ],
-  ['the first answer does not fit', [prompt(sentences('Ask', 10)), answer(sentences('First', 38))], 'First is a word.'],
-  ['the first question fills the excerpt', [prompt(sentences('Ask', 200)), answer('Briefly.')], 'Briefly.'],
-])('ends a long conversation on an answer and a mark when %s', (_, start, last) => {
-  const html = portableHtml({ ...post, units: [...start, prompt('More?'), answer(sentences('Rest', 200))] })
-  expect(html.slice(-`${last}</p>${MARK}`.length)).toBe(`${last}</p>${MARK}`)
+it('pairs an answer with its own question when the first answer is only a table', () => {
+  const table = { ...answer('| a |\n| - |\n| 1 |'), kind: 'table' as const }
+  const units = [
+    prompt('Times?'),
+    table,
+    { ...prompt('Why two tides?'), first: true },
+    answer('The Moon pulls water. '.repeat(200)),
+  ]
+  expect(summaryOf({ ...post, units }, 'Ada').description).toMatch(/^“Why two tides\?” Answer: The Moon/)
+  expect(portableHtml({ ...post, units })).toMatch(/Why two tides.*The Moon.*All 4 messages/s)
 })
 
 it('marks no cut in a whole conversation, even if it ends on a question', () => {

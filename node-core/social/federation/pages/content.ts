@@ -1,22 +1,25 @@
 /** A post's text as shown in link previews and to other servers. */
+
 import { assistantName } from '../../../contract/library/assistant-name.ts'
+import { type Card, type CardSource, cardOf } from '../../../contract/social/card.ts'
 import type { PostUnit } from '../../../contract/social/post.ts'
+import { escapeMarkdown } from '../../../contract/social/post-messages.ts'
+import { isSaid } from '../../../contract/social/turns.ts'
 import { fenceFor } from '../../../text/html-to-markdown.ts'
+import { isSummaryUnit } from '../../../text/tools/shared-summary.ts'
 import { htmlToText } from '../markup/from-html.ts'
 import { excerpt, Markup, markup } from '../markup/html.ts'
 import { markdownToHtml, renderComment, withoutTables } from '../markup/to-html.ts'
 import type { PostView, TurnView } from './view.ts'
 
 const MAX_PORTABLE_BYTES = 24 * 1024
-/** In characters. A longer conversation becomes an excerpt of at most `EXCERPT`. */
+/** In characters. A longer conversation is shown as its card. */
 const WHOLE = 2000
-const EXCERPT = 700
+const DESCRIPTION = 300
 /** Mastodon folds a post at about this many characters. */
 const ABOVE_FOLD = 400
 /** Counted per unit, so that a budget also bounds their number. */
 const UNIT_COST = 20
-/** The least budget that holds the start of both a question and an answer. */
-const MIN_SHARED_BUDGET = 160
 
 /** The first units, within `budget` as measured by `sizeOf`. Only a unit that alone exceeds the budget is cut. */
 export function leadingUnits(
@@ -47,29 +50,11 @@ function opening(text: string, limit: number, code: boolean): string {
   return code || (kept.match(/^ *(?:```|~~~)/gm)?.length ?? 0) % 2 === 1 ? `${kept}\n…` : kept
 }
 
-/** The start of a conversation. One that is cut, here or before, ends on an answer and not on a question or a heading. */
-function excerptOf(messages: readonly PostUnit[], budget: number, wasCut: boolean): { units: PostUnit[]; cut: boolean } {
-  const { units, cut } = leadingUnits(messages, budget)
-  if (!cut && !wasCut) return { units, cut }
-  const isAnswer = ({ role, kind }: PostUnit): boolean => role === 'assistant' && kind !== 'heading'
-  const end = units.findLastIndex(isAnswer) + 1
-  if (end > 0) return { units: units.slice(0, end), cut: true }
-  // The first question left no room, so it shares the budget with the start of its answer.
-  const [question, answer] = [messages[0], messages.find(isAnswer)]
-  if (question?.role !== 'user' || !answer || budget < MIN_SHARED_BUDGET) return { units, cut: true }
-  const asked = shortened(question, Math.floor(budget / 2))
-  const isWhole = messages[1]?.role !== 'user'
-  const marked = isWhole && asked.text === question.text ? asked : withEllipsis(asked)
-  return { units: [marked, shortened(answer, budget - asked.text.length - 2 * UNIT_COST)], cut: true }
-}
-
 const shortened = (unit: PostUnit, room: number): PostUnit => ({
   ...unit,
   text: opening(unit.text, room, isCode(unit)),
   code: unit.code && opening(unit.code, room, true),
 })
-const withEllipsis = (unit: PostUnit): PostUnit =>
-  isCode(unit) || unit.text.endsWith('…') ? unit : { ...unit, text: `${unit.text} …` }
 
 /** Joins consecutive units of one message. */
 export function turnsOf(units: readonly PostUnit[], model = 'Assistant'): TurnView[] {
@@ -100,18 +85,27 @@ function markdownOf(unit: PostUnit): string {
   return `${fence}${language.replace(/\W/g, '')}\n${(code ?? text).trimEnd()}\n${fence}`
 }
 
-/** The questions and answers, without tool calls, reasoning and system prompts. */
-const spoken = ({ units }: PostView): PostUnit[] =>
-  units.filter(
-    ({ role, kind }) =>
-      (role === 'user' || role === 'assistant') &&
-      !['tool-call', 'tool-result', 'reasoning', 'unknown', 'attachment'].includes(kind),
-  )
+export function cardSourceOf(post: PostView): CardSource {
+  const { title, comment, warning, model, units, stepsNotShared, files, truncated, highlight, extent } = post
+  const attachments = files.map(({ name, mediaType, alt }) => ({ kind: 'file' as const, name, mime: mediaType, alt, size: 0 }))
+  return {
+    content: { title, comment, warning, model, stepsNotShared, units: [...units], attachments },
+    truncated,
+    highlight,
+    extent,
+  }
+}
+
+function cardTurns({ question, highlight, assistant = 'Assistant' }: Card): TurnView[] {
+  if (!highlight) return []
+  const passage = { prompt: highlight.prompt === true, label: highlight.prompt ? 'Prompt' : assistant, markdown: highlight.text }
+  return question ? [{ prompt: true, label: 'Prompt', markdown: escapeMarkdown(question) }, passage] : [passage]
+}
 
 export const hashtagUrl = (post: PostView, name: string): string | undefined =>
   name.startsWith('#') ? new URL(`/hashtag/${encodeURIComponent(name.slice(1).toLowerCase())}`, post.url).href : undefined
 
-/** Title and description for previews: the comment, the question and the start of the answer. A content warning replaces both. */
+/** Title and description for previews: the comment, the question and the highlight. A content warning replaces both. */
 export function summaryOf(post: PostView, author: string): { title: string; description: string } {
   const untitled = `Post by ${author}`
   if (post.warning) return { title: untitled, description: `Content warning: ${post.warning}` }
@@ -119,26 +113,28 @@ export function summaryOf(post: PostView, author: string): { title: string; desc
     htmlToText(markdownToHtml(markdown.slice(0, 600)).text)
       .replace(/\s+/g, ' ')
       .trim()
-  const [question, answer] = ['user', 'assistant'].map((who) =>
-    plain(spoken(post).find(({ role, kind }) => role === who && kind === 'prose')?.text),
-  )
+  const { title = untitled, comment, question, highlight, assistant = 'Answer' } = cardOf(cardSourceOf(post))
   const pieces = [
-    plain(post.comment),
-    question && `“${excerpt(question, 90)}”`,
-    answer && `${assistantName(post.model ?? 'Answer')}: ${answer}`,
+    excerpt(plain(comment), highlight ? 100 : DESCRIPTION),
+    question && `“${excerpt(question, 70)}”`,
+    highlight && `${highlight.prompt ? 'Prompt' : assistant}: ${plain(highlight.text)}`,
   ]
-  return { title: post.title || untitled, description: excerpt(pieces.filter(Boolean).join(' '), 200) }
+  return { title, description: excerpt(pieces.filter(Boolean).join(' '), DESCRIPTION) }
 }
 
 /**
- * HTML in the subset that Fediverse servers and feed readers keep: the comment, the title, the link, and the conversation or
- * its start. The link precedes every other one, because Mastodon builds its card from the first.
+ * HTML in the subset that Fediverse servers and feed readers keep: the comment, the title, the link, and the highlight or
+ * a short conversation. The link precedes every other one, because Mastodon builds its card from the first.
  */
 export function portableHtml(post: PostView, mentions: ReadonlyMap<string, string> = new Map()): string {
-  const messages = spoken(post)
-  const long = post.truncated || leadingUnits(messages, WHOLE).cut
+  const card = cardOf(cardSourceOf(post))
+  const said = post.units.filter((unit) => isSaid(unit) || isSummaryUnit(unit))
+  const isShort = !post.truncated && !card.highlight?.chosen && !leadingUnits(said, WHOLE).cut
+  const rest = (card.length ?? 0) > 2 ? `All ${card.length} messages are` : 'The conversation continues'
   for (let budget = 3000; ; budget = Math.floor(budget / 2)) {
-    const { units, cut } = excerptOf(messages, Math.min(budget, long ? EXCERPT : WHOLE), post.truncated === true)
+    const isWhole = isShort && budget >= WHOLE
+    const turns = isWhole ? turnsOf(said, post.model) : budget > 0 ? cardTurns(card) : []
+    const title = card.title ?? post.title
     const comment = excerpt(post.comment, budget * 2)
     const commentHtml = renderComment(comment, (name) => mentions.get(name) ?? hashtagUrl(post, name))
     const label = post.units.length > 0 ? 'Read the whole conversation' : 'Read the whole post'
@@ -147,13 +143,13 @@ export function portableHtml(post: PostView, mentions: ReadonlyMap<string, strin
     const pieces = [
       linkLeads && link,
       commentHtml,
-      post.title && markup`<p><strong>${excerpt(post.title, Math.min(budget, 200))}</strong></p>`,
+      title && markup`<p><strong>${excerpt(title, Math.min(budget, 200))}</strong></p>`,
       !linkLeads && link,
-      turnsOf(units, post.model).map(({ prompt, label, markdown }) => {
+      turns.map(({ prompt, label, markdown }) => {
         const body = markdownToHtml(markdown)
         return markup`<p><em>${label}:</em></p>${prompt ? markup`<blockquote>${body}</blockquote>` : body}`
       }),
-      cut && units.length > 0 && markup`<p><em>[…] The conversation continues at the link above.</em></p>`,
+      !isWhole && turns.length > 0 && markup`<p><em>[…] ${rest} at the link above.</em></p>`,
       post.quote && budget > 0 && markup`<p class="quote-inline">RE: <a href="${post.quote}">${post.quote}</a></p>`,
     ]
     const { text } = withoutTables(markup`${pieces}`)

@@ -6,7 +6,7 @@ import { renderPage } from '../../../render/render-page.ts'
 import { styles } from '../../../render/styles.ts'
 import { excerpt, Markup, markup } from '../markup/html.ts'
 import { ACTIVITY_JSON, isoTime } from '../vocabulary.ts'
-import { leadingUnits, summaryOf } from './content.ts'
+import { cardSourceOf, leadingUnits, summaryOf } from './content.ts'
 import type { AuthorView, FileView, PostView, ProfileView, ThreadView, TimelineView } from './view.ts'
 
 export const pagePolicy =
@@ -24,7 +24,7 @@ export function forPage(post: PostView): PostView {
   return { ...post, units, truncated: cut || post.truncated }
 }
 
-/** The part of a post that a list shows. */
+/** The part of a post that a list needs. Edges of earlier releases show these units. */
 export function forCard(post: PostView): PostView {
   const { units, cut } = leadingUnits(post.units, CARD_CHARACTERS)
   return { ...post, units, truncated: cut || post.truncated }
@@ -67,13 +67,12 @@ const count = (amount: number, one: string, many = `${one}s`): Markup =>
   markup`<span><b>${amount}</b> ${amount === 1 ? one : many}</span>`
 
 function postBlock(kind: PostBlock['kind'], author: AuthorView, post: PostView): PostBlock {
-  const { title, comment, warning, model, units, files, published, url } = post
-  const attachments = files.map(({ name, mediaType, alt }) => ({ kind: 'file' as const, name, mime: mediaType, alt, size: 0 }))
+  const { files, published, url } = post
   return {
     kind,
     author,
     published,
-    content: { title, comment, warning, model, units: [...units], attachments },
+    ...cardSourceOf(post),
     files: files.slice(0, kind === 'card' ? 1 : undefined).map((file) => file.url),
     hashtags: new URL('/hashtag/', url).href,
   }
@@ -118,12 +117,11 @@ export function postPage(author: ProfileView, whole: PostView, { likes, reshares
   const image = post.warning ? undefined : post.files.find(({ mediaType }) => isImage(mediaType))
   const edited = post.updated === undefined ? undefined : isoTime(post.updated)
   return rendered({ ...summaryOf(post, author.name), url: post.url, type: 'article', author, object: post.id, image }, [
-    postBlock('article', author, post),
+    { ...postBlock('article', author, post), replyTo: author.address },
     html(markup`${references(post)}
 ${post.truncated && markup`<p class="v-soft">This conversation is too long to show in full. Open it in VIVIM to read the rest.</p>`}
 <div class="v-stats v-soft">${count(likes, 'like')}${count(reshares, 'reshare')}
-${edited && markup`<span>Edited <time datetime="${edited}">${edited.slice(0, 10)}</time></span>`}
-<span>To reply, follow <span class="v-address">@${author.address}</span></span></div>${replies.length > 0 && markup`<h2>Replies</h2>`}`),
+${edited && markup`<span>Edited <time datetime="${edited}">${edited.slice(0, 10)}</time></span>`}</div>${replies.length > 0 && markup`<h2>Replies</h2>`}`),
     ...replies.map(
       ({ author, published, text }): Block => ({
         kind: 'card',

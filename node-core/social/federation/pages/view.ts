@@ -1,5 +1,5 @@
 /** The input of the public pages and feeds. Rendering is a pure function of these values. */
-import type { PostUnit } from '../../../contract/social/post.ts'
+import type { Highlight, PostExtent, PostUnit } from '../../../contract/social/post.ts'
 
 export interface AuthorView {
   readonly name: string
@@ -35,6 +35,9 @@ export interface PostView {
   readonly model?: string | undefined
   readonly units: readonly PostUnit[]
   readonly truncated?: boolean | undefined
+  readonly highlight?: Highlight | undefined
+  readonly extent?: PostExtent | undefined
+  readonly stepsNotShared?: number | undefined
   readonly files: readonly FileView[]
   readonly published: number
   readonly updated?: number | undefined

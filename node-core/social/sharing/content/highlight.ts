@@ -12,19 +12,23 @@ import { STAND_IN } from '../updates/compare.ts'
 type Units = readonly PostUnit[]
 
 const MAX_CHANGED_WORDS = 1000
+/** What a selection may have or lack beside the source: fences, link targets, list numbers and all punctuation. */
+const ignored = /^[ \t]{0,20}(?:```[\w+#-]*|\d{1,9}[.)] )|\]\([^()\s]{0,2000}\)|[^\p{L}\p{M}\p{N}]/gmu
 const token = new RegExp(`${STAND_IN.source}|[\\p{sc=Latin}\\d]+|[^]`, 'gu')
 
 /** The first place of `passage` at or after the unit `from`. It may span units. */
 function find(units: Units, passage: string, from: number): HighlightRange | undefined {
   const texts = units.slice(from).map((unit) => `${quotableText(unit).trimEnd()}\n\n`)
-  const found = rangeIn(texts.join(''), passage)
+  const whole = texts.join('')
+  const found = rangeIn(whole, passage, ignored)
   if (!found) return undefined
   function placeOf(position: number): [unit: number, offset: number] {
     let [index, offset] = [0, position]
     while (offset >= (texts[index]?.length ?? Infinity)) offset -= texts[index++]?.length ?? 0
     return [from + index, offset]
   }
-  const [[unit, start], [lastUnit, last]] = [placeOf(found[0]), placeOf(found[1] - 1)]
+  const closing = /[^\p{L}\p{N}]$/u.test(passage) ? /^[^\s\p{L}\p{N}]*/u.exec(whole.slice(found[1], found[1] + 8))?.[0] : ''
+  const [[unit, start], [lastUnit, last]] = [placeOf(found[0]), placeOf(found[1] - 1 + (closing?.length ?? 0))]
   return { unit, start, lastUnit, end: last + 1 }
 }
 

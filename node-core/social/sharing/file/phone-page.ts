@@ -1,5 +1,7 @@
 /** A live share as the page that a friend on Delta Chat gets: a shared file without its manifest and invite. */
+
 import type { Did } from '../../../contract/ids.ts'
+import { cardOf } from '../../../contract/social/card.ts'
 import { isImage } from '../../../render/job.ts'
 import { loadAccess, stateOf } from '../access.ts'
 import type { SharingDeps } from '../deps.ts'
@@ -19,11 +21,11 @@ export async function phoneShareOf(
   if (policy.maxViews !== null || !policy.permissions.view) return undefined
   return {
     edition: snapshot.package.blob,
-    excerpt: snapshot.content,
+    card: cardOf(snapshot),
     hasStakeholders: stakeholders.length > 0,
     isPublic: policy.public,
     async page(language, pictureBytes) {
-      const { content: whole, files } = await open(account, { id, author: account }, snapshot.package)
+      const { content: whole, files, highlight } = await open(account, { id, author: account }, snapshot.package)
       // A quoted member of a circle cannot see that a phone reads along.
       const content = whole.quote?.author === account ? whole : { ...whole, quote: undefined }
       const { name, handle } = await deps.people.requireProfile(account)
@@ -36,7 +38,10 @@ export async function phoneShareOf(
         if (isImage(mime) && bytes.length <= room) room -= bytes.length
         else apart.set(index, { name: fileName, mime, bytes })
       }
-      const page = await writePage({ content, files, author: { name, handle }, published }, { language, inChat: true, apart })
+      const page = await writePage(
+        { content, highlight, files, author: { name, handle }, published },
+        { language, inChat: true, apart },
+      )
       return { html: `${page}</body></html>\n`, files: [...apart.values()] }
     },
   }

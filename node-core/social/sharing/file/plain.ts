@@ -2,10 +2,13 @@
  * A share as one HTML file: the rendered page, then a data block that no browser runs. The block's manifest holds the content
  * and the hash of the page, so a signature covers what a reader sees as well as what an import stores.
  */
+
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
 import { VivimError } from '../../../contract/errors.ts'
 import { siteInviteLink } from '../../../contract/site.ts'
+import { cardOf } from '../../../contract/social/card.ts'
+import { highlightIn } from '../../../contract/social/highlight.ts'
 import { postLimits } from '../../../contract/social/post.ts'
 import type { SharePackage } from '../../../contract/social/share-package.ts'
 import { DATA_BLOCK, type FilePost, type FileSigner, pageHash, signManifest } from '../../../library/share-file/index.ts'
@@ -32,7 +35,7 @@ interface FileOptions {
 
 /** The document up to the end of its visible content. */
 export async function writePage(
-  { content, files, author, published }: SharePackage,
+  { content, highlight: range, files, author, published }: SharePackage,
   { language, invite, phoneLink, inChat, apart, post, site }: FileOptions,
 ): Promise<string> {
   const urls = content.attachments.map(({ mime }, index) =>
@@ -41,6 +44,7 @@ export async function writePage(
       : `data:${isImage(mime) ? mime : 'application/octet-stream'};base64,${Buffer.from(files[index] ?? []).toString('base64')}`,
   )
   const name = author && (author.name || author.handle)
+  const highlight = highlightIn(content, range)
   const body = await renderPage({
     language,
     site: inChat ? undefined : (site ?? null),
@@ -48,9 +52,18 @@ export async function writePage(
       name && invite
         ? { name, link: site ? siteInviteLink(site, invite, author) : invite, canReply: post !== undefined, phoneLink }
         : undefined,
-    blocks: [{ kind: 'article', content, files: urls, published, author: name ? { name, address: author.handle } : undefined }],
+    blocks: [
+      {
+        kind: 'article',
+        content,
+        highlight,
+        files: urls,
+        published,
+        author: name ? { name, address: author.handle } : undefined,
+      },
+    ],
   })
-  const head = fileHead(language, (!content.warning && content.title) || pageMessages[language]['content.page.shared'])
+  const head = fileHead(language, cardOf({ content, highlight }).title ?? pageMessages[language]['content.page.shared'])
   // Control characters can drive a terminal that prints the file.
   return (head + body).replaceAll(/[^\P{Cc}\n\t]/gu, '')
 }

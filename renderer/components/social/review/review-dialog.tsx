@@ -1,4 +1,5 @@
-/** The frame of every dialog that sends library content: its fields, the marked preview, and a footer that stays in view. */
+/** The frame of every dialog that sends library content: its card, its fields, the marked preview, and a footer that stays in view. */
+
 import { type ReactNode, useState } from 'react'
 import { type PolicyInput, widensQuote } from '../../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../../app/language/language.tsx'
@@ -16,9 +17,11 @@ import { FileNotes, Stakeholders, UncheckedFiles } from '../share-checks.tsx'
 import social from '../social.module.css'
 import { FindList } from './find-list.tsx'
 import { PersonalDocuments } from './personal-documents.tsx'
+import { PreviewCard } from './preview-card.tsx'
 import css from './review.module.css'
 import { ReviewLine, useLeftSentence, useVisibleSentence } from './review-line.tsx'
 import { ReviewText } from './review-text.tsx'
+import { TrimState } from './trim-controls.tsx'
 import type { Review } from './use-review.ts'
 
 interface Props {
@@ -29,17 +32,15 @@ interface Props {
   policy: PolicyInput
   /** Puts the fields beside the preview, where there is room. */
   isWide?: boolean
-  /** Beside the preview's heading. */
-  extent?: ReactNode
   /** Above the preview: why it is missing, for example. */
   notice?: ReactNode
   /** Who can read the result. */
   hint?: ReactNode
   actions: ReactNode
-  children: ReactNode
+  children?: ReactNode
 }
 
-export function ReviewDialog({ title, close, review, search, policy, isWide, extent, notice, hint, actions, children }: Props) {
+export function ReviewDialog({ title, close, review, search, policy, isWide, notice, hint, actions, children }: Props) {
   const text = useText()
   const { preview } = review
   const hasColumns = useMedia('(width >= 56rem)') && isWide
@@ -48,6 +49,7 @@ export function ReviewDialog({ title, close, review, search, policy, isWide, ext
   return (
     <Modal title={title} close={close} className={`${css.frame} ${isWide ? css.wide : ''}`}>
       <div className={css.body}>
+        {preview?.highlight && <PreviewCard review={review} preview={preview} isLimited={Boolean(policy.maxViews)} />}
         <div className={css.fields}>
           {children}
           {hasColumns && offer}
@@ -65,7 +67,8 @@ export function ReviewDialog({ title, close, review, search, policy, isWide, ext
               {preview.nameModel && preview.otherLanguage && <p className={social.soft}>{text('redaction.language')}</p>}
               {/* Notes to the author stay above this heading. */}
               <p className={css.heading}>
-                <b>{text('social.share.preview')}</b> <span className={social.soft}>{extent}</span>
+                <b>{text('social.share.preview')}</b>{' '}
+                {Boolean(preview.messageIds?.length) && <TrimState editing={review.editing} />}
               </p>
               {review.finds.length > 0 && !review.isListOpen && <p className={social.soft}>{text('redaction.hint')}</p>}
               <ReviewText review={review} preview={preview} />

@@ -1,12 +1,13 @@
 /** The line beside the Share button: what is still visible, and the controls that hide it. */
-import { ChevronDown, ChevronUp, EyeOff } from 'lucide-react'
+
+import { ChevronDown, ChevronUp } from 'lucide-react'
 import { useIntl } from 'react-intl'
 import { MAX_CHOICES, MAX_PHRASES } from '../../../../node-core/contract/api/social/shares.ts'
 import { useText } from '../../../app/language/language.tsx'
 import { Button, IconButton } from '../../button.tsx'
 import type { Find } from './finds.ts'
 import css from './review.module.css'
-import { selectedTexts, textsOf, useHasSelection } from './selection.ts'
+import { SelectionBar } from './trim-controls.tsx'
 import type { Review } from './use-review.ts'
 
 const counted = ['name', 'organization', 'health', 'money', 'contact', 'secret'] as const
@@ -48,28 +49,11 @@ export function ReviewLine({ review }: { review: Review }) {
   const { preview, finds, details, words, refusal, isListOpen } = review
   const line = useFindsLine(review)
   const left = useLeftSentence(review)
-  const hasSelection = useHasSelection(review.root)
   if (!preview) return null
   const at = finds.findIndex(({ id }) => id === review.current)
-  function hideSelection(): void {
-    if (!preview) return
-    const textAt = textsOf(preview.content, preview.files, review.marked)
-    if (review.hideTexts(selectedTexts(review.root.current, (place) => textAt(place).text))) getSelection()?.removeAllRanges()
-  }
   return (
     <div className={css.line} data-visible={details.length > 0 || (words.length > 0 && review.source.hidePersonal) || undefined}>
-      {hasSelection && !isListOpen && (
-        // Pressing must not clear the selection first.
-        <Button
-          className={css.selected}
-          onPointerDown={(event) => event.preventDefault()}
-          onMouseDown={(event) => event.preventDefault()}
-          onClick={hideSelection}
-        >
-          <EyeOff size={16} aria-hidden />
-          {text('redaction.hide.selection')}
-        </Button>
-      )}
+      <SelectionBar review={review} preview={preview} />
       <p role="status">
         {line} {left && <span className={css.left}>{left}</span>}
       </p>

@@ -18,6 +18,8 @@ import { filesOf, type LoadFile } from '../post-body.tsx'
 import { Marked, MarkState } from './marked-text.tsx'
 import css from './review.module.css'
 import { textsOf } from './selection.ts'
+import { turnStarts } from './trim.ts'
+import { EditingContext, Paragraph, TrimmableTurn } from './trim-controls.tsx'
 import type { Review } from './use-review.ts'
 
 const steps: Record<string, 1 | -1> = { ArrowDown: 1, ArrowRight: 1, j: 1, ArrowUp: -1, ArrowLeft: -1, k: -1 }
@@ -56,7 +58,9 @@ export function ReviewText({ review, preview }: { review: Review; preview: Share
     >
       <KitContext value={appKit}>
         <MarkState value={state}>
-          <Content preview={preview} marked={marked} pictures={review.source.pictures} />
+          <EditingContext value={review.editing}>
+            <Content preview={preview} marked={marked} pictures={review.source.pictures} />
+          </EditingContext>
         </MarkState>
       </KitContext>
     </section>
@@ -68,7 +72,8 @@ interface ContentProps extends Pick<ShareSource, 'pictures'> {
   marked: readonly MarkedText[]
 }
 
-const Content = memo(function Content({ preview: { content, files }, marked, pictures }: ContentProps) {
+const Content = memo(function Content({ preview, marked, pictures }: ContentProps) {
+  const { content, files, highlight, unitIds } = preview
   const text = useText()
   const { call, download } = useClient()
   const textAt = textsOf(content, files, marked)
@@ -115,12 +120,20 @@ const Content = memo(function Content({ preview: { content, files }, marked, pic
       </div>
     )
   }
-  const turns: { head: PostUnit; role: Exclude<PostUnit['role'], 'tool'>; start: number; units: ReactNode[] }[] = []
+  const starts = turnStarts(preview)
+  const messages: { head: PostUnit; role: Exclude<PostUnit['role'], 'tool'>; start: number; units: ReactNode[] }[] = []
   for (const [index, one] of content.units.entries()) {
     const role = one.role === 'tool' || folded.has(one.kind) ? 'assistant' : one.role
-    if (turns.at(-1)?.role !== role || (one.first && role === 'user')) turns.push({ head: one, role, start: index, units: [] })
-    turns.at(-1)?.units.push(unit(one, index))
+    if (messages.at(-1)?.role !== role || (one.first && role === 'user') || index === starts[0])
+      messages.push({ head: one, role, start: index, units: [] })
+    const isHighlight = highlight !== undefined && index >= highlight.unit && index <= highlight.lastUnit
+    messages.at(-1)?.units.push(
+      <Paragraph key={index} index={index} isHighlight={isHighlight}>
+        {unit(one, index)}
+      </Paragraph>,
+    )
   }
+  const turns = Map.groupBy(messages, ({ start }) => starts.findLastIndex((first) => first <= start))
   const loose = [...content.attachments.keys()].filter((index) => !content.units.some((one) => one.attachment === index))
   return (
     <>
@@ -128,15 +141,19 @@ const Content = memo(function Content({ preview: { content, files }, marked, pic
       {show('comment', true)}
       {content.quote && <blockquote className="v-prompt">{show('quote.text')}</blockquote>}
       {content.title && <div className="v-title">{show('title')}</div>}
-      {turns.map(({ head, role, start, units }) => (
-        <div key={start} className={role === 'user' ? 'v-turn v-prompt' : 'v-turn'}>
-          <p className="v-speaker" title={role === 'assistant' ? (head.model ?? content.model) : undefined}>
-            {isSummaryUnit(head)
-              ? text('content.summary')
-              : (role === 'assistant' && assistantName(head.model ?? content.model ?? '')) || text(`content.speaker.${role}`)}
-          </p>
-          {units}
-        </div>
+      {[...turns].map(([turn, own]) => (
+        <TrimmableTurn key={`${unitIds?.[starts[turn] ?? -1]} ${own[0]?.role}`} turn={turn} count={starts.length}>
+          {own.map(({ head, role, start, units }) => (
+            <div key={start} className={role === 'user' ? 'v-turn v-prompt' : 'v-turn'}>
+              <p className="v-speaker" title={role === 'assistant' ? (head.model ?? content.model) : undefined}>
+                {isSummaryUnit(head)
+                  ? text('content.summary')
+                  : (role === 'assistant' && assistantName(head.model ?? content.model ?? '')) || text(`content.speaker.${role}`)}
+              </p>
+              {units}
+            </div>
+          ))}
+        </TrimmableTurn>
       ))}
       {content.stepsNotShared ? (
         <p className="v-not-shared">{text('content.not-shared', { count: content.stepsNotShared })}</p>

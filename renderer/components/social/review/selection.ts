@@ -10,14 +10,32 @@ function rangeIn(root: HTMLElement | null): Range | undefined {
   return text && range?.intersectsNode(text) ? range : undefined
 }
 
-export function useHasSelection(root: RefObject<HTMLElement | null>): boolean {
-  const [hasSelection, setHasSelection] = useState(false)
+/** A triple click ends at the very start of the next paragraph, which does not count. */
+function hasTextIn(range: Range, field: HTMLElement): boolean {
+  if (!range.intersectsNode(field)) return false
+  const part = range.cloneRange()
+  if (!field.contains(range.startContainer)) part.setStart(field, 0)
+  if (!field.contains(range.endContainer)) part.setEnd(field, field.childNodes.length)
+  return part.toString().trim() !== ''
+}
+
+/** The indexes of the units with selected text. Undefined without a selection in the preview. */
+export function useSelectedUnits(root: RefObject<HTMLElement | null>): number[] | undefined {
+  const [units, setUnits] = useState<number[]>()
   useEffect(() => {
-    const read = (): void => setHasSelection(rangeIn(root.current) !== undefined)
+    function read(): void {
+      const range = rangeIn(root.current)
+      const fields = [
+        ...((range && root.current?.querySelectorAll<HTMLElement>('[data-place^="units."][data-place$=".text"]')) ?? []),
+      ]
+      setUnits(
+        range && fields.filter((field) => hasTextIn(range, field)).map(({ dataset }) => Number(dataset['place']?.split('.')[1])),
+      )
+    }
     document.addEventListener('selectionchange', read)
     return () => document.removeEventListener('selectionchange', read)
   }, [root])
-  return hasSelection
+  return units
 }
 
 /** The selected part of each text, as the source spells it. */

@@ -1,8 +1,10 @@
 /** The state of a review: what is hidden, which find is the current one, and what the user has looked at. */
+
 import { useMemo, useRef, useState } from 'react'
 import type { Mark, SharePreview } from '../../../../node-core/contract/api/social/share-preview.ts'
 import type { ShareSource } from '../../../../node-core/contract/api/social/shares.ts'
 import { type Find, findsOf, withChoice, withPhrases } from './finds.ts'
+import { useEditing } from './use-editing.ts'
 
 export interface Subject {
   preview: SharePreview | undefined
@@ -10,12 +12,18 @@ export interface Subject {
   change(changes: ShareSource): void
   /** Whether `preview` was made from `source` as it is now. */
   isCurrent: boolean
+  /** Offers no trimming. In an edit, selecting again would add what was written since. */
+  keepsSelection?: boolean
+  /** Offers no choice of the highlight. A chat message has no place for one. */
+  keepsHighlight?: boolean
 }
 
 const NO_TAPS: ReadonlyMap<string, boolean> = new Map()
 const isDetail = ({ kind }: Pick<Find, 'kind'>): boolean => kind !== 'word' && kind !== 'custom'
 
-export function useReview({ preview, source, change, isCurrent }: Subject) {
+export function useReview(subject: Subject) {
+  const { preview, source, change, isCurrent } = subject
+  const editing = useEditing(subject)
   const root = useRef<HTMLDivElement>(null)
   // A tap shows at once. The node's next preview replaces it, and nothing can be sent before that.
   const [taps, setTaps] = useState(NO_TAPS)
@@ -48,6 +56,7 @@ export function useReview({ preview, source, change, isCurrent }: Subject) {
 
   return {
     root,
+    editing,
     preview,
     source,
     change,

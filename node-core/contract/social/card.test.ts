@@ -1,0 +1,90 @@
+import fc from 'fast-check'
+import { expect, it } from 'vitest'
+import { cardOf } from './card.ts'
+import { highlightAt } from './highlight.ts'
+import { highlight, type PostContent, type PostUnit, storedPost } from './post.ts'
+
+const ask = (text: string): PostUnit => ({ role: 'user', kind: 'prose', text, first: true })
+const more = (text: string, kind: PostUnit['kind'] = 'prose'): PostUnit => ({ role: 'assistant', kind, text })
+const answer = (text: string): PostUnit => ({ ...more(text), first: true })
+const contentOf = (...units: PostUnit[]): PostContent => ({ units, attachments: [] })
+const rye = contentOf(ask('Why rye?'), answer('Rye keeps longer.'))
+
+it('shows the first real answer without its lead-in, under its own question', () => {
+  const content = contentOf(
+    ask('Read my recipe at this address'),
+    answer('I’m sorry, but I cannot browse the web, so the recipe at that address is out of my reach.'),
+    ask('Hey ChatGPT, why is my **rye** bread sticky?'),
+    answer('Certainly! Here are the usual causes:'),
+    more('- **Cut too early.** Rye sets overnight.', 'list'),
+  )
+  expect(cardOf({ content: { ...content, title: '`rye`\ufffc bread', model: 'text-davinci-002-render-sha' } })).toMatchObject({
+    title: 'rye bread',
+    question: 'why is my rye bread sticky?',
+    highlight: { text: '- **Cut too early.** Rye sets overnight.' },
+    assistant: 'ChatGPT',
+    length: 4,
+  })
+})
+
+it('shows a session’s closing report under the heading of its plan', () => {
+  const content = contentOf(
+    ask('Implement the following plan:\n\n# Round the tax\n\nIt is off by a cent.'),
+    answer('Let me read the module that adds up the basket, and then its callers.'),
+    answer('All tests pass. The tax now rounds once per basket.'),
+    ask('commit'),
+    answer('Committed.'),
+  )
+  expect(cardOf({ content: { ...content, stepsNotShared: 9 } })).toMatchObject({
+    question: 'Round the tax',
+    highlight: { text: 'The tax now rounds once per basket.' },
+  })
+})
+
+it('shows nothing of a post under a content warning or a view limit', () => {
+  expect(cardOf({ content: { ...rye, title: 'Rye', warning: 'Food' } })).toEqual({ warning: 'Food' })
+  expect(cardOf({ content: rye, limited: true })).toEqual({ limited: true })
+})
+
+it.each([{ lastUnit: 9 }, { start: 99 }, { end: 99 }, { unit: 1 }, { start: 4, end: 2 }])(
+  'gives the default for a range with %j',
+  (wrong) => {
+    const copy = { unit: 0, start: 0, lastUnit: 0, end: 3, text: 'Other', chosen: true, ...wrong }
+    for (const truncated of [false, true])
+      expect(cardOf({ content: rye, truncated, extent: { units: 5, turns: 2 }, highlight: copy }).highlight?.text).toBe(
+        'Rye keeps longer.',
+      )
+  },
+)
+
+it('ignores a malformed copy instead of refusing its post', () => {
+  expect(storedPost.pick({ highlight: true }).parse({ highlight: { unit: -1 } })).toEqual({})
+})
+
+it.each<[PostUnit['kind'], string, string, string]>([
+  ['prose', 'Use **very cold water** here.', 'cold water** here.', '**cold water** here.'],
+  ['prose', 'See [the mill](https://mill.example).', 'mill]', '[the mill](https://mill.example)'],
+  ['list', '1. Mix.\n2. **Rest** it.', 'Rest** it.', '2. **Rest** it.'],
+  ['table', '| a |\n| - |\n| 1 |\n| 2 |', '2', '| a |\n| - |\n| 2 |'],
+  ['math', '$$x^2 + y$$', '2 +', '$$x^2 + y$$'],
+])('keeps the formatting of a passage from the middle of %s', (kind, text, passage, shown) => {
+  const start = text.indexOf(passage)
+  expect(highlightAt([more(text, kind)], { unit: 0, start, lastUnit: 0, end: start + passage.length })?.text).toBe(shown)
+})
+
+it('gives a bounded, well-formed highlight for any units, including lines of 10,000 characters', () => {
+  const piece = fc.constantFrom('word ', 'x', '𝒳', '| a ', '\n', '**', '`', '$$', '\\frac{a}', '[a](b)', '語。', ' ', ': ', '[')
+  const text = fc
+    .tuple(fc.array(piece, { maxLength: 5 }), fc.constantFrom(1, 40, 10_000))
+    .map(([run, times]) => `a${run.join('').repeat(times)}`)
+  const unit = fc.record({
+    role: fc.constantFrom('user', 'assistant'),
+    kind: fc.constantFrom('prose', 'table', 'math', 'code', 'list', 'heading'),
+    text,
+  })
+  fc.assert(
+    fc.property(fc.array(unit, { minLength: 1, maxLength: 4 }), (units) => {
+      expect(highlight.parse(cardOf({ content: contentOf(...units) }).highlight).text.isWellFormed()).toBe(true)
+    }),
+  )
+})

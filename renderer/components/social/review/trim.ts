@@ -1,0 +1,34 @@
+/** Trims a share by turn. A turn is a prompt with everything up to the next prompt. Pure. */
+import type { SharePreview } from '../../../../node-core/contract/api/social/share-preview.ts'
+import { MAX_ITEMS, type ShareSource } from '../../../../node-core/contract/api/social/shares.ts'
+import type { ConversationId } from '../../../../node-core/contract/ids.ts'
+import { isPrompt } from '../../../../node-core/contract/social/turns.ts'
+
+export const trims = ['only', 'from', 'until', 'out'] as const
+export type Trim = (typeof trims)[number]
+type Selection = Pick<ShareSource, 'items' | 'omit'>
+type Preview = Pick<SharePreview, 'content' | 'unitIds' | 'messageIds'>
+
+/** The conversation that all of `items` belong to, if there is one. */
+export function conversationOf(items: readonly string[] = []): ConversationId | undefined {
+  const [first, ...others] = new Set(items.map((item) => item.split('-')[0]))
+  return others.length === 0 ? (first as ConversationId | undefined) : undefined
+}
+
+/** The index of each turn's first unit. A summary belongs to no turn. */
+export const turnStarts = ({ content, unitIds = [] }: Preview): number[] =>
+  content.units.flatMap((unit, index) => (unitIds[index] && (isPrompt(unit) || !unitIds[index - 1]) ? index : []))
+
+/** Also leaves out the messages that the preview does not show, so that including steps later brings back nothing of those turns. */
+export function trimmed({ omit = [] }: Selection, preview: Preview, turn: number, trim: Trim): Selection {
+  const { unitIds = [], messageIds = [] } = preview
+  const starts = turnStarts(preview)
+  const messageAt = (index: number | undefined): number =>
+    index === undefined ? messageIds.length : messageIds.findIndex((id) => unitIds[index]?.startsWith(`${id}-`))
+  const [start, end] = [turn === 0 ? 0 : messageAt(starts[turn]), messageAt(starts[turn + 1])]
+  const [before, own, after] = [messageIds.slice(0, start), messageIds.slice(start, end), messageIds.slice(end)]
+  const omitted = new Set([...omit, ...{ only: [...before, ...after], from: before, until: after, out: own }[trim]])
+  if (omitted.size <= MAX_ITEMS) return { omit: [...omitted] }
+  const all = new Set<string>(messageIds)
+  return { items: messageIds.filter((id) => !omitted.has(id)), omit: omit.filter((id) => !all.has(id)) }
+}

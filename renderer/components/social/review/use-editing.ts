@@ -1,0 +1,59 @@
+/** The author's changes to a preview, apart from hiding: its highlight, and the turns and paragraphs that are left out. */
+import { useEffect, useEffectEvent, useState } from 'react'
+import { unitsBeforeRedaction } from '../../../../node-core/contract/api/social/share-preview.ts'
+import { MAX_HIGHLIGHT_INPUT, type ShareSource } from '../../../../node-core/contract/api/social/shares.ts'
+import { quotableText } from '../../../../node-core/text/passages.ts'
+import { conversationOf, type Trim, trimmed } from './trim.ts'
+import type { Subject } from './use-review.ts'
+
+export function useEditing({ preview, source, change, isCurrent, keepsSelection, keepsHighlight }: Subject) {
+  const [history, setHistory] = useState<readonly ShareSource[]>([])
+  const [wasHighlightLost, setHighlightLost] = useState(false)
+  const isLost = Boolean(isCurrent && preview && source.highlight && !preview.highlight?.chosen)
+  const dropHighlight = useEffectEvent(() => {
+    setHighlightLost(true)
+    change({ highlight: '' })
+  })
+  useEffect(() => {
+    if (isLost) dropHighlight()
+  }, [isLost])
+
+  const { items, omit = [], highlight } = source
+  const conversation = conversationOf(items)
+  const canTrim = Boolean(preview?.messageIds?.length) && !keepsSelection
+  function select(changes: ShareSource): void {
+    setHistory([...history, { items, omit, ...(highlight && { highlight }) }])
+    change(changes)
+  }
+  /** A sub-agent's steps go with their call, and a summary has no place in the library. */
+  const removableIds = (units: readonly number[]) =>
+    units.flatMap((index) => (canTrim && !preview?.content.units[index]?.step && preview?.unitIds?.[index]) || [])
+  /** An empty `passage` gives the default. */
+  function setHighlight(passage: string, unit = -1): void {
+    setHighlightLost(false)
+    change({ highlight: passage.slice(0, MAX_HIGHLIGHT_INPUT), highlightUnit: preview?.unitIds?.[unit] ?? undefined })
+  }
+  const isPart = omit.length > 0 || Boolean(items?.every((item) => item.includes('-')))
+  return {
+    canTrim,
+    canHighlight: Boolean(preview?.highlight) && !keepsHighlight && !preview?.content.warning,
+    wasHighlightLost,
+    isPart,
+    setHighlight,
+    highlightUnits(indexes: readonly number[]): void {
+      const units = preview ? unitsBeforeRedaction(preview).filter((_, index) => indexes.includes(index)) : []
+      setHighlight(units.map(quotableText).join('\n\n'), indexes[0])
+    },
+    trim: (turn: number, trim: Trim): void => preview && select(trimmed(source, preview, turn, trim)),
+    canLeaveOut: (units: readonly number[]): boolean => removableIds(units).length > 0,
+    leaveOut: (units: readonly number[]): void => select({ omit: [...new Set([...omit, ...removableIds(units)])] }),
+    selectAll: canTrim && isPart && conversation ? (): void => select({ items: [conversation], omit: [] }) : undefined,
+    canUndo: history.length > 0,
+    undo(): void {
+      setHighlightLost(false)
+      setHistory(history.slice(0, -1))
+      change(history.at(-1) ?? {})
+    },
+  }
+}
+export type Editing = ReturnType<typeof useEditing>
