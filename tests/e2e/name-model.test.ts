@@ -48,7 +48,7 @@ it(
     await press(dialog, 'Hide all')
     await dialog.getByText('1 underlined word may be personal.').waitFor()
     await press(dialog, 'Zentrix')
-    await dialog.getByText('[redacted word 1]').waitFor()
+    await dialog.getByRole('region').getByText('[redacted word 1]').waitFor()
     expect(await axeFindings(page)).toEqual([])
 
     await share.click()

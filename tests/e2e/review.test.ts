@@ -142,7 +142,7 @@ it('opens on the reply to a conversation that was attached to a new post, and sh
   await dialog.getByText('[redacted email]').waitFor()
   await dialog.getByRole('checkbox', { name: /^bo/i }).check()
   await press(dialog, 'Share')
-  await dialog.getByRole('heading', { name: 'Delivered' }).waitFor()
+  await dialog.page().getByText('Shared · Delivered').waitFor()
   await page.goto('about:blank')
 
   const post = (await bo.call('feed.list', {})).items.find(({ content }) => content.title === 'Ferry')?.id ?? ''
