@@ -34,7 +34,7 @@ function removedFrom(original: string, redacted: string): { value: string; lead:
 async function removalsOn(started: Promise<Machine>) {
   await using machine = await started
   await machine.serve()
-  await machine.run(['import', folder])
+  await machine.vivim(['import', folder])
   const { call } = socketClient(socketOf(machine), undefined)
   async function unitsOf(conversation: string, showSecrets: boolean): Promise<Map<string, string>> {
     const units = new Map<string, string>()

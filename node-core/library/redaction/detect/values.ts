@@ -2,7 +2,7 @@
 import { anyOf } from './spans.ts'
 
 const placeholderPart =
-  /x{4}|\*{3}|•{3}|\.{3}|…|example|placeholder|redacted|change[_ -]?(?:me|this)|replace[_ -]?(?:me|this|with)|\$\{|\{\{|\$\(|<%|#\{|\{[a-z_.]+\(\)\}|^(?:[a-z]{2,4}\d{0,2}-){2,3}$|^your|(?:^|[\W_])(?:your|dummy|fake|sample|insert|enter|paste)[_ -]|[_ -]here$/i
+  /x{4}|\*{3}|•{3}|\.{3}|…|example|placeholder|redacted|change[_ -]?(?:me|this)|replace[_ -]?(?:me|this|with)|\$\{|\{\{|\$\(|<%|#\{|\{[a-z_.]+\(\)\}|^sk-(?:[a-z]{1,4}\d{0,2}-){1,2}$|^your|(?:^|[\W_])(?:your|dummy|fake|sample|insert|enter|paste)[_ -]|[_ -]here$/i
 const reference =
   /^(?:<.*>|\[.*\]|\{[\w.:[\]'" ]*\}?|\([a-z ]*\)|\$(?:[A-Z_][A-Z_\d]*|[a-z_]+(?:[A-Z][a-z]+)*|\d|env:\w+)(?:->\w+)*|%\w+%|%\(?\w*\)?[sdv]|[:@!][a-z_]+|__\w+__|(?:op|vault|arn):.*|(.)\1*)$/
 const notValue = new RegExp(
