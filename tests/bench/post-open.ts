@@ -43,7 +43,7 @@ async function share(title: string, units: number): Promise<{ library: string; p
       { author: { role: n % 2 ? 'assistant' : 'user' } },
     ),
   )
-  const path = join(ada.machine.home, `${title}.json`)
+  const path = join(ada.machine.folder, `${title}.json`)
   await writeFile(
     path,
     JSON.stringify([{ ...conversation(messages), id: title, conversation_id: title, title, update_time: Date.now() / 1000 }]),

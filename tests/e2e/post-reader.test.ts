@@ -15,7 +15,7 @@ it('opens a post on a phone at its highlight, then at the kept position, then at
   await call('profile.set', { handle: 'ada' })
   // Each answer is one unit that is taller than the window.
   const answer = (day: number) => Array.from({ length: 40 }, (_, hour) => `- Reading d${day}h${hour}`).join('\n')
-  const path = join(machine.home, 'tides.md')
+  const path = join(machine.folder, 'tides.md')
   await writeFile(
     path,
     Array.from({ length: 30 }, (_, day) => `## User\n\nDay ${day}?\n\n## Assistant\n\n${answer(day)}\n\n`).join(''),

@@ -11,6 +11,7 @@ import { shares } from '../../../node-core/contract/api/social/shares.ts'
 import { ignoreErrors, isVivimError } from '../../../node-core/contract/errors.ts'
 import type { Method, Output } from '../../../node-core/contract/method.ts'
 import type { Person } from '../../../node-core/contract/social/person.ts'
+import { textOf } from '../../../node-core/contract/social/post.ts'
 import type { Call, Client } from '../../client.ts'
 import { readCards } from '../../read-cards.ts'
 import { requestTimeoutMs, withTimeout } from '../timeout.ts'
@@ -106,7 +107,9 @@ export async function startPrefetch({ call, download, copies, self, opened, chan
       { ...facts, version, rank: rankOf('text', published) },
       recheck.has('feed') && (post.replies > 0 || !post.version),
       async () =>
-        post.replies === 0 && !post.truncated ? { post, replies: [] } : await ask(feed['feed.thread'], { id, stored: true }),
+        post.replies === 0 && !post.truncated
+          ? { post: { ...post, text: textOf(post.content) }, replies: [] }
+          : await ask(feed['feed.thread'], { id, stored: true }),
     )
     meet([author, ...(thread?.replies ?? []).map((reply) => reply.author)])
     // A view limit may be newer than the list.
