@@ -25,7 +25,7 @@ import { UnitContent } from './unit-content.ts'
 /** A conversation with this many prompts gets an outline. */
 const OUTLINE_PROMPTS = 4
 
-type SharedUnit = Unit & Pick<PostUnit, 'attachment'> & { steps?: SharedUnit[]; index?: number; mark?: { id?: string } }
+type SharedUnit = Unit & Pick<PostUnit, 'attachment'> & { inner?: SharedUnit[]; index?: number; mark?: { id?: string } }
 /** Consecutive units of one speaker. Tool results belong to the assistant's turn. */
 interface Turn {
   readonly role: Exclude<PostUnit['role'], 'tool'>
@@ -62,8 +62,8 @@ function turnsOf(units: readonly PostUnit[], prefix: string, marked: PostProps['
     const last = turns.at(-1)
     const caller = shared.step ? last?.units.at(-1) : undefined
     if (caller?.kind === 'tool-call') {
-      caller.steps ??= []
-      caller.steps.push(unit)
+      caller.inner ??= []
+      caller.inner.push(unit)
       continue
     }
     const newSpeaker =
@@ -156,7 +156,7 @@ function Overview({ turns, id, startsOpen }: { turns: readonly Turn[]; id: strin
 
 function changedIn(turns: readonly Turn[]): ReturnType<typeof totalChanges> {
   const units = turns.flatMap((turn) => turn.units)
-  return totalChanges([units, ...units.map(({ steps = [] }) => steps)].flatMap(changesIn))
+  return totalChanges([units, ...units.map(({ inner = [] }) => inner)].flatMap(changesIn))
 }
 
 function Changes({ id, files }: { id: string; files: ReturnType<typeof totalChanges> }): ReactNode {
@@ -208,7 +208,7 @@ export function UnitList({ units, file }: { units: readonly SharedUnit[] } & Pic
   const content = (unit: SharedUnit): ReactNode => {
     if (unit.kind === 'attachment') return h(Fragment, { key: unit.id }, file(unit.attachment ?? -1))
     const result = results.get(unit)
-    const steps = unit.steps && h(UnitList, { units: withoutReport(unit.steps, result?.text), file })
+    const steps = unit.inner && h(UnitList, { units: withoutReport(unit.inner, result?.text), file })
     return h(UnitContent, { key: unit.id, unit, result, steps, around: definitions.get(unit.message) })
   }
   const show = (unit: SharedUnit): ReactNode => {

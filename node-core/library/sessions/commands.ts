@@ -18,6 +18,7 @@ const framing =
   /^(?:Exit code|Process exited|Wall time|Chunk ID|Original token|Output:$|Traceback|\[[\w:-]+\] (?:\$|ERROR task failed))|\b(?:INFO|DEBUG|WARN)\b/
 /** The most telling kind first. */
 const errorLines = [
+  /^\(fail\) /,
   /^(?:--- FAIL|FAILED |FAIL +\S+ >|panic:|fatal:|CONFLICT|E {3}|[✗✕×●] )|^\S+:\d+:\d+:? |^\S+\(\d+,\d+\): |^[\w.]*(?:Error|Exception)\b.*:|^error\b.*:/,
   /\b(?:errors?|failed|cannot|not found|no such|denied|unknown|invalid|undefined)\b/i,
   /\p{L}/u,
@@ -35,7 +36,7 @@ export function errorIn(output: string): string {
     .map((line) => line.replace(/^\[[a-z][\w:-]*\] +(?=\S+:\d)/, ''))
   for (const pattern of errorLines) {
     const found = lines.flatMap((line, at) => {
-      if (!pattern.test(line) || (pattern !== errorLines[0] && substanceOf(line) < 2)) return []
+      if (!pattern.test(line) || (errorLines.indexOf(pattern) > 1 && substanceOf(line) < 2)) return []
       // Go prints the reason beside the name of a test.
       const reason = line.startsWith('--- FAIL') && [lines[at + 1], lines[at - 1]].find((one = '') => /^\S+:\d+: /.test(one))
       return reason ? [line, reason] : line

@@ -23,6 +23,7 @@ describe('a later run', () => {
     ['npx tsc --noEmit', 'npx vitest run'],
     ['npx tsc --noEmit', 'npx vite build'],
     ['pytest', 'npm test'],
+    ['npm test --grep "Fares|Piers"', 'npm test --grep "Fares"'],
     ['go test ./fares', 'go test ./piers'],
     ['pytest', 'pytest -k other'],
     ['cd web && npm test', 'cd api && npm test'],

@@ -113,7 +113,9 @@ function covers(later: Check, failed: Check, error: string): boolean {
   // The tests and linters of a compiled language build first. Those of others do not check types.
   const builds = failed.kind === 'build' && failed.toolchain === 'compiled' && later.kind !== 'format'
   if ((later.kind !== failed.kind && !builds) || !agree(later.toolchain, failed.toolchain)) return false
-  const isRelevant = (target: string): boolean => error.includes(target) || failed.targets.some((one) => one.startsWith(target))
+  const isRelevant = (target: string): boolean =>
+    error.includes(target) ||
+    failed.targets.some((one) => one === target || (/^[/:]/.test(one.slice(target.length)) && one.startsWith(target)))
   const { files = [], names = [] } = Object.groupBy(later.targets, (one) => (/[/.]/.test(one) ? 'files' : 'names'))
   return [files, names].every((targets) => targets.length === 0 || targets.some(isRelevant))
 }

@@ -83,7 +83,9 @@ export function createSessions(
     readable?: Readable,
   ): Promise<Blame> {
     const account = scoped(accountOf, call)
-    const rows = (await rowsOf(account, project)).filter(({ source }) => isAgentSession(sources[source] ?? ''))
+    // Earlier releases stored SpecStory's sessions as transcripts.
+    const mayEdit = (source = ''): boolean => isAgentSession(source) || source === 'transcript'
+    const rows = (await rowsOf(account, project)).filter(({ source }) => mayEdit(sources[source]))
     const search = createBlame(library, request, readable)
     const until = clock.monotonic() + BLAME_READING_MS
     const pending = await mapInSteps(rows, TURNS_PER_STEP, async (some) => {

@@ -6,7 +6,7 @@ import type { ChangedFile } from '../../text/tools/changes.ts'
 import { isSameCommit } from '../../text/tools/work.ts'
 import { oneLine } from './gist.ts'
 import { pathInProject } from './paths.ts'
-import { repeats } from './runs.ts'
+import { repeats, type Signature } from './runs.ts'
 import type { Edit, Event, Origin, Run, TurnRecord } from './turn.ts'
 
 type Commit = Extract<Event, { kind: 'commit' }> & { edits: Edit[] }
@@ -84,8 +84,11 @@ function fixOf(
   // Among much other work, only a file that the error names can be tied to it.
   const isNear = all.length <= NEARBY_EDITS && !between.some(({ kind }) => kind === 'commit')
   const edits = all.filter(({ files }) => isNear || files.some(({ path }) => error.includes(path.replace(/^.*[\\/]/, ''))))
+  // `lint --fix` repairs only what a linter found.
+  const isRemedy = ({ mayRepair, checks }: Signature): boolean =>
+    mayRepair && (checks.length === 0 || run.signature.checks.some(({ kind }) => kind === 'lint' || kind === 'all'))
   const commands = between.flatMap((event) =>
-    event.kind === 'run' && !event.failure && event.command && event.signature.mayRepair ? event : [],
+    event.kind === 'run' && !event.failure && event.command && isRemedy(event.signature) ? event : [],
   )
   const [first] = all.length > 0 || between.length > NEARBY_STEPS ? edits : commands
   // A command that passes with nothing in between was not fixed. One that is no check may pass much later for any reason.

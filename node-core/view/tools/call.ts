@@ -4,8 +4,8 @@ import { Bot, CircleAlert, CornerDownRight, FilePen, FileText, ListChecks, Searc
 import { type ComponentProps, Fragment, createElement as h, type ReactNode } from 'react'
 import { type IntlShape, useIntl } from 'react-intl'
 import { totalChanges } from '../../text/tools/changes.ts'
-import type { PlanItem } from '../../text/tools/step-types.ts'
-import { failedCommands, inputOf, stepOf, type ToolUnit, tallyOf } from '../../text/tools/steps.ts'
+import type { PlanItem, Step } from '../../text/tools/step-types.ts'
+import { failedCommands, inputOf, stepOf, stepsIn, type ToolUnit, tallyOf } from '../../text/tools/steps.ts'
 import { Fold } from '../fold.ts'
 import { Code, type Text, useText } from '../kit.ts'
 import { TaskMark } from '../markdown/elements.ts'
@@ -46,9 +46,8 @@ const checklist = (items: readonly PlanItem[]): ReactNode =>
     ),
   )
 
-function lookOf(unit: Identified, text: Text): Look {
+function lookOf(unit: Identified, step: Step, text: Text): Look {
   const { id, name = text('content.tool') } = unit
-  const step = stepOf(unit)
   const fields = (): ReactNode => h(Fields, { value: inputOf(unit), id })
   switch (step.kind) {
     case 'edit':
@@ -101,21 +100,27 @@ export function ToolCall({
   steps?: ReactNode
 }): ReactNode {
   const text = useText()
-  const look = lookOf(unit, text)
+  const look = lookOf(unit, stepOf(unit), text)
   const { kind } = stepOf(unit)
-  const failed = (result ?? unit).error
+  const taken = stepsIn(result ? [unit, result] : [unit])
+  const failed = (result ?? unit).error || taken.some(({ step, state }) => step.kind === kind && state === 'failed')
+  const inputs = (): ReactNode =>
+    taken.map(({ step }, key) =>
+      h(Fragment, { key }, lookOf(key ? { ...unit, id: `${unit.id} step ${key}` } : unit, step, text).inside()),
+    )
   function output(): ReactNode {
-    if (!result) return null
+    const printed = taken[0]?.output
+    if (!result) return printed && h(Value, { value: printed, id: `${unit.id} output`, name: text('content.tool.output') })
     if (kind === 'agent' && !failed) return h(Markdown, { text: result.text, id: result.id })
     // These tools only confirm what their call shows.
-    return (failed || (kind !== 'edit' && kind !== 'plan')) && h(Output, { unit: result })
+    return (failed || taken.length > 1 || (kind !== 'edit' && kind !== 'plan')) && h(Output, { unit: result })
   }
   return h(Fold, {
     ...look,
     ...(failed && { icon: CircleAlert, title: text('content.tool.error', { name: look.title }), badge: null, startsOpen: false }),
     id: unit.id,
     failed,
-    inside: () => h(Fragment, null, look.inside(), steps, output()),
+    inside: () => h(Fragment, null, inputs(), steps, output()),
   })
 }
 

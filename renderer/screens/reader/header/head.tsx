@@ -72,7 +72,7 @@ export function Head(props: {
           <Suspense>{conversation.assistants && <AssistantAccess assistants={conversation.assistants} />}</Suspense>
         </ErrorBoundary>
       </ul>
-      {(agentSources.includes(source) || source === 'pi') && (
+      {agentSources.includes(source) && (
         <div className={css.session}>
           <ErrorBoundary fallback={null}>
             <Suspense>
