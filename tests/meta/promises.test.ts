@@ -38,6 +38,7 @@ const defences = {
     'tests/social/search: gives an assistant the same answer for a right and a wrong guess at a credential in a post',
   ],
   'An assistant or token, and Private': [
+    'tests/security/merge: commits the Private rules before any content',
     'tests/security/private: is absent from every method that lists something',
     'tests/security/private: is not found by any of its ids',
     'tests/security/private: is absent from every MCP tool',

@@ -1,15 +1,19 @@
 /** The one list of problems, on a whole node. */
+
 import { mkdir, rename } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import { systemClock } from '../../node-core/adapters/clock.ts'
+import { systemRandom as random, systemClock } from '../../node-core/adapters/clock.ts'
+import { restoreBackup } from '../../node-core/app/restore/restore.ts'
 import { DAY } from '../../node-core/contract/durations.ts'
 import { fileFolder, testFolder } from '../kit/cleanup.ts'
 import { socialNode } from '../kit/nodes/social-node.ts'
 
 const home = fileFolder()
 let ahead = 0
-const node = await socialNode({ home, clock: { ...systemClock, now: () => Date.now() + ahead } })
+const clock = { ...systemClock, now: () => Date.now() + ahead }
+const node = await socialNode({ home, clock })
+const { phrase } = await node.call('account.phrase', {})
 afterAll(node.close)
 const listed = async (on = node) => (await on.call('problems.list', {})).items
 const kinds = async () => (await listed()).map(({ kind }) => kind)
@@ -23,7 +27,7 @@ it('asks for precautions only once there is something to lose', async () => {
 })
 
 it('drops the precautions when the phrase is confirmed and backups are declined', async () => {
-  await node.call('account.confirm-phrase', await node.call('account.phrase', {}))
+  await node.call('account.confirm-phrase', { phrase })
   await schedule(null)
   expect(await kinds()).toEqual([])
 })
@@ -63,6 +67,20 @@ it('tells an agent in one line, without the folder, that the disk is too full to
 it('lists a backup that is over a week old', async () => {
   ahead = 8 * DAY
   expect(await kinds()).toEqual(['backup-old'])
+})
+
+it('lists a computer that has been silent for two weeks, until it is revoked', async () => {
+  const device = { name: 'new', kind: 'desktop' } as const
+  await using restored = await socialNode({
+    clock,
+    prepare: (dataDirectory, keychain) => restoreBackup(backups, { dataDirectory, keychain, phrase, clock, random, device }),
+  })
+  const silent = async () => (await listed(restored)).filter(({ kind }) => kind === 'not-synced')
+  expect(await silent()).toEqual([])
+  ahead = 15 * DAY
+  expect(await silent()).toMatchObject([{ subject: 'test node' }])
+  await restored.call('devices.revoke', { device: (await node.call('account.get', {})).device.did })
+  expect(await silent()).toEqual([])
 })
 
 it('lists a data folder inside a synced folder', async () => {

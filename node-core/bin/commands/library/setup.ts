@@ -168,7 +168,7 @@ async function setUpAll(context: Context, choices: Choices): Promise<ExitCode> {
   const failures = await waitForHistory(context, library)
   const search = await library.use((node) => firstSearch(context, node), true)
   const { protectLibrary } = await import('../../cli/setup/protection.ts')
-  notes.push(...(await library.use((node) => protectLibrary(context, node, asksFirst))))
+  notes.push(...(await library.use((node) => protectLibrary(context, node, asksFirst), true)))
   await library.release()
 
   if (atLogin)

@@ -71,6 +71,7 @@ export const restoreCommand = command({
       return 0
     }
     for (const note of hasProfile ? [...(isAccountBackup ? [NOT_HOME] : []), ...SOCIAL_NOTES] : []) terminal.say(note)
+    terminal.say('If you made something private on another computer after this backup, do that again before agents read it.')
     const folder = (await isFolder(source)) ? source : undefined
     const code = setsUp ? await (await import('../../cli/setup/after-restore.ts')).afterRestore(context, folder, values.yes) : 0
     terminal.say('Left to do:')
