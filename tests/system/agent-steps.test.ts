@@ -100,7 +100,7 @@ it.for(Object.keys(agents) as Program[])(
     const [session] = (await node.call('conversations.list', { import: imported.id })).items
     if (!session) throw new Error('No session was imported.')
     const conversation = session.id
-    expect.soft((await node.call('imports.get', { import: imported.id })).report?.warnings).toEqual([])
+    expect.soft((await node.call('imports.report', { import: imported.id })).warnings).toEqual([])
     expect.soft(session).toMatchObject({ source: program, projectId: project, private: true })
     expect.soft(await node.call('conversations.summary', { conversation })).toMatchObject({
       files: [{ path: expect.stringContaining('price.js') }],
@@ -115,9 +115,12 @@ it.for(Object.keys(agents) as Program[])(
     expect(await search()).toEqual([])
     await node.call('projects.update', { project, rule: 'usual', lift: true })
     expect(await search()).toMatchObject([{ conversation }])
-    const read = JSON.stringify(
-      await node.call('assistant.call', { name: 'test', tool: 'read_conversation', input: { conversation } }),
-    )
+    let read = ''
+    for (let cursor: unknown; cursor !== null; ) {
+      const page = await node.call('assistant.call', { name: 'test', tool: 'read_conversation', input: { conversation, cursor } })
+      read += JSON.stringify(page)
+      cursor = page.next
+    }
     expect(read).toContain('[redacted secret]')
     expect(read).not.toContain(KEY)
   },

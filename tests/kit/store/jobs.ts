@@ -1,6 +1,7 @@
 /** Import jobs over a test store, run in the test's own thread, with real staged files in a folder. */
 
 import { openStaging } from '../../../node-core/app/storage/files.ts'
+import { createRecords } from '../../../node-core/base/records/records.ts'
 import { VivimError } from '../../../node-core/contract/errors.ts'
 import type { ExportSource } from '../../../node-core/library/imports/formats/format.ts'
 import { createIntake } from '../../../node-core/library/imports/intake/intake.ts'
@@ -9,6 +10,7 @@ import type { StartImport } from '../../../node-core/library/imports/job.ts'
 import { createImportJobs, type ImportJobs } from '../../../node-core/library/imports/jobs.ts'
 import { openSource } from '../../../node-core/library/imports/reading/source.ts'
 import { runImport } from '../../../node-core/library/imports/run.ts'
+import { privateImports } from '../../../node-core/library/projects/private-imports.ts'
 import type { TestStore } from './store.ts'
 
 export interface TestJobsOptions {
@@ -61,11 +63,19 @@ export function testJobs(store: TestStore, { directory, sources = {}, gate }: Te
     }
   }
 
+  const {
+    reader,
+    account: owner,
+    keyring: { keysOf },
+  } = store
+  const append: TestStore['writer']['append'] = (account, changes) => store.writer.append(account, changes)
+  const records = () => createRecords({ reader, append, account: owner.id, keys: () => keysOf(owner.id) })
   const jobs: ImportJobs = createImportJobs({
-    reader: store.reader,
-    keysOf: store.keyring.keysOf,
+    reader,
+    keysOf,
+    privateImports: privateImports({ reader, keysOf, records }),
     write: (queries) => store.writer.write(queries),
-    append: (account, changes) => store.writer.append(account, changes),
+    append,
     start(asked) {
       const stopping = new AbortController()
       const started = (async () => {
