@@ -139,7 +139,7 @@ it('opens on the reply to a conversation that was attached to a new post, and sh
   await press(page, 'New post')
   await press(dialog, 'Attach a conversation')
   await press(page, 'Ferry')
-  await dialog.getByText('[redacted email]').waitFor()
+  await dialog.getByRole('region').getByText('[redacted email]').waitFor()
   await dialog.getByRole('checkbox', { name: /^bo/i }).check()
   await press(dialog, 'Share')
   await dialog.page().getByText('Shared · Delivered').waitFor()

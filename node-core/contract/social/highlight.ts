@@ -3,14 +3,17 @@
 import { breakWithin, outsideSpans, sliceMarkdown, sliceTable } from '../../text/markdown-slice.ts'
 import { quotableText } from '../../text/passages.ts'
 import { plainLine } from '../../text/strip-markdown.ts'
+import { isSummaryUnit } from '../../text/tools/shared-summary.ts'
 import { withoutMarkers } from '../library/inline-markers.ts'
 import { subjectOf } from '../library/title.ts'
 import { defaultRange } from './default-highlight.ts'
 import { type Highlight, type HighlightRange, highlightLimits, type PostContent, type PostUnit } from './post.ts'
-import { isPrompt } from './turns.ts'
+import { isPrompt, isSaid } from './turns.ts'
 
 /** The rest of the limit is for fences, a table's head and the marks that a cut divides. */
 const PASSAGE_CHARACTERS = 700
+/** A shorter question, such as “Can you help?”, needs the sentences before it. */
+const SHORTEST_QUESTION = 50
 const verbatimKinds: readonly PostUnit['kind'][] = ['code', 'html', 'tool-call', 'tool-result', 'unknown']
 
 const rule = /^\s*[-*_]{3,}$/
@@ -33,6 +36,16 @@ function markdownOf(unit: PostUnit, text: string, start: number, end: number, is
   return isCut && text[end] !== '\n' && /[\p{L}\p{N},]$/u.test(piece) ? `${piece}…` : piece
 }
 
+/** A plan is named by its heading. A long prompt often gives its background first, so its line is the sentence that asks. */
+function lineOf(prompt: string, subject: string): string {
+  const isHeading = prompt.split('\n').some((line) => line.startsWith('#') && line.includes(subject))
+  const text = isHeading ? subject : withoutGreeting(prompt.slice(prompt.indexOf(subject)))
+  const [paragraph = ''] = text.split('\n', 1)
+  const sentences = paragraph.length > highlightLimits.question ? paragraph.split(/(?<=[.!?؟])\s+|(?<=[。？])/) : []
+  const asking = sentences.find((sentence) => sentence.length >= SHORTEST_QUESTION && /[?؟？]$/.test(sentence))
+  return plainLine(asking ?? text, highlightLimits.question)
+}
+
 /** The prompt that the unit at `index` answers, as one line. A prompt such as “continue” stands for the one before it. */
 function questionAt(units: readonly PostUnit[], index: number): string | undefined {
   if (units[index]?.role === 'user') return undefined
@@ -42,9 +55,7 @@ function questionAt(units: readonly PostUnit[], index: number): string | undefin
     if (!verbatimKinds.includes(unit.kind)) prompt = `${unit.text.slice(0, 1000)}\n${prompt}`.slice(0, 2000)
     if (!isPrompt(unit) && unit !== units[0]) continue
     const subject = subjectOf(prompt)
-    const isHeading = subject && prompt.split('\n').some((line) => line.startsWith('#') && line.includes(subject))
-    if (subject)
-      return plainLine(isHeading ? subject : withoutGreeting(prompt.slice(prompt.indexOf(subject))), highlightLimits.question)
+    if (subject) return lineOf(prompt, subject)
     // A picture or pasted code is a question of its own, which has no line.
     if (!prompt.trim()) return undefined
     prompt = ''
@@ -77,7 +88,9 @@ export function highlightAt(units: readonly PostUnit[], range: HighlightRange): 
     if (isCut) break
   }
   if (!found.text) return undefined
-  const question = questionAt(units, range.unit)
+  // A summary stands before the session's first prompt.
+  const answer = isSummaryUnit(first) ? units.findIndex((unit) => unit.role === 'assistant' && isSaid(unit)) : range.unit
+  const question = questionAt(units, answer)
   return {
     ...found,
     text: found.text.slice(0, highlightLimits.text).toWellFormed(),

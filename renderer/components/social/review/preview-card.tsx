@@ -26,19 +26,19 @@ export function PreviewCard({ review, preview, isLimited }: { review: Review; pr
   const card = useMemo(() => cardOf({ ...preview, limited: isLimited }), [preview, isLimited])
   const box = useRef<HTMLElement>(null)
   const chosen = review.source.highlight
-  // On a phone, the card is far above the passage that was chosen.
+  // The card may be far above the passage that was chosen.
   useEffect(() => {
-    if (chosen) box.current?.scrollIntoView({ block: 'nearest' })
+    if (chosen) box.current?.scrollIntoView({ block: 'start' })
   }, [chosen])
   return (
     <figure ref={box} className={css.card} aria-label={text('redaction.card')}>
+      {review.editing.canHighlight && card.highlight && <Suggestions review={review} preview={preview} />}
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll a tall card. */}
       <div className={css.shown} tabIndex={0}>
         <KitContext value={appKit}>
           <CardView card={card} />
         </KitContext>
       </div>
-      {review.editing.canHighlight && card.highlight && <Suggestions review={review} preview={preview} />}
     </figure>
   )
 }

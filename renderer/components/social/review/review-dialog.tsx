@@ -46,16 +46,22 @@ export function ReviewDialog({ title, close, review, search, policy, isWide, not
   const hasColumns = useMedia('(width >= 56rem)') && isWide
   // Recipients do not see the offer, so it stands apart from the preview, and never pushes it down.
   const offer = preview && !search.isUnfinished && <NameModelNotice search={search} />
+  const card = preview?.highlight && <PreviewCard review={review} preview={preview} isLimited={Boolean(policy.maxViews)} />
   return (
     <Modal title={title} close={close} className={`${css.frame} ${isWide ? css.wide : ''}`}>
       <div className={css.body}>
-        {preview?.highlight && <PreviewCard review={review} preview={preview} isLimited={Boolean(policy.maxViews)} />}
+        {!hasColumns && (
+          <div className={css.top} data-awaited={(isWide && !preview) || undefined}>
+            {card}
+          </div>
+        )}
         <div className={css.fields}>
           {children}
           {hasColumns && offer}
         </div>
         <div ref={review.root} className={css.pane}>
           {notice}
+          {hasColumns && card}
           {preview && (
             <>
               <NotUnderstood sessions={preview.notUnderstood} />
