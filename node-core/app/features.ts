@@ -114,13 +114,18 @@ export const features = socialFeatures
   })
   .add('export', {
     hosted: ['export'],
-    async create({ accountOf, clock }, { library: { library }, blobs, people, circles, sharing, feed, hooks }) {
+    async create({ accountOf, clock }, { library: { library, damage }, blobs, people, circles, sharing, feed, hooks }) {
       const { exportHandlers } = await import('../library/export/export.ts')
       const { socialExport } = await import('../social/export/export.ts')
       const social = socialExport({ ...people.handlers, ...circles.handlers, ...sharing.handlers }, feed)
       const exporters = () => [social, ...hooks.flatMap(({ exporter }) => exporter ?? [])]
-      return { handlers: exportHandlers({ library, accountOf, blobs, clock, exporters }) }
+      return { handlers: exportHandlers({ library, accountOf, blobs, clock, exporters, checkData: damage.beforeExport }) }
     },
+  })
+  .add('damageRepair', {
+    hosted: ['damage.list', 'damage.accept'],
+    create: async (_, { store, blobs, library, imports: { jobs }, sync: { following } }) =>
+      (await import('./storage/damage-repair.ts')).createDamageRepair(store, { checks: library.damage, blobs, jobs, following }),
   })
   .add('status', {
     hosted: ['status.get', 'account.get', 'storage.get'],

@@ -73,7 +73,7 @@ export const libraryFeatures = featureList<LibraryCore>()
   })
   .add('backups', {
     hosted: ['backups.get'],
-    async create({ blobs, failed, problems, accounts }, { store }) {
+    async create({ blobs, failed, problems, accounts }, { store, library }) {
       const { createBackups } = await import('../account/backup/handlers.ts')
       const clustered = store.cluster !== undefined
       function onChange(): void {
@@ -81,6 +81,7 @@ export const libraryFeatures = featureList<LibraryCore>()
       }
       const { handlers, close } = await createBackups(store, {
         clustered,
+        checkData: library.damage.beforeBackup,
         blobs,
         problems,
         onChange,
@@ -94,15 +95,19 @@ export const libraryFeatures = featureList<LibraryCore>()
     create: async (context) => (await import('./storage/upgrade-copies.ts')).createUpgradeCopies(context),
   })
   .add('scopes', {
-    async create({ accountOf }, { store, library: { library, projects }, later }) {
+    async create({ accountOf }, { store, library: { library, projects, damage }, later }) {
       const { createScopes } = await import('../library/projects/scopes.ts')
-      const scopeOf = createScopes({
+      const unchecked = createScopes({
         library,
         accountOf,
         groupsOf: projects.index.groups,
         generation: store.generation,
         posts: async () => (await later()).postSources,
       })
+      const scopeOf: typeof unchecked = (did, limits) => {
+        const scope = unchecked(did, limits)
+        return () => damage.retrying(accountOf(did), () => damage.checkKeys().then(scope))
+      }
       return { scopeOf }
     },
   })
@@ -152,23 +157,29 @@ export const libraryFeatures = featureList<LibraryCore>()
   })
   .add('assistant', {
     hosted: ['assistant.activity'],
-    async create(context, { library: { projects, handlers }, imports, sessions, scopes: { scopeOf }, dispatch, later }) {
+    async create(context, { library: { projects, handlers, damage }, imports, sessions, scopes: { scopeOf }, dispatch, later }) {
       const { createAssistant } = await import('../assistants/tools/assistant.ts')
-      return createAssistant(context, {
+      const assistant = createAssistant(context, {
         tokens: { verify: async (...given) => (await later()).tokens.verify(...given) },
         connectors: { challengeAt: async (host) => (await later()).connectors.challengeAt(host) },
         sessions,
         scopeOf,
         groupsOf: projects.index.groups,
         catchUp: imports.catchUp,
+        retrying: (did, read) => damage.retrying(context.accountOf(did), read),
         detailOf: handlers['conversations.get'],
         apiOf: (account, limits) => internalApi(dispatch(), account, limits),
       })
+      damage.onChange(assistant.release)
+      return assistant
     },
   })
   .add('brief', {
-    create: async (_, { assistant }) => ({
-      handlers: (await import('../assistants/brief/brief.ts')).briefHandlers(assistant),
+    create: async ({ accountOf }, { assistant, library: { damage } }) => ({
+      handlers: (await import('../assistants/brief/brief.ts')).briefHandlers(
+        assistant,
+        async (did) => (await damage.list(accountOf(did))).total > 0,
+      ),
     }),
   })
   .add('localModels', {

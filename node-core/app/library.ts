@@ -3,7 +3,8 @@
 import { rotateKeys } from '../account/identity/rotate.ts'
 import type { AccountHost, OpenAccount } from '../base/accounts.ts'
 import type { search } from '../contract/api/library/search.ts'
-import type { ConversationId, Did } from '../contract/ids.ts'
+import { isVivimError } from '../contract/errors.ts'
+import { type ConversationId, type Did, isBlobId } from '../contract/ids.ts'
 import type { Handlers, Input } from '../contract/method.ts'
 import { changeStream } from '../library/conversations/changes.ts'
 import { facetLookup } from '../library/conversations/facets/facet-index.ts'
@@ -14,6 +15,7 @@ import { type ScopedCall, scoped } from '../library/conversations/reading/scoped
 import { snippetHandlers } from '../library/conversations/snippets.ts'
 import type { RelatedInput, Vector } from '../library/search/index.ts'
 import { doctorHandlers } from '../operations/admin/doctor.ts'
+import { type ChecksContext, createDamageChecks, type DamageChecks } from '../operations/damage/checks.ts'
 import type { Blobs } from '../ports/blobs.ts'
 import { createLock } from '../util/lock.ts'
 import { createProjectGrouping, type ProjectsContext } from './projects.ts'
@@ -41,17 +43,25 @@ export async function createLibraryFeature(
     | 'keychain'
     | 'keyring'
     | 'keysOf'
+    | 'onDamage'
+    | 'onPagesSound'
     | 'random'
     | 'reader'
     | 'stale'
     | 'tailOf'
+    | 'workPolicy'
     | 'writer'
   >,
   blobs: Blobs,
-  context: ProjectsContext & { host: AccountHost },
+  context: ProjectsContext & ChecksContext & { host: AccountHost },
 ) {
   const { reader, writer, keyring, keysOf, accountOf, append, random, clock, generation } = store
-  const readBlob = (owner: Did, id: string) => readWholeBlob(blobs, owner, id)
+  const readBlob = (owner: Did, id: string) =>
+    readWholeBlob(blobs, owner, id).catch(async (error: unknown): Promise<never> => {
+      // The reader continues without the file, so nothing else would notice the damage.
+      if (isVivimError(error, 'blob-not-found') && isBlobId(id)) await damage.noticeFile(accountOf(owner), id)
+      throw error
+    })
   const projects = createProjectGrouping(context, store, () => library)
   const library: Library = createLibrary({
     reader,
@@ -105,6 +115,18 @@ export async function createLibraryFeature(
         forget()
       }
     })
+  const { workPolicy, onPagesSound } = store
+  const damage: DamageChecks = createDamageChecks(context, {
+    reader,
+    writer,
+    keysOf,
+    blobs,
+    workPolicy,
+    remake,
+    forget,
+    onPagesSound,
+  })
+  store.onDamage(damage.suspect)
   /** Closed accounts that may still have entries in the caches. */
   const closed = new Set<number>()
   let vectorChanges = 0
@@ -112,7 +134,8 @@ export async function createLibraryFeature(
   return {
     library,
     projects,
-    tasks: [projects],
+    damage,
+    tasks: [damage, projects],
     remake,
     countSeals,
     revision,
@@ -142,7 +165,7 @@ export async function createLibraryFeature(
         reader,
         writer,
         keysOf,
-        blobs,
+        damage,
         clock,
         accounts: () => keyring.accounts,
         host: context.host,

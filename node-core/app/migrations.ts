@@ -18,6 +18,7 @@ import { importsMigration } from '../library/imports/tables.ts'
 import { watchingMigration } from '../library/imports/watching/store.ts'
 import { searchMigration } from '../library/search/tables.ts'
 import { chunkKeysMigration } from '../log/chunk-place.ts'
+import { damageMigration } from '../log/damage/tables.ts'
 import { awaitedAccountsMigration, logMigration } from '../log/tables.ts'
 import { deliveryMigration } from '../network/delivery/tables.ts'
 import { hostingMigration } from '../operations/hosting/tables.ts'
@@ -56,7 +57,7 @@ const networkTables = [
 
 /** Changes no table. Earlier releases cannot read the values of `util/stored-value.ts`, so they must refuse the store. */
 const storedValues = { tables: { 23: 'SELECT 1;', 26: 'SELECT 1;' } }
-const log = { tables: { 25: awaitedAccountsMigration } }
+const log = { tables: { 25: awaitedAccountsMigration, 26: damageMigration } }
 const problems = { tables: { 26: problemsMigration } }
 
 const declared = Map.groupBy(

@@ -20,8 +20,10 @@ import { OFFLINE_HEADER, publishLocalAddress, withdrawLocalAddress } from '../ht
 import { createMetrics } from '../http/metrics.ts'
 import type { Http } from '../http/server.ts'
 import { sweepStaged } from '../library/imports/staged.ts'
+import { isDamage } from '../log/damage/rows.ts'
 import type { TransportHost } from '../network/delivery/index.ts'
 import { defaultAccountOf } from '../operations/admin/default-account.ts'
+import { withDamageChecks } from '../operations/damage/guard.ts'
 import type { WorkPolicyState } from '../ports/work-policy.ts'
 import { bearerTokens } from './bearer-tokens.ts'
 import { type CleanupStack, createCleanupStack } from './cleanup.ts'
@@ -105,6 +107,7 @@ export async function createNode(config: Config, adapters: NodeAdapters): Promis
     return await assemble(config, adapters, closing)
   } catch (error) {
     await closing.close()
+    if (isDamage(error) && !adapters.checksFirst) return await createNode(config, { ...adapters, checksFirst: true })
     throw error
   }
 }
@@ -149,7 +152,8 @@ async function assemble(config: Config, { page, endpoint, ...options }: NodeAdap
   const core: Core = { ...library.services, nodeKey, accounts: host, outbound, proxies, urls, scopeOf }
   const { services, ...created } = await features.create(context, core)
   later.resolve(services)
-  const handlers = withProtectiveMethods(api, { ...library.handlers, ...created.handlers })
+  const all = withProtectiveMethods(api, { ...library.handlers, ...created.handlers })
+  const handlers = withDamageChecks(api, all, store, services.library.damage)
   const { devices, delivery, hosting, tokens } = services
   const { sessions } = devices
   const tls = devices.lan.tls()

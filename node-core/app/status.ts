@@ -4,6 +4,7 @@ import type { ContextWith } from '../base/feature.ts'
 import type { Did } from '../contract/ids.ts'
 import { isLoopbackAddress } from '../http/hosts.ts'
 import { stagedBytes } from '../library/imports/staged.ts'
+import { withKnownDamage } from '../operations/admin/integrity.ts'
 import { statusHandlers } from '../operations/admin/status.ts'
 import type { Blobs } from '../ports/blobs.ts'
 import { commandOptions } from './command-options.ts'
@@ -60,7 +61,7 @@ export function createStatus(
         accountDeps,
         started,
         startedMonotonic: store.startedMonotonic,
-        integrity,
+        integrity: (account) => withKnownDamage(integrity(), { reader, problems }, account),
         onPhraseConfirmed: problems.changed,
         jobs: imports.jobs,
         instance: instance.did,

@@ -17,6 +17,12 @@ export interface EncodedChange {
   prepared?: unknown
 }
 
+export interface CheckOptions {
+  withSignatures?: boolean
+  /** Rests between its steps. */
+  slowly?: boolean
+}
+
 /** All operations that modify the store. Other threads call them through a proxy. */
 export interface Writer {
   /** Opens an account for writing, or gives it newer data keys. */
@@ -50,6 +56,18 @@ export interface Writer {
   projections(): Promise<string[]>
   /** Runs the database integrity check and returns any problems. */
   check(): Promise<string[]>
+  /** Compares these tables with their indexes. Error: `storage-corrupt`. */
+  checkIndexes(tables: readonly string[]): Promise<void>
+  /** Rewrites the store without its damaged pages. Then `inspect` each account. */
+  salvage(): Promise<void>
+  /** Lists the damage in an account's log and tables. */
+  inspect(account: number, options: CheckOptions): Promise<void>
+  /** Marks damaged projections as outdated, unless a rebuild would leave less readable. Returns whether it did. */
+  planRebuild(account: number): Promise<boolean>
+  /** Replaces a damaged event. Ignores an envelope that does not belong there. */
+  restoreEvent(account: number, position: number, envelope: Uint8Array): Promise<void>
+  /** Continues without the parts that are listed as damaged. */
+  acceptDamage(account: number): Promise<void>
   /** Projections that must be rebuilt before an account can be served. */
   outdated(account: number): Promise<string[]>
   /** Rebuilds a projection from the log. */

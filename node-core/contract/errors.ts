@@ -130,6 +130,11 @@ export const catalogue = {
   'store-too-old': entry(500, 'The database was written by a version of VIVIM that is no longer supported.'),
   'store-exists': entry(409, 'The data directory is not empty. Nothing in it was changed.'),
   'storage-corrupt': entry(500, 'The database is damaged. Restore it from a backup.'),
+  'repair-needed': entry(
+    503,
+    'A rule or a removal may be damaged, so assistants, other devices and sending wait for a repair.',
+    true,
+  ),
   'storage-full': entry(507, 'There is not enough free disk space. Nothing was lost.', true),
   'not-writable': entry(500, 'The file could not be written there.'),
   'storage-busy': entry(503, 'The database is busy.', true),
@@ -163,6 +168,7 @@ export const catalogue = {
   'backup-unknown': entry(422, 'That file is not a VIVIM backup.'),
   'backup-damaged': entry(422, 'The backup is damaged or incomplete.'),
   'backup-incomplete': entry(422, 'A backup that this one builds on is missing.'),
+  'backup-of-damage': entry(422, 'The backup was made from damaged data. The rest can be restored. Keep your earlier backups.'),
   'backup-too-new': entry(422, 'The backup was made by a newer version of VIVIM.'),
 } as const satisfies Record<string, Entry>
 

@@ -2,6 +2,7 @@
 import { libraryErasableTypes, mayErase } from '../contract/events.ts'
 import type { Transaction } from '../ports/storage.ts'
 import { chunksOfAccount, insertChunk } from './chunk-place.ts'
+import { runQuery, unlistQuery } from './damage/rows.ts'
 
 interface ChunkRow {
   digest: Uint8Array
@@ -26,7 +27,10 @@ export async function dropChunks(
     const row = await tx.get<ChunkRow>(selectChunk, [chunk, account])
     if (!row || !mayErase(tombstone, row.type)) continue
     await tx.run('DELETE FROM chunk_awaited WHERE account = ? AND chunk = ?', [account, chunk])
-    if (row.bytes === null) continue
+    if (row.bytes === null) {
+      if (await runQuery(tx, unlistQuery(account, { kind: 'chunk', place: chunk }))) dropped.push(chunk)
+      continue
+    }
     // Delete and reinsert: SQLite merges pages when rows are deleted, but not when a row shrinks.
     await tx.run('DELETE FROM chunk WHERE account = ? AND id = ?', [account, chunk])
     await insertChunk(tx, account, chunk, { ...row, sealed: null })

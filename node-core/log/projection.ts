@@ -1,6 +1,7 @@
 /** The projection interface and its view of events. */
 import type { Did } from '../contract/ids.ts'
 import type { Transaction } from '../ports/storage.ts'
+import type { LostPart } from './damage/rows.ts'
 import type { Hlc } from './encoding/envelope.ts'
 
 /** One part of a stored event's payload. */
@@ -8,7 +9,7 @@ export interface StoredPart {
   /** Local integer key of the chunk. */
   readonly chunk: number
   readonly digest: Uint8Array
-  /** The decoded value; undefined where a tombstone dropped it. */
+  /** The decoded value; undefined where a tombstone dropped it, or it is listed as damaged. */
   value(): unknown
   /** The schema-parsed value, if already validated. */
   readonly parsed?: unknown
@@ -49,6 +50,8 @@ export interface Projection {
   apply(tx: Transaction, event: StoredEvent): Promise<void>
   /** Optional batched `apply`, for work that is cheaper once per transaction. */
   batch?(): ProjectionBatch
+  /** What its tables say about a chunk that no longer opens. Undefined if they do not refer to it. */
+  describe?(tx: Transaction, account: number, chunk: number): Promise<LostPart | undefined>
   /** Removes all that `apply` made for an account. */
   clear(tx: Transaction, account: number): Promise<void>
   /** Ends a rebuild, in the transaction that makes the projection current again; `position` is the newest event's. */

@@ -42,7 +42,7 @@ export async function upToDateProjections(
   })
 }
 
-/** Clears a projection and replays every event. Errors: storage errors, `seal-broken`. */
+/** Clears a projection and replays every event. Run `scanLog` first, or damage stops it. Errors: storage errors, `seal-broken`. */
 export async function rebuild(
   storage: Transactor,
   account: number,

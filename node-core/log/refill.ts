@@ -5,6 +5,7 @@ import type { Did } from '../contract/ids.ts'
 import type { Sealer } from '../ports/sealer.ts'
 import type { Reader, Transaction, Transactor } from '../ports/storage.ts'
 import { chunkKeyOf, chunksOfAccount, positionOfChunk } from './chunk-place.ts'
+import { isListedChunk, listQuery, runQuery, selectPausing } from './damage/rows.ts'
 import { chunksByDigest } from './digest-index.ts'
 import { decodeChunk, openChunk, sealChunk } from './encoding/chunk.ts'
 import { digestOf } from './encoding/cid.ts'
@@ -18,6 +19,8 @@ const selectAwaited = `SELECT k.id, k.digest FROM chunk_awaited a JOIN chunk k O
   WHERE a.account = ? AND a.chunk > ?
   -- a projection that is made anew awaits everything until it has met the tombstones
   AND NOT EXISTS (SELECT 1 FROM projection p WHERE p.account = ? AND (p.position IS NOT NULL OR p.version = 0))
+  -- the other chunks may be those that a damaged tombstone erased
+  AND (${isListedChunk('a.chunk')} OR NOT EXISTS (${selectPausing}))
   ORDER BY a.chunk LIMIT ?`
 /** Cap on the count of missing chunks. */
 const MANY = 1000
@@ -25,11 +28,18 @@ const countAwaited = `SELECT count(*) AS count FROM (SELECT 1 FROM chunk_awaited
 
 /** Keys and digests of up to `limit` missing chunks after the key `after`. */
 export const awaitedChunks = (reader: Reader, account: number, after: number, limit: number) =>
-  reader.all<{ id: number; digest: Uint8Array }>(selectAwaited, [account, after, account, limit])
+  reader.all<{ id: number; digest: Uint8Array }>(selectAwaited, [account, after, account, account, account, limit])
 
 /** Counts missing chunks, up to 1,000. */
 export const awaitedCount = async (reader: Reader, account: number): Promise<number> =>
   (await reader.get<{ count: number }>(countAwaited, [account]))?.count ?? 0
+
+/** Whether some chunks are still on another device. Damaged ones do not count. */
+export const isPartlyCopied = async (reader: Reader, account: number): Promise<boolean> =>
+  (await reader.get(`SELECT 1 FROM chunk_awaited a WHERE a.account = ? AND NOT ${isListedChunk('a.chunk')} LIMIT 1`, [
+    account,
+    account,
+  ])) !== undefined
 
 /** The range of keys that `chunk_name` lacks. Read it first, so that a chunk which is indexed meanwhile is not missed. */
 async function unindexedKeys(reader: Reader, account: number): Promise<[number, number]> {
@@ -127,15 +137,24 @@ async function refillAt(
   const schema = Object.hasOwn(eventTypes, event.type) ? eventTypes[event.type as EventType] : undefined
   if (value === undefined || (schema && !schema.safeParse(value).success)) return false
   const { sealed, size, digest } = sealChunk(account, bytes, sealer)
-  await assertWithinQuota(tx, account, sealed.length)
+  const damage = await tx.get<{ applied: number; pauses: number }>(
+    "DELETE FROM damage WHERE account = ? AND kind = 'chunk' AND place = ? RETURNING applied, pauses",
+    [account, chunk],
+  )
+  // A damaged chunk still counts against the quota. Whatever was derived without it needs a rebuild.
+  if (damage) await runQuery(tx, listQuery(account, { kind: 'index', pauses: damage.pauses }))
+  else {
+    await assertWithinQuota(tx, account, sealed.length)
+    await tx.run('UPDATE device SET used = used + ? WHERE account = ? AND id = ?', [sealed.length, account, event.device])
+  }
   await tx.run('UPDATE chunk SET size = ?, sealed = ? WHERE account = ? AND id = ?', [size, sealed, account, chunk])
-  await tx.run('UPDATE device SET used = used + ? WHERE account = ? AND id = ?', [sealed.length, account, event.device])
   await tx.run('DELETE FROM chunk_awaited WHERE account = ? AND chunk = ?', [account, chunk])
   if (event.cut !== null && event.seq > event.cut) return true
   const part: StoredPart = { chunk, digest, value: () => value }
   const owner = await ownerOf(tx, account)
   const { position, id, did: device, seq, milliseconds, counter, type } = event
   for (const projection of projections) {
+    if (damage?.applied && projection.name === 'library') continue
     const stored = { account, owner, position, id, device, seq, time: [milliseconds, counter] as const, type }
     await projection.apply(tx, { ...stored, parts: [part], refilled: true })
   }

@@ -1,4 +1,7 @@
 /** Persists the positions of authority events and each device's cutoff, in the transaction that stores the events. */
+
+import { attempt } from '../contract/attempt.ts'
+import { VivimError } from '../contract/errors.ts'
 import { authorityTypes, type Capability } from '../contract/events.ts'
 import type { Did } from '../contract/ids.ts'
 import type { Sealer } from '../ports/sealer.ts'
@@ -31,9 +34,10 @@ interface Row {
   envelope: Uint8Array
 }
 const selectAuthorityEvents = `SELECT e.id, e.position, e.envelope FROM authority a JOIN event e ON e.account = a.account AND e.position = a.position
-  WHERE a.account = ? ORDER BY a.position`
+  WHERE a.account = ? AND NOT EXISTS (SELECT 1 FROM damage g WHERE g.account = a.account AND g.kind = 'event' AND g.place = a.position)
+  ORDER BY a.position`
 
-/** Reads an account's few authority events in log order. Errors: `seal-broken`, `event-chunks`. */
+/** Reads an account's few authority events in log order, except those listed as damaged. Errors: `seal-broken`, `storage-corrupt`. */
 export async function readAuthorityEvents(reader: Reader, account: number, sealer: Sealer): Promise<AuthorityEvent[]> {
   const authorityEvents: AuthorityEvent[] = []
   for (const { id, position, envelope } of await reader.all<Row>(selectAuthorityEvents, [account])) {
@@ -41,8 +45,12 @@ export async function readAuthorityEvents(reader: Reader, account: number, seale
       'SELECT digest, sealed FROM chunk WHERE account = ? AND id = ?',
       [account, chunkKeyOf(account, position, 0)],
     )
-    const value = chunk?.sealed ? decodeChunk(openChunk(account, chunk.digest, chunk.sealed, sealer)) : undefined
-    authorityEvents.push({ id, position, envelope: parseEnvelope(envelope).envelope, value })
+    if (!chunk) throw new VivimError('storage-corrupt', 'A device event has no payload.')
+    if (!chunk.sealed) continue
+    const signed = attempt(() => parseEnvelope(envelope))
+    if (!signed || Buffer.compare(signed.id, id) !== 0) throw new VivimError('storage-corrupt', 'A device event is damaged.')
+    const value = decodeChunk(openChunk(account, chunk.digest, chunk.sealed, sealer))
+    authorityEvents.push({ id, position, envelope: signed.envelope, value })
   }
   return authorityEvents
 }
@@ -72,6 +80,8 @@ export async function updateCutoffs(tx: Transaction, account: number, sealer: Se
     const cut = cutoffOf(authority, did)
     const after = cut ? await lastValidSeq(tx, account, id, cut) : null
     if (after === before) continue
+    // The revocation may be among the damaged events.
+    if (after === null && (await tx.get('SELECT 1 FROM damage WHERE account = ? AND pauses = 1', [account]))) continue
     await tx.run('UPDATE device SET cut = ? WHERE account = ? AND id = ?', [after, account, id])
     voided ||= after !== null && after < Math.min(seq, before ?? seq)
   }

@@ -79,6 +79,8 @@ export interface Intake {
   find(source: Source, key: string): Promise<{ title: string | undefined } | undefined>
   /** The key of a visible session in `folder` that has a prompt from the second at `time`. */
   findPrompted(source: Source, time: number, folder: string | undefined): Promise<string | undefined>
+  /** Whether a stored part of the conversation is damaged. */
+  needsRepair(source: Source, key: string): Promise<boolean>
   /** Keeps this import from restoring the conversation, even if it is deleted meanwhile. Returns whether it is deleted now. */
   keepDeleted(source: Source, key: string): Promise<boolean>
   /** Resolves when everything queued is durable. */

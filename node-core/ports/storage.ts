@@ -73,6 +73,10 @@ export interface Storage extends Transactor, AsyncDisposable {
   facts(): Promise<StorageStats>
   /** Runs the database integrity check and returns any problems. Slow on large stores. */
   check(signal?: AbortSignal): Promise<string[]>
+  /** Whether these tables agree with their indexes. Present with `salvage`. */
+  agreesWithIndexes?(tables: readonly string[]): Promise<boolean>
+  /** Rewrites the store without its damaged pages. Absent where a database server looks after them. */
+  salvage?(): Promise<void>
   /** Releases free pages and truncates the write-ahead log, in steps that do not block writers. */
   shrink(signal?: AbortSignal): Promise<void>
   /** Writes a consistent snapshot to a new file while the store is in use. */

@@ -182,7 +182,7 @@ describe('content that has not synced yet', () => {
     await open('Everything')
     const article = page.locator('article')
     await expect.poll(() => article.count()).toBeGreaterThan(1)
-    await expect.poll(() => page.getByText('This long message has not synced yet').count()).toBe(1)
+    await expect.poll(() => page.getByText('This message has not synced yet').count()).toBe(1)
     expect(await page.getByText('Unknown content type').count()).toBe(0)
     expect(await axeFindings(page)).toEqual([])
     await page.unroute('**/units?**')

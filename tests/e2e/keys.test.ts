@@ -219,15 +219,12 @@ describe('a data directory', () => {
     expect(await contentOf(http)).toEqual(content)
   })
 
-  it('that was corrupted while the node was stopped is reported as damaged by the status API and by “doctor”', async () => {
+  it('whose index was damaged in a crash is rebuilt at the next start', async () => {
     await using broken = await damagedCopy()
     const http = await signIn(broken.node.link)
-    let { integrity } = await http.json('status.get')
-    while (integrity.state === 'checking') integrity = (await http.json('status.get')).integrity
-    expect(integrity.state).toBe('damaged')
-    expect(integrity.problems.length).toBeGreaterThan(0)
-    expect((await machine.vivim(['doctor'], { data: broken.data })).code).toBe(1)
-    expect((await machine.vivim(['doctor', '--verify'], { data: broken.data })).code).toBe(1)
+    await expect.poll(async () => (await http.json('status.get')).integrity.state).toBe('sound')
+    await expect.poll(async () => (await machine.vivim(['doctor', '--verify'], { data: broken.data })).code).toBe(0)
+    expect(await readdir(join(broken.data, 'damaged'))).toHaveLength(1)
   })
 })
 

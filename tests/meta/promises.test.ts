@@ -12,7 +12,10 @@ const defences = {
     'tests/security/imported-words: export unencrypted',
     'node-core/account/backup/backup: is malformed or belongs to another account',
   ],
-  'Altered store': ['node-core/log/verify: when two events were swapped'],
+  'Altered store': [
+    'node-core/log/verify: when two events were swapped',
+    'tests/security/damage: is read only by the owner until it is repaired',
+  ],
   'Another local program or website': ['tests/security/built-node: answers 421 to a foreign Host header'],
   'Stolen sign-in link': [
     'tests/e2e/cli: accepts a sign-in link once',

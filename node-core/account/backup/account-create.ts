@@ -2,8 +2,10 @@
 
 import { blobsInUse } from '../../base/files/index.ts'
 import { throwIfCancelled, VivimError } from '../../contract/errors.ts'
+import { isErasable } from '../../contract/events.ts'
 import type { Did } from '../../contract/ids.ts'
 import { sealFrames } from '../../crypto/frames.ts'
+import { allDamage, damagedFiles } from '../../log/damage/rows.ts'
 import type { Blobs } from '../../ports/blobs.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
@@ -29,16 +31,27 @@ export async function* accountBackupBytes(
 ): AsyncGenerator<Uint8Array> {
   const row = await reader.get<{ recovery: Uint8Array }>('SELECT recovery FROM account WHERE id = ?', [id])
   if (!row) throw new VivimError('not-found')
+  const damage = await allDamage(reader, id)
+  // Its restore checks every event as sync does, and knows nothing of what was damaged here.
+  if (damage.some(({ pauses, kind, content, settled }) => (pauses && !settled) || kind === 'event' || !isErasable(content)))
+    throw new VivimError('storage-corrupt', 'Until it is repaired, only a backup of the whole store can hold this account.')
+  const unreadable = await damagedFiles(reader, id, keysOf(id))
   const snapshot = await readLogSnapshot(reader, id)
   // Listed after the snapshot, so every file that its events use is included.
   const files = await blobsInUse(reader, id, keysOf(id))
   if (!files) throw new VivimError('storage-busy', 'The library is being rebuilt. Try again when that has finished.')
 
   async function* records(): AsyncGenerator<Uint8Array> {
-    yield encodeRecord({ type: 'start', account: did, created, product })
+    yield encodeRecord({
+      type: 'start',
+      account: did,
+      created,
+      product,
+      damaged: damage.filter(({ settled }) => !settled).length,
+    })
     for (const file of files ?? []) {
       // A file that has not synced to this node is missing from the backup too.
-      const size = await blobs.size(did, file)
+      const size = unreadable.has(file) ? undefined : await blobs.size(did, file)
       if (size === undefined) continue
       yield encodeRecord({ type: 'file', id: file, size })
       yield* blobs.read(did, file, undefined, signal)

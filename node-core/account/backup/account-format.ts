@@ -14,7 +14,7 @@ export const accountMagic = Buffer.from('VIVA')
 export const LENGTH_BYTES = 4
 
 const record = z.discriminatedUnion('type', [
-  z.object({ type: z.literal('start'), account: did, created: z.int(), product: z.string() }),
+  z.object({ type: z.literal('start'), account: did, created: z.int(), product: z.string(), damaged: z.int().optional() }),
   z.object({ type: z.literal('file'), id: blobId, size: z.int().min(0) }),
   z.object({ type: z.literal('events'), events: z.array(signedEvent) }),
   z.object({ type: z.literal('end'), merkleRoot: z.custom<Uint8Array>((value) => value instanceof Uint8Array) }),

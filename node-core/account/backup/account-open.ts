@@ -13,6 +13,8 @@ export interface AccountBackup extends AsyncDisposable {
   readonly account: Did
   readonly created: number
   readonly size: number
+  /** How many damaged parts it lacks. */
+  readonly damaged: number
   /** The records after `start`. The last one is `end`. Errors: `backup-damaged`, `cancelled`. */
   records(
     onProgress?: BackupProgress,
@@ -55,6 +57,7 @@ export async function openAccountBackup(path: string, phrase: string): Promise<A
     account: start.account,
     created: start.created,
     size: reader.size,
+    damaged: start.damaged ?? 0,
     async *records(onProgress, signal) {
       for (let position = first; ; ) {
         const { record, next } = await recordAt(position, signal)

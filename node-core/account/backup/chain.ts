@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { readdir, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { unlessMissing } from '../../adapters/optional-file.ts'
+import { isFolder, unlessMissing } from '../../adapters/optional-file.ts'
 import { isVivimError, throwIfCancelled, VivimError } from '../../contract/errors.ts'
 import { hexOf } from '../../util/bytes.ts'
 import { openAccountBackup, verifyAccountBackup } from './account-open.ts'
@@ -68,38 +68,45 @@ async function backupsIn(folder: string): Promise<Map<string, string>> {
   return found
 }
 
-/**
- * Opens the newest backup that matches the phrase. Base backups are skipped whatever their date, since the clock may have
- * been wrong.
- * Errors: `not-found`, or the last error if no backup opens.
- */
-async function openNewestBackup(folder: string, phrase: string): Promise<OpenBackup> {
-  const opened: { file: string; path: string; created: number }[] = []
-  const bases = new Set<string>()
+/** The backups that match the phrase, oldest first. Errors: `not-found`, or the last error if no backup opens. */
+async function ownBackups(folder: string, phrase: string) {
+  const opened: (Pick<Manifest, 'created' | 'damaged'> & { file: string; path: string; base: string | undefined })[] = []
   let fault: unknown = new VivimError('not-found', 'There is no backup in that folder.')
   for (const [file, path] of await backupsIn(folder)) {
     try {
       await using one = await openBackup(path, phrase)
       const { created, base } = one.manifest
-      opened.push({ file, path, created })
-      if (base) bases.add(hexOf(base.file))
+      opened.push({ file, path, created, damaged: one.manifest.damaged, base: base && hexOf(base.file) })
     } catch (error) {
       if (isVivimError(error, 'phrase-invalid')) throw error
       fault = error
     }
   }
+  if (opened.length === 0) throw fault
   // The sort is stable, so ties stay in name order.
-  const newest = opened
-    .filter(({ file }) => !bases.has(file))
-    .sort((a, b) => a.created - b.created)
-    .at(-1)
-  if (!newest) throw fault
+  return opened.sort((a, b) => a.created - b.created)
+}
+
+/** Base backups are skipped whatever their date, since the clock may have been wrong. */
+async function openNewestBackup(folder: string, phrase: string): Promise<OpenBackup> {
+  const all = await ownBackups(folder, phrase)
+  const newest = all.findLast(({ file }) => !all.some(({ base }) => base === file))
+  if (!newest) throw new VivimError('backup-incomplete')
   return await openBackup(newest.path, phrase)
+}
+
+/** The backups at `path` that are worth searching, newest first. A checked increment holds all that is intact in its base. */
+export async function backupsForRepair(path: string, phrase: string): Promise<string[]> {
+  if (!(await isFolder(path))) return [path]
+  const all = await ownBackups(path, phrase)
+  const covered = new Set(all.map((one) => (one.damaged === undefined ? undefined : one.base)))
+  // A full backup is tried even so, because one of its increments may be unreadable.
+  return all.flatMap((one) => (one.base && covered.has(one.file) ? [] : one.path)).reverse()
 }
 
 export interface Verified {
   /** The newest backup's manifest. */
-  manifest: Pick<Manifest, 'created' | 'accounts' | 'members'>
+  manifest: Pick<Manifest, 'created' | 'accounts' | 'members' | 'damaged'>
   /** How many backups were read. */
   backups: number
   bytes: number
@@ -118,7 +125,11 @@ export async function verifyBackup(
   await using single = await openAccountBackup(path, phrase)
   if (single) {
     await verifyAccountBackup(single, onProgress, signal)
-    return { manifest: { created: single.created, accounts: [single.account], members: [] }, backups: 1, bytes: single.size }
+    return {
+      manifest: { created: single.created, accounts: [single.account], members: [], damaged: single.damaged },
+      backups: 1,
+      bytes: single.size,
+    }
   }
   await using chain = await openChain(path, phrase)
   let done = 0
@@ -162,4 +173,11 @@ async function checkStore({ backups, newest }: BackupChain, signal: AbortSignal 
   }
   if (Buffer.compare(hash.digest(), wanted.sha256) !== 0)
     throw damaged('The database rebuilt from these backups does not match its checksum.')
+}
+
+/** Returns when the backup was made. Errors: `backup-of-damage` if it says so, and those of {@link verifyBackup}. */
+export async function verifyWholeBackup(path: string, phrase: string, signal: AbortSignal): Promise<number> {
+  const { manifest } = await verifyBackup(path, phrase, undefined, signal)
+  if (manifest.damaged) throw new VivimError('backup-of-damage')
+  return manifest.created
 }

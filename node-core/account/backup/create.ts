@@ -23,6 +23,8 @@ export interface BackupDeps {
   writer: { copyTo(path: string): Promise<void>; facts(): Promise<StorageStats> }
   clock: Clock
   random: RandomBytes
+  /** A key for each damaged part, from a check just before the backup. */
+  damage?: readonly string[] | undefined
 }
 export interface BackupResult {
   path: string
@@ -139,6 +141,7 @@ export async function* backupBytes(
     )
     const { schemaVersion: schema } = await writer.facts()
     const manifest: Manifest = { v: 1, created, product, schema, accounts: all.map(({ did }) => did), members: [] }
+    if (parts.damage) manifest.damaged = parts.damage.length
     // The size of an increment's database changes is unknown until the snapshot is read.
     await before?.(sealedSize(totalSize(added) + (base ? 0 : store.size)) + PIECE)
     yield header

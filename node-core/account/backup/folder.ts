@@ -1,7 +1,7 @@
 /**
  * Rotates backup chains in a folder, keeping the newest.
  * Invariants: only this node's files are deleted, and never the base of a remaining backup. Losing the saved chain state
- * only causes an extra full backup.
+ * only causes an extra full backup. The chains from before a part was damaged stay until nothing is damaged.
  */
 import { createHash } from 'node:crypto'
 import { readdir, readFile, rm } from 'node:fs/promises'
@@ -31,6 +31,9 @@ const chainStateSchema = z.object({
   whole: z.int(),
   added: z.int(),
   count: z.int(),
+  /** A hash of what was damaged during the current chain, and the chains that may hold those parts intact. */
+  damage: z.string().default(''),
+  protected: z.array(z.string()).default([]),
 })
 type ChainState = z.output<typeof chainStateSchema>
 
@@ -49,7 +52,10 @@ export async function backUpInto(
   const from = clock.monotonic()
   await checkFolder(folder, dataDirectory)
   const before = await loadChainState(dataDirectory, folder)
-  const continues = before && before.count < INCREMENTS && before.added < before.whole && (await isNewest(folder, before))
+  const damage = parts.damage ? hashOf(parts.damage) : (before?.damage ?? '')
+  // An increment would drop a file that went missing, and would not replace one that was repaired.
+  const continues =
+    before?.damage === damage && before.count < INCREMENTS && before.added < before.whole && (await isNewest(folder, before))
   const created = clock.now()
   const prefix = continues ? before.chains.at(-1) : undefined
   const chain = prefix ?? `vivim-${stamp(created)}-${Buffer.from(random(4)).toString('hex')}`
@@ -62,18 +68,22 @@ export async function backUpInto(
   const done = made as Base | undefined
   if (!done) throw new VivimError('internal')
   const chains = continues ? before.chains : [...(before?.chains ?? []), chain]
+  const earlier = (damage && (before?.damage === damage ? before.protected : before?.chains)) || []
+  const dropped = chains.slice(0, -keep).filter((old) => !earlier.includes(old))
   await saveChainState(dataDirectory, folder, {
     v: 1,
     name,
     file: done.file,
     blocks: done.blocks,
     blobs: [...done.blobs],
-    chains: chains.slice(-keep),
+    chains: chains.filter((one) => !dropped.includes(one)),
+    damage,
+    protected: earlier,
     whole: continues ? before.whole : size,
     added: continues ? before.added + size : 0,
     count,
   })
-  for (const old of chains.slice(0, -keep)) await removeChain(folder, old)
+  for (const old of dropped) await removeChain(folder, old)
   return { path, kind: continues ? 'increment' : 'whole', bytes: size, created, seconds: (clock.monotonic() - from) / 1000 }
 }
 
@@ -85,6 +95,9 @@ export async function checkFolder(folder: string, dataDirectory: string): Promis
   const names = await readdir(folder).catch(() => undefined)
   if (!names) throw new VivimError('bad-request', 'path: there is no such folder, or it cannot be read.')
 }
+
+const hashOf = (damage: readonly string[]): string =>
+  damage.length > 0 ? createHash('sha256').update(damage.join()).digest('hex') : ''
 
 /** `20261122T231500Z` */
 const stamp = (time: number): string => new Date(time).toISOString().replaceAll(/[-:]|\.\d+/g, '')

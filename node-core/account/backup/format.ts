@@ -33,6 +33,8 @@ const manifest = z.object({
   /** DIDs. */
   accounts: z.array(z.string()).min(1),
   members: z.array(z.object({ name: z.string().regex(blobMember).or(z.literal(storeMember)), size, sha256: bytes(32) })),
+  /** How many parts of the store were damaged. Absent if it was not checked, as up to 0.6.0. */
+  damaged: size.optional(),
   /** Set on increments, which cannot be restored without their base. */
   base: z
     .object({

@@ -33,6 +33,8 @@ interface BackupHandlerDeps {
   clustered: boolean
   blobs: Blobs
   problems: Pick<Problems, 'derive'>
+  /** Checks one account or the whole store. */
+  checkData?(only?: { id: number; did: Did }): Promise<BackupDeps['damage']>
   /** Called when the schedule or its last result has changed. */
   onChange(): void
   onError(error: unknown): void
@@ -45,10 +47,11 @@ export interface Backups {
 /** Creates the handlers and resumes the saved schedule. */
 export async function createBackups(
   { config, reader, writer, clock, random, keysOf, accountOf, workPolicy, scheduler, operations }: BackupStore,
-  { clustered, blobs, problems, onChange, onError }: BackupHandlerDeps,
+  { clustered, blobs, problems, checkData, onChange, onError }: BackupHandlerDeps,
 ): Promise<Backups> {
   const { dataDirectory } = config
   const whole = { reader, writer, clock, random, keysOf, blobs, dataDirectory, product: config.version }
+  const checked = async (only?: Did) => ({ ...whole, damage: await checkData?.(only && accountOf(only)) })
   // Backups run one at a time, since they share the disk and the snapshot file.
   const exclusive = createLock()
   const inTurn = (work: () => Promise<BackupResult>): Promise<BackupResult> => {
@@ -64,7 +67,7 @@ export async function createBackups(
     stored: await readPlan(dataDirectory),
     clock,
     workPolicy,
-    make: ({ folder, keep }, signal) => inTurn(() => backUpInto(whole, folder, { keep }, signal)),
+    make: ({ folder, keep }, signal) => inTurn(async () => backUpInto(await checked(), folder, { keep }, signal)),
     keep: (state) => saving(() => savePlan(dataDirectory, state)).finally(onChange),
     scheduler,
     onError,
@@ -94,8 +97,8 @@ export async function createBackups(
         if (path === schedule.state().folder && (await isFolder(path))) return await schedule.runNow(signal)
         const made = await inTurn(async () =>
           (await isFolder(path))
-            ? backUpInto(whole, path, { keep: schedule.status().keep }, signal)
-            : createBackup(whole, path, signal),
+            ? backUpInto(await checked(), path, { keep: schedule.status().keep }, signal)
+            : createBackup(await checked(), path, signal),
         )
         await schedule.noteManual()
         return made
@@ -113,8 +116,8 @@ export async function createBackups(
             if (downloading.has(subject)) throw new VivimError('storage-busy', 'Another backup is being downloaded.')
             downloading.add(subject)
             try {
-              if (single) yield* accountBackupBytes(whole, accountOf(account), created, signal)
-              else yield* backupBytes(whole, { copy: 'handing-out.db', created, ...limits }, signal)
+              if (single) yield* accountBackupBytes(await checked(account), accountOf(account), created, signal)
+              else yield* backupBytes(await checked(), { copy: 'handing-out.db', created, ...limits }, signal)
               operations?.succeeded('backup')
               if (!single) await schedule.noteManual()
             } catch (error) {

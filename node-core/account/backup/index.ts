@@ -1,2 +1,2 @@
-export { verifyBackup } from './chain.ts'
+export { verifyWholeBackup } from './chain.ts'
 export { disks } from './places.ts'

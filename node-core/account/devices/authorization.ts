@@ -56,9 +56,12 @@ const MAX_TIMER_MS = DAY
 
 interface CachedListing {
   position: number
+  damaged: number
   listing: DeviceListing
 }
-const selectNewest = 'SELECT max(position) AS position FROM authority WHERE account = ?'
+const selectNewest = `SELECT (SELECT coalesce(max(position), 0) FROM authority WHERE account = ?) AS position,
+  (SELECT count(*) FROM damage WHERE account = ? AND pauses = 1) AS damaged`
+const selectCutOff = 'SELECT did FROM device WHERE account = ? AND cut IS NOT NULL'
 
 export function createDeviceAuthorization(parts: DeviceAuthorizationDeps): DeviceAuthorization {
   const { reader, keysOf, clock, scheduler, onGone, onChange, onError } = parts
@@ -73,12 +76,19 @@ export function createDeviceAuthorization(parts: DeviceAuthorizationDeps): Devic
     return found.grant.expires === null || now < found.grant.expires ? found : undefined
   }
   async function read(account: { id: number; did: Did }): Promise<void> {
-    const position = (await reader.get<{ position: number | null }>(selectNewest, [account.id]))?.position ?? 0
+    const { position = 0, damaged = 0 } =
+      (await reader.get<Omit<CachedListing, 'listing'>>(selectNewest, [account.id, account.id])) ?? {}
     const before = known.get(account.did)
-    if (tasks.signal.aborted || before?.position === position) return
+    if (tasks.signal.aborted || (before?.position === position && before.damaged === damaged)) return
     const listing = listDevices(account.did, await readAuthorityEvents(reader, account.id, keysOf(account.id).sealer))
+    // A device's row outlasts a damaged revocation.
+    const devices = new Map(listing.devices)
+    for (const { did } of damaged > 0 ? await reader.all<{ did: Did }>(selectCutOff, [account.id]) : []) {
+      const device = devices.get(did)
+      if (device) devices.set(did, { ...device, revoked: true })
+    }
     tasks.cancel(account.did)
-    known.set(account.did, { position, listing })
+    known.set(account.did, { position, damaged, listing: { ...listing, devices } })
     await sweep(account.did)
     if (before) await onChange(account)
   }

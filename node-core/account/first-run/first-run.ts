@@ -91,8 +91,8 @@ export function createFirstRun(
       },
       async 'first-run.check-backup'({ path, phrase }, call) {
         requireProof(call)
-        const { verifyBackup } = await import('../backup/index.ts')
-        return { created: (await verifyBackup(absolute(path), phrase, undefined, call.signal)).manifest.created }
+        const { verifyWholeBackup } = await import('../backup/index.ts')
+        return { created: await verifyWholeBackup(absolute(path), phrase, call.signal) }
       },
       async 'first-run.back-up'({ path }, call) {
         requireProof(call)

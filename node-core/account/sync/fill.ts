@@ -15,6 +15,7 @@ import {
 import { VivimError } from '../../contract/errors.ts'
 import type { BlobId, Did } from '../../contract/ids.ts'
 import { blobIdOf } from '../../crypto/blob-id.ts'
+import { damagedFiles, isPaused } from '../../log/damage/rows.ts'
 import { digestOf, digestStream } from '../../log/encoding/cid.ts'
 import { usageOf } from '../../log/quota.ts'
 import { awaitedChunks, awaitedCount, chunkBytes } from '../../log/refill.ts'
@@ -76,12 +77,13 @@ export function createBackfiller(parts: FillDeps): Backfiller {
     after: Uint8Array,
   ): Promise<Pick<MissingPage, 'next'> & { blobs: FillWants['blobs'] }> {
     const found: FillWants['blobs'] = []
+    const damaged = await damagedFiles(reader, id, keysOf(id))
     for (let at = after; ; ) {
       const page = await files.list(id, at, SCAN_BATCH)
       const here: BlobId[] = []
       for (const file of page) {
         at = file.name
-        if ((await blobs.size(did, file.id)) !== undefined) here.push(file.id)
+        if (!damaged.has(file.id) && (await blobs.size(did, file.id)) !== undefined) here.push(file.id)
         else found.push({ blob: file.id, from: received(file.pieces) })
         if (found.length === FILL_LIMITS.blobs) break
       }
@@ -172,12 +174,15 @@ export function createBackfiller(parts: FillDeps): Backfiller {
     async read(account, { parts: digests, blobs: pieces }) {
       const { sealer } = keysOf(account.id)
       const given: FillPayload = { parts: [], blobs: [] }
+      if (await isPaused(reader, account.id)) return given
+      const damaged = await damagedFiles(reader, account.id, keysOf(account.id))
       for (const digest of digests.slice(0, FILL_LIMITS.parts)) {
         const bytes = await chunkBytes(reader, account.id, sealer, digest)
         if (bytes) given.parts.push(plain(bytes))
       }
       for (const { blob, from } of pieces.slice(0, FILL_LIMITS.blobs)) {
-        const size = (await files.isUsed(account.id, blob)) ? await blobs.size(account.did, blob) : undefined
+        const size =
+          !damaged.has(blob) && (await files.isUsed(account.id, blob)) ? await blobs.size(account.did, blob) : undefined
         if (size === undefined || from > size) continue
         const range = { start: from, end: Math.min(size, from + PIECE_BYTES) }
         const read: Uint8Array[] = []

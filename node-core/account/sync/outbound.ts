@@ -256,6 +256,8 @@ export async function runSyncLoop(
       if (signal.aborted) return
       if (!isVivimError(error, 'unavailable')) Object.assign(state, unknownPeer())
       onError?.(error)
+      // One of the two nodes is paused until the other supplies its damaged parts.
+      if (isVivimError(error, 'repair-needed')) await fill(true)
       const delay = backoff(syncDelays, ++failures)
       // Add jitter, so nodes that lost the same peer do not all reconnect at once.
       await wait(delay * (0.5 + randomFraction() / 2), signal)

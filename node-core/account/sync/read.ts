@@ -2,6 +2,7 @@
 import { type SignedEvent, SYNC_CHANGES, SYNC_PARTS, type SyncPosition, type VectorClock } from '../../contract/api/sync.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { type ChainId, chainIdOf, type Did } from '../../contract/ids.ts'
+import { assertNotPaused } from '../../log/damage/rows.ts'
 import { eventIdOf } from '../../log/encoding/cid.ts'
 import { isSigned } from '../../log/encoding/envelope.ts'
 import type { Sealer } from '../../ports/sealer.ts'
@@ -86,7 +87,7 @@ export async function epochOf(reader: Reader, account: number): Promise<Uint8Arr
 export const resumePosition = (cursor: SyncPosition | null, epoch: Uint8Array, held: LogSnapshot): number =>
   cursor && Buffer.compare(cursor.epoch, epoch) === 0 && cursor.seq <= held.position ? cursor.seq : 0
 
-/** Reads the next page of events after `floor` that `clock` does not cover. Skips the chains in `without`. */
+/** Reads the next page of events after `floor` that `clock` does not cover. Skips the chains in `without`. Error: `repair-needed`. */
 export async function readMissingEvents(
   reader: Reader,
   { within, ...account }: Account,
@@ -95,6 +96,7 @@ export async function readMissingEvents(
   floor: number,
   without: ReadonlySet<ChainId> = new Set(),
 ): Promise<Page> {
+  await assertNotPaused(reader, account.id)
   const lagging = new Map(
     held.heads
       .filter(({ device, seq, position }) => seq > (clock?.[device] ?? 0) && position > floor && !without.has(device))

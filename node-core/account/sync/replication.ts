@@ -4,6 +4,7 @@ import type { OtherNode } from '../../contract/api/nodes.ts'
 import type { ClockReport } from '../../contract/api/sync.ts'
 import { isVivimError, toProblem, VivimError } from '../../contract/errors.ts'
 import { type Did, toBase32 } from '../../contract/ids.ts'
+import { isDamage } from '../../log/damage/rows.ts'
 import type { Clock, RandomBytes } from '../../ports/clock.ts'
 import type { ReplicationChannel } from '../../ports/live.ts'
 import type { Peers } from '../../ports/peer-transport.ts'
@@ -137,7 +138,7 @@ export function createReplication(parts: ReplicationDeps) {
         recordFailure(one, code, code === 'unauthenticated' ? unknownDeviceMessage : reason, clock.now())
         notifyWaiters(one)
         if (code === 'device-forked') onForked(account.id, node.instance)
-        if (!isVivimError(error)) onError(error)
+        if (!isVivimError(error) || isDamage(error)) onError(error)
       },
     }
     const round = async (): Promise<void> => {

@@ -11,6 +11,9 @@ export const storeFiles = (directory: string) => ({
   running: join(directory, 'running'),
   wanted: join(directory, 'wanted'),
   rolledBack: join(directory, 'rolled-back'),
+  salvaged: join(directory, 'salvaged.db'),
+  damaged: join(directory, 'damaged'),
+  repairing: join(directory, 'repairing'),
   backups: join(directory, 'backups'),
 })
 

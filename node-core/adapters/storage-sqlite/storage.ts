@@ -2,7 +2,7 @@
  * Single-file SQLite storage. One connection writes, on the opening thread. Reads outside a transaction use read-only
  * connections and see only committed data.
  */
-import { VivimError } from '../../contract/errors.ts'
+import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Migration, Storage, StorageStats, Transaction, Value } from '../../ports/storage.ts'
 import { fileSize } from '../optional-file.ts'
 import type { Connection } from './connection.ts'
@@ -17,6 +17,7 @@ import { migrate, newestVersion, schemaVersion } from './migrate.ts'
 import { checkpointWhenIdle, openWriter } from './open.ts'
 import { Queue } from './queue.ts'
 import { openSqliteReader, type SqliteReader } from './reader.ts'
+import { salvageStore } from './salvage.ts'
 import { runTransaction } from './transaction.ts'
 
 /** Pages per incremental vacuum step: 2 MiB, a few milliseconds. */
@@ -47,7 +48,10 @@ export async function openSqliteStorage(options: SqliteOptions): Promise<SqliteS
     const lock = await lockDirectory(directory, options.background)
     try {
       const writer = await openMigrated(directory, migrations)
-      return new SqliteStorage({ directory, lock, writer, readers: await openSqliteReader({ directory }) }, onIntegrity)
+      return new SqliteStorage(
+        { directory, migrations, lock, writer, readers: await openSqliteReader({ directory }) },
+        onIntegrity,
+      )
     } catch (error) {
       await lock.release(!lock.unclean)
       throw error
@@ -65,6 +69,9 @@ async function openMigrated(directory: string, migrations: readonly Migration[])
     const isNew = schemaVersion(writer) === 0
     await migrate(writer, migrations, async (version) => {
       if (!isNew) await copyBeforeMigration(directory, version)
+    }).catch(async (error: unknown) => {
+      if (!isVivimError(error, 'storage-corrupt')) throw error
+      await salvageStore(directory, migrations)
     })
     return writer
   } catch (error) {
@@ -75,6 +82,7 @@ async function openMigrated(directory: string, migrations: readonly Migration[])
 
 interface StorageDeps {
   readonly directory: string
+  readonly migrations: readonly Migration[]
   readonly lock: DirectoryLock
   readonly writer: Connection
   readonly readers: SqliteReader
@@ -82,6 +90,7 @@ interface StorageDeps {
 
 export class SqliteStorage implements Storage {
   readonly #directory: string
+  readonly #migrations: readonly Migration[]
   readonly #store: string
   readonly #lock: DirectoryLock
   readonly #writer: Connection
@@ -98,9 +107,10 @@ export class SqliteStorage implements Storage {
   #closed: Promise<void> | undefined
 
   /** Use {@link openSqliteStorage}. */
-  constructor({ directory, lock, writer, readers }: StorageDeps, onIntegrity?: (found: CheckStage) => void) {
+  constructor({ directory, migrations, lock, writer, readers }: StorageDeps, onIntegrity?: (found: CheckStage) => void) {
     this.#directory = directory
     this.#store = storeFiles(directory).store
+    this.#migrations = migrations
     this.#lock = lock
     this.#writer = writer
     this.#readers = readers
@@ -137,6 +147,16 @@ export class SqliteStorage implements Storage {
     const damages: string[] = []
     await this.#job(signal, (either) => checkStore(this.#store, (found) => void damages.push(...found.damages), either))
     return [...new Set(damages)]
+  }
+
+  async agreesWithIndexes(tables: readonly string[]): Promise<boolean> {
+    for (const table of tables)
+      if (await this.get("SELECT 1 FROM pragma_integrity_check(?) WHERE integrity_check <> 'ok'", [table])) return false
+    return true
+  }
+
+  salvage(): Promise<void> {
+    return this.#queue.run(() => salvageStore(this.#directory, this.#migrations))
   }
 
   async shrink(signal?: AbortSignal): Promise<void> {

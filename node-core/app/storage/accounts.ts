@@ -12,6 +12,7 @@ import type { FeatureHooks } from '../../base/feature.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { chunksOfAccount } from '../../log/chunk-place.ts'
+import { allDamage, isDamage } from '../../log/damage/rows.ts'
 import { accountOfPhrase } from '../../operations/hosting/sign-up.ts'
 import { HeldElsewhere } from '../../ports/cluster.ts'
 import type { Migration, Query } from '../../ports/storage.ts'
@@ -79,7 +80,14 @@ export function createAccounts({ store, files, hooks, createLink, remote }: Acco
   }
 
   async function start(account: OpenAccount): Promise<void> {
-    for (const feature of hooks) await feature.openAccount?.(account)
+    for (const feature of hooks) {
+      try {
+        await feature.openAccount?.(account)
+      } catch (error) {
+        // A feature may need the part that is lost, such as this device's grant. The owner can still read.
+        if (!isDamage(error) || !(await allDamage(store.reader, account.id)).some(({ pauses }) => pauses)) throw error
+      }
+    }
     served.add(account.did)
   }
 

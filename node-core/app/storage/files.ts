@@ -4,6 +4,7 @@ import { openFsBlobs } from '../../adapters/blobs-fs/blobs.ts'
 import { openRandomAccess } from '../../adapters/random-access-file.ts'
 import { leaseCheck } from '../../adapters/storage-postgres/lease-check.ts'
 import type { OpenAccount } from '../../base/accounts.ts'
+import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { FrameReader, sealFrames } from '../../crypto/frames.ts'
 import { keyedHash } from '../../crypto/seal.ts'
@@ -47,9 +48,13 @@ export function openStaging(dataDirectory: string, account: Pick<OpenAccount, 'd
   )
 }
 
-/** Reads a whole blob. Use only for blobs known to fit in memory. */
+/** Reads a whole blob. Use only for blobs known to fit in memory. Error: `blob-not-found`, also for a damaged one. */
 export async function readWholeBlob(blobs: Blobs, owner: Did, id: string): Promise<Uint8Array> {
   const pieces: Uint8Array[] = []
-  for await (const piece of blobs.read(owner, id as Parameters<Blobs['read']>[1])) pieces.push(piece)
+  try {
+    for await (const piece of blobs.read(owner, id as Parameters<Blobs['read']>[1])) pieces.push(piece)
+  } catch (cause) {
+    throw isVivimError(cause, 'storage-corrupt') ? new VivimError('blob-not-found', 'It is damaged.', { cause }) : cause
+  }
   return Buffer.concat(pieces)
 }

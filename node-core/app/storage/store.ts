@@ -12,6 +12,7 @@ import type { Config } from '../../config/config.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Logger } from '../../http/problems.ts'
+import { isDamage } from '../../log/damage/rows.ts'
 import { createWakeups, type Tail } from '../../log/tail.ts'
 import { integrityOf } from '../../operations/admin/integrity.ts'
 import { createOperations } from '../../operations/admin/operations.ts'
@@ -40,6 +41,8 @@ export interface StoreOptions {
   reader?: Reader | undefined
   /** Lets other processes ask for the store. */
   background?: Background | undefined
+  /** Set when an earlier attempt to open met damage. */
+  checksFirst?: boolean
   /** Receives progress messages for slow startup steps. */
   onStart?(what: string): void
 }
@@ -64,6 +67,7 @@ export async function openStore(
   const startedMonotonic = clock.monotonic()
   const wakeups = createWakeups()
   const listeners: CommitListener[] = []
+  const ofDamage: (() => void)[] = []
   const ofForks: ((account: number) => void)[] = []
   const openListeners: ((account: number) => void)[] = []
   const closeListeners: ((account: OpenAccount) => void)[] = []
@@ -75,6 +79,7 @@ export async function openStore(
     (where: string) =>
     (error: unknown, what = where): void => {
       if (!isAccountClosed(error)) logger.error({ err: error }, what)
+      if (isDamage(error)) for (const listener of ofDamage) listener()
     }
   const { databaseUrl } = config
   const prepared =
@@ -91,7 +96,10 @@ export async function openStore(
     } else if (news.news === 'fork') for (const listener of ofForks) listener(news.account)
     else if (news.news === 'rebuild') onStart?.(`Rebuilding ${news.projection}: ${news.position} events`)
     else if (news.news === 'uncertain') cluster?.membership.startOver(news.accounts)
-    else integrity = integrityOf(integrity?.problems ?? [], news, clock.now())
+    else {
+      integrity = integrityOf(integrity?.problems ?? [], news, clock.now())
+      if (news.damages.length > 0) for (const listener of ofDamage) listener()
+    }
   }
   const { writer, closed, terminate } = await startWriter(
     { dataDirectory: config.dataDirectory, shared: prepared?.shared, background: given.background, migrations },
@@ -102,6 +110,10 @@ export async function openStore(
     await writer.close().catch(terminate)
     await closed
   })
+  if (given.checksFirst) {
+    onStart?.('Some data is damaged. Checking the store')
+    if ((await writer.check()).length > 0) await writer.salvage()
+  }
   const { unclean } = await writer.facts()
   cluster = await prepared?.connect({ writer, clock, random, after, closing, onError: failed('renewing leases') })
   const reader: Reader = cluster?.reader ?? given.reader ?? (await openLocalReader(config.dataDirectory, closing))
@@ -127,6 +139,7 @@ export async function openStore(
 
   const keysOf = keyring.keysOf
   for (const account of opened) {
+    if (given.checksFirst) await writer.inspect(account.id, {}).then(() => writer.planRebuild(account.id))
     for (const projection of await writer.outdated(account.id)) {
       onStart?.(`Rebuilding ${projection} from the log`)
       await writer.rebuild(account.id, projection, false)
@@ -181,6 +194,8 @@ export async function openStore(
     onCommit: (listener: CommitListener): void => void listeners.push(listener),
     /** Calls `listener` with the local account ID when a device's chain forks. */
     onFork: (listener: (account: number) => void): void => void ofForks.push(listener),
+    /** Calls `listener` when background work meets damaged data. */
+    onDamage: (listener: () => void): void => void ofDamage.push(listener),
     /** Drops an account's keys in both threads. */
     async closeAccount(account: OpenAccount): Promise<void> {
       const seals = keyring.takeUsed()
@@ -201,6 +216,9 @@ export async function openStore(
     generation: (): number => generation,
     stale: (): void => void generation++,
     integrity: (): Integrity => integrity ?? { state: unclean ? 'checking' : 'sound', checked: null, problems: [] },
+    onPagesSound(): void {
+      integrity = { state: 'sound', checked: clock.now(), problems: [] }
+    },
     /** Returns a callback that logs a background error. */
     failed,
   }

@@ -119,6 +119,7 @@ async function run(data: ImporterData): Promise<RunReport> {
       answer: data.answer,
       isWatched: 'within' in data.input && data.input.within !== undefined,
       isRepair: 'repair' in data.input,
+      onlyDamaged: 'repair' in data.input && data.input.repair === 'damage',
       isAutomatic: 'automatic' in data.input,
       wasDeletedBeforeMerge:
         'automatic' in data.input ? await readMergedDeletions({ reader, account: account.id, keys: () => keys }) : undefined,

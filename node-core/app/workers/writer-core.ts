@@ -1,7 +1,8 @@
+import { setImmediate, setTimeout } from 'node:timers/promises'
 import { createKeyring } from '../../account/identity/keyring.ts'
 import { recordsProjection } from '../../base/records/projection.ts'
-import type { Writer } from '../../base/writer.ts'
-import { isVivimError, VivimError } from '../../contract/errors.ts'
+import type { CheckOptions, Writer } from '../../base/writer.ts'
+import { isVivimError, throwIfCancelled, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { applyArrived } from '../../library/conversations/files/blobs-awaited.ts'
 import { libraryProjection } from '../../library/conversations/projection/projection.ts'
@@ -10,10 +11,14 @@ import { documentIndex } from '../../library/search/document-index.ts'
 import { mergeOnce } from '../../library/search/merge/merge.ts'
 import { createAccept } from '../../log/accept/accept.ts'
 import { type Change, type ChangedRecord, createLog, type PreparedChange } from '../../log/append.ts'
+import { restoreEvent } from '../../log/damage/events.ts'
+import { assertNotPaused, openDamage, settlements } from '../../log/damage/rows.ts'
+import { type Scan, scanLog } from '../../log/damage/scan.ts'
 import { chunkOf, sealChunk } from '../../log/encoding/chunk.ts'
 import type { Projection } from '../../log/projection.ts'
 import { markCurrent, outdated, rebuild } from '../../log/rebuild.ts'
 import { refill } from '../../log/refill.ts'
+import { checkTables, planRebuild } from '../../operations/damage/tables-check.ts'
 import type { Clock, RandomBytes } from '../../ports/clock.ts'
 import type { Storage } from '../../ports/storage.ts'
 import { createExecutor } from './execute.ts'
@@ -30,6 +35,8 @@ export interface WriterDeps {
   onFork?(account: number): void
   onRebuild?(projection: string, position: number): void
 }
+
+const SLOW_REST_MS = 200
 
 export function createWriter(deps: WriterDeps): Writer {
   const { storage, clock, random, readBlob, onCommit, onFork, onRebuild } = deps
@@ -68,6 +75,22 @@ export function createWriter(deps: WriterDeps): Writer {
     const projection = projections.find((one) => one.name === name)
     if (!projection) throw new VivimError('not-found', `There is no projection “${name}”.`)
     return projection
+  }
+  const scanOf = (account: number, { withSignatures, slowly }: CheckOptions = {}): Scan => ({
+    account,
+    sealer: keyring.keysOf(account).sealer,
+    projections,
+    withSignatures,
+    async rest() {
+      await (slowly ? setTimeout(SLOW_REST_MS) : setImmediate())
+      throwIfCancelled(stopping.signal)
+    },
+  })
+  /** Announces a change to the log or to its damage that added no event. */
+  function changedInPlace(account: number): void {
+    log.forget(account)
+    accept.forget(account)
+    onCommit(account)
   }
   const execute = createExecutor(storage)
   const countSeals: Writer['countSeals'] = async (others) => {
@@ -112,14 +135,16 @@ export function createWriter(deps: WriterDeps): Writer {
       return log.append(account, sealed, root && { ...root, sealer }, queries)
     },
     async accept(account, events, origin) {
+      if (events.length > 0) await assertNotPaused(storage, account)
       const outcomes = await accept({ account, sealer: keyring.keysOf(account).sealer, origin }, events)
       await sayForks(account)
       return outcomes
     },
-    redate: (account, latest) => log.redate(account, latest),
+    // Signing again would leave out the damaged parts for good.
+    redate: async (account, latest) => ((await openDamage(storage, account)).length > 0 ? 0 : await log.redate(account, latest)),
     async refill(account, chunks) {
       const taken = await refill(storage, account, keyring.keysOf(account).sealer, projections, chunks)
-      if (taken > 0) onCommit(account)
+      if (taken > 0) changedInPlace(account)
       return taken
     },
     async arrived(account, blobs) {
@@ -147,8 +172,34 @@ export function createWriter(deps: WriterDeps): Writer {
     },
     projections: async () => projections.map((projection) => projection.name),
     check: () => storage.check(stopping.signal),
+    async checkIndexes(tables) {
+      if ((await storage.agreesWithIndexes?.(tables)) === false) throw new VivimError('storage-corrupt')
+    },
+    salvage: () => storage.salvage?.() ?? Promise.reject(new VivimError('storage-corrupt')),
+    async inspect(account, options) {
+      const scan = scanOf(account, options)
+      await scanLog(storage, scan)
+      await checkTables(storage, account, { store: scan.sealer, search: keyring.searchSealer(account) }, scan.rest)
+      if ((await openDamage(storage, account)).length > 0) changedInPlace(account)
+    },
+    async planRebuild(account) {
+      const isPlanned = await storage.transaction((tx) => planRebuild(tx, account))
+      if (isPlanned) changedInPlace(account)
+      return isPlanned
+    },
+    async restoreEvent(account, position, envelope) {
+      await storage.transaction((tx) => restoreEvent(tx, account, position, envelope))
+      changedInPlace(account)
+    },
+    async acceptDamage(account) {
+      const sql = "UPDATE damage SET settled = ? WHERE account = ? AND settled = 0 AND kind NOT IN ('index', 'pages')"
+      await execute([{ sql, parameters: [settlements.accepted, account] }])
+      changedInPlace(account)
+    },
     outdated: async (account) => (await outdated(storage, account, projections)).map((projection) => projection.name),
     async rebuild(account, name, again) {
+      // First, because only the tables that are about to be cleared know what a damaged chunk held.
+      await scanLog(storage, scanOf(account))
       await rebuild(storage, account, keyring.keysOf(account).sealer, named(name), stopping.signal, onRebuild, again)
       onCommit(account)
     },

@@ -19,6 +19,7 @@ import type { Assistant, ToolResult } from '../tools/index.ts'
 
 type BriefRequest = Input<(typeof brief)['agents.brief']>
 
+type IsDamaged = (account: Did) => Promise<boolean>
 type ListTool = (input: Record<string, unknown>) => Promise<ToolResult>
 
 const flag = z.boolean().optional()
@@ -116,6 +117,7 @@ async function writeBrief(
   { apiOf, run, unansweredNote, catchUp }: Assistant,
   account: Did,
   request: BriefRequest,
+  isDamaged: IsDamaged,
 ): Promise<string> {
   const { reads, tags, projects } = request
   const call = apiOf(account, request)
@@ -141,6 +143,7 @@ async function writeBrief(
   if (lines.length === 0 && !isNamed && posts === 0) return empty
 
   const unanswered = await unansweredNote(account, request)
+  const damage = (await isDamaged(account)) ? ['Some of VIVIM’s data is damaged, so messages may be missing.'] : []
   const compose = (): string =>
     [
       briefMarks.start,
@@ -153,6 +156,7 @@ async function writeBrief(
       ...(posts > 0 ? [`New posts from the team about this project: ${posts}. search_shared finds what they shared.`] : []),
       ...(unanswered ? [unanswered] : []),
       ...(missing ? [missing] : []),
+      ...damage,
       tools,
       briefMarks.end,
     ].join('\n')
@@ -165,6 +169,14 @@ async function writeBrief(
   return compose()
 }
 
-export const briefHandlers = (assistant: Assistant): Handlers<typeof brief> => ({
-  'agents.brief': async (request, { account }) => ({ text: await writeBrief(assistant, account, request) }),
+const pausedBrief = [
+  briefMarks.start,
+  'VIVIM, the user’s library of AI conversations, is closed to you because some of its data is damaged. The user can run “vivim doctor --repair”.',
+  briefMarks.end,
+].join('\n')
+
+export const briefHandlers = (assistant: Assistant, isDamaged: IsDamaged): Handlers<typeof brief> => ({
+  'agents.brief': async (request, { account }) => ({
+    text: (await writeBrief(assistant, account, request, isDamaged).catch(ignoreErrors('repair-needed'))) ?? pausedBrief,
+  }),
 })

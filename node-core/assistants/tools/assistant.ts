@@ -33,12 +33,16 @@ interface AssistantDeps {
   detailOf: Handler<Detail['conversations.get']>
   scopeOf: ScopeOf
   catchUp: CatchUp
+  /** Repeats a read that met damaged data, after a check. */
+  retrying<T>(account: Did, read: () => Promise<T>): Promise<T>
   apiOf(account: Did, limits: Limits): ApiCall
 }
 /** The owner's answer also says what assistants can read, so this feature wraps that method. */
 type Detail = Pick<typeof conversations, 'conversations.get'>
 
 export interface Assistant extends Feature<typeof assistant & Detail> {
+  /** Forgets what was read from conversations. */
+  release(): void
   readonly apiOf: AssistantDeps['apiOf']
   /** Says that something waits for the user's answer. It depends on no query, so it tells nothing of what is closed. */
   unansweredNote(account: Did, limits: Limits): Promise<AssistantText | undefined>
@@ -58,7 +62,7 @@ function conversationsReadIn({ conversation, items }: ToolResult): string[] {
 
 export function createAssistant(
   context: ContextWith<'clock' | 'config' | 'problems' | 'random' | 'storage'>,
-  { tokens, connectors, sessions, groupsOf, detailOf, scopeOf, catchUp: importNewest, apiOf }: AssistantDeps,
+  { tokens, connectors, sessions, groupsOf, detailOf, scopeOf, catchUp: importNewest, retrying, apiOf }: AssistantDeps,
 ): Assistant {
   const activity = createCache<AssistantActivity & { read?: string[] }>(context, {
     name: 'assistant.activity',
@@ -134,7 +138,9 @@ export function createAssistant(
       const notCurrent = !isSharedTool(tool) && toolDefinitions[tool].scope === 'read' && (await catchUp(account))
       // The cast is safe: the schema and the tool were looked up by the same name.
       const work = () => createTools(depsOf(account, access, grant), access)[tool](parsed.data as never)
-      const result = await (toolDefinitions[tool].scope === 'read' ? readWithin(scopeOf(account, access), work) : work())
+      const result = await (toolDefinitions[tool].scope === 'read'
+        ? retrying(account, () => readWithin(scopeOf(account, access), work))
+        : work())
       await log(input.query ?? input.path ?? result.conversation ?? result.draft ?? input.post, null, conversationsReadIn(result))
       return notCurrent ? { ...result, notCurrent } : result
     } catch (error) {
@@ -157,6 +163,7 @@ export function createAssistant(
 
   return {
     run,
+    release,
     unansweredNote,
     apiOf,
     catchUp,

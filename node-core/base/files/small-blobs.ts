@@ -4,7 +4,7 @@
  */
 
 import { hash } from 'node:crypto'
-import { isVivimError, VivimError } from '../../contract/errors.ts'
+import { attempt } from '../../contract/attempt.ts'
 import type { BlobId, Did } from '../../contract/ids.ts'
 import { blobIdOf } from '../../crypto/blob-id.ts'
 import type { Blobs } from '../../ports/blobs.ts'
@@ -56,11 +56,8 @@ export function withSmallBlobs(files: Blobs, { reader, keysOf, accountOf, write 
       id,
       name,
     ])
-    try {
-      return row && restoreBox(keysOf(id).sealer.open(placeOf(id, name), row.sealed))
-    } catch (cause) {
-      throw isVivimError(cause, 'seal-broken') ? new VivimError('storage-corrupt', 'A stored file is damaged.', { cause }) : cause
-    }
+    // A repair stores a file in place of a damaged row.
+    return row && attempt(() => restoreBox(keysOf(id).sealer.open(placeOf(id, name), row.sealed)))
   }
 
   return {

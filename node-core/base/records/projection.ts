@@ -9,6 +9,17 @@ import type { Transaction } from '../../ports/storage.ts'
 import { addBlobRef, releaseBlobRefs } from '../files/index.ts'
 import { groupName, recordName } from './collection.ts'
 
+/** Losing a record of these gives nobody access. Any other may be a rule, a block or a removal. */
+const contentCollections: readonly string[] = [
+  'bookmarks.star',
+  'chats.activity',
+  'chats.message',
+  'chats.unread',
+  'feed.post',
+  'feed.response',
+  'models.declined',
+]
+
 export function recordsProjection(keysOf: KeysOf): Projection {
   return {
     name: 'records',
@@ -16,6 +27,13 @@ export function recordsProjection(keysOf: KeysOf): Projection {
     async apply(tx, event) {
       if (event.type === 'social.recorded') for (const part of event.parts) await insert(tx, keysOf(event.account), event, part)
       else if (event.type === 'social.erased' || !isKnownType(event.type)) await erase(tx, event)
+    },
+    async describe(tx, account, chunk) {
+      const row = await tx.get<{ collection: string }>('SELECT collection FROM record WHERE account = ? AND chunk = ?', [
+        account,
+        chunk,
+      ])
+      return row && { content: row.collection, pauses: Number(!contentCollections.includes(row.collection)) }
     },
     async clear(tx, account) {
       for (const table of ['record', 'blob_ref']) await tx.run(`DELETE FROM ${table} WHERE account = ?`, [account])

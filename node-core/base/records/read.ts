@@ -65,7 +65,7 @@ interface VersionRow {
   sealed: Uint8Array | null
 }
 const selectVersions = `SELECT k.digest, k.sealed FROM record r JOIN chunk k ON k.account = r.account AND k.id = r.chunk
-  WHERE r.account = ? AND r.name = ? AND k.sealed IS NOT NULL ORDER BY r.version`
+  WHERE r.account = ? AND r.name = ? ORDER BY r.version`
 const isLastWriter =
   'NOT EXISTS (SELECT 1 FROM record o WHERE o.account = r.account AND o.name = r.name AND o.version > r.version)'
 /** Always true. Without a range to use, SQLite counts by scanning all of the account's records until the store has statistics. */

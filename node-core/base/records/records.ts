@@ -1,9 +1,10 @@
 /** Atomic updates of one account's records. */
 
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { VivimError } from '../../contract/errors.ts'
+import { catalogue, VivimError } from '../../contract/errors.ts'
 import type { PartOf } from '../../contract/events.ts'
 import type { Change, ChangedRecord } from '../../log/append.ts'
+import { selectPausing } from '../../log/damage/rows.ts'
 import type { Query } from '../../ports/storage.ts'
 import { compiled } from '../../util/compiled.ts'
 import { createLocks } from '../../util/lock.ts'
@@ -34,8 +35,10 @@ interface UpdateOptions {
   subject?: string
 }
 export interface Records extends RecordReader, Memo {
-  /** Call this before acting on the absence of a record, such as a block. Error: `unavailable` during a rebuild. */
+  /** Call this before acting on the absence of a record, such as a block. Error: `unavailable` during a rebuild, and while a rule is damaged. */
   assertIndexed(): Promise<void>
+  /** Like `assertIndexed`, for what the owner may read despite damage. */
+  assertRebuilt(): Promise<void>
   /** Remembered until the collection changes, so it is cheaper than looking up keys. */
   isEmpty<T>(collection: Collection<T>): Promise<boolean>
   /**
@@ -125,6 +128,7 @@ export function createRecords(deps: RecordsDeps): Records {
   return {
     ...committed,
     assertIndexed: () => assertIndexed(deps),
+    assertRebuilt: () => assertIndexed(deps, true),
     ...memo,
     isEmpty: (collection) =>
       memo.cached([collection], '\0empty', async () => (await committed.scan(collection, { limit: 1 })).rows.length === 0),
@@ -140,11 +144,16 @@ export function createRecords(deps: RecordsDeps): Records {
 }
 
 const selectRebuilding = "SELECT account FROM projection WHERE name = 'records' AND (position IS NOT NULL OR version = 0)"
+const selectUnreadable = `${selectPausing} UNION ALL SELECT 0 FROM (${selectRebuilding} AND account = ?) r`
 
 /** During a rebuild, existing records look absent, and an update would overwrite keys or ignore blocks. */
-async function assertIndexed({ reader, account }: Pick<RecordSource, 'reader' | 'account'>): Promise<void> {
-  const rebuilding = await reader.get(`${selectRebuilding} AND account = ?`, [account])
-  if (rebuilding) throw new VivimError('unavailable', 'The index is being rebuilt.')
+async function assertIndexed(
+  { reader, account }: Pick<RecordSource, 'reader' | 'account'>,
+  despiteDamage = false,
+): Promise<void> {
+  const found = await reader.all<{ paused: number }>(selectUnreadable, [account, account])
+  if (found.some(({ paused }) => !paused)) throw new VivimError('unavailable', 'The index is being rebuilt.')
+  if (found.length > 0 && !despiteDamage) throw new VivimError('unavailable', catalogue['repair-needed'].title)
 }
 
 /** Like `Records.assertIndexed`, for a request that may concern any of `accounts`. */

@@ -122,6 +122,8 @@ export function bodyOf(unit: UnitView, look: TextStyle, all: boolean): string {
     case 'tool-result':
       return folded(error ? 'tool error' : 'tool result', text)
     case 'unknown':
+      if (label === 'awaited' && data == null)
+        return `${look.dim('[not synced yet, or damaged: “vivim doctor” lists any damage]')}\n`
       return folded('of unknown type', data === undefined ? text : JSON.stringify(data))
     case 'artifact':
       return `${look.dim(`[document ${label}]`)}\n${endingLine(escapeControls(text))}`

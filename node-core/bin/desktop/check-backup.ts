@@ -10,8 +10,8 @@ export async function checkBackup(
   const phrase = new TextDecoder().decode(typed)
   typed.fill(0)
   try {
-    const { verifyBackup } = await import('../../account/backup/chain.ts')
-    const { created } = (await verifyBackup(path, phrase, undefined, signal)).manifest
+    const { verifyWholeBackup } = await import('../../account/backup/chain.ts')
+    const created = await verifyWholeBackup(path, phrase, signal)
     return { type: 'backup-checked', request, answer: { created } }
   } catch (error) {
     const { code, title, detail } = toProblem(error)

@@ -80,7 +80,7 @@ export const firstRun = defineMethods({
     summary: 'Verifies a backup file, or the latest backup in a folder, on the node’s computer. Needs a fresh proof.',
     input: z.strictObject({ path, phrase }),
     output: z.object({ created: time }),
-    errors: ['not-found', 'backup-damaged', 'phrase-invalid', 'phrase-mismatch'],
+    errors: ['not-found', 'backup-damaged', 'backup-of-damage', 'phrase-invalid', 'phrase-mismatch'],
   },
   'first-run.back-up': {
     ...method,

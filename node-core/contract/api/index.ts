@@ -6,6 +6,7 @@ import { backups } from './backups.ts'
 import { computers } from './computers.ts'
 import { connection } from './connection.ts'
 import { connectors } from './connectors.ts'
+import { damage } from './damage.ts'
 import { devices } from './devices.ts'
 import { firstRun } from './first-run.ts'
 import { hosting } from './hosting.ts'
@@ -95,6 +96,7 @@ export const api = {
   ...watching,
   ...store,
   ...problems,
+  ...damage,
   ...backups,
   ...upgradeCopies,
   ...firstRun,

@@ -18,6 +18,7 @@ export {
 } from './ingest/prepare.ts'
 export { outcomes, type PreparedImport } from './ingest/prepared.ts'
 export { READERS_REVISION } from './projection/outdated.ts'
+export { libraryTables } from './projection/projection.ts'
 export { matchingIdsQuery } from './reading/list.ts'
 export { type OpenPath, type PathMessage, pathIn } from './reading/open-path.ts'
 export { nearestPlace, type Place, placeAt } from './reading/places.ts'
@@ -26,6 +27,7 @@ export { type ScopedAccount, type ScopedCall, scoped, whereOpen } from './readin
 export { agentSources, isSubagent } from './reading/session-labels.ts'
 export { idOfEntry, summaryOf } from './reading/views.ts'
 export type { ConversationState } from './rules.ts'
+export { describeFile, hasDamage, isReplaced, partlyLost } from './store/damage.ts'
 export { findRow, headOf, loadStamps, loadState, rowAt, rowColumns, rowsAt, type StoredRow, sourceOf } from './store/load.ts'
 export {
   editBase,

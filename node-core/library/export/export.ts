@@ -6,7 +6,7 @@ import type { store } from '../../contract/api/store.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Handlers, Input } from '../../contract/method.ts'
 import { isOpen } from '../../contract/scope.ts'
-import { awaitedCount } from '../../log/refill.ts'
+import { isPartlyCopied } from '../../log/refill.ts'
 import type { Blobs } from '../../ports/blobs.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { AccountRef, Library, VisibleConversation } from '../conversations/index.ts'
@@ -35,13 +35,22 @@ export interface ExportHandlerDeps {
   accountOf(did: Did): AccountRef
   blobs: Blobs
   clock: Clock
+  /** Checks the account's data, and names what is damaged. */
+  checkData?(account: AccountRef): Promise<string[]>
 }
 
 type ExportHandlers = Pick<Handlers<typeof store>, 'export.get'> & Handlers<typeof chosenExports>
 type Choice = Input<(typeof store)['export.get']>
 type Filters = Omit<Choice, 'conversation'>
 
-export function exportHandlers({ library, accountOf, blobs, clock, exporters = () => [] }: ExportHandlerDeps): ExportHandlers {
+export function exportHandlers({
+  library,
+  accountOf,
+  blobs,
+  clock,
+  checkData,
+  exporters = () => [],
+}: ExportHandlerDeps): ExportHandlers {
   const handlers: ExportHandlers = {
     'export.selection': ({ conversations }, call) => handlers['export.get']({ conversation: conversations }, call),
     async 'export.markdown'({ conversation }, call) {
@@ -58,7 +67,10 @@ export function exportHandlers({ library, accountOf, blobs, clock, exporters = (
       const account = scoped(accountOf, call)
       const now = clock.now()
       const filtered = Object.values(filters).some((value) => value !== undefined)
-      const isPartial = (await awaitedCount(library.reader, account.id)) > 0
+      // A few conversations do not wait for a check of everything. Only the owner may start one, or learn the titles that it names.
+      const check = (await account.scope()).open ? undefined : () => checkData?.(account)
+      const damaged = conversation ? undefined : await check?.()
+      const isPartial = await isPartlyCopied(library.reader, account.id)
       const chosen = conversation
         ? await named(library, account, conversation, filtered ? filters : undefined)
         : await all(library, account, filtered ? filters : undefined)
@@ -67,12 +79,13 @@ export function exportHandlers({ library, accountOf, blobs, clock, exporters = (
         !conversation &&
         isOpen(await account.scope(), 0) &&
         Object.entries(filters).every(([name, value]) => value === undefined || (name === 'private' && !value))
+      const damage = { damaged: isWhole ? damaged : undefined, onIncomplete: conversation && check }
       return {
         mediaType: 'application/zip',
         filename: `vivim-export-${dateOf(now) ?? now}.zip`,
         open(_, signal) {
           const others = isWhole ? exporters().map((exporter) => whileWhole(account, exporter(account.did, now, signal))) : []
-          return archiveOf(exportFiles({ library, blobs, account, chosen, withNotes, isPartial, now, others }), signal)
+          return archiveOf(exportFiles({ library, blobs, account, chosen, withNotes, isPartial, now, others, ...damage }), signal)
         },
       }
     },

@@ -11,6 +11,7 @@ import {
   manifestName,
   notesName,
 } from '../../contract/library/export.ts'
+import { damagedFiles } from '../../log/damage/rows.ts'
 import type { Blobs } from '../../ports/blobs.ts'
 import type { ConversationTree, Library, ScopedAccount } from '../conversations/index.ts'
 import { markdownOf } from './markdown.ts'
@@ -27,6 +28,9 @@ export interface ExportDeps {
   withNotes: boolean
   /** Some imported content has not been copied to this node yet. */
   isPartial?: boolean
+  /** Names the damaged parts, including those that the library no longer lists. */
+  damaged?: readonly string[] | undefined
+  onIncomplete?: (() => Promise<unknown> | undefined) | undefined
   /** Files from other features. */
   others?: readonly AsyncIterable<ArchiveEntry>[]
   /** Milliseconds since 1970. */
@@ -46,7 +50,7 @@ export async function* exportFiles(parts: ExportDeps): AsyncGenerator<ArchiveEnt
     counts: { conversations: 0, documents: 0, messages: 0, notes: 0, blobs: 0 },
     incomplete: parts.isPartial ? [{ path: 'conversations/', what: 'some imported content is still on another computer' }] : [],
   }
-  const files = blobFiles(parts, manifest)
+  const files = blobFiles(parts, manifest, await damagedFiles(library.reader, account.id, library.keysOf(account.id)))
   yield { path: 'README.md', time: 0, compress: true, content: once(readme) }
   for (const local of chosen) {
     const shown = await library.at(account, local)
@@ -63,6 +67,8 @@ export async function* exportFiles(parts: ExportDeps): AsyncGenerator<ArchiveEnt
   manifest.counts.notes += notes.length
   if (notes.length > 0) yield personalFile(notesName, notes.at(-1)?.updated ?? 0, { tags: [], notes })
   for (const entries of parts.others ?? []) yield* entries
+  if (manifest.incomplete.length > 0) await parts.onIncomplete?.()
+  for (const text of parts.damaged ?? []) manifest.incomplete.push({ path: './', what: `damaged: ${text}` })
   // The manifest is last because it lists everything that could not be read.
   yield { path: manifestName, time: now, compress: true, content: once(`${JSON.stringify(manifest, undefined, 2)}\n`) }
 }
@@ -131,7 +137,7 @@ interface BlobFiles {
   fresh(time: number): AsyncIterable<ArchiveEntry>
 }
 
-function blobFiles({ blobs, account }: ExportDeps, manifest: ExportManifest): BlobFiles {
+function blobFiles({ blobs, account }: ExportDeps, manifest: ExportManifest, damaged: ReadonlySet<BlobId>): BlobFiles {
   /** Null if the file is not on this node. */
   const paths = new Map<string, string | null>()
   let waiting: { id: BlobId; path: string; size: number; mime: string }[] = []
@@ -154,7 +160,7 @@ function blobFiles({ blobs, account }: ExportDeps, manifest: ExportManifest): Bl
       if (blob === undefined || paths.has(blob)) return
       const id = blob as BlobId
       const path = blobPathOf(blob, name, mime)
-      const size = await ignoreCorrupt(blobs.size(account.did, id))
+      const size = damaged.has(id) ? undefined : await ignoreCorrupt(blobs.size(account.did, id))
       paths.set(blob, size === undefined ? null : path)
       if (size === undefined) manifest.incomplete.push({ path, what: 'the file is not on this node, or damaged' })
       else waiting.push({ id, path, size, mime })

@@ -23,6 +23,10 @@ export interface MessageReader {
   readonly lost: number
 }
 
+/** Stands for a long message whose file is damaged or has not synced. */
+const isPlaceholder = (message: Message | undefined): boolean =>
+  message?.parts.some((part) => part.type === 'unknown' && part.kind === 'awaited' && part.raw === null) ?? false
+
 /** Short conversations are cached. Long ones are re-read for each output file. */
 export function messageReader(library: Library, tree: ConversationTree): MessageReader {
   const kept = tree.entries.length <= STEP ? new Map<TreeEntry, Message>() : undefined
@@ -31,7 +35,7 @@ export function messageReader(library: Library, tree: ConversationTree): Message
   async function read(entries: readonly TreeEntry[]): Promise<(Message | undefined)[]> {
     const known = entries.map((entry) => kept?.get(entry))
     if (known.every((message) => message !== undefined)) return known
-    const messages = await readOrEach(library, tree, entries)
+    const messages = (await readOrEach(library, tree, entries)).map((message) => (isPlaceholder(message) ? undefined : message))
     entries.forEach((entry, n) => {
       const message = messages[n]
       if (!message) lost.add(entry.id)

@@ -18,7 +18,7 @@ export interface StartImport {
   account: ImportOwner
   import: Uint8Array
   /** `within` is a base folder that the paths must not escape. `automatic` is set if the user did not start the import. */
-  input: { paths: string[]; within?: string; automatic?: true; repair?: true } | { staged: string; name: string }
+  input: { paths: string[]; within?: string; automatic?: true; repair?: true | 'damage' } | { staged: string; name: string }
   answer?: ImportRecord['answer']
   onFormat(format: string): void
   onProgress(progress: RunProgress): void

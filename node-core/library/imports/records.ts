@@ -25,8 +25,8 @@ export interface ImportRecord {
   watched?: true
   /** Set for an export from a downloads folder, which is closed to assistants until the user opens it. */
   download?: true | undefined
-  /** Set if unchanged files are read again after an upgrade. */
-  repair?: true
+  /** Set if unchanged files are read again after an upgrade, or only for their damaged conversations. */
+  repair?: true | 'damage'
   /** Names what is read repeatedly: a shared agent session, or a site's open chats. Only its latest such record is kept. */
   session?: string
   /** Who speaks in a text, as the person answered. */

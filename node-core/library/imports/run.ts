@@ -38,6 +38,8 @@ export interface RunDeps {
   answer?: SpeakerAnswer | undefined
   /** The files are from a watched folder, where a session may have no messages yet. */
   isWatched?: boolean
+  /** Reads every file whole, and stores only the conversations that are damaged. */
+  onlyDamaged?: boolean
   /** The user did not start the import, so it restores no session that they deleted. */
   isAutomatic?: boolean
   /** Whether the user deleted it in an account that was later merged into this one. */
@@ -78,6 +80,7 @@ async function importSource(
     isAutomatic,
     wasDeletedBeforeMerge,
     isRepair,
+    onlyDamaged,
     intake,
     records,
     store,
@@ -105,7 +108,8 @@ async function importSource(
   const files: ExportFile[] = []
   for (const file of saved.files)
     files.push((isWatched && (await withoutOpenLine(file, now).catch(ignoreErrors('import-damaged')))) || file)
-  const known = records && knownSessions({ records, intake, contextFor, isWatched, now, signal }, files)
+  const known =
+    records && !onlyDamaged ? knownSessions({ records, intake, contextFor, isWatched, now, signal }, files) : undefined
   const source = await decodeSource({ name: saved.name, files: (await known?.skip(tally)) ?? files }, signal)
   const routes = await routeFiles(source, signal, answer)
   onFormat(routes.formats.map(({ name }) => name).join(', '))
@@ -138,7 +142,7 @@ async function importSource(
     const isStored = async (): Promise<boolean> => (await intake.find(conversation.source, conversation.key)) !== undefined
     if (wasDeletedBeforeMerge?.(conversation.source, conversation.key) && !(await isStored()))
       return tally.note({ type: 'warning', ref, reason: importReason('capture-deleted') })
-    if (isRepair && !(await isStored())) return
+    if (onlyDamaged ? !(await intake.needsRepair(conversation.source, conversation.key)) : isRepair && !(await isStored())) return
     const { findings, shapes } = await finishConversation(item, format, intake)
     if (format?.source === 'codex' && (await linkCopy(conversation, intake.findPrompted)) && !(await isStored()))
       return tally.note({ type: 'warning', ref, reason: importReason('copy-skipped') })
@@ -164,6 +168,7 @@ async function importSource(
   let isAccountedFor = isWatched || skipped.length > 0
   for await (const { item, format } of readRoutes(read, routes, contextFor, signal)) {
     signal.throwIfAborted()
+    if (onlyDamaged && item.type === 'personal') continue
     if (format && item.type === 'conversation') productive.add(format)
     isAccountedFor ||= item.type !== 'warning' || item.reason.code === 'capture-deleted'
     if (item.type === 'conversation') await add(item, format)

@@ -98,7 +98,7 @@ const questionIds = (groups: Groups | undefined): string => groups?.questions.ma
 
 const entriesOf = <T>(records: Records, collection: Collection<T>): Promise<ReadonlyMap<string, T>> =>
   records.cached([collection], 'all', async () => {
-    await records.assertIndexed()
+    await records.assertRebuilt()
     return new Map((await records.all(collection)).map(({ key, value }) => [key, value]))
   })
 

@@ -5,8 +5,9 @@ import type { ConversationId, Did } from '../../contract/ids.ts'
 import { sessionSources } from '../../contract/library/sources.ts'
 import { asOwner } from '../../contract/owner-scope.ts'
 import type { Limits, Scope, ScopeOf, Visible } from '../../contract/scope.ts'
+import { assertNotPaused } from '../../log/damage/rows.ts'
 import { mapInSteps } from '../../util/in-steps.ts'
-import { type AccountRef, foldedTag, type Library, rowsAt, summaryOf, tagsOfMany } from '../conversations/index.ts'
+import { type AccountRef, foldedTag, type Library, partlyLost, rowsAt, summaryOf, tagsOfMany } from '../conversations/index.ts'
 import type { Groups } from './group.ts'
 import type { Group } from './group-types.ts'
 
@@ -102,12 +103,15 @@ export function createScopes({ library, accountOf, groupsOf, generation, posts: 
     const last = await reader.get<{ id: number | null }>('SELECT max(id) AS id FROM conversation WHERE account = ?', [account.id])
     const groups = await groupsOf(account.id)
     let open: Uint8Array = new Uint8Array((last?.id ?? 0) + 1).fill(1)
-    for (const local of groups.closed) open[local] = 0
+    // After the groups were read, which is when a damaged rule is found.
+    await assertNotPaused(reader, account.id)
+    const closed = [...groups.closed, ...(await partlyLost(reader, account.id))]
+    for (const local of closed) open[local] = 0
     if (reads === 'sessions') open = keepOnly(open, sessionsOf(groups))
     // Tags and projects do not limit posts. An assistant with such limits gets those only of the circles that it was given.
     const forPosts = open
     const closesPosts =
-      reads === 'sessions' || groups.closed.size > 0 || [...groups.projects.values()].some(({ rule }) => rule === 'private')
+      reads === 'sessions' || closed.length > 0 || [...groups.projects.values()].some(({ rule }) => rule === 'private')
     if (tags.length > 0) open = keepOnly(open, await taggedWith(account, tags))
     if (projects.length > 0)
       open = keepOnly(open, (await Promise.all(projects.map((project) => inProject(account.id, groups, project, reads)))).flat())

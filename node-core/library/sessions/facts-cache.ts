@@ -8,6 +8,7 @@ import type { Did } from '../../contract/ids.ts'
 import { createLocks } from '../../util/lock.ts'
 import {
   type AccountRef,
+  hasDamage,
   type Library,
   READERS_REVISION,
   type StoredRow,
@@ -105,7 +106,13 @@ export function createFactsCache(context: ContextWith<'clock' | 'scheduler' | 's
     ) as never
   }
 
-  async function keep({ account, row: { id, version } }: VisibleConversation, made: Partial<Parts>, held?: Held): Promise<void> {
+  async function keep(
+    { account, row: { id, name, version } }: VisibleConversation,
+    made: Partial<Parts>,
+    held?: Held,
+  ): Promise<void> {
+    // A repair brings messages back under the same version.
+    if (await hasDamage(context.reader, account.id, name)) return
     const row = { id, version, revision: REVISION, ...(held && { held }) }
     await Promise.all(parts.map((part) => made[part] && cache.put(account.did, keyOf(id, part), { ...row, [part]: made[part] })))
     if (held) extents.set(account.id, (extents.get(account.id) ?? new Map()).set(stampOf({ id, version }), { id, held }))

@@ -4,6 +4,7 @@
  */
 import { promisify } from 'node:util'
 import { constants, zstdCompressSync, zstdDecompress, zstdDecompressSync } from 'node:zlib'
+import { attempt } from '../../contract/attempt.ts'
 import { chunkBytes } from '../../contract/envelope.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { RandomBytes } from '../../ports/clock.ts'
@@ -41,6 +42,10 @@ export function sealChunk(account: number, chunk: Uint8Array, sealer: Sealer, di
 /** For reading content. The encryption already ties a chunk to the digest that it was stored with. Error: `seal-broken`. */
 export const decryptChunk = (account: number, digest: Uint8Array, sealed: Uint8Array, sealer: Sealer): Uint8Array =>
   unpack(sealer.open(associatedData(account, digest), sealed))
+
+/** Cheaper than opening the chunk, because nothing is decompressed. */
+export const isIntact = (account: number, digest: Uint8Array, sealed: Uint8Array, sealer: Sealer): boolean =>
+  attempt(() => sealer.open(associatedData(account, digest), sealed)) !== undefined
 
 /** Decrypts a chunk and verifies its digest. Errors: `seal-broken`, `event-chunks`. */
 export function openChunk(account: number, digest: Uint8Array, sealed: Uint8Array, sealer: Sealer): Uint8Array {

@@ -28,9 +28,12 @@ export function createCredentials(
   return async (did) => {
     const account = context.accountOf(did)
     const { id, device } = account
-    const sql = 'SELECT max(position) AS position FROM authority WHERE account = ?'
-    const newest = await context.records(did).cached([], 'authority', () => reader.get<{ position: number }>(sql, [id]))
-    const version = `${newest?.position} ${device}`
+    const sql = `SELECT (SELECT max(position) FROM authority WHERE account = ?) AS position,
+      (SELECT count(*) FROM damage WHERE account = ? AND pauses = 1) AS damaged`
+    const newest = await context
+      .records(did)
+      .cached([], 'authority', () => reader.get<{ position: number; damaged: number }>(sql, [id, id]))
+    const version = `${newest?.position} ${newest?.damaged} ${device}`
     const cached = cache.get(did)
     if (cached?.version === version) return cached
 

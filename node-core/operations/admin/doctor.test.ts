@@ -1,19 +1,34 @@
 import { describe, expect, it } from 'vitest'
 import { type TestStore, testStore } from '../../../tests/kit/store/store.ts'
+import { createProblems } from '../../base/problems/problems.ts'
+import { createScheduler } from '../../base/scheduler.ts'
+import { createDamageChecks } from '../damage/checks.ts'
 import { doctorHandlers } from './doctor.ts'
+import { createWorkPolicy } from './work-policy.ts'
+
+function checksOf({ account, blobs, clock, reader, writer, keyring: { keysOf } }: TestStore) {
+  const ignore = (): void => {}
+  const shared = { clock, reader, keysOf, accountOf: () => account, failed: () => ignore }
+  const problems = createProblems({ ...shared, write: writer.write, onClose: ignore, changed: ignore })
+  const scheduler = createScheduler({ ...shared, after: () => ignore })
+  return createDamageChecks(
+    { ...shared, problems, scheduler, accounts: () => [account], onCommit: ignore },
+    { ...shared, blobs, writer, workPolicy: createWorkPolicy(), remake: async () => {}, forget: ignore, onPagesSound: ignore },
+  )
+}
 
 const handlersOf = (store: TestStore, accounts = [store.account]) =>
   doctorHandlers({
     reader: store.reader,
     writer: {
-      check: async () => [],
+      write: store.writer.write,
       projections: async () => ['library'],
       rebuild: async () => {},
       redate: (...call) => store.writer.redate(...call),
     },
     remake: () => store.rebuild(),
     keysOf: store.keyring.keysOf,
-    blobs: store.blobs,
+    damage: checksOf(store),
     clock: store.clock,
     accounts: () => accounts,
     forget() {},

@@ -7,20 +7,23 @@ import type { store } from '../../contract/api/store.ts'
 import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { Callers, Handlers } from '../../contract/method.ts'
+import { positionOfChunk } from '../../log/chunk-place.ts'
+import { allDamage, heldBy, listQuery, openDamage, unlistQuery } from '../../log/damage/rows.ts'
 import { limits } from '../../log/encoding/envelope.ts'
-import { verifyLog } from '../../log/verify.ts'
-import type { Blobs } from '../../ports/blobs.ts'
+import { type Verification, verifyLog } from '../../log/verify.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { DatabaseWorker } from '../../ports/cluster.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
 import type { Reader } from '../../ports/storage.ts'
 import { createAsyncQueue } from '../../util/async-queue.ts'
+import type { DamageChecks } from '../damage/checks.ts'
+import { describeDamage } from '../damage/describe.ts'
 
 export interface DoctorDeps {
   reader: Reader
-  writer: Pick<Writer, 'check' | 'rebuild' | 'projections' | 'redate'>
+  writer: Pick<Writer, 'write' | 'rebuild' | 'projections' | 'redate'>
   keysOf: KeysOf
-  blobs: Blobs
+  damage: Pick<DamageChecks, 'checkFile' | 'checkPages' | 'inspect' | 'markChecked' | 'settle'>
   clock: Clock
   accounts(): readonly OpenAccount[]
   host: Pick<AccountHost, 'task'>
@@ -35,6 +38,7 @@ export interface DoctorDeps {
 /** Bytes between progress events. Each file also counts a fixed overhead. */
 const PROGRESS_BYTES = 64 * 1024 * 1024
 const FILE_OVERHEAD_BYTES = 1024 * 1024
+const unverifiedLog = { kind: 'log', pauses: 0 } as const
 type Steps = Pick<Handlers<typeof store>, 'doctor.verify' | 'doctor.rebuild' | 'doctor.redate' | 'doctor.workers'>
 
 type Step = ReturnType<typeof step>
@@ -51,7 +55,7 @@ interface Result {
 }
 
 export function doctorHandlers(parts: DoctorDeps): Steps {
-  const { reader, writer, keysOf, blobs, clock } = parts
+  const { reader, writer, keysOf, damage, clock } = parts
   /** On a multi-account node, only local callers may run node-wide operations. */
   const only = (caller: Callers) => {
     if (caller !== 'local' && (parts.isCluster || parts.accounts().length > 1))
@@ -88,35 +92,53 @@ export function doctorHandlers(parts: DoctorDeps): Steps {
     }
   }
 
+  /** Returns the log's problems that no damaged part explains, and keeps them on the list of damage until the log verifies. */
+  async function explain(account: OpenAccount, found: Verification['problems']): Promise<{ where: string; what: string }[]> {
+    if (found.length > 0) await damage.inspect(account, { withSignatures: true })
+    const parts = (await allDamage(reader, account.id)).filter(({ kind }) => kind === 'chunk' || kind === 'event')
+    const positions = new Set(parts.map(({ kind, place }) => (kind === 'event' ? place : positionOfChunk(account.id, place))))
+    // Without a grant or a tombstone, other events fail too.
+    const others = parts.some(({ pauses }) => pauses) ? [] : found.filter(({ position }) => !positions.has(position))
+    await writer.write([(others.length > 0 ? listQuery : unlistQuery)(account.id, unverifiedLog)])
+    return others.map(({ event, code, detail }) => ({ where: event, what: `${code}: ${detail}` }))
+  }
+
   const verify = forEveryAccount('doctor.verify', async function* (account, _: null, signal) {
     const { sealer } = keysOf(account.id)
     const total = (await reader.get<{ n: number }>('SELECT count(*) AS n FROM event WHERE account = ?', [account.id]))?.n ?? 0
     const stage = 'Signatures, hashes and payloads'
     yield step(stage, 0, total)
+    const isRebuilt = await damage.inspect(account, {})
     const found = yield* withProgress(
       (tell) => verifyLog(reader, account, sealer, signal, tell),
       (done) => step(stage, done, total),
     )
-    const problems: Result['problems'] = found.problems.map(({ event, code, detail }) => ({
-      where: event,
-      what: `${code}: ${detail}`,
-    }))
+    const problems = await explain(account, found.problems)
+    if (isRebuilt) problems.push({ where: 'store', what: 'An index was damaged, and has been rebuilt.' })
     const files = await knownBlobs(reader, account.id, keysOf(account.id))
     yield step('Files', 0, files.length)
     let unsaid = 0
     for (const [n, { id }] of files.entries()) {
       signal.throwIfAborted()
-      const { bytes, fault } = await readAll(blobs, account, id, signal)
-      if (fault) problems.push({ where: id, what: fault })
+      const { bytes, fault, isDamaged } = await damage.checkFile(account, id)
+      if (fault && !isDamaged) problems.push({ where: id, what: fault })
       unsaid += bytes + FILE_OVERHEAD_BYTES
       if (unsaid < PROGRESS_BYTES && n < files.length - 1) continue
       unsaid = 0
       yield step('Files', n + 1, files.length)
     }
+    await damage.settle(account)
+    await damage.markChecked(account)
+    for (const row of await openDamage(reader, account.id)) {
+      const where = heldBy(account.id, keysOf(account.id), row).file ?? 'store'
+      if (row.kind !== 'log')
+        problems.push({ where, what: `Damaged: ${describeDamage(account.id, keysOf(account.id), row).text}` })
+    }
     return { events: found.events, chunks: found.chunks, files: files.length, problems }
   })
 
-  const rebuild = forEveryAccount('doctor.rebuild', async function* ({ id }, projections: readonly string[]) {
+  const rebuild = forEveryAccount('doctor.rebuild', async function* (account, projections: readonly string[]) {
+    const { id } = account
     const events = (await reader.get<{ n: number }>('SELECT max(position) AS n FROM event WHERE account = ?', [id]))?.n ?? 0
     for (const name of projections) {
       yield step(`Rebuilding ${name}`, 0, events)
@@ -124,6 +146,7 @@ export function doctorHandlers(parts: DoctorDeps): Steps {
       yield step(`Rebuilding ${name}`, events, events)
     }
     parts.forget()
+    await damage.settle(account)
     return { events }
   })
 
@@ -139,7 +162,7 @@ export function doctorHandlers(parts: DoctorDeps): Steps {
       only(caller)
       const started = clock.monotonic()
       yield step('Database pages', 0, null)
-      const damaged = await writer.check()
+      const damaged = await damage.checkPages()
       for (const what of damaged) yield { event: 'problem' as const, data: { where: 'store', what } }
       const { results, sum, summary } = yield* verify(null, signal)
       const problems = results.flatMap((result) => result.problems ?? [])
@@ -155,6 +178,7 @@ export function doctorHandlers(parts: DoctorDeps): Steps {
       for (const name of wanted)
         if (!known.includes(name))
           throw new VivimError('bad-request', `There is no projection “${name}”. Available: ${known.join(', ')}.`)
+      await damage.checkPages()
       const { summary } = yield* rebuild(wanted, signal)
       yield { event: 'done' as const, data: { ...summary, seconds: (clock.monotonic() - started) / 1000 } }
     },
@@ -186,21 +210,4 @@ async function* withProgress<T, E>(
   result.then(latest.end, latest.end)
   for await (const done of latest.read()) yield toEvent(done)
   return await result
-}
-
-/** Reads a whole blob and returns its size and any fault. */
-async function readAll(
-  blobs: Blobs,
-  account: OpenAccount,
-  id: Parameters<Blobs['read']>[1],
-  signal: AbortSignal,
-): Promise<{ bytes: number; fault?: string }> {
-  let bytes = 0
-  try {
-    for await (const piece of blobs.read(account.did, id, undefined, signal)) bytes += piece.length
-    return { bytes }
-  } catch (error) {
-    if (!isVivimError(error, 'blob-not-found', 'seal-broken', 'storage-corrupt')) throw error
-    return { bytes, fault: error.message }
-  }
 }

@@ -11,6 +11,7 @@ import { isVivimError, VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import { erasableImports, leftoverTombstones } from '../../library/conversations/index.ts'
 import { compactNotes, eraseLateNoteWrites } from '../../library/notes/index.ts'
+import { openDamage } from '../../log/damage/rows.ts'
 import type { Blobs } from '../../ports/blobs.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { KeysOf } from '../../ports/sealer.ts'
@@ -113,7 +114,9 @@ export function createMaintenance(parts: MaintenanceDeps): Maintenance {
   async function sweep(account: { id: number; did: Did }): Promise<void> {
     const quiet = (): boolean => !parts.importing() && !isStopped(account.id)
     const keep = quiet() ? await blobsInUse(reader, account.id, keysOf(account.id)) : undefined
-    if (keep) await blobs.sweep(account.did, keep, clock.now() - DAY, quiet)
+    // A damaged chunk may be the only one that names a file.
+    if (keep && (await openDamage(reader, account.id)).length === 0)
+      await blobs.sweep(account.did, keep, clock.now() - DAY, quiet)
     if (quiet()) await countFiles(account)
   }
   async function countFiles(account: { id: number; did: Did }): Promise<void> {

@@ -15,7 +15,7 @@ import { whereOpen } from '../../library/conversations/index.ts'
 import type { ImportJobs } from '../../library/imports/index.ts'
 import { isForked } from '../../log/forks.ts'
 import { logBytes } from '../../log/quota.ts'
-import { awaitedCount } from '../../log/refill.ts'
+import { isPartlyCopied } from '../../log/refill.ts'
 import { readAuthorityEvents } from '../../log/stored-authority.ts'
 import type { Blobs } from '../../ports/blobs.ts'
 import type { Clock } from '../../ports/clock.ts'
@@ -48,7 +48,7 @@ export interface StatusDeps {
   keychain: Keychain
   blobs: Blobs
   jobs: Pick<ImportJobs, 'counts'>
-  integrity(): Integrity
+  integrity(account: OpenAccount): Integrity | Promise<Integrity>
   /** Accounts of the store whose keys are not in the keychain. */
   missing: readonly Did[]
   find(did: Did): OpenAccount
@@ -130,10 +130,10 @@ export function statusHandlers(
           conversations: counts?.conversations ?? 0,
           messages: counts?.messages ?? 0,
           bytes: used,
-          ...((await awaitedCount(reader, account.id)) > 0 && { incomplete: true as const }),
+          ...((await isPartlyCopied(reader, account.id)) && { incomplete: true as const }),
         },
         imports: parts.jobs.counts(account),
-        integrity: parts.integrity(),
+        integrity: await parts.integrity(account),
         keychain: keychain.name,
         nodes: await parts.nodes(account.id),
         commandOptions,
@@ -147,8 +147,13 @@ export function statusHandlers(
       const account = find(did)
       const row = await rowOf(account)
       const devices = await devicesOf(parts, account)
-      const device = devices.find((one) => one.did === row.device)
-      if (!device) throw new VivimError('storage-corrupt', 'This device has no grant.')
+      // Its grant may be damaged, and the window needs this answer to offer the repair.
+      const device = devices.find((one) => one.did === row.device) ?? {
+        ...parts.accountDeps.device,
+        did: account.device,
+        granted: row.created,
+        revoked: false,
+      }
       return {
         did,
         name: nameIn(parts.keysOf, account.id, row.name),

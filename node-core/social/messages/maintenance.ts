@@ -131,6 +131,8 @@ export function createMaintenance(deps: MessagesDeps, { history, sessions, preke
         return true
       }
       scans.delete(account)
+      // The record that names the home node may only be damaged.
+      if (withKeys.has(account)) await records(account).assertIndexed()
       // Another computer may pass on mail that needs them.
       if (withKeys.delete(account) && (await delivery.otherComputers(account)).length === 0) await sessions.deleteAll(account)
       prekeys.forget(account)

@@ -9,6 +9,7 @@ import commands from './commands.json' with { type: 'json' }
 import computer from './computer.json' with { type: 'json' }
 import connect from './connect.json' with { type: 'json' }
 import connection from './connection.json' with { type: 'json' }
+import damage from './damage.json' with { type: 'json' }
 import delta from './delta.json' with { type: 'json' }
 import devices from './devices.json' with { type: 'json' }
 import errors from './errors.json' with { type: 'json' }
@@ -60,6 +61,7 @@ export default {
   ...connect,
   ...connection,
   ...content,
+  ...damage,
   ...delta,
   ...devices,
   ...errors,

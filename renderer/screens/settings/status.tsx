@@ -15,6 +15,7 @@ import { useOtherNodes } from '../../queries/nodes.ts'
 import { useProblems } from '../../queries/problems.ts'
 import { type Status, useStatus } from '../../queries/status.ts'
 import { useNetworkStatus } from '../network/connect.tsx'
+import { DamageRepair } from './data/damage.tsx'
 import { Maintenance, Redate } from './data/maintenance.tsx'
 import { UpdatesPart } from './desktop/updates.tsx'
 import { useKeychainName } from './keys/keychain-name.ts'
@@ -45,14 +46,14 @@ export function StatusSection() {
       <PageSection title={text('settings.status')}>
         <p role="status">{lead}</p>
         {problems?.[0] && <ProblemList items={problems} />}
-        {may && has('damage') && <Link href="/restore">{text('restore.title')}</Link>}
+        {may && <DamageRepair isDamaged={has('damage')} />}
         {may && has('clock-was-ahead') && <Redate />}
         {has('keys-missing') && <Command line="vivim account recover" hint={text('settings.keys.recover')} />}
         <StatusFacts status={status} />
       </PageSection>
       <UpdatesPart />
       {may && (
-        <Part title={text('settings.status.closer')} folded={status.integrity.state !== 'damaged'}>
+        <Part title={text('settings.status.closer')} folded>
           <Maintenance kind="verify" />
           <Maintenance kind="rebuild" />
         </Part>

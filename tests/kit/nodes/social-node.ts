@@ -23,6 +23,7 @@ export interface SocialOptions {
   settings?: Partial<Settings>
   outbound?: OutboundAdapters
   clock?: Clock
+  after?: NodeAdapters['after']
   /** A temporary home folder, in which the node looks for agents' sessions. */
   home?: string
   /** An existing data directory to open instead of a temporary one. It is not deleted. */
@@ -45,6 +46,7 @@ export async function socialNode({
   settings,
   outbound,
   clock,
+  after,
   home,
   store,
   startWriter,
@@ -78,6 +80,7 @@ export async function socialNode({
       logger,
       searchModel,
       ...(clock && { clock }),
+      ...(after && { after }),
       ...(startWriter && { startWriter }),
       outbound: { ...offline, ...outbound },
     })

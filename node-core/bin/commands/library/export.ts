@@ -9,6 +9,7 @@ import { api } from '../../../contract/api/index.ts'
 import { VivimError } from '../../../contract/errors.ts'
 import { parseInput } from '../../../dispatch/dispatch.ts'
 import { command } from '../../cli/arguments.ts'
+import { knownDamage, leftOutWarning } from '../../cli/damage.ts'
 import { filterOptions, filtersOf, nonEmptyLists } from '../../cli/filters.ts'
 import { bytes } from '../../cli/format.ts'
 import { refuseExisting } from '../../cli/new-file.ts'
@@ -58,9 +59,11 @@ export const exportCommand = command({
       const size = piped ? await toStream(seen, terminal.streams.output) : await toFile(seen, path)
       progress.end()
       if (incomplete) terminal.say(incompleteWarning)
+      const damage = await knownDamage(node, signal)
+      if (damage) terminal.say(leftOutWarning('export', damage))
       if (piped) return 0
       terminal.report(
-        { path, bytes: size, incomplete },
+        { path, bytes: size, incomplete, damaged: damage?.items },
         `Written: ${path} (${bytes(size)}). It is not encrypted; only you can read the file here.`,
       )
       return 0

@@ -7,7 +7,8 @@ import { catalogue, ignoreErrors } from '../../../contract/errors.ts'
 import type { Output } from '../../../contract/method.ts'
 import { command, type ExitCode } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
-import { bytes, duration, formatDateTime } from '../../cli/format.ts'
+import { knownDamage, leftOutWarning } from '../../cli/damage.ts'
+import { bytes, duration, formatDateTime, pluralize } from '../../cli/format.ts'
 import { refuseExisting } from '../../cli/new-file.ts'
 import { phraseOption, readRecoveryPhrase } from '../../cli/phrases.ts'
 import { describeUpgradeCopies } from '../../cli/upgrade-copies.ts'
@@ -37,13 +38,15 @@ const backup = command({
     await using node = await connect()
     if (!terminal.json) terminal.say('Copying …')
     const written = await node.call('backups.create', { path }, signal)
-    if (terminal.json) terminal.printJson(written)
+    const damage = await knownDamage(node, signal)
+    if (terminal.json) terminal.printJson({ ...written, damaged: damage?.items })
     else {
       const what = written.kind === 'increment' ? ', incremental' : ''
       terminal.say(
         `Written: ${written.path} (${bytes(written.bytes)}${what}) in ${duration(written.seconds)}. Restoring it requires your recovery phrase.`,
       )
     }
+    if (damage) terminal.say(leftOutWarning('backup', damage))
     // The backup is written, so nothing may fail the command now, such as a store whose several accounts need `--account`.
     if ((await node.call('status.get', {}, signal).catch(ignoreErrors()))?.account.incomplete)
       terminal.say('This backup leaves out the part of your library that is still on your other computer. Back up there too.')
@@ -60,15 +63,23 @@ async function verify(path: string, phraseFile: string | undefined, { terminal, 
     const show = (done: number, total: number) => progress.show({ stage: 'Checking', done, total, detail: bytes(done) })
     const { manifest, backups: files, bytes: size } = await verifyBackup(path, phrase, show, signal)
     const { created, accounts } = manifest
+    const damaged = manifest.damaged ?? (await countDamage(path, phrase, signal))
     progress.end()
     terminal.report(
-      { created, accounts, files, bytes: size },
-      `Verified: everything as of ${formatDateTime(created)} can be restored (${files === 1 ? '1 file' : `${files} files`}, ${bytes(size)}).`,
+      { created, accounts, files, bytes: size, damaged },
+      damaged > 0
+        ? `The backup of ${formatDateTime(created)} was made from damaged data, and lacks ${pluralize(damaged, 'part')}. The rest can be restored. Keep your earlier backups, and run “vivim doctor --repair”.`
+        : `Verified: everything as of ${formatDateTime(created)} can be restored (${files === 1 ? '1 file' : `${files} files`}, ${bytes(size)}).`,
     )
-    return 0
+    return damaged > 0 ? 1 : 0
   } finally {
     progress.end()
   }
+}
+
+async function countDamage(path: string, phrase: string, signal: AbortSignal): Promise<number> {
+  const { countDamagedParts } = await import('../../../app/storage/backup-contents.ts')
+  return await countDamagedParts(path, phrase, (await import('../../../app/migrations.ts')).migrations, signal)
 }
 
 type Schedule = Output<(typeof backups)['backups.schedule']>

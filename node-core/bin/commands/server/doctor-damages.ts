@@ -14,8 +14,8 @@ export interface Damage {
 }
 
 const restoring =
-  'Copy the data directory aside, then restore a backup into another one: vivim restore FILE --data DIR. ' +
-  'Without a backup, import your exports again into another one.'
+  'Restore a backup, which keeps the damaged file: vivim restore FILE. ' +
+  'Without a backup, import your exports again into another data directory (--data DIR).'
 const recovering = '“vivim account recover” recreates the keys from the recovery phrase; no data is lost.'
 
 /** Returns a client, or the damage that prevents opening. Throws `not-found` if there is no store; rethrows unrelated errors. */

@@ -11,7 +11,9 @@ import { ignoreErrors, VivimError } from '../../../contract/errors.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { command, type ExitCode } from '../../cli/arguments.ts'
 import type { Context } from '../../cli/context.ts'
+import { damageLines, knownDamage, leftOutWarning } from '../../cli/damage.ts'
 import { bytes, duration, number, oneLine, pluralize } from '../../cli/format.ts'
+import { phraseOption } from '../../cli/phrases.ts'
 import { listProblems } from '../../cli/problems.ts'
 import { describeUpgradeCopies } from '../../cli/upgrade-copies.ts'
 import { validateArgument, validators } from '../../cli/values/validators.ts'
@@ -21,21 +23,33 @@ import { groupWarnings } from '../social/reconcile.ts'
 import { checkAgents } from './doctor-agents.ts'
 import { openOrDiagnose, printDamage } from './doctor-damages.ts'
 import { checkProxy, type Finding } from './doctor-proxy.ts'
+import { acceptLoss, repair } from './doctor-repair.ts'
 import { backgroundNames, describeFailures, type NodeState, readNodeState } from './node-state.ts'
 
 export const doctorCommand = command({
   name: 'doctor',
-  summary: 'diagnoses problems, verifies data, rebuilds indexes and repairs timestamps',
+  summary: 'diagnoses problems, verifies and repairs data, and rebuilds indexes',
   words: '[NAME…]',
   most: 20,
   options: {
     'verify': { type: 'boolean', summary: 'checks every page, signature, hash and file' },
+    'repair': { type: 'boolean', summary: 'fetches damaged parts from a backup, another computer or the source file' },
+    'from': {
+      type: 'string',
+      value: 'PATH',
+      takes: validators.file,
+      summary: 'the backup or folder for --repair (default: the backup folder)',
+    },
+    ...phraseOption,
+    'accept-loss': { type: 'boolean', summary: 'continues without the parts that cannot be repaired' },
+    'yes': { type: 'boolean', summary: 'skips the confirmation of --accept-loss' },
     'rebuild': { type: 'boolean', summary: 'rebuilds all or the named projections from the log' },
     'redate': { type: 'boolean', summary: 'repairs events dated in the future; correct the system clock first' },
   },
   examples: [
     ['doctor', 'a quick check, including the public address and your agents'],
     ['doctor --verify', 'a full check, with progress'],
+    ['doctor --repair --from /media/usb', 'asks for your recovery phrase'],
     ['doctor --rebuild library', 'the library and its search index, from the log'],
     ['doctor --redate', 'after the clock was ahead for a while'],
   ],
@@ -43,10 +57,17 @@ export const doctorCommand = command({
   async run({ values, words, context }) {
     for (const name of words) validateArgument('--rebuild', validators.name, name)
     if (words.length > 0 && !values.rebuild) throw new VivimError('bad-request', 'Projection names require --rebuild.')
+    const { from, 'phrase-file': phraseFile, 'accept-loss': accepts } = values
+    if ((from ?? phraseFile) !== undefined && !values.repair)
+      throw new VivimError('bad-request', '--from and --phrase-file require --repair.')
+    const modes = [values.repair, accepts, values.verify || values.rebuild || values.redate].filter(Boolean)
+    if (modes.length > 1) throw new VivimError('bad-request', '--repair and --accept-loss each run alone.')
     const state = await readNodeState(context.dataDirectory)
-    const opened = await openOrDiagnose(context, !values.verify && !values.rebuild && !values.redate)
+    const opened = await openOrDiagnose(context, modes.length === 0)
     if (!('call' in opened)) return printDamage(context, opened)
     await using node = opened
+    if (values.repair) return await repair(context, node, { from, phraseFile })
+    if (accepts) return await acceptLoss(context, node, values.yes === true)
     if (values.redate) {
       const answer = await node.call('doctor.redate', {}, context.signal)
       if (context.terminal.json) context.terminal.printJson(answer)
@@ -72,6 +93,7 @@ async function quickCheck(context: Context, node: NodeClient, state: NodeState):
     return 1
   }
   const status = await node.call('status.get', {}, signal)
+  const damage = await knownDamage(node, signal)
   const { free } = await node.call('storage.get', {}, signal)
   const mode = config.platform === 'win32' ? 0o700 : (await stat(config.dataDirectory)).mode & 0o777
   const foreground = node.remote ? 'The node is running.' : 'The node is not running; “vivim start” starts it.'
@@ -79,8 +101,9 @@ async function quickCheck(context: Context, node: NodeClient, state: NodeState):
     {
       ok: status.integrity.state !== 'damaged',
       what: `The store is ${status.integrity.state}.`,
-      remedy: 'Restore a backup, or run a full check: vivim doctor --verify',
+      remedy: 'vivim doctor --repair',
     },
+    ...(damage ? damageLines(damage) : []).map((line) => ({ ok: false, what: `Damaged: ${line.trim()}` })),
     ...workers,
     ...status.integrity.problems.map((problem) => ({ ok: false, what: oneLine(problem) })),
     {
@@ -189,7 +212,7 @@ async function verify({ terminal, signal }: Context, node: NodeClient): Promise<
           terminal.print(
             data.problems === 0
               ? `No problems found${data.skipped ? ' in the accounts that could be checked' : ''}: ${checkedOf(data)}.`
-              : `${pluralize(data.problems, 'problem')} in ${checkedOf(data)}. Restore a backup, or try “vivim doctor --rebuild”.`,
+              : `${pluralize(data.problems, 'problem')} in ${checkedOf(data)}. Run “vivim doctor --repair”.`,
           )
         const code = reportSkipped(terminal, data.skipped)
         return data.problems === 0 ? code : 1
@@ -215,6 +238,8 @@ async function rebuild({ terminal, signal }: Context, node: NodeClient, projecti
         progress.end()
         if (terminal.json) terminal.printJson(data)
         else terminal.print(`Rebuilt from ${pluralize(data.events, 'event')} in ${duration(data.seconds)}.`)
+        const damage = await knownDamage(node, signal)
+        if (damage) terminal.say(leftOutWarning('rebuild', damage))
         return reportSkipped(terminal, data.skipped)
       }
     }

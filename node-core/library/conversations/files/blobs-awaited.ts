@@ -8,10 +8,12 @@ import { type AwaitedBlob, awaitedPlace, blobName } from '../../../base/files/in
 import type { Message } from '../../../contract/content.ts'
 import type { Did } from '../../../contract/ids.ts'
 import { openCell } from '../../../log/cells.ts'
+import { runQuery, unlistQuery } from '../../../log/damage/rows.ts'
 import { decodeChunk, openChunk } from '../../../log/encoding/chunk.ts'
 import type { Documents } from '../../../ports/documents.ts'
 import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Reader, Transaction } from '../../../ports/storage.ts'
+import { hexOf } from '../../../util/bytes.ts'
 import { documentsOf } from '../projection/documents.ts'
 import { storedContributionOf } from '../store/content.ts'
 import { loadState, rowAt } from '../store/load.ts'
@@ -45,6 +47,13 @@ export async function applyArrived(
   if (!row) return
   const { unread } = openCell<AwaitedBlob>(keys, awaitedPlace(account, name, 'sealed'), row.sealed)
   await tx.run('DELETE FROM blob_awaited WHERE account = ? AND name = ?', [account, name])
+  // An upgrade may have indexed its conversation without it.
+  await tx.run(
+    `INSERT INTO search_outdated (account, conversation) SELECT c.account, c.id FROM damage g
+     JOIN conversation c ON c.account = g.account AND c.name = g.conversation WHERE g.account = ? AND g.name = ? ON CONFLICT DO NOTHING`,
+    [account, hexOf(name)],
+  )
+  await runQuery(tx, unlistQuery(account, { kind: 'file', name: hexOf(name) }))
   if (unread.length === 0) return
   const message = decode<Message>(await readBlob(owner, id))
   for (const [local, ordinal] of unread) {

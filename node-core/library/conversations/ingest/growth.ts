@@ -22,7 +22,13 @@ export async function prepareGrowth(context: PrepareContext, growth: Growth): Pr
   const { keys, spill } = context
   const { source, key } = growth.after
   const existing = await context.find(conversationHash(keys, conversationIdFor(context.owner, source, key)))
-  if (existing?.local !== growth.stored.local || existing.gone || contentTag(existing) !== growth.stored.tag) return undefined
+  if (
+    existing?.local !== growth.stored.local ||
+    existing.gone ||
+    existing.isDamaged ||
+    contentTag(existing) !== growth.stored.tag
+  )
+    return undefined
   const { state, stamps } = await existing.load()
   const encode = ({ extra: _, ...conversation }: Conversation) => encodeConversation(conversation, spill)
   const [before, after] = [await encode(growth.before), await encode(growth.after)]

@@ -50,6 +50,8 @@ export interface ExistingConversation {
    */
   gone: 'ended' | 'hidden' | false
   deleted: boolean
+  /** Its state may name messages that cannot be read, so an import compares the readable contributions instead. */
+  isDamaged?: boolean
   /** How many contributions it has had. */
   contributions: number
   fingerprint: Uint8Array | null
@@ -120,11 +122,11 @@ export async function prepareConversation(context: PrepareContext, conversation:
   }
   const { local, version, incarnation, contributions } = existing
   const known = (n: number): boolean => n < contributions
-  if (contentTag(existing) === tag) return { vouches: { local, holds: known }, stored: { local, tag } }
+  if (contentTag(existing) === tag && !existing.isDamaged) return { vouches: { local, holds: known }, stored: { local, tag } }
 
   const { state, stamps } = await existing.load()
   const stampOf = (n: number): Stamp => stamps.get(n) ?? pendingStamp(encoded.updated)
-  const covered = coversState(encoded, state, stampOf)
+  const covered = !existing.isDamaged && coversState(encoded, state, stampOf)
   const shown = covered ? [] : await contributionsOf(existing)
   const held = covered ? undefined : shown.filter((one) => coversContribution(encoded, one))
   const delta = computeDelta(encoded, held ? mergeIntoEmpty(held, empty) : state, stampOf, shown)

@@ -1,4 +1,6 @@
 /** Removes chunk payloads and a conversation's rows, search documents, facets and blob references. */
+
+import { isListedChunk } from '../../../log/damage/rows.ts'
 import { dropChunks } from '../../../log/erase.ts'
 import type { Reader, Transaction } from '../../../ports/storage.ts'
 import { removeFacets } from '../facets/facets.ts'
@@ -60,8 +62,9 @@ export const markAllLeftover = (tx: Transaction, account: number, local: number)
 /** SQL fragment selecting a conversation's stored chunks as `k`. Parameters: {@link payloadParameters}. */
 const payloadOf = `FROM (${['contribution', 'said_chunk', 'tagging']
   .map((table) => `SELECT chunk FROM ${table} WHERE account = ? AND conversation = ?`)
-  .join(' UNION ')}) o JOIN chunk k ON k.account = ? AND k.id = o.chunk WHERE k.sealed IS NOT NULL`
-const payloadParameters = (account: number, local: number) => [account, local, account, local, account, local, account]
+  .join(' UNION ')}) o JOIN chunk k ON k.account = ? AND k.id = o.chunk 
+  WHERE (k.sealed IS NOT NULL OR ${isListedChunk('k.id')})`
+const payloadParameters = (account: number, local: number) => [account, local, account, local, account, local, account, account]
 
 /** Digests of all stored chunks of a conversation. */
 export const digestsOf = (reader: Reader, account: number, local: number) =>

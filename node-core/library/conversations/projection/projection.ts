@@ -11,6 +11,7 @@ import type { AccountKeys } from '../../../ports/sealer.ts'
 import type { Transaction } from '../../../ports/storage.ts'
 import { tagCells } from '../facets/tag-cells.ts'
 import { isPrepared, type PreparedImport } from '../ingest/prepared.ts'
+import { describeChunk } from '../store/damage.ts'
 import { type ApplyContext, isUndone, type LibraryDeps } from './apply-context.ts'
 import { applyContributions, type DecodedPart, decodeParts, groupParts } from './apply-contribution.ts'
 import { applyDeleted, applyEdited } from './apply-edits.ts'
@@ -23,7 +24,7 @@ import { noteOrdinals } from './note-ordinals.ts'
 import { writePrepared } from './write.ts'
 
 /** Tables cleared by a rebuild. Excludes `blob_orphan`, which cannot be derived from the log. */
-const tables = [
+export const libraryTables = [
   'conversation',
   'conversation_tree',
   'conversation_vector',
@@ -140,8 +141,10 @@ export function libraryProjection(library: LibraryDeps): Projection {
       })
       await documents.flush()
     },
+    describe: (tx, account, chunk) => describeChunk(tx, account, library.keysOf(account), chunk),
     async clear(tx, account) {
-      for (const table of tables) await tx.run(`DELETE FROM ${table} WHERE account = ?`, [account])
+      await tx.run('UPDATE damage SET applied = 0 WHERE account = ?', [account])
+      for (const table of libraryTables) await tx.run(`DELETE FROM ${table} WHERE account = ?`, [account])
       await library.documents.clear(tx, account)
       await tx.run('DELETE FROM blob_awaited WHERE account = ? AND name NOT IN (SELECT name FROM blob_ref WHERE account = ?)', [
         account,

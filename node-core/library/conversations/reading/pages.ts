@@ -5,6 +5,7 @@ import { hexOf } from '../../../util/bytes.ts'
 import { unitsOf } from '../text/units.ts'
 import type { PathPosition } from './paths.ts'
 import type { IndexedConversation, Library } from './read.ts'
+import { placeholderParts } from './read.ts'
 import type { NodeList } from './tree-index.ts'
 import { idOfEntry, siblingsOf, type UnitView, unitView } from './views.ts'
 
@@ -19,8 +20,7 @@ export async function unitsBetween(
   const entries = path.slice(from.at, to.unit > 0 ? to.at + 1 : to.at)
   const messages = await library.messagesAt(tree, entries)
   return entries.flatMap((entry, n) => {
-    const message = messages[n]
-    if (!message) return []
+    const message = messages[n] ?? { id: entry.id, parent: entry.parent, role: entry.role, parts: placeholderParts(entry.units) }
     const first = n === 0 ? from.unit : 0
     const last = from.at + n === to.at ? to.unit : Number.POSITIVE_INFINITY
     return unitsOf(message)

@@ -109,6 +109,10 @@ const LARGE_TREES = { maxSize: 64 * 1024 * 1024, ttl: 60_000, ttlAutopurge: true
 /** With more messages than this, building a tree's tables takes over a few milliseconds. */
 const HUGE_TREE = 10_000
 
+/** Stands for a message that is damaged or has not synced yet. */
+export const placeholderParts = (units: number): Message['parts'] =>
+  Array.from({ length: Math.max(1, units) }, () => ({ type: 'unknown', kind: 'awaited', raw: null }))
+
 export function createLibrary({ reader, keysOf, readBlob, cacheBytes, grouping }: LibraryReaderDeps): Library {
   const chunks = createCache<StoredMessages>(cacheBytes / 2)
   const trees = createCache<CachedTree>(cacheBytes / 2)
@@ -214,7 +218,7 @@ export function createLibrary({ reader, keysOf, readBlob, cacheBytes, grouping }
     const bytes = await readBlob(owner, stored.spilled).catch(ignoreErrors('blob-not-found'))
     if (bytes) return decode<Message>(bytes)
     const { spilled: _spilled, hash: _hash, units, ...rest } = stored
-    return { ...rest, parts: Array.from({ length: Math.max(1, units) }, () => ({ type: 'unknown', kind: 'awaited', raw: null })) }
+    return { ...rest, parts: placeholderParts(units) }
   }
 
   const library: Library = {

@@ -12,6 +12,7 @@ import type { Reader } from '../../../ports/storage.ts'
 import {
   conversationHash,
   conversationIdFor,
+  hasDamage,
   messageKeyFor,
   type PrepareContext,
   type PrepareResult,
@@ -200,6 +201,10 @@ export function createIntake(parts: IntakeDeps): Intake {
       return await findPrompted(parts, source, time, folder)
     },
     thread: (source, key) => findThread(parts, source, key),
+    async needsRepair(source, key) {
+      const name = conversationHash(keys, conversationIdFor(account.did, source, key))
+      return (await hasDamage(reader, account.id, name)) && !(await context.find(name))?.deleted
+    },
     keepDeleted(source, key) {
       neverRestored.add(keyOf({ source, key }))
       return isDeleted({ source, key })

@@ -10,6 +10,7 @@ import {
   conversationHash,
   conversationIdFor,
   findRow,
+  hasDamage,
   headOf,
   loadStamps,
   loadState,
@@ -34,6 +35,7 @@ export async function findExisting(
     fingerprint: row.fingerprint,
     gone: !row.head ? 'ended' : row.state === states.shown ? false : 'hidden',
     deleted: row.state === states.deleted,
+    isDamaged: await hasDamage(reader, account, name),
     async load() {
       const state = await loadState(reader, account, keys, row)
       // The conversation may have been deleted since its row was read.

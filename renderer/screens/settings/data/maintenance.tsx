@@ -1,4 +1,3 @@
-import { Link } from 'wouter'
 import { useText } from '../../../app/language/language.tsx'
 import { Button } from '../../../components/button.tsx'
 import { ErrorNotice, Notice } from '../../../components/notice.tsx'
@@ -40,9 +39,6 @@ export function Maintenance({ kind }: { kind: 'verify' | 'rebuild' }) {
               </li>
             ))}
           </ul>
-          <p>
-            <Link href="/restore">{text('restore.title')}</Link>
-          </p>
         </Notice>
       )}
       {currentState.state === 'failed' && <ErrorNotice error={currentState.error} />}
