@@ -62,7 +62,7 @@ it('pairs a phone with a fresh desktop installation by QR code, and then receive
   await go(page, 'Your notes')
 
   await pocket.getByText(talk).first().waitFor()
-  await go(pocket, 'Your notes')
+  await goTo(pocket, 'Your notes')
   await pocket.getByRole('textbox', { name: 'Your note' }).fill('Buy lemons')
   await pocket.getByRole('button', { name: 'Save' }).click()
   await page.getByRole('list', { name: 'Your notes' }).getByText('Buy lemons').waitFor()

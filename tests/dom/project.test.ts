@@ -84,7 +84,7 @@ it('leads from a project’s changed file to its session, which can be resumed',
   const { project, written } = await session('Fix the cart')
   await openApp(node, `/projects/${project}?tab=changes`)
   await user.click(await screen.findByText('cart.ts'))
-  await user.click(await screen.findByRole('link', { name: /Fix the cart/ }))
+  await user.click(await within(screen.getByRole('main')).findByRole('link', { name: /Fix the cart/ }))
   await press('Resume')
   await shows(`claude --resume ${written.id}`)
 })

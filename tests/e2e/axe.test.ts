@@ -131,6 +131,7 @@ const states: readonly State[] = [
     covered: true,
     async show(screen) {
       await screen.at('/')
+      await screen.press('library.narrow')
       await screen.press('library.filter')
       await screen.page.getByRole('dialog').waitFor()
     },
@@ -139,6 +140,7 @@ const states: readonly State[] = [
     name: 'a title search',
     async show(screen) {
       await screen.at('/')
+      await screen.page.keyboard.press('f')
       await screen.page.getByRole('searchbox', { name: screen.say('library.find') }).fill('a')
       await screen.page.locator('mark').first().waitFor()
     },
@@ -324,6 +326,7 @@ const states: readonly State[] = [
     size: phone,
     async show(screen) {
       await screen.at('/')
+      await screen.press('library.narrow')
       await screen.press('library.filter')
       await screen.page.getByRole('dialog').waitFor()
     },

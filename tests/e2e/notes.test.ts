@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { describe, expect, it } from 'vitest'
 import { axeFindings } from '../kit/browser/axe.ts'
+import { goTo } from '../kit/browser/navigate.ts'
 import { focusRow } from '../kit/browser/phone.ts'
 import { type SignedInBrowser, signedInBrowser } from '../kit/browser/signed-in.ts'
 import { warmMachine } from '../kit/nodes/machine.ts'
@@ -28,7 +29,7 @@ describe('notes', () => {
   it('can be written, edited and deleted, and a note about a message links to that message', async () => {
     const page = await here.context.newPage()
     await page.goto(here.node.origin)
-    await page.getByRole('link', { name: 'Your notes' }).click()
+    await goTo(page, 'Your notes')
     await page.getByText('Nothing yet.').waitFor()
     await field(page).fill('Buy lemons')
     await page.keyboard.press('Control+Enter')
@@ -43,7 +44,7 @@ describe('notes', () => {
     await page.keyboard.press('Control+Enter')
     await field(page).waitFor({ state: 'detached' })
 
-    await page.getByRole('link', { name: 'Your notes' }).click()
+    await goTo(page, 'Your notes')
     const about = notes(page).filter({ hasText: 'I did not know that' })
     await about.waitFor()
     await expect.poll(() => notes(page).count()).toBe(2)
@@ -78,7 +79,7 @@ describe('notes', () => {
     await focusRow(page.locator('article').filter({ hasText: 'Lisbon.' }))
     await page.keyboard.press('n')
     await field(page).fill('Another half')
-    await page.getByRole('link', { name: 'Your notes' }).click()
+    await goTo(page, 'Your notes')
     await notes(page).first().waitFor()
     expect(await field(page).inputValue()).toBe('Half a thought')
     await field(page).fill('')

@@ -60,11 +60,17 @@ it('exports posts, follows and circles as readable files, leaving out keys and p
   for (const secret of [link?.split('#')[1] ?? '', '"key"', 'Not for keeping']) expect(everything).not.toContain(secret)
 })
 
-it('syncs the profile, contacts, circles and posts to an account’s second node, which can then send replies', async () => {
+it('syncs the profile, contacts, circles, posts and read marks with an account’s second node, which can then send replies', async () => {
   await using second = await socialNode({ prepare: pairedWith(bob, device.device) })
   await expectBobsData(second)
   await second.call('feed.reply', { id: shared, text: 'From my laptop' })
   await expect.poll(() => replyTexts(alice, shared), longPoll).toContain('From my laptop')
+
+  const unreadCircles = async (node: SocialNode) => Object.keys((await node.call('feed.unread', {})).circles ?? {})
+  const [circle] = await unreadCircles(second)
+  expect(await unreadCircles(bob)).toEqual([circle])
+  await second.call('feed.mark-seen', { circle })
+  await expect.poll(() => unreadCircles(bob), longPoll).toEqual([])
 
   const later = await publish(alice, 'Soon gone', { people: [bob.did] })
   await expect.poll(() => feedIds(second), longPoll).toContain(later)

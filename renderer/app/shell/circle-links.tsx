@@ -7,11 +7,11 @@ import { useJoinedCircles } from '../../queries/circles.ts'
 import { useRead } from '../../queries/social.ts'
 import { useText } from '../language/language.tsx'
 
-/** The user's circles by name, each with its number of unread posts. */
+/** The user's circles, each with its number of unread posts. */
 export default function CircleLinks() {
   const text = useText()
   const [path] = useLocation()
-  const circles = useJoinedCircles()?.toSorted((a, b) => a.name.localeCompare(b.name))
+  const circles = useJoinedCircles()
   const unread = useRead(feed['feed.unread'], {}, { enabled: Boolean(circles?.length) }).data?.circles
   return (
     <>

@@ -1,5 +1,5 @@
 import { CircleDashed, LibraryBig, type LucideIcon, MessageCircle, Newspaper, Users } from 'lucide-react'
-import { lazy, type Ref, Suspense } from 'react'
+import { lazy, type Ref, Suspense, useLayoutEffect, useRef } from 'react'
 import { useLocation } from 'wouter'
 import { ErrorBoundary } from '../../components/boundary.tsx'
 import { Row } from '../../components/row.tsx'
@@ -51,6 +51,10 @@ export function Sidebar({ settled, isFolded, scroller }: SidebarProps) {
   // With room for lists, the circles are listed in the feed.
   const shown = places.filter(({ to }) => isCompact || to !== '/circles')
   const current = shown.findLast(({ paths }) => paths.test(path))?.to
+  // Another place's list starts at its top.
+  const links = useRef<HTMLElement>(null)
+  // biome-ignore lint/correctness/useExhaustiveDependencies: runs when the place changes.
+  useLayoutEffect(() => () => links.current?.parentElement?.scrollTo(0, 0), [current])
   return (
     <div id="sidebar" className={css.sidebar}>
       <nav className={css.places} aria-label={text('app.places')} data-compact={isCompact || undefined}>
@@ -77,7 +81,7 @@ export function Sidebar({ settled, isFolded, scroller }: SidebarProps) {
       </nav>
       {scroller && (
         <div ref={scroller} className={css.scroller} data-scroller>
-          <section className={css.links} aria-label={text('app.sidebar')}>
+          <section ref={links} className={css.links} aria-label={text('app.sidebar')}>
             <ErrorBoundary fallback={null}>
               {current === '/' && <ProjectLinks first={withConversations.test(path) ? 3 : 12} />}
               {withCircles.test(path) && <CircleLinks />}

@@ -1,16 +1,18 @@
 import { Plus } from 'lucide-react'
 import { Link, useLocation, useSearch } from 'wouter'
 import { type Circle, circles } from '../../../node-core/contract/api/social/circles.ts'
+import { feed } from '../../../node-core/contract/api/social/feed.ts'
 import { useText } from '../../app/language/language.tsx'
 import { Button } from '../../components/button.tsx'
 import { Empty } from '../../components/empty.tsx'
 import { ErrorSubject } from '../../components/notice.tsx'
 import { Modal } from '../../components/overlays/modal.tsx'
+import { Count } from '../../components/row.tsx'
 import { ActionButton, Field, Form, PagedList } from '../../components/social/controls.tsx'
 import { Monogram } from '../../components/social/person.tsx'
 import css from '../../components/social/social.module.css'
 import { NetworkOff, SocialPage } from '../../components/social/social-page.tsx'
-import { usePages } from '../../queries/social.ts'
+import { usePages, useRead } from '../../queries/social.ts'
 import { useConnections } from '../network/connections.tsx'
 
 export default function CirclesScreen() {
@@ -73,6 +75,7 @@ export default function CirclesScreen() {
 
 function CircleCard({ circle: { id: circle, name, description, owner, state, role, memberCount } }: { circle: Circle }) {
   const text = useText()
+  const unread = useRead(feed['feed.unread'], {}).data?.circles?.[circle]
   return (
     <article className={css.tile}>
       <Monogram id={circle} name={name} square />
@@ -93,6 +96,7 @@ function CircleCard({ circle: { id: circle, name, description, owner, state, rol
             : text(state === 'invited' ? 'social.notice.circle-invite' : 'places.circle.joining', { name: owner.name })}
         </p>
       </div>
+      <Count unread={unread} />
       {state === 'invited' && (
         <ActionButton
           kind="primary"

@@ -12,9 +12,7 @@ export function OneConversation() {
     <section className={css.how}>
       <h2>{text('extension.paste.title')}</h2>
       <PasteAndShare isPrivate={isPrivate} />
-      <p>
-        <Link href="/import/extension">{text('extension.offer')}</Link>
-      </p>
+      <Link href="/import/extension">{text('extension.offer')}</Link>
     </section>
   )
 }

@@ -4,13 +4,14 @@ import { Link, Redirect, useLocation } from 'wouter'
 import { conversationId } from '../../../node-core/contract/api/fields.ts'
 import { useText } from '../../app/language/language.tsx'
 import { usePreference } from '../../app/preferences-context.tsx'
-import { usePreload } from '../../app/preload.ts'
+import { usePreload, useSettled } from '../../app/preload.ts'
 import { ScreenBoundary } from '../../app/shell/error-screens.tsx'
 import { narrowWindow, SidebarScroller } from '../../app/shell/sidebar-context.ts'
 import buttons from '../../components/button.module.css'
 import { Deferred } from '../../components/deferred.tsx'
 import { Empty } from '../../components/empty.tsx'
 import { preloadFilters } from '../../components/filters/filter-button.tsx'
+import { useLatch } from '../../components/hooks/use-latch.ts'
 import { useMedia } from '../../components/hooks/use-media.ts'
 import { Loading } from '../../components/loading.tsx'
 import { preloadConfirm } from '../../components/overlays/confirm.tsx'
@@ -53,6 +54,8 @@ export function Library({ conversation, page }: { conversation?: string | undefi
   useLayoutEffect(() => {
     if (open && document.activeElement instanceof HTMLElement) document.activeElement.blur()
   }, [open])
+  // A page that is opened directly shows its own content first.
+  const hasList = useLatch(useSettled() || !page)
   useArrivingLibrary()
   usePreload(preloadComponents, preloadDelayMs)
   // A user with conversations needs no onboarding. Record that to skip the check next time.
@@ -79,7 +82,7 @@ export function Library({ conversation, page }: { conversation?: string | undefi
     </div>
   )
   const scroller = isNarrow ? side : sidebar
-  const list = scroller && (
+  const list = scroller && hasList && (
     <ListPane open={open} scroller={scroller} isPage={isNarrow} held={!empty} hasArrows={!open && !page}>
       {isNarrow && !empty && <HomeStrip />}
       {isNarrow && (

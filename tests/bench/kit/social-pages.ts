@@ -118,7 +118,11 @@ export async function measureProject(browser: Browser, sessions: number, rounds:
   const [library, page]: [number[], number[]] = [[], []]
   for (let round = 0; round < rounds; round++) {
     library.push(...(await loads(context, node.origin, 1)).map(({ usable }) => usable))
-    page.push(...(await loads(context, `${node.origin}/projects/${project?.id}`, 1)).map(({ usable }) => usable))
+    page.push(
+      ...(await loads(context, `${node.origin}/projects/${project?.id}`, 1, 'main [data-conversation]')).map(
+        ({ usable }) => usable,
+      ),
+    )
   }
   return { sessions, libraryMs: median(library), projectMs: median(page), ratio: median(page) / median(library) }
 }

@@ -10,6 +10,9 @@ export async function goTo(page: Page, name: string): Promise<void> {
   } else if (['Your profile', 'My shares', 'Search', 'Settings', 'Help'].includes(name)) {
     await page.getByRole('button', { name: 'Profile and settings' }).click()
     await page.getByRole('banner').getByRole('link', link).click()
+  } else if (name === 'Your notes') {
+    await page.getByRole('button', { name: 'List options' }).click()
+    await page.getByRole('menuitem', link).click()
   } else await page.getByRole('link', link).first().click()
 }
 
