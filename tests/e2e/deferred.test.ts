@@ -68,8 +68,8 @@ it('opens the conversation matching a title filter when Enter is pressed before 
   await page.goto(node.origin)
   const rows = page.locator('[data-conversation]')
   await rows.waitFor()
-  await delaySlices(page, 1000)
   await showFilters(page)
+  await delaySlices(page, 1000)
   await page.getByRole('searchbox', { name: 'Filter by title' }).fill('prun')
   // Without the heading of its month.
   await expect.poll(() => page.getByRole('region', { name: 'Conversations' }).locator('li').count()).toBe(1)

@@ -122,7 +122,7 @@ it('delivers group chat messages between a browser, a paired phone and the comma
   await bo.machine.done(['message', 'send', 'Picnic', 'From the terminal'])
   await shows(ada, 'From the terminal')
   await say(ada, 'Got it')
-  await phone.page.getByRole('link', { name: /Got it 1 unread/ }).waitFor()
+  await phone.page.getByRole('link', { name: /1 unread.*Got it/ }).waitFor()
   await accessible(phone.page)
   expect((await bo.machine.done(['message', 'list', 'Picnic'])).stdout).toMatch(/Got it.*From the terminal/s)
   await phone.page.getByRole('link', { name: /^Picnic/ }).click()

@@ -54,7 +54,7 @@ it('shows the sessions that one member shared in one review on another member’
   await bo.page.getByText('No posts about this project').waitFor()
 
   await ada.page.goto(`${ada.node.origin}/projects/${ofAda}`)
-  await ada.page.getByRole('link', { name: 'Fix the cart' }).waitFor()
+  await ada.page.getByRole('main').getByRole('link', { name: 'Fix the cart' }).waitFor()
   await ada.page.getByText('2 sessions are waiting').waitFor()
   expect(await axeFindings(ada.page, ['light'])).toEqual([])
   await ada.page.getByRole('link', { name: 'Review' }).click()

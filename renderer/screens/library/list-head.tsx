@@ -37,6 +37,7 @@ export function LibraryHead({ isPage, isSelecting, toggleSelecting, field, isFin
   const text = useText()
   const [{ filters, order, words }, change] = useLibraryState()
   const { entries, handle } = useList()
+  const isTitle = useLocation()[0] === '/' && isPage
   const isSettled = useSettled()
   const showsFilters = isFinding || words !== ''
   function toggleFilters(): void {
@@ -46,7 +47,7 @@ export function LibraryHead({ isPage, isSelecting, toggleSelecting, field, isFin
   const warmUp = useWarmUpSearch('library')
   return (
     <>
-      <ListHeading as={isPage ? 'h1' : 'h2'} name={text(isPage ? 'app.library' : 'library.list')}>
+      <ListHeading as={isTitle ? 'h1' : 'h2'} name={text(isPage ? 'app.library' : 'library.list')}>
         <IconButton label={text('library.narrow')} aria-expanded={showsFilters} aria-keyshortcuts="F" onClick={toggleFilters}>
           <ListFilter size={16} aria-hidden />
         </IconButton>
