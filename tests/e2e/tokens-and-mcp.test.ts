@@ -58,6 +58,27 @@ it('answers 401 or 403 with the reason when an API token is wrong, expired, revo
   expect((await node.call('tokens.list', {})).items).toEqual([])
 })
 
+it('serves MCP 2026-07-28, which has no handshake', async () => {
+  const { token } = await node.call('tokens.create', { name: 'reader' })
+  const _meta = { 'io.modelcontextprotocol/protocolVersion': '2026-07-28', 'io.modelcontextprotocol/clientCapabilities': {} }
+  async function ask(method: string, params: { name?: string; arguments?: object } = {}): Promise<unknown> {
+    const headers = {
+      ...bearer(token),
+      'content-type': 'application/json',
+      'accept': 'application/json, text/event-stream',
+      'mcp-protocol-version': '2026-07-28',
+      'mcp-method': method,
+      ...(params.name && { 'mcp-name': params.name }),
+    }
+    const body = JSON.stringify({ jsonrpc: '2.0', id: 1, method, params: { ...params, _meta } })
+    return await (await fetch(`${node.url}/mcp`, { method: 'POST', headers, body })).json()
+  }
+  expect(await ask('server/discover')).toMatchObject({ result: { supportedVersions: ['2026-07-28'] } })
+  expect(await ask('tools/call', { name: 'list_conversations', arguments: {} })).toMatchObject({
+    result: { resultType: 'complete', content: [{ text: expect.stringMatching(/^\{/) }] },
+  })
+})
+
 it('refuses a request made with an API token for the account’s raw event log, which holds encryption keys', async () => {
   const { token } = await node.call('tokens.create', { name: 'reader' })
   expect(await rest(token, '/api/v1/sync', {})).toMatch(/^403/)

@@ -101,7 +101,7 @@ describe('the OAuth routes', () => {
     await world.node.stop()
     await world.node.start()
     expect(await statuses()).not.toContain(404)
-    expect(await challenge()).toBe(`Bearer resource_metadata="${ORIGIN}/.well-known/oauth-protected-resource/mcp"`)
+    expect(await challenge()).toBe(`Bearer resource_metadata="${ORIGIN}/.well-known/oauth-protected-resource/mcp", scope="mcp"`)
     expect(new Set(await statuses('https://other.example'))).toEqual(new Set([404]))
     expect(await statusWith(access_token)).toBe(200)
     await call('connectors.turn-off', {})

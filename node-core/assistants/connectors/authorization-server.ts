@@ -13,7 +13,7 @@ import { createRateLimiter } from '../../util/rate-limiter.ts'
 import { allowsRedirect, createClients, MAX_CLIENT_ID, register } from './clients.ts'
 import { OAuthError } from './errors.ts'
 import { pageFor, pageHeaders } from './page.ts'
-import { oauthPaths } from './paths.ts'
+import { oauthPaths, SCOPE } from './paths.ts'
 import { type Answered, type Authorization, createRequests, type Requests } from './requests.ts'
 
 interface ServerDeps {
@@ -32,8 +32,6 @@ export interface AuthorizationServer {
   handle(name: keyof typeof oauthPaths, exchange: Exchange): Promise<unknown>
 }
 
-/** The owner alone decides what an app may do, so its request for scopes changes nothing. */
-const SCOPE = 'mcp'
 const GRANT_TYPES = ['authorization_code', 'refresh_token']
 /** Registrations and new requests from one network address. */
 export const ATTEMPTS_PER_MINUTE = 30

@@ -25,6 +25,20 @@ const DOCUMENT_MS = 5000
 const KEPT_DOCUMENTS = 100
 const REGISTERED = 'vivim-client-'
 
+/** Their documents answer 403 to some data centres, where a node would never get a first copy. */
+const KNOWN_CLIENTS: readonly Client[] = [
+  {
+    id: 'https://claude.ai/oauth/mcp-oauth-client-metadata',
+    name: 'Claude',
+    redirects: ['https://claude.ai/api/mcp/auth_callback'],
+  },
+  {
+    id: 'https://chatgpt.com/oauth/client.json',
+    name: 'ChatGPT',
+    redirects: ['https://chatgpt.com/connector_platform_oauth_redirect'],
+  },
+]
+
 const metadata = z.object({
   client_id: z.string().optional(),
   client_name: z.string().nullish(),
@@ -118,7 +132,8 @@ export function createClients(
     if (kept && Math.abs(clock.now() - kept.fetched) < HOUR) return kept.client
     const bytes = await download(id)
     // The last good copy covers a provider's outage.
-    if (!bytes && kept) return kept.client
+    const fallback = kept?.client ?? KNOWN_CLIENTS.find((known) => known.id === id)
+    if (!bytes && fallback) return fallback
     if (!bytes) throw new OAuthError('invalid_client', 'The app’s document could not be fetched.')
     documents.delete(id)
     const client = clientIn(jsonOf(bytes), id)

@@ -15,7 +15,7 @@ import type { Call, Handler } from '../../contract/method.ts'
 import type { HttpClient } from '../../ports/web.ts'
 import { type AddressDeps, checkAddress, originsOf } from './address.ts'
 import type { AuthorizationServer } from './authorization-server.ts'
-import { MCP_PATH, oauthPaths } from './paths.ts'
+import { MCP_PATH, oauthPaths, SCOPE } from './paths.ts'
 
 interface ConnectorDeps extends AddressDeps {
   tokens: Pick<Tokens, 'grants' | 'handlers' | 'list' | 'revoke'>
@@ -89,7 +89,7 @@ export function createConnectors(
   return {
     async challengeAt(host) {
       const issuer = await issuerAt(host)
-      return issuer && `Bearer resource_metadata="${issuer}${oauthPaths.mcpResource.url}"`
+      return issuer && `Bearer resource_metadata="${issuer}${oauthPaths.mcpResource.url}", scope="${SCOPE}"`
     },
     async closeAccount({ did }) {
       known.delete(did)

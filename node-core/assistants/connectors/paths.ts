@@ -13,3 +13,6 @@ export const oauthPaths = {
   token: { method: 'POST', url: '/oauth/token' },
   revoke: { method: 'POST', url: '/oauth/revoke' },
 } as const
+
+/** The owner alone decides what an app may do, so its request for scopes changes nothing. */
+export const SCOPE = 'mcp'

@@ -199,24 +199,13 @@ export function createAssistant(
         const { account, token } = await authenticate(request, reply)
         if (token.scopes.includes('add')) throw new VivimError('forbidden', 'This token can only add conversations.')
         if (Array.isArray(request.body)) throw new VivimError('bad-request', 'Batches are not supported.')
-        const [{ createMcpServer }, { WebStandardStreamableHTTPServerTransport: Transport }] = await Promise.all([
-          import('./mcp-server.ts'),
-          import('@modelcontextprotocol/sdk/server/webStandardStreamableHttp.js'),
-        ])
+        const { answerMcp, createMcpServer } = await import('./mcp-server.ts')
         const { circles } = await withSwitchedCircles(apiOf(account, token), token)
         const server = createMcpServer(context.config.version, token.scopes, !!circles?.length, (tool, input) =>
           run(account, token, tool, input, token.connector && token.id),
         )
-        const transport = new Transport({ enableJsonResponse: true })
-        await server.connect(transport)
-        try {
-          const headers = Object.entries(request.headers).map(([name, value]): [string, string] => [name, String(value)])
-          return await transport.handleRequest(new Request('http://localhost/mcp', { method: 'POST', headers }), {
-            parsedBody: request.body,
-          })
-        } finally {
-          await server.close()
-        }
+        const headers = Object.entries(request.headers).map(([name, value]): [string, string] => [name, String(value)])
+        return await answerMcp(server, new Request('http://localhost/mcp', { method: 'POST', headers }), request.body)
       })
     },
   }

@@ -1,6 +1,11 @@
 /** The MCP server at `/mcp`, which also defines what `vivim mcp` lists. Imported on demand, because the SDK is large. */
-import { McpServer } from '@modelcontextprotocol/sdk/server/mcp.js'
-import type { CallToolResult } from '@modelcontextprotocol/sdk/types.js'
+import {
+  type CallToolResult,
+  createMcpHandler,
+  isLegacyRequest,
+  McpServer,
+  WebStandardStreamableHTTPServerTransport,
+} from '@modelcontextprotocol/server'
 import { type Access, assistantToolNames } from '../../contract/api/tokens.ts'
 import { toProblem } from '../../contract/errors.ts'
 import { refusalOf, type ToolName, toolDefinitions } from './tool-definitions.ts'
@@ -31,7 +36,10 @@ export function createMcpServer(
   hasCircles: boolean,
   run: (tool: ToolName, input: Record<string, unknown>) => Promise<object>,
 ): McpServer {
-  const server = new McpServer({ name: 'vivim', title: 'VIVIM', version }, { instructions })
+  const server = new McpServer(
+    { name: 'vivim', title: 'VIVIM', version },
+    { instructions, capabilities: { tools: { listChanged: false } } },
+  )
   for (const name of assistantToolNames) {
     const { title, scope, description, input: inputSchema } = toolDefinitions[name]
     if (refusalOf(name, scopes, hasCircles)) continue
@@ -43,4 +51,16 @@ export function createMcpServer(
     )
   }
   return server
+}
+
+/** Answers one request, of MCP 2026-07-28 or of an earlier revision. The answer is JSON, and nothing stays open. */
+export async function answerMcp(server: McpServer, request: Request, parsedBody: unknown): Promise<Response> {
+  if (!(await isLegacyRequest(request, parsedBody))) {
+    const handler = createMcpHandler(() => server, { legacy: 'reject', maxSubscriptions: 0 })
+    return await handler.fetch(request, { parsedBody }).finally(() => handler.close())
+  }
+  // The handler's own fallback would answer these with an event stream.
+  const transport = new WebStandardStreamableHTTPServerTransport({ enableJsonResponse: true })
+  await server.connect(transport)
+  return await transport.handleRequest(request, { parsedBody }).finally(() => server.close())
 }
