@@ -1,6 +1,7 @@
 /**
  * Keeps V8's heap small under load. V8 sizes it for the machine: with 16 GB of memory, a busy node's young generation alone
- * grows to 128 MiB. `--max-semi-space-size` would prevent that, but only on Node's own command line.
+ * grows to 128 MiB. `--max-semi-space-size` cannot replace this file: it works only on Node's own command line, and it
+ * overrides the `resourceLimits` of every thread, of which the importer needs a larger young generation.
  */
 import { flushCompileCache } from 'node:module'
 import { PerformanceObserver } from 'node:perf_hooks'

@@ -1,7 +1,6 @@
-/** Answers each job with its HTML. The first message only says that the thread is ready. */
-import { parentPort } from 'node:worker_threads'
+/** Answers each job with its HTML. */
+import { answerJobs } from '../util/job-worker.ts'
 import type { RenderJob } from './job.ts'
 import { staticPage } from './static-page.ts'
 
-parentPort?.on('message', (job: RenderJob) => parentPort?.postMessage(staticPage(job)))
-parentPort?.postMessage('')
+answerJobs(async (job: RenderJob) => staticPage(job))

@@ -1,10 +1,13 @@
 /** A thread or process that does one job at a time. It starts on demand, and ends when it has been idle. */
-import { type ErrorCode, isVivimError, VivimError } from '../contract/errors.ts'
+import { isVivimError, VivimError } from '../contract/errors.ts'
 import { createLock } from './lock.ts'
-import { onJobs, type Runner, type RunnerEvents } from './runners.ts'
+import { portToNode } from './node-channel.ts'
+import { connect, expose } from './rpc.ts'
+import type { Runner } from './runners.ts'
 
-/** `crash` is an unexpected error, or the reason why no answer came. */
-type Answer<Result> = { result: Result } | { code: ErrorCode; detail: string | undefined } | { crash: unknown }
+interface Jobs<Job, Result> {
+  work(job: Job): Promise<Result>
+}
 
 const MAX_WAITING = 32
 const IDLE_MS = 30_000
@@ -21,14 +24,15 @@ export interface JobWorker<Job, Result> {
 
 /** `failure` makes the error for a job that crashes, is killed or takes too long. The next job then starts a new worker. */
 export function createJobWorker<Job, Result>(
-  start: (events: RunnerEvents) => Runner,
+  start: () => Runner,
   failure: (cause: unknown) => VivimError,
+  { maxWaiting = MAX_WAITING, idleMs = IDLE_MS } = {},
 ): JobWorker<Job, Result> {
   const exclusive = createLock()
   let waiting = 0
-  let runner: Runner | undefined
+  let runner: (Runner & { jobs: Jobs<Job, Result> }) | undefined
   let timer: NodeJS.Timeout | undefined
-  let settle: ((answer: Answer<Result>) => void) | undefined
+  let abandon: ((cause: Error) => void) | undefined
 
   async function end(): Promise<void> {
     clearTimeout(timer)
@@ -36,40 +40,41 @@ export function createJobWorker<Job, Result>(
     runner = undefined
     await ending?.end()
   }
-  function startRunner(): Runner {
-    const started = start({
-      onAnswer: (answer) => runner === started && settle?.(answer as Answer<Result>),
-      onExit(crash) {
-        if (runner !== started) return
-        settle?.({ crash })
-        void end()
-      },
+  function startRunner(): NonNullable<typeof runner> {
+    const started = start()
+    void started.ended.then((cause) => {
+      if (runner?.port !== started.port) return
+      abandon?.(cause)
+      void end()
     })
-    return started
+    return { ...started, jobs: connect(started.port) }
   }
-  async function ask(job: Job, timeLimit: number): Promise<Answer<Result>> {
+  async function ask(job: Job, timeLimit: number): Promise<Result> {
     clearTimeout(timer)
-    const answer = await new Promise<Answer<Result>>((resolve) => {
-      settle = resolve
-      runner ??= startRunner()
-      runner.setBusy(true)
-      runner.post(job)
-      timer = setTimeout(() => resolve({ crash: new Error('The job took too long.') }), timeLimit).unref()
-    }).catch((crash: unknown) => ({ crash }))
-    clearTimeout(timer)
-    runner?.setBusy(false)
-    if ('crash' in answer) void end()
-    else timer = setTimeout(end, IDLE_MS).unref()
-    return answer
+    try {
+      return await new Promise((resolve, reject) => {
+        abandon = reject
+        runner ??= startRunner()
+        runner.setBusy(true)
+        runner.jobs.work(job).then(resolve, reject)
+        timer = setTimeout(() => reject(new Error('The job took too long.')), timeLimit).unref()
+      })
+    } catch (error) {
+      if (isVivimError(error)) throw error
+      void end()
+      throw failure(error)
+    } finally {
+      abandon = undefined
+      clearTimeout(timer)
+      runner?.setBusy(false)
+      timer = setTimeout(end, idleMs).unref()
+    }
   }
   return {
     async run(job, timeLimit = TIME_LIMIT_MS) {
-      if (waiting >= MAX_WAITING) throw new VivimError('too-many-requests')
+      if (waiting >= maxWaiting) throw new VivimError('too-many-requests')
       waiting++
-      const answer = await exclusive(() => ask(job, timeLimit)).finally(() => waiting--)
-      if ('crash' in answer) throw failure(answer.crash)
-      if ('code' in answer) throw new VivimError(answer.code, answer.detail)
-      return answer.result
+      return await exclusive(() => ask(job, timeLimit)).finally(() => waiting--)
     },
     end: () => exclusive(end),
     current: () => runner,
@@ -77,12 +82,4 @@ export function createJobWorker<Job, Result>(
 }
 
 /** The worker's side. After any error but a `VivimError`, the worker is ended. */
-export function answerJobs<Job, Result>(work: (job: Job) => Promise<Result>): void {
-  onJobs(
-    (job: Job): Promise<Answer<Result>> =>
-      work(job).then(
-        (result) => ({ result }),
-        (error: unknown) => (isVivimError(error) ? { code: error.code, detail: error.detail } : { crash: error }),
-      ),
-  )
-}
+export const answerJobs = <Job, Result>(work: Jobs<Job, Result>['work']): void => expose(portToNode, { work })

@@ -1,5 +1,7 @@
 /** The channel between the node and a program that `runners.ts` has started. */
+
 import { parentPort } from 'node:worker_threads'
+import type { Port } from './rpc.ts'
 
 export interface UtilityPort {
   on(event: 'message', listener: (message: { data: unknown }) => void): unknown
@@ -10,10 +12,7 @@ export interface UtilityPort {
 export const appPort: UtilityPort | undefined = Reflect.get(process, 'parentPort')
 
 /** The started program's side of the channel. */
-export function channelToNode(onMessage: (message: unknown) => void): (message: object) => void {
-  if (parentPort) parentPort.on('message', onMessage)
-  else if (appPort) appPort.on('message', ({ data }) => onMessage(data))
-  else process.on('message', onMessage)
-  const port = parentPort ?? appPort
-  return (message) => void (port ? port.postMessage(message) : process.send?.(message))
+export const portToNode: Port = parentPort ?? {
+  postMessage: (message) => void (appPort ? appPort.postMessage(message) : process.send?.(message)),
+  on: (event, listener) => (appPort ? appPort.on(event, ({ data }) => listener(data)) : process.on(event, listener)),
 }

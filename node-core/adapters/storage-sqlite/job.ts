@@ -1,6 +1,7 @@
 /** Runs database checks and copies in a worker thread with its own connection. */
-import { Worker } from 'node:worker_threads'
-import { type ErrorCode, VivimError } from '../../contract/errors.ts'
+import { throwIfCancelled } from '../../contract/errors.ts'
+import { connect } from '../../util/rpc.ts'
+import { startThread } from '../../util/runners.ts'
 import { toStorageError } from './errors.ts'
 
 /** Result of one check stage. `quick` runs first, then `full`. */
@@ -10,52 +11,41 @@ export interface CheckStage {
   readonly damages: readonly string[]
 }
 
-export type Job =
-  | { readonly kind: 'check'; readonly store: string }
-  /** `to` must be an empty file. The copy is a snapshot from the start of the job. */
-  | { readonly kind: 'copy'; readonly store: string; readonly to: string }
+export interface StorageThread {
+  check(store: string, stage: CheckStage['stage']): Promise<CheckStage['damages']>
+  /** `to` must be an empty file. The copy is a snapshot from the start of the call. */
+  copy(store: string, to: string): Promise<void>
+}
 
 /** The worker entry point, next to this source file or its bundle. */
 const thread = new URL(import.meta.url.endsWith('.ts') ? './storage-thread.ts' : './storage-thread.js', import.meta.url)
-
-/** Messages from the worker. */
-export type JobMessage =
-  | { readonly found: CheckStage }
-  | { readonly failed: { readonly code: ErrorCode; readonly detail: string | undefined } }
 
 /**
  * Checks the store file and reports each stage as it ends.
  * Errors: `cancelled`, and those of opening a store.
  */
 export const checkStore = (store: string, onStage: (found: CheckStage) => void, signal?: AbortSignal): Promise<void> =>
-  runJob({ kind: 'check', store }, onStage, signal)
+  inThread(signal, async ({ check }) => {
+    for (const stage of ['quick', 'full'] as const) onStage({ stage, damages: await check(store, stage) })
+  })
 
 /**
  * Copies the database into the empty file `to` and verifies the copy.
  * Errors: `cancelled`, `storage-full`, `storage-corrupt` if verification fails.
  */
 export const copyPages = (store: string, to: string, signal?: AbortSignal): Promise<void> =>
-  runJob({ kind: 'copy', store, to }, () => {}, signal)
+  inThread(signal, ({ copy }) => copy(store, to))
 
 /** Settles after the worker has exited and closed its connection. */
-async function runJob(job: Job, onStage: (found: CheckStage) => void, signal?: AbortSignal): Promise<void> {
-  if (signal?.aborted) throw new VivimError('cancelled')
-  const worker = new Worker(thread, { workerData: job, execArgv: [], env: {} })
-  const stop = () => void worker.terminate()
-  signal?.addEventListener('abort', stop)
-  let failure: unknown
+async function inThread(signal: AbortSignal | undefined, work: (thread: StorageThread) => Promise<void>): Promise<void> {
+  throwIfCancelled(signal)
+  const { port, ended, end } = startThread('storage', thread, { env: {} })
+  signal?.addEventListener('abort', end)
   try {
-    await new Promise<void>((resolve) => {
-      worker.on('message', (message: JobMessage) => {
-        if ('found' in message) onStage(message.found)
-        else failure = new VivimError(message.failed.code, message.failed.detail)
-      })
-      worker.on('error', (error) => (failure = error))
-      worker.on('exit', () => resolve())
-    })
+    await Promise.race([work(connect(port)), ended.then((cause) => Promise.reject(toStorageError(cause)))])
   } finally {
-    signal?.removeEventListener('abort', stop)
+    signal?.removeEventListener('abort', end)
+    await end()
+    throwIfCancelled(signal)
   }
-  if (signal?.aborted) throw new VivimError('cancelled')
-  if (failure !== undefined) throw toStorageError(failure)
 }

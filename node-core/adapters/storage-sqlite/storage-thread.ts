@@ -1,25 +1,23 @@
 /** Worker entry point for `job.ts`. */
 import { dirname } from 'node:path'
-import { parentPort, workerData } from 'node:worker_threads'
+import { portToNode } from '../../util/node-channel.ts'
+import { expose } from '../../util/rpc.ts'
 import { toStorageError } from './errors.ts'
 import { integrityErrors } from './integrity.ts'
-import type { Job, JobMessage } from './job.ts'
+import type { StorageThread } from './job.ts'
 import { openReadOnly } from './open.ts'
 import { copyInto } from './pages.ts'
 
-const job: Job = workerData
-const post = (message: JobMessage) => parentPort?.postMessage(message)
-
-try {
-  const connection = openReadOnly(job.store, dirname(job.store))
+async function withStore<T>(store: string, work: (connection: ReturnType<typeof openReadOnly>) => Promise<T>): Promise<T> {
   try {
-    if (job.kind === 'copy') await copyInto(connection, job.to)
-    else for (const stage of ['quick', 'full'] as const) post({ found: { stage, damages: integrityErrors(connection, stage) } })
-  } finally {
-    connection.close()
+    const connection = openReadOnly(store, dirname(store))
+    return await work(connection).finally(() => connection.close())
+  } catch (error) {
+    throw toStorageError(error, dirname(store))
   }
-} catch (error) {
-  // Error classes do not survive postMessage, so send the code.
-  const { code, detail } = toStorageError(error, dirname(job.store))
-  post({ failed: { code, detail } })
 }
+
+expose(portToNode, {
+  check: (store, stage) => withStore(store, async (connection) => integrityErrors(connection, stage)),
+  copy: (store, to) => withStore(store, (connection) => copyInto(connection, to)),
+} satisfies StorageThread)

@@ -3,11 +3,12 @@
  * the importer's thread, because a thread that reaches its heap limit ends with an error, while a process aborts.
  */
 import type { Worker } from 'node:worker_threads'
-import { appPort, channelToNode } from '../../util/node-channel.ts'
+import { appPort, portToNode } from '../../util/node-channel.ts'
 import { type CrashNotification, type ProcessStart, startImporterThread } from './importer-worker.ts'
 
 let thread: Worker | undefined
-const post = channelToNode((message) => {
+const post = (message: unknown): void => portToNode.postMessage(message)
+portToNode.on('message', (message) => {
   if (thread) return thread.postMessage(message)
   const { kind, cache } = message as ProcessStart
   thread = startImporterThread(kind, cache)

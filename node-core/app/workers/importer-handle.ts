@@ -1,13 +1,12 @@
 /** The node's side of one importer, which runs in a thread or in a process of its own. */
-import { EventEmitter } from 'node:events'
 import { compileCacheFolder } from '../../adapters/compile-cache.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { importReason } from '../../contract/library/import-reasons.ts'
+import { connect, type Port } from '../../util/rpc.ts'
 import { startProcess } from '../../util/runners.ts'
 import { threadEntry } from './entry.ts'
 import type { ImporterThread } from './importer.ts'
 import { type CrashNotification, type ImportKind, type ProcessStart, startImporterThread } from './importer-worker.ts'
-import { connect, type Port } from './rpc.ts'
 import { isNotification } from './spawn.ts'
 
 export interface ImporterHandle {
@@ -39,22 +38,17 @@ export function importerInThread(kind: ImportKind): ImporterHandle {
 }
 
 export function importerInProcess(kind: ImportKind): ImporterHandle {
-  const messages = new EventEmitter()
-  const ended = Promise.withResolvers<void>()
+  const { port, end, ...runner } = startProcess('import-process', threadEntry('import-process'))
   let crash: Error | undefined
-  function onExit(cause: unknown): void {
-    crash ??= cause instanceof Error ? explained(cause) : new Error('The import’s process ended.')
-    ended.resolve()
-  }
-  const runner = startProcess('import-process', threadEntry('import-process'), {
-    onExit,
-    onAnswer(message) {
-      if (!isNotification<CrashNotification>(message) || message.news !== 'crash') messages.emit('message', message)
-      else onExit(Object.assign(new Error('The importer crashed.'), message))
-    },
+  const ended = new Promise<Error>((resolve) => {
+    void runner.ended.then(resolve)
+    port.on('message', (message) => {
+      if (isNotification<CrashNotification>(message) && message.news === 'crash')
+        resolve(Object.assign(new Error('The importer crashed.'), message))
+    })
+  }).then((cause) => {
+    crash = explained(cause)
   })
-  runner.post({ kind, cache: compileCacheFolder() } satisfies ProcessStart)
-  const port: Port = { postMessage: (message: unknown) => void runner.post(message), on: (...listen) => messages.on(...listen) }
-  const end = (): Promise<unknown> => runner.end().finally(ended.resolve)
-  return { isProcess: true, port, importer: connect(port, ended.promise), crash: () => crash, end }
+  port.postMessage({ kind, cache: compileCacheFolder() } satisfies ProcessStart)
+  return { isProcess: true, port, importer: connect(port, ended), crash: () => crash, end }
 }

@@ -20,10 +20,10 @@ import { type RunProgress, type RunReport, runImport } from '../../library/impor
 import { recogniseEach } from '../../library/imports/watching/recognise.ts'
 import type { Appended } from '../../log/append.ts'
 import { collect } from '../../util/collect.ts'
+import { connect, expose } from '../../util/rpc.ts'
 import { openReader, type SharedStore } from '../storage/database.ts'
 import { openBlobs, openStaging, readWholeBlob } from '../storage/files.ts'
 import { eraseKeys, type ImportKeys, openKeys } from './import-keys.ts'
-import { connect, expose } from './rpc.ts'
 
 export interface ImporterData {
   dataDirectory: string

@@ -10,12 +10,12 @@ import type { RunningImport, StartImport } from '../../library/imports/job.ts'
 import type { RunReport } from '../../library/imports/run.ts'
 import type { Recognised } from '../../library/imports/watching/rules.ts'
 import { collect } from '../../util/collect.ts'
+import { expose } from '../../util/rpc.ts'
 import { stagingDirectory } from '../storage/files.ts'
 import { eraseKeys, exportKeys } from './import-keys.ts'
 import type { ImporterData, ImporterHost, ImporterNotification } from './importer.ts'
 import { type ImporterHandle, importerInProcess, importerInThread } from './importer-handle.ts'
 import type { ImportKind } from './importer-worker.ts'
-import { expose } from './rpc.ts'
 import { isNotification } from './spawn.ts'
 import type { WriterThread } from './writer.ts'
 
@@ -85,7 +85,7 @@ export function createImporters(
       if (!isNotification<ImporterNotification>(message)) return
       if (message.news === 'format') importer.run?.onFormat(message.format)
       else if (message.news === 'progress') importer.run?.onProgress(message.progress)
-      else if (message.seals.length > 0) writer.countSeals(message.seals).catch(() => {})
+      else if (message.news === 'seals' && message.seals.length > 0) writer.countSeals(message.seals).catch(() => {})
     })
     return importer
   }

@@ -13,8 +13,8 @@ import { createSearchIndexes } from '../../library/search/indexes.ts'
 import { createStoredVectors } from '../../library/search/meaning/stored.ts'
 import { createFindRelated, type RelatedInput, type RelatedOutput } from '../../library/search/related/related.ts'
 import { collect } from '../../util/collect.ts'
+import { connect, expose } from '../../util/rpc.ts'
 import { openReader, type SharedStore } from '../storage/database.ts'
-import { connect, expose } from './rpc.ts'
 
 /** The thread's `workerData`. */
 export interface SearchData {

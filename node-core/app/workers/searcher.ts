@@ -4,8 +4,8 @@ import type { OpenAccount } from '../../base/accounts.ts'
 import { VivimError } from '../../contract/errors.ts'
 import type { FindInput, FindOutput } from '../../library/search/find.ts'
 import type { RelatedInput, RelatedOutput } from '../../library/search/index.ts'
+import { connect, expose } from '../../util/rpc.ts'
 import { threadEntry } from './entry.ts'
-import { connect, expose } from './rpc.ts'
 import type { SearchData, SearchHost, SearchThread } from './search-thread.ts'
 
 /** After this long without a search, the thread drops its caches. */

@@ -2,8 +2,8 @@
 import { Worker } from 'node:worker_threads'
 import { threadEnvironment } from '../../adapters/compile-cache.ts'
 import { VivimError } from '../../contract/errors.ts'
+import { connect } from '../../util/rpc.ts'
 import { threadEntry } from './entry.ts'
-import { connect } from './rpc.ts'
 import type { WriterData, WriterNotification, WriterThread } from './writer.ts'
 
 /** Writer young generation in MB. Small, because merge data is long-lived anyway. */

@@ -11,10 +11,10 @@ import type { ChangedRecord } from '../../log/append.ts'
 import type { Projection } from '../../log/projection.ts'
 import type { Migration, Storage } from '../../ports/storage.ts'
 import { collect } from '../../util/collect.ts'
+import { expose } from '../../util/rpc.ts'
 import type { SharedStore } from '../storage/database.ts'
 import { openBlobs, readWholeBlob } from '../storage/files.ts'
 import { withDiskReserve } from './full-disk.ts'
-import { expose } from './rpc.ts'
 import { createWriter } from './writer-core.ts'
 
 /** The thread's `workerData`. */

@@ -7,7 +7,7 @@ import type { LocalModel } from '../../ports/local-model.ts'
 import type { HttpClient } from '../../ports/web.ts'
 import { createJobWorker, type JobWorker } from '../../util/job-worker.ts'
 import { createLock } from '../../util/lock.ts'
-import { startModelProcess } from '../../util/runners.ts'
+import { startProcess } from '../../util/runners.ts'
 import type { ScoredWord } from '../redaction/index.ts'
 import { folderError, isIntact, modelFiles, type PinnedFile, sizeOf } from './files.ts'
 
@@ -22,7 +22,7 @@ interface ModelsConfig {
 /** The self-test's check that the models' process, which `entry` starts, can run a graph. It needs no model. */
 export async function checkModelRuntime(entry: URL): Promise<void> {
   const worker = createJobWorker<ModelJob, unknown>(
-    (events) => startModelProcess(entry, events),
+    () => startProcess('model-process', entry),
     (cause) => new VivimError('model-failed', String(cause)),
   )
   await worker.run('self-test').finally(worker.end)
@@ -41,7 +41,7 @@ export type Installations = ReturnType<typeof createInstallations>
 /** The models share one process, which `entry` starts. */
 export function createInstallations(config: ModelsConfig, entry: URL) {
   const worker = createJobWorker<ModelJob, unknown>(
-    (events) => startModelProcess(entry, events),
+    () => startProcess('model-process', entry),
     (cause) => new VivimError('model-failed', undefined, { cause }),
   )
   const names = createInstallation<ScoredWord[]>('names', config, worker)

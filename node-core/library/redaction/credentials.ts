@@ -9,7 +9,7 @@ const INLINE_CHARACTERS = 100_000
 const entry = new URL(import.meta.url.endsWith('.ts') ? './credentials-thread.ts' : './credentials-thread.js', import.meta.url)
 
 const worker = createJobWorker<Texts, string[]>(
-  (events) => startThread('credentials', entry, events),
+  () => startThread('credentials', entry),
   (cause) => new VivimError('unavailable', 'The text could not be checked for secrets, so it was not returned.', { cause }),
 )
 

@@ -37,7 +37,7 @@ const isAboutWriter = /\b(?:i|me|we|our|ich|mi(?:ch|r|s)?|meine?|je|ma|mon)\b/i
 const entry = new URL(import.meta.url.endsWith('.ts') ? './redact-thread.ts' : './redact-thread.js', import.meta.url)
 
 const worker = createJobWorker<Job, Redacted>(
-  (events) => startThread('redact', entry, events),
+  () => startThread('redact', entry),
   (cause) =>
     new VivimError('unavailable', 'The text could not be checked, so nothing was sent. Try again, or share less.', { cause }),
 )

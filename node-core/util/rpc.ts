@@ -1,6 +1,6 @@
-/** RPC over a message port, between threads or with an import's process. Preserves `VivimError` codes. */
-import { type ErrorCode, isVivimError, VivimError } from '../../contract/errors.ts'
-import type { ImportFault } from '../../contract/library/import-reasons.ts'
+/** The protocol of every worker thread and helper process: calls over a message port. Preserves `VivimError` codes. */
+import { type ErrorCode, isVivimError, VivimError } from '../contract/errors.ts'
+import type { ImportFault } from '../contract/library/import-reasons.ts'
 
 export interface Port {
   postMessage(message: unknown, moved?: ArrayBuffer[]): void
