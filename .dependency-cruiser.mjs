@@ -60,7 +60,7 @@ export default {
       severity: 'error',
       comment: 'main/keys holds the system’s keychain for the node, by the node’s own code: one place knows its traps.',
       from: { path: '^(main|preload|renderer)/', pathNot: ['^main/keys/', test] },
-      to: { path: '^node-core/', pathNot: ['^node-core/(contract|text|view)/', '^node-core/util/lock\\.ts$'] },
+      to: { path: '^node-core/', pathNot: ['^node-core/(contract|text|view|util/releases)/', '^node-core/util/lock\\.ts$'] },
     },
     {
       name: 'keys-know-the-keychain-only',

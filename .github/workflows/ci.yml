@@ -19,7 +19,6 @@ jobs:
       matrix:
         os: [ubuntu-24.04, macos-15, windows-2025]
     steps:
-      - run: git config --global core.autocrlf false
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # The tests build earlier releases from history.
@@ -39,6 +38,22 @@ jobs:
       # Network namespaces need root, so these tests were skipped above.
       - if: runner.os == 'Linux'
         run: sudo env CI=true "PATH=$PATH" node resources/scripts/run.mjs test:full tests/e2e/local-network tests/network
+
+  readme:
+    name: the README's commands on ${{ matrix.os }}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-24.04, macos-15, windows-2025]
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 20
+      - run: bash resources/package/try-readme.sh
+        shell: bash
 
   release-suite:
     uses: ./.github/workflows/release-suite.yml

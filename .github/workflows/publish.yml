@@ -1,5 +1,5 @@
 # When a draft is published, this gives the image its version's tag, offers a pre-release to the Beta channel, and
-# publishes the npm package.
+# stages the npm package.
 name: Publish
 on:
   release:
@@ -41,6 +41,7 @@ jobs:
           node-version: 24
           check-latest: true
           package-manager-cache: false
+      - run: npm install --global 'npm@^11.15.0' # For `npm stage`.
       - run: bash resources/package/github-addresses.sh >>"$GITHUB_ENV"
       - run: bash resources/package/release-step.sh publish-npm
         env:

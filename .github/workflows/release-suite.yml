@@ -17,7 +17,6 @@ jobs:
         os: [ubuntu-24.04, macos-15, windows-2025]
         group: [releases, delta-chat, mail, network, cluster, agents, system, desktop, browser]
     steps:
-      - run: git config --global core.autocrlf false
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # The tests build earlier releases from history.

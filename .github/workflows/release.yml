@@ -29,13 +29,17 @@ jobs:
         if: github.ref_type == 'tag'
         run: bash resources/package/release-step.sh check-tag
       - run: bash resources/package/github-addresses.sh >>"$GITHUB_ENV"
-      - run: npm run dist:npm
-      - uses: actions/upload-artifact@v4
+      - run: bash resources/package/release-step.sh headless
+        env:
+          UPDATES_SIGNING_KEY: ${{ secrets.UPDATES_SIGNING_KEY }}
+          VIVIM_UPDATES_KEY: ${{ vars.VIVIM_UPDATES_KEY }}
+      - uses: actions/upload-artifact@v7
         with:
           name: headless
           if-no-files-found: error
           path: |
             dist/vivim-*.tgz
+            dist/*-command.json
             dist/vivim-extension-*.zip
             dist/vivim.cdx.json
 
@@ -49,7 +53,6 @@ jobs:
       matrix:
         os: [ubuntu-24.04, macos-15, windows-2025]
     steps:
-      - run: git config --global core.autocrlf false
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
@@ -70,7 +73,7 @@ jobs:
           VIVIM_UPDATES_KEY: ${{ vars.VIVIM_UPDATES_KEY }}
           VIVIM_MAINTAINER: ${{ vars.VIVIM_MAINTAINER }}
         run: bash resources/package/release-step.sh installers
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: installers-${{ runner.os }}
           if-no-files-found: error
@@ -80,7 +83,7 @@ jobs:
             dist/packages/stable-*.json
             dist/packages/beta-*.json
       - if: runner.os == 'Linux'
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: bill-of-materials
           path: dist/vivim-desktop.cdx.json
@@ -100,12 +103,11 @@ jobs:
           - { os: macos-15-intel, files: "*.dmg VIVIM-*.zip" }
           - { os: windows-2025, files: "*-win-x64.exe *-portable-x64.exe" }
     steps:
-      - run: git config --global core.autocrlf false
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
           node-version: 24
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           pattern: "{headless,installers-${{ runner.os }}}"
           merge-multiple: true
@@ -131,7 +133,7 @@ jobs:
           - { os: ubuntu-24.04-arm, architecture: arm64 }
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           name: headless
           path: packages
@@ -149,7 +151,7 @@ jobs:
       contents: write
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           merge-multiple: true
           path: packages

@@ -7,8 +7,8 @@ import type { KeyObject } from 'node:crypto'
 import { type AppUpdater, Provider, type ResolvedUpdateFileInfo, type UpdateInfo } from 'electron-updater'
 import type { ProviderRuntimeOptions } from 'electron-updater/out/providers/Provider.js'
 import { createLock } from '../../node-core/util/lock.ts'
-import { filesFolder, findOffer } from './addresses.ts'
-import { type Installation, type Offer, UpdateRefused } from './release.ts'
+import { filesFolder, findOffer } from '../../node-core/util/releases/addresses.ts'
+import { type Installation, type Offer, UpdateRefused } from '../../node-core/util/releases/release.ts'
 import type { Engine } from './updates.ts'
 
 export interface EngineDeps {

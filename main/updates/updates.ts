@@ -1,10 +1,10 @@
 /** The update state machine: checks daily if enabled, downloads in the background and installs on quit. */
 import type { UpdateFailure, UpdatesState } from '../../node-core/contract/desktop/updates.ts'
 import { compareVersions } from '../../node-core/contract/versions.ts'
+import { type Offer, UpdateRefused } from '../../node-core/util/releases/release.ts'
 import type { LaunchRequest } from '../lifetime/launch-queue.ts'
 import type { ScheduleTimeout } from '../node/node-process.ts'
 import type { ShellHandlers } from '../shell/dispatch.ts'
-import { type Offer, UpdateRefused } from './release.ts'
 import type { UpdateSettingsStore } from './settings.ts'
 
 /** Downloads and installs updates. */

@@ -112,6 +112,10 @@ export const features = socialFeatures
       return { handlers: setupHandlers(context, (account) => internalApi(dispatch(), account)) }
     },
   })
+  .add('releases', {
+    create: async (context, { outbound }) =>
+      (await import('../assistants/setup/release-check.ts')).createReleaseCheck(context, outbound.releaseClient),
+  })
   .add('export', {
     hosted: ['export'],
     async create({ accountOf, clock }, { library: { library, damage }, blobs, people, circles, sharing, feed, hooks }) {

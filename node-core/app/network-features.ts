@@ -131,6 +131,7 @@ export const networkFeatures = featureList<Core>()
     async create(context, { delivery, mail, peer: { host } }) {
       const { createNetworkCheck } = await import('../network/check/check.ts')
       const { stunAnswers } = await import('../adapters/stun.ts')
-      return createNetworkCheck(context, { delivery, host, mail, stunAnswers })
+      const { isLocalNetworkDenied } = await import('../adapters/local-network.ts')
+      return createNetworkCheck(context, { delivery, host, mail, stunAnswers, isLocalNetworkDenied })
     },
   })

@@ -37,6 +37,11 @@ export const catalogue = {
   ),
   'app-not-installed': entry(409, 'VIVIM runs from a temporary place. Move it to Applications, and open it there.'),
   // the name model
+  'update-failed': entry(422, 'VIVIM was not updated.'),
+  'command-outdated': entry(
+    409,
+    'The installed vivim command could not be updated, so the library was not upgraded. Run this release’s “vivim setup”, or “vivim setup --undo”.',
+  ),
   'model-damaged': entry(422, 'A file of the model failed its check, and was not used.'),
   'model-unreachable': entry(502, 'The model could not be downloaded. Another attempt resumes the download.', true),
   'model-failed': entry(500, 'The model failed.', true),

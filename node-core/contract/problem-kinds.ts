@@ -149,6 +149,20 @@ const kinds = {
     isPrecaution: true,
     tray: 'phrase',
   },
+  'new-release': {
+    text: 'VIVIM {subject} is available.',
+    action: 'Run “vivim update”.',
+    screen: '/settings/status',
+    isOfNode: true,
+    isPrecaution: true,
+  },
+  'old-build': {
+    text: 'This VIVIM is over six months old, and may lack security fixes.',
+    action: 'Run “vivim update”.',
+    screen: '/settings/status',
+    isOfNode: true,
+    isPrecaution: true,
+  },
 } as const satisfies Record<string, ProblemKind>
 
 export type ProblemKindName = keyof typeof kinds

@@ -58,7 +58,7 @@ export async function makePackages() {
 }
 
 /**
- * @param {keyof typeof targets} system
+ * @param {keyof typeof targets | 'command'} system
  * @param {string} key
  * @param {string} folder
  * @param {readonly string[]} files
@@ -81,7 +81,10 @@ export async function makeHeadless() {
   mkdirSync(dist, { recursive: true })
   writeSbom(join(dist, 'vivim.cdx.json'), false)
   for (const browser of /** @type {const} */ (['chromium', 'firefox'])) await bundleExtension(root, dist, browser)
-  say(`Made ${basename(packHeadless(join(dist, 'npm')))} and the extension’s ZIP files in dist.`)
+  const packed = packHeadless(join(dist, 'npm'))
+  say(`Made ${basename(packed)} and the extension’s ZIP files in dist.`)
+  const updates = updatesOf(process.env)
+  if (updates) signRelease('command', updates.key, dist, [packed])
   return 0
 }
 

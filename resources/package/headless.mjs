@@ -10,6 +10,7 @@ import { licenceTexts } from './licences.mjs'
 import { lockedPackage } from './lock.mjs'
 import { natives, optionalNatives } from './product.mjs'
 import { filesIn } from './stage.mjs'
+import { updatesOf } from './updates.mjs'
 
 /** Selects node and renderer output, without source maps or the desktop child process. */
 const part = (/** @type {string} */ path) =>
@@ -39,6 +40,7 @@ export function packHeadless(folder) {
     type: 'module',
     engines,
     bin,
+    updates: updatesOf(process.env),
     optionalDependencies: { ...optionalDependencies, ...versionsOf(optionalNatives) },
     files: ['out', 'deploy', 'THIRD-PARTY-LICENSES.txt'],
     dependencies: versionsOf(natives),

@@ -19,7 +19,7 @@ case ${1:-} in
     [ "$GITHUB_REF_NAME" = "v$version" ] || fail "The tag is $GITHUB_REF_NAME, but package.json has version $version."
     [ -n "$(notes)" ] || fail "CHANGELOG.md has no notes for $version."
     ;;
-  installers)
+  installers | headless)
     # A secret that does not exist is empty, and the build then does without it.
     if [ -n "${APPLE_KEY:-}" ]; then
       export APPLE_API_KEY="$work/apple.p8"
@@ -29,7 +29,7 @@ case ${1:-} in
       export VIVIM_UPDATES_SIGNING_KEY_FILE="$work/updates.pem"
       echo "$UPDATES_SIGNING_KEY" >"$VIVIM_UPDATES_SIGNING_KEY_FILE"
     fi
-    npm run dist
+    if [ "$1" = headless ]; then npm run dist:npm; else npm run dist; fi
     ;;
   image)
     image="$VIVIM_IMAGE:$version-$2"
@@ -53,7 +53,7 @@ case ${1:-} in
     docker buildx imagetools create --tag "$VIVIM_IMAGE:$version" "$VIVIM_IMAGE:$version-"{amd64,arm64}
     ;;
   publish-beta)
-    # GitHub has no address for the newest pre-release, so its manifests are copied to a fixed one. See main/updates/addresses.ts.
+    # GitHub has no address for the newest pre-release, so its manifests are copied to a fixed one. See node-core/util/releases/addresses.ts.
     is_pre_release || exit 0
     assets=$(gh release view "v$version" --json assets --jq '.assets[].name')
     # A release that was built without a signing key has no manifests.
@@ -69,9 +69,10 @@ case ${1:-} in
     tar -xzf "$work/vivim-$version.tgz" -C "$work"
     cd "$work/package"
     npm pkg set "name=$VIVIM_NPM_PACKAGE" repository.type=git "repository.url=git+$VIVIM_REPOSITORY_URL.git"
-    npm publish --access public --tag "$(is_pre_release && echo beta || echo latest)"
+    # A new trusted publisher may only stage a version, which the owner then approves.
+    npm stage publish --access public --tag "$(is_pre_release && echo beta || echo latest)"
     ;;
   *)
-    fail 'Usage: release-step.sh check-tag | installers | image ARCHITECTURE | draft | publish-image | publish-beta | publish-npm'
+    fail 'Usage: release-step.sh check-tag | headless | installers | image ARCHITECTURE | draft | publish-image | publish-beta | publish-npm'
     ;;
 esac

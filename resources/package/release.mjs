@@ -1,12 +1,12 @@
 // @ts-check
-// Writes the signed release manifests that main/updates/release.ts reads.
+// Writes the signed release manifests that node-core/util/releases/release.ts reads.
 import { createHash, createPrivateKey, createPublicKey, sign } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { releaseName, signedPrefix } from '../../main/updates/release.ts'
+import { releaseName, signedPrefix } from '../../node-core/util/releases/release.ts'
 
 /** The package type that each platform's updater installs. */
-const taken = { linux: /\.AppImage$/, darwin: /\.zip$/, win32: /^(?!.*-portable-).*\.exe$/ }
+const taken = { linux: /\.AppImage$/, darwin: /\.zip$/, win32: /^(?!.*-portable-).*\.exe$/, command: /\.tgz$/ }
 
 /**
  * Writes `<channel>-<system>.json` files and returns their paths. Stable releases go to both channels, pre-releases only to
@@ -36,6 +36,6 @@ export function writeReleases({ folder, files, system, version, notes, secret, k
 function describe(path) {
   const bytes = readFileSync(path)
   const name = basename(path)
-  const arch = /universal/.test(name) ? 'universal' : /arm64|aarch64/.test(name) ? 'arm64' : 'x64'
+  const arch = /universal|\.tgz$/.test(name) ? 'universal' : /arm64|aarch64/.test(name) ? 'arm64' : 'x64'
   return { name, arch, sha512: createHash('sha512').update(bytes).digest('base64'), size: bytes.length }
 }

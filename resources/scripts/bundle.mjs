@@ -97,7 +97,12 @@ const onnxRuntimeFiles = {
   },
 }
 
-const define = { VIVIM_SITE_URL: JSON.stringify(siteUrlOf(process.env) ?? '') }
+const define = {
+  VIVIM_SITE_URL: JSON.stringify(siteUrlOf(process.env) ?? ''),
+  VIVIM_BUILT_ON: JSON.stringify(
+    new Date(Number(process.env['SOURCE_DATE_EPOCH']) * 1000 || Date.now()).toISOString().slice(0, 10),
+  ),
+}
 
 await buildApp({ root, logLevel: 'warn', define, build: { outDir: out } })
 await bundleWorker(root, join(out, 'renderer'))

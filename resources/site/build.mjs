@@ -17,7 +17,7 @@ mkdirSync(join(folder, 'invite'), { recursive: true })
 writeFileSync(join(folder, 'index.html'), homePage(release))
 writeFileSync(join(folder, 'invite/index.html'), invitePage(release))
 writeGuide(join(folder, 'guide'), release)
-// Apps that cannot update themselves read this. See main/updates/announced.ts.
+// Apps that cannot update themselves read this. See node-core/util/releases/announced.ts.
 writeFileSync(join(folder, 'version.json'), `${JSON.stringify({ version })}\n`)
 for (const name of ['site.js', 'site.css']) copyFileSync(join(import.meta.dirname, name), join(folder, name))
 copyFileSync(join(root, 'renderer/public/icon.svg'), join(folder, 'icon.svg'))

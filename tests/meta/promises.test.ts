@@ -168,7 +168,7 @@ const statements = {
   'without personal text': ['main/node/scrub: removes user text from a crash report'],
   'Fuses disable run-as-node': ['tests/security/electron-checklist: the Electron fuses disable'],
   'Update checks are opt-in and anonymous': ['tests/security/updates: sends the update server no cookie'],
-  'An update must be newer, and signed': ['main/updates/release: is refused when it is unsigned'],
+  'An update must be newer, and signed': ['node-core/util/releases/release: is refused when it is unsigned'],
 }
 
 function runsInCi(test: string): boolean {

@@ -34,7 +34,7 @@ it.for([
   ['main/main.ts', ['desktop']],
   ['node-core/social/delta-chat/send.ts', ['releases', 'delta-chat']],
   ['tests/system/redis.test.ts', ['cluster']],
-  ['main/updates/release.test.ts', []],
+  ['main/updates/restart.test.ts', []],
   ['README.md', []],
 ])('a change to %s touches the release suite’s groups %j', ([path, groups]) => {
   expect(groupsTouchedBy([path])).toEqual(groups)

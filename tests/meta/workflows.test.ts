@@ -24,7 +24,7 @@ it('the release suite’s workflow has a job for every group', () => {
 it('the GitHub release workflow builds the npm package and installers for a version tag', () => {
   const release = read('.github/workflows/release.yml')
   expect(release).toContain('tags: ["v*"]')
-  expect(release).toMatch(/npm run dist:npm\n.*release-step\.sh installers\n.*release-step\.sh draft/s)
+  expect(release).toMatch(/release-step\.sh headless\n.*release-step\.sh installers\n.*release-step\.sh draft/s)
 })
 
 it('the release workflow makes a draft only after the self-test of every package that the site offers', () => {
@@ -54,4 +54,9 @@ it('takes the tag from the release event when it publishes, because the ref can 
   const publish = read('.github/workflows/publish.yml')
   expect(publish).not.toMatch(/github\.ref/)
   expect(publish).toMatch(/checkout@v\d+\s+with:\s+ref: .*github\.event\.release\.tag_name/)
+})
+
+it('tests a clone with git’s default settings, whose line ends are never converted', () => {
+  expect(jobs.join()).not.toContain('autocrlf')
+  expect(read('.gitattributes')).toMatch(/^\* -text$/m)
 })

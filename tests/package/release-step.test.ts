@@ -78,8 +78,8 @@ it('copies the manifests of a signed pre-release to the Beta channel, which it c
 it('publishes the released package to npm under the registered name, and a pre-release as beta', () => {
   const registered = { VIVIM_NPM_PACKAGE: '@owner/name' }
   expect(step('2.0.0', ['publish-npm'], registered).stdout).toMatch(
-    /name=@owner\/name .*url=git\+https:\/\/repository.invalid.git\nnpm publish --access public --tag latest/,
+    /name=@owner\/name .*url=git\+https:\/\/repository.invalid.git\nnpm stage publish --access public --tag latest/,
   )
   expect(step('2.1.0-beta.1', ['publish-npm'], registered).stdout).toContain('--tag beta')
-  expect(step('2.0.0', ['publish-npm']).stdout).not.toContain('npm publish')
+  expect(step('2.0.0', ['publish-npm']).stdout).not.toContain('npm stage publish')
 })

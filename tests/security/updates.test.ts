@@ -8,8 +8,8 @@ import { ElectronHttpExecutor } from 'electron-updater/out/electronHttpExecutor.
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { AppImage } from '../../main/updates/app-image.ts'
 import { createEngine } from '../../main/updates/engine.ts'
-import { type Release, releaseKey, signedPrefix } from '../../main/updates/release.ts'
 import type { Engine } from '../../main/updates/updates.ts'
+import { type Release, releaseKey, signedPrefix } from '../../node-core/util/releases/release.ts'
 import { fileFolder } from '../kit/cleanup.ts'
 
 const folder = fileFolder()

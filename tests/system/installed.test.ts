@@ -107,7 +107,9 @@ it('serves the entries of 0.5.0, and keeps agents from upgrading a store that wa
     await using mcp = await startMcp(released, entryOf(released))
     await expect(mcp.call('search', { query: 'walnuts' })).rejects.toThrow('rolled back')
   }
-  expect(briefOf(released)).not.toContain('walnuts')
+  expect(briefOf(released)).toContain('rolled back')
+  await requires(context, 'terminal')
+  expect((await atTerminal(machine.line(['list'], store), machine.environment, [['Upgrade it again?', '']])).code).toBe(1)
   expect((await released.done(['list'])).stdout).toContain('walnuts')
 })
 

@@ -87,7 +87,10 @@ it('has a hook that exits with 0 when it cannot have the library, which doctor e
 
   await machine.done(['setup', 'codex', '--yes'])
   await machine.done(['import', '-'], { input: 'Walnuts ripen in October.' })
-  expect(runHook(machine, input)).toEqual(silent)
+  expect(runHook(machine, input)).toEqual({
+    status: 0,
+    output: expect.stringMatching(/^.*no brief.*passphrase is required.*\n$/),
+  })
   const { stdout } = await machine.done(['doctor'])
   expect(stdout).toMatch(/!! {2}The last brief failed.*passphrase is required/)
   expect(await readHolder(machine.data)).toBeUndefined()

@@ -11,6 +11,7 @@ import { describeLoadFailure } from './classify-error.ts'
 import { probeSessionBus } from './session-bus.ts'
 
 const LIMIT = 2048
+const PROMPT_MS = 1500
 const options = { linux: { store: 'secret-service' } } as const
 const names: Partial<Record<NodeJS.Platform, string>> = {
   linux: 'Secret Service',
@@ -24,6 +25,8 @@ export interface OsKeychainOptions {
   readonly service?: string
   /** Per-call timeout. Allow time for the user to unlock the keychain. */
   readonly timeoutMs?: number
+  /** Called once if a call is so slow that the system probably shows a prompt. */
+  readonly onWaiting?: () => void
 }
 
 /** Opens and probes the OS keychain. Error: `keychain-unavailable` if it is missing, locked or times out. */
@@ -31,8 +34,9 @@ export async function openOsKeychain({
   random,
   service = 'vivim-node',
   timeoutMs = 30_000,
+  onWaiting,
 }: OsKeychainOptions): Promise<Keychain> {
-  const keychain = new OsKeychain(await loadedEntry(), service, random, timeoutMs)
+  const keychain = new OsKeychain(await loadedEntry(), service, random, timeoutMs, onWaiting)
   await keychain.probe()
   return keychain
 }
@@ -52,8 +56,10 @@ class OsKeychain implements Keychain {
   readonly #service: string
   readonly #random: RandomBytes
   readonly #timeoutMs: number
+  #onWaiting: (() => void) | undefined
 
-  constructor(Entry: typeof AsyncEntry, service: string, random: RandomBytes, timeoutMs: number) {
+  constructor(Entry: typeof AsyncEntry, service: string, random: RandomBytes, timeoutMs: number, onWaiting?: () => void) {
+    this.#onWaiting = onWaiting
     this.#Entry = Entry
     this.#service = service
     this.#random = random
@@ -77,6 +83,8 @@ class OsKeychain implements Keychain {
 
   async delete(entry: string): Promise<void> {
     await this.#ask(entry, (backend, signal) => backend.deleteCredential(signal))
+    // The library has reported a deletion as done that macOS refused.
+    if (await this.#read(entry)) throw new VivimError('keychain-unavailable', 'The keychain refused to delete an entry.')
   }
 
   /** Writes, reads and deletes a temporary entry. */
@@ -102,6 +110,10 @@ class OsKeychain implements Keychain {
     late.catch(() => undefined)
     // The library can only abort calls that have not started.
     signal.addEventListener('abort', () => reject(signal.reason), { once: true })
+    using _waiting = setTimeout(() => {
+      this.#onWaiting?.()
+      this.#onWaiting = undefined
+    }, PROMPT_MS)
     try {
       return await Promise.race([question(new this.#Entry(this.#service, entry, options), signal), late])
     } catch (cause) {

@@ -11,6 +11,7 @@ import { open, rm, writeFile } from 'node:fs/promises'
 import { setTimeout as wait } from 'node:timers/promises'
 import Database from 'better-sqlite3'
 import { VivimError } from '../../contract/errors.ts'
+import { assertNotRedirected } from '../confinement.ts'
 import { syncFolder } from '../durable-file.ts'
 import { toStorageError } from './errors.ts'
 import { makePrivateFile, storeFiles } from './files.ts'
@@ -39,6 +40,7 @@ const RETRY_MS = 25
  */
 export async function lockDirectory(directory: string, background?: Background): Promise<DirectoryLock> {
   const files = storeFiles(directory)
+  assertNotRedirected(directory)
   // Even a read-only command writes the lock, the PID and SQLite's shared memory.
   if (isDiskFull(directory)) await releaseReserve(directory)
   await makePrivateFile(files.lock)

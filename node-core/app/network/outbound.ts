@@ -8,7 +8,7 @@ import { createProxyChoice, type ProxySources } from '../../adapters/web/proxy-c
 import type { Config } from '../../config/config.ts'
 import type { DeliveryDeps } from '../../network/delivery/delivery.ts'
 import type { MailNetwork } from '../../ports/mail.ts'
-import type { TxtLookup } from '../../ports/web.ts'
+import { isLoopbackHost, type TxtLookup } from '../../ports/web.ts'
 
 export type OutboundAdapters = Partial<
   Pick<GuardedDeps, 'names' | 'dial' | 'authorities' | 'systemRoots'> &
@@ -22,6 +22,8 @@ export interface Outbound extends DeliveryDeps {
   hasPublicIpv4(name: string): Promise<boolean | undefined>
   /** A client for the hub that models come from. Its redirects to other hosts must not lead to a private address. */
   hubClient(): ReturnType<typeof createGuardedWeb>
+  /** Like `hubClient`, for the address of releases that the build names. */
+  releaseClient(url: URL): ReturnType<typeof createGuardedWeb>
   /** A client that uses only Tor, on circuits that no other `circuit` name shares. */
   isolatedClient(circuit: string): ReturnType<DeliveryDeps['createClient']>
 }
@@ -66,6 +68,14 @@ export function createOutbound(
         loopback: config.allowLoopbackPeers,
         configuredHost: new URL(config.modelsHub).hostname,
         // The hub keeps its files on other hosts, and each file is checked against its hash.
+        isChosen: () => true,
+      }),
+    releaseClient: ({ hostname }) =>
+      createGuardedWeb({
+        ...common,
+        proxies,
+        loopback: isLoopbackHost(hostname),
+        configuredHost: hostname,
         isChosen: () => true,
       }),
     isolatedClient: (circuit) => createGuardedWeb({ ...common, proxies: proxies.isolated(circuit) }),

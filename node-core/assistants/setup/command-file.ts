@@ -8,7 +8,7 @@ import { type Edit, fileEdit, OWN_FILE_MARK } from './settings-edits.ts'
  * cmd.exe reads a batch file in the console's code page, which garbles UTF-8. The user's name is the usual source of accents,
  * so the profile is written as a variable. For any others, the code page is changed while the paths are read.
  */
-export function batchFile(words: readonly string[], { dataDirectory, agentFolders: { home } }: AgentHost, start = ''): string {
+export function batchFile(words: readonly string[], { dataDirectory, agentFolders: { home } }: AgentHost): string {
   const line = words.map((word) => (/^[\w.-]+$/.test(word) ? word : `"${word}"`)).join(' ')
   const literal = (text: string): string =>
     text
@@ -27,20 +27,25 @@ export function batchFile(words: readonly string[], { dataDirectory, agentFolder
     'setlocal',
     'set "VIVIM_WORKING_FOLDER=%CD%"',
     ...(/\P{ASCII}/u.test(paths.join()) ? inUtf8 : paths),
-    `${start}%VIVIM_COMMAND% %*`,
+    '%VIVIM_COMMAND% %*',
   ]
   return lines.map((one) => `@${one}\r\n`).join('')
 }
 
-export function commandEdit(host: AgentHost): Edit {
+export function commandEdits(host: AgentHost): Edit[] {
   const {
     agentFolders: { commands },
     cliCommand,
     dataDirectory,
     platform,
   } = host
-  if (platform === 'win32') return fileEdit(join(commands, 'vivim.cmd'), batchFile(cliCommand, host))
-  const line = cliCommand.map((word) => shellWord(word, platform)).join(' ')
-  const data = `[ -n "$VIVIM_DATA" ] || export VIVIM_DATA=${shellWord(dataDirectory, platform)}`
-  return { ...fileEdit(join(commands, 'vivim'), `#!/bin/sh\n# ${OWN_FILE_MARK}\n${data}\nexec ${line} "$@"\n`), executable: true }
+  const isWindows = platform === 'win32'
+  const line = cliCommand.map((word) => shellWord(isWindows ? word.replaceAll('\\', '/') : word, 'linux')).join(' ')
+  const data = `[ -n "$VIVIM_DATA" ] || export VIVIM_DATA=${shellWord(dataDirectory, 'linux')}`
+  const script = fileEdit(join(commands, 'vivim'), `#!/bin/sh\n# ${OWN_FILE_MARK}\n${data}\nexec ${line} "$@"\n`)
+  // Git Bash does not find a batch file by its bare name, so Windows gets both.
+  return [
+    ...(isWindows ? [fileEdit(join(commands, 'vivim.cmd'), batchFile(cliCommand, host))] : []),
+    { ...script, executable: true },
+  ]
 }

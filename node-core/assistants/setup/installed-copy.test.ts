@@ -118,6 +118,36 @@ describe.skipIf(process.platform === 'win32')('the installed copy', () => {
     expect(running()).toBe('2.0.0')
   })
 
+  it('gets the app’s files and keeps its Node before the app upgrades the store', async () => {
+    const { home, release, running, setSchema } = machine()
+    await installCopy(release('1.0.0'))
+    setSchema(SCHEMA - 1)
+    const app = { ...release('2.0.0', 'exit 1'), cliCommand: ['VIVIM', '--cli', '--'] }
+    await expect(beforeOpening(app, false, join(home, 'missing'))).rejects.toMatchObject({ code: 'command-outdated' })
+    expect(running()).toBe('1.0.0')
+    await beforeOpening(app, false, join(home, '2.0.0'))
+    expect(running()).toBe('2.0.0')
+  })
+
+  it('keeps one path for Node on macOS', async () => {
+    const { release, running } = machine()
+    for (const version of ['1.0.0', '2.0.0']) {
+      const host = { ...release(version, 'printf %s "$0"'), platform: 'darwin' as const }
+      await installCopy(host)
+      expect(running()).toBe(join(host.agentFolders.installation, 'node'))
+    }
+  })
+
+  it('gets a new launcher if the old one names a home that has moved', async () => {
+    const { release, running } = machine()
+    const host = release('1.0.0')
+    await installCopy(host)
+    const [launcher = ''] = launcherOf(host)
+    writeFileSync(launcher, readFileSync(launcher, 'utf8').replaceAll('.local', 'gone'))
+    await installCopy(host)
+    expect(running()).toBe('1.0.0')
+  })
+
   it('does not open a rolled-back store by itself until the user has upgraded it again', async () => {
     const { put, release } = machine()
     const host = release('1.0.0')
@@ -152,6 +182,15 @@ describe('the service', () => {
     expect(readFileSync(service.path, 'utf8')).toContain(line)
     await service.remove()
     expect([calls, files()]).toEqual([expected, {}])
+  })
+
+  it('of an earlier release is no longer throttled after a restart on macOS', async () => {
+    const { service, calls } = serviceOn('darwin')
+    await service.install(undefined)
+    const text = readFileSync(service.path, 'utf8')
+    writeFileSync(service.path, text.replace(/.*ProcessType.*\n/, ''))
+    await service.restart()
+    expect([readFileSync(service.path, 'utf8'), calls.slice(2)]).toEqual([text, ['bootout', 'bootstrap']])
   })
 
   it('leaves no unit that systemd has refused', async () => {

@@ -38,8 +38,20 @@ export interface Copy {
 const launcherFile = ({ agentFolders, platform }: AgentHost): string =>
   join(agentFolders.installation, platform === 'win32' ? 'vivim.mjs' : 'vivim')
 const storesFile = ({ agentFolders }: AgentHost): string => join(agentFolders.installation, 'stores')
+/** Exists if the user lets VIVIM check for releases. It is no setting, because earlier releases refuse unknown ones. */
+export const releaseCheckFile = ({ agentFolders }: AgentHost): string => join(agentFolders.installation, 'newest-release')
 
-/** The package that this process runs from. Undefined for the desktop app and for the source, which are not copied. */
+/** Node keeps one path on Windows, where agents name it, and on macOS, where the consent to read Documents belongs to the path. */
+const nodeFile = ({ agentFolders, platform }: AgentHost, folder: string): string =>
+  platform === 'win32'
+    ? join(agentFolders.installation, 'node.exe')
+    : join(platform === 'darwin' ? agentFolders.installation : folder, 'node')
+
+/** A later setup removes it if it is left behind. */
+export const newCopyFolder = ({ agentFolders, version }: AgentHost): Promise<string> =>
+  mkdtemp(join(agentFolders.installation, `${version}-copy-`))
+
+/** The package that this process runs from. Undefined for the desktop app and for the source, which install no copy. */
 export function programRoot({ cliCommand: [, entry = '', ...more] }: AgentHost): string | undefined {
   return basename(entry) === 'vivim.js' && more.length === 0 ? join(entry, '../../..') : undefined
 }
@@ -50,10 +62,11 @@ export function launcherOf(host: AgentHost): readonly string[] {
   return [...(host.platform === 'win32' ? [join(host.agentFolders.installation, 'node.exe')] : []), launcherFile(host)]
 }
 
-function launcherText({ platform }: AgentHost, { folder, schema, version, build }: Copy): string {
+function launcherText(host: AgentHost, { folder, schema, version, build }: Copy): string {
+  const { platform } = host
   const facts = `VIVIM ${version}, schema ${schema}, build ${build}, in ${basename(folder)}`
   if (platform === 'win32') return `// ${facts}\nimport './${basename(folder)}/out/node/vivim.js'\n`
-  const line = ['node', 'out/node/vivim.js'].map((name) => shellWord(join(folder, name), platform)).join(' ')
+  const line = [nodeFile(host, folder), join(folder, 'out/node/vivim.js')].map((path) => shellWord(path, platform)).join(' ')
   return `#!/bin/sh\n# ${facts}\nexec ${line} "$@"\n`
 }
 
@@ -76,8 +89,10 @@ export const isNewer = (copy: Copy | undefined, { version }: AgentHost): boolean
 
 async function place({ name, source, isImmutable }: ProgramFile, folder: string): Promise<void> {
   const path = join(folder, name)
+  // Windows locks every name of a running file, and macOS may see a program under its other name.
   if (
     isImmutable &&
+    process.platform === 'linux' &&
     (await link(source, path).then(
       () => true,
       () => false,
@@ -126,7 +141,7 @@ async function switchTo(host: AgentHost, copy: Copy): Promise<void> {
       await rename(old, node)
       throw error
     })
-  }
+  } else if (host.platform === 'darwin') await rename(join(copy.folder, 'node'), nodeFile(host, copy.folder))
   await rename(aside, launcherFile(host))
 }
 
@@ -151,18 +166,30 @@ async function replaceCopy(host: AgentHost, root: string, isGoingBack: boolean):
   const stamps = files.map(({ name, source }) => [name, statSync(source).size, statSync(source).mtimeMs])
   const build = hash('sha256', JSON.stringify(stamps)).slice(0, 16)
   const node = host.platform === 'win32' ? 'node.exe' : 'node'
-  const isWhole = ({ folder }: Copy): boolean =>
-    existsSync(join(host.platform === 'win32' ? installation : folder, node)) &&
-    files.every(({ name }) => existsSync(join(folder, name)))
-  if (previous?.build === build && isWhole(previous)) return false
+  // The launcher of a home folder that has moved names the old place.
+  const isWhole = async (copy: Copy): Promise<boolean> =>
+    (await readIfThere(launcherFile(host))) === launcherText(host, copy) &&
+    [nodeFile(host, copy.folder), ...files.map(({ name }) => join(copy.folder, name))].every((path) => existsSync(path))
+  if (previous?.build === build && (await isWhole(previous))) return false
 
   if (existsSync(launcherFile(host)) && !(await launcherFacts(host)))
     throw new VivimError('conflict', `${launcherFile(host)} is a file of your own. Move it, and run setup again.`)
 
   await makeFolder(installation)
-  const folder = await mkdtemp(join(installation, `${host.version}-copy-`))
+  const folder = await newCopyFolder(host)
   try {
-    await fill(folder, files, [packagedNode(root) ?? [], host.cliCommand[0] ?? []].flat(), node)
+    // The app has no Node to give, so its copy keeps the earlier one.
+    const own = programRoot(host)
+      ? [packagedNode(root), host.cliCommand[0]]
+      : previous
+        ? [join(previous.folder, node), nodeFile(host, previous.folder)]
+        : []
+    await fill(
+      folder,
+      files,
+      own.flatMap((path) => (path && existsSync(path) ? path : [])),
+      node,
+    )
     if (isKept(await installedCopy(host))) throw new VivimError('conflict', 'A newer VIVIM was installed meanwhile.')
     await switchTo(host, { folder, version: host.version, schema: SCHEMA, build })
   } catch (error) {
@@ -178,8 +205,7 @@ async function replaceCopy(host: AgentHost, root: string, isGoingBack: boolean):
  * Makes this program the installed one, unless that is newer and the user is not going back to an earlier release. Returns
  * whether the copy changed. Errors: `conflict`, `storage-full`, `unavailable`. The earlier copy then still works.
  */
-export async function installCopy(host: AgentHost, isGoingBack = false): Promise<boolean> {
-  const root = programRoot(host)
+export async function installCopy(host: AgentHost, isGoingBack = false, root = programRoot(host)): Promise<boolean> {
   if (!root) return false
   try {
     const isReplaced = await replaceCopy(host, root, isGoingBack)
@@ -200,7 +226,7 @@ export async function installedPaths(host: AgentHost): Promise<string[]> {
   const copies = (await namesIn(installation).catch(() => [])).filter((name) => COPY_NAME.test(name))
   const launcher = (await launcherFacts(host)) ? [launcherFile(host)] : []
   if (launcher.length + copies.length === 0) return []
-  const files = [storesFile(host), ...(host.platform === 'win32' ? [join(installation, 'node.exe')] : [])]
+  const files = [storesFile(host), releaseCheckFile(host), ...(host.platform === 'linux' ? [] : [nodeFile(host, installation)])]
   return [
     ...launcher,
     ...files.filter((path) => statSync(path, { throwIfNoEntry: false })?.isFile()),

@@ -21,13 +21,15 @@ interface Manager {
   /** Throws if this user has no such manager. */
   probe(): Promise<unknown>
   /** Loads the file, and starts or restarts the service. */
-  start(line: readonly string[]): Promise<unknown>
+  start(): Promise<unknown>
   restart(): Promise<unknown>
   stop(): Promise<unknown>
 }
 
 const UNIT = 'vivim.service'
 const LABEL = 'app.vivim.node.serve'
+/** Without it, launchd throttles the job's CPU and disk. */
+const UNTHROTTLED = '<key>ProcessType</key><string>Interactive</string>'
 
 function systemd({ agentFolders: { config } }: AgentHost, run: Run): Manager {
   const systemctl = (...args: string[]) => run('systemctl', '--user', ...args)
@@ -67,6 +69,16 @@ function launchd({ agentFolders: { home } }: AgentHost, run: Run): Manager {
   const stop = () => run('launchctl', 'bootout', `${domain}/${LABEL}`)
   const string = (word: string): string =>
     `<string>${word.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;')}</string>`
+  async function start(): Promise<unknown> {
+    await stop().catch(() => {})
+    // `bootout` returns before the service has ended, and until then `bootstrap` fails.
+    for (let tries = 1; ; tries++, await wait(1000))
+      try {
+        return await run('launchctl', 'bootstrap', domain, path)
+      } catch (error) {
+        if (tries === 20) throw error
+      }
+  }
   return {
     path,
     text: (line) => `<?xml version="1.0" encoding="UTF-8"?>
@@ -75,6 +87,7 @@ function launchd({ agentFolders: { home } }: AgentHost, run: Run): Manager {
 <dict>
   <key>Label</key>${string(LABEL)}
   <key>ProgramArguments</key><array>${line.map(string).join('')}</array>
+  ${UNTHROTTLED}
   <key>RunAtLoad</key><true/>
   <key>KeepAlive</key><dict><key>SuccessfulExit</key><false/></dict>
   <key>ThrottleInterval</key><integer>300</integer>
@@ -82,17 +95,14 @@ function launchd({ agentFolders: { home } }: AgentHost, run: Run): Manager {
 </plist>
 `,
     probe: () => run('launchctl', 'print-disabled', domain),
-    async start() {
-      await stop().catch(() => {})
-      // `bootout` returns before the service has ended, and until then `bootstrap` fails.
-      for (let tries = 1; ; tries++, await wait(1000))
-        try {
-          return await run('launchctl', 'bootstrap', domain, path)
-        } catch (error) {
-          if (tries === 20) throw error
-        }
+    start,
+    // `kickstart` would wait for the ThrottleInterval, and would not read the file again.
+    async restart() {
+      const before = await readSettingsFile(path)
+      if (before?.includes('ProcessType') === false)
+        await writeAll([{ path, before, after: before.replace('<key>RunAtLoad', `${UNTHROTTLED}\n  $&`) }])
+      await start()
     },
-    restart: () => run('launchctl', 'kickstart', '-k', `${domain}/${LABEL}`),
     stop,
   }
 }
@@ -101,19 +111,13 @@ function launchd({ agentFolders: { home } }: AgentHost, run: Run): Manager {
 function startupFolder(host: AgentHost): Manager {
   const nothing = async (): Promise<void> => {}
   const { startup, home } = host.agentFolders
-  return {
-    path: join(startup, 'vivim.cmd'),
-    // A console without a window.
-    text: (line) => batchFile(['conhost.exe', '--headless', ...line], host, 'start "" '),
-    probe: nothing,
-    async start([program = '', ...args]) {
-      const child = spawn(program, args, { cwd: home, detached: true, stdio: 'ignore', windowsHide: true })
-      await once(child, 'spawn')
-      child.unref()
-    },
-    restart: nothing,
-    stop: nothing,
+  const path = join(startup, 'vivim.cmd')
+  /** Runs the script itself, so that a fault shows before the next sign-in. */
+  async function start(): Promise<void> {
+    const [code] = await once(spawn(`"${path}"`, { shell: true, cwd: home, stdio: 'ignore', windowsHide: true }), 'exit')
+    if (code !== 0) throw new Error(`${path} ended with ${code}.`)
   }
+  return { path, text: (line) => batchFile([...line, '--detach'], host), probe: nothing, start, restart: start, stop: nothing }
 }
 
 const runProgram: Run = (program, ...args) => promisify(execFile)(program, args, { timeout: 120_000 })
@@ -140,7 +144,7 @@ export function userService(host: AgentHost, run = runProgram) {
       if (before !== undefined && !(await isInstalled()))
         throw new VivimError('bad-request', `${path} is a service of your own. It was not changed.`)
       await writeAll([{ path, before, after }])
-      await manager.start(line).catch(async (cause: Error & { stderr?: string }) => {
+      await manager.start().catch(async (cause: Error & { stderr?: string }) => {
         await writeAll([{ path, before: after, after: before }])
         throw new VivimError('unavailable', `The service did not start: ${cause.stderr?.trim() || cause.message}`, { cause })
       })

@@ -6,7 +6,7 @@ import type { AgentClient, Setup, SetupTarget } from '../../contract/api/library
 import { VivimError } from '../../contract/errors.ts'
 import type { Did } from '../../contract/ids.ts'
 import type { AgentHost } from '../host.ts'
-import { commandEdit } from './command-file.ts'
+import { commandEdits } from './command-file.ts'
 import { recallEdits } from './hooks.ts'
 import { launcherOf } from './installed-copy.ts'
 import { fromWsl, hostAt, otherFolders, rememberFolder } from './other-folders.ts'
@@ -111,7 +111,7 @@ async function editsOf(
   given: SetupOptions,
   report: (path: string, error: unknown) => void,
 ): Promise<Edits> {
-  if (target === 'command') return { edits: [commandEdit(host)], hooks: [] }
+  if (target === 'command') return { edits: commandEdits(host), hooks: [] }
   const command = fromWsl(host, target)?.command ?? host.cliCommand
   const edits: Edit[] = []
   let hooks: Edit[] = []

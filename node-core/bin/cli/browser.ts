@@ -34,8 +34,9 @@ export async function openInBrowser(link: string, { say }: Pick<Terminal, 'say'>
   gone.catch(() => undefined)
 }
 
+/** The system opens it in the program for `.html` files, which may be an editor. */
 const page = (link: string): string =>
-  `<!doctype html><meta charset="utf-8"><meta name="referrer" content="no-referrer"><meta http-equiv="refresh" content="0;url=${link}"><title>VIVIM</title>\n`
+  `<!doctype html><meta charset="utf-8"><meta name="referrer" content="no-referrer"><meta http-equiv="refresh" content="0;url=${link}"><title>VIVIM</title>\n\n<!-- If this is not your browser, copy this link into it:\n\n${link}\n\n-->\n`
 
 /** Returns the platform's command for opening files, or undefined without a display. */
 export function opener(

@@ -1,6 +1,8 @@
 /** The context passed to every command. */
 
 import { rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { assertNotRedirected } from '../../adapters/confinement.ts'
 import type { Background } from '../../adapters/storage-sqlite/holder.ts'
 import type { LocalEndpoint } from '../../app/local-endpoint.ts'
 import type { VivimNode } from '../../app/node.ts'
@@ -78,6 +80,9 @@ export interface OpenedNode {
   readonly keychain?: StoreKeychain
 }
 
+const KEYCHAIN_WAITS =
+  'Waiting for the system’s keychain, which may be asking for your password. On a Mac, choose “Always Allow”.'
+
 const loadNode = async () => (await import('../../app/node.ts')).createNode
 
 export function createContext(needs: {
@@ -136,13 +141,16 @@ export function createContext(needs: {
       // The system trusts the app's executable with the keys. Any program can start it as the CLI, so that gets none.
       if (!desktop && process.versions['electron'])
         throw new VivimError('unavailable', 'Open and unlock the VIVIM app first. This command uses the running app.')
+      assertNotRedirected(dataDirectory)
       // Imported lazily so that commands sent to a running node start quickly.
       const { openKeychain, openKeychainForRecovery } = await import('../secrets/keychain.ts')
       const { finishMove } = await import('../secrets/move.ts')
       const { StoreKeychain } = await import('../secrets/store-keychain.ts')
       const { systemRandom: random } = await import('../../adapters/clock.ts')
+      const onWaiting = () => terminal.json || terminal.say(KEYCHAIN_WAITS)
       const openOs =
-        desktop?.openOs ?? (async () => (await import('../../adapters/keychain-os/keychain.ts')).openOsKeychain({ random }))
+        desktop?.openOs ??
+        (async () => (await import('../../adapters/keychain-os/keychain.ts')).openOsKeychain({ random, onWaiting }))
       const opened = await (recovering ? openKeychainForRecovery : openKeychain)({
         directory: dataDirectory,
         configDirectory,
@@ -178,6 +186,9 @@ export function createContext(needs: {
     const { applyStagedRestore, pendingMerge } = await import('../../account/backup/staged-restore.ts')
     const { copyGenerated } = await import('../secrets/generated.ts')
     const { dataDirectory, configDirectory } = config
+    const { beforeOpening, confirmUpgrade } = await import('../client/before-opening.ts')
+    assertNotRedirected(dataDirectory)
+    await confirmUpgrade(context)
     const aside = await applyStagedRestore(dataDirectory, (kept) => copyGenerated(configDirectory, dataDirectory, kept))
     if (aside !== undefined) terminal.say(`The restored library is now active. The previous one is in ${aside}.`)
     await refuseLostStore(dataDirectory)
@@ -199,7 +210,7 @@ export function createContext(needs: {
     try {
       lastOpened = (wishes?.again && lastOpened) || (await context.keychain(config, { ...wishes, onDeriving }))
       const isAutomatic = wishes?.background === 'agents' || wishes?.background === 'service'
-      await (await import('../client/before-opening.ts')).beforeOpening(config, isAutomatic)
+      await beforeOpening(config, isAutomatic, desktop && join(folder, '../..'))
     } catch (error) {
       await (await preloading)?.terminate()
       throw error

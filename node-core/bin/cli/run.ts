@@ -1,6 +1,8 @@
 /** Parses a command line and runs its command. */
+import { sandboxError } from '../../adapters/confinement.ts'
 import type { LocalEndpoint } from '../../app/local-endpoint.ts'
-import { VivimError } from '../../contract/errors.ts'
+import { dataDirectoryOf } from '../../config/folders.ts'
+import { toProblem, VivimError } from '../../contract/errors.ts'
 import { loadCommands } from '../commands/load.ts'
 import { allCommandsText, overviewText } from '../commands/overview.ts'
 import { type CommandReply, type CommandRequest, forwardedCommands } from '../thin/forward.ts'
@@ -39,6 +41,7 @@ function runnerIn(folder: string) {
   ): Promise<ExitCode> => {
     const terminalFor = (json: boolean) => createTerminal(streams, { json, environment, monotonic: () => performance.now() })
     let terminal = terminalFor(args.includes('--json'))
+    let data: string | undefined
     try {
       if (host && !forwardedCommands.includes(args[0] ?? '')) throw new VivimError('forbidden')
       const parsed = parseLine(args, await loadCommands(args))
@@ -51,10 +54,13 @@ function runnerIn(folder: string) {
       // A relative path would lead elsewhere from the node's working folder.
       const globals = host ? { ...parsed.globals, data: host.dataDirectory } : parsed.globals
       terminal = terminalFor(globals.json)
+      data = dataDirectoryOf(globals.data, environment)
       const endpoint = endpointIn(folder)
       return await command.run(given, createContext({ terminal, globals, environment, signal, folder, host, endpoint }))
     } catch (error) {
-      return fail(error, terminal)
+      // A sandbox also blocks the socket and the keychain, so a command can fail in any of these ways.
+      const mayBeSandbox = /^(?:internal|storage-|store-locked|keychain-unavailable)/.test(toProblem(error).code)
+      return fail((mayBeSandbox && data && sandboxError(data)) || error, terminal)
     }
   }
 }

@@ -3,6 +3,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, parse, resolve } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
+import { sandboxError } from '../../adapters/confinement.ts'
 import { storeFiles } from '../../adapters/storage-sqlite/files.ts'
 import { readHolder } from '../../adapters/storage-sqlite/holder.ts'
 import { attempt } from '../../contract/attempt.ts'
@@ -35,7 +36,6 @@ interface StartOptions {
 
 /** Resolves once the node listens. It keeps starting if `signal` aborts. Errors: those of opening the store. */
 export async function startNode(place: Place, { background, more = [], passphrase, signal }: StartOptions): Promise<void> {
-  const { spawn } = await import('node:child_process')
   throwIfCancelled(signal)
   const { dataDirectory, passphraseFile: file, programFolder } = place
   const files = signalFiles(dataDirectory)
@@ -48,25 +48,20 @@ export async function startNode(place: Place, { background, more = [], passphras
   const entry = join(programFolder, import.meta.filename.endsWith('.ts') ? 'vivim.ts' : 'vivim.js')
   const store = ['--data', dataDirectory, ...(file === undefined || isPiped ? [] : ['--passphrase-file', resolve(file)])]
   rmSync(files.stop, { force: true })
-  const child = spawn(process.execPath, [entry, 'serve', '--background', background, ...store, ...more], {
+  const launch = {
+    args: [entry, 'serve', '--background', background, ...store, ...more],
     cwd: parse(dataDirectory).root,
     // glibc otherwise gives each thread an arena of its own, and keeps what the thread frees.
     env: { MALLOC_ARENA_MAX: '2', ...variables },
-    stdio: ['pipe', 'pipe', 'ignore'],
-    detached: true,
-    windowsHide: true,
-  })
-  if (background === 'agents') attempt(() => writeFileSync(files.starting, String(child.pid), { mode: 0o600 }))
-  child.stdin.on('error', () => {}).end(passphrase ?? pipedPassphrase)
-  const { promise, resolve: answer } = Promise.withResolvers<string>()
-  const leave = (): void => answer('')
-  signal.addEventListener('abort', leave)
-  child.on('error', leave)
-  child.stdout.setEncoding('utf8').once('data', answer).once('close', leave)
-  const said = await promise
-  signal.removeEventListener('abort', leave)
-  child.stdout.destroy()
-  child.unref()
+    signal,
+    onStart: (pid?: number) =>
+      background === 'agents' && attempt(() => writeFileSync(files.starting, String(pid), { mode: 0o600 })),
+  }
+  const input = passphrase ?? pipedPassphrase
+  const { launchChild, launchOutsideJob } = await import('./launch.ts')
+  // Only a pipe may carry a passphrase.
+  const said =
+    (place.platform === 'win32' && input === undefined && (await launchOutsideJob(launch))) || (await launchChild(launch, input))
   throwIfCancelled(signal)
   if (said === '') throw new VivimError('internal', `The node ended while it started. See ${files.log}.`)
   if (said !== READY) throw problemIn(said)
@@ -106,7 +101,7 @@ export const lockedError = (): VivimError =>
 export async function reachNode(place: Place, signal: AbortSignal): Promise<Connection> {
   const { dataDirectory } = place
   const deadline = performance.now() + LOCKED_WAIT_MS
-  for (let starts = 0, unanswered = 0; ; ) {
+  for (let starts = 0, unanswered = 0, isFirst = true; ; isFirst = false) {
     const found = await connectToNode(place)
     if (found) return found
     throwIfCancelled(signal)
@@ -114,6 +109,8 @@ export async function reachNode(place: Place, signal: AbortSignal): Promise<Conn
     if (process.versions['electron'])
       throw new VivimError('unavailable', 'Open and unlock the VIVIM app first. This command uses the running app.')
     if (existsSync(signalFiles(dataDirectory).locked)) throw lockedError()
+    const refusal = isFirst && sandboxError(dataDirectory)
+    if (refusal) throw refusal
     if (isStarting(dataDirectory)) await wait(POLL_MS)
     else if (await isStoreTaken(dataDirectory)) {
       if (performance.now() > deadline) throw new VivimError('store-locked')

@@ -1,7 +1,9 @@
 /** Ends the background nodes of a data directory. It sends no signal, because a recorded process id may be another program's. */
+
 import { existsSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { setTimeout as wait } from 'node:timers/promises'
+import { assertNotRedirected } from '../../adapters/confinement.ts'
 import { type Holder, readHolder } from '../../adapters/storage-sqlite/holder.ts'
 import { VivimError } from '../../contract/errors.ts'
 import { signalFiles } from './place.ts'
@@ -18,6 +20,7 @@ export const liveHolder = async (dataDirectory: string): Promise<Holder | undefi
 /** Also ends those that wait for the store. Returns whether one had it. Error: `store-locked` if it does not end. */
 export async function stopBackground(dataDirectory: string): Promise<boolean> {
   if (!existsSync(dataDirectory)) return false
+  assertNotRedirected(dataDirectory)
   const isRunning = async (): Promise<boolean> =>
     isStarting(dataDirectory) || (await liveHolder(dataDirectory))?.background !== undefined
   const wasRunning = await isRunning()

@@ -41,6 +41,7 @@ import { backgroundCommands } from './server/start.ts'
 import { statusCommand } from './server/status.ts'
 import { tlsCommands } from './server/tls.ts'
 import { tunnelCommands } from './server/tunnel.ts'
+import { updateCommands } from './server/update.ts'
 import { circleCommands } from './social/circles.ts'
 import { deliveryCommands } from './social/delivery.ts'
 import { domainCommands } from './social/domains.ts'
@@ -83,7 +84,15 @@ export const topics: readonly Topic[] = [
   },
   {
     title: 'Backup and repair',
-    commands: [...backupCommands, restoreCommand, statusCommand, doctorCommand, doctorNetworkCommand, selfTestCommand],
+    commands: [
+      ...backupCommands,
+      restoreCommand,
+      statusCommand,
+      doctorCommand,
+      doctorNetworkCommand,
+      selfTestCommand,
+      ...updateCommands,
+    ],
   },
   {
     title: 'Your account and devices',

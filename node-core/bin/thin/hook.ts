@@ -1,14 +1,16 @@
-/** `vivim recall --hook`: prints the brief for an agent that starts. A failure is recorded for `status`, and never stops the agent. */
-import { mkdirSync, rmSync, writeFileSync, writeSync } from 'node:fs'
+/** `vivim recall --hook`: prints the brief for an agent that starts. A failure is printed and recorded for `status`, and never stops the agent. */
+
+import { existsSync, mkdirSync, rmSync, writeFileSync, writeSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { storeFiles } from '../../adapters/storage-sqlite/files.ts'
 import { attempt } from '../../contract/attempt.ts'
 import { standardInput } from '../cli/standard-input.ts'
 import { knownFolder } from '../cli/working-folder.ts'
 import { type Place, signalFiles } from '../client/place.ts'
 import { reachNode, repeatIfLost } from '../client/start.ts'
 import { type CommandReply, commandRequest, forward, printReply } from './forward.ts'
-import { BRIEF_DEADLINE_MS, hookOutput, LATE_BRIEF } from './hook-output.ts'
-import { hasStore, isCluster } from './settings.ts'
+import { BRIEF_DEADLINE_MS, failureOutput } from './hook-output.ts'
+import { hasStore, isCluster, usesSystemKeychain } from './settings.ts'
 
 async function readInput(): Promise<Record<string, unknown>> {
   const stream = standardInput()
@@ -28,12 +30,14 @@ export async function runHook(place: Place, args: readonly string[], client: str
   if (!hasStore(place) && !isCluster(place)) return 0
   const { briefFailure } = signalFiles(place.dataDirectory)
   function record(reason: string): void {
+    attempt(() => writeSync(1, `${failureOutput(client, reason)}\n`))
     attempt(() => mkdirSync(dirname(briefFailure), { mode: 0o700 }))
     attempt(() => writeFileSync(briefFailure, reason.slice(0, 500), { mode: 0o600 }))
   }
   const deadline = setTimeout(() => {
-    record(`The node did not answer within ${BRIEF_DEADLINE_MS / 1000} seconds.`)
-    attempt(() => writeSync(1, `${hookOutput(client, LATE_BRIEF)}\n`))
+    const hint =
+      usesSystemKeychain(place) && !existsSync(storeFiles(place.dataDirectory).running) ? ' The keychain may be locked.' : ''
+    record(`The node did not answer within ${BRIEF_DEADLINE_MS / 1000} seconds.${hint}`)
     process.exit(0)
   }, BRIEF_DEADLINE_MS - performance.now())
   try {

@@ -1,5 +1,7 @@
 /** The settings that a thin client needs before it reaches a node. */
+
 import { readFileSync, statSync } from 'node:fs'
+import { join } from 'node:path'
 import { storeFiles } from '../../adapters/storage-sqlite/files.ts'
 import { settingsFile } from '../../config/folders.ts'
 import { attempt } from '../../contract/attempt.ts'
@@ -19,3 +21,6 @@ export const usesNetwork = (place: Place): boolean =>
 
 export const hasStore = ({ dataDirectory }: Place): boolean =>
   Boolean(attempt(() => statSync(storeFiles(dataDirectory).store).size))
+
+export const usesSystemKeychain = ({ dataDirectory }: Place): boolean =>
+  attempt(() => readFileSync(join(dataDirectory, 'keychain.txt'), 'utf8').trim()) === 'os'

@@ -32,6 +32,7 @@ export const networkCheck = defineMethods({
     output: z.object({
       ok: z.boolean().describe('Whether some route to friends works. STUN alone is none.'),
       checks: z.array(routeCheck),
+      localNetworkDenied: z.boolean().optional().describe('Set if macOS seems to keep the node from the local network.'),
     }),
     errors: [],
   },

@@ -17,6 +17,7 @@ interface CheckDeps {
   host: PeerHost
   mail: Pick<Mail, 'check' | 'extra' | 'status'>
   stunAnswers(server: string): Promise<boolean>
+  isLocalNetworkDenied(): Promise<boolean>
 }
 type Route = RouteCheck['route']
 type Problem = NonNullable<RouteCheck['problem']>
@@ -80,7 +81,7 @@ function withCause(check: RouteCheck, cause: NetworkCause | undefined): RouteChe
 
 export function createNetworkCheck(
   { config, instance }: ContextWith<'config' | 'instance'>,
-  { delivery, host, mail, stunAnswers }: CheckDeps,
+  { delivery, host, mail, stunAnswers, isLocalNetworkDenied }: CheckDeps,
 ): Feature<typeof networkCheck> {
   async function checkMail(account: Did): Promise<RouteCheck[]> {
     const { state } = mail.status(account)
@@ -173,7 +174,13 @@ export function createNetworkCheck(
         const stunServers = host.state() === 'off' ? [] : stunServersOf(settings)
         const direct = [checkIpfs(), ...activeRelays(settings).map(checkRelay), ...stunServers.map(checkStun), checkWeb(signal)]
         const checks = (await Promise.all([checkMail(account), ...direct])).flat()
-        return { ok: checks.some(({ route, status }) => status === 'ok' && route !== 'stun'), checks }
+        const isDenied =
+          ['lan', 'internet'].includes(settings.network ?? '') && host.state() !== 'off' && (await isLocalNetworkDenied())
+        return {
+          ok: checks.some(({ route, status }) => status === 'ok' && route !== 'stun'),
+          checks,
+          ...(isDenied && { localNetworkDenied: true }),
+        }
       },
     },
   }

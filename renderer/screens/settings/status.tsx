@@ -49,6 +49,7 @@ export function StatusSection() {
         {may && <DamageRepair isDamaged={has('damage')} />}
         {may && has('clock-was-ahead') && <Redate />}
         {has('keys-missing') && <Command line="vivim account recover" hint={text('settings.keys.recover')} />}
+        {(has('new-release') || has('old-build')) && <Command line="vivim update" hint={text('problems.new-release.action')} />}
         <StatusFacts status={status} />
       </PageSection>
       <UpdatesPart />

@@ -27,7 +27,7 @@ x-node-environment: &node-environment
   VIVIM_BLOBS_DIRECTORY: /blobs
 
 x-citus: &citus
-  image: &citus-image docker.io/citusdata/citus:14.2.0-pg17
+  image: &citus-image docker.io/citusdata/citus:14.2.0-pg17 # For x64 only.
   restart: unless-stopped
   shm_size: 256m
   stop_grace_period: 1m

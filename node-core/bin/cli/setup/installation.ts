@@ -1,7 +1,9 @@
 /** The parts of `vivim setup` that install the program itself: its copy, the `vivim` command and the service. */
+
 import { existsSync, realpathSync } from 'node:fs'
 import { delimiter, dirname, join, relative } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
+import { assertNotRedirected } from '../../../adapters/confinement.ts'
 import { readIfThere } from '../../../adapters/optional-file.ts'
 import {
   installCopy,
@@ -29,9 +31,15 @@ const SERVICE_START_MS = 60_000
 const NO_SERVICE =
   'No service can run here, because your user has no systemd or launchd session. “vivim start” runs VIVIM until the next reboot.'
 
+const MAC_PROMPTS =
+  'macOS may ask whether “node” may read Documents and Downloads. If you also use the app, it asks for your login password for each key: choose “Always Allow”.'
+
 export const installLines = (config: Config): string[] =>
   programRoot(config)
-    ? [`Copy VIVIM to ${config.agentFolders.installation}, and install the vivim command in ${config.agentFolders.commands}.`]
+    ? [
+        `Copy VIVIM to ${config.agentFolders.installation}, and install the vivim command in ${config.agentFolders.commands}.`,
+        ...(config.platform === 'darwin' ? [MAC_PROMPTS] : []),
+      ]
     : []
 
 /** Advice for the user if `vivim` does not start the script at `path`. */
@@ -56,16 +64,17 @@ const backgroundOf = async ({ dataDirectory }: Config) => (await liveHolder(data
 /** Installs the copy and the command. Returns what to tell the user. Errors: those of {@link installCopy}. */
 export async function installProgram(config: Config, { keepsCommand = false } = {}): Promise<string[]> {
   if (!programRoot(config)) return []
+  assertNotRedirected(config.agentFolders.installation)
   const isGoingBack = ((await rolledBackSchema(config.dataDirectory)) ?? 0) > SCHEMA
   const isReplaced = await installCopy(config, isGoingBack)
   const background = isReplaced ? await backgroundOf(config) : undefined
-  // The agents' next call starts a node from the new copy.
-  if (background === 'agents') await stopBackground(config.dataDirectory)
+  // The agents' next call starts a node from the new copy. Windows has no manager that ends the service.
+  if (background === 'agents' || (background === 'service' && config.platform === 'win32'))
+    await stopBackground(config.dataDirectory)
   if (isReplaced) await userService(config).restart()
   const copy = await installedCopy(config)
   const notes = isNewer(copy, config) ? [`The installed VIVIM ${copy?.version} is newer than this one, and stays.`] : []
-  if (background === 'user' || (background === 'service' && config.platform === 'win32'))
-    notes.push('The earlier VIVIM is still running. Run “vivim stop”, and then “vivim start”.')
+  if (background === 'user') notes.push('The earlier VIVIM is still running. Run “vivim stop”, and then “vivim start”.')
   try {
     const known = await describeSetup(config, 'command')
     // The command names a library, which setting up one more program must not change. Before 0.6.0 it named a checkout.
@@ -73,7 +82,7 @@ export async function installProgram(config: Config, { keepsCommand = false } = 
       keepsCommand && known.installed && (await namesCopy(config, known.files[0]?.path))
         ? known
         : await applySetup(config, 'command', true)
-    return [...notes, ...files.flatMap(({ path }) => pathAdvice(path, process.env, config.platform) ?? [])]
+    return [...notes, ...files.slice(0, 1).flatMap(({ path }) => pathAdvice(path, process.env, config.platform) ?? [])]
   } catch (error) {
     return [...notes, `The vivim command was not installed: ${reasonOf(error)}`]
   }

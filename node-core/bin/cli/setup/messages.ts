@@ -71,6 +71,8 @@ export function sayNextSteps(context: Context, added: readonly Setup[], notes: r
     ? 'The hook has changed, so Codex must trust it again.'
     : 'Codex skips a new hook until you trust it.'
   if (codex.length > 0) terminal.say(`${why} Start Codex, and choose VIVIM’s hook in /hooks.`)
+  if (added.some(({ target, recall }) => target === 'cursor' && recall))
+    terminal.say('Cursor’s editor may drop the brief. Its CLI gets it, and the tools work in both.')
   for (const note of notes) terminal.say(note)
   if (process.versions['electron'] && added.some(({ target }) => target !== 'command'))
     terminal.say(

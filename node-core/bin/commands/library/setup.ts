@@ -170,6 +170,7 @@ async function setUpAll(context: Context, choices: Choices): Promise<ExitCode> {
   const { protectLibrary } = await import('../../cli/setup/protection.ts')
   notes.push(...(await library.use((node) => protectLibrary(context, node, asksFirst), true)))
   await library.release()
+  notes.push(...(await (await import('../../cli/setup/update.ts')).offerDailyCheck(context, asksFirst)))
 
   if (atLogin)
     await startAtLogin(context, choices).then(

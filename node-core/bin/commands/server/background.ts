@@ -2,7 +2,7 @@
  * The node in the background. It closes the store as soon as another process wants it. The agents' node then ends, since their
  * next call starts another. The others wait until the store is free, and return.
  */
-import { closeSync, existsSync, readdirSync, readFileSync, rmSync, watch, writeSync } from 'node:fs'
+import { closeSync, existsSync, readdirSync, readFileSync, rmSync, watch, writeFileSync } from 'node:fs'
 import { text as readText } from 'node:stream/consumers'
 import { storeFiles } from '../../../adapters/storage-sqlite/files.ts'
 import type { Background } from '../../../adapters/storage-sqlite/holder.ts'
@@ -63,8 +63,15 @@ function closeInherited(): void {
   }
 }
 
+/** Set instead of standard input and output, by `launchOutsideJob`. */
+const answerFile = process.env['VIVIM_ANSWER_FILE']
+
 /** The changes that the node makes to its own process. */
-const ownProcess = { closeInherited, limitHeap, tellStarter: (text: string): unknown => attempt(() => writeSync(1, text)) }
+const ownProcess = {
+  closeInherited,
+  limitHeap,
+  tellStarter: (text: string): unknown => attempt(() => writeFileSync(answerFile ?? 1, text)),
+}
 
 export async function runInBackground(
   context: Context,
@@ -78,7 +85,7 @@ export async function runInBackground(
   process.on('uncaughtExceptionMonitor', (error) => log.error({ err: error }, 'crashed'))
   if (background === 'service') rmSync(files.stop, { force: true })
   else own.closeInherited()
-  const passphrase = background === 'service' ? '' : await readText(terminal.streams.input)
+  const passphrase = background === 'service' || answerFile ? '' : await readText(terminal.streams.input)
   const isStopped = (): boolean => signal.aborted || existsSync(files.stop)
   let isAnswered = background === 'service'
   let hasServed = false

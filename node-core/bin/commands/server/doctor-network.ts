@@ -19,6 +19,10 @@ export const doctorNetworkCommand = command({
     else {
       for (const { status, text, remedy } of result.checks)
         terminal.print(`${marks[status]}  ${oneLine(text)}${remedy ? ` → ${remedy}` : ''}`)
+      if (result.localNetworkDenied)
+        terminal.print(
+          `${marks.failed}  macOS seems to keep VIVIM from the local network. → Allow “node” or VIVIM in System Settings → Privacy & Security → Local Network.`,
+        )
       terminal.print(
         result.ok ? 'At least one route to your friends works.' : 'No route works, so only your local network can reach you.',
       )

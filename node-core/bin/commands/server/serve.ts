@@ -61,6 +61,7 @@ export const serveCommand = command({
     'allow-loopback-peers': { type: 'boolean', summary: 'allow plain HTTP to peers on this machine, for demos and tests' },
     'no-link': { type: 'boolean', summary: 'prints no sign-in link, for services whose output is logged' },
     'service': { type: 'boolean', summary: 'for a service manager: yields the library like “vivim start”, and prints no link' },
+    'detach': { type: 'boolean', summary: 'internal: with --service, leaves the console that Windows opened at sign-in' },
     'background': {
       type: 'string',
       value: 'STARTER',
@@ -110,6 +111,12 @@ export const serveCommand = command({
       if (background || databaseUrl !== undefined || roles.includes('edge') || !roles.includes('pds'))
         throw new VivimError('bad-request', '--phrase-file is for a single node with an account, in the foreground.')
       await (await import('./serve-identity.ts')).takeIdentity(context, phraseFile, values['generate-passphrase'])
+    }
+    if (values.service && values.detach) {
+      const args = process.argv.slice(1).filter((word) => word !== '--detach')
+      const { spawn } = await import('node:child_process')
+      spawn(process.execPath, args, { detached: true, stdio: 'ignore', windowsHide: true }).unref()
+      return 0
     }
     if (background) return await (await import('./background.ts')).runInBackground(context, background, overrides)
     const config = context.config(overrides)

@@ -37,6 +37,7 @@ async function start(context: Context, { port }: Values<typeof options>): Promis
   const { terminal, signal, place, dataDirectory } = context
   if (process.versions['electron']) throw new VivimError('unavailable', 'Open the VIVIM app. Its command starts no node.')
   await unlock(context)
+  await (await import('../../client/before-opening.ts')).confirmUpgrade(context)
   // The choice of a keychain may need the terminal.
   if ((await storeState(dataDirectory)) === 'new') await (await context.connect({ generate: true }))[Symbol.asyncDispose]()
   let passphrase: string | undefined

@@ -4,9 +4,9 @@
  */
 
 import type { KeyObject } from 'node:crypto'
-import type { UpdateChannel } from '../../node-core/contract/desktop/updates.ts'
-import { compareVersions } from '../../node-core/contract/versions.ts'
-import { type Installation, type Offer, offerOf, releaseName, UpdateRefused } from './release.ts'
+import type { UpdateChannel } from '../../contract/desktop/updates.ts'
+import { compareVersions } from '../../contract/versions.ts'
+import { type Installation, type Offer, offerOf, releaseName, type Target, UpdateRefused } from './release.ts'
 
 const isGitHub = (base: URL): boolean => base.pathname.endsWith('/releases/latest/download/')
 const releaseFolder = (base: URL, tag: string): URL => new URL(`../../download/${tag}/`, base)
@@ -20,7 +20,7 @@ export const filesFolder = (base: URL, version: string): URL => (isGitHub(base) 
 export async function findOffer(
   base: URL,
   key: KeyObject,
-  installation: Installation,
+  installation: Installation<Target>,
   read: (url: URL) => Promise<string>,
 ): Promise<Offer | undefined> {
   const name = releaseName(installation.channel, installation.system)

@@ -1,9 +1,9 @@
 /** Signed release manifests: version, target and file hashes. Only a newer release with a valid signature is accepted. */
 import { createPublicKey, type KeyObject, verify } from 'node:crypto'
 import { z } from 'zod'
-import { attempt } from '../../node-core/contract/attempt.ts'
-import { type UpdateChannel, type UpdateFailure, updateChannels } from '../../node-core/contract/desktop/updates.ts'
-import { compareVersions, versionPattern } from '../../node-core/contract/versions.ts'
+import { attempt } from '../../contract/attempt.ts'
+import { type UpdateChannel, type UpdateFailure, updateChannels } from '../../contract/desktop/updates.ts'
+import { compareVersions, versionPattern } from '../../contract/versions.ts'
 
 /** A failed or rejected update. `message` is for logs; the UI shows a translation of `why`. */
 export class UpdateRefused extends Error {
@@ -18,10 +18,12 @@ export class UpdateRefused extends Error {
 /** Systems as `process.platform` names them. */
 export const updateSystems = ['linux', 'darwin', 'win32'] as const
 export type UpdateSystem = (typeof updateSystems)[number]
+/** `command` is the headless package, which is the same for all systems. */
+export type Target = UpdateSystem | 'command'
 
 /** Domain separation prefix, so that other signatures by the same key are not valid for a release. */
 export const signedPrefix = 'vivim-release-1\n'
-const longestEnvelope = 200_000
+export const longestEnvelope = 200_000
 const biggestFile = 2 ** 30
 
 const file = z.strictObject({
@@ -34,7 +36,7 @@ const file = z.strictObject({
 })
 const release = z.strictObject({
   channel: z.enum(updateChannels),
-  system: z.enum(updateSystems),
+  system: z.enum([...updateSystems, 'command']),
   version: z.string().regex(versionPattern),
   /** Markdown. */
   notes: z.string().max(20_000),
@@ -46,9 +48,9 @@ export type ReleaseFile = z.output<typeof file>
 const envelope = z.strictObject({ release: z.string().max(longestEnvelope), signature: z.base64().max(100) })
 
 /** Describes the installed app. */
-export interface Installation {
+export interface Installation<System = UpdateSystem> {
   readonly version: string
-  readonly system: UpdateSystem
+  readonly system: System
   readonly arch: string
   readonly channel: UpdateChannel
 }
@@ -59,7 +61,7 @@ export interface Offer {
 }
 
 /** The manifest's file name for a channel and platform. */
-export const releaseName = (channel: UpdateChannel, system: UpdateSystem): string => `${channel}-${system}.json`
+export const releaseName = (channel: UpdateChannel, system: Target): string => `${channel}-${system}.json`
 
 /** Decodes a 32-byte Ed25519 public key from base64. */
 export const releaseKey = (base64: string): KeyObject =>
@@ -70,7 +72,7 @@ export const releaseKey = (base64: string): KeyObject =>
  * @param text the untrusted response body
  * @throws `UpdateRefused` (`untrusted`) if it is malformed, not validly signed, or for another channel or platform
  */
-export function offerOf(text: string, key: KeyObject, installation: Installation): Offer | undefined {
+export function offerOf(text: string, key: KeyObject, installation: Installation<Target>): Offer | undefined {
   const { version, notes, channel, system, files } = readRelease(text, key)
   // Another channel's manifest also has a valid signature, so check for substitution.
   if (channel !== installation.channel || system !== installation.system)

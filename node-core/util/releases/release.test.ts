@@ -1,7 +1,7 @@
 import { generateKeyPairSync, sign } from 'node:crypto'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { compareVersions } from '../../node-core/contract/versions.ts'
+import { compareVersions } from '../../contract/versions.ts'
 import { type Installation, offerOf, type Release, releaseKey, releaseText, signedPrefix } from './release.ts'
 
 const pair = generateKeyPairSync('ed25519')

@@ -1,7 +1,7 @@
 /** For an app that cannot update itself: the newest version, as the site announces it. */
 import { z } from 'zod'
-import { attempt } from '../../node-core/contract/attempt.ts'
-import { compareVersions, versionPattern } from '../../node-core/contract/versions.ts'
+import { attempt } from '../../contract/attempt.ts'
+import { compareVersions, versionPattern } from '../../contract/versions.ts'
 import { UpdateRefused } from './release.ts'
 
 const announcement = z.object({ version: z.string().regex(versionPattern) })
