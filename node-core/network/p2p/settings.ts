@@ -36,10 +36,6 @@ const IPFS_BOOTSTRAP = [
   '/dnsaddr/bootstrap.libp2p.io/p2p/QmcZf59bWwK5XFi76CZX8cbJ4BhTzzA3gU1ZjYZcYW3dwt',
   '/dnsaddr/va1.bootstrap.libp2p.io/p2p/12D3KooWKnDdG3iXw9eTFijk3EWSunZcFi54Zka4wmtqtt6rPxc8',
   '/ip4/104.131.131.82/tcp/4001/p2p/QmaCpDMGvV2BGHeYERUEnRQAwe3N8SzbUtfsmvsqQLuvuJ',
-  // IPNI's public bootstrap peers, from the README of github.com/ipni/workers (September 2026).
-  '/dnsaddr/bootstrap.ipni.io/p2p/12D3KooWGS4WDuFsQeombdR6Lc196aZy4zDKyFe955ZzbMUa5X8f',
-  '/dnsaddr/bootstrap.ipni.io/p2p/12D3KooWDVMaSTaWZB15rWhbwQrPM442rqxFwPg1TzweUzJosa9u',
-  '/dnsaddr/bootstrap.ipni.io/p2p/12D3KooWPk9EGLXStosjKjJKhkhe8pFCDqNypjkZRdkCtigCHmGt',
 ]
 
 /** Two of js-libp2p's default STUN servers. */
