@@ -142,6 +142,7 @@ it('“vivim mcp” answers a search over stdio, but refuses to save a snippet',
   expect((await tool('search', { query: 'rye' })).items).toMatchObject([{ title: 'Bread' }])
   expect(await tool('save_snippet', { text: 'x' })).toHaveProperty('error')
   const { id, token } = (await machine.done(['token', 'create', 'cli', '--expires', '7d', '--json'])).json()
+  await machine.done(['stop'])
   const stored = await readFile(join(machine.data, 'store.db'))
   expect([stored.includes(id), stored.includes(token)]).toEqual([true, false])
   await machine.done(['token', 'revoke', 'cli'])
