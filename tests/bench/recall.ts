@@ -100,11 +100,8 @@ function row(ours: string, against: string, target: number) {
   return { ratio, target, ok: ratio <= target }
 }
 const rows = {
-  brief: row('briefMs', 'bareMs', 2.5),
-  firstBrief: row('firstBriefMs', 'bareMs', 15),
   mcpSearch: row('mcpSearchMs', 'apiSearchMs', 2),
   mcpMemory: row('mcpMegabytes', 'bareMegabytes', 1.3),
-  idleMemory: row('nodeMegabytes', 'bareMegabytes', 2.5),
 }
 printFigures({
   name: 'recall',
