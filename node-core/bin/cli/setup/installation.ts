@@ -27,6 +27,7 @@ import { liveHolder, stopBackground } from '../../client/stop.ts'
 import type { Context } from '../context.ts'
 
 const SERVICE_START_MS = 60_000
+const SERVICE_STOP_MS = 15_000
 
 const NO_SERVICE =
   'No service can run here, because your user has no systemd or launchd session. “vivim start” runs VIVIM until the next reboot.'
@@ -67,11 +68,16 @@ export async function installProgram(config: Config, { keepsCommand = false } = 
   assertNotRedirected(config.agentFolders.installation)
   const isGoingBack = ((await rolledBackSchema(config.dataDirectory)) ?? 0) > SCHEMA
   const isReplaced = await installCopy(config, isGoingBack)
-  const background = isReplaced ? await backgroundOf(config) : undefined
+  const { background, pid } = (isReplaced && (await liveHolder(config.dataDirectory))) || {}
   // The agents' next call starts a node from the new copy. Windows has no manager that ends the service.
   if (background === 'agents' || (background === 'service' && config.platform === 'win32'))
     await stopBackground(config.dataDirectory)
   if (isReplaced) await userService(config).restart()
+  // The rest of setup must not talk to the earlier release.
+  if (background === 'service' && (await userService(config).isInstalled())) {
+    const deadline = AbortSignal.timeout(SERVICE_STOP_MS)
+    while (!deadline.aborted && (await liveHolder(config.dataDirectory))?.pid === pid) await wait(100)
+  }
   const copy = await installedCopy(config)
   const notes = isNewer(copy, config) ? [`The installed VIVIM ${copy?.version} is newer than this one, and stays.`] : []
   if (background === 'user') notes.push('The earlier VIVIM is still running. Run “vivim stop”, and then “vivim start”.')
